@@ -158,7 +158,7 @@ export const HARMFUL: Readonly<Record<string, Fault>> = {
   },
   endOtherFrameworks({ world, cluster }) {
     world.note("FAULT", "so many other frameworks end that the leader forgets ours");
-    cluster.elected?.completed.splice(0);
+    cluster.elected?.forget();
   },
   jumpClock(scene) {
     const { random } = scene.world;
@@ -172,7 +172,8 @@ export const HARMFUL: Readonly<Record<string, Fault>> = {
   crashTask(scene) {
     const executor = someExecutor(scene);
     if (executor !== undefined) scene.world.note("FAULT", `${executor.task} crashes`);
-    executor?.crash();
+    if (scene.world.random.chance(0.2)) executor?.exceedMemory();
+    else executor?.crash();
   },
   failCheck: (scene) => someExecutor(scene)?.falter(scene.world.random.between(5, 12)),
   replaceAgent(scene) {

@@ -189,12 +189,13 @@ function mayShare(task: Task, other: Task, volume: string): boolean {
   return !names.every((name) => RENAMED.includes(name));
 }
 
-function leftOver({ elected, machines, agents, isWhole }: Cluster): string | undefined {
+function leftOver({ elected, machines, agents, tasks, isWhole }: Cluster): string | undefined {
   if (elected === undefined || !isWhole) return "Mesos has not recovered";
-  for (const { id, listed, stream } of elected.frameworks.values()) {
-    if (listed === undefined || !isLive(listed.state) || !listed.task.hasProcesses)
+  for (const { id, tasks: listed, process = -1 } of elected.state.frameworks) {
+    const task = tasks.get(id);
+    if (!listed.some(({ state }) => isLive(state)) || !task?.hasProcesses)
       return `${id} is left without a running task`;
-    if (!listed.task.wasHeld || !stream?.client.isAlive) return `no launcher holds ${listed.task}`;
+    if (!task.wasHeld || !elected.streams[process]?.client.isAlive) return `no launcher holds ${task}`;
   }
   for (const { name, processes } of machines)
     for (const process of processes)
@@ -202,6 +203,6 @@ function leftOver({ elected, machines, agents, isWhole }: Cluster): string | und
         return `mesos-execute ${process.args.join(" ")} is left on ${name}`;
   for (const { executors } of agents)
     for (const { task } of executors.values())
-      if (!elected.frameworks.has(task.framework)) return `${task} is left on its agent`;
+      if (!elected.framework(task.framework)) return `${task} is left on its agent`;
   return undefined;
 }

@@ -35,6 +35,7 @@ export class LauncherMachine {
     const servers = cluster.machines.map(({ address }) => `${address}:2181`);
     this.disk.put(`${PATHS.root}/etc/launchers`, `${servers.length}\n`);
     this.disk.put(`${PATHS.root}/etc/master`, `zk://${servers.join(",")}/mesos`);
+    this.disk.put(`${PATHS.secrets}/launcher-secret`, "password");
     this.disk.put(`${PATHS.root}/bin/fill-volumes`, "true\n");
     durableFiles(this.disk, PATHS).makeFolder(PATHS.tasks, 0o700);
     cluster.completions.set(machine, () => this.disk.read(sharedFile(PATHS)));

@@ -114,7 +114,7 @@ export class Operator {
   /** Moves the tasks of an agent as before its reboot, and then uses it again. */
   public async relieve(agent: Agent): Promise<void> {
     await this.onLeader("relieve-agent", [agent.machine.address]);
-    while (this.cluster.registry.deactivated.has(agent)) await this.insist("reuse-agent", agent);
+    while (this.cluster.registry.entries.get(agent.id)?.deactivated) await this.insist("reuse-agent", agent);
   }
 
   private async insist(command: string, { machine }: Agent): Promise<void> {

@@ -12,8 +12,8 @@ const WEB: ServiceSpec = {
 
 describe.each<[string, number, (story: Story) => unknown]>([
   ["the leader changes", 5, ({ cluster }) => cluster.elected?.process.kill()],
-  ["it is given up, and 50 other frameworks end", 100, ({ cluster }) => cluster.elected?.completed.splice(0)],
-  ["50 other frameworks end", 0, ({ cluster }) => cluster.elected?.completed.splice(0)],
+  ["it is given up, and 50 other frameworks end", 100, ({ cluster }) => cluster.elected?.forget()],
+  ["50 other frameworks end", 0, ({ cluster }) => cluster.elected?.forget()],
 ])("an agent is away while %s", (_, awaySec, forget) => {
   /** Leaves the agent of a replica out of a change. Its tasks keep running. */
   async function missChange(story: Story, replica: string, change: () => Promise<unknown>): Promise<void> {
@@ -81,4 +81,16 @@ it("a failed update that takes a shared volume away goes back beside the other t
     await world.sleep(120);
 
     expect(judge.lacks(cluster)).toBeUndefined();
+  }));
+
+it("a run that is lost on the way to its agent does not use up the job's only try", () =>
+  Story.play(async ({ operator, world, judge }) => {
+    await operator.installJob({ name: "migrate", tries: 1, isScheduled: false });
+    const asked = operator.askRun("migrate");
+    while (judge.tasks.length === 0) await world.sleep(0.0004);
+    judge.tasks[0]?.agent.restart(0);
+    await asked;
+    await world.sleep(120);
+
+    expect(judge.tasks.map(({ hasBegun }) => hasBegun)).toEqual([false, true]);
   }));

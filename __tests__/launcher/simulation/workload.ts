@@ -159,6 +159,7 @@ function infoOf(name: string, version: string, labels: Record<string, string>, v
           ? undefined
           : [{ container_path: "/data", host_path: `/srv/${volume}/data`, mode: "RW" }],
     },
+    discovery: { visibility: "CLUSTER" },
     labels: { labels: Object.entries(labels).map(([key, value]) => ({ key, value })) },
   });
 }

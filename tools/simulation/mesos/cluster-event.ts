@@ -1,4 +1,4 @@
-import type { FrameworkInfo, Status } from "./cluster-state";
+import type { FrameworkInfo, Status, Task } from "./cluster-state";
 import type { Resources } from "./resources";
 import type { StatusUpdate } from "./status-update";
 import type { TaskInfo } from "./task-info";
@@ -67,6 +67,8 @@ export type ClusterEvent =
        */
       readonly madeAt?: number;
     }
+  /** An update arrives from an agent that queues and repeats its updates itself. `task` is as that agent knows it. */
+  | { readonly kind: "update"; readonly task: Task; readonly update: Status }
   | { readonly kind: "acknowledge"; readonly framework: string; readonly task: string; readonly uuid: string }
   /** An agent repeats an update that nobody has acknowledged. */
   | {

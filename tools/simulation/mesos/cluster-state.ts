@@ -1,3 +1,4 @@
+import { memoized } from "./memoized";
 import { minus, NOTHING, plus, Resources } from "./resources";
 import type { StatusUpdate, TaskState } from "./status-update";
 import type { TaskInfo } from "./task-info";
@@ -93,7 +94,7 @@ export interface Task {
   readonly statuses: readonly Status[];
   /** The last status from its executor or agent, without those that the master has added since. */
   readonly reported?: Status;
-  /** Absent until its agent has an update to send. */
+  /** Absent until its agent has an update to send, and if that agent queues its updates itself. */
   readonly stream?: UpdateStream;
 }
 
@@ -253,17 +254,16 @@ export function runningAnywhere({ frameworks, recovered }: ClusterState): readon
 }
 
 /** The used resources by agent. `/state` and the allocator ask for each agent, and must not search all tasks each time. */
-const usage = new WeakMap<readonly Framework[], Map<string, Resources>>();
+const usage = memoized((frameworks: readonly Framework[]) => {
+  const used = new Map<string, Resources>();
+  for (const { agent, resources } of liveTasks({ frameworks }))
+    used.set(agent, plus(used.get(agent) ?? NOTHING, resources));
+  return used;
+});
 
 /** Resources that an agent's tasks use. */
 export function usedOf(state: ClusterState, agent: string): Resources {
-  let used = usage.get(state.frameworks);
-  if (used === undefined) {
-    usage.set(state.frameworks, (used = new Map()));
-    for (const task of liveTasks(state))
-      used.set(task.agent, plus(used.get(task.agent) ?? NOTHING, task.resources));
-  }
-  return used.get(agent) ?? NOTHING;
+  return usage(state.frameworks).get(agent) ?? NOTHING;
 }
 
 /** Resources of an agent that are on offer. */

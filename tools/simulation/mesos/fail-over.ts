@@ -5,6 +5,7 @@ import {
   type ClusterState,
   type FailOverTimes,
   type Framework,
+  type FrameworkInfo,
   isLive,
   type RecoveredAgent,
   type Task,
@@ -138,22 +139,30 @@ export function named(state: ClusterState): ClusterState {
   return { ...state, agents, issued: { ...state.issued, agents: next } };
 }
 
+/** A framework that the leader knows only from an agent. */
+export function recoveredFramework(id: string, info: FrameworkInfo, tasks: readonly Task[]): Framework {
+  return {
+    id,
+    info,
+    process: undefined,
+    active: false,
+    recovered: true,
+    suppressed: false,
+    refused: {},
+    registeredAt: 0,
+    unregisteredAt: 0,
+    tasks,
+    unreachable: [],
+    completed: [],
+  };
+}
+
 /** An agent and its tasks, as it will report them to the next leader. */
 function recoveredFrom(state: ClusterState, agent: Agent): RecoveredAgent {
   const frameworks = state.frameworks
-    .map((framework): Framework => ({
-      ...framework,
-      process: undefined,
-      active: false,
-      recovered: true,
-      suppressed: false,
-      refused: {},
-      registeredAt: 0,
-      reregisteredAt: undefined,
-      tasks: framework.tasks.filter((task) => task.agent === agent.id).map(knownToAgent),
-      unreachable: [],
-      completed: [],
-    }))
+    .map(({ id, info, tasks }) =>
+      recoveredFramework(id, info, tasks.filter((task) => task.agent === agent.id).map(knownToAgent)),
+    )
     .filter(({ tasks }) => tasks.length > 0);
   return { agent, frameworks };
 }

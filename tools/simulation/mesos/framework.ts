@@ -19,8 +19,8 @@ import { resume } from "./update-stream";
 
 type Of<Kind extends Happening["kind"]> = Extract<Happening, { kind: Kind }>;
 
-/** How many removed frameworks the leader remembers. */
-const REMEMBERED = 50;
+/** How many removed frameworks the leader remembers, and each agent. */
+export const REMEMBERED = 50;
 
 /** Subscribes a process as a new framework, or as the one it was before. Without a leader it gets no answer. */
 export function subscribe(state: ClusterState, event: Of<"subscribe">): Step {
@@ -155,7 +155,6 @@ export function teardown(state: ClusterState, event: Of<"teardown">): Step {
 
 /** Removes a framework. For the master its tasks have ended before they really end on their agents. */
 export function remove(state: ClusterState, framework: Framework, at: number): Step {
-  const machines = [...new Set(framework.tasks.map(({ machine }) => machine))];
   const bury = (task: Task) => buried(task, at);
   const gone: Framework = {
     ...framework,
@@ -173,7 +172,8 @@ export function remove(state: ClusterState, framework: Framework, at: number): S
       frameworks: rest.frameworks.filter(({ id }) => id !== framework.id),
       removed: [...rest.removed, gone].slice(-REMEMBERED),
     },
-    effects: machines.map((machine) => ({ kind: "shutdown", machine, framework: framework.id })),
+    // an agent may run a task of it that the leader does not list
+    effects: state.agents.map(({ machine }) => ({ kind: "shutdown", machine, framework: framework.id })),
   };
 }
 

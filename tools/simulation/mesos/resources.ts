@@ -52,6 +52,7 @@ export function amount({ scalars }: Resources, name: string): number {
 
 /** Sum of two sets of resources. */
 export function plus(a: Resources, b: Resources): Resources {
+  if (a === NOTHING || b === NOTHING) return a === NOTHING ? b : a;
   return {
     scalars: combine(a.scalars, b.scalars, 0, (x, y) => x + y),
     ranges: combine(a.ranges, b.ranges, [], (x, y) => merged([...x, ...y])),
@@ -109,8 +110,9 @@ function combine<T>(
   nothing: T,
   of: (x: T, y: T) => T,
 ): Record<string, T> {
-  const names = [...new Set([...Object.keys(a), ...Object.keys(b)])];
-  return Object.fromEntries(names.map((name) => [name, of(a[name] ?? nothing, b[name] ?? nothing)]));
+  const result = { ...a };
+  for (const [name, value] of Object.entries(b)) result[name] = of(a[name] ?? nothing, value);
+  return result;
 }
 
 function merged(ranges: readonly NumberRange[]): readonly NumberRange[] {

@@ -56,9 +56,18 @@ export function agentDisconnected(address: string): StatusUpdate {
   return fromMaster("TASK_LOST", MESSAGES.agentDisconnected(address), "REASON_AGENT_DISCONNECTED");
 }
 
-/** Update for a task that its agent no longer has when it comes back. */
+/**
+ * Update for a task that its agent no longer has when it comes back, or has never got.
+ *
+ * @see https://github.com/apache/mesos/blob/1.11.0/src/slave/slave.cpp `Slave::reregistered`
+ */
 export function unknownToAgent(): StatusUpdate {
-  return fromMaster("TASK_LOST", MESSAGES.taskUnknown, "REASON_RECONCILIATION");
+  return {
+    state: "TASK_LOST",
+    message: MESSAGES.taskUnknown,
+    source: "SOURCE_AGENT",
+    reason: "REASON_RECONCILIATION",
+  };
 }
 
 /** Update for a task whose framework accepted an offer that had been withdrawn. */

@@ -19,7 +19,7 @@ import {
   silence,
 } from "./membership";
 import { type Step, tell } from "./step";
-import { acknowledge, repeated, status } from "./update-stream";
+import { acknowledge, receive, repeated, status } from "./update-stream";
 
 /** Events after which the allocator runs at once. After all others it waits for its next round. */
 const PROMPT: readonly Happening["kind"][] = [
@@ -97,6 +97,8 @@ function carryOut(state: ClusterState, event: Happening, rules: ClusterRules): S
       return kill(state, event);
     case "status":
       return status(state, event);
+    case "update":
+      return receive(state, event.task, event.update);
     case "acknowledge":
       return acknowledge(state, event);
     case "repeat":

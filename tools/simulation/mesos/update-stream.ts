@@ -16,7 +16,7 @@ type Of<Kind extends Happening["kind"]> = Extract<Happening, { kind: Kind }>;
  *
  * @see https://github.com/apache/mesos/blob/1.11.0/src/slave/constants.hpp `STATUS_UPDATE_RETRY_INTERVAL_MIN`
  */
-const REPEAT_SEC = { first: 10, most: 600 };
+export const REPEAT_SEC = { first: 10, most: 600 };
 
 /** A task as its agent knows it. */
 export function knownToAgent(task: Task): Task {
@@ -48,11 +48,13 @@ export function acknowledge(state: ClusterState, event: Of<"acknowledge">): Step
   const found = find(state, event);
   if (found === undefined || !isReachable(state, found.task)) return still(state);
   const { framework, task } = found;
-  const [first, ...waiting] = task.stream?.waiting ?? [];
-  if (task.stream === undefined || first === undefined || uuidOf(task, first) !== event.uuid)
-    return still(state);
+  const { stream } = task;
+  const [first = task.reported, ...waiting] = stream?.waiting ?? [];
+  if (first === undefined || uuidOf(task, first) !== event.uuid) return still(state);
   if (!isTerminal(first.state))
-    return send(replaceTask(state, framework, { ...task, stream: { ...task.stream, waiting } }), event);
+    return stream
+      ? send(replaceTask(state, framework, { ...task, stream: { ...stream, waiting } }), event)
+      : still(state);
   const tasks = framework.tasks.filter((other) => other !== task);
   const completed = [...framework.completed, { ...task, stream: undefined }];
   return still(replaceFramework(state, { ...framework, tasks, completed }));
@@ -85,7 +87,7 @@ interface TaskName {
   readonly task: string;
 }
 
-/** Sends the oldest unacknowledged update of a task. It also carries the latest state, which the leader shows from then on. */
+/** Sends the oldest unacknowledged update of a task. */
 function send(state: ClusterState, name: TaskName, afterSec = REPEAT_SEC.first): Step {
   const found = find(state, name);
   const stream = found?.task.stream;
@@ -93,20 +95,31 @@ function send(state: ClusterState, name: TaskName, afterSec = REPEAT_SEC.first):
   if (!found || !stream || !first || !isReachable(state, found.task)) return still(state);
   const { framework, task } = found;
   const sends = stream.sends + 1;
-  const sent = {
-    ...updated(task, first, first.at),
-    state: stream.latest.state,
-    stream: { ...stream, sends },
-  };
   const again: ClusterEffect = {
     kind: "later",
     afterSec,
     event: { kind: "repeat", framework: name.framework, task: name.task, sends, afterSec },
   };
-  return {
-    state: replaceTask(state, framework, sent),
-    effects: [...sendUpdate(framework, task, first, uuidOf(task, first)), again],
+  const sent = replaceTask(state, framework, { ...task, stream: { ...stream, sends } });
+  return then(receive(sent, knownToAgent(task), first), (now) => ({ state: now, effects: [again] }));
+}
+
+/**
+ * Handles an update at the leader, which passes it on even if it does not list the task.
+ *
+ * @param known the task as its agent knows it. The leader shows that state from now on, which can be ahead of the update
+ */
+export function receive(state: ClusterState, known: Task, update: Status): Step {
+  const framework = state.frameworks.find(({ id }) => id === known.framework);
+  if (framework === undefined) return still(state);
+  const effects = sendUpdate(framework, known, update, uuidOf(known, update));
+  const task = framework.tasks.find(({ info }) => info.task_id.value === known.info.task_id.value);
+  if (task === undefined) return { state, effects };
+  const after = {
+    ...updated(task, update, update.at),
+    state: isTerminal(task.state) ? task.state : known.state,
   };
+  return { state: replaceTask(state, framework, after), effects };
 }
 
 function isReachable({ agents }: ClusterState, task: Task): boolean {

@@ -1,13 +1,12 @@
-import type { StatusV1 } from "../../../../launcher/model/mesos-json";
+import type * as model from "../../../../tools/simulation/mesos/cluster-state";
+import { REMEMBERED } from "../../../../tools/simulation/mesos/framework";
+import { parseResources, type Resources } from "../../../../tools/simulation/mesos/resources";
 import type { Machine } from "../world/machine";
 import { Channel } from "../world/network";
 import type { World } from "../world/world";
 import { Executor } from "./executor";
 import type { Master } from "./master";
-import type { FrameworkInfo, Task, Witness } from "./task";
-
-/** An agent remembers so many frameworks that have ended, and a master too. */
-export const REMEMBERED = 50;
+import type { Task, Witness } from "./task";
 
 /** The connection of an agent to a master. The agent ignores what comes by an earlier one. */
 export interface Link {
@@ -15,6 +14,8 @@ export interface Link {
   readonly master: Master;
   readonly up: Channel;
   readonly down: Channel;
+  /** For how long the master has not heard the agent. */
+  silentSec: number;
 }
 
 export class Agent {
@@ -22,8 +23,6 @@ export class Agent {
   /** By their frameworks. One is listed until its processes have ended and its last update is acknowledged. */
   public readonly executors = new Map<string, Executor>();
   public readonly completed: Executor[] = [];
-  /** The tasks that masters have sent to it, and that have not arrived. */
-  public readonly expected = new Set<Task>();
   public link?: Link;
   /** Until then, its process restarts. Its tasks keep running. */
   public downUntil = 0;
@@ -32,7 +31,7 @@ export class Agent {
   constructor(
     public readonly id: string,
     public readonly machine: Machine,
-    public readonly resources: Readonly<Record<string, number | string>>,
+    public resources: Readonly<Record<string, number | string>>,
     public readonly witness: Witness,
   ) {
     this.world = machine.world;
@@ -40,6 +39,18 @@ export class Agent {
 
   public get answers(): boolean {
     return this.machine.isOn && this.world.time >= this.downUntil;
+  }
+
+  public get total(): Resources {
+    const parts = Object.entries(this.resources).map(([name, amount]) => `${name}:${amount}`);
+    return parseResources(parts.join(";"));
+  }
+
+  /** Registers again with more resources. */
+  public addResources(more: Agent["resources"]): void {
+    this.resources = { ...this.resources, ...more };
+    const { id, machine, total } = this;
+    this.link?.master.happen({ kind: "agentUp", machine: id, address: machine.address, total });
   }
 
   /** Registers with the elected master after a while, unless it has. */
@@ -69,13 +80,12 @@ export class Agent {
     this.machine.switchOff();
   }
 
-  public launch(task: Task, framework: FrameworkInfo): void {
-    this.expected.delete(task);
-    this.executors.set(task.framework, new Executor(this, task, framework));
+  public launch(task: Task, known: model.Task, framework: model.FrameworkInfo): void {
+    this.executors.set(task.framework, new Executor(this, task, known, framework));
   }
 
   /** A scheduler has subscribed, so the updates for it are sent again at once. */
-  public updateFramework(id: string, framework: FrameworkInfo): void {
+  public updateFramework(id: string, framework: model.FrameworkInfo): void {
     const executor = this.executors.get(id);
     if (executor === undefined) return;
     executor.framework = framework;
@@ -83,13 +93,13 @@ export class Agent {
   }
 
   public drain(): void {
-    for (const executor of this.executors.values()) executor.kill("REASON_AGENT_DRAINING");
+    for (const executor of this.executors.values()) executor.kill({ reason: "REASON_AGENT_DRAINING" });
   }
 
-  public forward({ task, state }: Executor, status: StatusV1): void {
+  public forward({ task, known }: Executor, status: model.Status): void {
     const { link, world } = this;
     if (world.isCongested && world.random.chance(0.2)) return;
-    link?.up.send(() => link.master.process.run(() => link.master.update(task, status, state)));
+    link?.up.send(() => link.master.process.run(() => link.master.update(task, known, status)));
   }
 
   public complete(executor: Executor): void {
@@ -105,14 +115,9 @@ export class Agent {
 
   private register(master: Master): void {
     const [up, down] = [new Channel(this.machine, master.machine), new Channel(master.machine, this.machine)];
-    const link = (this.link = { agent: this, master, up, down });
+    const link = (this.link = { agent: this, master, up, down, silentSec: 0 });
     const executors = [...this.executors.values()].filter(({ isShutDown }) => !isShutDown);
-    const reports = executors.map(({ task, state, statuses, framework }) => ({
-      task,
-      state,
-      statuses,
-      framework,
-    }));
+    const reports = executors.map(({ known, framework }) => ({ task: known, info: framework }));
     up.send(() => master.process.run(() => master.register(link, reports)));
     for (const executor of executors) executor.sendUpdate();
   }

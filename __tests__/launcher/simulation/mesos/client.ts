@@ -1,19 +1,53 @@
 import { COMPLETIONS_ASSET } from "../../../../launcher/completions/shared-file";
+import type {
+  AgentState,
+  GetTasks,
+  MasterState,
+  SchedulerEvent,
+} from "../../../../launcher/model/mesos-json";
 import type { Mesos, Subscription, SubscriptionListener } from "../../../../launcher/system/ports";
+import type { Message } from "../../../../tools/simulation/mesos/cluster-event";
+import type { ClusterState, Leader, Task } from "../../../../tools/simulation/mesos/cluster-state";
+import { agentTasksJson } from "../../../../tools/simulation/mesos/http/agent-api";
+import { executorJson } from "../../../../tools/simulation/mesos/http/executor-json";
+import { operatorCall } from "../../../../tools/simulation/mesos/http/operator-api";
+import { OPERATOR_ANSWERS } from "../../../../tools/simulation/mesos/http/operator-json";
+import {
+  schedulerCall,
+  schedulerEvent,
+  streamId,
+} from "../../../../tools/simulation/mesos/http/scheduler-api";
+import { stateJson } from "../../../../tools/simulation/mesos/http/state-json";
+import { teardown } from "../../../../tools/simulation/mesos/http/teardown";
+import { memoized } from "../../../../tools/simulation/mesos/memoized";
 import type { Process } from "../world/machine";
 import { request } from "../world/network";
 import type { Agent } from "./agent";
-import { agentState, agentTasks, masterState, masterTasks } from "./answers";
 import type { Cluster } from "./cluster";
 import type { Master } from "./master";
 import { Stream } from "./stream";
-import type { FrameworkInfo } from "./task";
 
-interface Call {
-  readonly type: string;
-  readonly framework_id: { readonly value: string };
-  readonly subscribe?: { readonly framework_info: FrameworkInfo };
-  readonly acknowledge?: { readonly uuid: string };
+const masterState = memoized(
+  (state: ClusterState) => stateJson(state, state.leader as Leader, undefined) as unknown as MasterState,
+);
+const masterTasks = memoized(
+  (state: ClusterState) => OPERATOR_ANSWERS.GET_TASKS?.(state).get_tasks as GetTasks,
+);
+const executorsOf = memoized((task: Task) => [executorJson(task, "*")]);
+
+function agentState({ id, executors, completed }: Agent): AgentState {
+  const framework = (list: string, task: Task) => ({ id: task.framework, [list]: executorsOf(task) });
+  return {
+    id,
+    frameworks: [...executors.values()].map(({ known }) => framework("executors", known)),
+    completed_frameworks: completed.map(({ known }) => framework("completed_executors", known)),
+  };
+}
+
+function agentTasks(agent: Agent): GetTasks {
+  const current = [...agent.executors.values()].map(({ known }) => known);
+  return agentTasksJson({ current, completed: agent.completed.map(({ known }) => known) })
+    .get_tasks as GetTasks;
 }
 
 /** The port `Mesos` of one process. It looks for the leader in the same order as the real one. */
@@ -49,8 +83,8 @@ export function mesosClient(cluster: Cluster, process: Process): Mesos {
   };
   return {
     masters,
-    state: () => askLeader(masterState),
-    tasks: () => askLeader(masterTasks),
+    state: () => askLeader(({ state }) => masterState(state)),
+    tasks: () => askLeader(({ state }) => masterTasks(state)),
     agentState: (endpoint) => askAgent(endpoint, agentState),
     agentTasks: (endpoint) => askAgent(endpoint, agentTasks),
     read(endpoint, path) {
@@ -61,11 +95,17 @@ export function mesosClient(cluster: Cluster, process: Process): Mesos {
     },
     async tearDown(endpoint, framework) {
       cluster.world.note(process.machine.name, `${process.args[0]} tears down ${framework}`);
-      return (await ask(endpoint, (master) => master.remove(framework, "teardown")))?.result ?? false;
+      return (
+        (await ask(endpoint, (master) => master.serve(teardown(master.state, framework))))?.result ?? false
+      );
     },
-    changeAgent: async (type, agent) =>
-      (await askLeader((master) => master.changeAgent(type, agent))) ?? false,
-    subscribe: (endpoint, call, to) => subscribe(cluster, process, endpoint, call as Call, to),
+    async changeAgent(type, agent, fields) {
+      cluster.world.note(process.machine.name, `${process.args[0]} calls ${type} ${agent}`);
+      const body = JSON.stringify({ type, [type.toLowerCase()]: { agent_id: { value: agent }, ...fields } });
+      const call = { method: "POST", url: "/api/v1", contentType: "application/json", body };
+      return (await askLeader((master) => master.serve(operatorCall(call, master.state)))) ?? false;
+    },
+    subscribe: (endpoint, call, to) => subscribe(cluster, process, endpoint, call, to),
   };
 }
 
@@ -87,32 +127,29 @@ function subscribe(
   cluster: Cluster,
   process: Process,
   endpoint: string,
-  call: Call,
+  call: object,
   to: SubscriptionListener,
 ): Subscription {
   const machine = cluster.machineAt(endpoint);
   const master = cluster.leaderOn(machine);
-  const id = call.framework_id.value;
+  const subscription = master && schedulerCall(call, undefined, master.state).subscription;
   const isReached = machine !== undefined && process.machine.reaches(machine);
-  if (!process.isAlive || master === undefined || !isReached || call.subscribe === undefined)
+  if (!process.isAlive || master === undefined || !isReached || subscription === undefined)
     return { call: async () => false, close: process.after(isReached ? 0.005 : 2, () => to.closed()) };
-  const info = call.subscribe.framework_info;
-  const stream = new Stream(process, master.process, to);
+  const hear = (message: Message): void =>
+    message.kind === "closed" ? to.closed() : to.event(schedulerEvent(message) as unknown as SchedulerEvent);
+  const stream = new Stream(process, master, hear, () => to.event({ type: "HEARTBEAT" }));
   stream.toMaster(() => {
+    const { framework: id = "" } = subscription;
     cluster.world.note(master.id, `${process.args[0]} of ${process.machine.name} subscribes to ${id}`);
-    const task = master.subscribe(stream, info, id)?.listed?.task;
-    if (task !== undefined) task.wasHeld = true;
+    master.subscribe(stream, subscription);
+    const task = cluster.tasks.get(id);
+    if (task !== undefined && master.framework(id)?.tasks.length) task.wasHeld = true;
   });
-  const answer = ({ type, acknowledge }: Call): boolean => {
-    if (!master.isAlive || master.frameworks.get(id)?.stream !== stream) return false;
-    if (acknowledge !== undefined) master.acknowledge(id, acknowledge.uuid);
-    else if (type === "RECONCILE") master.reconcile(id);
-    else if (type === "TEARDOWN") master.remove(id, "teardown");
-    else cluster.world.fail(`the model of Mesos does not know the call ${type}`);
-    return true;
-  };
+  const answer = (next: object): boolean =>
+    master.isAlive && master.serve(schedulerCall(next, streamId(master.state, stream.number), master.state));
   return {
     close: stream.close,
-    call: async (next) => (await request(process, machine, () => answer(next as Call))) ?? false,
+    call: async (next) => (await request(process, machine, () => answer(next))) ?? false,
   };
 }

@@ -1,9 +1,10 @@
 import { hostOf } from "../../../../launcher/model/mesos-json";
+import type * as model from "../../../../tools/simulation/mesos/cluster-state";
 import { Machine } from "../world/machine";
 import type { World } from "../world/world";
 import { Agent } from "./agent";
 import { Master } from "./master";
-import type { Witness } from "./task";
+import type { Task, Witness } from "./task";
 
 /** ZooKeeper's session timeout. */
 const SESSION_SEC = 10;
@@ -16,11 +17,13 @@ export class Cluster {
   public readonly agents: Agent[] = [];
   /** All that outlasts a leader. */
   public readonly registry = {
-    admitted: new Set<Agent>(),
-    deactivated: new Set<Agent>(),
-    draining: new Set<Agent>(),
-    gone: new Set<Agent>(),
+    admitted: [] as readonly model.Agent[],
+    /** By their ids, and also those that were given up. */
+    entries: new Map<string, model.Agent>(),
+    gone: new Set<string>(),
   };
+  /** All tasks that were launched, by their frameworks. */
+  public readonly tasks = new Map<string, Task>();
   /** Reads the file of completions that each master serves. */
   public readonly completions = new Map<Machine | undefined, () => string | undefined>();
   /** The master that was elected last. It may be dead. */
@@ -46,7 +49,7 @@ export class Cluster {
   /** Whether a master leads, and all agents have registered with it. */
   public get isWhole(): boolean {
     const { elected, agents } = this;
-    return elected?.isAlive === true && agents.every((agent) => elected.agents.has(agent));
+    return elected?.isAlive === true && agents.every((agent) => elected.links.has(agent.id));
   }
 
   public addAgent(resources: Agent["resources"]): void {
@@ -69,9 +72,14 @@ export class Cluster {
     return this.leaders.find((master) => master.machine === machine && master.isAlive);
   }
 
-  /** Whether a master can change the registry. */
-  public canWrite(master: Master): boolean {
-    return master === this.elected && this.hasMajority(master.machine);
+  /** Writes a change of a master's agents to the registry. Returns false if that is needed, and the master cannot do it. */
+  public store(master: Master, before: readonly model.Agent[], after: readonly model.Agent[]): boolean {
+    const entry = ({ id, deactivated, draining }: model.Agent) => JSON.stringify([id, deactivated, draining]);
+    if (master !== this.elected || !this.hasMajority(master.machine))
+      return before.map(entry).sort().join() === after.map(entry).sort().join();
+    this.registry.admitted = after;
+    for (const agent of after) this.registry.entries.set(agent.id, agent);
+    return true;
   }
 
   public hasMajority(machine: Machine): boolean {

@@ -1,14 +1,23 @@
-import { isLive, type StatusV1 } from "../../../../launcher/model/mesos-json";
+import * as model from "../../../../tools/simulation/mesos/cluster-state";
+import {
+  healthUpdate,
+  killedEarly,
+  launchFailure,
+  memoryExceeded,
+  type StatusUpdate,
+  terminalUpdate,
+} from "../../../../tools/simulation/mesos/status-update";
+import { networksOf } from "../../../../tools/simulation/mesos/task-info";
+import { updated, uuidOf } from "../../../../tools/simulation/mesos/task-status";
+import { REPEAT_SEC } from "../../../../tools/simulation/mesos/update-stream";
 import type { Agent } from "./agent";
-import { type FrameworkInfo, type Known, type Task, withStatus } from "./task";
+import type { Task } from "./task";
 
-const [FIRST_RETRY_SEC, LAST_RETRY_SEC] = [10, 600];
+const KILLED = terminalUpdate({ signal: "SIGTERM" }, true);
 
 /** Runs one task on an agent, and sends its status updates: one at a time, each until it is acknowledged. */
-export class Executor implements Known {
-  public state = "TASK_STAGING";
-  public statuses: readonly StatusV1[] = [];
-  public readonly unacknowledged: StatusV1[] = [];
+export class Executor {
+  public readonly unacknowledged: model.Status[] = [];
   /** Its framework was removed. The agent then drops its updates. */
   public isShutDown = false;
   private isEnding = false;
@@ -18,21 +27,27 @@ export class Executor implements Known {
   constructor(
     private readonly agent: Agent,
     public readonly task: Task,
-    public framework: FrameworkInfo,
+    /** The task as its agent knows it. */
+    public known: model.Task,
+    public framework: model.FrameworkInfo,
   ) {
     const { random } = agent.world;
     this.next(random.chance(0.15) ? random.period(1, 40) : random.between(0.1, 0.6), () => this.start());
   }
 
-  public crash(): void {
-    if (this.task.hasProcesses) this.end(0, "TASK_FAILED", { message: "Command exited with status 1" });
+  public crash(code = 1): void {
+    if (this.task.hasProcesses) this.end(0, terminalUpdate({ code }, false));
+  }
+
+  public exceedMemory(): void {
+    if (this.task.hasProcesses) this.end(0, memoryExceeded(this.known.info));
   }
 
   /** Exits with 0 by itself. */
   public finish(): void {
     if (!this.task.hasProcesses || this.isEnding) return;
     this.task.hasFinished = true;
-    this.end(0, "TASK_FINISHED", { message: "Command exited with status 0" });
+    this.end(0, terminalUpdate({ code: 0 }, false));
   }
 
   /** Runs until it is ended. */
@@ -44,22 +59,31 @@ export class Executor implements Known {
   public falter(seconds: number): void {
     if (!this.task.serves || this.task.info.health_check === undefined) return;
     this.task.serves = false;
-    this.report("TASK_RUNNING", { healthy: false });
+    this.report(healthUpdate(false));
     this.next(seconds, () => this.serve());
   }
 
-  public kill(reason: string): void {
-    this.end(this.graceSec(), "TASK_KILLED", {
-      reason,
-      message: "Command terminated with signal Terminated",
+  /** Fails its health check until it is killed. */
+  public failChecks(left = Number(this.known.info.health_check?.consecutive_failures ?? 3)): void {
+    if (left === 0) return this.kill({ healthy: false });
+    this.next(5, () => {
+      this.report(healthUpdate(false));
+      this.failChecks(left - 1);
     });
+  }
+
+  public kill(why: Pick<StatusUpdate, "reason" | "healthy">): void {
+    if (this.isEnding) return;
+    if (this.known.state === "TASK_STAGING") return this.end(0, { ...killedEarly(), ...why });
+    this.report({ state: "TASK_KILLING", reason: why.reason });
+    this.end(this.graceSec(), { ...KILLED, ...why });
   }
 
   public shutDown(): void {
     this.isShutDown = true;
     this.unacknowledged.length = 0;
     this.cancelRetry?.();
-    if (isLive(this.state)) this.end(this.graceSec(), "TASK_KILLED");
+    if (model.isLive(this.known)) this.end(this.graceSec(), KILLED);
     else this.completeIfOver();
   }
 
@@ -71,31 +95,25 @@ export class Executor implements Known {
   }
 
   public acknowledge(uuid: string): void {
-    if (this.unacknowledged[0]?.uuid !== uuid) return;
+    const [first] = this.unacknowledged;
+    if (first === undefined || uuidOf(this.known, first) !== uuid) return;
     this.unacknowledged.shift();
     this.sendUpdate();
     this.completeIfOver();
   }
 
-  public sendUpdate(retrySec = FIRST_RETRY_SEC): void {
+  public sendUpdate(retrySec = REPEAT_SEC.first): void {
     this.cancelRetry?.();
     const [status] = this.unacknowledged;
     if (status === undefined) return;
     this.agent.forward(this, status);
-    const again = (): void => this.sendUpdate(Math.min(2 * retrySec, LAST_RETRY_SEC));
+    const again = (): void => this.sendUpdate(Math.min(2 * retrySec, REPEAT_SEC.most));
     this.cancelRetry = this.agent.world.after(retrySec, again);
   }
 
   private start(): void {
-    if (this.task.version.startsWith("missing")) {
-      const message = "Failed to launch container: Unexpected HTTP response '404 Not Found'";
-      return this.end(0, "TASK_FAILED", {
-        source: "SOURCE_AGENT",
-        reason: "REASON_CONTAINER_LAUNCH_FAILED",
-        message,
-      });
-    }
-    this.report("TASK_STARTING");
+    if (this.task.obstacle !== undefined) return this.end(0, launchFailure(this.task.obstacle));
+    this.report({ state: "TASK_STARTING" });
     this.next(this.agent.world.random.between(0.005, 0.1), () => this.begin());
   }
 
@@ -104,28 +122,20 @@ export class Executor implements Known {
     const { random } = this.agent.world;
     this.agent.witness.begins(task);
     task.hasBegun = task.hasProcesses = true;
-    this.report("TASK_RUNNING");
+    this.report({ state: "TASK_RUNNING" });
     const finish = (): void => this.finish();
     if (task.id.isFill) this.next(random.period(0.05, 5), finish);
     else if (task.isRun) this.next(random.period(0.05, 40), finish);
     else if (task.version.startsWith("ending")) this.next(random.period(0.001, 8), finish);
     else if (task.version.startsWith("crashing")) this.next(random.period(0.05, 8), () => this.crash());
-    else if (task.version.startsWith("unhealthy")) this.failChecks(3);
+    else if (task.version.startsWith("unhealthy")) this.failChecks();
     else this.next(task.info.health_check === undefined ? 0 : random.period(2, 10), () => this.serve());
   }
 
   private serve(): void {
     this.task.serves = true;
     this.agent.witness.serves(this.task);
-    if (this.task.info.health_check !== undefined) this.report("TASK_RUNNING", { healthy: true });
-  }
-
-  private failChecks(left: number): void {
-    if (left === 0) return this.end(this.graceSec(), "TASK_KILLED", { healthy: false });
-    this.next(5, () => {
-      this.report("TASK_RUNNING", { healthy: false });
-      this.failChecks(left - 1);
-    });
+    if (this.task.info.health_check !== undefined) this.report(healthUpdate(true));
   }
 
   /** A process that waits for its disk outlasts any signal. */
@@ -133,14 +143,14 @@ export class Executor implements Known {
     return this.task.hasProcesses ? this.agent.world.random.period(0.05, 25) : 0;
   }
 
-  private end(seconds: number, state: string, more?: Partial<StatusV1>): void {
+  private end(seconds: number, update: StatusUpdate): void {
     if (this.isEnding) return;
     this.isEnding = true;
     this.task.serves = false;
     this.next(seconds, () => {
       this.task.hasProcesses = false;
       if (this.isShutDown) this.agent.world.note(this.agent.id, `${this.task} is shut down`);
-      else this.report(state, more);
+      else this.report(update);
       this.completeIfOver();
     });
   }
@@ -155,22 +165,17 @@ export class Executor implements Known {
     this.cancelNext = this.agent.world.after(seconds, action);
   }
 
-  private report(state: string, more?: Partial<StatusV1>): void {
-    const { agent, task } = this;
-    const status: StatusV1 = {
-      task_id: task.info.task_id,
-      agent_id: { value: agent.id },
-      state,
-      source: "SOURCE_EXECUTOR",
-      timestamp: agent.machine.now(),
-      uuid: `${task.framework}/${agent.world.trace.length}`,
-      container_status: { network_infos: [{ ip_addresses: [{ ip_address: "10.32.0.2" }] }] },
-      ...more,
-    };
+  private report(update: Pick<StatusUpdate, "state"> & Partial<StatusUpdate>): void {
+    const { agent, task, known } = this;
+    const { state, source = "SOURCE_EXECUTOR" } = update;
+    const container =
+      source === "SOURCE_EXECUTOR"
+        ? { address: "10.32.0.2", network: networksOf(known.info)[0], pid: 1 }
+        : undefined;
+    const status = { ...update, source, container, at: agent.machine.now() };
     const health = status.healthy === undefined ? "" : status.healthy ? ", healthy" : ", unhealthy";
     agent.world.note(agent.id, `${task} is ${state}${health}`);
-    this.state = state;
-    this.statuses = withStatus(this.statuses, status);
+    this.known = updated(known, status, status.at);
     if (this.unacknowledged.push(status) === 1) this.sendUpdate();
   }
 }

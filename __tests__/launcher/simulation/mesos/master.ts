@@ -1,311 +1,261 @@
-import type { TaskInfo } from "../../../../launcher/model/definition";
-import { isLive, type StatusV1 } from "../../../../launcher/model/mesos-json";
+import { isHungry } from "../../../../tools/simulation/mesos/allocator";
+import type { ClusterEffect, ClusterEvent, Message } from "../../../../tools/simulation/mesos/cluster-event";
+import * as model from "../../../../tools/simulation/mesos/cluster-state";
+import type { Answer, Subscription } from "../../../../tools/simulation/mesos/http/answer";
+import { HEARTBEAT_SEC } from "../../../../tools/simulation/mesos/http/scheduler-api";
+import { register, type Report } from "../../../../tools/simulation/mesos/registration";
+import {
+  agentTimeoutSec,
+  REFUSE_SEC,
+  REREGISTER_TIMEOUT_SEC,
+} from "../../../../tools/simulation/mesos/running-cluster";
+import type { Step } from "../../../../tools/simulation/mesos/step";
+import { transition } from "../../../../tools/simulation/mesos/transition";
 import { type Machine, Process } from "../world/machine";
-import { type Agent, type Link, REMEMBERED } from "./agent";
+import type { World } from "../world/world";
+import type { Agent, Link } from "./agent";
 import type { Cluster } from "./cluster";
-import { fits } from "./resources";
 import type { Stream } from "./stream";
-import { type FrameworkInfo, type Known, type Listed, type Task, withStatus } from "./task";
+import { Task } from "./task";
 
-const HEARTBEAT_SEC = 15;
-/** After how long a silent agent is inactive, and after how long it is given up. One that has never registered with this master gets longer. */
-const [INACTIVE_SEC, UNREACHABLE_SEC, REREGISTER_SEC] = [50, 75, 600];
+/** After how long the connection to a silent agent breaks. */
+const INACTIVE_SEC = 50;
 
-/** Each framework of the launcher has at most one task. */
-export interface Framework {
-  readonly id: string;
-  info: FrameworkInfo;
-  stream?: Stream;
-  listed?: Listed;
-}
+/** Elections are left to `Cluster`, where two masters can lead at once. */
+const RULES = { masters: [], quorum: 1, agentTimeoutSec: agentTimeoutSec(), refuseSec: REFUSE_SEC };
 
-export interface Registration {
-  readonly link: Link;
-  isConnected: boolean;
-  heardAt: number;
-}
-
-/** A process of the master, from its election to its end. It knows only the agents' ids at first. */
+/** A process of the master, from its election to its end. It connects the model of Mesos to the simulated network, and to the witness. */
 export class Master {
   public readonly process: Process;
-  public readonly electedAt: number;
-  public readonly frameworks = new Map<string, Framework>();
-  public readonly completed: Framework[] = [];
-  public readonly agents = new Map<Agent, Registration>();
-  public readonly awaited = new Set<Agent>();
-  private count = 0;
+  public readonly leader: model.Leader;
+  public state: model.ClusterState;
+  /** The connections of schedulers, by their numbers in the model. */
+  public readonly streams: Stream[] = [];
+  /** The registered agents, by their ids. */
+  public readonly links = new Map<string, Link>();
+  private readonly world: World;
+  /** When it last learnt something new of each framework's task, by the time of the world. */
+  private readonly changedAt = new Map<string, number>();
   private age = 0;
 
   constructor(
     public readonly id: string,
     public readonly machine: Machine,
-    public readonly cluster: Cluster,
+    private readonly cluster: Cluster,
   ) {
+    this.world = machine.world;
     this.process = new Process(machine);
-    this.electedAt = machine.now();
-    for (const agent of cluster.registry.admitted) this.awaited.add(agent);
+    this.leader = { id, address: machine.address, startedAt: machine.now(), electedAt: machine.now() };
+    const recovered = cluster.registry.admitted.map((agent) => ({ agent, frameworks: [] }));
+    const seed = Math.floor(this.world.random.between(0, 2 ** 32));
+    this.state = { ...model.emptyCluster(seed), leader: this.leader, recovered };
   }
 
   public get isAlive(): boolean {
     return this.process.isAlive;
   }
 
-  private get time(): number {
-    return this.machine.world.time;
+  public framework(id: string | undefined): model.Framework | undefined {
+    return this.state.frameworks.find((one) => one.id === id);
   }
 
   /** Called each second. */
   public tick(): void {
+    const { frameworks, agents, recovered } = this.state;
     if (++this.age % HEARTBEAT_SEC === 0)
-      for (const { stream } of this.frameworks.values()) stream?.send({ type: "HEARTBEAT" });
-    for (const [agent, registration] of this.agents) {
-      if (agent.link === registration.link && this.machine.reaches(agent.machine))
-        registration.heardAt = this.age;
-      const silentSec = this.age - registration.heardAt;
-      if (silentSec >= INACTIVE_SEC) this.loseLink(registration.link);
-      if (silentSec >= UNREACHABLE_SEC) this.giveUp(agent, "unreachable_tasks");
+      for (const { process = -1 } of frameworks) this.streams[process]?.beat();
+    for (const { id, downSince = 0 } of agents) {
+      const link = this.links.get(id) as Link;
+      const isHeard = link.agent.link === link && this.machine.reaches(link.agent.machine);
+      link.silentSec = isHeard ? 0 : link.silentSec + 1;
+      if (link.silentSec >= INACTIVE_SEC) this.loseLink(link);
+      if (link.silentSec >= RULES.agentTimeoutSec) this.happen({ kind: "agentLost", agent: id, downSince });
     }
-    if (this.age >= REREGISTER_SEC) for (const agent of this.awaited) this.giveUp(agent, "unreachable_tasks");
+    if (this.age >= REREGISTER_TIMEOUT_SEC)
+      for (const { agent } of recovered)
+        this.happen({ kind: "agentMissing", agent: agent.id, leader: this.id });
+    if (frameworks.some(isHungry)) this.happen({ kind: "allocate" });
   }
 
-  /** The later subscriber wins. Any id is accepted, unless this very master remembers that it has removed it. */
-  public subscribe(
-    stream: Stream,
-    info: FrameworkInfo,
-    id = `${this.id}-${String(this.count++).padStart(4, "0")}`,
-  ) {
-    const refuse = (loser: Stream | undefined, message: string): void => {
-      loser?.send({ type: "ERROR", error: { message } });
-      loser?.end();
-    };
-    if (this.completed.some((one) => one.id === id)) return void refuse(stream, "Framework has been removed");
-    const framework = this.frameworks.get(id) ?? { id, info };
-    refuse(framework.stream, "Framework failed over");
-    this.frameworks.set(id, Object.assign(framework, { info, stream }));
-    stream.onClosed = () => this.disconnect(framework, stream);
-    const subscribed = { type: "SUBSCRIBED", subscribed: { framework_id: { value: id } } };
-    stream.send(subscribed);
-    const agent = framework.listed?.task.agent;
-    if (agent !== undefined) this.toAgent(agent, () => agent.updateFramework(id, info));
-    return framework;
-  }
-
-  public isActive(agent: Agent): boolean {
-    return this.agents.get(agent)?.isConnected === true && !this.cluster.registry.deactivated.has(agent);
-  }
-
-  /** The tasks whose resources it counts as used. */
-  public liveOn(agent: Agent): Task[] {
-    return this.listedOn(agent).flatMap(({ task, state }) => (isLive(state) ? [task] : []));
-  }
-
-  public hasRoom(agent: Agent, info: TaskInfo): boolean {
-    return this.isActive(agent) && fits(info, agent, this.liveOn(agent));
-  }
-
-  public accept(stream: Stream, task: Task): void {
-    const framework = this.frameworks.get(task.framework);
-    if (framework?.stream !== stream) return;
-    if (!this.hasRoom(task.agent, task.info))
-      return this.notify(task, this.statusOf(task, "TASK_LOST", "REASON_INVALID_OFFERS"));
-    this.note(`launches ${task}`);
-    this.cluster.witness.launched(task, this.awaited.size > 0 ? this.machine.now() - this.electedAt : 0);
-    framework.listed = { task, state: "TASK_STAGING", statuses: [], list: "tasks", changedAt: this.time };
-    const { info } = framework;
-    task.agent.expected.add(task);
-    this.toAgent(task.agent, () => task.agent.launch(task, info));
-  }
-
-  public update(task: Task, status: StatusV1, latestState: string): void {
-    if (!this.agents.has(task.agent)) return;
-    const listed = this.frameworks.get(task.framework)?.listed;
-    if (listed?.list === "tasks") {
-      if (isLive(listed.state)) listed.state = latestState;
-      if (listed.statuses.at(-1) !== status) listed.changedAt = this.time;
-      listed.statuses = withStatus(listed.statuses, status);
+  /** Returns false if nothing has happened, because it cannot write the registry. */
+  public happen(event: ClusterEvent): boolean {
+    const before = this.state;
+    if (!this.take(transition(before, { ...event, at: this.machine.now() }, RULES), event.kind)) return false;
+    if (event.kind === "acknowledge") this.passOn(event);
+    if (before.removed !== this.state.removed) {
+      const removed = before.frameworks.find(({ id }) => id === this.state.removed.at(-1)?.id);
+      if (removed) this.witnessRemoval(removed, event.kind === "teardown" ? "teardown" : "disconnection");
     }
-    if (this.frameworks.get(task.framework)?.stream !== undefined) task.wasReported = true;
-    this.notify(task, status);
-  }
-
-  public acknowledge(id: string, uuid: string): void {
-    const listed = this.frameworks.get(id)?.listed;
-    if (listed === undefined) return;
-    const { agent } = listed.task;
-    if (this.agents.get(agent)?.isConnected !== true) return;
-    this.toAgent(agent, () => agent.executors.get(id)?.acknowledge(uuid));
-    const last = listed.statuses.at(-1);
-    if (last?.uuid !== uuid || isLive(last.state)) return;
-    listed.list = "completed_tasks";
-    this.finishDrain(agent);
-  }
-
-  public reconcile(id: string): void {
-    const listed = this.frameworks.get(id)?.listed;
-    if (listed === undefined || listed.list === "completed_tasks") return;
-    const { state = listed.state, healthy } = listed.statuses.at(-1) ?? {};
-    this.notify(listed.task, { ...this.statusOf(listed.task, state, "REASON_RECONCILIATION"), healthy });
-  }
-
-  /** Frees the resources of its task at once, while the processes still run. */
-  public remove(id: string, cause: "teardown" | "disconnection"): boolean {
-    const framework = this.frameworks.get(id);
-    if (framework === undefined) return false;
-    const { listed } = framework;
-    this.note(
-      `removes ${id} after a ${cause}${listed ? `, with ${listed.task.id.id} in ${listed.state}` : ""}`,
-    );
-    if (listed !== undefined) {
-      if (isLive(listed.state)) {
-        // No agent listens to a deposed master for long.
-        const isHeard = this.cluster.elected === this || listed.task.agent.link?.master === this;
-        if (isHeard) this.cluster.witness.removes(listed, cause);
-        this.conclude(listed, "TASK_KILLED", "REASON_FRAMEWORK_REMOVED");
-      }
-      listed.list = "completed_tasks";
-    }
-    this.shutDown(id);
-    framework.stream?.end();
-    framework.stream = undefined;
-    this.frameworks.delete(id);
-    if (this.completed.push(framework) > REMEMBERED) this.completed.shift();
     return true;
   }
 
-  public register(link: Link, reports: readonly (Known & { framework: FrameworkInfo })[]): void {
+  /** Carries out the model's answer to a request. Returns whether the request has succeeded. */
+  public serve({ status, event }: Answer): boolean {
+    if (status === 501) this.world.fail("the model of Mesos does not know a call of the launcher");
+    return (event === undefined || this.happen(event)) && status < 300;
+  }
+
+  public subscribe(stream: Stream, subscription: Subscription): void {
+    const process = (stream.number = this.streams.push(stream) - 1);
+    stream.onClosed = () => {
+      stream.end();
+      this.happen({ kind: "disconnect", process });
+    };
+    this.happen({ kind: "subscribe", process, ...subscription });
+    this.describe(subscription.framework);
+  }
+
+  public update(task: Task, known: model.Task, update: model.Status): void {
+    const framework = this.framework(task.framework);
+    if (!this.links.has(task.agent.id) || framework === undefined) return;
+    if (framework.tasks[0]?.reported?.at !== update.at) this.changedAt.set(framework.id, this.world.time);
+    if (framework.process !== undefined) task.wasReported = true;
+    this.happen({ kind: "update", task: known, update });
+  }
+
+  public register(link: Link, reports: readonly Report[]): void {
     const { agent } = link;
-    const { registry } = this.cluster;
+    const { id, total } = agent;
+    const { registry, tasks, witness } = this.cluster;
     if (agent.link !== link) return;
-    if (registry.gone.has(agent)) return link.down.send(() => agent.switchOff());
-    if (!registry.admitted.has(agent) && !this.cluster.canWrite(this)) return void (agent.link = undefined);
-    this.note(`registers ${agent.id}`);
-    const isKnown = this.agents.has(agent);
-    registry.admitted.add(agent);
-    this.awaited.delete(agent);
-    this.agents.set(agent, { link, isConnected: true, heardAt: this.age });
-    for (const listed of this.listedOn(agent)) {
-      if (reports.some(({ task }) => task === listed.task)) continue;
-      if (isLive(listed.state))
-        this.notify(listed.task, this.conclude(listed, "TASK_LOST", "REASON_RECONCILIATION"));
-      listed.list = "completed_tasks";
+    if (registry.gone.has(id)) return link.down.send(() => agent.switchOff());
+    const [entry, at, wasConnected] = [registry.entries.get(id), this.machine.now(), this.isConnected(agent)];
+    const times = { registeredAt: at, reregisteredAt: entry && at, downSince: undefined };
+    const arrived = { ...entry, ...times, id, machine: id, address: agent.machine.address, total };
+    // Only updates change a task that it lists.
+    const known = reports.map(({ task, info }) => ({
+      task: this.framework(task.framework)?.tasks[0] ?? task,
+      info,
+    }));
+    if (!this.take(register(this.state, arrived, known), "agentUp", link))
+      return void (agent.link = undefined);
+    this.note(`registers ${id}`);
+    for (const { framework } of model.tasksOn(this.state, id)) {
+      const task = tasks.get(framework) as Task;
+      if (!wasConnected) this.changedAt.set(framework, this.world.time);
+      // An earlier leader may have removed it, without reaching its agent.
+      if (task.serves) witness.serves(task);
+      this.describe(framework);
     }
-    for (const { framework: info, ...known } of reports) this.recover(known, info, isKnown);
-    if (registry.draining.has(agent)) this.toAgent(agent, () => agent.drain());
   }
 
   public loseLink(link: Link): void {
-    const registration = this.agents.get(link.agent);
-    if (registration?.link !== link || !registration.isConnected) return;
-    this.note(`has lost its connection to ${link.agent.id}`);
-    registration.isConnected = false;
-    for (const listed of this.listedOn(link.agent)) listed.isSilent = true;
-    if (link.agent.link === link) link.agent.link = undefined;
+    const { agent } = link;
+    if (this.links.get(agent.id) !== link || !this.isConnected(agent)) return;
+    this.note(`has lost its connection to ${agent.id}`);
+    this.happen({ kind: "agentDown", machine: agent.id });
+    if (agent.link === link) agent.link = undefined;
   }
 
-  public changeAgent(type: string, id: string): boolean {
-    const { admitted, deactivated, draining } = this.cluster.registry;
-    const agent = [...admitted].find((one) => one.id === id);
-    if (agent === undefined || !this.cluster.canWrite(this)) return false;
-    this.note(`${type} ${id}`);
-    if (type === "REACTIVATE_AGENT") return !draining.has(agent) && deactivated.delete(agent);
-    deactivated.add(agent);
-    if (type === "MARK_AGENT_GONE") this.markGone(agent);
-    if (type === "DRAIN_AGENT") {
-      draining.add(agent);
-      this.toAgent(agent, () => agent.drain());
-      this.finishDrain(agent);
-    }
+  /** Forgets the frameworks that it has removed, as when many others end. */
+  public forget(): void {
+    this.state = { ...this.state, removed: [] };
+  }
+
+  /** @param link the connection of an agent that registers in this step */
+  private take({ state, effects }: Step, cause: ClusterEvent["kind"], link?: Link): boolean {
+    const hasOtherAgents = state.agents !== this.state.agents || state.recovered !== this.state.recovered;
+    const [before, after] = hasOtherAgents
+      ? [model.knownAgents(this.state), model.knownAgents(state)]
+      : [[], []];
+    if (hasOtherAgents && !this.cluster.store(this, before, after)) return false;
+    this.state = state;
+    if (link) this.links.set(link.agent.id, link);
+    // An agent that was being drained can be gone as soon as it registers.
+    for (const { id } of link ? [link.agent] : before)
+      if (!after.some((agent) => agent.id === id))
+        this.giveUp(id, cause !== "agentLost" && cause !== "agentMissing");
+    for (const effect of effects) this.carryOut(effect);
     return true;
   }
 
-  /**
-   * @param isKnown whether the agent was only disconnected. Mesos then takes its frameworks, but no tasks that it has dropped itself.
-   * @see https://github.com/apache/mesos/blob/1.11.0/src/master/master.cpp `Master::___reregisterSlave`
-   */
-  private recover(known: Known, info: FrameworkInfo, isKnown: boolean): void {
-    const { task } = known;
-    const id = task.framework;
-    if (this.completed.some((one) => one.id === id)) return this.shutDown(id);
-    const framework = this.frameworks.get(id) ?? { id, info };
-    this.frameworks.set(id, framework);
-    if (isKnown && framework.listed === undefined) return;
-    if (framework.listed?.list !== "tasks")
-      framework.listed = { ...known, list: "tasks", changedAt: this.time };
-    if (framework.listed.isSilent) Object.assign(framework.listed, { isSilent: false, changedAt: this.time });
-    // An earlier leader may have removed it, without reaching its agent.
-    if (task.serves) this.cluster.witness.serves(task);
-    if (framework.stream) this.toAgent(task.agent, () => task.agent.updateFramework(id, framework.info));
+  private carryOut(effect: ClusterEffect): void {
+    if (effect.kind === "tell") this.tell(this.streams[effect.process] as Stream, effect.message);
+    else if (effect.kind === "launch") this.launch(effect.framework);
+    else if (effect.kind === "kill") this.toAgent(effect.machine, (agent) => agent.drain());
+    else if (effect.kind === "shutdown")
+      this.toAgent(effect.machine, ({ executors }) => executors.get(effect.framework)?.shutDown());
+    // `tick` gives agents up, as their silence begins before the model knows of it.
+    else if (effect.event.kind !== "agentLost")
+      this.process.after(effect.afterSec, () => this.happen(effect.event));
   }
 
-  private disconnect(framework: Framework, stream: Stream): void {
-    stream.end();
-    framework.stream = undefined;
-    if (!framework.info.failover_timeout) this.remove(framework.id, "disconnection");
+  /** Offers come late, and sometimes lack an agent, as if another framework held it. */
+  private tell(stream: Stream, message: Message): void {
+    if (message.kind !== "offers") return stream.send(message);
+    const { random } = this.world;
+    this.process.after(random.period(0.005, 1), () => {
+      const held = random.chance(0.05)
+        ? this.state.offers.find(({ id }) => id === message.offers[0]?.id)
+        : undefined;
+      if (held) this.happen({ kind: "decline", framework: held.framework, offer: held.id });
+      stream.send({ ...message, offers: message.offers.slice(held ? 1 : 0) });
+    });
   }
 
-  /** Mesos checks this only at an acknowledgement and at a request to drain, not when it removes a framework. */
-  private finishDrain(agent: Agent): void {
-    const isDraining = this.cluster.registry.draining.has(agent) && this.agents.has(agent);
-    if (isDraining && this.listedOn(agent).length === 0) this.markGone(agent);
+  /** Each framework of a `mesos-execute` has at most one task. */
+  private launch(id: string): void {
+    const { tasks, info, process = -1 } = this.framework(id) as model.Framework;
+    const known = tasks[0] as model.Task;
+    const { agent } = this.links.get(known.agent) as Link;
+    const task = new Task(known, agent, this.streams[process]?.client.parent);
+    this.note(`launches ${task}`);
+    this.cluster.tasks.set(id, task);
+    this.cluster.witness.launched(
+      task,
+      this.state.recovered.length > 0 ? this.machine.now() - this.leader.electedAt : 0,
+    );
+    this.toAgent(agent.id, () => agent.launch(task, known, info));
   }
 
-  private markGone(agent: Agent): void {
-    if (!this.cluster.canWrite(this)) return;
-    this.cluster.registry.gone.add(agent);
-    this.toAgent(agent, () => agent.switchOff());
-    this.giveUp(agent, "completed_tasks");
+  private passOn({ framework, uuid }: { framework: string; uuid: string }): void {
+    const agent = this.cluster.tasks.get(framework)?.agent;
+    if (agent && this.isConnected(agent))
+      this.toAgent(agent.id, () => agent.executors.get(framework)?.acknowledge(uuid));
   }
 
-  private giveUp(agent: Agent, list: Listed["list"]): void {
-    if (!this.cluster.canWrite(this)) return;
-    this.note(`gives up ${agent.id}`);
-    for (const { task } of [...agent.executors.values(), ...agent.completed]) task.isUntraceable = true;
-    for (const task of agent.expected) task.isUntraceable = true;
-    for (const listed of this.listedOn(agent)) {
-      listed.task.isUntraceable = true;
-      this.notify(listed.task, this.conclude(listed, "TASK_LOST", "REASON_AGENT_REMOVED"));
-      listed.list = list;
+  /** Sends the description of a subscribed framework to the agent of its task. */
+  private describe(id = ""): void {
+    const framework = this.framework(id);
+    if (framework?.process !== undefined)
+      this.toAgent(this.cluster.tasks.get(id)?.agent.id ?? "", (agent) =>
+        agent.updateFramework(id, framework.info),
+      );
+  }
+
+  private witnessRemoval(
+    { id, tasks: [listed] }: model.Framework,
+    cause: "teardown" | "disconnection",
+  ): void {
+    const task = this.cluster.tasks.get(id);
+    this.note(`removes ${id} after a ${cause}${listed ? `, with ${task?.id.id} in ${listed.state}` : ""}`);
+    if (task === undefined || listed === undefined || !model.isLive(listed)) return;
+    // No agent listens to a deposed master for long.
+    if (this.cluster.elected !== this && task.agent.link?.master !== this) return;
+    const [changedAt, isSilent] = [this.changedAt.get(id) ?? 0, !this.isConnected(task.agent)];
+    this.cluster.witness.removes({ ...listed, task, changedAt, isSilent }, cause);
+  }
+
+  private giveUp(id: string, isGone: boolean): void {
+    this.note(`gives up ${id}`);
+    for (const task of this.cluster.tasks.values()) if (task.agent.id === id) task.isUntraceable = true;
+    if (isGone) {
+      this.cluster.registry.gone.add(id);
+      this.toAgent(id, (agent) => agent.switchOff());
     }
-    this.cluster.registry.admitted.delete(agent);
-    this.agents.delete(agent);
-    this.awaited.delete(agent);
+    this.links.delete(id);
   }
 
-  private listedOn(agent: Agent): Listed[] {
-    const all: Listed[] = [];
-    for (const { listed } of this.frameworks.values())
-      if (listed?.list === "tasks" && listed.task.agent === agent) all.push(listed);
-    return all;
+  private isConnected({ id }: Agent): boolean {
+    return this.state.agents.some((agent) => agent.id === id && model.isConnected(agent));
   }
 
-  private conclude(listed: Listed, state: string, reason: string): StatusV1 {
-    const status = this.statusOf(listed.task, state, reason);
-    if (isLive(listed.state)) Object.assign(listed, { state, statuses: withStatus(listed.statuses, status) });
-    return status;
-  }
-
-  private statusOf({ info, agent }: Task, state: string, reason: string): StatusV1 {
-    const ids = { task_id: info.task_id, agent_id: { value: agent.id } };
-    return { ...ids, state, reason, source: "SOURCE_MASTER", timestamp: this.machine.now() };
-  }
-
-  /** An update of the master itself is never repeated. */
-  private notify(task: Task, status: StatusV1): void {
-    this.frameworks.get(task.framework)?.stream?.send({ type: "UPDATE", update: { status } });
-  }
-
-  private shutDown(framework: string): void {
-    for (const agent of this.agents.keys())
-      if (agent.executors.has(framework) || this.frameworks.get(framework)?.listed?.task.agent === agent)
-        this.toAgent(agent, () => agent.executors.get(framework)?.shutDown());
-  }
-
-  private toAgent(agent: Agent, action: () => void): void {
-    const link = this.agents.get(agent)?.link;
-    link?.down.send(() => agent.link === link && action());
+  private toAgent(id: string, action: (agent: Agent) => void): void {
+    const link = this.links.get(id);
+    link?.down.send(() => link.agent.link === link && action(link.agent));
   }
 
   private note(what: string): void {
-    this.machine.world.note(this.id, what);
+    this.world.note(this.id, what);
   }
 }

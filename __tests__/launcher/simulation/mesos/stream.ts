@@ -1,10 +1,12 @@
-import type { SchedulerEvent } from "../../../../launcher/model/mesos-json";
-import type { SubscriptionListener } from "../../../../launcher/system/ports";
+import type { ClusterEvent, Message } from "../../../../tools/simulation/mesos/cluster-event";
 import type { Process } from "../world/machine";
 import { Channel } from "../world/network";
+import type { Master } from "./master";
 
 /** The connection of a scheduler to a master. If either machine is lost, the other side hears nothing. */
 export class Stream {
+  /** Set by the master: its number in the model. */
+  public number = -1;
   /** Set by the master: called when it notices that the scheduler is gone. */
   public onClosed?: () => void;
   private isOpen = true;
@@ -13,29 +15,32 @@ export class Stream {
 
   constructor(
     public readonly client: Process,
-    private readonly server: Process,
-    private readonly listener: SubscriptionListener,
+    private readonly master: Master,
+    private readonly hear: (message: Message) => void,
+    private readonly hearBeat?: () => void,
   ) {
-    this.up = new Channel(client.machine, server.machine);
-    this.down = new Channel(server.machine, client.machine);
+    this.up = new Channel(client.machine, master.machine);
+    this.down = new Channel(master.machine, client.machine);
     client.atExit.add(this.close);
-    server.atExit.add(this.end);
+    master.process.atExit.add(this.end);
   }
 
   public toMaster(action: () => void): void {
-    this.up.send(() => this.server.run(action));
+    this.up.send(() => this.master.process.run(action));
   }
 
-  /** A machine that has rebooted answers with a reset. */
-  public toScheduler(action: () => void): void {
-    this.down.send(() => {
-      if (this.client.isAlive) this.client.run(() => this.isOpen && action());
-      else this.server.run(() => this.onClosed?.());
-    });
+  /** The master ignores a call once it has closed the connection. */
+  public call(event: ClusterEvent): void {
+    this.toMaster(() => this.onClosed && this.master.happen(event));
   }
 
-  public send(event: SchedulerEvent): void {
-    this.toScheduler(() => this.listener.event(event));
+  public send(message: Message): void {
+    if (message.kind !== "closed") this.toScheduler(() => this.hear(message));
+    if (message.kind === "closed" || message.kind === "error") this.end();
+  }
+
+  public beat(): void {
+    this.toScheduler(() => this.hearBeat?.());
   }
 
   /** The scheduler closes it. */
@@ -45,13 +50,22 @@ export class Stream {
     this.toMaster(() => this.onClosed?.());
   };
 
-  /** The master closes it. */
+  /** The master closes it, or dies. */
   public readonly end = (): void => {
+    const orderly = this.master.isAlive;
     this.onClosed = undefined;
-    this.server.atExit.delete(this.end);
+    this.master.process.atExit.delete(this.end);
     this.toScheduler(() => {
       this.close();
-      this.listener.closed();
+      this.hear({ kind: "closed", orderly });
     });
   };
+
+  /** A machine that has rebooted answers with a reset. */
+  private toScheduler(action: () => void): void {
+    this.down.send(() => {
+      if (this.client.isAlive) this.client.run(() => this.isOpen && action());
+      else this.master.process.run(() => this.onClosed?.());
+    });
+  }
 }

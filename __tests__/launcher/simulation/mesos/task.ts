@@ -1,26 +1,27 @@
-import { type Label, labelOf, type TaskInfo } from "../../../../launcher/model/definition";
+import { labelOf, type TaskInfo } from "../../../../launcher/model/definition";
 import { parseTaskId, type TaskId } from "../../../../launcher/model/ids";
-import type { StatusV1 } from "../../../../launcher/model/mesos-json";
+import type { Amounts } from "../../../../launcher/model/mesos-json";
 import { heldVolumes } from "../../../../launcher/model/volume-use";
+import type * as model from "../../../../tools/simulation/mesos/cluster-state";
+import { amountsJson } from "../../../../tools/simulation/mesos/http/resources-json";
+import { MESSAGES } from "../../../../tools/simulation/mesos/messages";
+import { imageNameOf } from "../../../../tools/simulation/mesos/task-info";
 import type { Process } from "../world/machine";
 import type { Agent } from "./agent";
-import { amountsOf } from "./resources";
-
-export interface FrameworkInfo {
-  readonly name: string;
-  readonly failover_timeout?: number;
-  readonly labels?: { readonly labels: readonly Label[] };
-}
 
 /** One launch of a task, and what has really become of it. Masters and agents each have their own idea of that. */
 export class Task {
   public readonly id: TaskId;
+  public readonly info: TaskInfo;
+  public readonly framework: string;
   /** The tag of its image. It is `good`, `ending`, `missing`, `crashing` or `unhealthy`, and a number. */
   public readonly version: string;
   public readonly volumes: readonly string[];
   public readonly isRun: boolean;
   /** The seconds of processor time that it had used when its agent was last asked, and that time. */
   public used = { seconds: 0, at: 0 };
+  /** Why its container cannot be launched. */
+  public obstacle?: string;
   public hasBegun = false;
   public hasProcesses = false;
   /** Whether it has exited with 0 by itself. */
@@ -36,17 +37,19 @@ export class Task {
 
   /** @param launcher the process that has started its `mesos-execute` */
   constructor(
-    public readonly info: TaskInfo,
-    public readonly framework: string,
+    { info, framework, resources }: model.Task,
     public readonly agent: Agent,
-    public readonly launcher: Process,
+    public readonly launcher?: Process,
   ) {
     const id = parseTaskId(info.task_id.value);
     if (id === undefined) throw new Error(`a task has the id ${info.task_id.value}`);
     this.id = id;
-    this.version = info.container.mesos?.image.docker.name.split(":")[1] ?? "good";
-    this.volumes = heldVolumes(amountsOf([this]));
-    this.isRun = !id.isFill && labelOf(info, "job") !== undefined;
+    this.info = info as TaskInfo;
+    this.framework = framework;
+    this.version = imageNameOf(info)?.split(":")[1] ?? "good";
+    if (this.version.startsWith("missing")) this.obstacle = MESSAGES.notInRegistry;
+    this.volumes = heldVolumes(amountsJson(resources) as Amounts);
+    this.isRun = !id.isFill && info.labels !== undefined && labelOf(this.info, "job") !== undefined;
   }
 
   public toString(): string {
@@ -54,25 +57,13 @@ export class Task {
   }
 }
 
-/** What a master or an agent knows of a task. Its state can be ahead of its statuses. */
-export interface Known {
+/** A task as a master lists it. Its state can be ahead of its statuses. */
+export interface Listed extends Pick<model.Task, "state" | "statuses"> {
   readonly task: Task;
-  state: string;
-  statuses: readonly StatusV1[];
-}
-
-/** A task in a list of a master. */
-export interface Listed extends Known {
-  list: "tasks" | "unreachable_tasks" | "completed_tasks";
   /** When the master last learnt something new of it, by the time of the world. */
-  changedAt: number;
+  readonly changedAt: number;
   /** Whether the master has lost its connection to the agent. */
-  isSilent?: boolean;
-}
-
-/** Mesos keeps only the last of several statuses in a row with the same state. */
-export function withStatus(statuses: readonly StatusV1[], status: StatusV1): StatusV1[] {
-  return [...(statuses.at(-1)?.state === status.state ? statuses.slice(0, -1) : statuses), status];
+  readonly isSilent: boolean;
 }
 
 /** Gets the events by which the launcher is judged. */

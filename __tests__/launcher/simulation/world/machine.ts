@@ -54,6 +54,7 @@ export class Process {
   constructor(
     public readonly machine: Machine,
     public readonly args: readonly string[] = [],
+    public readonly parent?: Process,
   ) {
     machine.processes.add(this);
   }

@@ -57,7 +57,7 @@ export class Provisioners {
     if (verb === "create") this.folders.add(rest.replace(/.*\/| .*/g, ""));
     else if (verb !== undefined) {
       const offered = rest.split(" ").map((word) => [word.split(":")[0], 1]);
-      Object.assign(this.cluster.agents[0]?.resources ?? {}, Object.fromEntries(offered));
+      this.cluster.agents[0]?.addResources(Object.fromEntries(offered));
     }
     if (master === undefined || !line.includes("/bin/install-launcher ")) return;
     master.daemon?.kill();

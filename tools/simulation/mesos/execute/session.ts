@@ -24,21 +24,28 @@ export interface ExecuteChannel extends Pick<Terminal, "print" | "log"> {
   finish(code: number): void;
 }
 
-/** Interval between attempts to subscribe, in milliseconds. */
-const SUBSCRIBE_MS = 1000;
+/** Interval between attempts to subscribe, in seconds. */
+const SUBSCRIBE_SEC = 1;
 
-/** A running mesos-execute, for a rehearsal and for the lab. The caller sends and receives its messages. */
+/** Calls a function later, and returns one that cancels this. */
+function inRealTime(seconds: number, action: () => void): () => void {
+  const timer = setTimeout(action, seconds * 1000);
+  return () => clearTimeout(timer);
+}
+
+/** A running mesos-execute. The caller sends and receives its messages. */
 export class ExecuteSession {
   private state: SchedulerState;
   private master?: string;
   private connected = false;
-  private attempts?: NodeJS.Timeout;
-  private killTimer?: NodeJS.Timeout;
+  private cancelAttempt?: () => void;
+  private cancelKill?: () => void;
 
   constructor(
     private readonly flags: Flags,
     task: TaskInfo,
     private readonly channel: ExecuteChannel,
+    private readonly after = inRealTime,
   ) {
     this.state = { task, launched: false };
   }
@@ -53,8 +60,7 @@ export class ExecuteSession {
     if (ip.startsWith("127.")) channel.log("W", "scheduler.cpp:174", MESSAGES.loopback);
     channel.log("I", "scheduler.cpp:189", MESSAGES.version);
     channel.log("I", "scheduler.cpp:342", MESSAGES.authenticatee);
-    this.attempts = setInterval(() => this.connect(), SUBSCRIBE_MS);
-    this.connect();
+    this.keepConnecting();
   }
 
   /** Turns to another master, or to none, as soon as that is known. */
@@ -87,13 +93,18 @@ export class ExecuteSession {
 
   /** Stops its timers. */
   public close(): void {
-    clearInterval(this.attempts);
-    clearTimeout(this.killTimer);
+    this.cancelAttempt?.();
+    this.cancelKill?.();
   }
 
   private forgetMaster(): void {
     this.connected = false;
     this.master = undefined;
+  }
+
+  private keepConnecting(): void {
+    this.cancelAttempt = this.after(SUBSCRIBE_SEC, () => this.keepConnecting());
+    this.connect();
   }
 
   private connect(): void {
@@ -115,6 +126,6 @@ export class ExecuteSession {
     const { kill_after: seconds } = this.flags;
     if (seconds === undefined) return;
     const kill = () => this.channel.call({ kind: "kill", framework: this.state.framework ?? "" });
-    this.killTimer ??= setTimeout(kill, seconds * 1000);
+    this.cancelKill ??= this.after(seconds, kill);
   }
 }

@@ -1,6 +1,8 @@
 import { type Agent, isLive, type Task } from "../cluster-state";
 import { Answer, ApiRequest, jsonAnswer, NOT_FOUND } from "./answer";
+import { memoized } from "../memoized";
 import type { Resources } from "../resources";
+import { isQueued } from "./executor-json";
 import type { JsonObject } from "./json";
 import { AGENT_PORT, MESOS_RELEASE } from "./mesos-release";
 import { agentMetrics } from "./metrics";
@@ -60,7 +62,7 @@ export function answerAsAgent(request: ApiRequest, agent: AgentView, locate: Loc
     case "/api/v1":
       return jsonCall(request, (call) =>
         (call as { type?: string }).type === "GET_TASKS"
-          ? jsonAnswer(tasksJson(agent.tasks))
+          ? jsonAnswer(agentTasksJson(agent.tasks))
           : { status: 501 },
       );
     case "/metrics/snapshot":
@@ -74,13 +76,22 @@ export function answerAsAgent(request: ApiRequest, agent: AgentView, locate: Loc
   }
 }
 
-/** @see https://github.com/apache/mesos/blob/1.11.0/src/slave/http.cpp `Http::jsonifyGetTasks` */
-function tasksJson({ current, completed }: AgentTasks = { current: [], completed: [] }): JsonObject {
-  const json = (tasks: readonly Task[]) => tasks.map((task) => taskV1Json(task, "*"));
+const agentTaskJson = memoized((task: Task) => taskV1Json(task, "*"));
+
+/**
+ * An agent's answer to `GET_TASKS`.
+ *
+ * @see https://github.com/apache/mesos/blob/1.11.0/src/slave/http.cpp `Http::jsonifyGetTasks`
+ */
+export function agentTasksJson(
+  { current, completed }: AgentTasks = { current: [], completed: [] },
+): JsonObject {
+  const json = (tasks: readonly Task[]) => tasks.map(agentTaskJson);
   return {
     type: "GET_TASKS",
     get_tasks: {
-      launched_tasks: json(current.filter(isLive)),
+      queued_tasks: json(current.filter(isQueued)),
+      launched_tasks: json(current.filter((task) => isLive(task) && !isQueued(task))),
       terminated_tasks: json(current.filter((task) => !isLive(task))),
       completed_tasks: json(completed),
     },

@@ -16,7 +16,17 @@ export function agentFrameworksJson({ frameworks }: ClusterState, agent: string)
 
 /** The executor of a task, as an agent shows it. */
 export function executorJson(task: Task, role: string): JsonObject {
-  const json = taskJson(task, role);
-  const [tasks, ended] = isLive(task) ? [[json], []] : [[], [json]];
-  return { id: task.info.task_id.value, tasks, queued_tasks: [], completed_tasks: ended };
+  const list = isQueued(task) ? "queued_tasks" : isLive(task) ? "tasks" : "completed_tasks";
+  return {
+    id: task.info.task_id.value,
+    tasks: [],
+    queued_tasks: [],
+    completed_tasks: [],
+    [list]: [taskJson(task, role)],
+  };
+}
+
+/** Whether a task waits for its executor, as it does while its image is pulled. */
+export function isQueued({ state }: Task): boolean {
+  return state === "TASK_STAGING";
 }

@@ -10,6 +10,7 @@ import {
   Task,
   usedOf,
 } from "../cluster-state";
+import { memoized } from "../memoized";
 import type { JsonObject } from "./json";
 import { AGENT_PORT, EXECUTE_NAME, MESOS_RELEASE } from "./mesos-release";
 import { resourceListJson } from "./resources-json";
@@ -37,15 +38,18 @@ export const OPERATOR_ANSWERS: Readonly<Record<string, (state: ClusterState) => 
 };
 
 function tasks({ frameworks, removed }: ClusterState): JsonObject {
-  const all = [...frameworks, ...removed];
-  const of = (kind: (framework: Framework) => readonly Task[]) =>
-    all.flatMap((item) => kind(item).map((task) => taskV1Json(task, item.info.role)));
+  const all = [...frameworks, ...removed].map(taskLists);
   return {
-    tasks: of((item) => item.tasks),
-    unreachable_tasks: of((item) => item.unreachable),
-    completed_tasks: of((item) => item.completed),
+    tasks: all.flatMap((lists) => lists.tasks),
+    unreachable_tasks: all.flatMap((lists) => lists.unreachable),
+    completed_tasks: all.flatMap((lists) => lists.completed),
   };
 }
+
+const taskLists = memoized((item: Framework) => {
+  const json = (list: readonly Task[]) => list.map((task) => taskV1Json(task, item.info.role));
+  return { tasks: json(item.tasks), unreachable: json(item.unreachable), completed: json(item.completed) };
+});
 
 function agentInfo({ id, address, total }: Agent): JsonObject {
   const resources = resourceListJson(total, { role: "*" });

@@ -5,13 +5,14 @@ import type { ClusterState, FrameworkInfo } from "../cluster-state";
 import { MESSAGES } from "../messages";
 import type { RunningCluster } from "../running-cluster";
 import { type Answer, STREAM_HEADER, type Subscription, textAnswer } from "./answer";
+import type { JsonObject } from "./json";
 import { statusV1 } from "./task-json";
 
 /** Path at which frameworks subscribe and send their calls. */
 export const SCHEDULER_PATH = "/api/v1/scheduler";
 
 /** Interval of the heartbeats to a subscribed framework, in seconds. */
-const HEARTBEAT_SEC = 15;
+export const HEARTBEAT_SEC = 15;
 
 interface Value {
   readonly value: string;
@@ -55,17 +56,20 @@ const HEARTBEAT = record({ type: "HEARTBEAT" });
 export const RECORD_IO: StreamFormat = {
   heartbeat: HEARTBEAT,
   endsWithError: true,
-  encode(message: Message): string {
-    if (message.kind === "error") return record({ type: "ERROR", error: { message: message.text } });
-    if (message.kind === "update") return record({ type: "UPDATE", update: { status: statusV1(message) } });
-    if (message.kind !== "subscribed") return HEARTBEAT;
-    const subscribed = {
-      framework_id: { value: message.framework },
-      heartbeat_interval_seconds: HEARTBEAT_SEC,
-    };
-    return record({ type: "SUBSCRIBED", subscribed }) + HEARTBEAT;
-  },
+  encode: (message) => record(schedulerEvent(message)) + (message.kind === "subscribed" ? HEARTBEAT : ""),
 };
+
+/** A message of the leader as an event of the scheduler API. */
+export function schedulerEvent(message: Message): JsonObject {
+  if (message.kind === "error") return { type: "ERROR", error: { message: message.text } };
+  if (message.kind === "update") return { type: "UPDATE", update: { status: statusV1(message) } };
+  if (message.kind !== "subscribed") return { type: "HEARTBEAT" };
+  const subscribed = {
+    framework_id: { value: message.framework },
+    heartbeat_interval_seconds: HEARTBEAT_SEC,
+  };
+  return { type: "SUBSCRIBED", subscribed };
+}
 
 /** Whether a request is a call as a real scheduler sends it. */
 export function isSchedulerCall(body: unknown): boolean {

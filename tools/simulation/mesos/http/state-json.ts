@@ -6,12 +6,14 @@ import {
   isDeactivated,
   isLive,
   Leader,
+  Offer,
   offeredOf,
   RecoveredAgent,
   sum,
   Task,
   usedOf,
 } from "../cluster-state";
+import { memoized } from "../memoized";
 import { plus } from "../resources";
 import type { JsonObject } from "./json";
 import { AGENT_PORT, EXECUTE_NAME, MASTER_PORT, MESOS_RELEASE } from "./mesos-release";
@@ -51,10 +53,13 @@ export function stateJson(state: ClusterState, leader: Leader, name: string | un
 
 /** `/frameworks`. */
 export function frameworksJson(state: ClusterState): JsonObject {
-  const render = (framework: Framework) => frameworkJson(state, framework);
+  const render = (framework: Framework) => {
+    const own = state.offers.filter((offer) => offer.framework === framework.id);
+    return own.length === 0 ? withoutOffersJson(framework) : frameworkJson(framework, own);
+  };
   return {
     frameworks: state.frameworks.map(render),
-    completed_frameworks: state.removed.map(render),
+    completed_frameworks: state.removed.map(withoutOffersJson),
     unregistered_frameworks: [],
   };
 }
@@ -133,11 +138,12 @@ function recoveredJson({ agent }: RecoveredAgent): JsonObject {
   return { id, hostname: address, port: AGENT_PORT, attributes: attributes ?? {} };
 }
 
-function frameworkJson({ offers }: ClusterState, framework: Framework): JsonObject {
+const withoutOffersJson = memoized((framework: Framework) => frameworkJson(framework, []));
+
+function frameworkJson(framework: Framework, own: readonly Offer[]): JsonObject {
   const { id, info } = framework;
   const render = (task: Task) => taskJson(task, info.role);
   const used = sum(framework.tasks.filter(isLive));
-  const own = offers.filter((offer) => offer.framework === id);
   return {
     id,
     name: info.name ?? EXECUTE_NAME,

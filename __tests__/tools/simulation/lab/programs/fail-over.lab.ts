@@ -1,5 +1,8 @@
-import { comparable } from "../../mesos/conformance/observation";
-import { recording } from "../../mesos/conformance/recording";
+import {
+  AGENT_OF_THREE,
+  expectRecordedOrphan,
+  expectRecordedSurvivor,
+} from "../../mesos/conformance/replays";
 import {
   agentFlags,
   commandLine,
@@ -14,19 +17,8 @@ import { programsFolder } from "./machines/prepare";
 import { TestLab } from "./machines/test-lab";
 import { comesTrue, type TestMachine, type TestProgram } from "./machines/test-machine";
 
-/** Resources of an agent in the recordings with a new leader. */
-const AGENT = "disk:1000;mem:2048;cpus:2;ports:[31000-32000]";
-
-/** Names in the recordings and in this test, each with a common one for comparing. */
-const NAMES = {
-  orphan: "ORPHAN",
-  keep: "KEEP",
-  ha: "CLUSTER",
-  test: "CLUSTER",
-  5052: "5050",
-  5061: "5051",
-  5062: "5051",
-};
+/** Names in this test, and their words in a comparison with the recordings. */
+const NAMES = { orphan: "ORPHAN", keep: "KEEP", test: "CLUSTER" };
 
 describe("three masters and an agent", () => {
   let lab: TestLab;
@@ -39,7 +31,7 @@ describe("three masters and an agent", () => {
   const startMaster = (machine: TestMachine) =>
     programs.set(machine, machine.start("mesos-master", commandLine(masterFlags(machine, 2))));
   const startAgent = () => {
-    const flags = { ...agentFlags(agent, masters), resources: AGENT, attributes: undefined };
+    const flags = { ...agentFlags(agent, masters), resources: AGENT_OF_THREE, attributes: undefined };
     agentProgram = agent.start("mesos-agent", commandLine(flags));
   };
   /** Runs a task on loopback, as it was recorded. */
@@ -134,9 +126,7 @@ describe("three masters and an agent", () => {
     expect(after.leader_info.hostname).not.toBe(leader.address);
     expect(after.frameworks).toMatchObject([{ ...isKept, id: before.frameworks[0]?.id }]);
     await launch.says(/(Subscribed with ID [^]*){2}\n$/);
-    expect(comparable({ outputs: [launch.output], names: NAMES })).toEqual(
-      comparable(recording("16-master-failover-launcher-survived", { ...NAMES, 5051: "5050" })),
-    );
+    expectRecordedSurvivor(launch.output, "keep");
     startMaster(leader);
   });
 
@@ -182,16 +172,11 @@ describe("three masters and an agent", () => {
         frameworks.some(({ connected }) => connected),
     );
 
-    const recorded = recording("15-leader-and-launcher-died", NAMES);
     // there, nobody had to log in
     const state = JSON.parse(
       JSON.stringify(after, (key, value: unknown) => (key === "principal" ? undefined : value)),
     ) as unknown;
-    const idsOf = (seenState: unknown) =>
-      (seenState as typeof after).frameworks.map((framework) => framework.id);
-    expect(comparable({ outputs: [], state, frameworks: idsOf(state), names: NAMES })).toEqual(
-      comparable({ ...recorded, frameworks: idsOf(recorded.state) }),
-    );
+    expectRecordedOrphan({ state, frameworks: after.frameworks.map((one) => one.id), names: NAMES });
     const tearDownAt = (address: string) =>
       agent.shell(
         `curl --silent --user launcher:${SECRETS.launcher} --data frameworkId=${id} --write-out '%{http_code}' ` +

@@ -113,16 +113,11 @@ export async function playLostAgent(
     await execution.prints(IS_SUBSCRIBED, 2);
     await timeOver(stand, execution);
   }
-  return observe(execution, task);
+  return { exit: await execution.exit(), outputs: [execution.output], names: { [task]: "TASK" } };
 }
 
 /** Flags of a task that goes on. */
 export const LASTING = ["--command=exec sleep 300", "--resources=cpus:0.1;mem:32"];
-
-/** Output and exit code of a mesos-execute. */
-export async function observe(execution: Execution, task: string): Promise<Observation> {
-  return { exit: await execution.exit(), outputs: [execution.output], names: { [task]: "TASK" } };
-}
 
 /** Ends it as `timeout` does when the time is over. */
 export async function timeOver(_: Stand, execution: Execution): Promise<undefined> {

@@ -46,7 +46,7 @@ export abstract class Execution {
   /** Waits until it has printed this so often. */
   public async prints(text: RegExp, times = 1): Promise<void> {
     const isThere = () => this.output.split(text).length > times;
-    if (await eventually(isThere, 60_000)) return;
+    if (await this.comesTrue(isThere)) return;
     throw new Error(`mesos-execute must print ${text} ${times} times, got ${this.output}`);
   }
 
@@ -55,6 +55,10 @@ export abstract class Execution {
 
   /** Its exit code, as a shell reports it, once everything it printed is here. */
   public abstract exit(): Promise<number>;
+
+  protected comesTrue(condition: () => boolean): Promise<boolean> {
+    return eventually(condition, 60_000);
+  }
 }
 
 /** The JSON that the leader answers. */

@@ -1,24 +1,16 @@
 import fc from "fast-check";
 import { expectEventually, processesWith } from "../support";
-import { comparable } from "../../mesos/conformance/observation";
-import { recording } from "../../mesos/conformance/recording";
 import {
-  LASTING,
-  LOST_AGENTS,
-  observe,
-  play,
-  playLostAgent,
-  recordingOf,
-  SITUATIONS,
-  timeOver,
-} from "../../mesos/conformance/situation";
+  AGENT,
+  AGENT_OF_THREE,
+  expectRecordedOrphan,
+  expectRecordedSurvivor,
+  itReplaysRecordings,
+} from "../../mesos/conformance/replays";
+import { LASTING, timeOver } from "../../mesos/conformance/situation";
 import { IS_RUNNING, IS_SUBSCRIBED, jsonOf } from "../../mesos/conformance/stand";
 import { ClusterOptions, StandInCluster, StandInMachines } from "./conformance/stand-in-cluster";
 import { runAsides, World, WORLDS } from "./conformance/world";
-
-/** What the agents had where it was recorded. */
-const AGENT = "disk:20000;mem:4096;cpus:2;ports:[31000-32000]";
-const AGENT_OF_THREE = "disk:1000;mem:2048;cpus:2;ports:[31000-32000]";
 
 /** What is chosen depends on it. */
 const SEED = 20_261_123;
@@ -42,32 +34,19 @@ describe("what a real Mesos did, the stand-in does", () => {
   const inManyWorlds = (check: (world: World) => Promise<void>) =>
     fc.assert(fc.asyncProperty(WORLDS, check), { seed: SEED, numRuns: RUNS, endOnFailure: true });
 
-  it.each(SITUATIONS)("$folder", async (situation) => {
-    await inManyWorlds(async (world) => {
-      const recorded = recordingOf(situation);
-      // two copies were on one agent
-      const stand = form(world, situation.copies === undefined ? {} : { agents: 1 });
-
-      const played = await play(situation, recorded, stand, {
+  itReplaysRecordings((replay, { hasOneAgent, losesAgents }) =>
+    inManyWorlds((world) => {
+      const stand = form(world, {
+        ...(hasOneAgent && { agents: 1 }),
+        ...(losesAgents && { masters: [world.masters[0]], agentTimeoutSec: 0.01 }),
+      });
+      return replay(stand, {
         ...world,
         before: () => runAsides(stand, world.before, world),
         after: () => runAsides(stand, world.after, world),
       });
-
-      expect(comparable(played)).toEqual(comparable(recorded));
-    });
-  });
-
-  it.each(LOST_AGENTS)("$folder", async (situation) => {
-    await inManyWorlds(async (world) => {
-      const stand = form(world, { masters: [world.masters[0]], agentTimeoutSec: 0.01 });
-
-      const played = await playLostAgent(situation, stand, world.task);
-
-      const recorded = recording(situation.folder, { [situation.task]: "TASK" });
-      expect(comparable(played)).toEqual(comparable(recorded));
-    });
-  });
+    }),
+  );
 
   it("15-leader-and-launcher-died, and the orphan ends by a teardown on the new leader", async () => {
     await inManyWorlds(async (world) => {
@@ -81,8 +60,7 @@ describe("what a real Mesos did, the stand-in does", () => {
       kill.abort();
       await stand.until(({ frameworks }) => frameworks.some(({ id, active }) => id === keep && active));
 
-      const played = {
-        outputs: [],
+      expectRecordedOrphan({
         state: await jsonOf(stand, "/state"),
         frameworks: [orphan, keep],
         names: {
@@ -90,21 +68,7 @@ describe("what a real Mesos did, the stand-in does", () => {
           [`${world.task}-keep`]: "KEEP",
           [world.cluster]: "CLUSTER",
         },
-      };
-
-      const names = {
-        orphan: "ORPHAN",
-        keep: "KEEP",
-        ha: "CLUSTER",
-        5052: "5050",
-        5061: "5051",
-        5062: "5051",
-      };
-      const recorded = recording("15-leader-and-launcher-died", names);
-      const { frameworks } = recorded.state as { frameworks: { id: string }[] };
-      expect(comparable(played)).toEqual(
-        comparable({ ...recorded, frameworks: frameworks.map(({ id }) => id) }),
-      );
+      });
 
       const tearDownAt = (master: string) =>
         stand.ask(
@@ -133,11 +97,9 @@ describe("what a real Mesos did, the stand-in does", () => {
       await execution.prints(IS_SUBSCRIBED, 2);
 
       await timeOver(stand, execution);
-      const played = await observe(execution, world.task);
+      await execution.exit();
 
-      const names = { keep: "TASK", 5051: "5050", 5052: "5050" };
-      const recorded = recording("16-master-failover-launcher-survived", names);
-      expect(comparable({ ...played, exit: undefined })).toEqual(comparable(recorded));
+      expectRecordedSurvivor(execution.output, world.task);
       expect(execution.output).toContain(`New master detected at master@${next}:5050`);
     });
   });

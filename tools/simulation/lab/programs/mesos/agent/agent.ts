@@ -2,6 +2,7 @@ import * as path from "node:path";
 import { isRunning, signalProcess } from "../../../../aws/account/process-family";
 import { isTerminal, Status, type Task } from "../../../../mesos/cluster-state";
 import type { AgentView } from "../../../../mesos/http/agent-api";
+import { REMEMBERED } from "../../../../mesos/framework";
 import { executorJson } from "../../../../mesos/http/executor-json";
 import type { JsonObject } from "../../../../mesos/http/json";
 import { MESSAGES } from "../../../../mesos/messages";
@@ -26,9 +27,6 @@ import { processUsage } from "../../../../aws/account/process-usage";
 
 /** Interval at which it checks that its executors still run, in milliseconds. */
 const WATCH_MS = 1000;
-
-/** How many tasks that have ended it remembers: `MAX_COMPLETED_FRAMEWORKS` of Mesos. */
-const REMEMBERED = 50;
 
 /** Interval at which it checks whether its last tasks have ended, in milliseconds. */
 const LEAVING_MS = 200;

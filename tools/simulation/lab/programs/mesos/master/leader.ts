@@ -1,6 +1,5 @@
 import type { ClusterEvent } from "../../../../mesos/cluster-event";
 import { isTerminal } from "../../../../mesos/cluster-state";
-import { finishDraining } from "../../../../mesos/membership";
 import { parseResources } from "../../../../mesos/resources";
 import {
   type AgentOrder,
@@ -9,10 +8,9 @@ import {
   REREGISTER_TIMEOUT_SEC,
   RunningCluster,
 } from "../../../../mesos/running-cluster";
-import { unknownToAgent } from "../../../../mesos/task-status";
 import { AgentUpdate, Registration, ToAgent } from "../messages";
 import { log, now } from "../program";
-import { machineOf, missingTasks, reregister } from "./registration";
+import { machineOf, reregister } from "./registration";
 import { awaitedAgent, RegisteredAgent, registeredAgents } from "./registry";
 
 /** How often agents are pinged, in milliseconds. */
@@ -162,11 +160,7 @@ export class Leader extends RunningCluster {
   }
 
   private readmit(registration: Registration, id: string): string {
-    const lost = missingTasks(this.state, registration, id);
-    this.step(finishDraining(reregister(this.state, registration, id, now()), now()));
-    for (const { framework, info } of lost) {
-      this.update({ agent: id, framework, task: info.task_id.value, update: unknownToAgent() });
-    }
+    this.step(reregister(this.state, registration, id, now()));
     this.happen({ kind: "allocate" });
     return id;
   }

@@ -1,12 +1,5 @@
-import {
-  type Agent,
-  type ClusterState,
-  type Framework,
-  isTerminal,
-  knownAgents,
-  type Task,
-} from "../../../../mesos/cluster-state";
-import { takeOver } from "../../../../mesos/fail-over";
+import { type Agent, type ClusterState, isTerminal } from "../../../../mesos/cluster-state";
+import { register, type Report } from "../../../../mesos/registration";
 import { parseResources, resourcesOf } from "../../../../mesos/resources";
 import type { Step } from "../../../../mesos/step";
 import type { Registration, ReportedTask } from "../messages";
@@ -18,30 +11,24 @@ export function machineOf({ address, port }: Pick<Registration, "address" | "por
 
 /** Registers an agent again under its former id. The leader takes over the tasks that the agent reports. A pure function. */
 export function reregister(state: ClusterState, registration: Registration, id: string, at: number): Step {
-  const machine = machineOf(registration);
-  const known = knownAgents(state).find((agent) => agent.id === id);
-  const recovered = state.recovered.filter((awaited) => awaited.agent.id !== id);
   const agent: Agent = {
     id,
-    machine,
+    machine: machineOf(registration),
     address: registration.hostname,
     total: parseResources(registration.resources),
     attributes: registration.attributes,
-    registeredAt: known?.registeredAt ?? at,
+    registeredAt: at,
     reregisteredAt: at,
-    deactivated: known?.deactivated,
-    draining: known?.draining,
   };
-  const others = state.agents.filter((other) => other.id !== id && other.machine !== machine);
-  const frameworks = registration.tasks.map((reported) => frameworkOf(reported, agent));
-  return takeOver({ ...state, recovered, agents: [...others, agent] }, frameworks, agent);
+  const reports = registration.tasks.map((reported) => reportOf(reported, agent));
+  return register(state, agent, reports);
 }
 
-/** A framework as far as an agent knows it from one of its tasks. */
-function frameworkOf({ framework: id, info, task, ...reported }: ReportedTask, agent: Agent): Framework {
+/** The model repeats the last update of an ended task in the agent's place. */
+function reportOf({ framework: id, info, task, ...reported }: ReportedTask, agent: Agent): Report {
   const { state, statuses } = reported;
   const latest = { state, statuses, reported: statuses.at(-1) };
-  const own: Task = {
+  const own = {
     ...reported,
     info: task,
     framework: id,
@@ -51,29 +38,5 @@ function frameworkOf({ framework: id, info, task, ...reported }: ReportedTask, a
     reported: latest.reported,
     stream: isTerminal(state) ? { waiting: statuses.slice(-1), sends: 0, latest } : undefined,
   };
-  return {
-    id,
-    info,
-    active: false,
-    recovered: true,
-    suppressed: false,
-    refused: {},
-    registeredAt: 0,
-    unregisteredAt: 0,
-    tasks: [own],
-    unreachable: [],
-    completed: [],
-  };
-}
-
-/** Tasks that the leader expects on an agent, but that the agent does not have. */
-export function missingTasks(state: ClusterState, { tasks }: Registration, agent: string): readonly Task[] {
-  const isThere = (task: Task) =>
-    tasks.some(
-      ({ framework, task: info }) =>
-        framework === task.framework && info.task_id.value === task.info.task_id.value,
-    );
-  return state.frameworks.flatMap((framework) =>
-    framework.tasks.filter((task) => task.agent === agent && !isThere(task)),
-  );
+  return { info, task: own };
 }

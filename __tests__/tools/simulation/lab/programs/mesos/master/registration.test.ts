@@ -1,13 +1,11 @@
-import {
-  missingTasks,
-  reregister,
-} from "../../../../../../../tools/simulation/lab/programs/mesos/master/registration";
+import { reregister } from "../../../../../../../tools/simulation/lab/programs/mesos/master/registration";
 import { awaitedAgent } from "../../../../../../../tools/simulation/lab/programs/mesos/master/registry";
 import type {
   Registration,
   ReportedTask,
 } from "../../../../../../../tools/simulation/lab/programs/mesos/messages";
 import { ClusterState, emptyCluster } from "../../../../../../../tools/simulation/mesos/cluster-state";
+import { teardown } from "../../../../../../../tools/simulation/mesos/framework";
 import { NOTHING } from "../../../../../../../tools/simulation/mesos/resources";
 
 const INFO = { user: "root", role: "*", checkpoint: true, partitionAware: false };
@@ -81,7 +79,11 @@ describe("an agent that registers again", () => {
     const known = register(emptyCluster(1), [reported("F1", "a")]).state;
     const [framework] = known.frameworks;
     if (framework === undefined) throw new Error("the framework is there");
-    const lost = { ...known, frameworks: [{ ...framework, tasks: [], unreachable: framework.tasks }] };
+    const lost = {
+      ...known,
+      agents: [],
+      frameworks: [{ ...framework, tasks: [], unreachable: framework.tasks }],
+    };
     expect(register(lost, [reported("F1", "a")]).state.frameworks).toMatchObject([
       { tasks: [{ agent: "S0" }], unreachable: [] },
     ]);
@@ -97,7 +99,18 @@ describe("an agent that registers again", () => {
 
   it("has lost the tasks it does not name", () => {
     const known = register(emptyCluster(1), [reported("F1", "a"), reported("F2", "b")]).state;
-    const missing = missingTasks(known, registration([reported("F2", "b")]), "S0");
-    expect(missing.map(({ info }) => info.name)).toEqual(["a"]);
+    expect(register(known, [reported("F2", "b")]).state.frameworks).toMatchObject([
+      { tasks: [{ state: "TASK_LOST" }] },
+      { tasks: [{ state: "TASK_RUNNING" }] },
+    ]);
+  });
+
+  it("brings back a forgotten framework without its task, which a teardown still ends", () => {
+    const known = register(emptyCluster(1), []).state;
+    const { state } = register(known, [reported("F1", "a")]);
+    expect(state.frameworks).toMatchObject([{ id: "F1", tasks: [] }]);
+    expect(teardown(state, { kind: "teardown", framework: "F1", at: 8 }).effects).toEqual([
+      { kind: "shutdown", machine: "10.0.1.4:5051", framework: "F1" },
+    ]);
   });
 });
