@@ -34,8 +34,8 @@ export function custodyOf(
   if (framework.hasLiveTask) return isToBeTaken(framework, facts, periods) ? "take" : undefined;
   const { isOwn, leads, waitedSec } = facts;
   // If Mesos has forgotten a teardown that an agent has missed, it takes the framework back without the task, which still runs.
-  const isLeftBehind =
-    framework.service === undefined && framework.hasOurLogin && facts.aloneSec >= periods.UNLISTED_SEC;
+  // An agent can also bring back the ended task of a removed service, which no launcher has ever taken over.
+  const isLeftBehind = !isOwn && framework.hasOurLogin && facts.aloneSec >= periods.UNLISTED_SEC;
   if (isLeftBehind && leads && facts.isSettled) return "end";
   // Without any task, it belongs to a mesos-execute that looks for an offer, or the agent of its task has not come back yet.
   if (framework.service === undefined && !(framework.isTakenOver && facts.isSettled)) return undefined;

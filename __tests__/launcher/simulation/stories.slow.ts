@@ -1,4 +1,5 @@
 /** Single sequences of faults, on the model of Mesos that the seeds use. */
+import type { Agent } from "./mesos/agent";
 import { Story } from "./story";
 import { type ServiceSpec, SHARED } from "./workload";
 
@@ -93,4 +94,24 @@ it("a run that is lost on the way to its agent does not use up the job's only tr
     await world.sleep(120);
 
     expect(judge.tasks.map(({ hasBegun }) => hasBegun)).toEqual([false, true]);
+  }));
+
+it("tears down the framework of a removed service whose task has ended before any launcher took it over", () =>
+  Story.play(async ({ operator, world, cluster, judge }) => {
+    const installed = operator.install({ ...WEB, version: "missing-0" });
+    const busy = () => cluster.agents.find(({ executors }) => executors.size > 0);
+    while (busy() === undefined) await world.sleep(0.001);
+    const agent = busy() as Agent;
+    agent.restart(1e9);
+    await installed;
+    await operator.remove(WEB.name);
+    cluster.elected?.process.kill();
+    await world.sleep(60);
+    agent.downUntil = 0;
+    while (!cluster.isWhole) await world.sleep(0.001);
+    expect(cluster.elected?.state.frameworks).toMatchObject([{ tasks: [{ state: "TASK_FAILED" }] }]);
+    expect(cluster.elected?.state.frameworks[0]?.info.failoverSec).toBeUndefined();
+    await world.sleep(60);
+
+    expect(judge.lacks(cluster)).toBeUndefined();
   }));
