@@ -102,6 +102,14 @@ it("a deploy of one service uploads only its own links, and the next one the res
   expect([...amendmentsOf(next).keys()]).toContain("demo/other");
 });
 
+it("a deploy of one service writes the output by which commands find the cluster", async () => {
+  const { template } = await deployWeb(undefined, SHOP);
+
+  expect(Object.values(template.output ?? {})).toMatchObject([
+    { depends_on: [expect.stringContaining("Launcher_Master1")] },
+  ]);
+});
+
 it("a new master cannot get only one service", async () => {
   await expect(deployWeb(SHOP, shop({ master: "i-2" }))).rejects.toThrow("a new master needs all services");
 });

@@ -5,6 +5,7 @@ import { StackRunner } from "../../../tools/terraform/stack-runner";
 
 const stack = (version: string, depends_on: string[]) => ({
   terraform: { backend: { local: { path: "../../../app.tfstate" } } },
+  output: { constant: { value: version, depends_on: ["terraform_data.web"] } },
   resource: {
     terraform_data: {
       db: { triggers_replace: version },
@@ -35,6 +36,7 @@ it("the plan of a changed copy is applied in the stack's own folder, and leaves 
 
   const runner = declare("2");
   const { plan = {} } = await runner.planVariant(stack("2", []), { targets: ["terraform_data.web"] }, signal);
+  expect(plan.output_changes).toMatchObject({ constant: { before: "1", after: "2" } });
   await runner.apply(plan, { signal });
 
   const rest = await runner.withPlan({}, (next) => next.plan?.resource_changes ?? []);

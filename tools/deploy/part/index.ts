@@ -1,6 +1,7 @@
 /** Plans a deploy of some services, which leaves the other changes of their stack pending. */
 import { TOOLS_COMMAND } from "../../terminal/command-name";
 import { plural } from "../../terminal/plural";
+import type { Plan } from "../../terraform/plan";
 import type { PlannedStack, StackRunner } from "../../terraform/stack-runner";
 import { askMasters, type DeployPlan, summarize, type Summary } from "../summary";
 import { type Change, changesOf } from "../summary/changes";
@@ -60,10 +61,19 @@ export async function planPart(
   const staysOpen = names.length > 0 && access.some(({ detail }) => detail.includes("removes"));
   return {
     ...part,
+    plan: part.plan && withAllOutputs(part.plan, planned.plan),
     access,
     pending,
     notes: staysOpen ? ["removed links stay open until you deploy the whole stack"] : [],
   };
+}
+
+/** A plan with targets lacks the outputs that it does not write. The summary finds the machines in those. */
+function withAllOutputs(part: Plan, whole: Plan = {}): Plan {
+  const kept = Object.entries(whole.output_changes ?? {}).map(
+    ([name, { before }]) => [name, { actions: ["no-op"], before, after: before }] as const,
+  );
+  return { ...part, output_changes: { ...Object.fromEntries(kept), ...part.output_changes } };
 }
 
 /** The change among the targets that concerns all services. */

@@ -99,6 +99,13 @@ export function stackPart(
     dependencies,
     left.map(({ address }) => blockOf(address)),
   );
+  // Terraform leaves out an output that reads no target, such as the addresses of hosts of your own. Commands need ours.
+  const launchers = changes
+    .filter((one) => uploadsAmendments(one) && needed.has(one.address))
+    .map(({ address }) => address);
+  for (const [name, output] of Object.entries<Block>(template.output ?? {}))
+    if (name.startsWith("mesos_"))
+      Object.assign(output, { depends_on: [...listOf(output.depends_on), ...launchers] });
   // With the unchanged resources, because Terraform only writes an output if all that it reads is a target.
   return { template, needed, targets: [...blocks.keys()].filter((address) => !held.has(address)) };
 }

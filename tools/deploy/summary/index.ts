@@ -71,7 +71,12 @@ export function summarize(
       return { address, type, name: deposed === undefined ? name : `${name} (old object)`, action };
     }),
     outputsChange: Object.values(plan.output_changes ?? {}).some(({ actions }) => actions[0] !== "no-op"),
-    warnings: [...[...majorityWarnings(machines), ...warnings], ...movedMountWarnings(tasks)],
+    // The files of services whose changes are pending are meant to be out of date.
+    warnings: [
+      ...majorityWarnings(machines),
+      ...(pending?.length ? [] : warnings),
+      ...movedMountWarnings(tasks),
+    ],
     notes: [...answers]
       .flatMap(([cluster, answer]) => (answer === undefined ? unanswered(cluster) : []))
       .concat(notes, known),
