@@ -1,6 +1,7 @@
 import { atMost, type Findings, type Verdict } from "./goal";
 import type { LaunchRun } from "./launch-run";
 import { markdownTable } from "../results/markdown-table";
+import { ratio } from "./ratio";
 
 /** All measurements of launches. */
 export interface LaunchResults {
@@ -28,21 +29,16 @@ export function launchTables({ runs, ours, slow, chain }: LaunchResults): Pick<F
   const [our, slowly] = [runOf(runs, ours), runOf(runs, slow)];
   const ways = [...runs].map(([name, { figures }]) => [
     name,
-    seconds(figures.firstDeploy),
-    `${(figures.firstDeploy / our.figures.firstDeploy).toFixed(1)} ×`,
-    seconds(figures.servicesPart),
-    seconds(figures.secondDeploy),
-    seconds(figures.destroy),
+    ...[figures.firstDeploy, figures.servicesPart, figures.secondDeploy, figures.destroy].map((took) =>
+      ratio(took, our.figures.firstDeploy),
+    ),
   ]);
   const services = Object.entries(our.services).map(([name, took]) => [
     name,
     seconds(took),
     seconds(slowly.services[name] ?? NaN),
   ]);
-  const text = markdownTable(
-    ["way", "first deploy", "ratio to ours", "its services' part", "second deploy", "destroy"],
-    ways,
-  );
+  const text = markdownTable(["way", "first deploy", "services alone", "second deploy", "destroy"], ways);
   const details = [
     connections(our),
     unchanged(our),

@@ -2,6 +2,7 @@ import type { Medians } from "./comparison";
 import { atLeast, atMost, type Findings, type Verdict } from "./goal";
 import { markdownTable } from "../results/markdown-table";
 import type { Measurement } from "./measurement";
+import { ratio } from "./ratio";
 
 /** Cost of a synth by the number of agents or tasks, in ascending order. */
 export type Curve = ReadonlyMap<number, Measurement>;
@@ -24,15 +25,14 @@ export function synthTables({
   const ours = ways.get(ourWay) as Measurement;
   const rows = [...ways].map(([name, { seconds, peakMiB }]) => [
     name,
-    `${seconds.toFixed(2)} s`,
     `${(seconds / ours.seconds).toFixed(1)} ×`,
     `${peakMiB.toFixed(0)} MiB`,
     `${(peakMiB / ours.peakMiB).toFixed(1)} ×`,
   ]);
-  const [ofAgents, ofTasks] = [agents, tasks].map((curve) => at(curve, 1000).seconds.toFixed(2));
+  const [ofAgents, ofTasks] = [agents, tasks].map((curve) => ratio(at(curve, 1000).seconds, ours.seconds));
   const text = [
-    markdownTable(["way", "time", "time, ratio to ours", "peak memory", "memory, ratio to ours"], rows),
-    `1000 agents take ${ofAgents} s, and 1000 \`MesosTask\`s ${ofTasks} s.`,
+    markdownTable(["way", "time, ratio to ours", "peak memory", "memory, ratio to ours"], rows),
+    `1000 agents take ${ofAgents} the time of ours, and 1000 \`MesosTask\`s ${ofTasks}.`,
   ];
   const details = [curveTable("agents", "an agent", agents), curveTable("`MesosTask`s", "a task", tasks)];
   return { text: text.join("\n\n"), details: details.join("\n\n") };

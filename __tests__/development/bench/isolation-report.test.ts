@@ -26,6 +26,6 @@ describe("the report of the isolation", () => {
       ["5.00", true],
       ["121.0", false],
     ]);
-    expect(text).toContain("| 0.30 s, 0.30 s | 0.30 s, 1.20 s |");
+    expect(text).toContain("| 1.00 ×, 1.00 × | 1.00 ×, 4.00 × |");
   });
 });

@@ -6,13 +6,13 @@ describe("the report on launches", () => {
 
     expect(text).toBe(
       [
-        "| way | first deploy | ratio to ours | its services' part | second deploy | destroy |",
-        "| --- | ---: | ---: | ---: | ---: | ---: |",
-        "| ours | 16.0 s | 1.0 × | 12.0 s | 4.0 s | 5.0 s |",
-        "| slow | 22.0 s | 1.4 × | 18.0 s | 4.0 s | 5.0 s |",
-        "| few | 16.0 s | 1.0 × | 10.0 s | 4.0 s | 5.0 s |",
-        "| many | 16.0 s | 1.0 × | 25.0 s | 4.0 s | 5.0 s |",
-        "| waves | 16.0 s | 1.0 × | 95.0 s | 4.0 s | 5.0 s |",
+        "| way | first deploy | services alone | second deploy | destroy |",
+        "| --- | ---: | ---: | ---: | ---: |",
+        "| ours | 1.00 × | 0.75 × | 0.25 × | 0.31 × |",
+        "| slow | 1.38 × | 1.13 × | 0.25 × | 0.31 × |",
+        "| few | 1.00 × | 0.63 × | 0.25 × | 0.31 × |",
+        "| many | 1.00 × | 1.56 × | 0.25 × | 0.31 × |",
+        "| waves | 1.00 × | 5.94 × | 0.25 × | 0.31 × |",
       ].join("\n"),
     );
     expect(details).toBe(

@@ -23,7 +23,7 @@ describe("the report on the launcher", () => {
     expect(text).toContain("with a simulated Mesos");
     expect(text).toContain("| one processor at rest, 300 tasks | 190.0 % (only 240 ran) | 3.1 % |");
     expect(text).toContain("| memory, 1000 tasks | not tried | 90 MiB |");
-    expect(text).toContain("| a killed task runs again after | 10.5 s | 0.4 s |");
+    expect(text).toContain("| time until a killed task runs again | 1.00 × | 0.04 × |");
   });
 
   it("judges this launcher alone, and its memory with the most tasks", () => {

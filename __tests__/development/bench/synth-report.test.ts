@@ -6,12 +6,12 @@ describe("the report on synths", () => {
 
     expect(text).toBe(
       [
-        "| way | time | time, ratio to ours | peak memory | memory, ratio to ours |",
-        "| --- | ---: | ---: | ---: | ---: |",
-        "| ours | 0.50 s | 1.0 × | 100 MiB | 1.0 × |",
-        "| stock | 10.00 s | 20.0 × | 1500 MiB | 15.0 × |",
+        "| way | time, ratio to ours | peak memory | memory, ratio to ours |",
+        "| --- | ---: | ---: | ---: |",
+        "| ours | 1.0 × | 100 MiB | 1.0 × |",
+        "| stock | 20.0 × | 1500 MiB | 15.0 × |",
         "",
-        "1000 agents take 4.00 s, and 1000 `MesosTask`s 2.00 s.",
+        "1000 agents take 8.00 × the time of ours, and 1000 `MesosTask`s 4.00 ×.",
       ].join("\n"),
     );
     expect(details).toBe(

@@ -8,12 +8,12 @@ describe("the report on updates", () => {
 
   it("sets each step of our deploy beside that of cdktf", () => {
     expect(updateTables(results).text.split("\n").slice(2)).toEqual([
-      "| a deploy without changes ends | 10.0 s | 3.0 s | 0.30 |",
-      "| an update: the master has the new version | 10.0 s | 4.0 s | 0.40 |",
-      "| its task runs | 11.0 s | 5.5 s | 0.50 |",
-      "| it answers at its own address | 12.0 s | 6.0 s | 0.50 |",
-      "| it answers a customer | 15.0 s | 9.3 s | 0.62 |",
-      "| the deploy ends | 20.0 s | 14.0 s | 0.70 |",
+      "| a deploy without changes ends | 1.00 × | 0.30 × | 0.30 |",
+      "| an update: the master has the new version | 1.00 × | 0.40 × | 0.40 |",
+      "| its task runs | 1.10 × | 0.55 × | 0.50 |",
+      "| it answers at its own address | 1.20 × | 0.60 × | 0.50 |",
+      "| it answers a customer | 1.50 × | 0.93 × | 0.62 |",
+      "| the deploy ends | 2.00 × | 1.40 × | 0.70 |",
     ]);
   });
 

@@ -17,11 +17,11 @@ describe("waterfall", () => {
       [130, 852.9],
       [982.9, 17.1],
     ]);
-    expect(picture).toContain("<title>a &#38; b: 50.0 s</title>");
-    expect(picture).toContain("<title>&#60;short&#62;: 1.0 s</title>");
+    expect(picture).toContain("<title>a &#38; b: 98.0 %</title>");
+    expect(picture).toContain("<title>&#60;short&#62;: 2.0 %</title>");
   });
 
-  it("marks the time", () => {
-    expect(picture.match(/>\d+ s<\/text>/g)).toEqual([">0 s</text>", ">20 s</text>", ">40 s</text>"]);
+  it("labels the axis in percent of the whole time", () => {
+    expect(picture.match(/\d+(?= %<\/text>)/g)).toEqual(["0", "20", "40", "60", "80"]);
   });
 });

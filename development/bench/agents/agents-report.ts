@@ -1,6 +1,7 @@
 import { markdownTable } from "../../results/markdown-table";
 import { atMost, type Findings } from "../goal";
 import { type ByUnit, CLUSTERS, type Figures, type Memory, type Prices } from "./figures";
+import { ratio } from "../ratio";
 
 /** All measurements of both versions. In `prices`, the earlier one comes first. */
 export interface AgentResults {
@@ -30,14 +31,14 @@ const mebibytes = (value: number) => `${value.toFixed(0)} MiB`;
 /** The goal of a row is the highest ratio of our figure to the earlier one. */
 const ROWS: readonly [
   what: string,
-  format: typeof seconds,
+  format: (value: number, earlier: number) => string,
   figure: (of: Version) => number,
   goal?: number,
 ][] = [
-  ["a changed route", seconds, ({ agent }) => total(agent.routeSec, [FOLLOWER]), 0.1],
-  ["the same with HAProxy's reload", seconds, ({ agent }) => total(agent.routeSec, [FOLLOWER, HAPROXY])],
-  ["an updated task", seconds, ({ agent }) => withoutDns(agent.updateSec)],
-  ["a request for the metrics", seconds, ({ agent }) => total(agent.metricsSec, [METRICS])],
+  ["a changed route", ratio, ({ agent }) => total(agent.routeSec, [FOLLOWER]), 0.1],
+  ["the same with HAProxy's reload", ratio, ({ agent }) => total(agent.routeSec, [FOLLOWER, HAPROXY])],
+  ["an updated task", ratio, ({ agent }) => withoutDns(agent.updateSec)],
+  ["a request for the metrics", ratio, ({ agent }) => total(agent.metricsSec, [METRICS])],
   ["an agent at rest", percent, ({ agent }) => total(agent.restShare), 0.25],
   ["the same without `mesos-dns`", percent, ({ agent }) => withoutDns(agent.restShare)],
   [
@@ -49,8 +50,8 @@ const ROWS: readonly [
   ["its launcher", percent, ({ leader }) => leader.launcherShare],
   ["its Mesos master, extrapolated", percent, ({ masterShare }) => masterShare],
   ["memory of its launcher", mebibytes, ({ leader }) => leader.launcherMiB],
-  [`the wait for ${CLUSTERS.small.agents} routers`, seconds, ({ small }) => small.waitSec, 0.5],
-  [`the wait for ${CLUSTERS.agent.agents} routers`, seconds, ({ agent }) => agent.waitSec, 0.5],
+  [`the wait for ${CLUSTERS.small.agents} routers`, ratio, ({ small }) => small.waitSec, 0.5],
+  [`the wait for ${CLUSTERS.agent.agents} routers`, ratio, ({ agent }) => agent.waitSec, 0.5],
 ];
 
 /** Mesos builds one answer for equal requests that wait together. This assumes the best case, in which all share that of the most frequent asker. */
@@ -77,14 +78,14 @@ export function agentsReport(results: AgentResults): Findings {
     [`${CLUSTERS[kind].tasks} tasks and monitoring`, ours[kind].monitoredMemory],
   ]);
   const text = [
-    `The prices of requests are those of ${hasMesos ? "a real Mesos" : "a server in Node"}. ` +
+    `The cost of requests is measured on ${hasMesos ? "a real Mesos" : "a server in Node"}. ` +
       `The agent of ${release} runs ${hasMesosDns ? "the real" : "without"} Mesos-DNS.`,
     markdownTable(
       ["figure", release, "now", "ratio"],
       ROWS.map(([what, format, figure]) => [
         what,
-        format(figure(earlier)),
-        format(figure(ours)),
+        format(figure(earlier), figure(earlier)),
+        format(figure(ours), figure(earlier)),
         (figure(ours) / figure(earlier)).toFixed(2),
       ]),
     ),

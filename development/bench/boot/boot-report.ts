@@ -2,6 +2,7 @@ import { atMost, type Verdict } from "../goal";
 import { markdownTable } from "../../results/markdown-table";
 import type { BootRun, Span } from "./boot-run";
 import type { Row } from "./waterfall";
+import { ratio } from "../ratio";
 
 /** Deploys with the first release and with this version, and the boots of as many plain machines. */
 export interface BootResults {
@@ -26,15 +27,15 @@ export function bootTables({ floorSeconds, released, ours, prepared }: BootResul
     ["from the first service to the last", servicesPart],
   ];
   const table = markdownTable(
-    ["part", "first release", "now", "ratio", "with a prepared image"],
+    ["part", "first release", "now", "now to first release", "with a prepared image"],
     rows.map(([name, figure]) => [
       name,
-      ...[released, ours].map((run) => `${figure(run).toFixed(0)} s`),
+      ...[released, ours].map((run) => ratio(figure(run), released.seconds)),
       (figure(ours) / figure(released)).toFixed(2),
-      `${figure(prepared).toFixed(0)} s`,
+      ratio(figure(prepared), released.seconds),
     ]),
   );
-  const floor = `Six plain machines that only install the same packages of Debian need ${floorSeconds.toFixed(0)} s.`;
+  const floor = `Six plain machines that only install the same packages of Debian need ${ratio(floorSeconds, released.seconds)} the baseline.`;
   return `${table}\n\n${floor}`;
 }
 

@@ -8,20 +8,19 @@ export interface Row {
 
 const [LEFT, WIDTH, HEIGHT, TOP] = [130, 1000, 22, 30];
 const COLOURS = ["#4e79a7", "#f28e2b", "#59a14f", "#b07aa1", "#edc948", "#76b7b2"];
-const TICK_SEC = 20;
+const TICKS_PERCENT = [0, 20, 40, 60, 80];
 
-/** Draws rows over a common time axis, in seconds, as SVG. */
+/** Draws rows over a common time axis, in percent of the whole time, as SVG. */
 export function waterfall(rows: readonly Row[]): string {
   const seconds = Math.max(...rows.flatMap(({ spans }) => spans.map(({ end }) => end)));
   const scale = (WIDTH - LEFT) / seconds;
   const bottom = TOP + rows.length * HEIGHT;
   const names = [...new Set(rows.flatMap(({ spans }) => spans.map(({ name }) => name)))];
-  const ticks = Array.from({ length: Math.floor(seconds / TICK_SEC) + 1 }, (_, tick) => tick * TICK_SEC);
-  const lines = ticks.flatMap((tick) => {
-    const x = (LEFT + tick * scale).toFixed(1);
+  const lines = TICKS_PERCENT.flatMap((tick) => {
+    const x = (LEFT + (tick / 100) * (WIDTH - LEFT)).toFixed(1);
     return [
       `<line x1="${x}" y1="${TOP - 6}" x2="${x}" y2="${bottom}" stroke="#ccc"/>`,
-      text(Number(x), TOP - 12, `${tick} s`),
+      text(Number(x), TOP - 12, `${tick} %`),
     ];
   });
   const bars = rows.flatMap(({ name, spans }, row) => {
@@ -53,7 +52,7 @@ function bar(
   const shown = name.slice(0, Math.max(0, Math.floor(width / 6.5) - 1));
   const x = LEFT + begin * scale;
   const box = `<rect x="${x.toFixed(1)}" y="${y + 2}" width="${width.toFixed(1)}" height="${HEIGHT - 4}" fill="${fill}"/>`;
-  return `<g><title>${escaped(name)}: ${(end - begin).toFixed(1)} s</title>${box}${text(x + 3, y + 15, shown)}</g>`;
+  return `<g><title>${escaped(name)}: ${((100 * width) / (WIDTH - LEFT)).toFixed(1)} %</title>${box}${text(x + 3, y + 15, shown)}</g>`;
 }
 
 function text(x: number, y: number, words: string): string {

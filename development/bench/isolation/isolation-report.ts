@@ -2,6 +2,7 @@ import { markdownTable } from "../../results/markdown-table";
 import { atLeast, atMost, type Findings } from "../goal";
 import { SIZE } from "../large-cluster";
 import { median } from "../median";
+import { ratio } from "../ratio";
 
 const TITLES = { enforce: "`ENFORCE`", report: "`REPORT`", mixed: "half of each" };
 
@@ -42,7 +43,8 @@ export interface IsolationFigures {
 const ratiosOf = (pairs: readonly Pair[]) =>
   pairs.map(({ withRules, without }) => withRules / without).sort((a, b) => a - b);
 const percent = (share: number) => `${(share * 100).toFixed(1)} %`;
-const spread = (all: readonly number[]) => `${median(all).toFixed(2)} s, ${Math.max(...all).toFixed(2)} s`;
+const spread = (all: readonly number[], baseline: readonly number[]) =>
+  [median(all), Math.max(...all)].map((one) => ratio(one, median(baseline))).join(", ");
 const listed = (all: readonly number[]) => all.map((one) => one.toFixed(2)).join(" ");
 
 /** The table and goals of the isolation. */
@@ -55,8 +57,8 @@ export function isolationReport({ agents, transfers, settings }: IsolationFigure
     markdownTable(
       ["figure", ...Object.values(TITLES)],
       [
-        row("a new link: median, worst", ({ linkSec }) => spread(linkSec)),
-        row("a task starts: median, worst", ({ startSec }) => spread(startSec)),
+        row("a new link: median, worst", ({ linkSec }) => spread(linkSec, settings.report.linkSec)),
+        row("a task starts: median, worst", ({ startSec }) => spread(startSec, settings.report.startSec)),
         row("launcher at rest", ({ launcher }) => percent(launcher)),
         row("memory of the launcher", ({ memoryMiB }) => `${memoryMiB.toFixed(0)} MiB`),
         row("`mesos-network` at rest", ({ agent }) => percent(agent)),

@@ -3,6 +3,7 @@ import { markdownTable } from "../../results/markdown-table";
 import { atLeast, atMost, type Findings } from "../goal";
 import { SIZE } from "../large-cluster";
 import { inOwnNetwork } from "../own-network";
+import { ratio } from "../ratio";
 
 /** The number of jobs, each due every minute, and for how many minutes they are measured. */
 export const [JOBS, MINUTES] = [100, 2];
@@ -15,7 +16,9 @@ export interface JobFigures {
   readonly follower: number;
   /** Time until each master had asked all agents. */
   readonly censusSec: number;
-  /** Requests to agents after that. */
+  /** Time that a plain HTTP client needs for the same. */
+  readonly baselineSec: number;
+  /** Requests to agents after the census. */
   readonly agentRequests: number;
   /** Runs that the agents have had, and how many of them differ in their job or their time. */
   readonly runs: number;
@@ -36,8 +39,8 @@ export async function measureJobs(): Promise<Findings> {
   const due = JOBS * MINUTES;
   return {
     text: [
-      `To ask all ${SIZE} agents after an election takes ${figures.censusSec.toFixed(1)} s. ` +
-        `For ${runs} runs, the two masters then sent ${figures.agentRequests} requests to agents.`,
+      `To ask all ${SIZE} agents after an election takes ${ratio(figures.censusSec, figures.baselineSec)} the baseline. ` +
+        `For ${runs} runs, the two masters send ${figures.agentRequests} further requests to agents.`,
       markdownTable(["master", "of one processor", "ratio"], rows),
     ].join("\n\n"),
     verdicts: [

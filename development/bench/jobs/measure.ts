@@ -10,6 +10,7 @@ import { processorSec } from "../measured-process";
 import { printFigures } from "../own-network";
 import { BusyCluster } from "./busy-cluster";
 import { type JobFigures, JOBS, MINUTES } from "./jobs";
+import { plainCensusSec } from "./plain-census";
 
 // Prints the figures of the jobs as JSON. jobs.ts runs it in namespaces of its own: measure.ts FOLDER
 const [folder = ""] = process.argv.slice(2);
@@ -64,6 +65,7 @@ class Master extends MachineFolder {
 
 async function measure(): Promise<JobFigures> {
   const cluster = new BusyCluster();
+  const baselineSec = await plainCensusSec();
   const firstMs = Math.ceil((Date.now() + 20_000) / 60_000) * 60_000;
   const masters = [LEADER, FOLLOWER].map((address) => new Master(address, NAMES, firstMs / 1000 - 1));
   const census = Math.max(...(await Promise.all(masters.map((master) => master.censusSec()))));
@@ -77,6 +79,7 @@ async function measure(): Promise<JobFigures> {
   );
   return {
     ...{ view, leader, follower, censusSec: census, agentRequests: cluster.agentRequests - censusRequests },
+    baselineSec,
     runs: cluster.runs.length,
     distinct: new Set(cluster.runs.map(({ info }) => info.task_id.value)).size,
     recorded: Math.min(...masters.map((master) => master.successes())),

@@ -1,5 +1,6 @@
 import { markdownTable } from "../../results/markdown-table";
 import { atMost, type Findings } from "../goal";
+import { ratio } from "../ratio";
 
 /** One measurement of one launcher. */
 export interface Trial {
@@ -50,13 +51,13 @@ export function launcherFindings({ release, isReal, rest, speed }: LauncherResul
     ]);
   const speedRow = (what: string, figure: keyof SpeedFigures) => [
     what,
-    ...[speed.earlier, speed.ours].map((figures) => `${figures[figure].toFixed(1)} s`),
+    ...[speed.earlier, speed.ours].map((figures) => ratio(figures[figure], speed.earlier[figure])),
   ];
   const rows = [
     ...restRows("one processor at rest", ({ share }) => `${(share * 100).toFixed(1)} %`),
     ...restRows("memory", ({ memoryMiB }) => `${memoryMiB.toFixed(0)} MiB`),
-    speedRow("a killed task runs again after", "restartSec"),
-    speedRow(`${speed.tasks} tasks run after`, "startSec"),
+    speedRow("time until a killed task runs again", "restartSec"),
+    speedRow(`time until ${speed.tasks} tasks run`, "startSec"),
   ];
   return {
     text: [

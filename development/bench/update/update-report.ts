@@ -1,6 +1,7 @@
 import { markdownTable } from "../../results/markdown-table";
 import { atMost, type Findings, type Verdict } from "../goal";
 import type { DEPLOYS, UpdateTimes } from "./update-run";
+import { ratio } from "../ratio";
 
 /** Seconds of a deploy without changes, and of the steps of an update. */
 export type DeployTimes = UpdateTimes & { readonly unchanged: number };
@@ -21,12 +22,12 @@ const ROWS: Readonly<Record<keyof DeployTimes, string>> = {
 export function updateTables({ ours, cdktf }: UpdateResults): Pick<Findings, "text"> {
   const rows = (Object.keys(ROWS) as (keyof DeployTimes)[]).map((row) => [
     ROWS[row],
-    ...[cdktf, ours].map((times) => `${times[row].toFixed(1)} s`),
+    ...[cdktf, ours].map((times) => ratio(times[row], cdktf.unchanged)),
     (ours[row] / cdktf[row]).toFixed(2),
   ]);
   return {
     text: markdownTable(
-      ["time from the command until", "`cdktf deploy`", "`cdktf-mesos deploy`", "ratio"],
+      ["time from the command until", "`cdktf deploy`", "`cdktf-mesos deploy`", "ours to cdktf's"],
       rows,
     ),
   };
