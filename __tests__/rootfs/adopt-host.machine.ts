@@ -39,7 +39,7 @@ describe("adopt-host", () => {
       `[[ "$*" != *" table all ${side} "* ]] || printf '%s\\n' ${lines.map((line) => `'${line}'`).join(" ")}`,
     );
 
-  it("notes what comes with the node, and nothing that was there", async () => {
+  it("records everything that it installs, and nothing that the host already had", async () => {
     sandbox.program(
       "opt/cdktf-mesos/bin/boot-node",
       `printf '%s\\n' '#!/usr/bin/env bash' 'printf "installed package %s\\n" bash jq' >'${sandbox.path("bin/dpkg-query")}'`,
@@ -91,7 +91,7 @@ describe("adopt-host", () => {
       "[[ -z ${NO_TERMINAL-} ]] || exit 1",
       "sudo must work without a terminal, which later steps do not have; as root, run: echo 'Defaults:me !requiretty'",
     ],
-  ])("tells a user whose sudo asks for %s how to change that", async (_, sudo, words) => {
+  ])("shows a user whose sudo asks for %s how to change that", async (_, sudo, words) => {
     sandbox.write(SCRIPT, sandbox.read(SCRIPT).replace(/\(\(EUID [=>]= 0\)\)/, "false"));
     sandbox.command("sudo", sudo);
     sandbox.command("setsid", 'NO_TERMINAL=yes exec "${@:2}"');
@@ -102,7 +102,7 @@ describe("adopt-host", () => {
     });
   });
 
-  it("does not mind routes to everywhere, and those of Weave", async () => {
+  it("accepts default routes, and those of Weave", async () => {
     routes(
       "match",
       "default via 10.0.0.1 dev eth0",
@@ -113,7 +113,7 @@ describe("adopt-host", () => {
     expect((await adopt()).code).toBe(0);
   });
 
-  it("does not mind programs that listen at one address only", async () => {
+  it("accepts programs that listen at one address only", async () => {
     sandbox.command("ss", `echo '${listens("udp", "127.0.0.53%lo:53", "systemd-resolve")}'`);
 
     expect((await adopt()).code).toBe(0);
@@ -160,7 +160,7 @@ describe("adopt-host", () => {
         sandbox.program(`opt/cdktf-mesos/bin/${script}`, "");
     });
 
-    it("restarts Weave first, and of Mesos only what has another unit", async () => {
+    it("restarts Weave first, and only those Mesos services whose unit has changed", async () => {
       sandbox.command("tar", 'echo Nice=1 >>"$HOME/etc/systemd/system/mesos-agent.service"');
 
       expect((await adopt()).code).toBe(0);

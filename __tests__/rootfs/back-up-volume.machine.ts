@@ -41,7 +41,7 @@ beforeEach(async () => {
 afterEach(() => box.remove());
 
 describe("a scheduled backup", () => {
-  it("creates the repository, stores what sock-shop restores, and deletes only older backups of its job", async () => {
+  it("creates the repository, stores a backup that sock-shop can restore, and deletes only older backups of its job", async () => {
     expect(await backUp()).toMatchObject({ code: 0, stderr: "" });
     restic("backup", "--stdin", "--stdin-filename", "db.tar", "--host", "home");
     box.write("home/db/data/rows", "second");

@@ -72,7 +72,7 @@ describe("a folder that follows the image", () => {
     expect(run(script)).toBe("a:2 db-wal:t db:1 edited:t kind/c:2 link:2 own:t");
   });
 
-  it("skips what it is told to, and writes behind no link", () => {
+  it("skips the excluded paths, and never writes through a link", () => {
     const script = `for name in index.html server src/a lib/a out/a; do put image/m/$name; done; chmod +x image/m/server
       mkdir outside $D; ln -s $PWD/outside $D/out; fill /m d follow web:1 . src; ls $D; ls outside`;
     expect(run(script)).toBe("lib out server");
@@ -99,7 +99,7 @@ describe("a folder that follows the image", () => {
     );
   });
 
-  it("are shared by two users, with what each creates", () => {
+  it("are shared by two users, including the files that each creates", () => {
     const script = `upload a; start 5 /app; as 5 'mkdir b; touch b/c'; start 6 /app
       as 6 'echo >>a; echo >>b/c; mkdir e; touch e/f'; as 5 'echo >>e/f; rm -r e'`;
     expect(run(script)).toBe("yes yes yes");
@@ -110,7 +110,7 @@ describe("a folder that follows the image", () => {
     expect(run(script)).toBe("999:600 0:644");
   });
 
-  it("leave alone what a task has made private, and what lies behind links", () => {
+  it("leave a task's private files and the targets of links unchanged", () => {
     const script = `mkdir $D; start 0 /data; put $D/own; put outside; chgrp 65500 outside; ln -s $PWD/outside $D/link
       chown 999 $D; chmod 700 $D; start 0 /data; modes . own; start 5 /data; modes . $PWD/outside`;
     expect(run(script)).toBe("999:700 0:644 999:700 0:644");

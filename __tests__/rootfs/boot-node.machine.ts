@@ -43,7 +43,7 @@ describe("boot-node", () => {
     expect(sandbox.calls("systemctl")).toEqual([]);
   });
 
-  it("ends at a step that fails, with its last words, whatever they hold", async () => {
+  it("stops at a failed step, and reports its last output, whatever that contains", async () => {
     step(
       "install-node",
       String.raw`echo some log >&2; printf 'install-node: cannot: "a\\b"\tc\n' >&2; exit 1`,
@@ -64,7 +64,7 @@ describe("boot-node", () => {
     });
   });
 
-  it("tells of a step that ends without a word", async () => {
+  it("reports a step that fails without output", async () => {
     step("check-image", "exit 7");
 
     await sandbox.node("boot-node");
@@ -76,7 +76,7 @@ describe("boot-node", () => {
     });
   });
 
-  it("says that the disk is full, which programs seldom do, and has room left to say it", async () => {
+  it("reports a full disk, and has reserved space for that report", async () => {
     const reserve = sandbox.path(STATE, "reserve");
     step(
       "install-node",
@@ -99,7 +99,7 @@ describe("boot-node", () => {
     });
   });
 
-  it("begins also where there is no room at all, so that its first step says so", async () => {
+  it("starts even on a full disk, so that its first step can report it", async () => {
     sandbox.command("head", "exit 1");
     step("check-image", "echo '/var must have 8192 MiB free, got 0' >&2; exit 1");
 
@@ -111,13 +111,13 @@ describe("boot-node", () => {
     });
   });
 
-  it("fails where no verdict could be written", async () => {
+  it("fails if no verdict could be written", async () => {
     sandbox.program("opt/cdktf-mesos/bin/node-status", "exit 1");
 
     expect((await sandbox.node("boot-node")).code).toBe(1);
   });
 
-  it("forgets a failure once the step goes well", async () => {
+  it("clears a failure once the step succeeds", async () => {
     step("check-image", "exit 7");
     await sandbox.node("boot-node");
     step("check-image", "");
@@ -126,7 +126,7 @@ describe("boot-node", () => {
     expect(verdict().checks).toContainEqual({ name: "check-image", outcome: "ok", detail: "went well" });
   });
 
-  it("forgets that later steps went well when one fails", async () => {
+  it("clears the successes of later steps when one fails", async () => {
     await sandbox.node("boot-node");
     step("install-node", "exit 1");
     await sandbox.node("boot-node");
@@ -166,7 +166,7 @@ describe("boot-node", () => {
     expect(sandbox.calls("systemctl").filter(([command]) => command === "start")).toEqual([]);
   });
 
-  it("has a verdict where jq is not installed", async () => {
+  it("has a verdict if jq is not installed", async () => {
     sandbox.command("jq", "exit 127");
     step("install-node", "exit 1");
 

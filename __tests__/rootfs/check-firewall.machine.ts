@@ -96,7 +96,7 @@ describe("check-firewall, with real rules", () => {
     );
   });
 
-  it("finds it among legacy rules, but does not mind that of FORWARD, which comes after Weave's", async () => {
+  it("finds it among legacy rules, but ignores that of FORWARD, which comes after Weave's", async () => {
     const { code, said } = await check("agent", "iptables-legacy-restore", owners("oracle.rules"), {
       follow: true,
       only: / (53|80|443) /,

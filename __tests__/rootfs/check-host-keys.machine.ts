@@ -46,7 +46,7 @@ describe("check-host-keys", () => {
     );
   }
 
-  it("records all keys of a machine that nobody knows, in an order that is always the same", async () => {
+  it("records all keys of a new machine, in a fixed order", async () => {
     machineTells(RSA, ED25519, ECDSA);
 
     expect(await run()).toEqual({ code: 0, stdout: "", stderr: "" });
@@ -57,7 +57,7 @@ describe("check-host-keys", () => {
     ]);
   });
 
-  it("holds a host to the record that the second release named by its instanceId, until that is removed", async () => {
+  it("checks a host against the record that the second release named by its instanceId, until that is removed", async () => {
     const name = "203.0.113.5_2";
     const host = { SSH_HOSTS: `203.0.113.5/${name}` };
     sandbox.write(`${RECORDS}/2`, `# all host keys, as the machine told them\n2 ${ED25519}\n`);
@@ -119,7 +119,7 @@ describe("check-host-keys", () => {
     );
   });
 
-  it("records what it is shown where a login may do nothing, as on a bastion", async () => {
+  it("records the keys even if the login may run no command, as on a bastion", async () => {
     sandbox.command("ssh", `${SHOWN(ECDSA)}\necho 'This account is not available.'; exit 1`);
 
     expect(await run()).toMatchObject({ code: 0 });
@@ -144,7 +144,7 @@ describe("check-host-keys", () => {
     expect(readdirSync(sandbox.path(RECORDS)).includes("i-1")).toBe(code === 0);
   });
 
-  it("has all that connects to a machine take turns if its firewall limits connections", async () => {
+  it("makes connections to a machine take turns if its firewall limits them", async () => {
     machineTells(ECDSA, "limits connections");
 
     expect(await run()).toEqual({ code: 0, stdout: "", stderr: "" });
@@ -157,7 +157,7 @@ describe("check-host-keys", () => {
     expect(record()).toBe(`${HEADING}i-1 ${ECDSA}\n`);
   });
 
-  it("wants a key that somebody put there, and completes the record", async () => {
+  it("verifies a key that was recorded beforehand, and completes the record", async () => {
     machineTells(ECDSA, ED25519);
     sandbox.write(`${RECORDS}/i-1`, `i-1 ${ED25519}\n`);
 
@@ -182,7 +182,7 @@ describe("check-host-keys", () => {
   it.each([
     "Host key for i-1 has changed and you have requested strict checking.",
     "No ECDSA host key is known for i-1 and you have requested strict checking.",
-  ])("fails at once for a machine that shows another key, and says what helps: %s", async (said) => {
+  ])("fails at once for a machine that shows another key, and prints the fix: %s", async (said) => {
     sandbox.command("ssh", `printf '%s\\r\\n' '${said}' 'Host key verification failed.' >>"$4"; exit 255`);
     sandbox.write(`${RECORDS}/i-1`, `i-1 ${ED25519}\n`);
 
@@ -198,7 +198,7 @@ describe("check-host-keys", () => {
     expect(record()).toBe(`i-1 ${ED25519}\n`);
   });
 
-  it("waits for a machine that boots, tells once of each reason, and records nothing before it is let in", async () => {
+  it("waits for a booting machine, prints each reason once, and records nothing before the login succeeds", async () => {
     const turns = sandbox.path("turns");
     sandbox.command(
       "ssh",
@@ -247,7 +247,7 @@ describe("check-host-keys", () => {
     expect(readdirSync(sandbox.path(RECORDS))).toEqual([]);
   });
 
-  it("sees to the bastion first, at its own port and by its own record", async () => {
+  it("checks the bastion first, with its own port and record", async () => {
     machineTells(ECDSA);
 
     expect(await run({ SSH_BASTION: "127.0.0.1", SSH_BASTION_PORT: "2222" })).toMatchObject({ code: 0 });
@@ -260,14 +260,14 @@ describe("check-host-keys", () => {
     expect(record("127.0.0.1:2222")).toContain(ECDSA);
   });
 
-  it("records nothing where ssh was ended before it was shown a key", async () => {
+  it("records nothing if ssh was ended before it was shown a key", async () => {
     sandbox.command("ssh", "exit 143");
 
     expect(await run({ SSH_TIMEOUT_SEC: "0" })).toMatchObject({ code: 1 });
     expect(readdirSync(sandbox.path(RECORDS))).toEqual([]);
   });
 
-  it("says so where there is no ssh", async () => {
+  it("reports it if there is no ssh", async () => {
     for (const name of ["dirname", "rm"])
       sandbox.write(`alone/${name}`, `#!/bin/bash\nPATH=/usr/bin:/bin exec ${name} "$@"\n`, 0o755);
 

@@ -39,7 +39,7 @@ describe("check-image", () => {
     ["ubuntu", "26.04"],
     ["debian", "12"],
     ["debian", "13"],
-  ])("takes %s %s", async (id, version) => {
+  ])("accepts %s %s", async (id, version) => {
     distribution(id, version);
 
     expect(await sandbox.node("check-image")).toEqual({ code: 0, stdout: "", stderr: "" });
@@ -69,7 +69,7 @@ describe("check-image", () => {
   test.each([
     ["v1", ""],
     ["v1 and v2 (hybrid)", "sys/fs/cgroup/unified/x"],
-  ])("tells a host with cgroup %s what to do", async (version, file) => {
+  ])("prints the fix for a host with cgroup %s", async (version, file) => {
     controlGroups("tmpfs");
     if (file !== "") sandbox.write(file, "");
 
@@ -79,7 +79,7 @@ describe("check-image", () => {
     );
   });
 
-  it("refuses settings that lack something, and names all of it", async () => {
+  it("refuses incomplete settings, and lists all that are missing", async () => {
     sandbox.settings({ MASTERS: undefined, MESOS_RESOURCES: "" });
 
     expect(await refusal()).toBe("check-image: /etc/cdktf-mesos/node.env lacks: MASTERS MESOS_RESOURCES\n");
@@ -94,13 +94,13 @@ describe("check-image", () => {
       );
     });
 
-    it("goes on where all is installed", async () => {
+    it("continues if all is installed", async () => {
       sandbox.write("var/lib/cdktf-mesos/artifacts/mesos", "");
 
       expect(await sandbox.node("check-image")).toMatchObject({ code: 0 });
     });
 
-    it("refuses where all is installed too, with no room to work in", async () => {
+    it("refuses if there is no working space, even if everything is installed", async () => {
       sandbox.write("var/lib/cdktf-mesos/artifacts/mesos", "");
       sandbox.command("df", "echo Avail; echo 511");
 
@@ -125,7 +125,7 @@ describe("check-image", () => {
       );
     });
 
-    it("says so when it is older than the image", async () => {
+    it("reports it when it is older than the image", async () => {
       sandbox.command("date", `if [[ $* == +%s ]]; then echo 86400; else exec /bin/date "$@"; fi`);
 
       expect(await refusal()).toBe(

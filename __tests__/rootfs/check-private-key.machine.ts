@@ -27,11 +27,11 @@ describe("check-private-key", () => {
 
   const check = (path: string) => sandbox.run(SCRIPT, [], { PRIVATE_KEY_FILE: path });
 
-  test.each(Object.entries(KEYS))("takes a key as programs write it: %s", async (_kind, text) => {
+  test.each(Object.entries(KEYS))("accepts a key as programs write it: %s", async (_kind, text) => {
     expect(await check(key("demo", 0o600, text))).toEqual({ code: 0, stdout: "", stderr: "" });
   });
 
-  test.each(["RSA, PEM", "Ed25519, OpenSSH"])("takes a key in every form: %s", async (kind) => {
+  test.each(["RSA, PEM", "Ed25519, OpenSSH"])("accepts a key in every form: %s", async (kind) => {
     const text = KEYS[kind] as string;
     const runs = Object.entries(KEY_FORMS).map(async ([name, { save }]) => [
       name,
@@ -43,7 +43,7 @@ describe("check-private-key", () => {
     );
   });
 
-  test.each([0o600, 0o400, 0o700])("takes a key of mode %o", async (mode) => {
+  test.each([0o600, 0o400, 0o700])("accepts a key of mode %o", async (mode) => {
     expect(await check(key("my key", mode))).toEqual({ code: 0, stdout: "", stderr: "" });
   });
 
@@ -78,7 +78,7 @@ describe("check-private-key", () => {
     expect(await check("~/.ssh/my key")).toMatchObject({ code: 0 });
   });
 
-  it("looks at the file a link leads to", async () => {
+  it("checks the target of a link", async () => {
     symlinkSync(key("secret"), sandbox.path("link"));
     symlinkSync(key("open", 0o644), sandbox.path("open-link"));
 
@@ -97,7 +97,7 @@ describe("check-private-key", () => {
     });
   });
 
-  it("refuses what is no file", async () => {
+  it("refuses a path that is not a file", async () => {
     mkdirSync(sandbox.path("directory"));
     spawnSync("mkfifo", ["-m", "600", sandbox.path("pipe")]);
 

@@ -77,7 +77,7 @@ describe("clean-host", () => {
     );
   });
 
-  it("has a Docker that the owner uses spared, before an earlier release's script can remove it", async () => {
+  it("protects a Docker that the owner uses, before an earlier release's script can remove it", async () => {
     hostShows(OLD.public);
     sandbox.command("sudo", 'if [[ $1 == bash ]]; then cat >"$HOME/sent"; else exec "$@"; fi');
     sandbox.write("node/bin/remove-node", '#!/usr/bin/env bash\nhead -n 2 "$HOME/sent" >&2\n', 0o755);
@@ -144,7 +144,7 @@ describe("clean-host", () => {
     });
   });
 
-  it("takes a host with new keys and without a node for reinstalled", async () => {
+  it("treats a host with new keys and without a node as reinstalled", async () => {
     hostShows(NEW.public);
 
     expect(await clean()).toMatchObject({

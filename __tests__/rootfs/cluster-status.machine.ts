@@ -71,7 +71,7 @@ describe("cluster-status", () => {
     ];
   }
 
-  it("is content when all are there", async () => {
+  it("succeeds when all machines have joined", async () => {
     expect(await lines()).toEqual([
       "0",
       "ok mesos-master 3 of 3 answer: 10.0.0.4 10.0.0.20 10.0.0.36",
@@ -80,7 +80,7 @@ describe("cluster-status", () => {
     ]);
   });
 
-  it("says the same as JSON", async () => {
+  it("prints the same result as JSON", async () => {
     const { stdout } = await status("--json");
 
     expect(JSON.parse(stdout)).toMatchObject({
@@ -106,7 +106,7 @@ describe("cluster-status", () => {
     ]);
   });
 
-  it("says so when nobody leads", async () => {
+  it("reports that no master leads", async () => {
     silent = MASTERS;
 
     expect(await lines()).toContain("waiting agents no master leads");
@@ -149,7 +149,7 @@ describe("cluster-status", () => {
     );
   });
 
-  it("shows in the end what Weave and the master have written here", async () => {
+  it("prints the local logs of Weave and the master at the end", async () => {
     router = mesh([]);
     silent = MASTERS;
     sandbox.command("systemctl", `[[ $* != *agents* ]]`);
@@ -170,19 +170,19 @@ describe("cluster-status", () => {
       ];
     });
 
-    it("are taken back, once all that are declared are there", async () => {
+    it("are reclaimed once all declared machines have joined", async () => {
       expect(await status()).toMatchObject({ code: 0 });
       expect(sandbox.read("weave")).toBe("rmpeer mac-old\n");
     });
 
-    it("stay while one that is declared is not there: it may be the one", async () => {
+    it("stay while a declared machine is missing, because it may own them", async () => {
       router = mesh(["m1", "m2", "m3", "a2"]);
 
       expect(await status()).toMatchObject({ code: 1 });
       expect(sandbox.snapshot(".")).not.toHaveProperty("weave");
     });
 
-    it("are taken back by the first master alone", async () => {
+    it("are reclaimed by the first master alone", async () => {
       sandbox.settings({ MASTER_ID: "2" });
 
       expect(await status()).toMatchObject({ code: 0 });
@@ -214,7 +214,7 @@ describe("cluster-status", () => {
       return sandbox.snapshot(".").weave === undefined ? "" : sandbox.read("weave");
     }
 
-    it("are taken back once AWS no longer has the machine", async () => {
+    it("are reclaimed once AWS no longer has the machine", async () => {
       expect(await freed("<reservationSet/>")).toBe("rmpeer mac-a3\n");
     });
 
@@ -226,12 +226,12 @@ describe("cluster-status", () => {
       expect(await freed(found, nickname)).toBe("");
     });
 
-    it("are taken back if another machine has its address by now", async () => {
+    it("are reclaimed if another machine has its address by now", async () => {
       expect(await freed(undefined, "a1")).toBe("rmpeer mac-a3\n");
     });
   });
 
-  it("says how it is used", async () => {
+  it("prints its usage", async () => {
     expect(await sandbox.node("cluster-status", "3")).toMatchObject({
       code: 2,
       stderr: "usage: cluster-status [--json] [--wait SECONDS] AGENTS MASTERS\n",

@@ -28,7 +28,7 @@ describe("configure-node", () => {
 
   const configure = () => sandbox.node("configure-node");
 
-  it("notes what the metadata service says, asked with a token", async () => {
+  it("records the instance's metadata, which it requests with a token", async () => {
     machine("agent");
 
     expect(await configure()).toEqual({ code: 0, stdout: "", stderr: "" });
@@ -44,7 +44,7 @@ describe("configure-node", () => {
     ["etc/resolv.conf", ["192.168.7.1", "fd00::2", "192.168.7.1"], "192.168.7.1"],
     ["etc/resolv.conf", ["127.0.0.53", "fd00::2", "fe80::1%eth0"], "fd00::2"],
     ["etc/resolv.conf", ["127.0.0.53", "fe80::1%eth0"], "169.254.169.253"],
-  ])("notes whom the network says to ask for names, by %s: %j", async (file, servers, noted) => {
+  ])("records the network's name servers, from %s: %j", async (file, servers, noted) => {
     machine("agent");
     sandbox.write(file, `# by systemd\n${servers.map((server) => `nameserver ${server}\n`).join("")}`);
     await configure();
@@ -87,7 +87,7 @@ describe("configure-node", () => {
     );
   });
 
-  it("has a master's own resolver listen to nobody else, and change nothing besides", async () => {
+  it("stops a master's resolver from listening to other machines, and changes nothing else", async () => {
     machine("master");
     await configure();
 
@@ -117,7 +117,7 @@ describe("configure-node", () => {
     ]);
   });
 
-  it("leaves the list of servers out where there is one", async () => {
+  it("omits the list of servers for a single master", async () => {
     machine("master");
     sandbox.settings({ MASTERS: "10.0.0.4", MASTER_ID: "1", NODE_ADDRESS: undefined });
     await configure();
@@ -144,7 +144,7 @@ describe("configure-node", () => {
     expect(sandbox.calls("systemctl").filter(([command]) => command === "try-restart")).toHaveLength(1);
   });
 
-  it("ends where no metadata service answers", async () => {
+  it("fails if no metadata service answers", async () => {
     machine("agent");
     sandbox.command("curl", "exit 28");
 
@@ -154,7 +154,7 @@ describe("configure-node", () => {
     });
   });
 
-  it("ends where it does not say all, and leaves the old facts", async () => {
+  it("fails if the metadata is incomplete, and keeps the old facts", async () => {
     machine("agent", { "local-ipv4": "10.0.1.7" });
     const before = sandbox.read("etc/cdktf-mesos/facts.env");
     const { code, stderr } = await configure();

@@ -77,7 +77,7 @@ describe("copy-history", () => {
     expect(logins()).toEqual(["192.0.2.1", "192.0.2.1"]);
   });
 
-  it("goes on if the task has stored nothing", async () => {
+  it("continues if the task has stored nothing", async () => {
     runs();
 
     expect(await run("/other")).toMatchObject({

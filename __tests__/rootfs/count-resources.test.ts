@@ -74,7 +74,7 @@ describe("count-resources", () => {
     );
   });
 
-  it("has the agent offer what was added, once after each boot", async () => {
+  it("has the agent offer the added resources, once after each boot", async () => {
     expect(await offered(PORTS, `cpus:2;mem:1;${PORTS}`)).toBe(`cpus:4;mem:${MIB};${PORTS}`);
     expect(await offered(PORTS, `cpus:2;mem:1;${PORTS}`)).toBe(`cpus:2;mem:1;${PORTS}`);
   });

@@ -29,18 +29,18 @@ describe("check-ensemble", () => {
 
   const check = () => sandbox.node("check-ensemble");
 
-  it("is content when the others say the same", async () => {
+  it("succeeds when the other masters have the same settings", async () => {
     expect(await check()).toEqual({ code: 0, stdout: "", stderr: "" });
     expect(sandbox.calls("timeout").map((args) => args.at(-2))).toEqual(["10.0.0.4", "10.0.0.36"]);
   });
 
-  it("is content when nobody answers: somebody has to be the first", async () => {
+  it("succeeds when no master answers, because one has to start first", async () => {
     others(undefined);
 
     expect((await check()).code).toBe(0);
   });
 
-  it("refuses where another master refuses the password", async () => {
+  it("refuses if another master refuses the password", async () => {
     sandbox.write("etc/cdktf-mesos/secrets/curl", "");
     sandbox.command("curl", "case $* in *--write-out*10.0.0.36:5050/flags) printf 401 ;; *) exit 22 ;; esac");
 
@@ -52,7 +52,7 @@ describe("check-ensemble", () => {
     });
   });
 
-  it.each([403, 404, 503])("takes the answer %d for no refusal of the password", async (code) => {
+  it.each([403, 404, 503])("does not treat the answer %d as a refused password", async (code) => {
     sandbox.command("curl", `case $* in *--write-out*) printf ${code} ;; *) exit 22 ;; esac`);
 
     expect((await check()).code).toBe(0);
@@ -76,13 +76,13 @@ describe("check-ensemble", () => {
     });
   });
 
-  it("takes a ZooKeeper that is too old to tell its servers as it is", async () => {
+  it("accepts a ZooKeeper that is too old to list its servers", async () => {
     others("clientPort=2181\nserverId=1\n", 2);
 
     expect((await check()).code).toBe(0);
   });
 
-  it("takes one that serves nobody yet as it is", async () => {
+  it("accepts a ZooKeeper that does not serve yet", async () => {
     others("This ZooKeeper instance is not currently serving requests", 2);
 
     expect((await check()).code).toBe(0);
@@ -166,7 +166,7 @@ describe("create-zookeeper-root", () => {
 
   const create = () => sandbox.node("create-zookeeper-root");
 
-  it("creates /mesos for masters alone, and tells the secret to nobody's arguments", async () => {
+  it("creates /mesos for masters only, and keeps the secret out of arguments", async () => {
     zkCli(`Created /mesos\n${OWN_ACL}`);
 
     expect(await create()).toEqual({ code: 0, stdout: "", stderr: WAITING });
@@ -193,14 +193,14 @@ describe("create-zookeeper-root", () => {
     });
   });
 
-  it("is content with what it has made before", async () => {
+  it("accepts a /mesos that it has created before", async () => {
     zkCli(`Node already exists: /mesos\n${OWN_ACL}`);
 
     expect((await create()).code).toBe(0);
   });
 
   it.each(["Insufficient permission : /mesos", "Authentication is not valid : /mesos"])(
-    "ends where another secret has made it: %s",
+    "fails if /mesos was created with another secret: %s",
     async (words) => {
       zkCli(`Node already exists: /mesos\n${words}\n${OWN_ACL}`);
 
@@ -214,7 +214,7 @@ describe("create-zookeeper-root", () => {
     },
   );
 
-  it("ends where it is not there afterwards, with ZooKeeper's last words", async () => {
+  it("fails with ZooKeeper's last output if /mesos is missing afterwards", async () => {
     zkCli("Connecting\nKeeperErrorCode = ConnectionLoss for /mesos");
 
     expect(await create()).toMatchObject({
@@ -225,7 +225,7 @@ describe("create-zookeeper-root", () => {
     });
   });
 
-  it("ends where ZooKeeper has no majority", async () => {
+  it("fails if ZooKeeper has no majority", async () => {
     sandbox.command("timeout", "exit 1");
 
     expect(await create()).toMatchObject({

@@ -88,7 +88,7 @@ function enterWith(settings: object, framework: string, ...command: string[]) {
 const itAsRoot = process.getuid?.() === 0 ? it : it.skip;
 
 describe("enter-task", () => {
-  it("says so if the agent has no such container", () => {
+  it("reports it if the agent has no such container", () => {
     expect(enter("absent", "true")).toMatchObject({
       status: 2,
       stderr: expect.stringMatching(
@@ -108,7 +108,9 @@ describe("enter-task", () => {
         ...["Uid: 1234 1234 1234 1234", "Gid: 99 99 99 99", "Groups: 7 8 99"],
         ...["CapInh: 400", "CapPrm: 400", "CapEff: 400", "CapBnd: 401", "CapAmb: 400", "NoNewPrivs: 1", ""],
       ]);
-      expect(enter(framework, "printenv", "GREETING", "HOME", "OF_THE_HOST", "CDKTF_MESOS_USER").stdout).toBe("a b\n/home/app\n");
+      expect(enter(framework, "printenv", "GREETING", "HOME", "OF_THE_HOST", "CDKTF_MESOS_USER").stdout).toBe(
+        "a b\n/home/app\n",
+      );
       expect(enter(framework, "sh", "-c", 'cat; pwd; echo "$1" >&2; exit 7', "sh", "$(id) '")).toEqual({
         status: 7,
         stdout: "input\n/work\n",
@@ -129,30 +131,45 @@ describe("enter-task", () => {
   });
 
   itAsRoot("takes the image's user and folder, although the task has changed to others", async () => {
-    const variables = [{ name: "CDKTF_MESOS_USER", value: "" }, { name: "CDKTF_MESOS_IMAGE_USER", value: "5:mail" }];
+    const variables = [
+      { name: "CDKTF_MESOS_USER", value: "" },
+      { name: "CDKTF_MESOS_IMAGE_USER", value: "5:mail" },
+    ];
     const framework = await start("", [`--task_environment=${JSON.stringify({ variables })}`]);
 
     expect(enter(framework, "sh", "-c", "id -u; id -G; pwd").stdout).toBe("5\n8\n/\n");
   });
 
-  itAsRoot("takes another user, folder and variables, but no more rights than the container has", async () => {
-    const framework = await start("");
-    const file = join(directory, "variables");
-    writeFileSync(file, "GREETING=a=\nb\0");
-    const settings = { AS_USER: "0", IN_FOLDER: "/etc", VARIABLES_FILE: file };
+  itAsRoot(
+    "takes another user, folder and variables, but no more rights than the container has",
+    async () => {
+      const framework = await start("");
+      const file = join(directory, "variables");
+      writeFileSync(file, "GREETING=a=\nb\0");
+      const settings = { AS_USER: "0", IN_FOLDER: "/etc", VARIABLES_FILE: file };
 
-    const { stdout } = enterWith(settings, framework, "sh", "-c", 'id -u; pwd; echo "$GREETING"; grep CapPrm /proc/self/status');
+      const { stdout } = enterWith(
+        settings,
+        framework,
+        "sh",
+        "-c",
+        'id -u; pwd; echo "$GREETING"; grep CapPrm /proc/self/status',
+      );
 
-    expect(stdout).toBe("0\n/etc\na=\nb\nCapPrm:\t0000000000000401\n");
-    expect(existsSync(file)).toBe(false);
-    for (const [wrong, words] of [
-      [{ AS_USER: "absent" }, "has no 'absent' in /etc/passwd"],
-      [{ AS_USER: "4294967295" }, "has no '4294967295'"],
-      [{ IN_FOLDER: "/out" }, "cannot enter the folder /out"],
-      [{ VARIABLES_FILE: file }, "have not arrived"],
-    ] as const)
-      expect(enterWith(wrong, framework, "true")).toMatchObject({ status: 2, stderr: expect.stringContaining(words) });
-  });
+      expect(stdout).toBe("0\n/etc\na=\nb\nCapPrm:\t0000000000000401\n");
+      expect(existsSync(file)).toBe(false);
+      for (const [wrong, words] of [
+        [{ AS_USER: "absent" }, "has no 'absent' in /etc/passwd"],
+        [{ AS_USER: "4294967295" }, "has no '4294967295'"],
+        [{ IN_FOLDER: "/out" }, "cannot enter the folder /out"],
+        [{ VARIABLES_FILE: file }, "have not arrived"],
+      ] as const)
+        expect(enterWith(wrong, framework, "true")).toMatchObject({
+          status: 2,
+          stderr: expect.stringContaining(words),
+        });
+    },
+  );
 
   itAsRoot("finds a task below the supervisor of an agent", async () => {
     const framework = await start("", undefined, SUPERVISOR);

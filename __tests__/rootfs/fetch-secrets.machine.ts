@@ -65,7 +65,7 @@ describe("fetch-secrets", () => {
     );
   }
 
-  it("puts in what both services keep, as it is", async () => {
+  it("inserts the values from both AWS services unchanged", async () => {
     store.kept["ssm:/payments/password"] = ODD;
     store.kept["secretsmanager:payments/db"] = '{"user":"me","port":5432,"password":"with \\"quotes\\""}';
     const given = {
@@ -117,7 +117,7 @@ describe("fetch-secrets", () => {
     ["is missing", { __type: "ParameterNotFound" }, "ParameterNotFound; create it there, or name another"],
     ["lacks the field", '{"other":"hunter2"}', 'it has no field "password"; name another'],
     ["is no JSON", "hunter2", 'it has no field "password"; name another'],
-  ])("tells which secret %s, and what to do", async (_, kept, told) => {
+  ])("reports which secret %s, with the fix", async (_, kept, told) => {
     store.kept["ssm:/payments/db"] = kept;
 
     expect(await fetch(variable("A", "ssm:/payments/db", "password"))).toEqual({
@@ -127,7 +127,7 @@ describe("fetch-secrets", () => {
     });
   });
 
-  it("tells that a machine has no role", async () => {
+  it("reports that a machine has no role", async () => {
     store.metadata = { "placement/region": "eu-west-1", "services/domain": "amazonaws.com" };
 
     expect(await fetch(variable("A", "ssm:a"))).toEqual({
@@ -139,7 +139,7 @@ describe("fetch-secrets", () => {
     });
   });
 
-  it("tells that there is no metadata service", async () => {
+  it("reports that there is no metadata service", async () => {
     listeners[0].close();
 
     expect(await fetch(variable("A", "ssm:a"))).toEqual({
@@ -150,7 +150,7 @@ describe("fetch-secrets", () => {
     });
   });
 
-  it("tells that AWS does not answer", async () => {
+  it("reports that AWS does not answer", async () => {
     listeners[1].close();
 
     const { code, stderr } = await fetch(variable("A", "ssm:a"));
@@ -161,7 +161,7 @@ describe("fetch-secrets", () => {
     );
   });
 
-  it("says how it is used", async () => {
+  it("prints its usage", async () => {
     expect(await sandbox.run(join(root, "bin/fetch-secrets"), [])).toEqual({
       code: 2,
       stdout: "",

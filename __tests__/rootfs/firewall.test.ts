@@ -48,7 +48,7 @@ describe("firewall", () => {
     ]);
   });
 
-  it("does not keep rules that were taken back", async () => {
+  it("does not keep rules that were rolled back", async () => {
     sandbox.command("systemctl", "[[ $1 != stop ]]");
 
     expect(await firewall("keep", sandbox.path("new"))).toMatchObject({
@@ -57,7 +57,7 @@ describe("firewall", () => {
     });
   });
 
-  it("takes back new rules, and loads the old ones", async () => {
+  it("rolls back new rules, and loads the old ones", async () => {
     sandbox.write("etc/cdktf-mesos/firewall.nft", "old\n");
 
     expect((await firewall("restore")).code).toBe(0);
@@ -68,7 +68,7 @@ describe("firewall", () => {
     expect(sandbox.read("loaded")).toMatch(/\nold\n$/);
   });
 
-  it("opens the host for good", async () => {
+  it("removes the host's firewall permanently", async () => {
     sandbox.write("etc/cdktf-mesos/firewall.nft", "old\n");
 
     expect((await firewall("open")).code).toBe(0);
@@ -79,7 +79,7 @@ describe("firewall", () => {
     ]);
   });
 
-  it("says how it is used", async () => {
+  it("prints its usage", async () => {
     expect(await firewall("close")).toMatchObject({ code: 2 });
   });
 });

@@ -52,7 +52,7 @@ describe("forget-identity", () => {
 
   afterEach(() => sandbox.remove());
 
-  it("removes what makes a machine this node, and leaves what is installed", async () => {
+  it("removes the node's identity, and keeps the installed programs", async () => {
     expect(await sandbox.node("forget-identity")).toMatchObject({
       code: 0,
       stderr: "forget-identity: this machine is nobody now; switch it off and make the image\n",
@@ -64,7 +64,7 @@ describe("forget-identity", () => {
     expect(sandbox.read("etc/machine-id")).toBe("");
   });
 
-  it("ends the tasks of an agent, and lets go of what they had mounted, the innermost first", async () => {
+  it("ends the tasks of an agent, and unmounts their mounts, the innermost first", async () => {
     const root = sandbox.path("var/lib/mesos");
     sandbox.command("findmnt", `printf '%s\\n' / /var '${root}/a' '${root}/a/b' /boot`);
     sandbox.command("umount", "");
@@ -75,7 +75,7 @@ describe("forget-identity", () => {
     expect(sandbox.calls("umount")).toEqual([["--lazy", `${root}/a/b`, `${root}/a`]]);
   });
 
-  it("stops the node's services first, and has them not start in the image", async () => {
+  it("stops the node's services first, and disables them in the image", async () => {
     await sandbox.node("forget-identity");
 
     const units = ["cdktf-mesos.target", "weave", "mesos-reboots", "zookeeper", "mesos-master"];
@@ -87,7 +87,7 @@ describe("forget-identity", () => {
     ]);
   });
 
-  it("has cloud-init take the next boot for the first", async () => {
+  it("makes cloud-init treat the next boot as the first", async () => {
     await sandbox.node("forget-identity");
 
     expect(sandbox.calls("cloud-init")).toEqual([["clean", "--logs"]]);

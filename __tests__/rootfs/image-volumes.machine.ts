@@ -54,7 +54,7 @@ function start(volumes: string[], script: string, others: Record<string, string>
 }
 
 describe("the VOLUME of an image on its agent", () => {
-  it("starts with the image's files, owner and mode, and then keeps what the task did", () => {
+  it("starts with the image's files, owner and mode, and then keeps the task's changes", () => {
     write("image/db/.first", "image\n");
     fs.chmodSync(path("image/db"), 0o700);
     if (IS_ROOT) fs.chownSync(path("image/db"), 999, 999);
@@ -77,7 +77,7 @@ describe("the VOLUME of an image on its agent", () => {
     ).toEqual(printed("tmp\n"));
   });
 
-  it("goes around the mounts within it, also one whose folder lies in its own", () => {
+  it("preserves the mounts within it, also one whose folder lies in its own", () => {
     write("image/html/lib/code", "code ");
     write("volume/data/content/theme", "theme ");
     write(`${OWN}/html/lib/uploads/photo`, "photo");

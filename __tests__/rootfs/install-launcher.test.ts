@@ -97,7 +97,7 @@ describe("install-launcher", () => {
     expect(aptInstalls().map((args) => args.at(-1))).toEqual(["nodejs", "nodejs"]);
   });
 
-  it("notes the package among those that leave a host of your own with its node", async () => {
+  it("records the package for removal when a host of your own leaves the cluster", async () => {
     offerPackage("18.19.0", "echo install >>~/noted");
     for (const library of ["node", "place"])
       sandbox.write(`opt/cdktf-mesos/lib/${library}.sh`, "node_lock() { :; }");
@@ -133,7 +133,7 @@ describe("install-launcher", () => {
     expect(aptInstalls()).toEqual([]);
   });
 
-  it("says what to install, and changes nothing, if the download is another file", async () => {
+  it("fails with the fix, and changes nothing, if the download is the wrong file", async () => {
     const sum = offerDownload();
 
     expect(await install("x86_64", "0", URL)).toEqual({
@@ -147,7 +147,7 @@ describe("install-launcher", () => {
     expect(existsSync(root)).toBe(false);
   });
 
-  it("says how it is used", async () => {
+  it("prints its usage", async () => {
     expect(await install("x86_64")).toMatchObject({ code: 2, stderr: expect.stringMatching(/^usage: /) });
   });
 

@@ -150,7 +150,7 @@ describe("install-node", () => {
     expect(aptCalls("update")).toHaveLength(2);
   });
 
-  it("masks the units of its own role until those of ours are there", async () => {
+  it("masks the units of its own role until our units are installed", async () => {
     const unit = "etc/systemd/system/mesos-agent.service";
     sandbox.write("etc/systemd/system/weave.service", "ours");
     rmSync(sandbox.path(unit));
@@ -160,7 +160,7 @@ describe("install-node", () => {
     expect(sandbox.read("etc/systemd/system/weave.service")).toBe("ours");
   });
 
-  it("installs what is named besides, for an image of both roles", async () => {
+  it("also installs the programs of another named role, for an image of both roles", async () => {
     await sandbox.node("install-node", "zooKeeper");
 
     const [packages] = installed();
@@ -168,7 +168,7 @@ describe("install-node", () => {
     expect(packages?.at(-1)).toMatch(/\/cdktf-mesos-headless-java\.deb$/);
   });
 
-  it("masks it also where an image has it from the other role", async () => {
+  it("also masks a unit that the image has from the other role", async () => {
     sandbox.write("etc/systemd/system/mesos-master.service", "");
     await sandbox.node("install-node");
 
@@ -186,7 +186,7 @@ describe("install-node", () => {
   });
 
   describe("prerequisites", () => {
-    it("are installed where they are missing, whatever their name on this release", async () => {
+    it("are installed if they are missing, whatever their name on this release", async () => {
       sandbox.command("dpkg-query", `[[ $* == *libsvn1* ]] && exit 1; printf 'install ok installed '`);
 
       await sandbox.node("install-node");
@@ -210,7 +210,7 @@ describe("install-node", () => {
       ]);
     });
 
-    it("that cannot be had end it, with the reason of the index rather than what follows from it", async () => {
+    it("that are unavailable fail the installation, with the error of the package index as the cause", async () => {
       sandbox.command("dpkg-query", "exit 1");
       sandbox.command(
         "apt-get",
@@ -254,7 +254,7 @@ describe("install-node", () => {
     const content = "#!/bin/sh\n";
     const sha256 = createHash("sha256").update(content).digest("hex");
 
-    it("stops the boot when it is not, though another route would do", async () => {
+    it("stops the boot if its checksum is wrong, even if another source would work", async () => {
       const wanted = "0".repeat(64);
       routes({ mesos: [{ ...DOWNLOAD, sha256: wanted }, DOWNLOAD] });
 
@@ -270,7 +270,7 @@ describe("install-node", () => {
       ["https", "=https"],
       ["http", "=http,https"],
     ])(
-      "over %s that is what its checksum says is taken; it may redirect to %s only, and must go on",
+      "over %s is accepted if its checksum matches, may redirect only to %s, and must not stall",
       async (scheme, redirects) => {
         const url = `${scheme}://example.com/mesos.deb`;
         routes({ mesos: [{ ...DOWNLOAD, url, sha256 }] });
@@ -302,7 +302,7 @@ describe("install-node", () => {
       expect((await sandbox.node("install-node")).code).toBe(0);
     });
 
-    it("of a package is installed with what it depends on", async () => {
+    it("of a package is installed with its dependencies", async () => {
       routes({ mesos: [{ kind: "download", url: "https://example.com/a/mesos_1.deb" }] });
       serve("https://example.com/a/mesos_1.deb", "deb");
 
@@ -311,7 +311,7 @@ describe("install-node", () => {
       expect(installed().at(-1)?.at(-1)).toMatch(/^\/.+\/mesos_1\.deb$/);
     });
 
-    it("that is no package is refused", async () => {
+    it("that is not a package is refused", async () => {
       routes({ mesos: [{ kind: "download", url: "https://example.com/mesos.tar" }] });
       serve("https://example.com/mesos.tar", "");
 
@@ -329,7 +329,7 @@ describe("install-node", () => {
       sandbox.command("apt-get", `[[ ! -e '${list}' ]] || cp '${list}' '${sandbox.path("list")}'`);
     });
 
-    it("is trusted by its key alone, and by nothing once the package is there", async () => {
+    it("is trusted only with its key, and no longer once the package is installed", async () => {
       expect(await sandbox.node("install-node")).toMatchObject({ code: 0 });
 
       const keyFile = sandbox.path("etc/apt/keyrings/cdktf-mesos.asc");
@@ -344,7 +344,7 @@ describe("install-node", () => {
       });
     });
 
-    it("is all whose index is asked for, and those of others stay", async () => {
+    it("is the only one whose index is updated, and the other indexes stay", async () => {
       await sandbox.node("install-node");
 
       expect(aptCalls("update").at(-1)).toEqual(
@@ -357,7 +357,7 @@ describe("install-node", () => {
       );
     });
 
-    it("is asked for at its very URL where that ends in a slash", async () => {
+    it("is requested at its exact URL if that ends in a slash", async () => {
       routes({ mesos: [{ ...APT, url: "http://repo.example.com/Debian/" }] });
       await sandbox.node("install-node");
 
@@ -383,7 +383,7 @@ describe("install-node", () => {
       expect(existsSync(sandbox.path("list"))).toBe(false);
     });
 
-    it("that is down gives way to the next route", async () => {
+    it("that is down is skipped for the next source", async () => {
       routes({ mesos: [APT, { kind: "distribution", package: "mesos" }] });
       sandbox.command(
         "apt-get",
@@ -394,7 +394,7 @@ describe("install-node", () => {
       expect(note("mesos")).toBe("distribution mesos\n");
     });
 
-    it("that is down ends it where it is the only route, with apt's reason", async () => {
+    it("that is down fails the installation with apt's error if it is the only source", async () => {
       sandbox.command(
         "apt-get",
         `[[ $* != *cdktf-mesos.list* ]] || { printf '%s\\n' 'E: Failed to fetch X' 'E: Some index files failed to download.'; exit 100; }`,
@@ -438,7 +438,7 @@ describe("install-node", () => {
       });
     });
 
-    it("whose key cannot be had is not used", async () => {
+    it("whose key is unavailable is not used", async () => {
       routes({ mesos: [{ ...APT, keyUrl: "https://repo.example.com/gone.asc" }] });
 
       expect(await refusal()).toContain("(curl: (22) The requested URL returned error: 404)");
@@ -452,7 +452,7 @@ describe("install-node", () => {
       sandbox.write("etc/os-release", `ID=${id}\nVERSION_CODENAME=noble\n`);
     };
 
-    it("is installed where the distribution has it in a package", async () => {
+    it("is installed if the distribution has it in a package", async () => {
       without("ubuntu");
       sandbox.command("uname", "echo 6.8.0-1-test");
       await sandbox.node("install-node");
@@ -461,7 +461,7 @@ describe("install-node", () => {
     });
 
     it.each(["ubuntu", "debian"])(
-      "is not looked for where the kernel has it, or no package does: %s",
+      "is not looked for if the kernel has it, or no package does: %s",
       async (id) => {
         without(id);
         if (id === "ubuntu") sandbox.command("modprobe", "");
@@ -503,7 +503,7 @@ describe("install-node", () => {
     });
   });
 
-  describe("what is said to be on the image", () => {
+  describe("a program that is declared as preinstalled", () => {
     it("is used", async () => {
       routes({
         mesos: [{ kind: "onImage" }],
@@ -513,7 +513,7 @@ describe("install-node", () => {
       expect(note("mesos")).toBe("onImage\n");
     });
 
-    it("and is not there ends it", async () => {
+    it("fails the installation if it is missing", async () => {
       routes({ zooKeeper: [{ kind: "onImage" }] });
       sandbox.remove();
       sandbox = new NodeSandbox("master");
@@ -586,13 +586,13 @@ describe("install-node", () => {
     );
   });
 
-  it("takes a program that is no ELF file as it is", async () => {
+  it("accepts a program that is not an ELF file as it is", async () => {
     sandbox.command("ldd", "echo 'not a dynamic executable' >&2; exit 1");
 
     expect((await sandbox.node("install-node")).code).toBe(0);
   });
 
-  it("ends where a program cannot be run", async () => {
+  it("fails if a program cannot be run", async () => {
     sandbox.command("mesos-agent", "echo 'exec format error' >&2; exit 126");
 
     expect(await refusal()).toBe(
@@ -600,7 +600,7 @@ describe("install-node", () => {
     );
   });
 
-  it("ends where a program is for another processor, and does not take it for a script", async () => {
+  it("fails if a program is for another processor, and does not take it for a script", async () => {
     sandbox.write("bin/mesos-agent", "\x7fELF\0\0(\n", 0o755);
 
     expect(await refusal()).toMatch(
@@ -608,13 +608,13 @@ describe("install-node", () => {
     );
   });
 
-  it("takes a program that runs and does not know --help", async () => {
+  it("accepts a program that runs and does not know --help", async () => {
     sandbox.command("mesos-agent", "exit 1");
 
     expect((await sandbox.node("install-node")).code).toBe(0);
   });
 
-  it("ends where what tells the routes is damaged, before anything is tried", async () => {
+  it("fails before any download if the table of sources is damaged", async () => {
     sandbox.write("etc/cdktf-mesos/artifacts.json", JSON.stringify(ROUTES).slice(0, 100));
 
     expect(await refusal()).toMatch(
@@ -623,13 +623,13 @@ describe("install-node", () => {
     expect(installed()).toEqual([]);
   });
 
-  it("says so where an artifact has no route", async () => {
+  it("reports an artifact without a source", async () => {
     routes({ mesos: [] });
 
     expect(await refusal()).toBe("install-node: 'artifacts.mesos' must name a way that works, got none");
   });
 
-  it("ends where Mesos' package brings no agent", async () => {
+  it("fails if the Mesos package contains no agent", async () => {
     sandbox.command("mesos-agent", "");
     sandbox.command("command", "");
     const script = sandbox.path("opt/cdktf-mesos/lib/role-agent.sh");

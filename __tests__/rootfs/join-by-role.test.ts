@@ -33,7 +33,7 @@ describe("a machine that joins by its role", () => {
     expect(existsSync(sandbox.path(EACH_BOOT))).toBe(false);
   });
 
-  it("goes on after a reboot", async () => {
+  it("continues after a reboot", async () => {
     sandbox.command("sleep", "exit 1");
     expect(await sandbox.node("join-by-role")).toMatchObject({ code: 1 });
     sandbox.command("sleep", "");

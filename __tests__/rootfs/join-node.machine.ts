@@ -98,7 +98,7 @@ describe("join-node", () => {
     );
   });
 
-  it("gives an agent the accounts of registries it was handed", async () => {
+  it("gives an agent the registry logins that were uploaded", async () => {
     machine("agent");
     const accounts = { auths: { "https://index.docker.io/v1/": { auth: "dTpw" } } };
     await join({ ...ofRole(), REGISTRY_AUTH_JSON: Buffer.from(JSON.stringify(accounts)).toString("base64") });
@@ -144,7 +144,7 @@ describe("join-node", () => {
         expect((said + kept).replace(/\n/g, "").toLowerCase()).not.toContain(form.toLowerCase());
     });
 
-    it("is of one authority with the others of its cluster, and not with another cluster's", async () => {
+    it("shares one certificate authority with its cluster, and not with another", async () => {
       const found: X509Certificate[][] = [];
       for (const [role, authority] of [
         ["master", "demo"],
@@ -162,7 +162,7 @@ describe("join-node", () => {
       expect(found[2]?.[0]?.verify(key(found[0]))).toBe(false);
     });
 
-    it("tells Mesos and curl of it", async () => {
+    it("configures Mesos and curl to use it", async () => {
       machine("agent");
       await join(withTls());
 
@@ -188,7 +188,7 @@ describe("join-node", () => {
       );
     });
 
-    it("keeps its certificate as long as it serves, and restarts what speaks TLS when that is another one", async () => {
+    it("keeps its certificate while it is valid, and restarts the services that use TLS when it changes", async () => {
       machine("agent");
       await join(withTls());
       const before = sandbox.read(TLS);
@@ -220,7 +220,7 @@ describe("join-node", () => {
     });
   });
 
-  it("shows its files to nobody else, and leaves no other copy", async () => {
+  it("keeps its files private, and leaves no other copy", async () => {
     machine("master");
     await join();
 
@@ -282,7 +282,7 @@ describe("join-node", () => {
     expect(sandbox.read(`${SECRETS}/joined`)).toBe("");
   });
 
-  it("changes and restarts nothing when it is handed the same again", async () => {
+  it("changes and restarts nothing when it gets the same secrets again", async () => {
     machine("agent");
     await join();
     const before = sandbox.snapshot("etc", "var");
@@ -299,7 +299,7 @@ describe("join-node", () => {
     ["master", "MESOS_AGENT_SECRET", ["mesos-master"]],
     ["master", "ZOOKEEPER_SECRET", ["mesos-master"]],
     ["master", "WEAVE_PASSWORD", ["weave"]],
-  ] as const)("restarts on a %s whose %s is another one exactly %j", async (role, name, units) => {
+  ] as const)("on a %s whose %s has changed, restarts exactly %j", async (role, name, units) => {
     machine(role);
     await join();
     await join({ ...ofRole(), [name]: secret(name, "other") });
@@ -328,7 +328,7 @@ describe("join-node", () => {
       "must hold secrets of the role agent, got ZOOKEEPER_SECRET",
     ],
     ["has what no secret may hold", { WEAVE_PASSWORD: "$(id)" }, 'must hold lines KEY="value", got another'],
-  ])("refuses a file that %s, without telling what it holds", async (_, changed, message) => {
+  ])("refuses a file that %s, without printing its content", async (_, changed, message) => {
     machine("agent");
     const { code, stderr } = await join({ ...ofRole(), ...changed });
 
@@ -348,7 +348,7 @@ describe("join-node", () => {
     );
   });
 
-  it("waits for a boot that goes on, and then knows what that has written", async () => {
+  it("waits for a running boot, and then reads the files that it wrote", async () => {
     machine("agent");
     const facts = sandbox.path("etc/cdktf-mesos/facts.env");
     renameSync(facts, `${facts}.later`);
@@ -357,7 +357,7 @@ describe("join-node", () => {
     expect(await join()).toMatchObject({ code: 0, stderr: "" });
   });
 
-  it("says how it is used", async () => {
+  it("prints its usage", async () => {
     machine("agent");
 
     expect(await sandbox.node("join-node")).toMatchObject({ code: 2, stderr: "usage: join-node FILE\n" });

@@ -32,7 +32,7 @@ describe("kept-logs", () => {
     );
   });
 
-  it("says how it is used", async () => {
+  it("prints its usage", async () => {
     for (const args of [["web"], ["web", "yesterday", "1"], ["web;", "0", "1"]]) {
       expect(await sandbox.node("kept-logs", ...args)).toMatchObject({
         code: 2,

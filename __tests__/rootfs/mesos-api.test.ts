@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { MESOS_MASTER_PORT } from "../../lib/mesos/node/ports";
 import { Sandbox, shipped } from "./sandbox";
 
-describe("run-once's questions to Mesos", () => {
+describe("run-once's requests to Mesos", () => {
   let sandbox: Sandbox;
   let root: string;
 
@@ -47,7 +47,7 @@ describe("run-once's questions to Mesos", () => {
     });
   });
 
-  it("are put to this host, then to others until one answers, each with a limit", async () => {
+  it("go to this host, then to others until one answers, each with a time limit", async () => {
     sandbox.write("launcher/etc/master", "zk://10.0.0.20:2181,10.0.0.36:2181,10.0.0.52:2181/mesos");
     sandbox.command("curl", `[[ $* == *10.0.0.36* ]] && echo '{"answer":1}' || exit 28`);
 
@@ -65,7 +65,7 @@ describe("run-once's questions to Mesos", () => {
     );
   });
 
-  it("give name and password where there are some, in a file", async () => {
+  it("pass the login in a file, if there is one", async () => {
     const config = sandbox.write("secrets/curl", 'user = "operator:secret"\n');
     sandbox.command("curl", "echo {}");
     await call("mesos_ask /state; mesos_read 10.0.1.5:5051/files/read .");
@@ -77,7 +77,7 @@ describe("run-once's questions to Mesos", () => {
     ]);
   });
 
-  it("are the operator's, and changes are the launcher's, whose name and password stand in no argument", async () => {
+  it("use the operator's login to read and the launcher's to change, and keep logins out of arguments", async () => {
     const config = sandbox.write("secrets/curl", 'user = "operator:secret"\n');
     sandbox.write("secrets/launcher-secret", "other");
     // of several the last one counts
@@ -97,7 +97,7 @@ describe("run-once's questions to Mesos", () => {
     expect(sandbox.calls("curl")[2]).toContain(config);
   });
 
-  it("are the operator's in changes too, where the launcher has no password of its own", async () => {
+  it("use the operator's login for changes too if the launcher has no password of its own", async () => {
     const config = sandbox.write("secrets/curl", 'user = "operator:secret"\n');
     sandbox.command("curl", "echo {}");
     await call("mesos_end_frameworks it F1");

@@ -113,7 +113,7 @@ describe("the mounts of a task on its agent", () => {
     expect(fs.readFileSync(path("root/run/secrets/key"), "utf8")).toBe("");
   });
 
-  it("lie within each other, and never hide a volume", () => {
+  it("may be nested, and never hide a volume", () => {
     write("volume/kept", "kept ");
     const files = {
       "/site": TaskFile.fromPath(path("source")),

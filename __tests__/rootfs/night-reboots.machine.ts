@@ -120,7 +120,7 @@ describe("the first master", () => {
     );
   });
 
-  it("checks ZooKeeper, and takes no machine for gone while AWS does not answer", async () => {
+  it("checks ZooKeeper, and treats no machine as gone while AWS does not answer", async () => {
     sandbox.command("timeout", `[[ $5 == ${master} ]] && echo 'Mode: leader'`);
 
     expect(await sandbox.node("cluster-check", "zookeeper", master)).toMatchObject({ code: 0 });

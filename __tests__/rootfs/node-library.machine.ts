@@ -28,7 +28,7 @@ describe("the library of a node's scripts", () => {
       expect(sandbox.calls("sleep").flat()).toEqual(Array(7).fill("1"));
     });
 
-    it("gives up when the time is over, and says nothing itself", async () => {
+    it("gives up silently at the timeout", async () => {
       sandbox.command("sleep", 'exec /bin/sleep "$@"');
 
       expect(await sandbox.shell(["node"], "wait_until 1 false")).toEqual({
@@ -38,7 +38,7 @@ describe("the library of a node's scripts", () => {
       });
     });
 
-    it("tries once where there is no time at all", async () => {
+    it("tries once with a timeout of zero", async () => {
       sandbox.command("try", "exit 1");
 
       expect((await sandbox.shell(["node"], "wait_until 0 try")).code).toBe(1);
@@ -53,19 +53,19 @@ describe("the library of a node's scripts", () => {
         `node_write '${sandbox.path("new/file")}' 0600 printf '${text}'; echo "\${#NODE_CHANGED[@]}"`,
       );
 
-    it("writes what is not there, with its mode", async () => {
+    it("creates a missing file with its mode", async () => {
       expect(await write("a")).toMatchObject({ code: 0, stdout: "1\n" });
       expect([sandbox.read("new/file"), sandbox.mode("new/file")]).toEqual(["a", "600"]);
     });
 
-    it("replaces what differs", async () => {
+    it("replaces a file that differs", async () => {
       await write("a");
 
       expect(await write("b")).toMatchObject({ stdout: "1\n" });
       expect(sandbox.read("new/file")).toBe("b");
     });
 
-    it("leaves what is the same alone", async () => {
+    it("leaves an identical file alone", async () => {
       await write("a");
       const before = sandbox.snapshot("new");
 
@@ -73,7 +73,7 @@ describe("the library of a node's scripts", () => {
       expect(sandbox.snapshot("new")).toEqual(before);
     });
 
-    it("leaves the file as it was where there is no room, also while something is waited for", async () => {
+    it("leaves the file unchanged on a full disk, also inside a wait", async () => {
       await write("a");
       sandbox.command("install", 'printf h >"${@: -1}"; exit 1');
       const waits = `again() { node_write '${sandbox.path("new/file")}' 0600 printf b; }\nwait_until 0 again || echo late`;
@@ -83,7 +83,7 @@ describe("the library of a node's scripts", () => {
       expect(sandbox.read("new/file")).toBe("a");
     });
 
-    it("ends the script, and writes nothing, where the command fails halfway", async () => {
+    it("ends the script, and writes nothing, if the command fails halfway", async () => {
       await write("a");
       const half = `half() { echo b; false; echo c; }\nnode_write '${sandbox.path("new/file")}' 0600 half\necho on`;
 
@@ -93,7 +93,7 @@ describe("the library of a node's scripts", () => {
     });
   });
 
-  it("has one change of a node at a time", async () => {
+  it("allows only one change of a node at a time", async () => {
     const script = `node_lock\necho begin >>'${sandbox.path("order")}'\nsleep 0.2\necho end >>'${sandbox.path("order")}'`;
     await Promise.all([sandbox.shell(["node"], script), sandbox.shell(["node"], script)]);
 

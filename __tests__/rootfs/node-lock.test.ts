@@ -1,6 +1,6 @@
 import { NodeSandbox } from "./node-sandbox";
 
-describe("while another change of a node goes on", () => {
+describe("while another change of a node is running", () => {
   let sandbox: NodeSandbox;
 
   beforeEach(() => {

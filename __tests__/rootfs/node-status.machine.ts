@@ -51,7 +51,7 @@ describe("node-status", () => {
     return Object.fromEntries(found.map(({ name, ...rest }) => [name, rest]));
   }
 
-  it("is content with a master that does its work", async () => {
+  it("succeeds on a healthy master", async () => {
     machine("master");
     const { code, stdout, stderr } = await sandbox.node("node-status");
 
@@ -76,7 +76,7 @@ describe("node-status", () => {
     ]);
   });
 
-  it("minds a certificate that ends within a month", async () => {
+  it("reports a certificate that expires within a month", async () => {
     machine("agent");
     for (const [days, outcome] of [
       [40, "ok"],
@@ -90,7 +90,7 @@ describe("node-status", () => {
     }
   });
 
-  it("is content with an agent that does its work", async () => {
+  it("succeeds on a healthy agent", async () => {
     machine("agent");
 
     expect((await sandbox.node("node-status")).code).toBe(0);
@@ -156,7 +156,7 @@ describe("node-status", () => {
     });
   });
 
-  it("keeps what it found as the verdict", async () => {
+  it("saves its findings as the verdict", async () => {
     machine("agent");
     const { stdout } = await sandbox.node("node-status", "--json");
 
@@ -164,7 +164,7 @@ describe("node-status", () => {
     expect(JSON.parse(stdout)).toMatchObject({ ok: true, generation: "0123456789ab" });
   });
 
-  it("asks as the operator, from a file", async () => {
+  it("logs in as the operator, with the password in a file", async () => {
     machine("agent");
     await sandbox.node("node-status");
 
@@ -209,14 +209,14 @@ describe("node-status", () => {
     ],
     ["agent", "mesos-agent", { "5051/state": "exit 22" }, "no answer"],
     ["agent", "weave", { "6784/report": "exit 7" }, "no answer"],
-  ] as const)("waits, on a(n) %s, for %s where %j", async (role, name, answers, detail) => {
+  ] as const)("waits, on a(n) %s, for %s if %j", async (role, name, answers, detail) => {
     machine(role, answers);
 
     expect((await checks())[name]).toEqual({ outcome: "waiting", detail });
     expect((await sandbox.node("node-status")).code).toBe(1);
   });
 
-  it("misses what nothing says how it came", async () => {
+  it("waits for an artifact whose source is not recorded", async () => {
     machine("agent");
     sandbox.write(`${STATE}/artifacts/weaveImages`, "");
 
@@ -227,7 +227,7 @@ describe("node-status", () => {
   });
 
   it.each(["master", "agent"] as const)(
-    "tells all it can of a %s whose settings lack the masters",
+    "reports as much as it can on a %s whose settings lack the masters",
     async (role) => {
       machine(role);
       sandbox.settings({ MASTERS: undefined });
@@ -251,7 +251,7 @@ describe("node-status", () => {
     });
   });
 
-  it("waits for the name server to be heard through the machine's own resolver", async () => {
+  it("waits for the name server to answer through the machine's own resolver", async () => {
     machine("agent");
     sandbox.command("getent", "exit 2");
 
@@ -261,7 +261,7 @@ describe("node-status", () => {
     });
   });
 
-  it("tells the last words of a unit that is not up", async () => {
+  it("prints the last log lines of a unit that is not running", async () => {
     machine("agent");
     sandbox.command("systemctl", "[[ $* == *mesos-agent* ]] && echo activating || echo active");
     sandbox.command("journalctl", "echo 'prepare-agent: no master answers'");
@@ -273,7 +273,7 @@ describe("node-status", () => {
     expect(sandbox.calls("journalctl")[0]).toContain("_SYSTEMD_UNIT=mesos-agent.service");
   });
 
-  it("takes a different ensemble for a failure, also before the secrets come", async () => {
+  it("treats a different ensemble as a failure, even before the secrets arrive", async () => {
     machine("master");
     sandbox.program("opt/cdktf-mesos/bin/check-ensemble", "echo 'check-ensemble: another list' >&2; exit 1");
     sandbox.write("etc/cdktf-mesos/secrets/joined", "");
@@ -282,7 +282,7 @@ describe("node-status", () => {
   });
 
   describe("--wait", () => {
-    it("goes on until all is well", async () => {
+    it("waits until all checks pass", async () => {
       machine("agent");
       const tried = sandbox.path("tried");
       sandbox.command("getent", `[[ -e '${tried}' ]] || { touch '${tried}'; exit 2; }; echo 10.0.0.4`);
@@ -314,7 +314,7 @@ describe("node-status", () => {
       expect(sandbox.calls("sleep")).toEqual([[expect.stringMatching(/^([2-9]|\d\d)$/)]]);
     });
 
-    it("shows in the end the log of what is not well, and of nothing else", async () => {
+    it("prints the logs of only the unhealthy units at the end", async () => {
       machine("agent", { "5051/state": "exit 7" });
       sandbox.command("systemctl", "echo active");
       sandbox.command("journalctl", `echo "log of $*"`);
@@ -327,7 +327,7 @@ describe("node-status", () => {
       );
     });
 
-    it("ends at once where something has failed for good", async () => {
+    it("exits at once after a permanent failure", async () => {
       machine("agent");
       sandbox.write(`${STATE}/steps/install-node`, "install-node: no route\n");
       await sandbox.node("node-status", "--wait", "60");
@@ -336,7 +336,7 @@ describe("node-status", () => {
     });
   });
 
-  it.each([["--quickly"], ["--wait"]])("says how it is used, given %s", async (...args) => {
+  it.each([["--quickly"], ["--wait"]])("prints its usage, given %s", async (...args) => {
     machine("agent");
 
     expect(await sandbox.node("node-status", ...args)).toMatchObject({

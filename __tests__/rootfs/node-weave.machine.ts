@@ -88,7 +88,7 @@ describe("node-weave", () => {
     expect(sandbox.calls("sysctl").flat().includes("net.ipv4.ip_forward=1")).toBe(before === "0");
   });
 
-  it("says what an address is waited for, before it blocks", async () => {
+  it("logs why it waits for an address before it blocks", async () => {
     machine("agent");
 
     expect((await weave("expose")).stderr).toBe(
@@ -97,7 +97,7 @@ describe("node-weave", () => {
     expect(requests()).toEqual(["POST /ip/weave:expose", "POST /expose/10.32.0.1/12"]);
   });
 
-  it("says nothing if the router has ended: its cause must be the last word", async () => {
+  it("logs nothing if the router has exited, so that its error stays the last line", async () => {
     machine("agent");
     sandbox.command("curl", "echo refused >&2; exit 7");
     const script = sandbox.path("opt/cdktf-mesos/bin/node-weave");

@@ -92,7 +92,7 @@ describe("on-masters", () => {
   it.each([
     ["stop-service", ["web"], ["launcher/bin/stop-task", "webs.json", "webs.secrets"]],
     ["uninstall-launcher", [], ["web.json", "web.secrets", "webs.json", "webs.secrets"]],
-  ])("takes away what deploys left for %s in the user's home", async (script, args, left) => {
+  ])("removes the files that deploys left for %s in the user's home", async (script, args, left) => {
     sshRunsHere();
     for (const file of ["web.json", "web.secrets", "webs.json", "webs.secrets", "launcher/bin/stop-task"])
       sandbox.write(`home of the user there/.cdktf-mesos/${file}`, "");
@@ -128,7 +128,7 @@ describe("on-masters", () => {
     });
   });
 
-  it("stops a service on all masters at once, and counts what each answers", async () => {
+  it("stops a service on all masters at once, and counts each result", async () => {
     const arrived = sandbox.path("arrived");
     sandbox.command(
       "ssh",
@@ -185,7 +185,7 @@ describe("on-masters", () => {
     );
   });
 
-  it("is satisfied when one master was reached, and names those that were not", async () => {
+  it("succeeds when one master was reached, and names those that were not", async () => {
     sshEnds({ "10.0.0.4": 255, "10.0.0.5": 0 });
 
     expect(await sandbox.run(SCRIPT, ["stop-task", "web"], env)).toMatchObject({
@@ -196,7 +196,7 @@ describe("on-masters", () => {
     });
   });
 
-  it("asks nothing of a master that shows another host key than the recorded one, and says what helps", async () => {
+  it("sends no command to a master that shows another host key than the recorded one, and prints the fix", async () => {
     const refused = "Host key for i-4 has changed and you have requested strict checking.";
     sandbox.write(".cdktf-mesos/known_hosts.d/i-4", "i-4 ssh-ed25519 AAAAC3\n");
     sandbox.command(
@@ -234,7 +234,7 @@ describe("on-masters", () => {
     ["bastion:22", "i-9", 1, expect.stringContaining("bastion:22 has a different host key")],
     ["i-4", "none", 1, expect.stringContaining("i-4 has a different host key")],
   ])(
-    "asks nothing of a machine that took the place of a master: %s, known as %s",
+    "sends no command to a machine that took the place of a master: %s, known as %s",
     async (name, known, code, stderr) => {
       const { public: key } = makeKeyPair("");
       sandbox.write(".cdktf-mesos/known_hosts.d/i-4", `i-4 ${makeKeyPair("").public}\n`);
@@ -257,7 +257,7 @@ describe("on-masters", () => {
     },
   );
 
-  it("fails with what to do when none was reached", async () => {
+  it("fails with the fix when no master was reached", async () => {
     sshEnds({ "10.0.0.4": 255, "10.0.0.5": 255 });
 
     expect(await sandbox.run(SCRIPT, ["stop-task", "web"], env)).toEqual({
@@ -270,25 +270,22 @@ describe("on-masters", () => {
   it.each([
     "kex_exchange_identification: Connection closed by remote host",
     "Connection timed out during banner exchange",
-  ])(
-    "tries again where sshd turned it away or had no time for it, as when many come at once: %s",
-    async (said) => {
-      const turns = sandbox.path("turns");
-      const turnedAway = `echo "${said}" >>"$4"; exit 255`;
-      sandbox.command(
-        "ssh",
-        `echo >>'${turns}'; (( $(wc -l <'${turns}') > 2 )) || { ${turnedAway}; }; ${BEGINS}`,
-      );
+  ])("retries if sshd refuses the connection or times out, as under many logins: %s", async (said) => {
+    const turns = sandbox.path("turns");
+    const turnedAway = `echo "${said}" >>"$4"; exit 255`;
+    sandbox.command(
+      "ssh",
+      `echo >>'${turns}'; (( $(wc -l <'${turns}') > 2 )) || { ${turnedAway}; }; ${BEGINS}`,
+    );
 
-      expect(
-        await sandbox.run(SCRIPT, ["stop-task", "web"], { ...env, SSH_HOSTS: "10.0.0.4/i-4" }),
-      ).toMatchObject({ code: 0, stderr: "" });
-      expect(sandbox.calls("ssh")).toHaveLength(3);
-      expect(sandbox.calls("sleep")).toHaveLength(2);
-    },
-  );
+    expect(
+      await sandbox.run(SCRIPT, ["stop-task", "web"], { ...env, SSH_HOSTS: "10.0.0.4/i-4" }),
+    ).toMatchObject({ code: 0, stderr: "" });
+    expect(sandbox.calls("ssh")).toHaveLength(3);
+    expect(sandbox.calls("sleep")).toHaveLength(2);
+  });
 
-  it("gives up where sshd turns it away again and again, and tells once what ssh says", async () => {
+  it("gives up if sshd keeps refusing, and prints ssh's error once", async () => {
     const said = "kex_exchange_identification: read: Connection reset by peer";
     sandbox.command("ssh", `echo '${said}' >>"$4"; exit 255`);
 
@@ -340,7 +337,7 @@ describe("on-masters", () => {
     });
   });
 
-  it("asks nothing of a master without the launcher", async () => {
+  it("sends no command to a master without the launcher", async () => {
     sshRunsHere();
     env.LAUNCHER_ROOT = sandbox.path("nowhere");
 
@@ -371,7 +368,7 @@ describe("on-masters", () => {
     expect(await codeWith({ SSH_KEY_DECLARED: "" })).toBe(1);
   });
 
-  it("fails when there is no key, which is not a master out of reach, and contacts nothing", async () => {
+  it("reports a missing key instead of an unreachable master, and contacts nothing", async () => {
     sshEnds({});
 
     expect(await sandbox.run(SCRIPT, ["stop-task", "web"], { ...env, SSH_KEY_FILE: "~/gone" })).toEqual({
@@ -404,7 +401,7 @@ describe("on-masters", () => {
     },
   );
 
-  it("says how it is used", async () => {
+  it("prints its usage", async () => {
     expect(await sandbox.run(SCRIPT, [], env)).toEqual({
       code: 2,
       stdout: "",

@@ -36,7 +36,7 @@ describe("prepare-agent", () => {
 
   const prepare = () => sandbox.node("prepare-agent");
 
-  it("enables the controllers of tasks above them and above that, one after another", async () => {
+  it("enables the tasks' controllers in the two parent control groups, one after another", async () => {
     const library = "opt/cdktf-mesos/lib/services.sh";
     const noted = `echo() { builtin echo "$@" >>'${sandbox.path("enabled")}'; }`;
     sandbox.write(library, `${sandbox.read(library)}\n${noted}\n`);
@@ -46,7 +46,7 @@ describe("prepare-agent", () => {
     expect(sandbox.read("enabled").trimEnd().split("\n")).toEqual([...each, ...each]);
   });
 
-  it("keeps memory from the tasks for the system, but none that they can reserve", async () => {
+  it("reserves memory for the system, but none that the agent offers to tasks", async () => {
     const machineMiB = Math.floor(totalmem() / 2 ** 20);
     sandbox.write("sys/fs/cgroup/mesos/memory.max", "max\n");
     const limitWith = async (offered: number) => {
@@ -136,7 +136,7 @@ describe("prepare-agent", () => {
     expect(sandbox.calls("mesos-agent")).toEqual([["--help"]]);
   });
 
-  it("leaves out what the kernel does not have", async () => {
+  it("skips controllers that the kernel lacks", async () => {
     for (const group of ["", "mesos/"]) sandbox.write(`sys/fs/cgroup/${group}cgroup.controllers`, "cpu\n");
 
     expect((await prepare()).code).toBe(0);
@@ -154,7 +154,7 @@ describe("prepare-agent", () => {
     expect(sandbox.read("sys/fs/cgroup/mesos/pids.max")).toBe(`${Math.floor(all * 0.75)}\n`);
   });
 
-  it("drops what tasks send to the metadata service, by one rule for each network however often it runs", async () => {
+  it("drops tasks' packets to the metadata service, by one rule for each network however often it runs", async () => {
     const drop = ["--destination", "169.254.169.254"];
     const rules = [
       ["PREROUTING", ...drop, "--jump", "DROP"],
@@ -174,7 +174,7 @@ describe("prepare-agent", () => {
     expect(sandbox.calls("iptables").slice(4)).toEqual(rules.map((rule) => [...table, "--check", ...rule]));
   });
 
-  it("starts an agent whose kernel cannot tell tasks on the machine's network apart", async () => {
+  it("starts an agent whose kernel cannot identify tasks on the machine's network", async () => {
     sandbox.command("iptables", "[[ $* == *--insert* && $* != *cgroup* ]]");
 
     const { code, stderr } = await prepare();
@@ -189,11 +189,11 @@ describe("prepare-agent", () => {
     expect((await prepare()).code).toBe(1);
   });
 
-  it("is content with one master of three", async () => {
+  it("succeeds with one master of three", async () => {
     expect(await prepare()).toEqual({ code: 0, stdout: "", stderr: WAITING });
   });
 
-  it("ends where no master answers: the agent would make /mesos, open to all", async () => {
+  it("fails if no master answers: the agent would make /mesos, open to all", async () => {
     sandbox.command("curl", "exit 7");
 
     expect(await prepare()).toMatchObject({
@@ -212,7 +212,7 @@ describe("prepare-agent", () => {
     expect(sandbox.calls("curl")).toHaveLength(3);
   });
 
-  it("ends where Weave has left no plugin", async () => {
+  it("fails if Weave has left no plugin", async () => {
     sandbox.write("opt/cni/bin/weave-net", "");
     sandbox.remove();
     sandbox = new NodeSandbox("agent");

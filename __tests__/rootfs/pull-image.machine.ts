@@ -159,7 +159,7 @@ describe("the curl of an agent", () => {
       expect(await pull("manifests", "latest")).toMatchObject({ code: 22 });
     });
 
-    it("asks the registry again for what a power cut has emptied", async () => {
+    it("asks the registry again for files that a power cut has emptied", async () => {
       await pulled("latest");
       for (const name of readdirSync(sandbox.path(PARTS))) sandbox.write(`${PARTS}/${name}`, "");
 
@@ -204,7 +204,7 @@ describe("the curl of an agent", () => {
     );
   });
 
-  it("reads the login at each pull, and tells a wrong one from a missing one", async () => {
+  it("reads the login at each pull, and distinguishes a wrong one from a missing one", async () => {
     await open("basic");
     image("amd64", "oci", "app");
     const login = (password: string) =>

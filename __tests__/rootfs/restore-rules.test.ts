@@ -26,7 +26,7 @@ describe("restore-rules", () => {
     return [...restarted.map((call) => call.at(-1)), ...stdout.split("\n").filter((line) => line !== "")];
   }
 
-  it("does nothing when rules come, or those of others go", async () => {
+  it("does nothing when rules are added, or other programs' rules are removed", async () => {
     expect(await follow([OWNERS], [OWNERS, WEAVE, WALL, OF_A_PEER], [WEAVE, WALL])).toEqual([]);
     expect(sandbox.calls("sleep")).toHaveLength(3);
   });

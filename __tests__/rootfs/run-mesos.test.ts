@@ -6,7 +6,7 @@ const LOST =
   "2026-12-23 20:01:02,123:412(0x7f1b2c3d4700):ZOO_ERROR@handle_socket_error_msg@1763: Connection refused";
 
 describe("run-mesos", () => {
-  it("leaves out what ZooKeeper's client writes of delays, and ends as the program, after its last line", async () => {
+  it("filters out the ZooKeeper client's lines about delays, and returns the program's exit code after its last line", async () => {
     const sandbox = new NodeSandbox("master");
     const program = `printf '%s\\n' "$*" '${LATE}' '${LOST}' >&2; exit 3`;
     sandbox.command("mesos-master", program);

@@ -64,7 +64,7 @@ describe("scripts", () => {
     });
   });
 
-  test.each(commands)("%s says what it is for, and stops at the first failure", (path) => {
+  test.each(commands)("%s has a comment on its purpose, and stops at the first failure", (path) => {
     const [shebang, purpose, ...rest] = content(path).split("\n");
 
     // Mesos starts this one with the variables of a task, also with PATH.

@@ -115,7 +115,7 @@ describe("the steps of a deploy, with the real ssh", () => {
     expect(logins).toBe(1);
   });
 
-  it("log in by themselves where sshd allows one session on a connection", async () => {
+  it("log in by themselves if sshd allows one session on a connection", async () => {
     maxSessions = 1;
 
     expect(await deploy(names(3))).toMatchObject({ code: 0, stderr: "" });

@@ -221,7 +221,7 @@ describe("start-service", () => {
     });
   });
 
-  it("hands nothing to a master with another host key", async () => {
+  it("sends nothing to a master with another host key", async () => {
     const refused = "Host key for i-4 has changed and you have requested strict checking.";
     installEnds({ "10.0.0.4": 255 }, `printf '%s\\n' '${refused}' 'Host key verification failed.' >>"$4";`);
 
@@ -233,7 +233,7 @@ describe("start-service", () => {
     ]);
   });
 
-  it("fails as the wait does", async () => {
+  it("fails if the wait fails", async () => {
     const ends = 'case "$*" in *wait-service*) echo "web: is TASK_FAILED" >&2; exit 1 ;; esac';
     sandbox.command("ssh", `${BEGINS}; ${ends}`);
 
@@ -268,7 +268,7 @@ describe("start-service", () => {
     expect(asked().join()).not.toContain("secret");
   });
 
-  it("says how it is used", async () => {
+  it("prints its usage", async () => {
     expect(await sandbox.run(SCRIPT, ["web"], env)).toEqual({
       code: 2,
       stdout: "",

@@ -16,7 +16,7 @@ describe("supervise-task", () => {
     ["exit 137", { status: 137, signal: null }],
     ["kill -KILL $$", { status: null, signal: "SIGKILL" }],
     ["kill -TERM $$", { status: null, signal: "SIGTERM" }],
-  ])("ends as the main process does: %s", (script, end) => {
+  ])("exits in the same way as the main process: %s", (script, end) => {
     expect(spawnSync(PROGRAM, argumentsFor(15, script))).toMatchObject(end);
   });
 

@@ -89,7 +89,7 @@ describe.each(["master", "agent"] as const)("units of a(n) %s", (role) => {
     expect(units["cdktf-mesos.target"]).toContain("\nWantedBy=multi-user.target\n");
   });
 
-  it("never give up", () => {
+  it("restart without a limit", () => {
     for (const [, unit] of services) {
       expect(unit).toContain("\nRestart=always\n");
       expect(unit).toContain("\nStartLimitIntervalSec=0\n");
@@ -211,7 +211,7 @@ describe("units", () => {
     ["mesos-reboots.service", "", "full"],
     ["mesos-launcher.service", "", "full"],
     ["zookeeper.service", "", "strict"],
-  ])("bound the capabilities of %s to [%s], and what it may write: %s", (name, capabilities, system) => {
+  ])("bound the capabilities of %s to [%s], and its writable paths: %s", (name, capabilities, system) => {
     const unit = all[name]?.split("\n");
 
     expect(unit).toContain(`CapabilityBoundingSet=${capabilities}`);
@@ -220,7 +220,7 @@ describe("units", () => {
 });
 
 describe("the unit of the Mesos master", () => {
-  it("lets nobody in without a name and password, and shows none", () => {
+  it("requires a login, and contains no password", () => {
     expect(flags(unitsOf("master")["mesos-master.service"], "mesos-master")).toEqual([
       "--zk=file:///etc/cdktf-mesos/secrets/zk-url",
       "--quorum=${MESOS_QUORUM}",

@@ -40,7 +40,7 @@ describe("volumes", () => {
   });
   afterEach(() => sandbox.remove());
 
-  it("creates a folder that only root can enter, and takes over data that is there only if told to", async () => {
+  it("creates a folder that only root can enter, and takes over existing data only on request", async () => {
     expect((await sandbox.node("volumes", "create", folder, "empty")).code).toBe(0);
     expect(sandbox.mode("volumes/home/db")).toBe("700");
     expect(await sandbox.node("volumes", "create", folder, "kept")).toMatchObject({
@@ -126,7 +126,7 @@ describe("volumes", () => {
     );
   });
 
-  it("restarts the agent only for a new volume, goes on offering earlier ones, and makes no empty one for one that is missing", async () => {
+  it("restarts the agent only for a new volume, continues offering earlier ones, and makes no empty one for one that is missing", async () => {
     const offer = (name: string) =>
       sandbox.node("volumes", "offer", "require", `volume-${name}@nas:${folder}`);
 
@@ -342,7 +342,7 @@ describe("scripts around volumes", () => {
     expect((await fill("/data")).code).toBe(97);
   });
 
-  it("release-volume deletes only what may go, also by today's code, and fails only if it cannot do that", async () => {
+  it("release-volume deletes only data that the current program allows it to, and fails only if that deletion fails", async () => {
     const key = sandbox.write("key", makeKeyPair("").private, 0o600);
     const release = (fate: string, env = {}) =>
       sandbox.run(

@@ -111,7 +111,7 @@ describe.each(["web", "agent"])("in the network of %s", (client) => {
   });
 });
 
-it("ends more sockets than one filter takes", async () => {
+it("closes more sockets than fit into one filter", async () => {
   await serve({ targets: [db1] });
   for (let count = 0; count < 210; count++) await network.ask("web", FIXED);
 

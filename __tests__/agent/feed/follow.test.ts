@@ -33,7 +33,7 @@ describe("an agent that follows the feed", () => {
     expect(followed()).toBe("10.0.0.2");
   });
 
-  it("finds the next leader when its own falls silent", async () => {
+  it("finds the next leader when its own stops answering", async () => {
     cluster.network.delaysOf = ({ server }) => (server === "10.0.0.2" ? [] : [0.001]);
     cluster.leader = "10.0.0.1";
     await cluster.clock.pass(11);

@@ -24,7 +24,7 @@ describe("histories with lost, late and repeated feeds, crashes and changing lea
     5000 * COUNT,
   );
 
-  it("notice an agent that keeps removed rows", async () => {
+  it("detect an agent that keeps removed rows", async () => {
     const { take } = Received.prototype;
     jest.spyOn(Received.prototype, "take").mockImplementation(function (this: Received, changes) {
       take.call(

@@ -152,7 +152,7 @@ describe("the keeper of logs", () => {
     expect(agent.sandboxes.output(`${TOP}/${WEB}`)?.diskBytes).toBe(KEPT_BYTES);
   });
 
-  it("goes on without repeating lines while the disk is full", async () => {
+  it("continues without repeating lines while the disk is full", async () => {
     agent.disk.write = () => {
       throw new Error("ENOSPC");
     };

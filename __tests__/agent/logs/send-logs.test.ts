@@ -52,7 +52,7 @@ describe("the sender of logs", () => {
     expect(agent.disk.read(CURSOR)).toBe(`s=abc;i=${journal.length}\n`);
   }
 
-  it("sends each line with its time to the stream of its copy, once, also when it starts again", async () => {
+  it("sends each line with its time to the stream of its replica, once, also when it starts again", async () => {
     write("Journal started");
     write("carts-1 stdout | one | two", 1_766_311_200_123);
     write("carts-db-1 stderr |   drei €");
@@ -157,7 +157,7 @@ describe("the sender of logs", () => {
     expect(logs.messages("web/1")).toEqual(["one"]);
   });
 
-  it("leaves out a batch that CloudWatch will never take, and says so", async () => {
+  it("drops a batch that CloudWatch will never accept, and logs that", async () => {
     logs.errors = [{ __type: "InvalidParameterException", message: "bad" }];
     write("web-1 stdout | one");
     write("web-2 stdout | two");
@@ -213,7 +213,7 @@ describe("the sender of logs", () => {
     expect(logs.messages("web/1")).toEqual(["one"]);
   });
 
-  it("sends nothing again and again when it cannot note how far it is", async () => {
+  it("does not resend lines endlessly when it cannot save its position", async () => {
     agent.disk.sync = () => {
       throw new Error("no space");
     };

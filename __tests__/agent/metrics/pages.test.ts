@@ -75,7 +75,7 @@ describe("the page of metrics", () => {
     ]);
   });
 
-  it("shows what each task uses and has reserved, and when it was deployed and started", async () => {
+  it("shows each task's usage and reservation, and when it was deployed and started", async () => {
     agent.serve({ "10.0.1.7:5051/state": AGENT_STATE, "10.0.1.7:5051/monitor/statistics": statistics(0) });
     const own = (task: string) => `{agent="10.0.1.7",task="${task}",copy="2",version="20261221120000"}`;
 

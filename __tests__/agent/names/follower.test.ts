@@ -80,7 +80,7 @@ describe("the names on an agent", () => {
     expect([WEB, DB].map(onAgent)).toEqual(["10.32.0.2", ""]);
   });
 
-  it("leave out what dnsmasq would refuse, or take for a setting", async () => {
+  it("omit names that dnsmasq would refuse, or parse as a setting", async () => {
     const discovery = {
       name: "a\nserver=x",
       ports: { ports: [{ number: 70000 }, { number: 1, name: "p".repeat(63) }] },
@@ -148,7 +148,7 @@ describe("the name servers", () => {
     [SECOND, [SECOND, FRONT]],
     [FRONT, [FRONT]],
     [OF_TASKS, [OF_TASKS]],
-  ])("repeat only what is left after a failure of %s", async (unit, left) => {
+  ])("retry only the remaining steps after a failure of %s", async (unit, left) => {
     failing = unit;
     await expect(follower.apply(BOTH)).rejects.toThrow(/^cannot load the \w+ of tasks: refused$/);
     [calls, failing] = [[], undefined];
@@ -199,7 +199,7 @@ describe("without a feed", () => {
     return poll(seconds - 1, next);
   }
 
-  it("names the leader before any agent has registered, and keeps its tables without news or a leader", async () => {
+  it("names the leader before any agent has registered, and keeps its tables without updates or a leader", async () => {
     host.state = { ...stateOf([], []), elected_time: host.clock.now() };
     const tables = await poll(1);
     expect(onAgent("leader.weave.local")).toBe("10.0.0.1");

@@ -49,13 +49,13 @@ describe("a router whose launchers have no feed", () => {
   it.each([
     [false, ["a index", "a copies"]],
     [true, ["a index"]],
-  ])("fetches only what it lacks (replicas in the index: %s)", async (hasNews, requests) => {
+  ])("fetches only the missing files (replicas in the index: %s)", async (hasNews, requests) => {
     share("a", 101, "second", { hasNews });
 
     expect([await poll(), agent.requests]).toEqual(["101 second", requests]);
   });
 
-  it("takes news of the same second after a short pause", async () => {
+  it("picks up a second change within one second after a short pause", async () => {
     share("a", 101, "first", { short: "0.2" });
     agent.clock.after(0.3, () => share("a", 101, "second"));
 
@@ -63,7 +63,7 @@ describe("a router whose launchers have no feed", () => {
   });
 
   it.each(["a index", "a copies"])(
-    "keeps what it has while %s is damaged, until another master answers",
+    "keeps its current data while %s is damaged, until another master answers",
     async (file) => {
       share("a", 101, "second");
       agent.assets.set(file, Buffer.from("damaged"));
@@ -74,7 +74,7 @@ describe("a router whose launchers have no feed", () => {
     },
   );
 
-  it("leaves a master without news, for one whose clock is behind once that shows progress", async () => {
+  it("switches from a stale master to one with a slow clock once that one's index advances", async () => {
     share("b", 50, "second");
     expect(await poll(7)).toBe("100 first");
     share("b", 51, "second");

@@ -85,7 +85,7 @@ function upload(files: Parameters<typeof write>[1], network?: string): string {
 }
 
 describe("an upload", () => {
-  it("brings odd names, links and modes, and then only what has changed", () => {
+  it("transfers unusual names, links and modes, and later only the changes", () => {
     const odd = { "a b/-$(x)\n'é": "1", "__proto__/constructor": "", ["n".repeat(255)]: "1" };
     write("app", { ...odd, run: "1", key: "1", old: "1", both: "1", "terraform.tfstate": "secret" });
     execFileSync("sh", ["-c", "chmod 775 run; chmod 600 key; ln -s ../nowhere link; mkfifo pipe"], {
@@ -145,7 +145,7 @@ describe("an upload", () => {
     expect(read(DATA)).toEqual({ a: "3" });
   });
 
-  it("is undone to the last version that ran, until the next deploy", () => {
+  it("is rolled back to the last version that ran, until the next deploy", () => {
     upload({ a: "1", "d/gone": "1", edited: "1" });
     ask("settle");
     upload({ a: "2", d: null, added: "2", edited: "2" });
@@ -178,7 +178,7 @@ describe("an upload", () => {
     expect(read(DATA)).toEqual({});
   });
 
-  it("leaves a volume that waits for its data without any", () => {
+  it("writes nothing to a volume that still waits for its data", () => {
     write("volume", { filled: "" });
 
     expect(upload({ a: "1" })).toContain("waits for its data");

@@ -35,7 +35,7 @@ it("keeps the later of two choices that conflict, in any order", () => {
   expect([merged(all), merged([...all].reverse())]).toEqual([kept, kept]);
 });
 
-it("reads what it writes", () => {
+it("parses its own output", () => {
   const all = withNames(
     [],
     Array.from({ length: 500 }, (_, index) => `s${index}`),

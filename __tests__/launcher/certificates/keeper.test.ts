@@ -25,7 +25,7 @@ describe("a certificate", () => {
     expect(host.files.read(`${host.paths.routes}/certificates.id`)).toBe(`${idOf("the secret", lines)}\n`);
   });
 
-  it("costs no process while it is fresh", async () => {
+  it("starts no process while it is fresh", async () => {
     await host.keep(599);
 
     expect(host.calls.filter(({ at }) => at > 0)).toEqual([]);
@@ -108,7 +108,7 @@ describe("an order", () => {
     expect((await host.keep(1)).orderTimes).toEqual([0]);
   });
 
-  it("is the only one while it lasts", async () => {
+  it("blocks other orders while it runs", async () => {
     host.setShared("names", `${NAME}\nb.test\n`);
     host.authority = () => host.clock.sleep(100).then(() => host.chain());
     await host.keep(99);

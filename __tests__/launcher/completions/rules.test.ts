@@ -38,7 +38,7 @@ describe("an exit with 0", () => {
     [{ hash: "h2" }, true],
     [{ isLive: false }, true],
     [{ isFill: true }, true],
-  ])("beside another task with %j", (other, expected) => {
+  ])("counts as a completion or not, depending on another task with %j", (other, expected) => {
     expect(completes(SERVICE, DEFINITION, "F1", [TASK, { ...TASK, framework: "F2", ...other }])).toBe(
       expected,
     );

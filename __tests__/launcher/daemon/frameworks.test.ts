@@ -130,7 +130,7 @@ describe("the framework of a task", () => {
     ["another leader is elected", () => host.leadBy({ id: "N" }), 10],
     ["the leader is silent", () => undefined, 60],
     ["another launcher has taken it", () => host.streams.get("M-0")?.to.event({ type: "ERROR" }), 10],
-  ])("is subscribed again when %s, and its task goes on", async (_, happen, seconds) => {
+  ])("is subscribed again when %s, and its task continues", async (_, happen, seconds) => {
     await host.start();
     const first = host.streams.get("M-0");
     happen();
@@ -168,7 +168,7 @@ describe("a mesos-execute of an earlier process", () => {
   });
 });
 
-it("reads events that arrive in any parts", () => {
+it("reads events that arrive in chunks of any size", () => {
   const events = [{ type: "SUBSCRIBED" }, { type: "ERROR", error: { message: "größer\nals" } }];
   const texts = events.map((event) => JSON.stringify(event));
   const bytes = Buffer.from(texts.map((text) => `${Buffer.byteLength(text)}\n${text}`).join(""));

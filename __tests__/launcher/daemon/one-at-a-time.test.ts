@@ -20,7 +20,7 @@ beforeEach(() => {
 const askAt = (key: string, ...times: number[]) =>
   times.map((time) => clock.sleep(time).then(() => ask(key)));
 
-it("gives all who ask during a request the answer to the next one", async () => {
+it("answers all callers that arrive during a request with the next request's result", async () => {
   const answers = await clock.until(Promise.all(askAt("a", 0, 0.5, 1, 1.5, 3, 10)));
 
   expect(answers).toEqual([0, 2, 2, 2, 4, 10]);

@@ -62,7 +62,7 @@ afterEach(() => expect(openSubscriptions).toBe(0));
 describe("drain-agent", () => {
   const drain = () => run("drain-agent");
 
-  it("has Mesos empty the agent at the address, and waits until it is gone", async () => {
+  it("has Mesos drain the agent at the address, and waits until it is gone", async () => {
     const changeAgent = jest.spyOn(host.mesos, "changeAgent");
 
     expect(await drain()).toEqual({ code: 0, stdout: "", stderr: MOVING });
@@ -89,7 +89,7 @@ describe("drain-agent", () => {
   it.each([
     ["none is launched", [], "45s: web-1"],
     ["it stays unhealthy", [successor({ healthy: false })], "300s: web-1"],
-  ])("goes on without a successor if %s", async (_, others, after) => {
+  ])("continues without a successor if %s", async (_, others, after) => {
     change({ frameworks: [movable("F-1", "web-1"), ...others] });
 
     expect(await drain()).toMatchObject({
@@ -161,7 +161,7 @@ describe("drain-agent", () => {
     expect([await drain(), calls.length]).toEqual([{ code: 0, stdout: "", stderr: MOVING }, count]);
   });
 
-  it("gives up an agent that does not get empty in time", async () => {
+  it("gives up an agent that does not drain in time", async () => {
     change({ frameworks: [frameworkJson("F-1", taskJson("db-1-20260101000000"))] });
     answer = (type, agent) => type === "DRAIN_AGENT" || forget(agent);
 
@@ -183,7 +183,7 @@ describe("drain-agent", () => {
     expect(calls.at(-1)).toBe("MARK_AGENT_GONE A-1");
   });
 
-  it("empties each agent at the address: one may have come back under another id", async () => {
+  it("drains each agent at the address: one may have come back under another id", async () => {
     change({ slaves: [agentJson(1), agentJson(1, { id: "A-9" })] });
 
     await drain();
@@ -207,7 +207,7 @@ describe("drain-agent", () => {
     ]);
   });
 
-  it("does not take a master that does not answer for an agent that is gone", async () => {
+  it("does not mistake a master that does not answer for an agent that is gone", async () => {
     answer = () => ((host.state = undefined), true);
 
     await drain();
@@ -245,7 +245,7 @@ describe("relieve-agent", () => {
     expect((await run("relieve-agent")).code).toBe(0);
   });
 
-  it("says so if it finds no agent", async () => {
+  it("reports it if it finds no agent", async () => {
     expect(await run("relieve-agent", ["nas"])).toMatchObject({
       code: 0,
       stderr: "relieve-agent: Mesos knows no agent at nas\n",

@@ -199,7 +199,7 @@ describe("the recorder of events", () => {
     expect(await see(masterState())).toEqual(["ended 10.0.1.1 the service was removed"]);
   });
 
-  it("takes nothing for ended or lost during an election", async () => {
+  it("records no task as ended or lost during an election", async () => {
     const elected = { leader: "master@10.0.0.2:5050", elected_time: host.clock.now(), slaves: [] };
     const lacking = masterState([], { ...elected, recovered_slaves: [agentJson(1)] });
     await see(web());
@@ -236,7 +236,7 @@ describe("the recorder of events", () => {
     expect(recorded()).toEqual(["waiting no room"]);
   });
 
-  it("touches no file and asks nobody while 1,000 tasks run", async () => {
+  it("touches no file and sends no request while 1,000 tasks run", async () => {
     const state = masterState(
       Array.from({ length: 1000 }, (_, at) =>
         frameworkJson(`F-${at}`, taskJson(`web-${at}-20260101000000`, { healthy: true })),
@@ -256,7 +256,7 @@ describe("the recorder of events", () => {
     for (const spy of spies) expect(spy).not.toHaveBeenCalled();
   });
 
-  it("goes on while the disk is full, and logs that once", async () => {
+  it("continues while the disk is full, and logs that once", async () => {
     const append = jest.spyOn(host.files, "append").mockImplementation(() => {
       throw new Error("ENOSPC");
     });
@@ -294,7 +294,7 @@ describe("the files of events", () => {
     expect(await see(web())).toEqual([]);
   });
 
-  it("go on after a line that a loss of power has cut", async () => {
+  it("continue after a line that a loss of power has cut", async () => {
     host.files.append(`${FOLDER}/1.jsonl`, '{"time":5,"ki');
     expect(recorded()).toEqual([]);
     restart();

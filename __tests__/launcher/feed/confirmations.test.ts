@@ -73,7 +73,7 @@ describe.each([
     expect([host.tornDown, served]).toEqual([["old"], "web 10.32.0.3 80 web-1"]);
   });
 
-  it("a command waits as long", async () => {
+  it("a command waits for the same time", async () => {
     expect(await secondsOf(run("leave-routes", "A-1"))).toBe(waitSec + DRAIN_SEC);
     expect(served).toBe("web");
   });
@@ -101,7 +101,7 @@ test("the routers return to an agent that does not reboot after all", async () =
   expect(served).toBe("web 10.32.0.2 80 web-1");
 });
 
-test("a deploy goes on as soon as all routers have confirmed", async () => {
+test("a deploy continues as soon as all routers have confirmed", async () => {
   await start(0.01, 0.01);
   const awaited = run("await-routes", "web");
 

@@ -169,7 +169,7 @@ describe("keep-images", () => {
     );
   });
 
-  it("removes after two hours what no definition, deploy or earlier version needs", async () => {
+  it("removes after two hours the files that no definition, deploy or earlier version needs", async () => {
     for (const tag of ["a", "b", "c", "d"]) await disk.add(tag, "base", tag);
     fs.mkdirSync(join(disk.folder, "launcher/tasks"));
     const previous = join(disk.folder, "launcher/tasks/web.previous");

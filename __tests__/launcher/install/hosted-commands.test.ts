@@ -70,18 +70,18 @@ describe("a command that the launcher's process may run", () => {
     expect((await sandbox.run(sandbox.path("piped"), [])).stderr).toBe("a $b \\n\nend\na $b \\n\nend");
   });
 
-  it("runs alone without that process", async () => {
+  it("runs in its own process if the launcher is not running", async () => {
     expect(await run("web")).toMatchObject({ code: 7, stderr: ALONE });
   });
 
-  it("runs alone if that process declines", async () => {
+  it("runs in its own process if the launcher declines", async () => {
     await serve({ isHosted: (_, [name]) => name !== "web" });
 
     expect(await run("web")).toMatchObject({ code: 7, stderr: ALONE });
     expect(await run("other")).toMatchObject({ code: 0, stderr: "" });
   });
 
-  it("runs again alone if that process ends meanwhile", async () => {
+  it("runs again in its own process if the launcher exits meanwhile", async () => {
     await serve({ run: () => new Promise(() => server?.closeAllConnections()) });
 
     expect(await run("web")).toMatchObject({ code: 7, stderr: ALONE });

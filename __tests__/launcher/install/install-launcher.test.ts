@@ -50,7 +50,7 @@ describe("install-launcher on a new master", () => {
     expect(master.files.exists(`${UNITS}/mesos-jobs.service`)).toBe(true);
   });
 
-  it("has systemd read its units again only if one has changed, and keeps what was stopped or set by hand", async () => {
+  it("has systemd read its units again only if one has changed, and keeps manual stops and settings", async () => {
     const master = new Master();
     await master.installLauncher();
     for (const file of ["etc/periods", `tasks/${WEB}.json`, `tasks/${DB}.json`, "tasks/db.paused"])
@@ -66,7 +66,7 @@ describe("install-launcher on a new master", () => {
     expect(master.calls).toContain("systemctl daemon-reload");
   });
 
-  it("replaces its empty files, and takes an empty unit for no earlier release", async () => {
+  it("replaces its empty files, and does not mistake an empty unit for an earlier release", async () => {
     const master = new Master();
     await master.installLauncher();
     master.files.put(`${ROOT}/tasks/${WEB}.json`, "{}");
@@ -88,7 +88,7 @@ describe("install-launcher on a new master", () => {
     });
   });
 
-  it("tells amend-services which stack has uploaded it", async () => {
+  it("passes the uploading stack to amend-services", async () => {
     const master = new Master();
     master.files.put(`${UPLOAD}/etc/owner`, "--owner=1/shop backup\n");
     await master.installLauncher();

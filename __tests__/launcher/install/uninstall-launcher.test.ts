@@ -40,7 +40,7 @@ describe("uninstall-launcher", () => {
     },
   );
 
-  it("leaves the services and jobs of other stacks, and what they need", async () => {
+  it("leaves the services and jobs of other stacks, and the files that they need", async () => {
     const master = await installed();
     for (const job of ["backup", "report"]) master.files.put(`${ROOT}/jobs/${job}.json`, "{}");
 
@@ -54,7 +54,7 @@ describe("uninstall-launcher", () => {
     expect([...master.units.keys()]).toEqual(["mesos-launcher.service"]);
   });
 
-  it("warns and goes on if no master leads", async () => {
+  it("warns and continues if no master leads", async () => {
     const master = await installed();
     master.state = undefined;
 

@@ -214,7 +214,7 @@ describe("a master that does not lead", () => {
     expect(cluster.states("job")).toEqual(["FINISHED"]);
   });
 
-  it("takes a run for done that has been due for an hour", async () => {
+  it("treats a run as done once it has been due for an hour", async () => {
     cluster.install("job", "1 100 600 UTC hourly");
     await cluster.pass(7190);
     expect(cluster.states("job")).toEqual([]);
@@ -248,7 +248,7 @@ describe("a new process", () => {
     expect([cluster.started, cluster.states("job")]).toEqual([[RUN], ["STAGING"]]);
   });
 
-  it("takes the last news of an earlier release, and removes its copy of the secrets", async () => {
+  it("imports the last records of an earlier release, and removes its copy of the secrets", async () => {
     const folder = `${cluster.host.paths.run}/jobs/job`;
     cluster.host.files.put(`${folder}/news`, `${RUN}\tTASK_ERROR\t5\t5\th1\tA-1\tF\tno\n`);
     cluster.host.files.put(`${folder}/fetched.json`, "secret");

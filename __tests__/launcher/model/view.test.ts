@@ -18,7 +18,7 @@ describe("a view", () => {
     ["two of three", 2, { recovered_slaves: [agentJson(2), agentJson(3)] }],
     ["none", 0, {}],
     ["all, while the new leader has not read its registry", 1, { slaves: [] }],
-  ])("has who leads, since when, and how many agents have not come back: %s", (_, lacking, agents) => {
+  ])("has the leader, its election time, and the number of missing agents: %s", (_, lacking, agents) => {
     const state = masterState([], { leader: "master@10.0.0.5:5050", elected_time: 1234.5, ...agents });
 
     expect(viewOf(state, 2000).leader).toEqual({

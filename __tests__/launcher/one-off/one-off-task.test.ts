@@ -71,7 +71,7 @@ beforeEach(() => {
 });
 
 describe("a one-off task", () => {
-  it("has the service's secrets, application and memory limit, but nothing that leads requests to it", async () => {
+  it("has the service's secrets, application and memory limit, but nothing that routes requests to it", async () => {
     const { task } = await ask();
 
     expect(task?.command.environment?.variables).toContainEqual(SECRET);
@@ -132,7 +132,7 @@ describe("a one-off task", () => {
     expect(await ask({ isHeld: false })).toMatchObject({ code: 0 });
   });
 
-  it("says what is free if it has no room", async () => {
+  it("lists the free resources if it has no room", async () => {
     expect((await ask({ cpus: 2 })).stderr).toContain(
       "room for 2 CPUs and 32 MiB: 10.0.1.1 has 1 CPUs and 1024 MiB left",
     );

@@ -119,7 +119,7 @@ describe("refusals", () => {
     ]);
   });
 
-  it("leave out what a late rule or a used address has caused", () => {
+  it("omit those caused by a late rule or a reused address", () => {
     const late = "refused:db from_task 10.32.0.4 tcp 5432 200";
 
     expect(

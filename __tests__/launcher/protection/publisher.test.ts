@@ -24,7 +24,7 @@ describe("the index of the rules", () => {
     expect(indexes.size).toBe(10);
   });
 
-  it("stays away while no master leads", async () => {
+  it("is not published while no master leads", async () => {
     expect(index()).toBeDefined();
 
     host.state = undefined;

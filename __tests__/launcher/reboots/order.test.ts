@@ -210,7 +210,7 @@ describe("a turn", () => {
   });
 });
 
-describe("an agent is taken into use again", () => {
+describe("an agent is reactivated", () => {
   it.each([
     ["the first master was interrupted", "draining", () => undefined],
     ["reboots were turned off", "ordered", turnOff],
@@ -294,7 +294,7 @@ describe("the choice of a machine", () => {
     ["runs a job", () => runs("backup", JOB)],
     ["reports for another machine", () => host.reports.set(AGENT, `needs ${OTHER} b9 host\n`)],
     ["has not reported yet", () => host.reports.set(AGENT, "")],
-  ])("passes over an agent that %s", async (_, happen) => {
+  ])("skips an agent that %s", async (_, happen) => {
     happen();
 
     expect(await step()).toBe(`reboot ${OTHER} b1`);

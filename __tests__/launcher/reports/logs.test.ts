@@ -17,7 +17,7 @@ describe("task-log", () => {
   const knows = (tasks: GetTasks | undefined) => (host.mesos.tasks = async () => tasks);
   const log = (...args: string[]) => host.run("task-log", taskLog, args, { inputSec: 5 });
 
-  it("prints the ends of what each replica wrote, and last a line without an end", async () => {
+  it("prints the last lines of each replica, with an unterminated line at the end", async () => {
     knows({
       tasks: [run("F2", 10, "web-2-20260101000000"), run("F1"), run("F3", 10, "webs-1-20260101000000")],
     });
@@ -63,7 +63,7 @@ describe("task-log", () => {
     );
   });
 
-  it("takes what runs before what has ended, and of that the last", async () => {
+  it("prefers a running task, and otherwise takes the one that ended last", async () => {
     serveFiles(host, { "F1/stdout": "of F1\n", "F2/stdout": "of F2\n", "F3/stdout": "of F3\n" });
     knows({ completed_tasks: [run("F1", 30), run("F2", 20)] });
     expect((await log("web", "5")).stdout).toBe("web-1 stdout | of F1\n");
@@ -72,7 +72,7 @@ describe("task-log", () => {
     expect((await log("web", "5")).stdout).toBe("web-1 stdout | of F3\n");
   });
 
-  it("follows what is written and what is started meanwhile, and ends with its input", async () => {
+  it("follows new output and new tasks, and exits when its input ends", async () => {
     const long = "x".repeat(70_000);
     const files = { "F1/stdout": "old\nfirst\n", "F2/stdout": "begin\nagain\n" };
     serveFiles(host, files);

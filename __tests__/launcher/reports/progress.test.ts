@@ -5,7 +5,7 @@ import { onlyService, viewOf } from "../../../launcher/model/view";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 
-describe("a wait of 10 seconds, for what must be healthy for 5", () => {
+describe("a wait of 10 seconds for a task that must be healthy for 5", () => {
   // Each look has its time, what runs, and since when.
   test.each([
     ["nothing runs", "0", "again"],
@@ -20,7 +20,7 @@ describe("a wait of 10 seconds, for what must be healthy for 5", () => {
     ["it runs at the last moment and then is another", "9 a 9, 12 b 11", "again late"],
     ["it runs too late", "9, 10 a 10", "again late"],
     ["the agent's clock is ahead", "1 a 90, 5 a 90, 6 a 90", "again again done"],
-  ])("when %s", (_, looks, verdicts) => {
+  ])("gives the expected result when %s", (_, looks, verdicts) => {
     const stability = new Stability(5);
     const given = looks.split(", ").map((look) => {
       const [now, runs = "", since = 0] = look.split(" ");
@@ -93,7 +93,7 @@ describe("the progress of web-1 and web-2", () => {
       "the leading master lacks 1 agent, which may come back with tasks it does not know",
     ],
     ["the leader has lacked agents for long", { ...lacking, elected_time: 900 }, "since 900"],
-  ])("when %s", (_, state, expected) => {
+  ])("gives the expected result when %s", (_, state, expected) => {
     const { lacks, runs: named, since, surplus } = progress(state);
     const words = [
       ...(named === "" ? [] : [`since ${since}`]),
@@ -104,7 +104,7 @@ describe("the progress of web-1 and web-2", () => {
     expect(words.join(", ")).toBe(expected);
   });
 
-  it("names a task differently after it was unhealthy between two looks", () => {
+  it("names a task differently after it was unhealthy between two polls", () => {
     expect(progress(runs(good)).runs).not.toBe(progress(runs(taskJson(NEW, { since: 901 }))).runs);
   });
 });

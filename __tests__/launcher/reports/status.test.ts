@@ -32,7 +32,7 @@ function runs(...tasks: TaskJson[]): void {
 }
 
 describe("status", () => {
-  it("is an empty list where nothing is installed", async () => {
+  it("is an empty list if nothing is installed", async () => {
     expect(await ask()).toEqual([]);
   });
 
@@ -62,7 +62,7 @@ describe("status", () => {
     expect((await ask())[0]).not.toHaveProperty("out_of_memory");
   });
 
-  it("has what this host knows of each task when no master answers, unless one must", async () => {
+  it("reports this host's own records when no master answers, unless an answer is required", async () => {
     const volumes = [{ container_path: "/data", mode: "RW", host_path: "/volumes/orders/data" }] as const;
     host.install(
       definitionOf(
@@ -157,7 +157,7 @@ describe("status", () => {
     expect(await ask()).toMatchObject([{ mesos: [expected] }]);
   });
 
-  it("takes any task for declared if nothing is wanted of its replica here", async () => {
+  it("treats any task as declared if this master has no definition of its replica", async () => {
     host.install(definitionOf(TASK), false);
     runs(taskJson(TASK, { hash: "any" }));
 
@@ -186,7 +186,7 @@ describe("the status of a replica that runs nowhere", () => {
     ["lacks memory", { used_resources: { mem: 937 } }, NO_ROOM],
     ["lacks the port", { used_resources: { ports: "[80-80]" } }, NO_ROOM],
     ["does not answer", { active: false }, NO_ROOM],
-  ])("has how it ended and what it waits for if another agent %s", async (_, agent, why) => {
+  ])("has the reasons for its end and its wait if another agent %s", async (_, agent, why) => {
     offers(agent);
 
     expect(await ask()).toMatchObject([{ state: "", last_state: "TASK_LOST", why }]);
@@ -223,7 +223,7 @@ describe("the status of a replica that runs nowhere", () => {
     expect(await ask()).toMatchObject([{ last_state: state, why }]);
   });
 
-  it("says that something else must happen first, and before that, that it is refused", async () => {
+  it("reports a refusal first, and otherwise the step that it waits for", async () => {
     const decision = "wait 2 agents have not come back to the new leader";
     record(host, TASK, { decision });
     expect(await ask()).toMatchObject([{ why: "2 agents have not come back to the new leader" }]);
@@ -244,7 +244,7 @@ describe("the status of a replica that runs nowhere", () => {
     expect((await ask()).map(({ unit, why }) => [unit, why])).toEqual([["inactive", undefined]]);
   });
 
-  it("says that the launcher does not run, which is the reason only where the master leads", async () => {
+  it("says that the launcher does not run, which is the reason only if the master leads", async () => {
     host.processes.run = async () => ({ code: 3, stdout: "", stderr: "" });
     expect(await ask()).toMatchObject([
       { unit: "active", launcher_down: true, why: "the launcher of the leading master does not run" },
@@ -261,7 +261,7 @@ describe("tell-status", () => {
       "\r\n\r\n",
     );
 
-  it("names what is wrong with each service, in the form of a state with one output", async () => {
+  it("names the problem of each service, in the form of a state with one output", async () => {
     const id = (replica: string) => `${replica}-20260101000000`;
     for (const replica of ["web-1", "web-2", "db-1", "bad-1", "old-1", "far-1", "full-1", "slow-1"])
       host.install(definitionOf(id(replica)));
@@ -294,11 +294,11 @@ describe("tell-status", () => {
     });
   });
 
-  it("knows no service where none is wanted", async () => {
+  it("lists no service if none is declared", async () => {
     expect(JSON.parse((await tell())[1] ?? "")).toHaveProperty("outputs.services.value", {});
   });
 
-  it("says so when no leading master answers", async () => {
+  it("reports it when no leading master answers", async () => {
     host.state = undefined;
 
     expect(await tell()).toEqual(["HTTP/1.1 503 Service Unavailable\r\nConnection: close", ""]);
@@ -309,7 +309,7 @@ it.each([
   ["this master leads", masterState(), 0],
   ["another one leads", masterState([], { leader: "master@10.0.0.2:5050" }), 1],
   ["none leads", undefined, 1],
-])("is-leading tells by its exit code that %s", async (_, state, code) => {
+])("is-leading reports by its exit code that %s", async (_, state, code) => {
   host.state = state;
 
   expect(await host.run("is-leading", isLeading, [])).toEqual({ code, stdout: "", stderr: "" });

@@ -24,7 +24,7 @@ const indented = (lines: string[]) => lines.map((line) => `  ${line}\n`).join(""
 const numbered = (word: string, length: number) => Array.from({ length }, (_, at) => `${word} ${at + 1}`);
 
 describe("wait-service", () => {
-  it("says at once that all is as declared", async () => {
+  it("succeeds at once if all replicas run as declared", async () => {
     runs(taskJson(TASK));
 
     expect(await wait(60)).toEqual({ code: 0, stdout: "", stderr: logged("web-1 runs as declared") });
@@ -68,7 +68,7 @@ describe("wait-service", () => {
     expect(host.clock.elapsed()).toBeCloseTo(1.1 + seconds, 1);
   });
 
-  it("begins its time limit again with each further replica, and tells which wait for their turn", async () => {
+  it("restarts its time limit for each replica, and lists those that wait for their turn", async () => {
     host.install(definitionOf(SECOND));
     record(host, SECOND, { decision: "wait web-1 must be updated first" });
     host.clock.after(8, () => runs(taskJson(TASK)));
@@ -97,7 +97,7 @@ describe("wait-service", () => {
     expect(host.tornDown).toEqual(["F-2"]);
   });
 
-  it("leaves a replica of a later deploy alone, and tells where to look further", async () => {
+  it("leaves a replica of a later deploy alone, and shows where to find details", async () => {
     runs(taskJson(TASK), taskJson("web-2-20260301000000"));
 
     expect((await wait(1)).stderr).toMatch(
@@ -106,7 +106,7 @@ describe("wait-service", () => {
     expect(host.tornDown).toEqual([]);
   });
 
-  it("fails at once with a refusal, and shows what was recorded here", async () => {
+  it("fails at once with a refusal, and shows this master's records", async () => {
     const [history, output] = [numbered("state", 30), numbered("line", 30)];
     record(host, TASK, { history, output, earlier: ["before"], refusal: "no value for A" });
 
@@ -134,7 +134,7 @@ describe("wait-service", () => {
     expect(stderr).toContain(logged(`web: ${reason}${fix}`));
   });
 
-  it("says once why a replica keeps ending, and goes on waiting", async () => {
+  it("says once why a replica keeps ending, and continues waiting", async () => {
     const ended = (framework: string, timestamp: number, id = TASK) =>
       attempt(framework, [{ state: "TASK_FAILED", message: `status ${timestamp}`, timestamp }], { id });
     host.mesos.tasks = async () => ({
@@ -164,7 +164,7 @@ describe("wait-service", () => {
     });
   });
 
-  it("tells of every replica that is not as it should be, and shows the first one", async () => {
+  it("reports every replica with a problem, and shows details of the first", async () => {
     for (const id of [SECOND, "web-10-20260101000000"]) host.install(definitionOf(id));
     runs(taskJson(TASK), taskJson("web-10-20260101000000", { state: "TASK_STAGING" }));
 
@@ -254,7 +254,7 @@ describe("the report of wait-service", () => {
     expect(await report()).toContain("  COMMAND health check failed: Command exited with status 1\n");
   });
 
-  it("has what an earlier attempt wrote if the last one has written nothing, its failed check, and an old agent", async () => {
+  it("has the output of an earlier attempt if the last one has written nothing, its failed check, and an old agent", async () => {
     const log = (text: string) =>
       `W1123 01:57:48.870725  1401 health_checker.cpp:283] HTTP health check ${text}\n`;
     host.mesos.tasks = async () => ({
@@ -290,7 +290,7 @@ describe("the report of wait-service", () => {
     );
   });
 
-  it("has what is free on the agents if the task was never launched, and why it waits for its volumes", async () => {
+  it("has the agents' free resources if the task was never launched, and why it waits for its volumes", async () => {
     record(host, TASK, { decision: "wait no agent has its volumes" });
     agents(
       agentJson(1, {

@@ -29,12 +29,15 @@ describe("leave-routes", () => {
     ]);
   });
 
-  it.each(["F-1", "A-1", "web-1-20260101000000"])("marks what serves of %s, and waits", async (name) => {
-    const { stderr } = await leave(name);
+  it.each(["F-1", "A-1", "web-1-20260101000000"])(
+    "marks the serving tasks of %s, and waits",
+    async (name) => {
+      const { stderr } = await leave(name);
 
-    expect(stderr).toBe("leave-routes: the routers stop using web-1, which takes 9s\n");
-    expect([host.shared("public/leaving"), host.clock.elapsed()]).toEqual([`F-1 ${now}\n`, 9]);
-  });
+      expect(stderr).toBe("leave-routes: the routers stop using web-1, which takes 9s\n");
+      expect([host.shared("public/leaving"), host.clock.elapsed()]).toEqual([`F-1 ${now}\n`, 9]);
+    },
+  );
 
   it.each([
     ["counts from a mark of another master", -6, 3],
@@ -91,7 +94,7 @@ describe("the wait of the launcher's process", () => {
     expect([seconds(old, other()), host.shared("public/leaving")]).toEqual([9, `F-1 ${now}\n`]);
   });
 
-  it("is none for a task that gets no requests, or if no mark can be written", () => {
+  it("is skipped for a task that gets no requests, or if no mark can be written", () => {
     expect(seconds(routed("F-1", "web-1", { labels: {} }))).toBe(0);
     expect(seconds(routed("F-1", "web-1", { state: "TASK_STARTING" }))).toBe(0);
     jest.spyOn(host.files, "write").mockImplementation(() => {

@@ -115,7 +115,7 @@ describe("the publishing of routes", () => {
     expect(host.shared("public/index")).toContain(index(WEB));
   });
 
-  it("goes on without haste after the last route is gone, even after a reboot", async () => {
+  it("continues at a slower rate after the last route is gone, even after a reboot", async () => {
     await installRoutes(host, "web");
     host.files.remove(host.paths.routes);
     host.state = masterState();

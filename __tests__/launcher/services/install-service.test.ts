@@ -23,7 +23,7 @@ describe("install-service", () => {
     expect(master.files.list(UPLOADS)).toEqual([]);
   });
 
-  it("keeps what is declared the same, and starts it at once if it was stopped or has failed", async () => {
+  it("keeps an unchanged service, and starts it at once if it was stopped or has failed", async () => {
     await master.deploy(FIRST, V1);
     const before = master.read(`${OLD}.json`);
     master.noteFailures(OLD);
@@ -35,7 +35,7 @@ describe("install-service", () => {
     expect([master.read(`${OLD}.json`), master.hasFailures(OLD)]).toEqual([before, false]);
   });
 
-  it("adds only the replicas that come", async () => {
+  it("adds only the new replicas", async () => {
     await master.deploy(FIRST, V1);
     await master.deploy(SECOND, V1, uploaded("web-2"), uploaded("web-10"));
 
@@ -47,7 +47,7 @@ describe("install-service", () => {
   it.each([
     ["ends", true, ["F-2", "F-3"]],
     ["leaves to the leading host", false, []],
-  ])("%s the replicas that go, however healthy they are", async (_, isLeading, ended) => {
+  ])("%s the removed replicas, whatever their health", async (_, isLeading, ended) => {
     await master.deploy(FIRST, V1, uploaded("web-2"), uploaded("web-3"));
     master.runs(OLD, `web-2-${FIRST}`, `web-3-${FIRST}`);
     if (!isLeading) master.follow();
@@ -342,7 +342,7 @@ describe("an update", () => {
     expect(await previous(THIRD)).toBe(master.read(`${NEW}.json`));
   });
 
-  it("to what still serves wants that again, and ends what was tried", async () => {
+  it("back to the version that still serves keeps that version, and ends the attempted one", async () => {
     await master.deploy(SECOND, V2);
     master.runs(old, { id: NEW, hash: sha256(V2), healthy: false });
     await master.deploy(THIRD, V1);
@@ -357,7 +357,7 @@ describe("an update", () => {
 
     beforeEach(() => master.deploy(SECOND, V2));
 
-    it("wants the task that still runs, and ends the new one", async () => {
+    it("keeps the task that still runs, and ends the new one", async () => {
       master.runs(old, { id: NEW, hash: sha256(V2), healthy: false });
       master.noteFailures(OLD);
 

@@ -182,7 +182,7 @@ describe("the wanted definition of a replica", () => {
     ["its successor is still starting", [["mine", "moves"], ["mine", "starts"]], {}, "go", []],
     ["its agent is about to go, and an older version serves", [["mine", "moves"], ["old", "serves"]], {}, "start", []],
     ["its successor serves", [["mine", "moves"], ["mine", "serves"]], {}, "go", ["F0"]],
-  ])("when %s", (_, runs, setting, decision, ended) => {
+  ])("gives the expected result when %s", (_, runs, setting, decision, ended) => {
     const planned = plan(runs, setting);
 
     expect([planned.decisions[MINE], planned.ended]).toEqual([decision, ended]);

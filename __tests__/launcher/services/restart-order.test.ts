@@ -108,7 +108,7 @@ describe("the record of a task", () => {
   });
 });
 
-describe("where room is scarce", () => {
+describe("the order of starts when resources are scarce", () => {
   const VOLUME = { hasVolumes: true };
   const PORT: Partial<Installed> = {
     resources: [...installed("a-1").resources, { name: "ports", type: "RANGES", ranges: { range: [] } }],

@@ -75,7 +75,7 @@ describe("a start", () => {
     expect([host.started, host.record(WEB).failures]).toEqual([[WEB, WEB], 0]);
   });
 
-  it("looks for one offer at a time, and lets the others go on when one gets none", async () => {
+  it("looks for one offer at a time, and lets the others continue when one gets none", async () => {
     host.install(definitionOf(DB));
     host.onExecute = (execute) =>
       execute.definition.name === "db" ? subscribes(execute) : host.submit(execute);
@@ -96,7 +96,7 @@ describe("a start", () => {
     ]);
   });
 
-  it("looks again when its turn comes: the task may run by then", async () => {
+  it("checks again when its turn comes, because the task may run by then", async () => {
     const lock = `${host.paths.run}/offers.lock`;
     host.files.locked.add(lock);
     await host.start();
@@ -137,7 +137,7 @@ describe("a start", () => {
     expect([host.started, host.executes[0]?.isRunning]).toEqual([[WEB, WEB], false]);
   });
 
-  it("is repeated when its agent does not get it going", async () => {
+  it("is repeated when its agent does not start the task", async () => {
     host.onExecute = (execute) => host.submit(execute, "TASK_STAGING");
     await host.start(625);
     expect(host.tornDown).toEqual([]);
@@ -182,7 +182,7 @@ describe("a task that ends", () => {
     expect(waits).toEqual(expected);
   });
 
-  it("does not count that another image brought a layer of this one", async () => {
+  it("does not count a failure caused by another image's pull of a shared layer", async () => {
     await host.start(0);
 
     expect(await waitAfter(1, "Failed to remove '/layer' after extraction")).toBe(3);
@@ -200,7 +200,7 @@ describe("a task that ends", () => {
     expect(host.started).toEqual([WEB]);
   });
 
-  it("keeps what a wrong call of mesos-execute has printed, also while the next try waits", async () => {
+  it("keeps the output of a wrong call of mesos-execute, also while the next try waits", async () => {
     host.onExecute = ({ print, exit }) => (
       print("Failed to load flag", ...Array<string>(99).fill("usage")),
       exit(1)
@@ -467,7 +467,7 @@ describe("a task with a volume", () => {
     expect(host.started.filter((task) => task !== WEB)).toEqual([FILL, DB]);
   });
 
-  it("goes before all others", async () => {
+  it("starts before all others", async () => {
     await host.start(10);
 
     expect([host.started, host.record(WEB).decision]).toEqual([[FILL], "wait db-1 must start first"]);

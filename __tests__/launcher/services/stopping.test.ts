@@ -120,7 +120,7 @@ describe("stop-service", () => {
     expect([master.tornDown, master.clock.elapsed()]).toEqual([["F-1"], 3]);
   });
 
-  it("waits for agents that a new leader lacks, and ends what comes back with them", async () => {
+  it("waits for agents that a new leader lacks, and ends the tasks that come back with them", async () => {
     master.runs();
     master.lackAgent();
     master.clock.after(20, () => (master.state = masterState([frameworkJson("F", taskJson(NEW))])));

@@ -61,7 +61,7 @@ it("a completion outlasts the replacement of one master after another", () =>
     expect(await runs(story)).toEqual(["ending-0"]);
   }, 3));
 
-it("a restart by hand runs it once more, also if a master misses that", () =>
+it("a restart by hand runs it again, also if a master misses that", () =>
   Story.play(async (story) => {
     await story.operator.deploy(SERVER, false);
     for (const executor of story.agentOf("cache-1").executors.values()) executor.finish();

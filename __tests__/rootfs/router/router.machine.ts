@@ -136,7 +136,7 @@ describe("the router", () => {
     expect(await router.certificateOf(name)).toEqual(new X509Certificate(pair.chain).raw);
   });
 
-  it("shows a page of any text while no copy serves", async () => {
+  it("shows a page of any text while no replica serves", async () => {
     expect(await router.ask("http://changing.lan/")).toMatchObject({
       ...{ status: 503, body: PAGE },
       headers: { "content-type": "text/html; charset=utf-8", "cache-control": "no-store" },
@@ -279,7 +279,7 @@ describe("accept-routes", () => {
   });
 });
 
-describe("other copies", () => {
+describe("other replicas", () => {
   const URL = "http://changing.lan/";
   const use = (...more: string[]) => router.use([...copies, ...more.map((copy) => `changing ${copy} c-1`)]);
 
@@ -334,7 +334,7 @@ describe("a reload", () => {
   /** Sends a POST, and keeps the connection. */
   const post = (socket: Socket) => echo(socket, "POST / HTTP/1.1\r\nHost: changing.lan\r\n\r\n");
 
-  it("keeps WebSockets and idle connections, whose next request goes to a current copy", async () => {
+  it("keeps WebSockets and idle connections, whose next request goes to a current replica", async () => {
     await router.use([...copies, "changing 127.0.2.1 3000 c-1"]);
     const webSockets = [await router.upgrade("http://www.shop.lan"), await router.upgrade("https://own.lan")];
     const kept = await network.connect(80);
@@ -370,7 +370,7 @@ describe("router-status", () => {
     for (const url of ["https://own.lan", "https://own.lan", "http://own.lan"]) await router.ask(url);
   });
 
-  it("prints the copies, answers and certificate of each route", async () => {
+  it("prints the replicas, answers and certificate of each route", async () => {
     const { running, routes } = JSON.parse(await machine.output("router-status"));
 
     expect([running, routes.length]).toEqual([true, 14]);
