@@ -66,14 +66,14 @@ describe("newProject", () => {
     expect(fs.readdirSync(parent)).toEqual(["mine"]);
   });
 
-  it("takes a folder that only the Finder has written to", async () => {
+  it("accepts a folder that only the Finder has written to", async () => {
     fs.writeFileSync(join(parent, ".DS_Store"), "");
 
     await expect(interrupted(parent)).rejects.toThrow("interrupted");
     expect(fs.readdirSync(parent)).toEqual([".DS_Store"]);
   });
 
-  it.each([".", "new/notes"])("removes what it has created in %s if it does not finish", async (folder) => {
+  it.each([".", "new/notes"])("removes its files in %s if it does not finish", async (folder) => {
     await expect(interrupted(join(parent, folder))).rejects.toThrow(
       "interrupted\nno project was created, and its files are removed",
     );

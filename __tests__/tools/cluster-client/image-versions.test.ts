@@ -31,7 +31,7 @@ it("goes back one version at a time, and forward by a tag, also if a master has 
   ]);
 });
 
-it("lists the choices for what it cannot find", () => {
+it("lists the choices for an unknown name", () => {
   expect(() => target(DEPLOYED, "db")).toThrow('IMAGE must be one of site, got "db"');
   expect(() => target(DEPLOYED, "web", "")).toThrow(`got ""; the cluster keeps ${"c".repeat(16)}, `);
   expect(() => target(`service ${A} 20260101000000 web ${A}\n`)).toThrow(

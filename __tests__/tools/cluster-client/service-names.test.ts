@@ -18,7 +18,7 @@ describe("a name on the command line", () => {
     ["migrate", "blog-migrate"],
   ])("%s means %s", (typed, name) => expect(fullName(typed, KNOWN)).toBe(name));
 
-  it.each(["cache", "eb", "", "web:1", "web; reboot"])("%j means nothing", (typed) => {
+  it.each(["cache", "eb", "", "web:1", "web; reboot"])("%j matches no service", (typed) => {
     expect(fullName(typed, KNOWN)).toBeUndefined();
   });
 

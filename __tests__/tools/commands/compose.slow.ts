@@ -16,7 +16,7 @@ function run(folder: string, ...args: string[]) {
 }
 
 describe("compose", () => {
-  it("prints what becomes of a file that can run", () => {
+  it("prints how a runnable file is converted", () => {
     const { status, stdout } = run(join(REPOSITORY, "examples/compose"), "compose", "compose.yaml");
 
     expectGolden("compose/report.txt", stdout);

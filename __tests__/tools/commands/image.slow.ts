@@ -36,7 +36,7 @@ describe("the command image", () => {
     return { status, stdout, stderr };
   }
 
-  it("has Packer make an image with the keys of the app, and says how it is used", () => {
+  it("has Packer make an image with the keys of the demo shop, and prints how to use it", () => {
     const keys = { TF_VAR_access_key: "AKIA1", TF_VAR_secret_key: "secret", TF_VAR_aws_region: "eu-west-1" };
 
     expect(run(keys, directory, "--name", "mine")).toEqual({
@@ -52,7 +52,7 @@ describe("the command image", () => {
     });
   });
 
-  it("fails as Packer does", () => {
+  it("fails if Packer fails", () => {
     expect(run({ PACKER_FAILS: "1" }, directory)).toMatchObject({
       status: 1,
       stderr: expect.stringContaining("packer init failed, see above"),

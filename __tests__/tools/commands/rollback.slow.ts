@@ -18,7 +18,7 @@ afterEach(() => sandbox.remove());
 it.each([
   ["the largest generation that a master proposes", 'echo "2099010100000${host: -1}"', /20990101000002/],
   ["the time on this computer for launchers of an earlier release", "exit 1", /20[2-8]\d{11}/],
-])("rollback takes %s", async (_, answer, generation) => {
+])("rollback accepts %s", async (_, answer, generation) => {
   sandbox.command("terraform", `echo '${JSON.stringify(OUTPUTS)}'`);
   // This ssh connects nowhere.
   sandbox.command(

@@ -5,7 +5,7 @@ const numbers = (...words: string[]) =>
     withFullNames(words.map(parseRequest), [{ service: "blog-web" }, { service: "worker" }]),
   );
 
-test("scale takes short names, and 0", () => {
+test("scale accepts short names, and 0", () => {
   expect(numbers("web=3", "worker=0")).toEqual({ "blog-web": 3, worker: 0 });
 });
 

@@ -121,7 +121,7 @@ describe("stop and start", () => {
     expect([status, calls("pause-service")]).toEqual([2, []]);
   });
 
-  it("stop takes several services", () => {
+  it("stop accepts several services", () => {
     expect(run("stop", "web", "db").calls("pause-service")).toEqual(["blog-web", "blog-db"]);
   });
 

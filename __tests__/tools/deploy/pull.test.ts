@@ -28,7 +28,7 @@ it.each<[string, Partial<ListedPin>, (string | null)[]]>([
   ["another digest", { digest: OLD }, [OLD]],
   ["a replica with another digest", { digest: NEW, running: [NEW, OLD] }, [OLD]],
   ["an unknown digest", {}, [null]],
-])("a pull of a service with %s", (_, listed, from) => {
+])("a pull decides whether to update a service with %s", (_, listed, from) => {
   const { pulls, replaced } = pull(listed);
 
   expect([pulls.map((one) => one.from), replaced.length]).toEqual([from, from.length]);
@@ -38,7 +38,7 @@ it("a pull fails if the registry gives no digest", () => {
   expect(() => pull({ digest: OLD }, { problem: "it needs a login" })).toThrow("web: it needs a login");
 });
 
-it("a plan shows both digests of a pull, and takes an earlier pull for no change", async () => {
+it("a plan shows both digests of a pull, and does not count an earlier pull as a change", async () => {
   const master = await TestMaster.with(WEB);
   await master.command("set-image", "web", `${TAG}@${OLD}`, "20260201000000");
   const [listed = {}] = JSON.parse((await master.command("list-pins")).stdout) as ListedPin[];
@@ -55,7 +55,7 @@ it.each([
   ["docker.io/org/app:1.2", "https://registry-1.docker.io/v2/org/app/manifests/1.2"],
   ["example.com:5000/app", "https://example.com:5000/v2/app/manifests/latest"],
   ["localhost:5000/a/b/c:1", "http://localhost:5000/v2/a/b/c/manifests/1"],
-])("the manifest of %s", (image, url) => {
+])("computes the URL of the manifest of %s", (image, url) => {
   expect(manifestUrl(image)).toBe(url);
 });
 
@@ -71,7 +71,7 @@ describe("a rollback of a tag", () => {
     [undefined, ["shop-web", "blog"]],
     [TAG, ["shop-web", "blog"]],
     ["web", ["shop-web"]],
-  ])("with the name %s", (typed, users) => {
+  ])("finds the services and versions for the name %s", (typed, users) => {
     const found = chooseImages([], pins, typed).map((one) => [
       one.users.map(({ name }) => name),
       chooseVersion(one).image,

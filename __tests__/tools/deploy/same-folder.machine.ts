@@ -27,7 +27,7 @@ it("no command synthesizes while a deploy waits for an answer", async () => {
   expect(readdirSync(project.path("cdktf.out")).filter((name) => name.startsWith("."))).toEqual([]);
 });
 
-it("a deploy applies nothing after another synth has changed its stack, but goes on if nothing has changed", async () => {
+it("a deploy applies nothing after another synth has changed its stack, but continues if nothing has changed", async () => {
   expect(
     await project.confirm("deploy", () => (project.declare({ app: { version: "2" } }), synth())),
   ).toMatchObject(failure("another synth has changed the files of the stack app"));

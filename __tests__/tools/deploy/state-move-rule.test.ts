@@ -23,7 +23,7 @@ it.each([
   ["another lineage with a lower serial", state("b", 1, "i-2"), "conflict"],
   ["another lineage with a higher serial", state("b", 9, "i-2"), "conflict"],
   ["another lineage with only outputs", { ...state("b", 1), outputs: { url: {} } }, "conflict"],
-])("a state that moves to a place with %s", (_, there, expected) => {
+])("decides whether a state may move to a place with %s", (_, there, expected) => {
   expect(stateMove(state("a", 5, "i-1"), there)).toBe(expected);
 });
 

@@ -23,7 +23,7 @@ function guide(folder: string, ...args: string[]) {
 }
 
 describe("the command guide", () => {
-  it("names every variable that is missing, runs nothing and ends by 1", () => {
+  it("names every variable that is missing, runs nothing and exits with 1", () => {
     const folder = writeGuide(
       directory,
       "<!-- deploy-test require-env MISSING_A PATH MISSING_B -->",
@@ -46,7 +46,7 @@ describe("the command guide", () => {
       "<!-- deploy-test-start run-tests -->\n    touch ran",
       "line 1: a block must be ended",
     ],
-  ])("ends by 1 for %s, and runs nothing", (_what, text, message) => {
+  ])("exits with 1 for %s, and runs nothing", (_what, text, message) => {
     const folder = writeGuide(directory, text);
 
     expect(guide(folder)).toEqual({
@@ -109,14 +109,14 @@ describe("the command guide", () => {
     expect(statSync(join(folder, "report.xml")).mode & 0o777).toBe(0o600);
   });
 
-  it("has help that tells the exit codes", () => {
+  it("lists the exit codes in its help", () => {
     const { status, stdout } = guide(directory, "--help");
 
     expect(status).toBe(0);
     expect(stdout).toContain("2  something may be left: the destruction failed or was interrupted");
   });
 
-  it("takes one Ctrl-C for one, though npm passes it on too", async () => {
+  it("counts a Ctrl-C once, although npm repeats it", async () => {
     const folder = writePhases(directory, { "run-tests": ": >waits; sleep 600" });
     const child = spawn(process.execPath, [COMMAND, "guide", "guide.md"], { cwd: folder });
     started.push(child);
@@ -131,7 +131,7 @@ describe("the command guide", () => {
     expect(done(stdout)).toEqual(["pre-install", "create-infrastructure", "destroy-infrastructure"]);
   });
 
-  it("destroys even though nobody reads any more what it prints", async () => {
+  it("destroys even if its output is closed", async () => {
     const folder = writePhases(directory, {
       "run-tests": "touch waits; until [[ -e go ]]; do sleep 0.05; done; echo more",
       "destroy-infrastructure": "echo more; touch destroyed",

@@ -18,7 +18,7 @@ describe("guideEnvironment", () => {
     expect(guideEnvironment({ ...keys, AWS_PROFILE: "work" }, KEYS, [])).toEqual({ CI: "true", ...keys });
   });
 
-  it("names what is missing without either", () => {
+  it("lists the missing variables without a profile or keys", () => {
     expect(() => guideEnvironment({}, KEYS, [])).toThrow("got none for TF_VAR_access_key, TF_VAR_secret_key");
   });
 });

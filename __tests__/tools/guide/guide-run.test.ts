@@ -39,7 +39,7 @@ async function guide(folder: string, given?: Given) {
 }
 
 describe("a run of a guide", () => {
-  it("runs all phases in their order, and ends by 0", async () => {
+  it("runs all phases in their order, and exits with 0", async () => {
     const { exitCode, stdout } = await guide(writePhases(directory));
 
     expect({ exitCode, done: done(stdout) }).toEqual({ exitCode: 0, done: PHASES });
@@ -51,21 +51,21 @@ describe("a run of a guide", () => {
     ["create-infrastructure", 1, ["pre-install", "destroy-infrastructure"]],
     ["run-tests", 1, ["pre-install", "create-infrastructure", "destroy-infrastructure"]],
     ["destroy-infrastructure", 2, ["pre-install", "create-infrastructure", "run-tests"]],
-  ])("when %s fails, ends by %d after the phases it must run", async (phase, code, ran) => {
+  ])("when %s fails, exits with %d after the phases it must run", async (phase, code, ran) => {
     const { exitCode, stdout } = await guide(writePhases(directory, { [phase]: "false | true" }));
 
     expect({ exitCode, done: done(stdout) }).toEqual({ exitCode: code, done: ran });
     expect(stdout).toContain(": exit code 1: true\n");
   });
 
-  it("fails where a command substitution does not end well, before its last command too", async () => {
+  it("fails if any command in a command substitution fails", async () => {
     const folder = writeGuide(directory, block("run-tests", "x=$(false; echo late)", "echo done: $x"));
     const { exitCode, stdout } = await guide(folder);
 
     expect({ exitCode, done: done(stdout) }).toEqual({ exitCode: 1, done: [] });
   });
 
-  it("skips what follows a step that fails in the middle, and destroys", async () => {
+  it("skips the steps after a failed one, and destroys", async () => {
     const folder = writeGuide(
       directory,
       block("create-infrastructure", "echo done: 1"),
@@ -81,7 +81,7 @@ describe("a run of a guide", () => {
     expect(outcomes).toEqual(["passed", "failed", "skipped", "skipped", "passed"]);
   });
 
-  it("leaves the rest of a destruction that failed to a person, and says what may be left", async () => {
+  it("stops after a failed destroy, and warns of possible leftovers", async () => {
     const folder = writeGuide(
       directory,
       block("create-infrastructure", "true"),
@@ -96,7 +96,7 @@ describe("a run of a guide", () => {
     );
   });
 
-  it("carries variables, functions and the folder from one step to the next, and what was unset", async () => {
+  it("carries variables, functions and the folder from one step to the next, and keeps unset variables unset", async () => {
     const folder = writeGuide(
       directory,
       "<!-- deploy-test require-env GIVEN -->",
@@ -123,7 +123,7 @@ describe("a run of a guide", () => {
     });
   });
 
-  it("hands on without a file what steps set", async () => {
+  it("passes variables between steps without a file", async () => {
     const folder = writeGuide(
       directory,
       block("pre-install", "secret=$(printf 'very%ssecret' -)"),
@@ -135,7 +135,7 @@ describe("a run of a guide", () => {
     expect(done(stdout)).toEqual(["very-secret 0"]);
   });
 
-  it("passes on what the guide requires or is asked for, and no other variable", async () => {
+  it("passes on only the required and requested variables", async () => {
     const folder = writeGuide(
       directory,
       "<!-- deploy-test require-env WANTED EMPTY -->",
@@ -159,7 +159,7 @@ describe("a run of a guide", () => {
     expect(done((await guide(folder)).stdout)).toEqual(["--"]);
   });
 
-  it("ends a step whose time is over, and destroys", async () => {
+  it("stops a step at its timeout, and destroys", async () => {
     const { exitCode, stdout } = await guide(writePhases(directory, { "run-tests": "sleep 600" }), {
       stepTimeoutSec: 1,
     });
@@ -171,7 +171,7 @@ describe("a run of a guide", () => {
     expect(stdout).toMatch(/^guide: timed out after [\d.]+ s, exit code 130$/m);
   });
 
-  it("ends what steps left running", async () => {
+  it("ends the processes that steps left running", async () => {
     const folder = writeGuide(
       directory,
       block("pre-install", "sleep 600 & echo $! >pid"),
@@ -185,7 +185,7 @@ describe("a run of a guide", () => {
   });
 });
 
-describe("a run of a guide, as time goes by", () => {
+describe("a run of a guide with slow steps", () => {
   // processes are real, only our own clocks are not
   beforeEach(() => jest.useFakeTimers({ doNotFake: ["nextTick", "setImmediate", "queueMicrotask"] }));
   afterEach(() => jest.useRealTimers());
@@ -203,7 +203,7 @@ describe("a run of a guide, as time goes by", () => {
 
   const stillRunning = (output: string) => output.match(/^guide: still running.*$/gm);
 
-  it("says every minute in which nothing is printed that a step still runs", async () => {
+  it("reports after each silent minute that a step still runs", async () => {
     const { go, output, ended } = await startToWait("true");
     jest.advanceTimersByTime(59_000);
     expect(stillRunning(output())).toBeNull();
@@ -261,7 +261,7 @@ describe("a run of a guide, interrupted", () => {
       ["pre-install", "create-infrastructure", "destroy-infrastructure"],
       ["passed", "passed", "interrupted", "passed"],
     ],
-  ])("ends by 3 in %s, after the destruction of what may have been made", async (phase, ran, outcomes) => {
+  ])("exits with 3 in %s, after it has destroyed its resources", async (phase, ran, outcomes) => {
     const { output, end } = await interruptIn(phase);
     const { exitCode, steps, done } = await end();
 
@@ -274,7 +274,7 @@ describe("a run of a guide, interrupted", () => {
     expect(output().includes(mayBeLeft)).toBe(phase !== "pre-install");
   });
 
-  it("begins nothing where it comes before the first step", async () => {
+  it("before the first step starts nothing", async () => {
     const { run, output } = play(writePhases(directory));
     run.interrupt();
 
@@ -285,7 +285,7 @@ describe("a run of a guide, interrupted", () => {
     });
   });
 
-  it("ends by 3 even where the step it hit goes on to its end", async () => {
+  it("exits with 3 even if the current step completes", async () => {
     const { end } = await interruptIn(
       "run-tests",
       "trap heard=1 INT; touch waits; until [[ -n ${heard-} ]]; do sleep 0.05 || true; done",
@@ -294,7 +294,7 @@ describe("a run of a guide, interrupted", () => {
     expect(await end()).toMatchObject({ exitCode: 3, done: PHASES });
   });
 
-  it("goes on with a destruction, and ends by 3", async () => {
+  it("finishes a running destroy, and exits with 3", async () => {
     const wait = "touch waits; until [[ -e go ]]; do sleep 0.05; done";
     const { folder, output, end } = await interruptIn("destroy-infrastructure", wait);
     writeFileSync(join(folder, "go"), "");
@@ -306,7 +306,7 @@ describe("a run of a guide, interrupted", () => {
   it.each([
     ["create-infrastructure", ["pre-install"]],
     ["destroy-infrastructure", ["pre-install", "create-infrastructure", "run-tests"]],
-  ])("ends all the second time in %s, says what may be left, and ends by 2", async (phase, ran) => {
+  ])("a second time in %s stops everything, warns of leftovers, and exits with 2", async (phase, ran) => {
     const { run, output, end } = await interruptIn(
       phase,
       "trap '' INT; touch waits; while true; do sleep 600; done",

@@ -76,7 +76,7 @@ describe("a step in an old bash", () => {
     expect(await codesOf(commands)).toEqual([code]);
   });
 
-  it("hands on its variables, also if it fails", async () => {
+  it("passes on its variables, also if it fails", async () => {
     expect(await codesOf("a=1; exit 0", "b=2; echo $unset", "test $a$b = 12")).toEqual([0, 1, 0]);
   });
 });

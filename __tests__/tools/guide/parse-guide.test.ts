@@ -21,7 +21,7 @@ describe("parseGuide", () => {
     ]);
   });
 
-  it("makes two hyphens of the escape in a hidden block, and in no other", () => {
+  it("turns the escape into two hyphens only in a hidden block", () => {
     const [hidden, visible] = steps(
       ...["<!-- deploy-doc-hidden run-tests", "run -\\-rm -\\-\\-", "-->"],
       ...[START, "    run -\\-rm", END],
@@ -30,7 +30,7 @@ describe("parseGuide", () => {
     expect([hidden?.commands, visible?.commands]).toEqual(["run --rm ---", "run -\\-rm"]);
   });
 
-  it("puts phases in their order, steps of one in that of the file, visible and hidden ones alike", () => {
+  it("sorts the phases, and keeps the file's order of visible and hidden steps within each", () => {
     const guide = steps(
       ...["<!-- deploy-doc-start destroy-infrastructure -->", "    four", END],
       ...["<!-- deploy-doc-hidden run-tests", "three", "-->"],
@@ -54,7 +54,7 @@ describe("parseGuide", () => {
     expect(guide.requiredVariables).toEqual(["A", "B_2", "c"]);
   });
 
-  it("takes indented code and fenced code, keeps what is deeper, and its lines where they are in the file", () => {
+  it("reads indented and fenced code, and keeps deeper indentation and line numbers", () => {
     const lines = [
       ...["---", "deployDoc: true", "---", "# Title", "## The *nearest* heading ##", START, ""],
       ...[
@@ -85,7 +85,7 @@ describe("parseGuide", () => {
     ]);
   });
 
-  it("takes no comment in fenced code for a heading", () => {
+  it("does not mistake a comment in fenced code for a heading", () => {
     const guide = steps(
       "## Look",
       "```sh",

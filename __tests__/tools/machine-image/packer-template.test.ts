@@ -39,7 +39,7 @@ describe("the template for Packer", () => {
     expect(source).toMatchObject({ source_ami: "ami-0123456789abcdef0", ssh_username: "admin" });
   });
 
-  it("starts a master, where it is told to", () => {
+  it("starts a master in the given region and subnet", () => {
     const { source, userData } = parts(undefined, { region: "eu-west-1", subnet: "subnet-1" });
     const settings = userDataFiles(userData.toString("base64")).find(({ path }) =>
       path.endsWith("/node.env"),

@@ -188,7 +188,7 @@ describe("new for AWS", () => {
     ["image: neo4j, volumes: [./data:/data]", "t3a.medium"],
     ["image: neo4j", "t3a.large"],
     ["image: a, deploy: { resources: { reservations: { cpus: '1.5' } } }", "t3a.xlarge"],
-  ])("takes for { %s } a %s", (keys, type) => {
+  ])("chooses for { %s } a %s", (keys, type) => {
     expect(cheapestType(needsOf(inspect(`services: { web: { ${keys} } }`).services)).type).toBe(type);
   });
 

@@ -98,7 +98,7 @@ describe("a visit", () => {
     expect(orders).toBeGreaterThan(0);
   });
 
-  it("counts what was refused, and what was cut off before or within its answer", async () => {
+  it("counts refused requests, and those cut off before or during the answer", async () => {
     trouble = { "GET /category.html": 503, "POST /cart": "half", "DELETE /cart": "cut" };
     const { failures } = await visit();
 
@@ -120,12 +120,12 @@ describe("pickItem", () => {
     ["null", 1, ""],
     ["<html>", 1, ""],
     ['[{"id":7,"price":8}]', 0, ""],
-  ])("takes of %s at %d %j", (catalogue, number, item) => {
+  ])("from the catalogue %s at the number %d picks %j", (catalogue, number, item) => {
     expect(pickItem(catalogue, number)).toBe(item);
   });
 });
 
-describe("what a load test reports", () => {
+describe("the result of a load test", () => {
   const result: LoadResult = {
     latencies: [30, 10, 20, 400],
     failures: new Map([
@@ -159,17 +159,17 @@ describe("what a load test reports", () => {
       { 99: 399 },
       ["at most 0 of 6 requests may fail", "99 of 100 answers must come within 399 ms, got 400 ms"],
     ],
-  ])("with %d errors and %j allowed misses %j", (maxErrors, maxMs, missed) => {
+  ])("with %d errors and %j allowed misses the thresholds %j", (maxErrors, maxMs, missed) => {
     expect(misses(result, thresholds(maxErrors, maxMs))).toEqual(missed);
   });
 
-  it("proves nothing without an answer", () => {
+  it("fails if no request was answered", () => {
     const nothing = { latencies: [], failures: new Map<string, number>(), orders: 0, seconds: 1 };
 
     expect(misses(nothing, thresholds(0, { 95: 5000 }))).toEqual(["no request was answered"]);
   });
 
-  it("misses an order that succeeds, however many requests may fail", () => {
+  it("fails without a successful order, however many requests may fail", () => {
     expect(misses({ ...result, orders: 0 }, thresholds(100))).toEqual(["no order succeeded"]);
   });
 
@@ -219,7 +219,7 @@ describe("the command sock-shop load-test", () => {
     });
   });
 
-  it("takes an address without http://, and refuses what is no address of a shop", async () => {
+  it("accepts an address without http://, and refuses an invalid one", async () => {
     const [bare, other] = await Promise.all([
       loadTest(url.replace("http://", ""), "--clients", "1", "--rate", "5", "--duration", "1"),
       loadTest("ftp://203.0.113.8"),

@@ -41,7 +41,7 @@ describe("the verdict on a run of Locust", () => {
     ["there is no report", 1, "Could not find any locustfile!", 1],
     ["visits ended early", 0, `${TRACEBACK}${TRACEBACK} Total 40 0(0.00%)`, 1],
     ["visits ended early, and orders were declined", 1, `${TRACEBACK}${report(DECLINED)}`, 1],
-  ] as const)("when %s", (_what, code, output, verdict) => {
+  ] as const)("gives the expected result when %s", (_what, code, output, verdict) => {
     expect(verdictOf(code, output).code).toBe(verdict);
   });
 

@@ -20,7 +20,7 @@ test.each(Object.entries(SAVED_TEXTS).slice(1))(
   },
 );
 
-test("a cdktf.json that is no JSON is named", () => {
+test("a cdktf.json that is not JSON is named", () => {
   writeFileSync(file, "{");
 
   expect(() => readCdktfJson(directory)).toThrow(`${file} must be JSON: `);

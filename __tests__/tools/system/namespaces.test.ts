@@ -31,7 +31,7 @@ describe("requireNamespaces", () => {
     expect(check("0", RESTRICTED)).toThrow(/not permitted"; run as root, allow user namespaces/);
   });
 
-  it("passes where a profile exempts the program", () => {
+  it("passes if a profile exempts the program", () => {
     expect(check("1", "")).not.toThrow();
   });
 });

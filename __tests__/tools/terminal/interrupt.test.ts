@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { onInterrupt } from "../../../tools/terminal/interrupt";
 
 // npm passes on to a command the Ctrl-C that the terminal has sent it already
-test("a Ctrl-C that comes twice only ends the wait, so that the rehearsal goes on to its destroy", async () => {
+test("a Ctrl-C that comes twice only ends the wait, so that the rehearsal continues to its destroy", async () => {
   const interrupt = onInterrupt();
   try {
     const waited = interrupt.wait();

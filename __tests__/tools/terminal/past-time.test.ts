@@ -19,7 +19,7 @@ describe("a time in the past", () => {
   });
 
   it.each(["", "1", "1w", "-1h", "yesterday", "10:00", "2026-13-01", "2026-12-21T25:00", "1h; reboot"])(
-    "%j is none",
+    "%j is rejected",
     (text) => {
       expect(readPastTime(text, NOW)).toBeUndefined();
     },

@@ -42,7 +42,7 @@ describe("shellWord", () => {
     expect(stdout.trimEnd().split("\n")).toEqual(TEXTS.map(shellWord));
   });
 
-  it("leaves alone what needs no quotes", () => {
+  it("leaves words unchanged that need no quotes", () => {
     expect(shellWord("/a/b-c.d")).toBe("/a/b-c.d");
   });
 });

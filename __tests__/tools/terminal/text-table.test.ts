@@ -13,7 +13,7 @@ describe("textTable", () => {
     ).toEqual(["a   name", "1   x", "22"]);
   });
 
-  it("is its head where there are no rows", () => {
+  it("prints only the header if there are no rows", () => {
     expect(textTable(["a", "b"], [])).toEqual(["a  b"]);
   });
 });

@@ -31,7 +31,7 @@ function program(file: string, script: string): void {
   chmodSync(file, 0o755);
 }
 
-it("says what a private copy needs where Python is missing", () => {
+it("names the prerequisites of a private copy if Python is missing", () => {
   const { status, stdout, stderr } = spawnSync("bash", [SCRIPT], { env: process.env, encoding: "utf8" });
 
   expect({ status, stdout }).toEqual({ status: 1, stdout: "" });
@@ -72,7 +72,7 @@ it("installs a copy, and leaves nothing else behind", () => {
   expect(readdirSync(root).sort()).toEqual(["1.15.5", "lock"]);
 });
 
-it("uses the private copy that is there, and only where PATH has no terraform", () => {
+it("uses the private copy that is there, and only if PATH has no terraform", () => {
   mkdirSync(copy, { recursive: true });
   program(join(copy, "terraform"), "exit 0");
 
@@ -86,7 +86,7 @@ it("uses the private copy that is there, and only where PATH has no terraform", 
   expect(process.env.PATH).toBe(bare);
 });
 
-it("provides nothing where TERRAFORM_BINARY_NAME names another program", () => {
+it("provides nothing if TERRAFORM_BINARY_NAME names another program", () => {
   process.env.PATH = join(directory, "empty");
   process.env.TERRAFORM_BINARY_NAME = "tofu";
   try {

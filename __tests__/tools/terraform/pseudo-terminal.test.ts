@@ -14,7 +14,7 @@ beforeAll(() => {
 
 afterAll(remove);
 
-it("takes a cdktf-cli that can start Terraform", () => {
+it("accepts a cdktf-cli that can start Terraform", () => {
   writeFileSync(join(pty, "index.js"), "");
 
   expect(() => requirePseudoTerminal(cli)).not.toThrow();

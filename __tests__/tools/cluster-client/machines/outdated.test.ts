@@ -43,7 +43,7 @@ describe("machines that are out of date", () => {
     expect(names(found)).toEqual(["shop-agent-2"]);
   });
 
-  it("differ in type, image or what they boot with, and are listed in the order in which they are replaced", () => {
+  it("differ in type, image or user-data, and are listed in the order in which they are replaced", () => {
     const found = outdatedMachines(
       plan({
         "master-2": { ami: "ami-1" },
@@ -60,7 +60,7 @@ describe("machines that are out of date", () => {
     ]);
   });
 
-  it("are not those of others, or those that are new or go", () => {
+  it("exclude other clusters' machines, and those that are added or removed", () => {
     const [change] = plan({ "agent-1": { ami: "ami-1" } }).resource_changes ?? [];
     const {
       address,

@@ -86,7 +86,7 @@ describe("readOutputs", () => {
     );
   });
 
-  it("takes the only stack if none is named, and that of the app among several", () => {
+  it("takes the only stack if none is named, and that of the demo shop among several", () => {
     const other = join(project, "cdktf.out/stacks/other");
     for (const folder of [stack, other]) {
       mkdirSync(folder, { recursive: true });

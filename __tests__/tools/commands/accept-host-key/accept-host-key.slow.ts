@@ -75,7 +75,7 @@ describe("accept-host-key, with the real ssh and no deployed cluster", () => {
     fs.rmSync(home, { recursive: true });
   });
 
-  it("shows both fingerprints and how to check them, and neither logs in nor accepts unasked", async () => {
+  it("shows both fingerprints and how to check them, and neither logs in nor accepts without confirmation", async () => {
     const { code, output } = await acceptWeb();
 
     expect(output).toContain(`old: ${fingerprint("old")} (ED25519)\n  new: ${fingerprint("new")} (ED25519)`);

@@ -57,7 +57,7 @@ describe("the way from one master to three", () => {
     expect(growthOf(THREE, "test/Cluster", [resource(GROWTH.third)])).toBeUndefined();
   });
 
-  it("takes only new hosts, after the live master", () => {
+  it("accepts only new hosts, after the live master", () => {
     const check =
       (declared: string, live = "a") =>
       () =>

@@ -41,7 +41,7 @@ function hostsHave(change: (settings: string, host: string) => string, status = 
 const older = (settings: string) => settings.replace(/NODE_GENERATION="\w+"/, 'NODE_GENERATION="old"');
 
 describe("the outdated hosts", () => {
-  it("are none if all have what is declared", async () => {
+  it("are none if all match their declarations", async () => {
     hostsHave((settings) => settings);
 
     expect(await outdatedHosts(template, CLUSTER)).toEqual([]);

@@ -29,7 +29,7 @@ describe("a time window", () => {
       ],
     ],
     ["20:00-24:00", [[23, 59]], [[0, 0]]],
-  ])("%s is open only then", (text, open, closed) => {
+  ])("%s is open only within its hours", (text, open, closed) => {
     const window = readTimeWindow(text) as TimeWindow;
 
     expect(open.map((time) => isWithin(window, at(...time)))).not.toContain(false);

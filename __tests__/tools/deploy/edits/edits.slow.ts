@@ -16,7 +16,7 @@ const DEPLOYS = 10;
 const steps: Step[] = [];
 
 test.each(seedsFrom(FIRST, LAST - FIRST + 1))(
-  "the plans of seed %i say what happens",
+  "the plans of seed %i match the results of their deploys",
   async (seed) => {
     const own = await play(seed, DEPLOYS);
     steps.push(...own);
@@ -41,7 +41,7 @@ function lie<Key extends "services" | "jobs" | "data" | "access">(
 
 // Other seeds need not have all kinds of edits.
 (process.env.SEEDS === undefined ? describe : describe.skip)("these seeds", () => {
-  test("make each kind of edit, and see each fate", () => {
+  test("cover each kind of edit and each outcome", () => {
     const edits = new Set(steps.flatMap((step) => step.edits));
     expect(
       [...Object.keys(EDITS), "rollback by hand", "stop by hand"].filter((one) => !edits.has(one)),

@@ -113,7 +113,7 @@ Next:
     ).toContain("\n\nnull_resource.mine: its script has failed\n  no luck\n\n");
   });
 
-  it("does not take a line of a build for another error", () => {
+  it("does not mistake a line of a build for another error", () => {
     const image = at("Cluster/Launcher/Images/web/Resource");
     const failure = error("local-exec provisioner error", `${LOCAL}STEP 1\n\nError: no such file`, image);
 
@@ -122,7 +122,7 @@ Next:
     );
   });
 
-  it("shows the output of five, and names the rest", () => {
+  it("shows the output of five failures, and names the rest", () => {
     const addresses = [1, 2, 3, 4, 5, 6, 7].map((index) => `null_resource.mine[${index}]`);
     const errors = addresses.map((address) => error("local-exec provisioner error", LOCAL, address));
 

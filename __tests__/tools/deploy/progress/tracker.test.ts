@@ -90,7 +90,7 @@ describe("the progress of an apply", () => {
     expect(printed).toEqual([`web: ${step}`, `web: ${step} (1 of 2 replicas run)`]);
   });
 
-  it("follows the replicas of a service, and its way back", () => {
+  it("follows the replicas of a service, and its rollback", () => {
     const { run, printed, tracker, rows } = track({ [WEB]: ["create"] });
     const states = [
       "web-1 is not running",
@@ -143,7 +143,7 @@ describe("the progress of an apply", () => {
     ]);
   });
 
-  it("hides the output of a build, but not what follows it", () => {
+  it("hides the output of a build, but not the lines after it", () => {
     const image = at("Cluster/Launcher/Images/web/Resource");
     const { run, printed } = track({ [image]: ["create"] });
 
@@ -156,7 +156,7 @@ describe("the progress of an apply", () => {
     ]);
   });
 
-  it("reports removals, and what a failure has left undone", () => {
+  it("reports removals, and the steps that a failure has left undone", () => {
     const stop = `${at("Cluster/Launcher/Teardown/Services")}["old"]`;
     const { hear, tracker, rows } = track({ [stop]: ["delete"], [MACHINE]: ["delete"], [WEB]: ["create"] });
 
@@ -171,7 +171,7 @@ describe("the progress of an apply", () => {
     ]);
   });
 
-  it("gives a sign of life only after a silence", () => {
+  it("prints a heartbeat only after a period without output", () => {
     const { run, view, tracker, clock, printed } = track({ [JOIN]: ["create"] });
     run(JOIN);
 

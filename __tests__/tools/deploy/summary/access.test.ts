@@ -30,7 +30,7 @@ test("a new link is all that its plan shows", () => {
   );
 });
 
-test("a plan names what a task gains and loses", () => {
+test("a plan names the access that a task gains and loses", () => {
   const before = application(Protection.ENFORCE, { links: LINKS, networks: ["back"] });
   const after = application(Protection.ENFORCE, {
     links: [{ taskName: "db", port: 5432, protocol: PortProtocol.UDP }],

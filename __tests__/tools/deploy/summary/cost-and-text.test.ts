@@ -73,7 +73,7 @@ describe("the cost", () => {
     expect(textOf(replaced)).toMatch(/Cost {6}\$\d+\.\d\d a month, as before/);
   });
 
-  test("names what has no known price, but no sensitive value", () => {
+  test("names resources without a known price, but no sensitive value", () => {
     const odd = { ...MACHINE, instance_type: "z9.huge" };
     expect(textOf(plan(change("aws_instance.a", "create", undefined, odd)))).toMatch(
       /at least .*\n +the price is not known for 1 z9.huge/,

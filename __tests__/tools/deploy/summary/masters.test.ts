@@ -82,7 +82,7 @@ test.each<[Props, Props, string]>([
     { environment: { B: "2", A: "1" } },
     "the same properties in another order or form",
   ],
-])("a restart names what changes: %#", async (before, after, detail) => {
+])("a restart names the changed property: %#", async (before, after, detail) => {
   expect(await services(web(before), web(after))).toEqual([`restart web: ${detail}; rolling`]);
 });
 
@@ -267,7 +267,7 @@ test("the newest declaration counts, if at least half of the masters answer", ()
   expect([agreed(["[]", undefined, "{"]), agreed([])]).toEqual([undefined, undefined]);
 });
 
-test("a plan without an answer says what it lacks", () => {
+test("a plan says which information is missing if no master answers", () => {
   const plan = { ...planOf(WEB, web({ cpus: 1 })), answers: new Map([["demo", undefined]]) };
   expect(textOf(plan)).toMatch(/new definition.*\n {2}Note +the masters of demo did not answer.*rollback/);
 });

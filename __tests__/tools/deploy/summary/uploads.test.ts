@@ -11,7 +11,7 @@ describe("the plan of an upload", () => {
     ["create", { changes: "1 new file", conflicts: [] }, /upload +.\/app +1 new file$/],
     ["no-op", { changes: "", conflicts: ["conflict: a"] }, /^s: no changes\n +Conflict +a$/],
     ["no-op", { changes: "1 new file", conflicts: [] }, /WARNING +.\/app is out of date on the cluster/],
-  ])("with the action %s and the answer %j", (action, answer, expected) => {
+  ])("describes the action %s with the agent's answer %j", (action, answer, expected) => {
     const plan = {
       resource_changes: [{ address: ADDRESS, type: "null_resource", change: { actions: [action] } }],
     };

@@ -60,7 +60,7 @@ const EXAMPLES = [
   "two-stacks",
 ].map((example): [string, () => string] => [`examples/${example}/README.md`, () => chartOfExample(example)]);
 
-describe("a page shows what is drawn of its stacks:", () => {
+describe("a page has the current diagram of its stacks:", () => {
   it.each([
     ["README.md", () => chartOf(appStacks().mesos)],
     ["examples/python/README.md", chartOfPython],

@@ -76,7 +76,7 @@ describe("a plan", () => {
     ["replaces every agent", plan(1, {}, REPLACE)],
     ["changes the tags of every master", plan(3, { 1: TAGS, 2: TAGS, 3: TAGS })],
     ["clears up after a replacement that did not end", plan(1, { 1: { ...DESTROY, deposed: "ab12" } })],
-  ])("passes that %s", (_, passing) => {
+  ])("passes if it %s", (_, passing) => {
     expect(refusals(passing)).toEqual([]);
   });
 
@@ -88,11 +88,11 @@ describe("a plan", () => {
     ["replaces one and stops another of three", plan(3, { 1: REPLACE, 2: TYPE })],
     ["replaces three of five masters", plan(5, { 1: REPLACE, 2: REPLACE, 3: REPLACE })],
     ["replaces all there is", plan(3, { 1: REPLACE, 2: REPLACE, 3: REPLACE }, REPLACE)],
-  ])("is refused that %s", (_, refused) => {
+  ])("is refused if it %s", (_, refused) => {
     expect(refusals(refused)).not.toEqual([]);
   });
 
-  it("is told what goes with the only master", () => {
+  it("gets a warning about the loss of the only master", () => {
     expect(refusals(plan(1, { 1: ASKED }))).toEqual([
       "the plan takes down 1 of 1 master of demo at once, but none may be down:",
       "  aws_instance.master-1 (demo-master-1) is replaced",
@@ -102,13 +102,13 @@ describe("a plan", () => {
     ]);
   });
 
-  it("is told that a stop of the only master ends", () => {
+  it("gets a warning that services are down while the only master is stopped", () => {
     expect(refusals(plan(1, { 1: TYPE }))).toContain(
       "While it is stopped, all services of the cluster are down. It keeps its data.",
     );
   });
 
-  it("is told the sequence for what was asked for", () => {
+  it("gets the safe order of steps for requested replacements", () => {
     expect(
       refusals(plan(3, { 1: ASKED, 2: { ...REPLACE, action_reason: "replace_because_tainted" } })),
     ).toEqual([
@@ -123,7 +123,7 @@ describe("a plan", () => {
     ]);
   });
 
-  it("is told the sequence for what stops masters", () => {
+  it("gets the safe order of steps for changes that stop masters", () => {
     expect(refusals(plan(3, { 1: TYPE, 2: TYPE, 3: TYPE })).slice(1)).toEqual([
       "  aws_instance.master-1 (demo-master-1) is stopped to change instance_type",
       "  aws_instance.master-2 (demo-master-2) is stopped to change instance_type",
@@ -137,7 +137,7 @@ describe("a plan", () => {
     ]);
   });
 
-  it("is told to take back what cannot be done one at a time", () => {
+  it("gets the advice to revert changes that cannot be made one master at a time", () => {
     expect(refusals(plan(3, { 1: KEY, 2: KEY })).at(-1)).toBe(
       "Undo the change that replaces them (key_name): it cannot be made one master at a time. If you need it, create a new cluster beside this one.",
     );
@@ -163,7 +163,7 @@ describe("cdktf-mesos-tools plan-guard", () => {
     spawnSync(process.execPath, [COMMAND, "plan-guard", ...args], { input, encoding: "utf8" });
   const risky = JSON.stringify(plan(1, { 1: ASKED }));
 
-  it("ends by what it found", () => {
+  it("sets its exit code by its findings", () => {
     expect(guard(JSON.stringify(plan(3, { 1: ASKED })))).toMatchObject({ status: 0, stderr: "" });
     expect(guard(risky)).toMatchObject({
       status: 1,

@@ -19,7 +19,7 @@ function holds({ traffic: { first, last, name } }: Reach, port: number): boolean
 describe.each<[string, Shape]>(Object.entries(SHAPES))("%s", (_, shape) => {
   const template: Template = configurationOf(shape.build());
 
-  it("lets pass what the table of ports and the shape say, and nothing else", () => {
+  it("allows exactly the traffic that the table of ports and the cluster's options declare", () => {
     expect(breaches(template, allowed(shape))).toEqual([]);
   });
 
@@ -31,7 +31,7 @@ describe.each<[string, Shape]>(Object.entries(SHAPES))("%s", (_, shape) => {
     ).toEqual([]);
   });
 
-  it("lets nobody outside reach what the machines use among themselves", () => {
+  it("closes the cluster's internal ports to the outside", () => {
     const outside = reachability(template).filter(({ to, from }) =>
       [to, from].some((end) => ![`${shape.owner}-masters`, `${shape.owner}-agents`].includes(end)),
     );
@@ -49,7 +49,7 @@ describe("the ports nobody outside may reach", () => {
     expect([...new Set([...between, ...local])].sort((a, b) => a - b)).toEqual(INNER_PORTS);
   });
 
-  it("are reached by no other machine where they are a machine's own", () => {
+  it("are also closed to other machines if they are local to one", () => {
     const local = LOCAL_PORTS.filter(({ port, protocol }) =>
       RESERVED_RULES.some(
         ({ protocol: other, ports: [first, last] = [0, 0] }) =>

@@ -37,7 +37,7 @@ const OPEN_WEB: Resources = {
 };
 
 describe("reachability", () => {
-  it("is nothing without rules", () => {
+  it("is empty without rules", () => {
     expect(texts(machines())).toEqual([]);
   });
 
@@ -84,11 +84,11 @@ describe("reachability", () => {
       {},
       "internet > web: tcp 80 over the internet",
     ],
-  ])("from the internet is that of a machine with %s", (_, web, more, text) => {
+  ])("from the internet is computed for a machine with %s", (_, web, more, text) => {
     expect(texts(machines({ ...OPEN_WEB, ...more }, web))).toEqual([text]);
   });
 
-  it("of a balancer is the internet's unless it is internal", () => {
+  it("of a load balancer includes the internet unless it is internal", () => {
     const balancer = (internal: boolean) => ({
       ...machines(OPEN_WEB),
       aws_instance: {},
@@ -127,7 +127,7 @@ describe("reachability", () => {
     expect(texts(machines({ ...into, ...out }))).toEqual(["web > 10.0.0.0/8: all", "web > db: tcp 80"]);
   });
 
-  it("is told once, by the widest rule, with the reasons of all", () => {
+  it("is listed once, by the widest rule, with the reasons of all", () => {
     const ingress = [
       { ...RULE, cidr_blocks: ["0.0.0.0/0"], description: "web" },
       { ...RULE, to_port: 90, cidr_blocks: ["0.0.0.0/0", "0.0.0.0/0"], description: "more web" },
@@ -146,7 +146,7 @@ describe("reachability", () => {
     // a range beside a variable is not overlooked
     ['${toset(concat(var.a, ["0.0.0.0/0"]))}', ["internet", "var.a"]],
     ["${toset(local.a)}", ["toset(local.a)"]],
-  ])("from the networks of %s is that of %j", (forEach, networks) => {
+  ])("resolves the networks of %s to %j", (forEach, networks) => {
     const rule = {
       for_each: forEach,
       security_group_id: "${aws_security_group.web.id}",
@@ -161,7 +161,7 @@ describe("reachability", () => {
     );
   });
 
-  it("of a host that names no group is that of the default one", () => {
+  it("of a host without a security group follows the default group", () => {
     const ingress = [{ ...RULE, cidr_blocks: ["0.0.0.0/0"] }];
     const closed = machines({}, { vpc_security_group_ids: undefined });
 
@@ -178,13 +178,13 @@ describe("reachability", () => {
       { associate_public_ip_address: false },
       { aws_subnet: { main: { cidr_block: "10.0.0.0/24", assign_ipv6_address_on_creation: true } } },
     ],
-  ])("from the internet is also that of an IPv6 address, %s", (_, web, more) => {
+  ])("from the internet includes an IPv6 address, %s", (_, web, more) => {
     expect(texts(machines({ ...OPEN_WEB, ...more }, web))).toEqual([
       "internet > web: tcp 80 over the internet",
     ]);
   });
 
-  it("out of a private subnet goes by any route that is not for those who come in", () => {
+  it("out of a private subnet uses any outbound route", () => {
     const egress = [{ ...RULE, cidr_blocks: ["0.0.0.0/0"] }];
     const routed = (route: object[]) =>
       texts(
@@ -223,7 +223,7 @@ describe("reachability", () => {
 });
 
 describe("halfOpenRules", () => {
-  it("tells of what one end lets pass and the other does not", () => {
+  it("reports traffic that only one end allows", () => {
     const group = "${aws_security_group.db.id}";
     const egress = [{ ...RULE, to_port: 90, security_groups: [group] }];
 

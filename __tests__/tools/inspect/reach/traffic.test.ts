@@ -23,7 +23,7 @@ describe("trafficText", () => {
     [{ protocol: "47" }, "47"],
     [{ protocol: "icmp", from: -1, to: -1 }, "icmp"],
     [{ protocol: "tcp", from: "${var.port}", to: "${var.port}" }, "tcp var.port"],
-  ])("tells %j as %s", (fields, text) => {
+  ])("formats %j as %s", (fields, text) => {
     expect(trafficText(readTraffic(fields))).toBe(text);
   });
 });

@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import { REAL_APPLICATIONS } from "../../../../development/drills/applications/part";
 
-test("applications of other authors keep what they store", async () => {
+test("third-party applications keep their data", async () => {
   const { succeeded, outcomes } = await REAL_APPLICATIONS.play({
     ...{ source: path.join(__dirname, "../../../.."), masters: 1, agents: 1 },
     print: (line) => void process.stderr.write(`${line}\n`),

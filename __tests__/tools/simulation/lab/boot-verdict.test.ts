@@ -13,13 +13,13 @@ describe("isHealthy", () => {
     ["cloud-init complains", { ...healthy, errors: ["scripts-user failed"] }, false],
     ["the node complains", { errors: [], node: { ok: false, checks: [bad] } }, false],
     ["the node says nothing", silent, false],
-  ])("when %s", (_, verdict, expected) => {
+  ])("gives the expected result when %s", (_, verdict, expected) => {
     expect(isHealthy(verdict)).toBe(expected);
   });
 });
 
 describe("verdictLines", () => {
-  it("are a table, and what was amiss", () => {
+  it("are printed as a table, followed by the problems", () => {
     const verdicts = [
       { name: "master-1", address: "10.0.0.4", verdict: healthy },
       { name: "agent-1", address: "10.0.16.4", verdict: failed },

@@ -132,7 +132,7 @@ describe("machines of a lab", () => {
     removeArtifacts();
   });
 
-  it("do what the user-data says, by cloud-init", async () => {
+  it("run their user-data with cloud-init", async () => {
     expect(await bootVerdict(two.master)).toEqual({ errors: [], node: undefined });
     expect(await output(two.master, "cat", "/etc/told")).toBe("by user-data");
     expect(await output(two.master, "ls", "/ran")).toBe("/ran");
@@ -143,7 +143,7 @@ describe("machines of a lab", () => {
     expect(await output(two.master, "systemctl", "is-system-running", "--wait")).toBe("running");
   });
 
-  it("hand a unit each setting of a node as one argument, whatever it holds", async () => {
+  it("pass a unit each setting of a node as one argument, whatever it holds", async () => {
     const words = Object.keys(settingTexts).map((key) => `\${${key}}`);
     const unit = [
       "[Service]",
@@ -216,7 +216,7 @@ describe("machines of a lab", () => {
     expect(await output(two.agent, ...run, "images.example/some/image:1", "/content")).toBe("of an image");
   });
 
-  it("may set their own network, and nothing of the host", async () => {
+  it("may configure their own network, but not the host's", async () => {
     const before = fs.readFileSync("/proc/sys/net/ipv4/tcp_retries2", "utf8");
     expect(await output(two.master, "sysctl", "-w", "net.ipv4.tcp_retries2=6")).toBe(
       "net.ipv4.tcp_retries2 = 6",
@@ -230,7 +230,7 @@ describe("machines of a lab", () => {
       expect(await output(two.master, ...refused)).toMatch(/^exit code [1-9]/);
   });
 
-  it("keep their disk and start anew when they reboot", async () => {
+  it("keep their disk across a reboot", async () => {
     await output(two.master, "sh", "-c", "touch /kept; ip address add 10.9.9.9/32 dev eth0");
     const before = two.master.bootId;
 
@@ -261,7 +261,7 @@ describe("machines of a lab", () => {
     expect(await output(two.agent, "cat", "/etc/told")).toBe("by user-data");
   });
 
-  it("tell what happened on them", async () => {
+  it("provide their logs", async () => {
     const logs = path.join(directory, "logs");
     await keepLogs(two.agent, logs);
 
@@ -272,7 +272,7 @@ describe("machines of a lab", () => {
     fs.rmSync(logs, { recursive: true });
   });
 
-  it("are gone when their instance is, with all they had", async () => {
+  it("are removed with all their data when their instance is", async () => {
     await two.lab.hooks.deleted?.("aws_instance", { id: AGENT });
 
     expect(two.lab.machine(AGENT)).toBeUndefined();

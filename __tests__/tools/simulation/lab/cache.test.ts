@@ -13,7 +13,7 @@ describe("cacheDirectory", () => {
 });
 
 describe("keyOf", () => {
-  it("is another for other files, and the same for the same", () => {
+  it("changes exactly when the files change", () => {
     const keys = [["packages/image.txt"], ["packages"], ["packages/image.txt"]].map(keyOf);
 
     expect(keys[0]).toMatch(/^[0-9a-f]{12}$/);

@@ -23,11 +23,11 @@ describe("seedFiles", () => {
     ]);
   });
 
-  it("hand on the user-data byte for byte", () => {
+  it("pass on the user-data byte for byte", () => {
     expect(files["user-data"]).toBe(userData);
   });
 
-  it("say who the machine is", () => {
+  it("contain the machine's identity", () => {
     expect(JSON.parse(String(files["meta-data"]))).toEqual({
       "instance-id": "i-1",
       "local-hostname": "ip-10-0-16-5.eu-west-1.compute.internal",
@@ -35,7 +35,7 @@ describe("seedFiles", () => {
     });
   });
 
-  it("bring the certificate that the machine must trust", () => {
+  it("contain the certificate that the machine must trust", () => {
     expect(files["certificate.pem"]).toBe("-----BEGIN CERTIFICATE-----\n");
   });
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { hierarchies, ownMemoryGroup, processesOf } from "../../../../tools/simulation/lab/control-groups";
 
 describe("hierarchies", () => {
-  it("of version 2 alone are one", () => {
+  it("are a single hierarchy with only version 2", () => {
     expect(
       hierarchies(
         "proc /proc proc rw 0 0\ncgroup2 /sys/fs/cgroup cgroup2 rw,nosuid,nodev,noexec,relatime 0 0\n",
@@ -13,7 +13,7 @@ describe("hierarchies", () => {
     ).toEqual(["/sys/fs/cgroup"]);
   });
 
-  it("of both versions are that of version 2 and the one systemd names", () => {
+  it("are the version 2 hierarchy and systemd's named one with both versions", () => {
     expect(
       hierarchies(
         [
@@ -39,7 +39,7 @@ describe("ownMemoryGroup", () => {
 });
 
 describe("processesOf", () => {
-  it("passes over a group that is being removed", () => {
+  it("skips a group that is being removed", () => {
     const group = mkdtempSync(join(tmpdir(), "cdktf-mesos-group-"));
     for (const name of ["kept", "removed"]) mkdirSync(join(group, name));
     writeFileSync(join(group, "cgroup.procs"), "");

@@ -25,7 +25,7 @@ describe("fileFor", () => {
     ["", "/x"],
     ["a.example", "/%"],
     ["a.example", "/x%00"],
-  ])("%s%s is nothing", (host, url) => {
+  ])("%s%s is not found", (host, url) => {
     expect(fileFor(sites, host, url)).toBeUndefined();
   });
 });

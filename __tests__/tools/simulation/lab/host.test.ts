@@ -7,7 +7,7 @@ const allBut =
     absent.includes(program) ? program : `/usr/bin/${program}`;
 
 describe("requireHost", () => {
-  it("takes Linux with root and apt", () => {
+  it("accepts Linux with root and apt", () => {
     expect(() => requireHost({ platform: "linux", uid: 0, find: everything })).not.toThrow();
   });
 
@@ -30,7 +30,7 @@ describe("requireHost", () => {
 });
 
 describe("missingPackages", () => {
-  it("names the package of each program that is not there", () => {
+  it("names the package of each program that is missing", () => {
     const host = { platform: "linux", uid: 0, find: allBut("systemd-nspawn", "dnsmasq") };
 
     expect(missingPackages(host)).toEqual(["dnsmasq-base", "systemd-container"]);

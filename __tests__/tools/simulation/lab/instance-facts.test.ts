@@ -10,7 +10,7 @@ const instance = {
 };
 
 describe("instanceMetadata", () => {
-  it("is what EC2 says of an instance", () => {
+  it("returns the EC2 metadata of an instance", () => {
     expect(instanceMetadata(instance)).toEqual({
       "ami-id": "ami-1",
       hostname: "ip-10-0-0-4.us-west-2.compute.internal",
@@ -29,7 +29,7 @@ describe("userDataOf", () => {
     [{ user_data_base64: Buffer.from([0x1f, 0x8b, 0xff]).toString("base64") }, [0x1f, 0x8b, 0xff]],
     [{ user_data: "#!/bin/sh", user_data_base64: null }, [...Buffer.from("#!/bin/sh")]],
     [{ user_data: null }, []],
-  ])("of %j", (given, bytes) => {
+  ])("decodes %j", (given, bytes) => {
     expect([...userDataOf({ id: "i-1", ...given })]).toEqual(bytes);
   });
 });

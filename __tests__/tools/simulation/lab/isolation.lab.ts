@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import { DECLARED_CONNECTIONS } from "../../../../development/drills/isolation/part";
 
-test("tasks reach exactly what is declared, also during updates and failures", async () => {
+test("tasks reach exactly their declared targets, also during updates and failures", async () => {
   const { succeeded, outcomes } = await DECLARED_CONNECTIONS.play({
     ...{ source: path.join(__dirname, "../../../.."), masters: 3, agents: 3 },
     print: (line) => void process.stderr.write(`${line}\n`),

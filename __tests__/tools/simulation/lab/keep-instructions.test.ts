@@ -1,7 +1,7 @@
 import { howToReach } from "../../../../tools/simulation/lab/keep-instructions";
 
 describe("howToReach", () => {
-  it("tells how to go on deploying, and how to look into each machine", () => {
+  it("prints how to deploy again, and how to log in to each machine", () => {
     const account = {
       privateKeyFile: "/my project/id_ed25519",
       sshPort: 22222,

@@ -39,7 +39,7 @@ describe("MetadataService", () => {
     return (await ask("PUT", "/latest/api/token", { [TOKEN_TTL]: seconds })).body;
   }
 
-  it("tells an instance with a token about itself", async () => {
+  it("returns an instance's metadata for its token", async () => {
     const headers = { [TOKEN]: await token() };
 
     expect(await ask("GET", "/latest/meta-data/placement/availability-zone", headers)).toEqual({
@@ -52,18 +52,18 @@ describe("MetadataService", () => {
     ["/latest/meta-data/", "instance-id\nplacement/"],
     ["/latest/meta-data/placement", "availability-zone\nregion"],
     ["/latest/meta-data/placement/", "availability-zone\nregion"],
-  ])("lists what is below %s", async (path, body) => {
+  ])("lists the entries below %s", async (path, body) => {
     expect(await ask("GET", path, { [TOKEN]: await token() })).toEqual({ status: 200, body });
   });
 
   it.each(["/latest/meta-data/nothing", "/latest/meta-data/place", "/latest/user-data"])(
-    "knows no %s",
+    "does not serve %s",
     async (path) => {
       expect((await ask("GET", path, { [TOKEN]: await token() })).status).toBe(404);
     },
   );
 
-  it("says nothing without a token, with a wrong one or one that is too old", async () => {
+  it("refuses a missing, wrong or expired token", async () => {
     const now = jest.spyOn(Date, "now");
     now.mockReturnValue(1_000);
     const short = await token("1");
@@ -78,7 +78,7 @@ describe("MetadataService", () => {
     expect(answers.map(({ status }) => status)).toEqual([401, 401, 401]);
   });
 
-  it("says nothing to another instance that has the token", async () => {
+  it("refuses the token of another instance", async () => {
     service.register("127.0.0.2", { "instance-id": "i-2" });
     const headers = { [TOKEN]: await token() };
 
@@ -90,7 +90,7 @@ describe("MetadataService", () => {
     expect((await ask("PUT", "/latest/api/token", { [TOKEN_TTL]: seconds })).status).toBe(400);
   });
 
-  it("takes nothing but GET", async () => {
+  it("accepts only GET", async () => {
     expect((await ask("POST", "/latest/meta-data/instance-id", { [TOKEN]: await token() })).status).toBe(405);
   });
 });

@@ -5,7 +5,7 @@ describe("privatePlace", () => {
     ["10.0.0.4", "10.0.0.0/28", 28, "10.0.0.1", "02:00:0a:00:00:04"],
     ["10.0.0.20", "10.0.0.16/28", 28, "10.0.0.17", "02:00:0a:00:00:14"],
     ["10.0.47.254", "10.0.32.0/20", 20, "10.0.32.1", "02:00:0a:00:2f:fe"],
-  ])("%s in %s", (address, subnet, prefix, gateway, mac) => {
+  ])("computes the prefix, gateway and MAC address of %s in %s", (address, subnet, prefix, gateway, mac) => {
     expect(privatePlace(address, subnet)).toEqual({ address, prefix, gateway, mac });
   });
 

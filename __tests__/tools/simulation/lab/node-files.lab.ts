@@ -65,7 +65,7 @@ describe("the files of nodes", () => {
     return (await bash(nodes.master, ask)).stdout.trim().split("\n").sort();
   };
 
-  it.each(["master", "free"] as const)("are those we know of, and no others: %s", async (which) => {
+  it.each(["master", "free"] as const)("are exactly the listed ones: %s", async (which) => {
     const node = nodes[which];
     const found = await nodeFiles(node);
 
@@ -74,7 +74,7 @@ describe("the files of nodes", () => {
     expect(found).toEqual([...new Set(known)].sort());
   });
 
-  it.each(["master", "free"] as const)("have settings each of which we know of: %s", async (which) => {
+  it.each(["master", "free"] as const)("have only the listed settings: %s", async (which) => {
     const node = nodes[which];
     const keys = [...(await keysOf(node, "node.env")), ...(await keysOf(node, "facts.env"))];
 
@@ -84,7 +84,7 @@ describe("the files of nodes", () => {
     expect(keys).toHaveLength(14);
   });
 
-  it("are all missed when they are gone or say something else, and nothing is amiss when they are back", async () => {
+  it("each fail a check when missing or changed, and pass it when restored", async () => {
     outcomes = await breakEachFile(nodes, {
       report: ({ node, file, missed, said, seconds }) =>
         say(
@@ -111,7 +111,7 @@ describe("the files of nodes", () => {
     });
   });
 
-  it("go, all but what is installed, when a machine forgets who it is", async () => {
+  it("are removed, except for installed programs, when a machine's identity is reset", async () => {
     const { code, stderr } = await bash(nodes.free, "/opt/cdktf-mesos/bin/forget-identity");
     expect({ code, stderr }).toEqual({ code: 0, stderr: expect.stringContaining("nobody now") as string });
 
@@ -122,7 +122,7 @@ describe("the files of nodes", () => {
     expect(left.length).toBeGreaterThan(0);
   });
 
-  it("come again when that machine boots, as one from an image of it does: it becomes another node", async () => {
+  it("are recreated when that machine boots as a new node, like one from its image", async () => {
     const before = await agentIds();
     const { stdout: handed } = await bash(nodes.full, "cat /run/handed.env");
     const { machine } = nodes.free;

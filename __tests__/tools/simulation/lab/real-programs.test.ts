@@ -20,7 +20,7 @@ describe("a folder with real programs", () => {
   const { directory, remove } = temporaryDirectory();
   afterAll(remove);
 
-  it("is sorted by the names of its files, and what it lacks is simulated", () => {
+  it("is sorted by the names of its files, and missing programs are simulated", () => {
     const programs = programsIn("/p", [MESOS, "mesos-dns", "README"]);
 
     expect(programs).toEqual({ mesos: `/p/${MESOS}`, mesosDns: "/p/mesos-dns", weave: undefined });

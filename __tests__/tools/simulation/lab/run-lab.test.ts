@@ -11,7 +11,7 @@ jest.mock("../../../../tools/simulation/lab/host", () => ({ prepareHost: jest.fn
 jest.mock("../../../../tools/simulation/lab/stand-in-artifacts", () => ({ standInArtifacts: jest.fn() }));
 
 /** A lab that is being made for a project. */
-describe("an interrupt of a lab that is being made", () => {
+describe("an interrupt during the setup of a lab", () => {
   const { directory: source, remove } = temporaryDirectory();
   const close = jest.fn();
   const use = jest.fn();
@@ -39,7 +39,7 @@ describe("an interrupt of a lab that is being made", () => {
     expect(readdirSync(join(source, ".lab"))).toEqual([]);
   });
 
-  it("leaves no folder when it ends what makes it", async () => {
+  it("leaves no folder when it kills the setup", async () => {
     jest.mocked(standInArtifacts).mockImplementation(() => {
       interrupt();
       return Promise.reject(new Error("The service was stopped"));

@@ -2,7 +2,7 @@ import { within } from "../../../../tools/simulation/lab/within";
 import { pauseAfter } from "../../../../tools/simulation/aws/account/eventually";
 
 describe("within", () => {
-  it("looks again until nothing is thrown, and gives what was seen", async () => {
+  it("retries until nothing is thrown, and returns the result", async () => {
     let looks = 0;
     const look = () => {
       looks += 1;
@@ -13,7 +13,7 @@ describe("within", () => {
     expect(await within(30, "leader", look)).toBe(3);
   });
 
-  it("fails with what the last look threw", async () => {
+  it("fails with the error of the last attempt", async () => {
     const look = () => Promise.reject(new Error("2 masters lead"));
 
     await expect(within(0, "leader", look)).rejects.toThrow(
@@ -22,7 +22,7 @@ describe("within", () => {
   });
 });
 
-describe("the pause between two looks", () => {
+describe("the pause between two attempts", () => {
   it.each([
     ["is short after a quick one", 1, 100],
     ["leaves the processors to others after a slow one", 500, 2000],

@@ -88,7 +88,7 @@ describe("a change of the leader", () => {
     expect(slaves).toEqual([0, 1, 2, 3]);
   });
 
-  it("gives a framework that subscribes before its agent is back its task when the agent is", () => {
+  it("returns its task to a framework that subscribed early, once the agent is back", () => {
     const { cluster, process } = threeMasters();
     killLeader(cluster);
     cluster.pass(10);
@@ -100,7 +100,7 @@ describe("a change of the leader", () => {
     expect(seen(cluster.state)?.frameworks).toEqual([[true, "TASK_RUNNING"]]);
   });
 
-  it("ends on its agent what a framework ran that has been removed meanwhile", () => {
+  it("ends the tasks of a framework that was removed meanwhile", () => {
     const { cluster, process } = threeMasters();
     killLeader(cluster);
     cluster.pass(10);
@@ -113,7 +113,7 @@ describe("a change of the leader", () => {
     expect(runningAnywhere(cluster.state)).toEqual([]);
   });
 
-  it("empties an agent as soon as it is back, if it was to be drained before", () => {
+  it("drains an agent as soon as it is back, if it was to be drained before", () => {
     const { cluster } = threeMasters();
     killLeader(cluster);
     cluster.pass(10);
@@ -127,7 +127,7 @@ describe("a change of the leader", () => {
     expect(cluster.state.agents).toMatchObject([{ id: "L2-S0", draining: { markGone: true } }]);
   });
 
-  it("gives up an agent that is not back, and ends what runs there", () => {
+  it("gives up an agent that is not back, and ends its tasks", () => {
     const { cluster } = threeMasters();
     killLeader(cluster);
     cluster.pass(10);
@@ -142,7 +142,7 @@ describe("a change of the leader", () => {
   it.each([
     ["nobody leads", 5],
     ["the agent is not back", 11],
-  ])("tells of the end of a task while %s as soon as somebody can hear it", (_, seconds) => {
+  ])("reports the end of a task while %s as soon as there is a receiver", (_, seconds) => {
     const { cluster, process } = threeMasters();
     killLeader(cluster);
     cluster.pass(seconds);
@@ -157,7 +157,7 @@ describe("a change of the leader", () => {
     expect(cluster.execution(process).lines).toContain("Received status update TASK_FAILED for task 'web'");
   });
 
-  it("loses what an agent ran that does not come back, without a word to anybody", () => {
+  it("drops the tasks of an agent that does not return, without a status update", () => {
     const { cluster, process } = threeMasters();
     cluster.happen({ kind: "agentDown", machine: "agent-0" });
     killLeader(cluster);
@@ -216,7 +216,7 @@ describe("a change of the leader", () => {
     expect(states()).toEqual(["TASK_FAILED"]);
   });
 
-  it("keeps an orphan's task that has ended in the list of its tasks, since nobody hears of its end", () => {
+  it("keeps an orphan's task that has ended in the list of its tasks, since nobody acknowledges its end", () => {
     const { cluster, process } = threeMasters();
     killLeader(cluster);
     cluster.pass(13);

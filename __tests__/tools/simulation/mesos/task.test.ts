@@ -63,7 +63,7 @@ describe("loadFlags", () => {
 });
 
 describe("toTaskInfo", () => {
-  it("ignores what it does not know and takes numbers as strings", () => {
+  it("ignores unknown fields, and accepts numbers as strings", () => {
     const task = { ...MINIMAL, nonsense: 1, kill_policy: { grace_period: { nanoseconds: "5000000000" } } };
 
     expect(toTaskInfo(task)).toBe(task);
@@ -99,7 +99,7 @@ describe("taskArgv", () => {
     [{ shell: false, value: "/app" }, both, ["/app"]],
     [{ shell: true, value: "a b" }, both, ["/bin/sh", "-c", "a b"]],
     [{ value: "a b" }, undefined, ["/bin/sh", "-c", "a b"]],
-  ])("%j in %j is %j", (command, image, argv) => {
+  ])("for the command %j in the image %j is %j", (command, image, argv) => {
     expect(taskArgv(command, image)).toEqual(argv);
   });
 
@@ -120,7 +120,7 @@ describe("validationProblem", () => {
     ["..", [CPU], "'..' contains invalid characters"],
     ["a", [], "Task uses no resources"],
     ["a", undefined, "Task uses no resources"],
-  ])("task %j with resources %j: %p", (value, resources, problem) => {
+  ])("for the task %j with resources %j is %p", (value, resources, problem) => {
     expect(validationProblem({ ...MINIMAL, task_id: { value }, resources })).toBe(problem);
   });
 });

@@ -97,7 +97,7 @@ describe("images from folders", () => {
     ]);
   });
 
-  it("are only built where real images cannot run", async () => {
+  it("are only built if real images cannot run", async () => {
     expect((await prepare({ lacks: "root; use sudo" })).slice(1)).toEqual([
       "Their images are uploaded, but simulated ones run in their place: that needs root; use sudo.",
     ]);

@@ -63,7 +63,7 @@ describe("RehearsedProject", () => {
     remove();
   });
 
-  it("runs the project's own cdktf on the copy, and nothing of the caller's leads to an account", async () => {
+  it("runs the project's own cdktf on the copy, and passes none of the caller's credentials", async () => {
     const lines: string[] = [];
     const { code, output } = await project.cdktf(["deploy", "a b", "$x"], {
       onLine: (line) => lines.push(line),
@@ -139,7 +139,7 @@ describe("RehearsedProject", () => {
     expect(warnings).toEqual([expect.stringContaining('have the value "only-for-a-rehearsal"')]);
   });
 
-  it("hands out the process, to send it a signal", async () => {
+  it("exposes the process, so that it can get a signal", async () => {
     const run = await project.cdktf(["wait"], {
       onStart: (child) => child.stdout?.once("data", () => child.kill("SIGTERM")),
     });
@@ -147,7 +147,7 @@ describe("RehearsedProject", () => {
     expect(run.code).toBe(-1);
   });
 
-  it("knows a stack's state, and an empty one where there is none", () => {
+  it("reads a stack's state, and returns an empty one if there is none", () => {
     expect(project.state("mesos")).toEqual({ resources: [] });
 
     const resources = [
@@ -191,7 +191,7 @@ describe("RehearsedProject", () => {
     expect(readdirSync(source).sort()).toEqual(["cdktf.json", "node_modules"]);
   });
 
-  it("stops the machines' network when the project is none", async () => {
+  it("stops the machines' network when the folder is not a project", async () => {
     const other = join(directory, "other");
     mkdirSync(join(directory, "empty"));
 

@@ -36,7 +36,7 @@ describe("stageProject", () => {
     write("cdktf.json", '{"language":"typescript","context":{"state":{"backend":"s3"},"other":1}}');
   });
 
-  it("copies what is deployed, and nothing that is another deployment's", () => {
+  it("copies the project's sources, and no files of another deployment", () => {
     for (const path of ["main.ts", "lib/deep/file.txt", "node_modules/cdktf/index.js"]) write(path, path);
     for (const path of [".git/HEAD", ".env", "cdktf.out/stacks/x", "dist/x", "coverage/x"]) write(path);
     for (const path of ["terraform.mesos.tfstate", "terraform.mesos.tfstate.backup", "terraform.tfvars"])
@@ -52,7 +52,7 @@ describe("stageProject", () => {
     expect(existsSync(join(target, "node_modules/cdktf/index.js"))).toBe(true);
   });
 
-  it("keeps states in files, whatever the project says, and the rest of what it says", () => {
+  it("forces local state files, and keeps the project's other settings", () => {
     const read = (folder: string) => JSON.parse(readFileSync(join(folder, "cdktf.json"), "utf8"));
 
     expect(read(target)).toEqual({ language: "typescript", context: { other: 1 } });
@@ -69,7 +69,7 @@ describe("stageProject", () => {
     expect(readdirSync(join(target, "lib"))).toEqual(["deep"]);
   });
 
-  it("keeps relative links, unless what they point to is not copied", () => {
+  it("keeps relative links, unless their target is not copied", () => {
     const links = { inside: "../main.ts", dangling: "../../nowhere", hidden: "../.env" };
     for (const [name, text] of Object.entries(links)) symlinkSync(text, join(source, "lib", name));
 

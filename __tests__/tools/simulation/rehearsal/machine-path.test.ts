@@ -23,11 +23,11 @@ describe("hostPath", () => {
     ["/outside/none", "/etc/none"],
     ["/etc/../etc/./real", "/etc/real"],
     ["/", "/"],
-  ])("%s lies at %s", (inside, expected) => {
+  ])("%s resolves to %s", (inside, expected) => {
     expect(hostPath(root, inside)).toBe(path.join(root, expected));
   });
 
-  it("fails when links go round in a circle", () => {
+  it("fails for a loop of links", () => {
     expect(() => hostPath(root, "/circle")).toThrow('"/circle" leads through more than 40 links');
   });
 });

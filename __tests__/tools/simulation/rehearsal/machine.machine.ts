@@ -36,7 +36,7 @@ describe("Machine", () => {
     expect(result).toEqual({ code: 7, stdout: "hello", stderr: "problem\n" });
   });
 
-  it("tells which signal killed a command", async () => {
+  it("reports which signal killed a command", async () => {
     expect(await bash("kill -TERM $$")).toMatchObject({ signal: "SIGTERM" });
   });
 
@@ -145,7 +145,7 @@ describe("Machine", () => {
     await other.end(0);
   });
 
-  it("ends a command with everything it started, even what left its session and ignores SIGTERM", async () => {
+  it("ends a command with everything it started, even processes that left its session and ignore SIGTERM", async () => {
     const script = "setsid bash -c 'trap \"\" TERM; echo up; while :; do sleep 1; done' & wait";
     const command = machine.start(["bash", "-c", script]);
     await once(command.child.stdout, "data");
@@ -167,7 +167,7 @@ describe("Machine", () => {
     }
   });
 
-  it("reads what a command said, however busy this process was when it ended", async () => {
+  it("reads all output of a command, however busy this process was when it ended", async () => {
     const held = path.join(machine.root, "tmp/held");
     const command = machine.start(["bash", "-c", "until [[ -e /tmp/held ]]; do sleep 0.01; done; echo said"]);
     let said = "";
@@ -189,7 +189,7 @@ describe("Machine", () => {
 });
 
 describe("a machine's network", () => {
-  it("is its own: every address leads to it, the rehearsal answers at its ports, the host is not there", async () => {
+  it("is isolated: every address is local, the rehearsal answers at its ports, and the host is unreachable", async () => {
     const { directory, remove } = temporaryDirectory();
     const host = net.createServer().listen(0, "127.0.0.1");
     await once(host, "listening");
@@ -232,7 +232,7 @@ describe("Machine.powerOff", () => {
     );
   });
 
-  it("settles what was running", async () => {
+  it("settles the promises of running commands", async () => {
     const { machine, powerOff } = await bootTestMachine();
     const command = machine.start(["sleep", "300"]);
     await expectEventually(() => command.pid > 0);
@@ -244,7 +244,7 @@ describe("Machine.powerOff", () => {
 });
 
 describe("Machine.boot", () => {
-  it("fails with what the holder said", async () => {
+  it("fails with the error of the process that holds its namespaces", async () => {
     const { directory, remove } = temporaryDirectory();
     const mode = { ...(await namespaceMode()), unshare: ["--no-such-option"] };
 
@@ -272,7 +272,7 @@ describe("Machine.boot", () => {
 });
 
 describe("a rehearsal that is killed", () => {
-  it("leaves no process and no mount, and its folder is swept", async () => {
+  it("leaves no process and no mount, and its folder is cleaned up", async () => {
     const { directory, remove } = temporaryDirectory();
     const script = path.join(__dirname, "boot-and-wait.ts");
     const tsx = require.resolve("tsx/cli");

@@ -42,7 +42,7 @@ describe("requirePrograms with TERRAFORM_BINARY_NAME", () => {
 });
 
 describe("recentTerraform", () => {
-  test.each(["1.10.0", "1.11.4", "2.0.0-alpha1"])("takes %s", (version) => {
+  test.each(["1.10.0", "1.11.4", "2.0.0-alpha1"])("accepts %s", (version) => {
     expect(recentTerraform(json(version))).toBe(version);
   });
 
@@ -55,7 +55,7 @@ describe("recentTerraform", () => {
     );
   });
 
-  it("fails for what is no Terraform", () => {
+  it("fails for a program that is not Terraform", () => {
     expect(() => recentTerraform("")).toThrow('rehearsal: terraform must be 1.10 or newer, got "";');
   });
 });

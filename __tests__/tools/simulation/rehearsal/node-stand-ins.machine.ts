@@ -18,7 +18,7 @@ const SECRET = "0123456789abcdef".repeat(4);
 const NAMES = "MESOS_AGENT_SECRET MESOS_DNS_SECRET MESOS_OPERATOR_SECRET WEAVE_PASSWORD";
 const AUTH = Buffer.from('{"auths":{}}').toString("base64");
 
-describe("the stand-ins for a node's programs", () => {
+describe("the simulators for a node's programs", () => {
   let machine: Machine;
   let powerOff: () => Promise<void>;
 
@@ -47,7 +47,7 @@ describe("the stand-ins for a node's programs", () => {
     return bash(`${BIN}/join-node ${HANDED}`);
   }
 
-  it("are where the node's own are, and cloud-init is done", async () => {
+  it("are at the paths of the real programs, and cloud-init has finished", async () => {
     expect(await bash(`cd ${BIN}; echo *; cloud-init status --wait`)).toEqual({
       code: 0,
       stdout:
@@ -57,7 +57,7 @@ describe("the stand-ins for a node's programs", () => {
     expect(await bash("cloud-init clean")).toMatchObject({ code: 1 });
   });
 
-  it.each(["master", "agent"] as const)("let a %s join with what the table says", async (role) => {
+  it.each(["master", "agent"] as const)("let a %s join with the secrets of the table", async (role) => {
     await play(role);
     expect(await bash(`${BIN}/node-status --wait 900`)).toMatchObject({
       code: 1,
@@ -73,7 +73,7 @@ describe("the stand-ins for a node's programs", () => {
     });
   });
 
-  it("keep nothing of what was handed over but its checksum, and what Mesos' API and the feed ask for", async () => {
+  it("keep only a checksum of the upload, and the secrets that Mesos' API and the feed need", async () => {
     await play("agent");
     const options = [`REGISTRY_AUTH_JSON="${AUTH}"`, `TLS_AUTHORITY_KEY="${SECRET}"`];
     const handed = [...lines("agent"), ...options];
@@ -128,7 +128,7 @@ describe("the stand-ins for a node's programs", () => {
       (all) => [...all, 'REGISTRY_AUTH_JSON="bm9uZQ=="'],
       "REGISTRY_AUTH_JSON must be a configuration of Docker",
     ],
-  ])("refuse what is handed over when %s, and tell no value", async (_, role, change, message) => {
+  ])("refuse the upload when %s, and print no value", async (_, role, change, message) => {
     await play(role);
 
     const { code, stderr } = await join(change(lines(role)));
@@ -138,7 +138,7 @@ describe("the stand-ins for a node's programs", () => {
     expect(await bash(`test -e ${JOINED}`)).toMatchObject({ code: 1 });
   });
 
-  it("refuse what others could have read", async () => {
+  it("refuse an upload that other users could read", async () => {
     await play("agent");
     const directory = hostPath(machine.root, "/home/ubuntu/.cdktf-mesos");
     chmodSync(directory, 0o755);
@@ -177,7 +177,7 @@ describe("the stand-ins for a node's programs", () => {
       "failed   cluster    asked on a machine that is no master, or has not joined\n",
     ],
     ["is not asked for properly", "master", true, "--wait 900", 2, ""],
-  ])("say of a cluster that it %s", async (_, role, joined, args, code, stdout) => {
+  ])("report that a cluster %s", async (_, role, joined, args, code, stdout) => {
     await play(role, "10.0.0.4 10.0.0.20 10.0.0.5");
     if (joined) await join(lines(role));
 

@@ -17,7 +17,7 @@ describe("the command rehearse", () => {
   const { directory, remove } = temporaryDirectory();
   afterAll(remove);
 
-  it("fails for a folder that is no project, and leaves it as it is", () => {
+  it("fails for a folder that is not a project, and leaves it as it is", () => {
     const folder = join(directory, "empty");
     mkdirSync(folder);
 
@@ -29,7 +29,7 @@ describe("the command rehearse", () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it("names what the real provider needs, ends, and leaves nothing", () => {
+  it("lists the real provider's missing prerequisites, exits, and leaves nothing", () => {
     const project = join(directory, "small");
     writeSmallProject(project);
     writeFileSync(join(directory, "python3"), "#!/bin/sh\nexit 1\n", { mode: 0o755 });
@@ -66,7 +66,7 @@ describe("the command rehearse", () => {
     );
   });
 
-  it("outlives the reader of its output, since it must still destroy what it made", () => {
+  it("keeps running after its output is closed, because it must still destroy its resources", () => {
     const script = `{ sleep 0.2; "$0" "$1" rehearse --fault list; echo "exit code $?" >&2; } | true`;
     const { stderr } = spawnSync("bash", ["-c", script, process.execPath, COMMAND], { encoding: "utf8" });
 
@@ -83,7 +83,7 @@ describe("the command rehearse", () => {
     });
   });
 
-  it("refuses to keep up what has a fault", () => {
+  it("refuses to keep a rehearsal with a fault running", () => {
     expect(command("--fault", "interrupted", "--keep")).toMatchObject({
       status: 1,
       stderr: expect.stringContaining("option '--keep' cannot be used with option '--fault <name>'"),

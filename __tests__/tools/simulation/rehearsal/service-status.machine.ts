@@ -62,7 +62,7 @@ describe("serviceStatus", () => {
     await run(id, `${LAUNCHER}/bin/install-service ${name} /opt/upload/${name}.json ${GENERATION}`);
   }
 
-  it("is empty where nothing is launched", async () => {
+  it("is empty if nothing is launched", async () => {
     expect(await serviceStatus(rehearsal)).toEqual([]);
   });
 

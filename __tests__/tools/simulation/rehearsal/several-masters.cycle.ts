@@ -32,14 +32,14 @@ describe("three masters of a rehearsal", () => {
     return command;
   };
 
-  it("have one leader, which answers, and to which the others send", async () => {
+  it("have one leader, which answers, and to which the others redirect", async () => {
     expect(await state(FIRST, leader())).toMatch(/^HTTP\/1.1 200 OK/);
     expect(await state(FIRST, follower())).toMatch(
       new RegExp(`^HTTP/1.1 307 Temporary Redirect\r\nLocation: //${leader()}:5050/state\r\n`),
     );
   });
 
-  it("elect another leader when the leader's process ends, and their launchers go on with it", async () => {
+  it("elect another leader when the leader's process ends, and their launchers continue with it", async () => {
     const before = leader();
     await launch(before, "kept");
     const { framework } = task("kept") as Task;
@@ -65,7 +65,7 @@ describe("three masters of a rehearsal", () => {
     expect(cluster.state.frameworks).toEqual([]);
   });
 
-  it("end what was launched on a master that dies and does not lead", async () => {
+  it("end the tasks that were launched from a non-leading master that dies", async () => {
     await launch(follower(), "gone");
 
     await cluster.cutPower(follower());
@@ -73,7 +73,7 @@ describe("three masters of a rehearsal", () => {
     await expectEventually(() => cluster.state.frameworks.length === 0);
   });
 
-  it("come back from their disks and start what is enabled there", async () => {
+  it("reboot from their disks, and start their enabled units", async () => {
     const address = follower();
     const unit = "[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n";
     cluster.write(address, "/etc/systemd/system/kept.service", unit);
@@ -88,7 +88,7 @@ describe("three masters of a rehearsal", () => {
     expect(cluster.state.up.map((master) => master.address)).toContain(address);
   });
 
-  it("tell who lost a task whose agent's machine came back without it", async () => {
+  it("notify the framework of a task that was lost in its agent's reboot", async () => {
     const execution = await launch(FIRST, "web");
     const { machine } = task("web") as Task;
     const address = machine.replace("i-", "");

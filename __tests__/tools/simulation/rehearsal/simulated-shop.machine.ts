@@ -88,7 +88,7 @@ describe("the simulated shop", () => {
     expect(shop.crashes).toEqual(["front-end"]);
   });
 
-  it("has a user that does not start once its database took duplicates without its index", async () => {
+  it("has a service user that does not start once its database took duplicates without its index", async () => {
     const register = async () => {
       const body = JSON.stringify({ username: "twin", password: "socks" });
       const headers = { "Content-Type": "application/json" };

@@ -57,12 +57,12 @@ describe("SshServer", () => {
     expect(result.stdout).toBe("hello\n");
   });
 
-  it("tells a signal", async () => {
+  it("reports the signal that ended a command", async () => {
     // the client answers 255 where there is no exit code
     expect(await client.ssh("echo up; kill -KILL $$")).toMatchObject({ code: 255, stdout: "up\n" });
   });
 
-  it("grants a terminal to who asks for one", async () => {
+  it("grants a terminal on request", async () => {
     expect(await client.ssh("echo hello", { args: ["-tt"] })).toMatchObject({ code: 0, stdout: "hello\n" });
   });
 
@@ -87,7 +87,7 @@ describe("SshServer", () => {
     expect(fs.readFileSync(path.join(directory, "b.bin")).equals(content)).toBe(true);
   });
 
-  it("leads to what the machine reaches, in its own network", async () => {
+  it("forwards connections within the machine's own network", async () => {
     const server = machine.start([
       "node",
       "-e",
@@ -121,7 +121,7 @@ describe("SshServer", () => {
     expect(results.map(({ stdout }) => Number(stdout))).toEqual(numbers);
   });
 
-  it("lets a command go on when its client vanishes", async () => {
+  it("lets a command continue when its client vanishes", async () => {
     const mark = `rehearsal-vanish-${process.pid}`;
     const child = client.start(`echo up; sleep 0.3; seq 100000; echo ${mark} >/tmp/finished`);
     await once(child.stdout as NodeJS.ReadableStream, "data");
@@ -132,7 +132,7 @@ describe("SshServer", () => {
     await expectEventually(() => processesWith(mark).length === 0);
   });
 
-  it("does not wait for what a command left in the background", async () => {
+  it("does not wait for a command's background processes", async () => {
     const result = await client.ssh("sleep 300 & echo done");
 
     expect(result).toMatchObject({ code: 0, stdout: "done\n" });
@@ -202,7 +202,7 @@ describe("authorizedKey", () => {
   const [mine, other] = [makeKeyPair("a"), makeKeyPair("b")];
   const offered = (pair: { public: string }) => Buffer.from(pair.public.split(" ")[1] ?? "", "base64");
 
-  it("finds a key between comments and rubbish", () => {
+  it("finds a key between comments and invalid lines", () => {
     const text = `# mine\n\nrubbish\n${mine.public} me@home\n`;
 
     expect(authorizedKey(text, offered(mine))?.getPublicSSH()).toEqual(offered(mine));

@@ -24,7 +24,7 @@ describe.each(["Master1", "Agent1"])("the user-data of %s, on a machine", (role)
   beforeAll(() => writeUserDataFiles(directory, files));
   afterAll(remove);
 
-  it("is files, as they were written", () => {
+  it("is unpacked into the original files", () => {
     expect(files.length).toBeGreaterThan(2);
     expect(
       files.map(({ path }) => ({
@@ -41,7 +41,7 @@ describe("userDataFiles", () => {
   const file = { path: "/a", permissions: "0644", content: "é" };
   const base64 = (text: string) => Buffer.from(text).toString("base64");
 
-  it("reads what is not gzipped too", () => {
+  it("also reads uncompressed user-data", () => {
     expect(userDataFiles(base64(config({ write_files: [file] })))).toEqual([file]);
   });
 

@@ -23,7 +23,7 @@ describe("existingClusters", () => {
     expect(await existingClusters(stackOn(hosts, url), evaluate)).toEqual([{ hosts, masters }]);
   });
 
-  it("finds none where the hosts are known only after a deployment", async () => {
+  it("finds none if the hosts are known only after a deployment", async () => {
     const stack = stackOn(["${aws_instance.Master.public_ip}"], "10.1.0.1:5050");
 
     expect(await existingClusters(stack, evaluate)).toEqual([]);

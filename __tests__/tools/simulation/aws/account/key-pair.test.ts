@@ -10,7 +10,7 @@ describe("makeKeyPair", () => {
 });
 
 describe("works", () => {
-  it("notices a malformed and a foreign half", () => {
+  it("detects a malformed or mismatched half of a key pair", () => {
     const [one, other] = [makeKeyPair("a"), makeKeyPair("b")];
 
     expect(works({ ...one, private: one.private.replace(/[A-Za-z0-9+/]{40}\n/, "\n") })).toBe(false);

@@ -17,7 +17,7 @@ describe("leftBehind", () => {
   const { directory, remove } = temporaryDirectory();
   afterAll(remove);
 
-  it("finds nothing where nothing is, not even the folder", async () => {
+  it("finds nothing if the folder does not exist", async () => {
     const footprint = { directory: join(directory, "none"), sshPort: await freePort() };
 
     expect(leftBehind(footprint)).toEqual([]);
@@ -39,7 +39,7 @@ describe("leftBehind", () => {
     expect(processes()).toEqual([]);
   });
 
-  it("leaves out processes that only know the folder's name", async () => {
+  it("leaves out processes that only mention the folder's name", async () => {
     const child = spawn("/bin/sh", ["-c", "echo up; read -r _", `${directory}/x`], { stdio: "pipe" });
     await once(child.stdout, "data");
     const sshPort = await freePort();
@@ -64,7 +64,7 @@ describe("leftBehind", () => {
     expect(leftBehind({ directory, sshPort })).toEqual([]);
   });
 
-  it("finds what is in a machine's network only, as long as it was there with the machine", async () => {
+  it("finds processes that share only a machine's network, if they existed together with the machine", async () => {
     const { machine, powerOff } = await bootTestMachine();
     const folder = machine.root.replace(/\/i-test\/root$/, "");
     const [{ pid } = { pid: 0 }] = processesOf(folder).filter(({ command }) =>

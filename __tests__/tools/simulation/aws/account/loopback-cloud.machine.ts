@@ -72,7 +72,7 @@ describe("startRehearsal", () => {
     expect(rehearsal.machines()).toEqual([]);
   });
 
-  it("gives an instance a public address where its subnet says so", async () => {
+  it("gives an instance a public address if its subnet says so", async () => {
     await create("aws_subnet", { id: "subnet-1", map_public_ip_on_launch: true });
     const object = { id: "i-2", subnet_id: "subnet-1" };
 
@@ -82,7 +82,7 @@ describe("startRehearsal", () => {
     await destroy("aws_instance", object);
   });
 
-  it("leads an Elastic IP on a lasting interface to the machine that replaced the first one", async () => {
+  it("forwards an Elastic IP on a lasting interface to the machine that replaced the first one", async () => {
     const eip = { id: "eipalloc-1", network_interface: "eni-1" };
     const first = { id: "i-3", primary_network_interface: [{ network_interface_id: "eni-1" }] };
     const { public_ip } = await create("aws_eip", eip);
@@ -131,7 +131,7 @@ describe("startRehearsal", () => {
     await destroy("aws_instance", { id: "i-8" });
   });
 
-  it("lets machines hang: they take connections and say nothing, until they answer again", async () => {
+  it("can make machines accept connections without answering, and recover them", async () => {
     const { public_ip } = await create("aws_instance", { id: "i-10", associate_public_ip_address: true });
     rehearsal.hang(true);
     const socket = net.connect({ host: public_ip, port: rehearsal.sshPort });
@@ -148,7 +148,7 @@ describe("startRehearsal", () => {
     expect(await hostNameAt(public_ip)).toBe("i-10");
   });
 
-  it("plans faults of tasks on the machines of now and those to come, until others are planned", async () => {
+  it("injects task faults on current and future machines, until other faults replace them", async () => {
     const faultOn = (id: string) => faultOf(rehearsal.machine(id)?.root ?? "", "web");
     await create("aws_instance", { id: "i-11" });
 
@@ -160,7 +160,7 @@ describe("startRehearsal", () => {
     expect(["i-11", "i-12"].map(faultOn)).toEqual([undefined, undefined]);
   });
 
-  it("ignores what is no machine and no address", async () => {
+  it("ignores resources other than machines and addresses", async () => {
     const before = rehearsal.machines();
 
     expect(await create("aws_vpc", { id: "vpc-1" })).toEqual({});
@@ -183,7 +183,7 @@ describe("startRehearsal", () => {
     removeTaken();
   });
 
-  it("sweeps what a killed rehearsal left, and keeps its key", async () => {
+  it("removes the leftovers of a killed rehearsal, and keeps its key", async () => {
     const { directory: left, remove: removeLeft } = temporaryDirectory();
     fs.writeFileSync(path.join(left, "rehearsal.pid"), "1 0");
     fs.mkdirSync(path.join(left, "machines/i-9/root/etc"), { recursive: true });
@@ -254,7 +254,7 @@ describe("getsPublicAddress", () => {
       subnet,
       false,
     ],
-  ])("%j in %j: %p", (instance, inSubnet, expected) => {
+  ])("for the instance %j in the subnet %j is %p", (instance, inSubnet, expected) => {
     expect(getsPublicAddress(instance as never, inSubnet as never)).toBe(expected);
   });
 });

@@ -25,11 +25,11 @@ describe("modesFor", () => {
 });
 
 describe("requireLinux", () => {
-  it("lets Linux pass", () => {
+  it("accepts Linux", () => {
     expect(() => requireLinux("linux")).not.toThrow();
   });
 
-  it("fails elsewhere, with the way out", () => {
+  it("fails on other systems, with the fix", () => {
     expect(() => requireLinux("darwin")).toThrow(
       'rehearsal: its machines need Linux namespaces, got platform "darwin"; run it on Linux, in WSL 2 or in a Linux virtual machine',
     );
@@ -37,7 +37,7 @@ describe("requireLinux", () => {
 });
 
 describe("refusalMessage", () => {
-  it("names each way with what refused it, and the fix", () => {
+  it("lists each method with its error, and the fix", () => {
     expect(refusalMessage(['user namespaces: "unshare: unshare failed: Operation not permitted"'])).toBe(
       "rehearsal: this host does not allow isolated machines, " +
         'got user namespaces: "unshare: unshare failed: Operation not permitted"; ' +

@@ -29,7 +29,7 @@ describe("the network that a stack expects to exist", () => {
     ]);
   });
 
-  it("gets a VPC if the stack refers only to what is in one", () => {
+  it("gets a VPC if the stack refers only to resources within one", () => {
     const [vpc, group] = existingNetwork({ locals: { group: "sg-0123456789abcdef0" } }, "us-east-1");
 
     expect(vpc).toMatchObject({ action: "CreateVpc", parameters: { CidrBlock: "172.31.0.0/16" } });

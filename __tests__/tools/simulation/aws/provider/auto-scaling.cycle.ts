@@ -70,7 +70,7 @@ describeTerraform("auto scaling groups and write-only arguments", () => {
     ).toEqual(Array.from({ length: 6 }, () => "no-op"));
   }
 
-  it("starts as many machines as there must be, and ends those that are too many", async () => {
+  it("starts missing machines, and terminates surplus ones", async () => {
     await deploy(1, 3);
     const [first] = machines();
     expect(machines()).toEqual([[expect.stringMatching(/^i-/), "t3.large"]]);
@@ -92,7 +92,7 @@ describeTerraform("auto scaling groups and write-only arguments", () => {
     expect(machines()).toEqual([[expect.not.stringMatching(String(before[0]?.[0])), "m7i.large"]]);
   });
 
-  it("takes a secret that neither the state nor the cloud's own record contains", async () => {
+  it("accepts a secret that neither the state nor the cloud's own record contains", async () => {
     await deploy(1, 1, "m7i.large", 2);
 
     expect(handed).toEqual([PASSWORD, PASSWORD]);
@@ -101,7 +101,7 @@ describeTerraform("auto scaling groups and write-only arguments", () => {
     }
   });
 
-  it("ends its machines with itself", async () => {
+  it("terminates its machines when it is destroyed", async () => {
     expect(await project.stack("test").destroy()).toMatchObject({ code: 0 });
 
     expect(project.cloud.objects()).toEqual([]);

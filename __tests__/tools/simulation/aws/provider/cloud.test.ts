@@ -34,7 +34,7 @@ describe("Cloud", () => {
     expect(next.types()).toEqual(["aws_vpc", "aws_subnet"]);
   });
 
-  it("forgets what is removed, and leaves nothing beside its file", () => {
+  it("forgets removed objects, and leaves nothing beside its file", () => {
     const file = join(directory, "cloud.json");
     const cloud = new Cloud(file);
     cloud.put("aws_vpc", { id: "vpc-1" });
@@ -44,7 +44,7 @@ describe("Cloud", () => {
     expect(readdirSync(directory)).toEqual(["cloud.json"]);
   });
 
-  it("fails when the file is something else, and leaves it as it is", () => {
+  it("fails when the file has another format, and leaves it as it is", () => {
     const file = join(directory, "notes.txt");
     writeFileSync(file, "buy milk");
 

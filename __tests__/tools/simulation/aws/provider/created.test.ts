@@ -85,7 +85,7 @@ describe("ids", () => {
 });
 
 describe("an instance", () => {
-  it("gets addresses from its subnet, and a public one where the subnet says so", async () => {
+  it("gets addresses from its subnet, and a public one if the subnet says so", async () => {
     const config = { ami: "ami-1", instance_type: "t3.small", subnet_id: subnet.id };
     const [first, second] = [
       await aws.create("aws_instance", config),
@@ -105,7 +105,7 @@ describe("an instance", () => {
     expect(first.public_ip).not.toBe(second.public_ip);
   });
 
-  it("has no public address when it says so itself", async () => {
+  it("has no public address if it opts out", async () => {
     const machine = await aws.create("aws_instance", {
       ami: "ami-1",
       instance_type: "t3.small",
@@ -116,7 +116,7 @@ describe("an instance", () => {
     expect(machine).toMatchObject({ public_ip: "", public_dns: "", associate_public_ip_address: false });
   });
 
-  it("takes everything of the network from an interface that was there before it", async () => {
+  it("takes its network attributes from an existing interface", async () => {
     const eni = await aws.create("aws_network_interface", {
       subnet_id: subnet.id,
       private_ips: ["10.0.1.9"],
@@ -137,7 +137,7 @@ describe("an instance", () => {
     });
   });
 
-  it("has what AWS decides of the volumes and options it states", async () => {
+  it("gets computed values for its volumes and options", async () => {
     const machine = await aws.create("aws_instance", {
       ami: "ami-1",
       instance_type: "t3.small",

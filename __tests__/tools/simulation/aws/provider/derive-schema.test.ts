@@ -144,7 +144,7 @@ describe("bindings", () => {
     expect(new Bindings("null", REPOSITORY).types("resource")).toEqual(["null_resource"]);
   });
 
-  it("fail with the way out when they are not installed", () => {
+  it("fail with the fix when they are not installed", () => {
     expect(() => new Bindings("aws", "/")).toThrow(
       'the bindings @cdktf/provider-aws are not installed in "/"; run: npm install @cdktf/provider-aws',
     );

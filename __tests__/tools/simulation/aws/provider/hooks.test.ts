@@ -23,7 +23,7 @@ function instance(): Promise<CloudObject> {
 }
 
 describe("hooks", () => {
-  it("say what the cloud cannot know, and see the finished object", async () => {
+  it("supply computed values, and see the finished object", async () => {
     hooks.created = async (type, object) => {
       seen.push(`${type} ${String(object.instance_type)} ${String(object.instance_state)}`);
       return { public_ip: "127.0.0.1" };
@@ -36,7 +36,7 @@ describe("hooks", () => {
     expect(seen).toEqual(["aws_instance t3.small running"]);
   });
 
-  it("may not change what the plan has fixed", async () => {
+  it("may not change planned values", async () => {
     hooks.created = async () => ({ ami: "ami-2" });
 
     await expect(instance()).rejects.toThrow(
@@ -76,7 +76,7 @@ describe("hooks", () => {
     expect(aws.cloud.objects()).toEqual([machine]);
   });
 
-  it("hold the addresses of what they are still making", async () => {
+  it("reserve the addresses of objects that they are still creating", async () => {
     const vpc = await aws.create("aws_vpc", { cidr_block: "10.0.0.0/16" });
     const subnet = await aws.create("aws_subnet", { vpc_id: vpc.id, cidr_block: "10.0.1.0/24" });
     hooks.created = () => new Promise((done) => setImmediate(done));

@@ -37,19 +37,19 @@ function plan(request: Partial<PlanRequest>, rules: Rules = {}, block = thing())
 }
 
 describe("planning something new", () => {
-  it("leaves what only the cloud decides unknown", () => {
+  it("leaves computed values unknown", () => {
     const config = { name: "n", zone: null, id: null, volume: [] };
 
     expect(plan({ config }).planned).toEqual({ name: "n", zone: UNKNOWN, id: UNKNOWN, volume: [] });
   });
 
-  it("keeps what the user wrote, and what is not known yet", () => {
+  it("keeps configured and unknown values", () => {
     const config = { name: UNKNOWN, zone: "a", id: null, volume: [] };
 
     expect(plan({ config }).planned).toMatchObject({ name: UNKNOWN, zone: "a" });
   });
 
-  it("refuses what a choice makes wrong, which a validation does not", () => {
+  it("refuses values that conflict with another argument, which validation lets through", () => {
     const config = { name: "network", zone: null, id: null, volume: [] };
     const rules: Rules = {
       combinations: [{ kind: "at-least-one", of: ["zone"], when: { name: ["network"] } }],
@@ -84,7 +84,7 @@ describe("planning a change", () => {
     ],
   };
 
-  it("keeps what was computed", () => {
+  it("keeps computed values", () => {
     const config = { name: "m", zone: null, id: null, volume: [] };
 
     expect(plan({ prior, proposed: { ...prior, name: "m", volume: [] }, config }).planned).toMatchObject({
@@ -139,7 +139,7 @@ describe("planning a change", () => {
     expect(plan({ prior, proposed, config }).planned.volume).toEqual([]);
   });
 
-  it("takes an empty value for none, if the provider does", () => {
+  it("treats an empty value as unset, if the provider does", () => {
     const existing = { ...prior, name: "" };
     const config = { name: null, zone: "a", id: null, volume: prior.volume };
     const request = { prior: existing, proposed: { ...existing, name: null }, config };
@@ -173,7 +173,7 @@ describe("planning a change", () => {
     expect(replacedBy(before)).toEqual([]);
   });
 
-  it("names the block when what is inside forces a replacement", () => {
+  it("names the block when one of its attributes forces a replacement", () => {
     const proposed = { ...prior, volume: [{ size: "9", type: "gp3", volume_id: "v1" }] };
     const rules = { replacedBy: ["volume.size", "volume.type"] };
 
@@ -185,7 +185,7 @@ function bare(items: readonly Fields[]): Fields[] {
   return items.map(({ size }) => ({ size: size ?? null, type: null, volume_id: null }));
 }
 
-describe("rules that plan for themselves", () => {
+describe("rules with custom planning", () => {
   function planned(type: string, prior: Fields, change: Fields, config: Fields = change) {
     const next: Record<string, never> = { ...prior, ...change } as never;
     const forced = awsProvider.rules(type).plan?.({ prior, config, planned: next }) ?? [];
@@ -193,7 +193,7 @@ describe("rules that plan for themselves", () => {
   }
 
   test.each(["instance_type", "user_data", "user_data_base64"])(
-    "aws_instance: another %s restarts it, so that its public address is open",
+    "aws_instance: another %s restarts it, so that its public address becomes unknown",
     (name) => {
       const prior = { [name]: "a", public_ip: "203.0.113.1", user_data_replace_on_change: false };
       const { next, forced } = planned("aws_instance", prior, { [name]: "b" });
@@ -218,7 +218,7 @@ describe("rules that plan for themselves", () => {
     expect(planned(type, prior, { private_ips: ["10.0.0.5"] }).forced).toEqual(["private_ips"]);
   });
 
-  it("aws_vpc_security_group_ingress_rule: changes an address in place, the kind of its source not", () => {
+  it("aws_vpc_security_group_ingress_rule: changes an address in place, but not the kind of its source", () => {
     const prior = { cidr_ipv4: "10.0.0.0/8", referenced_security_group_id: null };
     const type = "aws_vpc_security_group_ingress_rule";
 
@@ -241,7 +241,7 @@ describe("rules that plan for themselves", () => {
   });
 });
 
-describe("what every type of AWS plans", () => {
+describe("the plan of every AWS type", () => {
   const block: Block = { attributes: [either("region"), either("tags_all"), optional("tags")], blocks: [] };
   const settings = { region: "eu-west-1", defaultTags: { cluster: "c", Name: "default" } };
 
@@ -250,14 +250,14 @@ describe("what every type of AWS plans", () => {
     ["no tags of its own", null, { cluster: "c", Name: "default" }],
     ["a tag not known yet", { Name: UNKNOWN }, { cluster: "c", Name: UNKNOWN }],
     ["tags not known yet", UNKNOWN, UNKNOWN],
-  ])("all tags: %s", (_, tags, expected) => {
+  ])("merges all tags: %s", (_, tags, expected) => {
     const planned = { tags, tags_all: UNKNOWN };
     awsProvider.completePlan(block, { prior: null, config: { tags }, planned }, settings);
 
     expect(planned).toEqual({ tags, tags_all: expected, region: "eu-west-1" });
   });
 
-  it("the region of the resource before that of the provider", () => {
+  it("prefers the resource's region to the provider's", () => {
     const planned = { region: "us-east-1" };
     awsProvider.completePlan(block, { prior: null, config: { region: "us-east-1" }, planned }, settings);
 

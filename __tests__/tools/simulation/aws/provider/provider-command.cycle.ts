@@ -55,7 +55,7 @@ describe("cdktf-mesos-tools provider", () => {
     expect(output).toBe("--store|a b|$HOME|--|");
   });
 
-  it("tells its command where both providers are, for Terraform and OpenTofu", async () => {
+  it("passes the addresses of both providers to its command, for Terraform and OpenTofu", async () => {
     const { output } = await provider(
       "--",
       "sh",
@@ -96,7 +96,7 @@ describe("cdktf-mesos-tools provider", () => {
     expect(await provider("--", "sh", "-c", "kill -KILL $$")).toMatchObject({ code: 137 });
   });
 
-  it("fails when the command is not there", async () => {
+  it("fails when the command is missing", async () => {
     expect(await provider("--", "no-such-command")).toEqual({
       code: 1,
       output:
@@ -123,7 +123,7 @@ describe("cdktf-mesos-tools provider", () => {
 });
 
 describeTerraform("terraform under cdktf-mesos-tools provider", () => {
-  it("finds in one command what an earlier one made", async () => {
+  it("keeps resources from one command to the next", async () => {
     const stack = join(directory, "cdktf.out", "stacks", "s");
     mkdirSync(stack, { recursive: true });
     symlinkSync(join(REPOSITORY, "node_modules"), join(directory, "node_modules"));

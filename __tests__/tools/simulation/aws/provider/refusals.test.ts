@@ -97,7 +97,7 @@ describe("user data is refused", () => {
 });
 
 describe("an elastic address", () => {
-  it("is refused where the VPC has no internet gateway", async () => {
+  it("is refused if the VPC has no internet gateway", async () => {
     const { id } = await networkInterface("10.0.1.4");
 
     await expect(aws.create("aws_eip", { domain: "vpc", network_interface: id })).rejects.toThrow(
@@ -179,14 +179,14 @@ describe("a rule of a security group is refused", () => {
   });
 });
 
-describe("removing is refused", () => {
-  it("of a VPC with subnets", async () => {
+describe("removal is refused", () => {
+  it("for a VPC with subnets", async () => {
     await expect(aws.remove("aws_vpc", vpc)).rejects.toThrow(
       `DependencyViolation: The vpc '${vpc.id}' has dependencies and cannot be deleted.`,
     );
   });
 
-  it("of a subnet, an interface and a group in use", async () => {
+  it("for a subnet, an interface and a group in use", async () => {
     const config = { subnet_id: subnet.id, private_ips: ["10.0.1.4"], security_groups: [group.id] };
     const eni = await aws.create("aws_network_interface", config);
     await instanceOn(eni.id);
@@ -196,7 +196,7 @@ describe("removing is refused", () => {
     await expect(aws.remove("aws_security_group", group)).rejects.toThrow("has a dependent object");
   });
 
-  it("of a group another one's rule speaks of", async () => {
+  it("for a group that another group's rule refers to", async () => {
     const agents = await aws.create("aws_security_group", { vpc_id: vpc.id, name: "agents" });
     await aws.create("aws_vpc_security_group_ingress_rule", {
       security_group_id: agents.id,
@@ -207,7 +207,7 @@ describe("removing is refused", () => {
     await expect(aws.remove("aws_security_group", group)).rejects.toThrow("has a dependent object");
   });
 
-  it("of a gateway through which public addresses are reached", async () => {
+  it("for a gateway through which public addresses are reached", async () => {
     const gateway = await aws.create("aws_internet_gateway", { vpc_id: vpc.id });
     const eni = await networkInterface("10.0.1.4");
     const eip = await aws.create("aws_eip", { network_interface: eni.id });
@@ -217,14 +217,14 @@ describe("removing is refused", () => {
     await expect(aws.remove("aws_internet_gateway", gateway)).resolves.toBeUndefined();
   });
 
-  it("of a role a profile holds", async () => {
+  it("for a role in an instance profile", async () => {
     const role = await aws.create("aws_iam_role", { name: "node", assume_role_policy: "{}" });
     await aws.create("aws_iam_instance_profile", { name: "node", role: "node" });
 
     await expect(aws.remove("aws_iam_role", role)).rejects.toThrow("DeleteConflict");
   });
 
-  it("of an instance protected from it", async () => {
+  it("for an instance with termination protection", async () => {
     const machine = await aws.create("aws_instance", {
       ami: "ami-1",
       instance_type: "t3.small",
@@ -236,7 +236,7 @@ describe("removing is refused", () => {
   });
 });
 
-describe("a second one is refused", () => {
+describe("a duplicate is refused", () => {
   test.each([
     ["aws_security_group", () => ({ vpc_id: vpc.id, name: "other" }), "InvalidGroup.Duplicate"],
     ["aws_iam_role", () => ({ name: "node", assume_role_policy: "{}" }), "EntityAlreadyExists"],
@@ -264,8 +264,8 @@ describe("a second one is refused", () => {
   });
 });
 
-describe("further refusals", () => {
-  it("a NAT gateway without an elastic address, or without a way out", async () => {
+describe("the provider also refuses", () => {
+  it("a NAT gateway without an elastic address, or without internet access", async () => {
     const config = { subnet_id: subnet.id };
     const withAddress = { ...config, allocation_id: "eipalloc-1" };
 
@@ -284,11 +284,11 @@ describe("further refusals", () => {
     );
   });
 
-  it("an instance that says neither where nor on what", async () => {
+  it("an instance without a subnet or a network interface", async () => {
     await expect(instance({})).rejects.toThrow("VPCIdNotSpecified");
   });
 
-  it("a key that is none", async () => {
+  it("an invalid key", async () => {
     await expect(aws.create("aws_key_pair", { key_name: "k", public_key: "hello" })).rejects.toThrow(
       "InvalidKey.Format",
     );
@@ -312,7 +312,7 @@ describe("a load balancer", () => {
     await expect(balancer({ subnets: [subnet.id] })).rejects.toThrow("in two different Availability Zones");
   });
 
-  it("is refused on the internet where its VPC has no gateway, which stays while it is there", async () => {
+  it("is refused on the internet if its VPC has no gateway, which stays while it is there", async () => {
     await expect(balancer({ internal: false })).rejects.toThrow(
       `InvalidSubnet: VPC ${vpc.id} has no internet gateway`,
     );
@@ -343,7 +343,7 @@ describe("a load balancer", () => {
     await expect(aws.remove("aws_lb", made)).rejects.toThrow("OperationNotPermitted");
   });
 
-  it("has one listener a port, and a certificate where it speaks TLS", async () => {
+  it("allows one listener for each port, and requires a certificate for TLS", async () => {
     const listen = (config: object) => aws.create("aws_lb_listener", { load_balancer_arn: ARN, ...config });
     const first = await listen({ port: 80, protocol: "HTTP" });
 
@@ -355,7 +355,7 @@ describe("a load balancer", () => {
     });
   });
 
-  it("is refused a listener whose targets have another protocol", async () => {
+  it("refuses a listener whose targets have another protocol", async () => {
     const targets = await aws.create("aws_lb_target_group", { vpc_id: vpc.id, port: 514, protocol: "UDP" });
     const default_action = [{ type: "forward", target_group_arn: targets.id }];
     const listen = (protocol: string) =>
@@ -365,7 +365,7 @@ describe("a load balancer", () => {
     expect(await listen("UDP")).toMatchObject({ protocol: "UDP" });
   });
 
-  it("keeps the targets its listeners lead to", async () => {
+  it("keeps the target groups that its listeners use", async () => {
     const targets = await aws.create("aws_lb_target_group", { vpc_id: vpc.id, port: 80, protocol: "HTTP" });
     const listener = await aws.create("aws_lb_listener", {
       load_balancer_arn: ARN,
@@ -377,7 +377,7 @@ describe("a load balancer", () => {
     await aws.remove("aws_lb_target_group", targets);
   });
 
-  it("is refused a machine of another VPC", async () => {
+  it("refuses a machine of another VPC", async () => {
     const target_id = (await instance({ subnet_id: subnet.id })).id;
     const targets = await aws.create("aws_lb_target_group", { vpc_id: "vpc-other" });
 
@@ -390,7 +390,7 @@ describe("a load balancer", () => {
   });
 });
 
-describe("a name is refused a second time", () => {
+describe("a duplicate name is refused", () => {
   test.each([
     [
       "aws_route53_record",

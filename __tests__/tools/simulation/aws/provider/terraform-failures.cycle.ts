@@ -124,7 +124,7 @@ describeTerraform("a mistake is shown readably", () => {
     expect(output).toContain(text);
   });
 
-  it("no region", async () => {
+  it("for a missing region", async () => {
     delete process.env.AWS_REGION;
     delete process.env.AWS_DEFAULT_REGION;
     const { output } = await project
@@ -143,7 +143,7 @@ describeTerraform("a mistake is shown readably", () => {
     expect(output).toContain("the test provider does not support importing (aws_vpc)");
   });
 
-  it("what the cloud refuses", async () => {
+  it("for a request that the cloud refuses", async () => {
     const folder = project.write(
       stack({
         aws_vpc: { v: { cidr_block: "10.0.0.0/16" } },
@@ -161,7 +161,7 @@ describeTerraform("a mistake is shown readably", () => {
     expect((await folder.destroy()).output).toContain("Resources: 1 destroyed");
   });
 
-  it("removing what something else still needs, after a while", async () => {
+  it("for the removal of a resource that is still in use, after a wait", async () => {
     const folder = project.write(stack({ aws_vpc: { v: { cidr_block: "10.0.0.0/16" } } }), "needed");
     await folder.apply();
     const [vpc] = project.cloud.objects("aws_vpc");
@@ -175,7 +175,7 @@ describeTerraform("a mistake is shown readably", () => {
     expect((await folder.destroy()).code).toBe(0);
   });
 
-  it("keys of the account appear nowhere: not in the cloud, the state or what is printed", async () => {
+  it("keys of the account appear nowhere: not in the cloud, the state or the output", async () => {
     const keys = { region: "eu-west-1", access_key: "AKIASECRETID", secret_key: "verysecretkey" };
     const folder = project.write(stack({ aws_vpc: { v: { cidr_block: "10.0.0.0/16" } } }, keys), "keys");
 

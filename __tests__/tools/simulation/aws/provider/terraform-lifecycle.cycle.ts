@@ -117,7 +117,7 @@ describeTerraform("Terraform and the simulated cloud", () => {
 
   afterAll(() => project.close());
 
-  it("has in the state what the cloud decided", async () => {
+  it("stores computed values in the state", async () => {
     const resources = await folder.resources();
 
     expect(resources["aws_instance.master"]).toMatchObject({
@@ -158,7 +158,7 @@ describeTerraform("Terraform and the simulated cloud", () => {
     expect((await folder.plan()).output).toContain("No changes.");
   });
 
-  it("replaces what cannot be changed, and what hangs on it", async () => {
+  it("replaces a resource that cannot change in place, and its dependents", async () => {
     project.write(stack({ agentType: "t3.large", userData: "two", masterAddress: "10.0.1.11" }));
 
     const plan = await folder.planJson();
@@ -185,7 +185,7 @@ describeTerraform("Terraform and the simulated cloud", () => {
     expect(after["aws_network_interface.m"]).toEqual(before["aws_network_interface.m"]);
   });
 
-  it("creates again what has vanished from the cloud", async () => {
+  it("recreates a resource that has vanished from the cloud", async () => {
     const { "aws_instance.agent": agent } = await folder.resources();
     project.cloud.remove("aws_instance", agent.id);
 
@@ -195,7 +195,7 @@ describeTerraform("Terraform and the simulated cloud", () => {
     expect((await folder.apply()).output).toContain("1 added, 0 changed, 0 destroyed");
   });
 
-  it("says in the resource's diagnostic what a hook has to say", async () => {
+  it("shows a hook's message in the resource's diagnostic", async () => {
     const { "aws_instance.agent": agent } = await folder.resources();
     project.cloud.remove("aws_instance", agent.id);
     hooks.created = async (type) => {
@@ -224,7 +224,7 @@ describeTerraform("Terraform and the simulated cloud", () => {
     }
   });
 
-  it("removes things in an order the cloud accepts, waiting for what others are still removing", async () => {
+  it("removes resources in an order that the cloud accepts, and waits for removals in progress", async () => {
     hooks.deleted = (type) => new Promise((done) => setTimeout(done, type === "aws_instance" ? 200 : 0));
 
     const { code, output } = await folder.destroy();

@@ -16,7 +16,7 @@ function problems(type: string, config: Fields): string[] {
   );
 }
 
-describe("what only the provider sets cannot be configured", () => {
+describe("computed attributes cannot be configured", () => {
   test.each([
     ["aws_vpc", { arn: "arn:x" }, '"arn" can\'t be set'],
     ["aws_instance", { public_ip: UNKNOWN }, '"public_ip" can\'t be set'],
@@ -81,11 +81,11 @@ describe("values the provider refuses", () => {
       "expected protocol to be one of",
     ],
     ["aws_iam_instance_profile", { name: "a b" }, "expected name to match ^[\\w+=,.@-]*$"],
-  ])("%s: %p", (type, config: Fields, text) => {
+  ])("are reported for %s: %p", (type, config: Fields, text) => {
     expect(problems(type, config)).toEqual([expect.stringContaining(text)]);
   });
 
-  it("are not looked for in what is not known yet", () => {
+  it("are not checked while they are unknown", () => {
     expect(problems("aws_subnet", { cidr_block: UNKNOWN })).toEqual([]);
     expect(problems("aws_instance", { secondary_private_ips: [UNKNOWN] })).toEqual([]);
   });

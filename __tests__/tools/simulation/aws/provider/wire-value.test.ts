@@ -33,7 +33,7 @@ describe("encodeValue", () => {
     [false],
     [[]],
     [{ a: [UNKNOWN, { b: UNKNOWN }], c: null }],
-  ])("comes back as it was: %p", (value) => {
+  ])("survives a round trip: %p", (value) => {
     expect(decodeValue(encodeValue(value))).toEqual(value);
   });
 

@@ -369,11 +369,11 @@ describe("mesos-agent", () => {
     expect((await get(agent, `${agent.address}:5051/state`)).status).toBe(401);
   });
 
-  it.each(Object.entries(WITHOUT))("is another one without --%s", (name, outcome) =>
+  it.each(Object.entries(WITHOUT))("behaves differently without --%s", (name, outcome) =>
     outcome({ [name]: undefined }),
   );
 
-  it.each(Object.entries(OTHERWISE))("is another one where --%s says something else", (_, outcome) =>
+  it.each(Object.entries(OTHERWISE))("behaves differently with another value of --%s", (_, outcome) =>
     outcome(),
   );
 
@@ -385,7 +385,7 @@ describe("mesos-agent", () => {
     expect(said).toContain("TASK_ERROR");
   });
 
-  it.each([true, false])("lets the operator see what rules say, and not without them: %s", async (has) => {
+  it.each([true, false])("gives the operator access only with the ACLs: %s", async (has) => {
     const actions = Object.keys(ALLOWED);
     const without = Object.fromEntries(actions.map((action) => [action, []]));
     const done = await canBeDone(has ? ACLS : { ...ACLS, ...without });
@@ -422,7 +422,7 @@ describe("mesos-agent", () => {
     expect(said).toContain("TASK_FINISHED");
   });
 
-  it("removes images that no task uses, and keeps those it is told to", async () => {
+  it("removes images that no task uses, and keeps the excluded ones", async () => {
     expect(await imagesAfterTasks({})).toBe("registry.test%2Fredis%3A1");
   });
 
@@ -434,7 +434,7 @@ describe("mesos-agent", () => {
       "mongo\nregistry.test%2Fredis%3A1",
     ],
     ["excluded_images", { excluded_images: [] }, ""],
-  ])("keeps other images where %s is another one", async (_, change, images) => {
+  ])("keeps other images with another value of %s", async (_, change, images) => {
     await agent.write("/etc/test/image-gc.json", JSON.stringify({ ...IMAGE_GC, ...change }));
     expect(await imagesAfterTasks({})).toBe(images);
   });
@@ -457,7 +457,7 @@ describe("mesos-agent", () => {
       "namespaces/pid",
       comes("sees mesos-agent", "pgrep --full mesos-agent >/dev/null && echo sees mesos-agent"),
     ],
-  ])("is another one without the isolator %s", (name, outcome) => {
+  ])("behaves differently without the isolator %s", (name, outcome) => {
     const isolation = String(agentFlags(agent, [master]).isolation).split(",");
     return outcome({ isolation: isolation.filter((isolator) => isolator !== name).join(",") });
   });
@@ -499,21 +499,24 @@ describe("mesos-agent", () => {
       "sed -i s/test-net/false/ /etc/test/cni/weave.conf",
       "Failed to launch container",
     ],
-  ])("cannot do what it should when the network's file %s", async (_, change, text) => {
+  ])("fails when the network's file %s", async (_, change, text) => {
     await agent.shell(change);
     startAgent({});
     await registered();
     expect(await runTask("cat /etc/resolv.conf")).toContain(text);
   });
 
-  it.each([{ secret: "wrong" }, { principal: "launcher" }])("is not let in with %j", async (change) => {
-    const right = { principal: "agent", secret: SECRETS.agent };
-    await agent.write("/etc/test/wrong.json", JSON.stringify({ ...right, ...change }));
-    await startAgent({ credential: "file:///etc/test/wrong.json" }).says("refused authentication");
-  });
+  it.each([{ secret: "wrong" }, { principal: "launcher" }])(
+    "is refused by the master with %j",
+    async (change) => {
+      const right = { principal: "agent", secret: SECRETS.agent };
+      await agent.write("/etc/test/wrong.json", JSON.stringify({ ...right, ...change }));
+      await startAgent({ credential: "file:///etc/test/wrong.json" }).says("refused authentication");
+    },
+  );
 
   it.each([{ secret: "wrong" }, { principal: "other" }])(
-    "lets nobody in that it knows with %j",
+    "refuses the operator's login if its credentials file has %j",
     async (change) => {
       const right = { principal: "operator", secret: SECRETS.operator };
       await agent.write("/etc/test/wrong.json", JSON.stringify({ credentials: [{ ...right, ...change }] }));
@@ -523,7 +526,7 @@ describe("mesos-agent", () => {
     },
   );
 
-  it("does not start as another one under its id", async () => {
+  it("refuses to restart under its id with other resources", async () => {
     const first = startAgent({});
     await registered();
     await first.stop();

@@ -149,7 +149,7 @@ describe("mesos-master", () => {
   });
   afterAll(() => lab.close());
 
-  it("refuses whoever does not know a secret, as long as all flags are there", async () => {
+  it("refuses clients without a password if all flags are set", async () => {
     const program = startMaster({});
     await answers("/state", 200, "operator");
     expect((await ask("/state")).status).toBe(401);
@@ -162,7 +162,7 @@ describe("mesos-master", () => {
     expect((await execute(AS_OPERATOR)).output).toContain("Not authorized to register framework");
   });
 
-  it.each(Object.entries(WITHOUT))("is another one without --%s", (name, outcome) =>
+  it.each(Object.entries(WITHOUT))("behaves differently without --%s", (name, outcome) =>
     outcome({ [name]: undefined }),
   );
 
@@ -211,9 +211,9 @@ describe("mesos-master", () => {
   it.each([
     ["zk://127.0.0.1:2181", "Expecting a (chroot) path for ZooKeeper ('/' is not supported)"],
     ["127.0.0.1:2181/mesos", "Failed to parse '127.0.0.1:2181/mesos'"],
-  ])("does not take %s for ZooKeeper", (zk, text) => refuses(text)({ zk }));
+  ])("refuses %s as the URL of ZooKeeper", (zk, text) => refuses(text)({ zk }));
 
-  it("ends itself when it leads and ZooKeeper is gone", async () => {
+  it("exits when it leads and ZooKeeper is gone", async () => {
     const alone = await lab.boot();
     await writeSecrets(alone, [alone]);
     const [zooKeeper] = await startZooKeeper([alone]);

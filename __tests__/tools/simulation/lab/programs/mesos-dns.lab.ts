@@ -148,7 +148,7 @@ describe("mesos-dns", () => {
     expect(await ask("A", "example.org")).toBe("");
   });
 
-  it("learns of new tasks as often as it is told", async () => {
+  it("refreshes its tasks at the configured interval", async () => {
     await start({ refreshSeconds: 600 });
     await becomes(TASK, agent.address);
     const late = {
@@ -175,7 +175,7 @@ describe("mesos-dns", () => {
     expect(await lookUp(TASK)).toBe("");
   });
 
-  it("knows no task of a master that is not there", async () => {
+  it("knows no task of a master that is missing", async () => {
     await start({ zk: undefined, masters: ["10.77.0.250:5050"] });
     await program?.says("no master: 10.77.0.250:5050");
     expect(await lookUp(TASK)).toBe("");
@@ -208,7 +208,7 @@ describe("mesos-dns", () => {
     expect(await program?.ended).toMatchObject({ code: 1 });
   });
 
-  it("listens only where it is told", async () => {
+  it("listens only at the configured address", async () => {
     await start({ listener: "127.0.0.1" });
     await comesTrue(
       async () => (await lookUp(TASK, "127.0.0.1")) === agent.address,
@@ -224,13 +224,13 @@ describe("mesos-dns", () => {
     expect(await lookUp(TASK)).toBe("");
   });
 
-  it("has names below the domain it is told only", async () => {
+  it("serves names only below the configured domain", async () => {
     await start({ domain: "other.local" });
     await becomes("web.mesos-executeinstance.other.local", agent.address);
     expect(await lookUp(TASK)).toBe("192.0.2.1");
   });
 
-  it("takes addresses only from where it is told", async () => {
+  it("takes addresses only from the configured sources", async () => {
     await start({ IPSources: ["docker"] });
     await becomes("leader.weave.local", master.address);
     expect(await lookUp(TASK)).toBe("");

@@ -244,7 +244,7 @@ describe("TLS between the parts of Mesos", () => {
     }
   });
 
-  it("refuses whoever speaks without, or has no certificate of the cluster's", async () => {
+  it("refuses clients without TLS, or without a certificate of the cluster", async () => {
     await startMaster();
     const url = `https://${master.address}:5050/health`;
     const ca = `--cacert ${SECRETS}/tls.pem`;
@@ -268,11 +268,11 @@ describe("TLS between the parts of Mesos", () => {
     expect(await status(agent, `${AS_NODES} --insecure`)).toBe(200);
   });
 
-  it("needs every variable of ours, and there is no other", () => {
+  it("has a test for exactly the variables that we set", () => {
     expect(Object.keys(WITHOUT)).toEqual(Object.keys(env));
   });
 
-  it.each(Object.keys(WITHOUT))("is another one without %s", async (name) => {
+  it.each(Object.keys(WITHOUT))("behaves differently without %s", async (name) => {
     await WITHOUT[name]?.({ [name]: undefined });
   });
 });

@@ -78,7 +78,7 @@ describe("weave", () => {
   });
   afterEach(() => lab.close());
 
-  it("connects all machines, those too of which only others know, and their containers both ways", async () => {
+  it("connects all machines, including indirectly known ones, and their containers in both directions", async () => {
     await start(0, { init: "consensus=1", password: "p" });
     for (const machine of [1, 2]) await start(machine, { peers: [at(0)], password: "p", mtu: "1400" });
     const all = { node1: ["node2", "node3"], node2: ["node1", "node3"], node3: ["node1", "node2"] };
@@ -125,7 +125,7 @@ describe("weave", () => {
     expect(await expose(at(2), 2)).toBe("none");
   });
 
-  it("shares no addresses between machines that were told another range, nor over a restart", async () => {
+  it("shares no addresses between machines with different ranges, nor over a restart", async () => {
     const first = await start(0, { init: "consensus=1" });
     expect(await expose(at(0))).toMatch(/^10\.32\./);
     await start(1, { peers: [at(0)], range: "10.96.0.0/12" });
@@ -173,7 +173,7 @@ describe("weave", () => {
     });
   });
 
-  it("takes no more connections than its limit", async () => {
+  it("accepts no more connections than its limit", async () => {
     await start(0, { init: "consensus=1", extra: ["--conn-limit", "1"] });
     await start(1, { peers: [at(0)] });
     await meshBecomes(at(0), { node1: ["node2"], node2: ["node1"] });
@@ -240,14 +240,14 @@ describe("weave", () => {
   it.each([
     [true, "1"],
     [false, "0"],
-  ])("lets a container reach itself by its bridge where the file says so: %s", async (hairpinMode, mode) => {
+  ])("lets a container reach itself by its bridge if the file says so: %s", async (hairpinMode, mode) => {
     await start(0, { init: "consensus=1" });
     await expose(at(0));
     await attach(at(0), "c", { ...CONFIG, hairpinMode });
     expect(await at(0).shell("cat /sys/class/net/weave/brif/*/hairpin_mode | sort -u")).toContain(mode);
   });
 
-  it("answers in the form of CNI 0.3.1 where the file asks for it, which Mesos cannot read", async () => {
+  it("answers in the form of CNI 0.3.1 if the file asks for it, which Mesos cannot read", async () => {
     await start(0, { init: "consensus=1" });
     await expose(at(0));
     const result = JSON.parse(await attach(at(0), "c", { ...CONFIG, cniVersion: "0.3.1" })) as object;

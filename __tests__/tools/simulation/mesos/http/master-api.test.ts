@@ -22,11 +22,11 @@ describe("a master that does not lead", () => {
     ["/api/v1/scheduler", "//a:5050/api/v1/scheduler"],
     ["/redirect", "//a:5050"],
     ["/master/redirect", "//a:5050"],
-  ])("sends %s to %s", (url, Location) => {
+  ])("redirects %s to %s", (url, Location) => {
     expect(ask(cluster, url, {}, "b")).toEqual({ status: 307, headers: { Location } });
   });
 
-  it("answers what is its own, and knows nothing else", () => {
+  it("answers only requests about itself", () => {
     expect(ask(cluster, "/health", {}, "b")).toEqual({ status: 200 });
     expect(json(cluster, "/version", {}, "b")).toEqual({ version: "1.12.0" });
     expect(json(cluster, "/metrics/snapshot", {}, "b")).toMatchObject({
@@ -38,7 +38,7 @@ describe("a master that does not lead", () => {
     expect(json(cluster, "/metrics/snapshot")).toHaveProperty(["registrar/registry_size_bytes"]);
   });
 
-  it("says so when nobody leads", () => {
+  it("reports that no master leads", () => {
     const alone = new ModelCluster({ masters: ["a", "b", "c"] });
     alone.happen({ kind: "masterDown", address: "b", nextId: "x" });
     alone.happen({ kind: "masterDown", address: "c", nextId: "x" });
@@ -67,7 +67,7 @@ describe("the leading master", () => {
     expect(json(cluster, "/state")).toMatchObject({ activated_slaves: 2, deactivated_slaves: 1 });
   });
 
-  it("takes an agent that lost its power for active until shortly before it gives it up", () => {
+  it("lists an agent without power as active until shortly before it removes it", () => {
     const cluster = new ModelCluster({ masters: ["a"], agents: 2 });
     const active = () =>
       (json(cluster, "/state").slaves as { active: boolean }[]).map((agent) => agent.active);
@@ -128,7 +128,7 @@ describe("the leading master", () => {
     expect(tasks.map(({ id }) => id)).toEqual(ids);
   });
 
-  it("lists at most 100 tasks unless it is told", () => {
+  it("lists at most 100 tasks by default", () => {
     const cluster = new ModelCluster({ masters: ["a"] });
     for (let task = 0; task < 101; task++) {
       cluster.pass(6);
@@ -147,7 +147,7 @@ describe("the leading master", () => {
     expect([cluster.state.removed.length, tasks(""), tasks("?limit=120")]).toEqual([50, 100, 120]);
   });
 
-  it("tears down what it knows", () => {
+  it("tears down a known framework", () => {
     const cluster = new ModelCluster({ masters: ["a"] });
     cluster.execute(taskOf("web"));
     const event = { kind: "teardown", framework: "L1-0000" };
@@ -158,7 +158,7 @@ describe("the leading master", () => {
     expect(ask(cluster, "/api/v1", post(JSON.stringify(call)))).toEqual({ status: 200, event });
   });
 
-  it("gives up an agent it knows", () => {
+  it("marks a known agent as gone", () => {
     const cluster = new ModelCluster({ masters: ["a"] });
     const call = (value: string) =>
       post(JSON.stringify({ type: "MARK_AGENT_GONE", mark_agent_gone: { agent_id: { value } } }));
@@ -173,7 +173,7 @@ describe("the leading master", () => {
   it.each([
     [undefined, false],
     [true, true],
-  ])("empties an agent it knows; mark_gone %j", (asked, markGone) => {
+  ])("drains a known agent; mark_gone %j", (asked, markGone) => {
     const cluster = new ModelCluster({ masters: ["a"] });
     const call = (value: string) => {
       const drain = { agent_id: { value }, max_grace_period: { seconds: 30 }, mark_gone: asked };
@@ -213,7 +213,7 @@ describe("the leading master", () => {
     expect(call("REACTIVATE_AGENT", agent)).toBe("Agent is still in the DRAINING state");
   });
 
-  it("shows how far an agent is emptied", () => {
+  it("shows the progress of a drain", () => {
     const cluster = new ModelCluster({ masters: ["a"], agents: 1 });
     const process = cluster.execute(taskOf("web"));
     cluster.run(process);
@@ -284,7 +284,7 @@ describe("the leading master", () => {
     expect(ask(cluster, url, request).event).toBeUndefined();
   });
 
-  it("tells its health, agents and frameworks by calls", () => {
+  it("reports its health, agents and frameworks through API calls", () => {
     const cluster = new ModelCluster({ masters: ["a"] });
     cluster.run(cluster.execute(taskOf("web")));
     const call = (type: string) => json(cluster, "/api/v1", post(JSON.stringify({ type })));

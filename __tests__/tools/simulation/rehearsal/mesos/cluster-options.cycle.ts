@@ -15,7 +15,7 @@ describe("a cluster's options", () => {
   const states = () => [...new Set(seen.flatMap((state) => liveTasks(state).map((task) => task.state)))];
   afterEach(() => machine.terminate());
 
-  it("seed is where the order of agents begins", async () => {
+  it("seed determines the order of agents", async () => {
     await launch(0);
 
     expect(seen[0]).toMatchObject({ seed: 7, agents: [] });
@@ -42,7 +42,7 @@ describe("a cluster's options", () => {
     );
   });
 
-  it("messageDelaySec: who waits for an answer does not ask again", async () => {
+  it("messageDelaySec: a client that waits for an answer does not ask again", async () => {
     await launch(0, 1.5);
 
     const { stdout } = await machine.bash(`${EXECUTE} --command=true`);
@@ -51,7 +51,7 @@ describe("a cluster's options", () => {
     expect(Math.max(...seen.map(({ frameworks }) => frameworks.length))).toBe(1);
   });
 
-  it("startDelaySec: what is given up before it has started never starts", async () => {
+  it("startDelaySec: a task that is given up before it has started never starts", async () => {
     await launch(3600);
     const mark = `sleep 300.${process.pid}`;
 

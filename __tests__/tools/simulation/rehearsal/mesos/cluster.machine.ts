@@ -7,7 +7,7 @@ const launched = (cluster: ModelCluster) =>
   [...cluster.executions.values()].filter(({ state }) => state.launched).length;
 
 describe("a cluster", () => {
-  it("says of a finished task what a real one says", () => {
+  it("reports a finished task as a real cluster does", () => {
     const cluster = new ModelCluster();
     const process = cluster.execute(taskOf("done"));
     cluster.run(process);
@@ -28,7 +28,7 @@ describe("a cluster", () => {
     });
   });
 
-  it("leaves who declined an offer in silence, until it subscribes again", () => {
+  it("sends no offers to a framework that has declined one, until it subscribes again", () => {
     const cluster = new ModelCluster();
     const process = cluster.execute(taskOf("big", "cpus:50"));
     cluster.addAgent("large", "cpus:64;mem:1024");
@@ -175,7 +175,7 @@ describe("a cluster", () => {
     expect(cluster.state.agents).toHaveLength(1);
   });
 
-  it("empties an agent: its tasks are killed, it is offered to nobody, and given up when asked again: nobody lives to acknowledge the end of the last task", () => {
+  it("drains an agent: kills its tasks, stops its offers, and removes it at a second request if nobody acknowledges the last task's end", () => {
     const cluster = new ModelCluster({ agents: 1 });
     const process = cluster.execute(taskOf("web"));
     cluster.run(process);
@@ -201,7 +201,7 @@ describe("a cluster", () => {
     expect(cluster.execution(other).exit).toBeUndefined();
   });
 
-  it("does not give up an agent with a task whose end nobody hears of", () => {
+  it("does not give up an agent with a task whose end nobody acknowledges", () => {
     const cluster = new ModelCluster({ masters: ["a", "b", "c"], agents: 1 });
     cluster.run(cluster.execute(taskOf("web")));
     cluster.happen({ kind: "masterDown", address: cluster.state.leader?.address ?? "", nextId: "L2" });
@@ -214,7 +214,7 @@ describe("a cluster", () => {
     expect(cluster.state.agents).toMatchObject([{ id: agent, draining: { markGone: true } }]);
   });
 
-  it("kills the tasks of a removed framework that nobody has heard the end of, and those that may come back", () => {
+  it("kills a removed framework's unacknowledged and unreachable tasks", () => {
     const last = (info: object, lose: (cluster: ModelCluster) => void) => {
       const cluster = new ModelCluster();
       const process = cluster.execute(taskOf("web"), info);
@@ -242,7 +242,7 @@ describe("a cluster", () => {
     expect(cluster.state.agents).toMatchObject([{ id: "L-S0", reregisteredAt: undefined }]);
   });
 
-  it("hears nobody while its masters are silent", () => {
+  it("handles no message while its masters hang", () => {
     const cluster = new ModelCluster();
     cluster.happen({ kind: "silence", forSec: 20 });
     const process = cluster.execute(taskOf("web"));
@@ -256,8 +256,8 @@ describe("a cluster", () => {
   });
 });
 
-describe("a cluster, whatever happens to it", () => {
-  it("never gives away what an agent has not, nor offers to who asked for silence, and forgets no live task", () => {
+describe("a cluster under any sequence of events", () => {
+  it("never overcommits an agent, sends a suppressed offer, or forgets a live task", () => {
     fc.assert(
       fc.property(fc.integer(), fc.array(anyStep(), { maxLength: 60 }), (seed, steps) => {
         const cluster = new ModelCluster({ masters: ["a", "b", "c"], agents: 2, seed });

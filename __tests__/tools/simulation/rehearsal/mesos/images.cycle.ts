@@ -40,7 +40,7 @@ function program(...argv: string[]): Start {
   return { shell: false, value: argv[0], arguments: argv };
 }
 
-describe("the stand-in images", () => {
+describe("the simulated images", () => {
   let test: TestInstance;
   beforeAll(async () => {
     test = await launchTestInstance();
@@ -93,7 +93,7 @@ describe("the stand-in images", () => {
     },
   );
 
-  it("show what reached them", async () => {
+  it("print the input that they received", async () => {
     await run("router", "edge-router", definitionOf("edge-router").command, "3secs");
     await run("options", "session-db", { shell: false, arguments: ["--save", "1"] }, "1secs");
     await run("shell", "session-db", { shell: false, arguments: ["sh", "-c", "redis-server -x"] }, "1secs");

@@ -80,13 +80,13 @@ describe("mesos-execute", () => {
     expect(await outputOf("fails")).toBe("fine\n");
   });
 
-  it("tells that a task was killed by a signal", async () => {
+  it("reports that a task was killed by a signal", async () => {
     expect(said(await execute("--name=segv --command='kill -SEGV $$'"))).toContain(
       "  message: 'Command terminated with signal Segmentation fault'",
     );
   });
 
-  it("has the master refuse a task for which that is planned", async () => {
+  it("has the master refuse a task if that fault is injected", async () => {
     expect(said(await execute("--name=unwelcome --command='sleep 5'")).slice(2)).toEqual([
       "Received status update TASK_ERROR for task 'unwelcome'",
       "  message: 'a fault planned for this rehearsal'",
@@ -134,14 +134,14 @@ describe("mesos-execute", () => {
     expect(stderr.split("\n")[0]).toContain(message);
   });
 
-  it("explains itself with --help", async () => {
+  it("prints its usage with --help", async () => {
     const result = await test.bash("mesos-execute --help");
 
     expect(result).toMatchObject({ code: 0, stderr: "" });
     expect(result.stdout).toContain("--[no-]partition_aware");
   });
 
-  it("refuses a task without what is required", async () => {
+  it("refuses a task without its required fields", async () => {
     test.write("/etc/mesos-task/bare.json", '{"name":"bare","resources":[{"name":"cpus"}]}');
 
     expect((await execute("--task=file:///etc/mesos-task/bare.json")).stderr.split("\n")[0]).toBe(
@@ -259,7 +259,7 @@ describe("mesos-execute", () => {
     expect(await outputOf(id)).toBe(output);
   });
 
-  it("tells that a task with a health check is healthy", async () => {
+  it("reports that a task with a health check is healthy", async () => {
     task("checked", {
       command: { value: "sleep 300" },
       health_check: { type: "HTTP", http: { port: 80, path: "/health" } },

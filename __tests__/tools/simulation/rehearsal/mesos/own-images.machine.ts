@@ -187,7 +187,7 @@ describe("a rehearsal without an image", () => {
     );
   });
 
-  it("says which one no task has, and what the host lacks", () => {
+  it("names an image that no task uses, and the host's missing prerequisites", () => {
     expect(new OwnImages("/nowhere", undefined, ["team/other:1.2"]).advice).toBe(
       "No task has this image that you have given: team/other:1.2.",
     );

@@ -24,7 +24,7 @@ function userData({ NODE_ROLE, ...settings }: Record<string, string>): string {
 }
 
 describe("nodeSettings", () => {
-  it("are what the library wrote into the user-data", () => {
+  it("match the values that the library wrote into the user-data", () => {
     expect(nodeSettings(userDataFiles(userData(AGENT)))).toEqual({
       cluster: "demo",
       roles: ["agent"],
@@ -121,7 +121,7 @@ describe("a cluster of machines", () => {
     await expectEventually(() => clusters.placements().length === 0);
   });
 
-  it("lets nobody in who turns to a master that does not lead", async () => {
+  it("accepts no client at a master that does not lead", async () => {
     const { code, stdout } = await execute("lost", "--command=true", "10.0.1.4:5050");
 
     expect({ code, stdout }).toEqual({ code: 124, stdout: "" });

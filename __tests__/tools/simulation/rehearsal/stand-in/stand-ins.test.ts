@@ -42,7 +42,7 @@ describe("StandIns", () => {
     expect(JSON.parse(result.stdout)).toEqual({ args, cwd: "/opt" });
   });
 
-  it("tells the program's own trouble", async () => {
+  it("reports the program's own error", async () => {
     expect(await machine.run(["fails"])).toEqual({ code: 1, stdout: "", stderr: "fails: out of order\n" });
   });
 

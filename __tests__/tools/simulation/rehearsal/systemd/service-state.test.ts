@@ -210,7 +210,7 @@ describe("transition", () => {
     ]);
   });
 
-  it("counts automatic restarts, and begins anew with a start by hand", () => {
+  it("counts automatic restarts, and resets the count at a manual start", () => {
     const waiting: ServiceState = { ...INITIAL_STATE, phase: "auto-restart", restarts: 4 };
 
     expect(transition(waiting, timeout, service()).state.restarts).toBe(5);
@@ -226,7 +226,7 @@ describe("resultOf", () => {
     [{ signal: "SIGTERM" }, {}, "success"],
     [{ signal: "SIGKILL" }, {}, "signal"],
     [{ signal: "SIGTERM" }, { type: "oneshot" }, "signal"],
-  ])("%j of %j is %s", (outcome, changes, result) => {
+  ])("of the exit %j with the settings %j is %s", (outcome, changes, result) => {
     expect(resultOf(outcome, service(changes))).toBe(result);
   });
 });
@@ -249,7 +249,7 @@ describe("restartsAfter", () => {
     ).toEqual([]);
   });
 
-  it("heeds RestartPreventExitStatus", () => {
+  it("honours RestartPreventExitStatus", () => {
     const state: ServiceState = { ...INITIAL_STATE, result: "exit-code", main: { code: 75 } };
 
     expect(restartsAfter(state, service({ restart: "always", restartPreventExitStatus: [75] }))).toBe(false);
@@ -298,7 +298,7 @@ describe("narrate", () => {
       ["s.service: Scheduled restart job, restart counter is at 1."],
     ],
     [state("running"), state("running"), []],
-  ])("from %j to %j", (before, after, said) => {
+  ])("logs the change from %j to %j", (before, after, said) => {
     expect(narrate(before, after, service())).toEqual(said);
   });
 });

@@ -16,7 +16,7 @@ describe("systemctl", () => {
     (await test.bash(`systemctl show ${name} ${properties.map((property) => `-p ${property}`).join(" ")}`))
       .stdout;
 
-  it("runs a service, tells its process and stops it with everything it started", async () => {
+  it("runs a service, reports its process and stops it with everything it started", async () => {
     const mark = `300.${process.pid}2`;
     unit("run.service", `ExecStart=/bin/bash -c 'setsid sleep ${mark} & sleep ${mark} & wait'`);
 
@@ -58,7 +58,7 @@ describe("systemctl", () => {
     expect(await test.bash(`systemctl ${args}`)).toEqual({ code, stdout: "", stderr });
   });
 
-  it("knows what a unit that is not there is like", async () => {
+  it("shows the properties of a missing unit", async () => {
     expect(await show("nope", "LoadState", "ActiveState", "UnitFileState")).toBe(
       "LoadState=not-found\nActiveState=inactive\nUnitFileState=\n",
     );
@@ -135,7 +135,7 @@ describe("systemctl", () => {
     );
   });
 
-  it("tells how a service failed", async () => {
+  it("reports how a service failed", async () => {
     unit("fails.service", "ExecStart=/bin/bash -c 'echo last words; exit 7'");
 
     expect((await test.bash("systemctl start fails")).code).toBe(0);
@@ -174,7 +174,7 @@ describe("systemctl", () => {
     });
   });
 
-  it("waits for a oneshot and tells its failure", async () => {
+  it("waits for a oneshot and reports its failure", async () => {
     unit(
       "once.service",
       "Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/bash -c 'sleep 0.2; echo 1 >/tmp/once'\nExecStart=/bin/bash -c 'echo 2 >>/tmp/once'",
@@ -208,7 +208,7 @@ describe("systemctl", () => {
     expect(test.read("/tmp/started")).toBe("");
   });
 
-  it("kills what does not stop in time", async () => {
+  it("kills a service that does not stop in time", async () => {
     unit(
       "stubborn.service",
       "ExecStart=/bin/bash -c 'trap \"\" TERM; echo up; while :; do sleep 0.1; done'\nTimeoutStopSec=200ms",
@@ -275,7 +275,7 @@ describe("systemctl", () => {
     });
   });
 
-  it("starts what a unit requires, and not the unit where that fails", async () => {
+  it("starts a unit's requirements, and not the unit if one fails", async () => {
     unit("broken.service", "Type=oneshot\nExecStart=/bin/false");
     unit("base.service", "ExecStart=/bin/sleep 300");
     unit(
@@ -292,7 +292,7 @@ describe("systemctl", () => {
     expect((await test.bash("systemctl is-active bad; systemctl stop good base")).stdout).toBe("inactive\n");
   });
 
-  it("reads variables from files, which may have to be there", async () => {
+  it("reads variables from required and optional files", async () => {
     test.write("/etc/default/one", '# comment\nA=\'a  b\'\nB="x\\"y"\n');
     unit(
       "env.service",
@@ -320,7 +320,7 @@ describe("systemctl", () => {
     await test.expectEventually("systemctl show cannot -p ExecMainStatus --value", `${status}\n`);
   });
 
-  it("waits with Type=exec until the program runs, and fails where there is none", async () => {
+  it("waits with Type=exec until the program runs, and fails if there is none", async () => {
     unit("exec.service", "Type=exec\nExecStart=/bin/sleep 300");
     unit("noexec.service", "Type=exec\nExecStart=/opt/nothing");
 

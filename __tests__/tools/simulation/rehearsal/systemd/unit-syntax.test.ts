@@ -196,7 +196,7 @@ describe("interpretUnit", () => {
     expect(definition.commands.ExecStart).toEqual([{ words: ["/opt/run", "web"], mayFail: false }]);
   });
 
-  it("takes back what was set before, with an empty value", () => {
+  it("resets a setting with an empty value", () => {
     const definition = service(
       "Environment=A=1\nEnvironment=\nEnvironment=B=2\nExecStart=\nExecStart=/bin/false",
     );

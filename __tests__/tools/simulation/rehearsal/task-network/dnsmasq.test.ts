@@ -40,7 +40,7 @@ describe("the simulated dnsmasq", () => {
     ["example.com", "A", "forwarded"],
   ])("answers %s %s with %j", (name, type, expected) => expect(ask(name, type)).toEqual(expected));
 
-  it("answers with the replicas where nothing translates a fixed address", () => {
+  it("answers with the replicas if nothing translates a fixed address", () => {
     expect(ask("app", "A", false)).toEqual(REPLICAS);
   });
 

@@ -138,7 +138,7 @@ describe("the tasks' network of a rehearsal", () => {
 describe("the same on a computer without nftables", () => {
   const { nodes, replicaOf, ask, resolve } = protectedServices({ filterFolders: [] });
 
-  it("leads names to replicas, drops nothing, and says so", async () => {
+  it("resolves names to replicas, drops nothing, and says so", async () => {
     expect(await resolve("db-alias", "127.0.0.11")).toEqual([{ address: replicaOf("db").address, ttl: 2 }]);
     expect(await ask(`${DB}:81`)).toContain("db-1");
     expect(nodes.cluster.network?.advice).toContainEqual(

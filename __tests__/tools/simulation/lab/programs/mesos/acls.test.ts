@@ -13,7 +13,7 @@ function mayRun(
   return allowed({ permissive: false, run_tasks: rules }, who)("run_tasks", user);
 }
 
-describe("rules of who may do what", () => {
+describe("access control lists", () => {
   it.each([
     ["names her and the user", some("ann"), some("root"), true],
     ["names others too", some("bob", "ann"), some("nobody", "root"), true],
@@ -26,7 +26,7 @@ describe("rules of who may do what", () => {
     expect(mayRun([{ principals, users }])).toBe(expected);
   });
 
-  it("decide by the first rule that speaks of both", () => {
+  it("decide by the first rule that matches both subject and object", () => {
     const rules = [
       { principals: some("bob"), users: ANY },
       { principals: some("ann"), users: NONE },
@@ -37,7 +37,7 @@ describe("rules of who may do what", () => {
     expect(mayRun(rules.reverse())).toBe(true);
   });
 
-  it("do not take somebody without a name, or any object, for one that is named", () => {
+  it("do not match an anonymous subject, or any object, with a named one", () => {
     const named = [{ principals: some("ann"), users: some("root") }];
 
     expect(allowed({ permissive: false, run_tasks: named }, undefined)("run_tasks", "root")).toBe(false);
@@ -55,11 +55,11 @@ describe("rules of who may do what", () => {
     [{ permissive: true }, true],
     [{}, true],
     [undefined, true],
-  ])("say of what no rule speaks of: %j, %s", (acls, expected) => {
+  ])("use the default if no rule matches: %j, %s", (acls, expected) => {
     expect(allowed(acls, "ann")("run_tasks", "root")).toBe(expected);
   });
 
-  it("are refused when one lacks who or what", () => {
+  it("are refused if a rule lacks its subject or object", () => {
     expect(() => readAcls('{"run_tasks": [{"principals": {"type": "ANY"}}]}')).toThrow(
       "Missing required fields: run_tasks.users",
     );

@@ -291,7 +291,7 @@ const DONE: Readonly<Record<string, (cluster: Cluster) => Promise<boolean>>> = {
     (await cluster.get("operator", "/metrics/snapshot")).status === 200,
 };
 
-describe("who may do what on our masters", () => {
+describe("an action on our masters", () => {
   let cluster: Cluster;
 
   // its log
@@ -311,7 +311,7 @@ describe("who may do what on our masters", () => {
     expect(await done(cluster)).toBe(false);
   });
 
-  it("is allowed by no other rule, and each is about something the stand-ins ask for", async () => {
+  it("is allowed by no other rule, and the simulators check each rule", async () => {
     cluster = await Cluster.start(RULES);
 
     expect([...Object.keys(DONE), ...OF_AGENTS].sort()).toEqual(ROWS.sort());
@@ -319,7 +319,7 @@ describe("who may do what on our masters", () => {
   });
 
   it.each(PRINCIPALS.filter((name) => name !== "launcher"))(
-    "is not for %s to run, to end, or to take away",
+    "is refused if %s runs or ends a task, or removes an agent",
     async (principal) => {
       cluster = await Cluster.start(RULES);
       const framework = await running(cluster);
@@ -362,7 +362,7 @@ describe("who may do what on our masters", () => {
     expect(cluster.leader.state.frameworks).toMatchObject([{ id, info: { name: "moving" }, tasks: [{}] }]);
   });
 
-  it("is not for the launcher to be another user, an agent, or an onlooker", async () => {
+  it("is refused if the launcher acts as another user, an agent or an observer", async () => {
     cluster = await Cluster.start(RULES);
     await cluster.agent("agent");
     const told = await cluster.framework("launcher", "nobody");

@@ -8,7 +8,7 @@ const CREDENTIALS = [
 ];
 
 describe("credentials", () => {
-  it("say who asks", () => {
+  it("identify the client", () => {
     const ask = (principal: string, secret: string) =>
       authenticate({ headers: { authorization: basicAuthorization({ principal, secret }) } }, CREDENTIALS);
     expect(ask("operator", "o1")).toBe("operator");

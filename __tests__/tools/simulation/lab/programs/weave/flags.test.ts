@@ -10,7 +10,7 @@ describe("weave launch", () => {
     expect(routerFlags(args).init).toEqual(init);
   });
 
-  it("lets in only who knows the password, by a proof that fits no other challenge and no other name", () => {
+  it("admits only peers with the password, whose proof is valid for one challenge and one name", () => {
     const proof = prove("password", "challenge", "a");
     expect(isProof(proof, "password", "challenge", "a")).toBe(true);
     expect(isProof(proof, "other", "challenge", "a")).toBe(false);

@@ -24,7 +24,7 @@ function isWhole(ring: Ring): boolean {
 }
 
 describe("ring", () => {
-  it("reads a range, and refuses one that does not begin where its size says", () => {
+  it("reads a range, and refuses one that is not aligned to its size", () => {
     expect(parseRange("10.32.0.0/12")).toEqual({ start: parseAddress("10.32.0.0"), size: 2 ** 20, bits: 12 });
     expect(() => parseRange("10.32.0.1/12")).toThrow("invalid CIDR address: 10.32.0.1/12");
     expect(() => parseRange("10.32.0.0")).toThrow("invalid CIDR address: 10.32.0.0");
@@ -51,7 +51,7 @@ describe("ring", () => {
     expect(freeAddress(ring, "b", [], RANGE)).toBeUndefined();
   });
 
-  it("stays whole whoever gives and takes, and never gives away what is in use", () => {
+  it("stays complete through any transfers, and never gives away an address in use", () => {
     const peer = fc.constantFrom("a", "b", "c", "d");
     const step = fc.record({ kind: fc.constantFrom("donate", "takeOver", "take"), from: peer, to: peer });
     fc.assert(
@@ -73,7 +73,7 @@ describe("ring", () => {
     );
   });
 
-  it("is the same for all, in whatever order they hear of it", () => {
+  it("converges on all peers, in any order of updates", () => {
     const first = divide(RANGE, ["a", "b"]);
     const given = donate(first, "a", "c", []);
     const taken = takeOver(given, "b", "a");
@@ -81,7 +81,7 @@ describe("ring", () => {
     expect(mergeRings(first, taken)).toEqual(taken);
   });
 
-  it("asks the peer that has most", () => {
+  it("asks the peer with the most addresses", () => {
     const ring = donate(divide(RANGE, ["a", "b"]), "a", "c", []);
     expect(richest(ring, ["a", "b", "c"])).toBe("b");
     expect(richest(ring, ["d"])).toBeUndefined();

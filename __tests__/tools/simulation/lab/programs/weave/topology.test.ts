@@ -18,7 +18,7 @@ function peer(name: string, links: readonly string[], version = 1): Peer {
 }
 
 describe("topology", () => {
-  it("keeps of each peer what it said last", () => {
+  it("keeps the latest announcement of each peer", () => {
     const old = [peer("a", ["b"], 1), peer("b", ["a"], 5)];
     expect(mergePeers(old, [peer("a", [], 2), peer("b", [], 4)])).toEqual([
       peer("a", [], 2),
@@ -26,12 +26,12 @@ describe("topology", () => {
     ]);
   });
 
-  it("reaches what a chain of connections leads to", () => {
+  it("reaches peers through a chain of connections", () => {
     const peers = [peer("a", ["b"]), peer("b", ["a", "c"]), peer("c", ["b"]), peer("d", [])];
     expect(reachable(peers, "a").map(({ name }) => name)).toEqual(["a", "b", "c"]);
   });
 
-  it("does not reach who only says that it is connected", () => {
+  it("does not reach a peer whose connection only one side reports", () => {
     expect(reachable([peer("a", []), peer("b", ["a"])], "a").map(({ name }) => name)).toEqual(["a"]);
     expect(reachable([peer("a", ["b"]), peer("b", [])], "a").map(({ name }) => name)).toEqual(["a"]);
   });

@@ -22,13 +22,13 @@ describe("URL of ZooKeeper", () => {
     expect(() => parseZkUrl(text)).toThrow(`Failed to parse '${text}'`);
   });
 
-  it("does not tell its password when it is wrong", () => {
+  it("keeps its password out of the error if it is invalid", () => {
     expect(() => parseZkUrl("zk://mesos:secret@/mesos")).toThrow("Failed to parse 'zk://***@/mesos'");
   });
 });
 
 describe("masters in ZooKeeper", () => {
-  it("tell their address in the forms Mesos has for it", () => {
+  it("publish their address in the formats of Mesos", () => {
     expect(masterInfo("10.0.0.4", 5050, "host", "id", "1")).toMatchObject({
       address: { hostname: "host", ip: "10.0.0.4", port: 5050 },
       ip: 4 * 2 ** 24 + 10,

@@ -48,7 +48,7 @@ describe("the HTTP API as machines of a cluster reach it", () => {
     for (const id of ["leader", "follower", "agent"]) expect((await curl(id, script)).stdout).toBe(expected);
   });
 
-  it("takes a follower's own answer for its own", async () => {
+  it("lets a follower redirect /state, and serve its own metrics", async () => {
     const { stdout } = await bash(
       "follower",
       "curl -s -o /dev/null -w '%{http_code} %{redirect_url}\n' 127.0.0.1:5050/state; " +
@@ -68,7 +68,7 @@ describe("the HTTP API as machines of a cluster reach it", () => {
     expect([7, 52, 55, 56]).toContain((await curl("leader", url)).code);
   });
 
-  it("asks machines that have joined for name and password, of all but health", async () => {
+  it("requires a login on joined machines, except for the health endpoint", async () => {
     const login = hostPath(instances.get("agent")?.machine.root ?? "", "/etc/cdktf-mesos/secrets/curl");
     fs.mkdirSync(path.dirname(login), { recursive: true });
     fs.writeFileSync(login, 'user = "operator:right"\n');
@@ -82,7 +82,7 @@ describe("the HTTP API as machines of a cluster reach it", () => {
     fs.rmSync(login);
   });
 
-  it("reads and downloads what a task has written, while it runs and afterwards, from another machine", async () => {
+  it("reads and downloads a task's output, while it runs and afterwards, from another machine", async () => {
     const executed = await bash(
       "leader",
       "mesos-execute --master=10.0.0.4:5050 --name=talks --resources='cpus:0.1;mem:32' " +
@@ -171,7 +171,7 @@ describe("the HTTP API as machines of a cluster reach it", () => {
     });
   });
 
-  it("answers whatever address a machine that is a cluster of its own calls", async () => {
+  it("answers at any address on a machine that is its own cluster", async () => {
     expect((await curl("alone", "http://127.0.0.1:5050/state | jq -r .slaves[].hostname")).stdout).toBe(
       "10.0.7.7\n",
     );
@@ -179,7 +179,7 @@ describe("the HTTP API as machines of a cluster reach it", () => {
     expect((await curl("alone", "http://10.0.0.5:5051/health")).code).toBe(0);
   });
 
-  it("lets those who ask wait while no master answers", async () => {
+  it("keeps requests waiting while no master answers", async () => {
     const faults = hostPath(instances.get("alone")?.machine.root ?? "", "/etc/rehearsal/faults.json");
     fs.writeFileSync(faults, '{"mute":"master-silent"}');
     void bash("alone", "timeout 5 mesos-execute --master=127.0.0.1:5050 --name=mute --command=true");

@@ -28,9 +28,12 @@ const without = (...names: string[]) => ({
 });
 
 describe("flags of mesos-agent", () => {
-  it.each([true, false])("are taken as ours are, with unified control groups: %s", (isUnified) => {
-    expect(() => checkAgentFlags(OURS, host({ isUnified }))).not.toThrow();
-  });
+  it.each([true, false])(
+    "are accepted as our unit sets them, with unified control groups: %s",
+    (isUnified) => {
+      expect(() => checkAgentFlags(OURS, host({ isUnified }))).not.toThrow();
+    },
+  );
 
   it.each<[string, AgentFlags, Partial<AgentHost>, string]>([
     ["no master", { ...OURS, master: undefined }, {}, "Missing required option `--master`"],

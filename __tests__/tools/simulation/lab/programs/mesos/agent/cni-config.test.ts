@@ -39,7 +39,7 @@ describe("networks of an agent", () => {
       "Missing required fields: type",
     ],
     ["no JSON", "x", "syntax error at line 1 near: x"],
-  ])("are not found in %s, which the log tells", (_, content, text) => {
+  ])("are not found in %s, and the log reports that", (_, content, text) => {
     write("weave.conf", content);
     expect(findNetwork(directory, "weave")).toBeUndefined();
     expect(logged()).toEqual([expect.stringContaining(text)]);

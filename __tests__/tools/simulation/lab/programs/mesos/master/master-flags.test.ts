@@ -15,7 +15,7 @@ const OURS: MasterFlags = {
 };
 
 describe("flags of mesos-master", () => {
-  it("are taken as ours are", () => expect(() => checkMasterFlags(OURS)).not.toThrow());
+  it("are accepted as our unit sets them", () => expect(() => checkMasterFlags(OURS)).not.toThrow());
 
   it.each([
     ["work_dir", "--work_dir needed for replicated log based registry"],
