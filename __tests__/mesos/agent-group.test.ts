@@ -126,7 +126,7 @@ describe("a group of agents", () => {
     );
   });
 
-  it("needs a name of its own, also in small letters", () => {
+  it("needs a unique name, ignoring case", () => {
     const { cluster } = clusterWith();
 
     expect(() => cluster.addAgentGroup("big", BIG)).toThrow(`got "big" beside "Big"; use another`);
@@ -147,7 +147,7 @@ describe("a group of agents", () => {
   it.each([
     [{ agentGroup: "Bigg" }, `'agentGroup' must be a group of the cluster, "Big", got "Bigg"`],
     [{ agentGroup: "a b" }, "'agentGroup' must be at most 20 letters and digits"],
-  ])("is not meant by %j", (props, refusal) => {
+  ])("must be named correctly by a task, which is refused with %j", (props, refusal) => {
     expect(() => clusterWith().task(props)).toThrow(refusal);
   });
 

@@ -25,13 +25,13 @@ function problems(...demands: Demand[]): string[] {
 }
 
 describe("capacityProblems", () => {
-  it("are none for tasks that take all there is", () => {
+  it("are empty for tasks that use exactly all resources", () => {
     const web = demand("web", { copies: 3, cpus: 1.9, memoryMiB: 6112, hostPorts: [80] });
 
     expect(problems(web, demand("rest", { cpus: 0.3 }))).toEqual([]);
   });
 
-  it("do not come from sums of fractions that are not exact", () => {
+  it("are not caused by rounding errors", () => {
     expect(problems(demand("web", { copies: 60, cpus: 0.1 }))).toEqual([]);
     expect(problems(demand("web", { copies: 14, cpus: 0.4 }))).toEqual([]);
   });
@@ -46,7 +46,7 @@ describe("capacityProblems", () => {
       "'memoryMiB' must be at most 6112, as an agent has 6144 and Mesos' executor takes 32, got 6113; " +
         "use less, or larger agents",
     ],
-  ])("tell of a task that no agent holds: %j", (said, message) => {
+  ])("report a task that fits on no agent: %j", (said, message) => {
     expect(problems(demand("web", said))).toEqual([`shop/web: ${message}`]);
   });
 
@@ -61,7 +61,7 @@ describe("capacityProblems", () => {
   test.each<[Partial<Demand>, string]>([
     [{ copies: 4, cpus: 1.501 }, "got 6.004 cpus of tasks for 6 cpus of 3 agents"],
     [{ copies: 3, memoryMiB: 6100 }, "got 18460 MiB of tasks for 18432 MiB of 3 agents"],
-  ])("tell of a sum above what the agents have: %j", (said, got) => {
+  ])("report a sum above the agents' capacity: %j", (said, got) => {
     const rest = said.cpus === undefined ? [demand("rest", { memoryMiB: 160 })] : [];
 
     expect(problems(demand("web", said), ...rest)).toEqual([
@@ -69,7 +69,7 @@ describe("capacityProblems", () => {
     ]);
   });
 
-  it("count one more of the largest that an update starts before it ends the old one", () => {
+  it("include a spare replica of the largest task that starts first in an update", () => {
     const tasks = [
       demand("web", { cpus: 1.5, startsFirst: true }),
       demand("api", { cpus: 0.5, startsFirst: true }),
@@ -83,7 +83,7 @@ describe("capacityProblems", () => {
     expect(problems(...tasks.map((task) => ({ ...task, startsFirst: false })))).toEqual([]);
   });
 
-  it("tell of a port that more replicas want than there are agents", () => {
+  it("report a host port that is needed by more replicas than there are agents", () => {
     const router = demand("router", { copies: 3, hostPorts: [80, 443] });
 
     expect(problems(router, demand("web", { hostPorts: [80] }), demand("api"))).toEqual([
@@ -92,7 +92,7 @@ describe("capacityProblems", () => {
     ]);
   });
 
-  it("tell of each port of a task that no agent offers", () => {
+  it("report each port of a task that no agent offers", () => {
     const agents = { ports: [[80, 80] as const, [31000, 32000] as const] };
     const web = demand("web", { hostPorts: [80, 79, 31000, 32000, 32001] });
 
@@ -104,7 +104,7 @@ describe("capacityProblems", () => {
     );
   });
 
-  it("are looked for as far as the agents are known", () => {
+  it("are checked only against the known properties of the agents", () => {
     const large = [demand("web", { cpus: 64, copies: 9, hostPorts: [80] })];
     const { count, resources } = AGENTS;
 
@@ -138,15 +138,15 @@ describe("firstUnplaced", () => {
       [demand("web", { copies: 10, cpus: 0.2 }), demand("router", { copies: 3, hostPorts: [80] })],
       undefined,
     ],
-  ])("of %s on 3 × 2 cpus and 6 GiB", (_, demands, unplaced) => {
+  ])("is computed for %s on 3 × 2 cpus and 6 GiB", (_, demands, unplaced) => {
     expect(firstUnplaced(AGENTS, demands)?.taskName).toBe(unplaced);
   });
 
-  it("is unknown where the agents are", () => {
+  it("is undefined if the size of the agents is unknown", () => {
     expect(firstUnplaced({ count: 1 }, [demand("web", { cpus: 64 })])).toBeUndefined();
   });
 
-  it("is always found where the sums do not fit", () => {
+  it("is always found if the sums do not fit", () => {
     const amounts = fc.record({
       copies: fc.integer({ min: 1, max: 5 }),
       cpus: fc.integer({ min: 1, max: 190 }).map((hundredths) => hundredths / 100),

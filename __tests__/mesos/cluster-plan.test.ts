@@ -32,11 +32,11 @@ describe("planCluster", () => {
   test.each([
     ["t3.large", { cpus: 2, memoryMiB: 6144 }],
     ["m5.xlarge", { cpus: 4, memoryMiB: 13312 }],
-  ])("knows what of a %s tasks may use", (agentType, resources) => {
+  ])("computes the resources that a %s offers to tasks", (agentType, resources) => {
     expect(testCluster(testStack(), { agentType }).agentResources).toEqual(resources);
   });
 
-  it("takes the resources it is told instead, of any type", () => {
+  it("prefers explicit resources, for any instance type", () => {
     const agentResources = { cpus: 1, memoryMiB: 512 };
 
     expect(testCluster(testStack(), { agentType: "m1.large", agentResources }).agentResources).toEqual(
@@ -70,7 +70,7 @@ describe("validateGroupNames", () => {
     },
   );
 
-  it("takes other names that begin with the same letters, and a cluster that is there already", () => {
+  it("accepts other names that begin with the same letters, and a cluster that already exists", () => {
     expect(refusal({ clusterName: "sgx" })).toBeUndefined();
     expect(importedCluster(testStack(), { clusterName: "sg-web" }).clusterName).toBe("sg-web");
   });
@@ -163,13 +163,13 @@ describe("validateResources", () => {
 });
 
 describe("validateSubnets", () => {
-  it("fails when private addresses are asked for where there are no private subnets", () => {
+  it("fails when private addresses are asked for if there are no private subnets", () => {
     expect(refusal({ publicAddresses: false })).toBe(
       "test/Cluster: 'publicAddresses' is false, but the network test/Network has no private subnets",
     );
   });
 
-  it("fails when public addresses are asked for where there are no public subnets", () => {
+  it("fails when public addresses are asked for if there are no public subnets", () => {
     const stack = testStack();
     const network = ownNetwork(stack);
 
@@ -209,7 +209,7 @@ describe("validateCidrs", () => {
     );
   });
 
-  it("fails when a network that shall reach the agents is none", () => {
+  it("fails when a network that may reach the agents is invalid", () => {
     const cluster = testCluster(testStack());
 
     expect(() => cluster.allowToAgents("Shop", 80, ["all"], "the shop")).toThrow(
@@ -229,7 +229,7 @@ describe("validateCidrs", () => {
 
 describe("validateSecret", () => {
   test.each(["clusterSecret", "registryAuth"])(
-    "fails when %s is a text, which it does not tell",
+    "fails when %s is a literal, and does not print it",
     (property) => {
       expect(refusal({ [property]: "hunter2" })).toBe(
         `test/Cluster: '${property}' must be a Terraform value, got a literal string, which would end up in the configuration; use a variable`,
@@ -247,7 +247,7 @@ describe("validateStartTimeout", () => {
 });
 
 describe("artifactsFile", () => {
-  it("fails by the path of the cluster", () => {
+  it("fails with the path of the cluster", () => {
     expect(refusal({ artifacts: { mesos: [] } })).toBe(
       "test/Cluster: 'artifacts.mesos' must hold at least one source, got []; leave it out for the default",
     );

@@ -35,7 +35,7 @@ function warnings(tasks: Tasks): string[] {
 }
 
 describe("the tasks of a cluster", () => {
-  it("are refused at synth, each for itself, when their links lead nowhere", () => {
+  it("are each refused at synth when a link has no target", () => {
     expect(refusal({ web: { links: [{ taskName: "db", port: 1 }] }, db: { ports: [3306] } })).toEqual([
       "  [test/Cluster] test/web: 'links' must name a port of the other task, got 1 of \"db\", which has 3306; " +
         "correct the link or that task's 'ports' ('expose' in a Compose file)",
@@ -48,7 +48,7 @@ describe("the tasks of a cluster", () => {
     expect(refusal({ web: { links }, router: { hostPorts: [80] } })).toEqual([]);
   });
 
-  it("are refused when they wait for each other, before Terraform sees a circle", () => {
+  it("are refused when they wait for each other, before Terraform sees a cycle", () => {
     const after = (taskName: string) => ({ ports: [1], links: [{ taskName, port: 1, startAfter: true }] });
 
     expect(refusal({ a: after("b"), b: after("a") })).toEqual([
@@ -75,11 +75,11 @@ describe("the tasks of a cluster", () => {
     ]);
   });
 
-  it("may be anything where the agents are not known", () => {
+  it("are not checked for capacity if the agents are unknown", () => {
     expect(refusal({ web: { cpus: 64, hostPorts: [80], replicas: 9 } }, {})).toEqual([]);
   });
 
-  it("know the agents of a cluster of ours", () => {
+  it("are checked against the agents of a cluster that the library creates", () => {
     const stack = testStack();
     const cluster = testCluster(stack, { agentCount: 2, agentType: "t3.medium" });
     new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx", memoryMiB: 2529 });

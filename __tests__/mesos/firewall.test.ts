@@ -68,7 +68,7 @@ describe("Firewall", () => {
   const stack = clusterStack();
   const [into, outOf] = [resourcesOf(stack, IngressRule), resourcesOf(stack, EgressRule)];
 
-  it("has a group for each role, which a new one replaces before it goes", () => {
+  it("has a group for each role, and creates a replacement before it destroys the old one", () => {
     expect(resourcesOf(stack, SecurityGroup)).toEqual(
       ["agents", "masters"].map((name) => ({
         vpc_id: "${aws_vpc.Network_1C6012B5.id}",
@@ -80,11 +80,11 @@ describe("Firewall", () => {
     );
   });
 
-  it("lets pass between machines what the table of ports says, and nothing else", () => {
+  it("allows exactly the ports of the table between machines", () => {
     expect(betweenMachines(into).map(ingress).sort()).toEqual(BETWEEN_MACHINES);
   });
 
-  it("lets out of a machine what it lets into another", () => {
+  it("has an egress rule for each ingress rule between machines", () => {
     expect(betweenMachines(outOf).map(egress).sort()).toEqual(BETWEEN_MACHINES);
   });
 
@@ -114,7 +114,7 @@ describe("Firewall", () => {
     expect(resourcesOf(stack, SecurityGroup).flatMap(Object.keys)).not.toContain("ingress");
   });
 
-  it("says why of every rule, in signs AWS takes", () => {
+  it("describes every rule, in characters that AWS accepts", () => {
     const descriptions = [...into, ...outOf].map(({ description }) => description);
 
     expect(
@@ -131,7 +131,7 @@ describe("Firewall", () => {
 });
 
 describe("allowToAgents", () => {
-  it("opens a port of the agents to networks, of which Terraform may know more than we", () => {
+  it("opens a port of the agents to networks, which may be tokens", () => {
     const stack = testStack();
     const cidrs = new TerraformVariable(stack, "shop_cidrs", { type: "list(string)" }).listValue;
     testCluster(stack).allowToAgents("Shop", 80, cidrs, "the shop from shop_cidrs");
@@ -171,7 +171,7 @@ describe("allowGroupToAgents", () => {
     ]);
   });
 
-  it("fails for what is no group", () => {
+  it("fails for an invalid security group", () => {
     expect(() => testCluster(testStack()).allowGroupToAgents("Web", 80, "sg 1", "web")).toThrow(
       `test/Cluster: 'securityGroupId' must be an id of letters, digits and ._:/-, got "sg 1"; copy it from AWS`,
     );
@@ -192,7 +192,7 @@ describe("a bastion's group", () => {
     );
   });
 
-  it("fails when it is no group", () => {
+  it("fails when it is not a security group", () => {
     expect(() => testCluster(testStack(), { bastionSecurityGroupId: "" })).toThrow(
       `test/Cluster: 'bastionSecurityGroupId' must be an id of letters, digits and ._:/-, got ""; copy it from AWS`,
     );

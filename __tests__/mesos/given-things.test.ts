@@ -13,7 +13,7 @@ function idRefusal(property: string, value: string): string {
   return `'${property}' must be an id of letters, digits and ._:/-, got ${JSON.stringify(value)}; copy it from AWS`;
 }
 
-describe("ids of things that are there already", () => {
+describe("ids of existing resources", () => {
   const attributes = {
     vpcId: "vpc-1",
     vpcCidr: "10.0.0.0/16",
@@ -39,7 +39,7 @@ describe("ids of things that are there already", () => {
     );
   });
 
-  it("fail as a list only Terraform knows", () => {
+  it("are refused as a list token", () => {
     const stack = testStack();
     const publicSubnetIds = new TerraformVariable(stack, "ids", { type: "list(string)" }).listValue;
 
@@ -50,7 +50,7 @@ describe("ids of things that are there already", () => {
   });
 });
 
-describe("hosts that are there already", () => {
+describe("existing hosts", () => {
   it("fail when one is named twice", () => {
     const masters = [{ host: "10.0.0.4" }, { host: "10.0.0.5" }, { host: "10.0.0.4" }];
 
@@ -102,7 +102,7 @@ describe("hosts that are there already", () => {
   });
 });
 
-describe("a cluster nobody could use", () => {
+describe("a cluster with unusable properties", () => {
   it("fails without a network of administrators", () => {
     expect(() => testCluster(testStack(), { adminCidrs: [] })).toThrow(
       new Error(
@@ -119,7 +119,7 @@ describe("a cluster nobody could use", () => {
     );
   });
 
-  it("hands on a key pair's name as it is", () => {
+  it("passes a key pair's name on unchanged", () => {
     const stack = testStack();
     testCluster(stack, { keyName: "my ${key} %{ one" });
 

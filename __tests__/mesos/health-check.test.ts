@@ -26,7 +26,7 @@ describe("HealthCheck", () => {
     expect(check._info()).toEqual({ ...expected, ...DEFAULTS });
   });
 
-  it("takes its times and patience from its options", () => {
+  it("takes its times and allowed failures from its options", () => {
     const options = { intervalSec: 1, timeoutSec: 2, graceSec: 0, consecutiveFailures: 4 };
 
     expect(HealthCheck.tcp(1, options)._info()).toMatchObject({

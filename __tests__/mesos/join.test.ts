@@ -34,7 +34,7 @@ function receiving(agents: RegExp): unknown {
 }
 
 describe("Join", () => {
-  it("is one for every machine, and one for all", () => {
+  it("has one resource for each machine, and one for the cluster", () => {
     expect(Object.keys(joining({ masterCount: 3, agentCount: 2 })).sort()).toEqual([
       "Agent1",
       "Agent2",
@@ -45,7 +45,7 @@ describe("Join", () => {
     ]);
   });
 
-  it("hands a master its secrets once it has booted, and waits until it is a node", () => {
+  it("sends a master its secrets once it has booted, and waits until it is a node", () => {
     const { Master1 } = joining();
     const connection = {
       host: "${aws_eip.Cluster_Masters_Master1_Address_5774613C.public_ip}",
@@ -99,7 +99,7 @@ describe("Join", () => {
     expect(after(Master1)).toEqual(REACH);
   });
 
-  it("does so for an agent once the masters have joined, which it needs", () => {
+  it("sends an agent its secrets once the masters have joined", () => {
     const { Agent1 } = joining();
 
     expect(connectionOf(Agent1.provisioner[0]).host).toBe(
@@ -113,7 +113,7 @@ describe("Join", () => {
     expect(after(Agent1)).toEqual([...REACH, "null_resource.Master1"]);
   });
 
-  it("then waits for the whole cluster, again whenever a machine came or went", () => {
+  it("then waits for the whole cluster, again whenever a machine is added or removed", () => {
     const { Ready } = joining({ masterCount: 3, agentCount: 2 });
 
     expect(Object.keys(Ready.triggers)).toEqual(["agent_1", "agent_2", "master_1", "master_2", "master_3"]);
@@ -137,7 +137,7 @@ describe("Join", () => {
     );
   });
 
-  it("waits as long as it is told", () => {
+  it("uses the configured timeout", () => {
     const blocks = Object.values(joining({ startTimeoutSec: 120 }));
     const text = JSON.stringify(
       blocks.map(({ provisioner }) => provisioner.map((block: Block) => block["remote-exec"]?.inline)),
@@ -147,7 +147,7 @@ describe("Join", () => {
     expect(text).not.toContain("900");
   });
 
-  it("derives secrets from what it is given, and hands agents credentials for registries", () => {
+  it("derives secrets from the given secret, and sends agents credentials for registries", () => {
     const stack = testStack();
     const [clusterSecret, registryAuth] = ["secret", "auth"].map(
       (name) => new TerraformVariable(stack, name, { type: "string", sensitive: true }).stringValue,
@@ -162,7 +162,7 @@ describe("Join", () => {
     expect(agent).toContain('REGISTRY_AUTH_JSON="${base64encode(var.auth)}"');
   });
 
-  it("hands agents their credentials again when the version of these changes, and masters nothing", () => {
+  it("sends agents their credentials again when the version of these changes, and masters nothing", () => {
     const changed = ["1", "2"].map((registryAuthVersion) => joining({ registryAuthVersion }));
     const [first, second] = changed.map(({ Master1, Agent1 }) => [Master1.triggers, Agent1.triggers]);
 
@@ -170,7 +170,7 @@ describe("Join", () => {
     expect([first?.[1].registry_auth, second?.[1].registry_auth]).toEqual(["1", "2"]);
   });
 
-  it("hands each machine the key of the cluster's authority where Mesos is to speak TLS", () => {
+  it("sends each machine the key of the cluster's authority if Mesos is to speak TLS", () => {
     const keys = (tls?: boolean) =>
       Object.values(joining({ tls })).filter(({ provisioner }) =>
         provisioner[1]?.file.content.includes("TLS_AUTHORITY_KEY="),
@@ -180,7 +180,7 @@ describe("Join", () => {
     expect(keys()).toHaveLength(0);
   });
 
-  it("names secrets in nothing that prints or is kept", () => {
+  it("keeps secrets out of everything that is printed or stored", () => {
     const blocks = Object.values(joining());
     const loud = blocks.map(({ triggers, provisioner }) => [
       triggers,

@@ -87,11 +87,11 @@ describe("Launcher", () => {
     );
   });
 
-  it("knows a host by its address where nothing else tells it", () => {
+  it("identifies a host by its address if it has no other id", () => {
     expect(uploads({ masters: [{ host: "mesos.example" }] })[0].triggers.instance_id).toBe("mesos.example");
   });
 
-  it("installs into the directory it is told", () => {
+  it("installs into the configured directory", () => {
     const [upload] = uploads({ directory: "/srv/cdktf_mesos-1.0" });
 
     expect(upload.triggers.root).toBe("/srv/cdktf_mesos-1.0/launcher");
@@ -132,7 +132,7 @@ describe("Launcher", () => {
     ]);
   });
 
-  it("brings what is added to definitions, and again only when that changes", () => {
+  it("uploads the amendments of definitions, and again only when they change", () => {
     const upload = (...others: string[]): Block => {
       const stack = testStack();
       const cluster = importedCluster(stack, { masters: [{ host: "mesos.example" }] });
@@ -152,11 +152,11 @@ describe("Launcher", () => {
     expect(three.triggers).toEqual(two.triggers);
   });
 
-  it("is uploaded to hosts that are there even before there is a task", () => {
+  it("is uploaded to existing hosts even without a task", () => {
     expect(uploads()).toHaveLength(2);
   });
 
-  it("is uploaded to a cluster of ours with its first task, and once", () => {
+  it("is uploaded to a cluster that the library creates with its first task, and once", () => {
     const [empty, used] = [testStack(), testStack()];
     testCluster(empty);
     const cluster = testCluster(used, { masterCount: 3 });
@@ -192,7 +192,7 @@ describe("Launcher", () => {
 });
 
 describe("MesosCluster.fromAttributes", () => {
-  it("is what it was given, and makes nothing in AWS", () => {
+  it("returns the given attributes, and creates nothing in AWS", () => {
     const stack = testStack();
     const cluster = importedCluster(stack);
 

@@ -85,7 +85,7 @@ describe("the limits of a task", () => {
     expect(() => specOf(props as LimitOptions)).toThrow(message);
   });
 
-  it("compares the limit with what a well-known image needs", () => {
+  it("compares the limit with the needs of a well-known image", () => {
     const stack = testStack();
     const small = { cluster: importedCluster(stack), image: "mysql:8.4", memoryMiB: 64 };
     new MesosTask(stack, "Enough", { ...small, taskName: "enough", memoryLimitMiB: 512 });

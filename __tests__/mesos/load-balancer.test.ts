@@ -88,7 +88,7 @@ describe("LoadBalancer", () => {
       });
     });
 
-    it("leads to the port of every agent that answers", () => {
+    it("forwards to the port of every agent that answers", () => {
       expect(resourcesOf(stack, LbTargetGroup)).toEqual([
         {
           vpc_id: "${aws_vpc.Network_1C6012B5.id}",
@@ -123,7 +123,7 @@ describe("LoadBalancer", () => {
       );
     });
 
-    it("leads to agents of groups too, in whatever order they are declared", () => {
+    it("forwards to agents of groups too, in whatever order they are declared", () => {
       const later = testStack();
       const cluster = testCluster(later, { agentCount: 1, network: testNetwork(later) });
       new LoadBalancer(later, "Balancer", { cluster, port: 8080, cidrs: CIDRS });
@@ -247,7 +247,7 @@ describe("LoadBalancer", () => {
     expect(resourcesOf(stack, LbTargetGroup)[0].health_check.path).toBe("/health");
   });
 
-  it("takes networks only Terraform knows", () => {
+  it("accepts networks only Terraform knows", () => {
     const stack = testStack();
     const cidrs = new TerraformVariable(stack, "networks", { type: "list(string)" }).listValue;
     balancer(stack, { cidrs });
@@ -255,7 +255,7 @@ describe("LoadBalancer", () => {
     expect(own(stack, IngressRule).HttpFromCidrs.for_each).toBe("${toset(var.networks)}");
   });
 
-  it("is in public subnets before agents in private ones", () => {
+  it("is in public subnets in front of agents in private ones", () => {
     const stack = testStack();
     balancer(stack, {}, { privateSubnets: true });
 

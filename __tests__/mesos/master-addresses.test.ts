@@ -27,7 +27,7 @@ describe("masterPlaces", () => {
         [1, "10.0.0.21"],
       ],
     ],
-  ])("in %j puts %i masters", (subnets, masters, places) => {
+  ])("in the subnets %j, assigns the addresses of %i masters", (subnets, masters, places) => {
     expect(masterPlaces(subnets, masters).map(({ subnet, address }) => [subnet, address])).toEqual(places);
   });
 

@@ -157,7 +157,7 @@ describe("a cluster whose masters run tasks", () => {
     expect(frontsOf(output)).toEqual(["http://192.0.2.1"]);
   });
 
-  it("runs the shop of the app, with its volumes", () => {
+  it("runs the shop of the demo shop, with its volumes", () => {
     const { mesos, sockShop } = appStacks({
       CDKTF_MESOS_MASTERS_RUN_TASKS: "true",
       CDKTF_MESOS_MASTER_TYPE: "t3.xlarge",
@@ -169,7 +169,7 @@ describe("a cluster whose masters run tasks", () => {
       expect(resource.exec(JSON.stringify(configurationOf(stack)))?.[0]).toBe("volume-user-db@master-1");
   });
 
-  it("opens the port of the feed in no way", () => {
+  it("never opens the port of the feed", () => {
     const { stack, cluster, task } = combined();
 
     expect(() => task({ publishedPorts: [{ port: 5052, cidrs }] })).toThrow("feed");

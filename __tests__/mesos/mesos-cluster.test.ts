@@ -94,7 +94,7 @@ describe("MesosCluster", () => {
       ).toEqual(["Network_Public_RouteTable", "Network_Public_RouteTable"]);
     });
 
-    it("stand on interfaces and Elastic IPs that outlive them", () => {
+    it("use interfaces and Elastic IPs that outlive them", () => {
       const stack = synthesized();
 
       expect(resourcesOf(stack, NetworkInterface)).toEqual([
@@ -125,7 +125,7 @@ describe("MesosCluster", () => {
   });
 
   describe("agents", () => {
-    it("go round the zones", () => {
+    it("are spread over the zones in turn", () => {
       const stack = testStack();
       testCluster(stack, { network: testNetwork(stack, { zones: 3 }), agentCount: 4 });
 
@@ -193,7 +193,7 @@ describe("MesosCluster", () => {
     };
     const volume = { volume_type: "gp3", encrypted: true, delete_on_termination: true };
 
-    it("are masters of this kind", () => {
+    it("include masters with the expected arguments", () => {
       expect(instancesNamed(stack, "master")).toEqual([
         {
           ...common,
@@ -223,7 +223,7 @@ describe("MesosCluster", () => {
       ]);
     });
 
-    it("are agents of this kind", () => {
+    it("include agents with the expected arguments", () => {
       expect(instancesNamed(stack, "agent")).toEqual([
         {
           ...common,
@@ -248,7 +248,7 @@ describe("MesosCluster", () => {
       ]);
     });
 
-    it("are of the types and the image they are asked for", () => {
+    it("have the configured types and image", () => {
       const other = testStack();
       const image = MachineImage.fromId("ami-1", "core");
       const cluster = testCluster(other, { masterType: "m5.large", agentType: "c5.xlarge", image });
@@ -275,7 +275,7 @@ describe("MesosCluster", () => {
       );
     });
 
-    it("have no rights in AWS, and a role of their own by what they are", () => {
+    it("have no rights in AWS, and separate roles for masters and agents", () => {
       const role = (part: string, description: string) => ({
         name_prefix: "demo-node-",
         description,
@@ -335,7 +335,7 @@ describe("MesosCluster", () => {
       expect(Object.keys(resourcesById(stack, Eip)).filter((id) => !id.includes("_Nat"))).toEqual([]);
     });
 
-    it("is where private subnets are, with the private routes of each zone", () => {
+    it("uses the private subnets, with the private routes of each zone", () => {
       expect(instancesNamed(stack, "agent").map(({ subnet_id }) => shortName(subnet_id))).toEqual([
         "Network_Private_Zone1",
         "Network_Private_Zone2",
@@ -359,7 +359,7 @@ describe("MesosCluster", () => {
       ]);
     });
 
-    it("can be had in a network that has both", () => {
+    it("works in a network with public and private subnets", () => {
       const other = testStack();
       const both = testNetwork(other, { privateSubnets: true });
       testCluster(other, { network: both, publicAddresses: true, agentCount: 1 });
@@ -396,7 +396,7 @@ describe("MesosCluster", () => {
       });
     });
 
-    it("say what is there once the cluster is ready", () => {
+    it("let other resources wait until the cluster is ready", () => {
       const stack = testStack();
       const cluster = testCluster(stack);
       new TerraformData(stack, "After", { dependsOn: cluster.ready });
@@ -407,7 +407,7 @@ describe("MesosCluster", () => {
     });
   });
 
-  it("marks everything that can be marked with the cluster and its name", () => {
+  it("tags every taggable resource with the cluster and its name", () => {
     const stack = testStack();
     const network = testNetwork(stack, { natGateways: NatGateways.ONE });
     testCluster(stack, { network, masterCount: 3, publicAddresses: true });
@@ -421,7 +421,7 @@ describe("MesosCluster", () => {
     expect(unmarked.map(({ type, id }) => `${type}.${id}`)).toEqual([]);
   });
 
-  it("grows with its agents, which join it, and with nothing else", () => {
+  it("adds only the resources of the new agents when it grows", () => {
     const [few = [], many = []] = [3, 30].map((agentCount) => allResources(synthesized({ agentCount })));
     const [without, beyond] = [few, many].map((resources) => resources.map(({ type }) => type).sort());
     const grown = Array.from({ length: 27 }, () => ["aws_instance", "null_resource"]).flat();

@@ -46,7 +46,7 @@ function startCommand(resource: Block): string {
 }
 
 describe("MesosTask", () => {
-  it("brings its definition to every launcher, and then has all of them start it", () => {
+  it("uploads its definition to every launcher, and then has all of them start it", () => {
     const resource = reconcile();
     expect(resource).toEqual({
       triggers: {
@@ -102,7 +102,7 @@ describe("MesosTask", () => {
     expect(start["local-exec"].environment.DEFINITIONS).toBe("");
   });
 
-  it("is brought to every master of a cluster of ours", () => {
+  it("is uploaded to every master of a cluster that the library creates", () => {
     const stack = testStack();
     const cluster = testCluster(stack, { masterCount: 3 });
     new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx" });
@@ -134,7 +134,7 @@ describe("MesosTask", () => {
     });
   });
 
-  it("is what its props say", () => {
+  it("matches its props", () => {
     const props = {
       command: ["/app", "${x}"],
       environment: { A: 'a "b"' },
@@ -156,7 +156,7 @@ describe("MesosTask", () => {
     expect(startCommand(reconcile(props))).toMatch(/ 1$/);
   });
 
-  it("may take as long to start as only Terraform knows", () => {
+  it("accepts a token as its start timeout", () => {
     const resource = reconcile({ startTimeoutSec: Token.asNumber(token()) });
 
     expect(startCommand(resource)).toMatch(/ \$\{var\.value\}$/);
@@ -186,7 +186,7 @@ describe("MesosTask", () => {
     expect(resource.triggers).toMatchObject({ definition: sha256(definitionsOf(resource)) });
   });
 
-  it("starts after the tasks it says, declared before or after it", () => {
+  it("starts after its dependencies, in any order of declaration", () => {
     const stack = testStack();
     const cluster = importedCluster(stack);
     const db = new MesosTask(stack, "Db", { cluster, taskName: "db", image: "mysql", ports: [3306] });
@@ -223,7 +223,7 @@ describe("MesosTask", () => {
       expect(reconcile(same).triggers).toEqual(before);
     });
 
-    it("do not depend on where the masters are, how they are reached, nor where our files lie", () => {
+    it("do not depend on where the masters are, how they are reached, nor where our files are", () => {
       const elsewhere = {
         directory: "/srv/m",
         ssh: { privateKeyFile: "/other", user: "core", port: 2222, bastionHost: "bastion.example" },
@@ -250,7 +250,7 @@ describe("MesosTask", () => {
       expect(reconcile({}, { masters }).triggers.master_1).toBe("i-3");
     });
 
-    it("differ when a repair is asked for, in whatever words", () => {
+    it("differ for any new value of repair", () => {
       expect(reconcile({}, { repair: "${today}" }).triggers.repair).toBe("$${today}");
     });
 
@@ -287,7 +287,7 @@ describe("MesosTask", () => {
       "'taskName' must be a DNS label, at most 63 lower-case letters, digits and hyphens that begin with a letter " +
       "and do not end in a hyphen";
 
-    test.each(["a", "a1", "catalogue-db", "a".repeat(63)])("takes %j", (taskName) => {
+    test.each(["a", "a1", "catalogue-db", "a".repeat(63)])("accepts %j", (taskName) => {
       expect(refusal({ taskName })).toBeUndefined();
     });
 
@@ -312,7 +312,7 @@ describe("MesosTask", () => {
       );
     });
 
-    it("takes a name that is that of another task's copy: their ids differ", () => {
+    it("accepts the name of another task's replica, because their ids differ", () => {
       const stack = testStack();
       const common = { cluster: importedCluster(stack), image: "nginx" };
       new MesosTask(stack, "First", { ...common, taskName: "web", replicas: 2 });
@@ -341,11 +341,11 @@ describe("MesosTask", () => {
       "localhost:5000/a/b_c:1.0-rc.1@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef",
       "weaveworksdemos/catalogue:0.3.5",
       "registry.example:5000/team/app@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef",
-    ])("takes %j", (image) => {
+    ])("accepts %j", (image) => {
       expect(refusal({ image })).toBeUndefined();
     });
 
-    it("takes a token", () => {
+    it("accepts a token", () => {
       expect(refusal({ image: token() })).toBeUndefined();
     });
 
@@ -433,7 +433,7 @@ describe("MesosTask", () => {
       ["args", { args: ["\udde6\ud83e"] }, '"\\udde6\\ud83e"'],
       ["environment", { environment: { A: "1", B: "\0" } }, '"\\u0000"'],
       ["labels", { labels: { "\0": "1" } }, '"\\u0000"'],
-    ])("fails when %s holds what no process can be given", (property, props, got) => {
+    ])("fails when %s has characters that cannot be passed to a process", (property, props, got) => {
       expect(refusal(props)).toBe(
         `test/Web: '${property}' must not contain NUL characters or unpaired surrogates, got ${got}`,
       );
@@ -447,7 +447,7 @@ describe("MesosTask", () => {
       );
     });
 
-    it("takes whole pairs and every other control character", () => {
+    it("accepts complete surrogate pairs and all other control characters", () => {
       expect(refusal({ args: ["🧦", "\u0001\t\n\u007f\u0085\u2028"] })).toBeUndefined();
     });
   });
@@ -497,7 +497,7 @@ describe("MesosTask", () => {
   });
 
   describe("renderDefinition", () => {
-    it("fails when a value of Terraform's stands beside signs that cannot be quoted, by the path of the task", () => {
+    it("fails with the task's path when a token is next to characters that cannot be quoted", () => {
       expect(refusal({ environment: { A: `"${token()}"` } })).toBe(
         "test/Web: the text around a Terraform value must not contain quotes, backslashes, $, %, control " +
           `characters or decomposed letters, got "\\"\\"" there; pass the value alone`,
@@ -522,7 +522,7 @@ describe("MesosTask with secrets", () => {
     return connectingById(stack).Web_3C8945DB;
   }
 
-  it("brings them to every launcher alone, before the definition", () => {
+  it("uploads them separately to every launcher, before the definition", () => {
     const files = secret().provisioner.flatMap(({ file }: Block) => file ?? []);
 
     expect(
@@ -536,7 +536,7 @@ describe("MesosTask with secrets", () => {
     expect(JSON.stringify(secret().provisioner.at(-1))).not.toContain("var.password");
   });
 
-  it("has no trigger of them, but one of their version", () => {
+  it("has a trigger for their version, but not for their values", () => {
     const triggers = (version?: string) => secret({ secretsVersion: version }).triggers;
 
     expect(JSON.stringify(triggers())).not.toContain("password");
@@ -547,13 +547,13 @@ describe("MesosTask with secrets", () => {
     );
   });
 
-  it("fails for a text, which it does not tell", () => {
+  it("refuses a literal, and does not print it", () => {
     expect(refusal({ secrets: { PASSWORD: TaskSecret.fromTerraform("hunter2") } })).toBe(
       "test/Web: 'secrets.PASSWORD' must be a Terraform value, got a literal string, which would end up in the configuration; use a variable",
     );
   });
 
-  it("fails for a name that is none, or that is taken", () => {
+  it("refuses an invalid or duplicate name", () => {
     expect(refusal({ secrets: { "A B": PASSWORD } })).toBe(
       "test/Web: 'secrets' must have names of letters, digits and _.-, got \"A B\"",
     );

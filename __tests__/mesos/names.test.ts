@@ -27,7 +27,7 @@ describe("the definition of a task with names", () => {
   const label = { key: "cdktf-mesos:names", value: "blog db my_db" };
   const names = { application: "blog", aliases: ["My_DB", "db", "DB"] };
 
-  it("tells the launchers and the network's plugin its aliases, and keeps its own name in DNS", () => {
+  it("passes its aliases to the launchers and the network's plugin, and keeps its own name in DNS", () => {
     const spec = testTask({ ...names, localHostName: "Mail.example" });
     const info = taskInfo(spec, "web-1");
 
@@ -55,7 +55,7 @@ describe("the definition of a task with names", () => {
     expect(agentNeeds(spec, info)).toEqual([{ property: "extraHosts", level: 1 }]);
   });
 
-  it("takes a Terraform value as an address", () => {
+  it("accepts a Terraform value as an address", () => {
     const { stack, cluster } = stackOf();
     const extraHosts = { nas: new TerraformVariable(stack, "nas", {}).stringValue, other: "::1" };
     new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx", extraHosts });

@@ -45,7 +45,7 @@ describe("NetworkLoadBalancer", () => {
   const reference = (id: string) =>
     expect.stringMatching(new RegExp(`^\\$\\{\\w+\\.${id}_\\w{8}\\.\\w+\\}$`));
 
-  it("is on the internet, and leads from every zone to all zones", () => {
+  it("is on the internet, and forwards from every zone to all zones", () => {
     expect(parts[""]).toMatchObject({
       load_balancer_type: "network",
       internal: false,

@@ -53,7 +53,7 @@ function programOf(path: string): TerraformStack {
 }
 
 describe("outbound", () => {
-  it("opens what the manual's example lists, as the guard, reach and draw see it", () => {
+  it("opens the ports of the manual's example, as the guard, reach and draw see it", () => {
     const stack = programOf("docs/outbound.md");
     Aspects.of(stack).add(new SecurityGuard());
     const chart = chartOf(stack);
@@ -93,7 +93,7 @@ describe("outbound", () => {
     expect(waiting.filter(({ id }) => !id.includes("_Launcher_"))).toEqual([]);
   });
 
-  it("takes tokens, also lazy ones and those of another stack", () => {
+  it("accepts tokens, also lazy ones and those of another stack", () => {
     let late: { readonly id: string } | undefined = undefined;
     const stack = stackWith((scope) => {
       const other = new TerraformStack(scope.node.root, "data");
@@ -163,7 +163,7 @@ describe("outbound", () => {
     ]);
   });
 
-  it("is a setting of the app, except on hosts of your own", () => {
+  it("is a setting of the demo shop, except on hosts of your own", () => {
     const outbound = [{ port: 53, protocol: "udp", cidrs: ["192.0.2.53/32"] }];
     const { settings, artifacts, ...options } = readContext({}, { outbound });
     const state = StateLocation.from("/nowhere", undefined, {});

@@ -49,9 +49,12 @@ describe("the process of a task", () => {
     ]);
   });
 
-  test.each(["SIGQUIT", "int", "SIGRTMIN+3", "RTMAX-14", "1", "64"])("takes the signal %s", (stopSignal) => {
-    expect(settingsOf({ stopSignal })).toEqual({ STOP_SIGNAL: stopSignal });
-  });
+  test.each(["SIGQUIT", "int", "SIGRTMIN+3", "RTMAX-14", "1", "64"])(
+    "accepts the signal %s",
+    (stopSignal) => {
+      expect(settingsOf({ stopSignal })).toEqual({ STOP_SIGNAL: stopSignal });
+    },
+  );
 
   test.each<[Partial<MesosTaskProps>, string]>([
     ...["", "0", "65", "SIG3", "SIGRTMIN+16", "EXIT"].map((stopSignal): [object, string] => [

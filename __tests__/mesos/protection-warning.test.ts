@@ -65,7 +65,7 @@ describe("the warning that tasks are not isolated", () => {
   });
 });
 
-describe("in the app, that warning", () => {
+describe("in the demo shop, that warning", () => {
   const S3 = { backend: "s3", bucket: "states", region: "eu-west-1" };
 
   it("comes once with the state in S3, with the line for cdktf.json", () => {

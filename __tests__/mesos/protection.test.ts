@@ -47,7 +47,7 @@ describe("protection", () => {
     expect(taskInfo(testTask(more), "web-1")).toEqual(taskInfo(testTask(), "web-1"));
   });
 
-  it("takes a link to another stack, also from a task that is not protected", () => {
+  it("accepts a link to another stack, also from a task that is not protected", () => {
     const { stack, policy } = declare({
       links: [{ taskName: "dns", port: 53, protocol: PortProtocol.UDP, inOtherStack: true }],
     });

@@ -3,7 +3,7 @@ import { importedCluster, testStack } from "../support/stacks";
 import { configurationOf } from "../support/template";
 
 describe("ServiceCheck", () => {
-  it("compares what a master tells with every service of the code, also one that is declared after it", () => {
+  it("compares a master's report with every service of the code, also one that is declared after it", () => {
     const stack = testStack();
     const cluster = importedCluster(stack);
     new ServiceCheck(stack, "Check", { cluster });
@@ -33,7 +33,7 @@ describe("ServiceCheck", () => {
     });
   });
 
-  it("refuses what is no URL", () => {
+  it("refuses an invalid URL", () => {
     const stack = testStack();
     const cluster = importedCluster(stack);
 

@@ -21,7 +21,7 @@ describe("MesosTask with secrets that AWS keeps", () => {
     return { stack, resource: resourcesById(stack, NullResource).Web_3C8945DB as Block };
   }
 
-  it("brings references only, as Mesos has them", () => {
+  it("uploads only references, in the format of Mesos", () => {
     const { resource } = task({
       A: TaskSecret.fromParameter("/payments/password"),
       B: TaskSecret.fromSecretsManager("payments/db", { field: "password" }),
@@ -83,14 +83,14 @@ describe("MesosTask with secrets that AWS keeps", () => {
     expect(resource.depends_on).toContain("aws_iam_role_policy.Web_SecretRights_E4070206");
   });
 
-  it("gives no right where there is nothing to read, or the role is not known", () => {
+  it("gives no right if there is nothing to read, or the role is not known", () => {
     const secrets = { A: TaskSecret.fromParameter("a") };
 
     expect(resourcesById(task({}, ROLE).stack, IamRolePolicy)).toEqual({});
     expect(resourcesById(task(secrets).stack, IamRolePolicy)).toEqual({});
   });
 
-  it("takes names that only Terraform knows", () => {
+  it("accepts names that only Terraform knows", () => {
     const stack = testStack();
     const variable = new TerraformVariable(stack, "name", { type: "string" }).stringValue;
     new MesosTask(stack, "Web", {
@@ -136,7 +136,7 @@ describe("MesosTask with secrets that AWS keeps", () => {
     ],
   ];
 
-  it.each(refused)("refuses what AWS has no secret by: %#", (secret, message) => {
+  it.each(refused)("refuses an invalid reference to a secret in AWS: %#", (secret, message) => {
     expect(() => task({ A: secret })).toThrow(new Error(`test/Web: 'secrets.A${message}`));
   });
 });

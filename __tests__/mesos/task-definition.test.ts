@@ -50,11 +50,11 @@ describe("definitionText", () => {
     ["e\u0301 ü 🧦", '"e\\u0301 \\u00fc \\ud83e\\udde6"'],
     ["\u0000\u001f\u007f\u2028", '"\\u0000\\u001f\\u007f\\u2028"'],
     ["\ud83e", '"\\ud83e"'],
-  ])("writes %j in ASCII, with nothing live", (text, expected) => {
+  ])("writes %j in ASCII, without template sequences", (text, expected) => {
     expect(definitionText(text)).toBe(expected);
   });
 
-  it("brings whatever a task is given to the file as it was", () => {
+  it("writes every value of a task to the file unchanged", () => {
     fc.assert(
       fc.property(taskInfos, (info) => {
         const text = definitionText(info);
@@ -66,7 +66,7 @@ describe("definitionText", () => {
     );
   });
 
-  it("survives cdktf as well", () => {
+  it("passes through cdktf unchanged too", () => {
     const infos = fc.sample(taskInfos, { numRuns: 100, seed: 20261123 });
     const stack = testStack();
     new TerraformOutput(stack, "texts", { value: infos.map(definitionText) });
@@ -92,14 +92,14 @@ describe("definitionText", () => {
     expect(synthesized(stack, text)).toBe('[${jsonencode("http://${var.host}:${var.port}/é")}]');
   });
 
-  it("keeps a Terraform value apart from what looks like an open template before it", () => {
+  it("keeps a Terraform value apart from text that looks like an open template before it", () => {
     const stack = testStack();
     const text = definitionText(["${", variable(stack, "a"), "}", variable(stack, "b")]);
 
     expect(synthesized(stack, text)).toBe('["\\u0024{",${jsonencode(var.a)},"}",${jsonencode(var.b)}]');
   });
 
-  it("fails when a text holds a number of Terraform's", () => {
+  it("fails when a string contains a number token", () => {
     const port = new TerraformVariable(testStack(), "port", { type: "number" }).numberValue;
 
     expect(() => definitionText({ a: `port ${port}` })).toThrow(
@@ -110,7 +110,7 @@ describe("definitionText", () => {
   });
 
   test.each(['"', "\\", "$", "%{", "\n", "\u007f", "e\u0301"])(
-    "fails when %j stands beside a Terraform value",
+    "fails when %j is next to a Terraform value",
     (sign) => {
       const host = variable(testStack(), "host");
 
@@ -125,7 +125,7 @@ describe("definitionText", () => {
 });
 
 describe("definitionTokens", () => {
-  it("are the texts that hold Terraform's values, in the order they stand", () => {
+  it("are the strings that contain Terraform values, in their order", () => {
     const stack = testStack();
     const [a, b] = [variable(stack, "a"), Fn.upper(variable(stack, "b"))];
 

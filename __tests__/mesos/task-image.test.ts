@@ -240,7 +240,7 @@ it.each([
 });
 
 it.each(["GHCR.io/org/app:RC1", "Registry:5000/app", "localhost/app", `a_b/c.d@sha256:${"0".repeat(64)}`])(
-  "takes the image %s",
+  "accepts the image %s",
   (image) => {
     expect(declare(testStack(), image)[0]?._image).toBe(image);
   },

@@ -49,7 +49,7 @@ describe("taskInfo", () => {
     });
   });
 
-  it("has a health check and a time to end in where they are given", () => {
+  it("has a health check and a grace period if they are given", () => {
     const info = taskInfo({ ...SPEC, healthCheck: HealthCheck.tcp(80), killGraceSec: 15 }, "web");
 
     expect(info.health_check).toMatchObject({ type: "TCP", tcp: { port: 80 } });
@@ -77,7 +77,7 @@ describe("taskInfo", () => {
     });
   });
 
-  it("tells agents its user by a variable, and nothing without one: launchers then add that of the image", () => {
+  it("passes its user to agents in a variable, and otherwise leaves the image's user to the launchers", () => {
     const variables = (spec: TaskSpec) => taskInfo(spec, "web").command.environment;
 
     expect(variables({ ...SPEC, user: "app:web" })).toEqual({
@@ -127,7 +127,7 @@ describe("taskInfo", () => {
     });
   });
 
-  it("says how it is updated", () => {
+  it("includes its update strategy", () => {
     const info = taskInfo({ ...SPEC, updateStrategy: UpdateStrategy.STOP_FIRST }, "web-1");
 
     expect(info.labels).toEqual({ labels: [{ key: "cdktf-mesos:update", value: "STOP_FIRST" }] });
@@ -144,7 +144,7 @@ describe("taskInfo", () => {
 });
 
 describe("replicaNames", () => {
-  it("are numbered, also of one", () => {
+  it("are numbered, even for a single replica", () => {
     expect(replicaNames({ taskName: "web", replicas: 1 })).toEqual(["web-1"]);
     expect(replicaNames({ taskName: "web", replicas: 3 })).toEqual(["web-1", "web-2", "web-3"]);
   });

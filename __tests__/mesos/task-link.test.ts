@@ -16,13 +16,13 @@ function tasks(said: Record<string, [listens: number[], ...links: string[]]>): L
 }
 
 describe("linkProblems", () => {
-  it("are none where every link leads to a declared port, in whatever order tasks are declared", () => {
+  it("are empty if every link points to a declared port, in any order of declaration", () => {
     expect(
       linkProblems(tasks({ web: [[80], "db:3306!", "api:81"], db: [[3306, 33060]], api: [[81], "web:80"] })),
     ).toEqual([]);
   });
 
-  it("name a task that is not there", () => {
+  it("name a task that is missing", () => {
     expect(linkProblems(tasks({ web: [[80], "db:3306"] }))).toEqual([
       "shop/web: 'links' must name tasks of the same cluster, got \"db\"; declare that task, or remove the link; if another stack declares it, give the link 'inOtherStack'",
     ]);
@@ -50,13 +50,13 @@ describe("linkProblems", () => {
       { a: [[1], "b:1!"], b: [[1], "c:1!"], c: [[1], "a:1!"] },
       "shop/a: 'links' must not make tasks wait for each other, got a → b → c → a;",
     ],
-  ])("tell of a task that waits for %s", (_, said, message) => {
+  ])("report a task that waits for %s", (_, said, message) => {
     expect(linkProblems(tasks(said))).toEqual([
       `${message} remove 'startAfter' or 'restartAfter' from one of them`,
     ]);
   });
 
-  it("are none for circles in which a link has no start order, and for two ways to one task", () => {
+  it("are empty for cycles in which a link has no start order, and for two paths to one task", () => {
     expect(linkProblems(tasks({ a: [[1], "b:1!"], b: [[1], "a:1"] }))).toEqual([]);
     expect(
       linkProblems(tasks({ a: [[1], "b:1!", "c:1!"], b: [[1], "d:1!"], c: [[1], "d:1!"], d: [[1]] })),

@@ -122,7 +122,7 @@ describe("the mounts of a task", () => {
 });
 
 describe("the files of a task", () => {
-  it("are packed with their kinds and modes, and without what is behind a link", () => {
+  it("are packed with their kinds and modes, and without the targets of links", () => {
     fs.mkdirSync(join(folder, "empty"));
     fs.symlinkSync("/etc/passwd", join(folder, "link"));
     write("run", "#!/bin/sh\n", 0o700);

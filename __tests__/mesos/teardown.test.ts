@@ -61,7 +61,7 @@ const INPUT = {
 };
 
 describe("Teardown", () => {
-  it("stops each service with what was stored last, before it removes the launcher", () => {
+  it("stops each service with the values of the last deploy, before it removes the launcher", () => {
     expect(teardown({}, "web", "db").services).toEqual({
       for_each: { web: "web", db: "db" },
       input: {
@@ -163,14 +163,14 @@ describe("Teardown", () => {
     ).toBe("${var.host}/${var.host} 198.51.100.2/198.51.100.2");
   });
 
-  it("contacts nothing when the masters shall be forgotten", () => {
+  it("contacts nothing when the masters is set to be forgotten", () => {
     const { services, launcher } = teardown({ forget: true }, "web");
 
     expect([services.provisioner ?? [], launcher.provisioner ?? []]).toEqual([[], []]);
     expect(services.for_each).toEqual({ web: "web" });
   });
 
-  it("keeps the way to the masters of a cluster of ours until it is done", () => {
+  it("keeps the network path to the masters until it has finished", () => {
     const stack = testStack();
     testCluster(stack, { agentCount: 1 });
 
@@ -184,7 +184,7 @@ describe("Teardown", () => {
     ]);
   });
 
-  it("empties an agent that goes or is replaced while its machine and the masters are still there", () => {
+  it("drains a removed or replaced agent while its machine and the masters still exist", () => {
     const stack = testStack();
     testCluster(stack, { agentCount: 2 });
     const { Cluster_Launcher_Teardown_Agents_2CDE8966: agents } =
@@ -211,7 +211,7 @@ describe("Teardown", () => {
     });
   });
 
-  it("empties no agent of a cluster that is forgotten, and none of hosts that are there already", () => {
+  it("drains no agent of a forgotten or imported cluster", () => {
     const stack = testStack();
     testCluster(stack, { forget: true });
     const { Cluster_Launcher_Teardown_Agents_2CDE8966: agents } =

@@ -61,7 +61,7 @@ describe("a host name without a link", () => {
     [ADD, { ...NAMED, protection: Protection.OFF }, {}],
     [ADD, NAMED, { protection: Protection.OFF, ports: [], hostPorts: [5432] }],
     ['{ taskName: "queue", port: 5672, inOtherStack: true }', { args: [`${host("queue")}:5672`] }, {}],
-  ])("says: %s", (text, web, db) => {
+  ])("gets a warning that contains: %s", (text, web, db) => {
     expect(warnings(web, db)).toEqual([expect.stringContaining(text)]);
   });
 

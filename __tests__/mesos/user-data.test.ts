@@ -58,15 +58,15 @@ describe("user-data", () => {
     ["agent/user-data.yaml", "agent-1", 1],
     ["master/user-data.3-masters.yaml", "master-3", 3],
     ["agent/user-data.3-masters.yaml", "agent-1", 3],
-  ])("is what %s says", (path, machine, masterCount) => {
+  ])("matches the golden file %s", (path, machine, masterCount) => {
     expectGolden(path, userData({ masterCount })[machine] as string);
   });
 
-  it("is the same whenever it is made", () => {
+  it("is the same in every synth", () => {
     expect(userData({ masterCount: 3 })).toEqual(userData({ masterCount: 3 }));
   });
 
-  it("leaves 2.5 KiB of what EC2 takes to artifacts of a user and new files, in the largest cluster", () => {
+  it("leaves 2.5 KiB of EC2's limit for a user's artifacts and new files, in the largest cluster", () => {
     const stack = testStack();
     testCluster(stack, { masterCount: 5, clusterName: "a".repeat(32) });
     const sizes = resourcesOf(stack, Instance).map(
@@ -88,7 +88,7 @@ describe("user-data", () => {
     expect(files(userData()["agent-1"] as string)[path]).toEqual({ permissions: "0755", content });
   });
 
-  it("holds what boots its role, and nothing that is only needed with secrets", () => {
+  it("contains the boot files of its role, and none that need secrets", () => {
     const { "master-1": master, "agent-1": agent } = userData();
     const boot = (role: "master" | "agent") =>
       nodeFiles(role)
@@ -100,7 +100,7 @@ describe("user-data", () => {
     expect([master, agent].join()).not.toMatch(/join-node"|\.service"/);
   });
 
-  it("brings what a user says in the files made of it, and in no unit or script", () => {
+  it("puts a user's values only into generated files, never into a unit or script", () => {
     const own = {
       clusterName: "other",
       masterCount: 3,
@@ -128,7 +128,7 @@ describe("user-data", () => {
     for (const { name } of NODE_SECRETS) expect(texts).not.toMatch(new RegExp(`${name}="?[0-9a-f]{8}`));
   });
 
-  it("tells the nodes which masters there are, and how many must agree", () => {
+  it("lists the masters and their quorum", () => {
     const { "master-2": master, "agent-1": agent } = userData({ masterCount: 3 });
     const common = {
       CLUSTER_NAME: "demo",
@@ -149,7 +149,7 @@ describe("user-data", () => {
     });
   });
 
-  it("knows where a machine gets what it is made of", () => {
+  it("lists the sources of the machine's programs", () => {
     const artifacts = { zooKeeper: [ArtifactSource.onImage()] };
     const { "agent-1": agent = "" } = userData({ artifacts, artifactMirror: "https://mirror.example" });
     const file = files(agent)["/etc/cdktf-mesos/artifacts.json"];
@@ -161,7 +161,7 @@ describe("user-data", () => {
     });
   });
 
-  it("knows the overlay it was given", () => {
+  it("contains the settings of the given overlay network", () => {
     const stack = testStack();
     const weave = new WeaveNetwork(stack, "Weave", { ipRange: "172.20.0.0/16", mtu: 1376, encrypted: false });
     testCluster(stack, { weave, agentCount: 1 });

@@ -54,7 +54,7 @@ describe("HostCluster", () => {
     expect(Object.keys(resource).sort()).toEqual(["null_resource", "terraform_data"]);
   });
 
-  it("knows its nodes by addresses on Weave's network, an agent by one like its own", () => {
+  it("gives its nodes addresses on Weave's network, and derives an agent's from its host's", () => {
     const cluster = hostCluster();
     const { "192.168.1.11": master, "192.168.1.12": agent } = settings(TerraformStack.of(cluster));
 
@@ -129,7 +129,7 @@ describe("HostCluster", () => {
     expect(settings(stack)["127.0.0.5"]?.WEAVE_PEERS).toBe("10.8.0.2 10.8.0.3");
   });
 
-  it("tells all hosts when another one takes the place of a master", () => {
+  it("updates all hosts when another one takes the place of a master", () => {
     const peersOf = (master: string) => {
       const stack = TerraformStack.of(hostCluster({ masters: [{ host: master }] }));
       const told = resourcesOf(stack, NullResource).filter(({ triggers }) => "peers" in triggers);
@@ -195,7 +195,7 @@ describe("HostCluster", () => {
     );
   });
 
-  it("takes addresses that only Terraform knows", () => {
+  it("accepts addresses that only Terraform knows", () => {
     const stack = hostStack();
     const made = new NullResource(stack, "Made");
     hostCluster({ masters: [{ host: made.id }], agents: [{ host: "192.168.1.12" }] }, stack);

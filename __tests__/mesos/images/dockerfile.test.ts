@@ -24,11 +24,11 @@ describe("readDockerfile", () => {
     expect(readDockerfile(`ARG G=/g\nFROM a\n${text}`)).toMatchObject({ volumes, unknownVolumes: [] });
   });
 
-  test("takes another escape character", () => {
+  test("accepts another escape character", () => {
     expect(readDockerfile("# escape=`\nFROM a\nVOLUME /a `\n /b")?.volumes).toEqual(["/a", "/b"]);
   });
 
-  test("does not guess what the base image sets", () => {
+  test("does not guess the settings of the base image", () => {
     const text = "FROM a\nVOLUME $HOME/x\nCOPY . .";
     expect(readDockerfile(text)).toEqual({
       base: "a",

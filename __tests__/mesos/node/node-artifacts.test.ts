@@ -62,7 +62,7 @@ describe("artifactsFile", () => {
     expect(rest).toEqual({});
   });
 
-  it("takes a fingerprint as people copy it", () => {
+  it("accepts a fingerprint in the formats that people paste", () => {
     const keyFingerprint = "ba22 7ebc 312d 2e43 498a  5339 63f8 cee1 49ac a59e";
 
     expect(rendered({ mesos: [apt({ ...REPOSITORY, keyFingerprint })] }).mesos[0].keyFingerprint).toBe(
@@ -90,7 +90,7 @@ describe("artifactsFile", () => {
       },
     );
 
-    it("leaves out what of the table only HTTPS vouches for, when it has none", () => {
+    it("omits the sources that only HTTPS protects if the mirror uses HTTP", () => {
       const kinds = (mirror: string) =>
         Object.values<{ kind: string }[]>(rendered({}, mirror)).map((routes) =>
           routes.map(({ kind }) => kind),
@@ -101,7 +101,7 @@ describe("artifactsFile", () => {
       expect(kinds("http://mirror.example")).toEqual([["apt", "apt", "apt"], ...secure.slice(1)]);
     });
 
-    it("fails when a download comes to be without any proof", () => {
+    it("fails if a download would be unverified", () => {
       const mesos = [download("https://files.example/mesos.deb")];
 
       expect(() => rendered({ mesos }, "http://10.1.2.3:8080")).toThrow(
@@ -208,7 +208,7 @@ describe("artifactsFile", () => {
     expect(() => rendered(artifacts)).toThrow(new Error(`test: ${message}`));
   });
 
-  it("fails for what is known only to Terraform", () => {
+  it("fails for a value that only Terraform knows", () => {
     const stack = testStack();
     const url = new TerraformVariable(stack, "url", { type: "string" }).stringValue;
 

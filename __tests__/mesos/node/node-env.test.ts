@@ -4,7 +4,7 @@ import { nodeEnv } from "../../../lib/mesos/node/node-env";
 import { settingTexts } from "../../machine/setting-texts";
 
 describe("nodeEnv", () => {
-  it("is a line a value, sorted by key", () => {
+  it("has one line for each value, sorted by key", () => {
     expect(nodeEnv({ MASTERS: "10.0.0.4 10.0.0.20", CLUSTER_NAME: "demo", EMPTY: "" })).toBe(
       'CLUSTER_NAME="demo"\nEMPTY=""\nMASTERS="10.0.0.4 10.0.0.20"\n',
     );

@@ -48,7 +48,7 @@ describe.each(ROLES)("the files of a(n) %s", (role) => {
     expect(Object.keys(sandbox.snapshot("home"))).toEqual([]);
   });
 
-  it("are enough in user-data to configure a machine, tell its status and make an image of it", async () => {
+  it("are enough in user-data to configure a machine, report its status and make an image of it", async () => {
     removeAllButBoot();
     sandbox.settings();
     sandbox.command("curl", METADATA);

@@ -7,7 +7,7 @@ import { configurationOf } from "../../support/template";
 const BOTH = ["master", "agent"];
 
 describe("the table of secrets", () => {
-  it("gives each role what it needs and no more", () => {
+  it("gives each role only the secrets that it needs", () => {
     expect(Object.fromEntries(NODE_SECRETS.map(({ name, roles }) => [name, roles]))).toEqual({
       WEAVE_PASSWORD: BOTH,
       ZOOKEEPER_SECRET: ["master"],
@@ -18,7 +18,7 @@ describe("the table of secrets", () => {
     });
   });
 
-  it("derives each for a purpose of its own, which is a contract", () => {
+  it("derives each secret with its own purpose, which must never change", () => {
     expect(NODE_SECRETS.map(({ purpose }) => purpose)).toEqual([
       "weave",
       "zookeeper",
@@ -40,7 +40,7 @@ describe("clusterSecret", () => {
   const source = { clusterName: "demo", keyText: "the key" };
   const ofKey = 'sha256(join("", ["the key", "demo"]))';
 
-  it("is of the private key and the cluster's name", () => {
+  it("is derived from the private key and the cluster's name", () => {
     expect(resolved(testStack(), clusterSecret(source))).toBe(`\${sensitive(${ofKey})}`);
   });
 
@@ -78,11 +78,11 @@ describe("handedSecrets", () => {
         "",
       ],
     ],
-  ])("are for a %s a line each", (role, lines) => {
+  ])("are written one per line for a %s", (role, lines) => {
     expect(resolved(testStack(), handedSecrets(role, "s"))).toBe(lines.join("\n"));
   });
 
-  it("hold the key of the authority where Mesos speaks TLS", () => {
+  it("hold the key of the authority if Mesos speaks TLS", () => {
     for (const role of ["master", "agent"] as const) {
       const without = resolved(testStack(), handedSecrets(role, "s"));
       const lines = resolved(testStack(), handedSecrets(role, "s", { tls: true }));

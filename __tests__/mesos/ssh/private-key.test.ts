@@ -25,7 +25,7 @@ describe("checkPrivateKey", () => {
     ]);
   });
 
-  it("comes before a connection to hosts that are there already", () => {
+  it("comes before a connection to existing hosts", () => {
     const stack = testStack();
     importedCluster(stack);
 

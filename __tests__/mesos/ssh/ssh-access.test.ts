@@ -27,7 +27,7 @@ function recorded(record: string, host: string, port: number): string {
 }
 
 describe("sshConnection", () => {
-  it("has defaults for hosts that are there already", () => {
+  it("has defaults for existing hosts", () => {
     expect(connection({ privateKeyFile: "~/.ssh/demo" })).toEqual({
       type: "ssh",
       host: "198.51.100.1",
@@ -41,7 +41,7 @@ describe("sshConnection", () => {
     });
   });
 
-  it("is what the props say", () => {
+  it("uses the given props", () => {
     const ssh = {
       privateKeyFile: "/k/my key é",
       user: "core",
@@ -80,7 +80,7 @@ describe("sshConnection", () => {
 });
 
 describe("validateHost", () => {
-  test.each(["10.0.0.4", "bastion.example", "fe80::1", "a"])("takes %j", (host) => {
+  test.each(["10.0.0.4", "bastion.example", "fe80::1", "a"])("accepts %j", (host) => {
     expect(connection({ privateKeyFile: "/k", bastionHost: host })).toMatchObject({ bastion_host: host });
   });
 
@@ -107,7 +107,7 @@ describe("resolveSshAccess", () => {
     );
   });
 
-  it("fails for a bastion's port that is none", () => {
+  it("refuses an invalid port of a bastion", () => {
     expect(() => resolveSshAccess(testStack(), { privateKeyFile: "/k", bastionPort: 0 }, "ubuntu")).toThrow(
       "'ssh.bastionPort' must be a whole number from 1 to 65535, got 0",
     );
@@ -119,7 +119,7 @@ describe("resolveSshAccess", () => {
     ).toThrow(`'ssh.connectTimeoutSec' must be a whole number from 1 to 86400, got ${connectTimeoutSec}`);
   });
 
-  it("takes a port and a time-out that only Terraform knows", () => {
+  it("accepts a port and a time-out that only Terraform knows", () => {
     const stack = testStack();
     const number = (name: string) => new TerraformVariable(stack, name, { type: "number" }).numberValue;
     const ssh = { privateKeyFile: "/k", port: number("port"), connectTimeoutSec: number("sec") };
@@ -130,7 +130,7 @@ describe("resolveSshAccess", () => {
     });
   });
 
-  it("takes the image's user, port 22 and a quarter of an hour where nothing is said", () => {
+  it("defaults to the image's user, port 22 and 15 minutes", () => {
     expect(resolveSshAccess(testStack(), { privateKeyFile: "/k" }, "admin")).toEqual({
       privateKeyFile: "/k",
       user: "admin",
