@@ -5,7 +5,7 @@ import { appStacks } from "./support/app";
 
 /** A changed id makes Terraform destroy a resource and make another: it is a breaking change. */
 describe("the construct tree", () => {
-  it("of the app is a contract", () => {
+  it("of the demo shop keeps its construct ids", () => {
     expect(Testing.renderConstructTree(appStacks().app)).toMatchInlineSnapshot(`
       "App
       ├── mesos (MesosStack)
@@ -335,7 +335,7 @@ describe("the construct tree", () => {
     `);
   });
 
-  it("of the load balancer, the flow logs and the log group of tasks is one too", () => {
+  it("of the load balancer, the flow logs and the log group of tasks keeps its construct ids", () => {
     const { mesos } = appStacks({
       CDKTF_MESOS_LOAD_BALANCER: "true",
       CDKTF_MESOS_DOMAIN_NAME: "shop.example.com",

@@ -98,7 +98,7 @@ describe("a property that does not exist", () => {
     expect(ignoredIn(stack)).toEqual([expect.stringContaining(`'${path}' is ignored`)]);
   });
 
-  it("is not reported of the stacks of the app, which pass their settings on", () => {
+  it("is not reported of the stacks of the demo shop, which pass their settings on", () => {
     const { mesos, sockShop } = appStacks({ CDKTF_MESOS_MONITORING: "true" });
 
     expect([mesos, sockShop].flatMap(ignoredIn)).toEqual([]);

@@ -42,7 +42,7 @@ function told(artifacts: unknown, mirror?: unknown) {
 }
 
 describe("readArtifacts", () => {
-  it("takes sources as machines read them, and leaves the rest as it is", () => {
+  it("reads sources in the format of machines, and leaves the others unchanged", () => {
     expect(told({ ...ROUTES, mesosDns: ROUTES.weave })).toEqual({
       ...ROUTES,
       docker: undefined,
@@ -51,18 +51,18 @@ describe("readArtifacts", () => {
     expect(told({ mesos: ROUTES.mesos }).zooKeeper).toEqual(told(undefined).zooKeeper);
   });
 
-  it("takes a mirror", () => {
+  it("accepts a mirror", () => {
     expect(told({ mesos: ROUTES.weave }, "http://10.0.0.9/files").mesos[0].url).toBe(
       "http://10.0.0.9/files/10.0.0.2/weave",
     );
   });
 
-  it("takes nothing", () => {
+  it("accepts missing and empty settings", () => {
     expect(readArtifacts(undefined, undefined)).toEqual({});
     expect(readArtifacts({}, undefined)).toEqual({ artifacts: {} });
   });
 
-  it("leaves values to the cluster", () => {
+  it("leaves the validation of values to the cluster", () => {
     expect(() => told({ mesos: [{ kind: "download", url: "http://10.0.0.2/weave" }] })).toThrow(
       "mesos/Cluster: 'artifacts.mesos[0]' must have a sha256 to come over plain HTTP, where anyone in between may " +
         'change it, got "http://10.0.0.2/weave"; give its sha256, or set allowUnverified',
@@ -111,7 +111,7 @@ describe("readArtifacts", () => {
     expect(() => readArtifacts(artifacts, undefined)).toThrow(new Error(`context.${message}`));
   });
 
-  it("fails for a mirror that is no text", () => {
+  it("fails for a mirror that is not a text", () => {
     expect(() => readArtifacts(undefined, ["http://10.0.0.9"])).toThrow(
       new Error('context.artifactMirror in cdktf.json must be a string, got ["http://10.0.0.9"]'),
     );

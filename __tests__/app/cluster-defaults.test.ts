@@ -57,7 +57,7 @@ describe("version of the task defaults", () => {
     ["a cluster of release 0.1.0", { [LOCAL]: OF_FIRST_RELEASE }, V1],
     ["a cluster of commit 5f41f44", { [LOCAL]: OF_5F41F44 }, V1],
     ["a state that only Terraform can read", { [LOCAL]: '{"encrypted_data":"…"}' }, V1],
-  ])("of %s", (_, files, version) => {
+  ])("is chosen correctly for %s", (_, files, version) => {
     expect(versions(files)).toEqual([version, version]);
   });
 
@@ -80,11 +80,11 @@ describe("version of the task defaults", () => {
       { ...MESOS_SELECTED, [LOCAL]: OF_5F41F44, [IN_WORKSPACE]: deployed({ defaultsVersion: V2 }) },
       [V2, V1],
     ],
-  ])("of %s, in a workspace", (_, files, expected) => {
+  ])("is chosen correctly for %s, in a workspace", (_, files, expected) => {
     expect(versions(files)).toEqual(expected);
   });
 
-  it("is 1 where a synth cannot read the state, unless it is set", () => {
+  it("is 1 if a synth cannot read the state, unless it is set", () => {
     const elsewhere = { "cdktf.out/stacks/mesos/.terraform/terraform.tfstate": '{"backend":{"type":"s3"}}' };
 
     expect(versions({}, S3)).toEqual([V1, V1]);

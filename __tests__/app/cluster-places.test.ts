@@ -20,7 +20,7 @@ function stackWith(context: Record<string, unknown>): MesosStack {
 const warnings = (stack: MesosStack) => stack.node.metadata.map(({ data }) => String(data));
 
 describe("clusterTags", () => {
-  it("reach all resources, with what AWS starts by itself", () => {
+  it("apply to all resources, including those that AWS launches itself", () => {
     const stack = stackWith({
       clusterTags: "CostCenter=42, Owner=me@example.com",
       agentGroups: { Burst: { agentType: "m7i.large", maxCount: 2 } },
@@ -94,7 +94,7 @@ describe("clusterZones", () => {
   });
 });
 
-it("warns of keys that set nothing, with what does, for the values they have", () => {
+it("warns of keys without effect, and shows the right way to set their values", () => {
   const ways: [string, unknown, string][] = [
     ["region", "us-east-1", "Run: export TF_VAR_aws_region=us-east-1"],
     ["awsRegion", null, "Run: export TF_VAR_aws_region=…"],

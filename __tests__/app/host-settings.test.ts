@@ -72,7 +72,7 @@ describe("context.hosts", () => {
     );
   });
 
-  it("has room for the shop on agents such as the manual asks for, and on none smaller than it says", () => {
+  it("fits the shop on agents of the documented size, but not on smaller ones", () => {
     const manual = readFileSync(join(__dirname, "../../docs/own-hosts.md"), "utf8");
     const find = (pattern: RegExp) => (pattern.exec(manual) ?? []).slice(1).map(Number);
     const [cpus = 0] = find(/^\| processors \| 1 for the master, (\d+) for each agent \|$/m);

@@ -85,7 +85,7 @@ describeTerraform("a forgotten key that keeps data", () => {
       '"shopVolumes": true',
       { defaultsVersion: 2, shopVolumes: false },
     ],
-  ])("stops %s after %j, until it is off on purpose", async (name, on, forgotten, line, off) => {
+  ])("stops %s after %j, until it is turned off explicitly", async (name, on, forgotten, line, off) => {
     // A synth cannot read this state, so only Terraform can know.
     const withS3 = (context: Context) => deploy(name, { ...S3, ...context });
 

@@ -127,7 +127,7 @@ describe("context.network", () => {
 });
 
 describe("context.bastion", () => {
-  it("is the way to the machines in both stacks, and in the output ssh", () => {
+  it("is used to reach the machines in both stacks, and in the output ssh", () => {
     const { mesos, shop } = stacks({ network: NETWORK, bastion: BASTION });
 
     for (const stack of [mesos, shop]) {

@@ -65,7 +65,7 @@ describe("keepRecordedBackend", () => {
   const place = { bucket: "states", key: "mesos.tfstate", region: "eu-west-1" };
   const endpoints = { s3: "https://s3.example.com" };
 
-  it("takes over other ways to the same object in S3", () => {
+  it("accepts other access settings for the same object in S3", () => {
     const config = { ...place, endpoints, profile: "states", kms_key_id: "alias/states" };
     write("s3", { ...place, endpoints: { ...endpoints, sts: null }, profile: null, encrypt: true });
 

@@ -23,7 +23,7 @@ function configurations(context: Record<string, unknown>): Block[] {
 describe.each([
   ["on AWS", {}],
   ["on hosts of your own", { hosts: HOSTS }],
-])("logins for registries in the app %s", (_, context) => {
+])("logins for registries in the demo shop %s", (_, context) => {
   it("come from a secret variable of both stacks, and reach the agents with their version", () => {
     const stacks = configurations({ ...context, registryAuthVersion: "second-login" });
 

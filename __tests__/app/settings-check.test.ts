@@ -39,7 +39,7 @@ describe("warnings of the stack mesos", () => {
     expect(warnings({ masterCount: 1, agentCount: 5 }, { agentCount: 4 })).toEqual([]);
   });
 
-  it("need no record of the settings, and one look at the state", () => {
+  it("need no record of the settings, and read the state once", () => {
     const read = jest.spyOn(fs, "readFileSync");
     const cluster = { value: { name: "sock-shop", masters: [1], agents: [1, 2, 3, 4] } };
 

@@ -93,7 +93,7 @@ describe("readSettings", () => {
     expect(readSettings({})).toEqual({ ...DEFAULTS, given: [] });
   });
 
-  it("takes an empty variable for none", () => {
+  it("treats an empty variable as unset", () => {
     const env = Object.fromEntries(
       (Object.keys(SETTING_VARIABLES) as (keyof typeof SETTING_VARIABLES)[]).map((key) => [
         settingEnvName(key),
@@ -149,7 +149,7 @@ describe("readSettings", () => {
     expect(readSettings({}, OTHERS)).toEqual({ ...OTHERS, given: Object.keys(OTHERS) });
   });
 
-  it("knows a default that is given from one that is not", () => {
+  it("distinguishes an explicitly set default from an unset value", () => {
     expect(readSettings({ CDKTF_MESOS_AGENT_COUNT: "3" }, { loadBalancer: false }).given).toEqual([
       "agentCount",
       "loadBalancer",
@@ -164,7 +164,7 @@ describe("readSettings", () => {
     ).toMatchObject({ agentCount: 7, masterCount: 3, given: ["masterCount", "agentCount"] });
   });
 
-  it("leaves other keys of the context to those who read them", () => {
+  it("ignores unrelated keys of the context", () => {
     const context = {
       state: { backend: "s3" },
       artifacts: {},
@@ -226,13 +226,13 @@ describe("readSettings", () => {
     );
   });
 
-  it("takes the memory of the largest machines", () => {
+  it("accepts the memory of the largest machines", () => {
     const memory = { agentMemoryMiB: 28_000_000 };
 
     expect(readSettings({}, { agentCpus: 896, ...memory })).toMatchObject(memory);
   });
 
-  it("wants cpus and memory of agents together", () => {
+  it("requires the agents' cpus and memory to be set together", () => {
     expect(() => readSettings({ CDKTF_MESOS_AGENT_CPUS: "4" })).toThrow(
       "agentCpus and agentMemoryMiB must be given together, got 4 and 0",
     );

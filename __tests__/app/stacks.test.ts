@@ -83,7 +83,7 @@ function ownOutputsOf({ output }: { output: object }): object {
 }
 
 describe("variables", () => {
-  it("of mesos have these names and defaults", () => {
+  it("of mesos have the expected names and defaults", () => {
     expect(defaults(mesosJson)).toEqual({
       ...VARIABLES,
       mesos_cluster_checksums: "",
@@ -97,7 +97,7 @@ describe("variables", () => {
     expect(Object.keys(sockShopJson.variable)).toEqual(Object.keys(VARIABLES).sort());
   });
 
-  it("are never null, and each says what it is", () => {
+  it("are never null, and each has a description", () => {
     const variables: Record<string, Block> = mesosJson.variable;
 
     expect(Object.values(variables).filter(({ nullable }) => nullable !== false)).toEqual([]);
@@ -117,7 +117,7 @@ describe("variables", () => {
     },
   );
 
-  it("are secret where they are, and nowhere else", () => {
+  it("are marked as secret exactly if they hold a secret", () => {
     const variables: Record<string, Block> = mesosJson.variable;
     const secret = Object.entries(variables).filter(([, { sensitive, ephemeral }]) => sensitive || ephemeral);
 
@@ -162,7 +162,7 @@ describe("variables", () => {
   });
 });
 
-describe("the app", () => {
+describe("the demo shop", () => {
   it("has no outputs made by automatic cross-stack references, once all its stacks are synthesized", () => {
     const { app } = appStacks();
     app.synth();
@@ -225,14 +225,14 @@ describe("the stack mesos", () => {
     );
   });
 
-  it("gives the machines the key pair it is told", () => {
+  it("gives the machines the configured key pair", () => {
     const instances: Record<string, Block> = mesosJson.resource.aws_instance;
     const names = Object.values(instances).map(({ key_name }) => key_name);
 
     expect([...new Set(names)]).toEqual(["${var.aws_key_name}"]);
   });
 
-  it("has these outputs and no others", () => {
+  it("has exactly the expected outputs", () => {
     const key =
       '${startswith(var.private_key_file, "~/") ? "\\"$HOME\\"" : ""}' +
       `'\${replace(trimprefix(var.private_key_file, "~"), "'", "'\\\\''")}'`;
@@ -299,7 +299,7 @@ describe("the stack mesos", () => {
     });
   });
 
-  it("has the shop behind a load balancer when it is told to, and opens no agent to anyone else", () => {
+  it("puts the shop behind a load balancer on request, and opens the agents only to that", () => {
     const env = {
       CDKTF_MESOS_LOAD_BALANCER: "true",
       CDKTF_MESOS_DOMAIN_NAME: "shop.example.com",
@@ -330,7 +330,7 @@ describe("the stack mesos", () => {
     ]);
   });
 
-  it("keeps flow logs of its network for as many days as it is told to", () => {
+  it("keeps flow logs of its network for the configured number of days", () => {
     const { resource } = configurationOf(appStacks({ CDKTF_MESOS_FLOW_LOG_DAYS: "14" }).mesos);
     const groups: Record<string, Block> = resource.aws_cloudwatch_log_group;
 
@@ -339,7 +339,7 @@ describe("the stack mesos", () => {
     expect(mesosJson.resource).not.toHaveProperty("aws_flow_log");
   });
 
-  it("keeps the output of tasks in CloudWatch for as many days as it is told to", () => {
+  it("keeps the output of tasks in CloudWatch for the configured number of days", () => {
     const { resource } = configurationOf(appStacks({ CDKTF_MESOS_TASK_LOG_DAYS: "30" }).mesos);
     const groups: Record<string, Block> = resource.aws_cloudwatch_log_group;
 
@@ -347,7 +347,7 @@ describe("the stack mesos", () => {
     expect(mesosJson.resource).not.toHaveProperty("aws_cloudwatch_log_group");
   });
 
-  it("starts all machines from the image it is told to", () => {
+  it("starts all machines from the configured image", () => {
     const { mesos } = appStacks({ CDKTF_MESOS_MACHINE_IMAGE: "ami-0123456789abcdef0" });
 
     expect(new Set(resourcesOf(mesos, Instance).map(({ ami }) => ami))).toEqual(
@@ -377,7 +377,7 @@ describe("the stack mesos", () => {
     );
   });
 
-  it("is shaped by the settings", () => {
+  it("applies the settings to the cluster", () => {
     const env = {
       CDKTF_MESOS_CLUSTER_NAME: "demo",
       CDKTF_MESOS_MASTER_COUNT: "3",
@@ -396,7 +396,7 @@ describe("the stack mesos", () => {
     ]);
   });
 
-  it("fails for a setting the cluster refuses, by the path of the construct", () => {
+  it("fails for a setting the cluster refuses, with the path of the construct", () => {
     expect(() => appStacks({ CDKTF_MESOS_MASTER_COUNT: "2" })).toThrow(
       new Error(
         "mesos/Cluster: 'masterCount' must be 1, 3 or 5 so that ZooKeeper can form a majority, got 2; use 3",
@@ -405,7 +405,7 @@ describe("the stack mesos", () => {
   });
 });
 
-it("gives the stack mesos the same, whether its options come in one object or in a row, as in earlier releases", () => {
+it("produces the same stack mesos from an options object as from the positional arguments of earlier releases", () => {
   const [settings, state] = [readSettings({}), StateLocation.from("/", undefined)];
   const groups = { Big: { agentType: "m7i.large" } };
   const place = {
@@ -433,7 +433,7 @@ it("gives the stack mesos the same, whether its options come in one object or in
 });
 
 describe("the stack sock-shop", () => {
-  it("needs no cloud", () => {
+  it("needs no cloud provider", () => {
     expect(sockShopJson.provider).toEqual({ null: [{}] });
     expect(Object.keys(sockShopJson.resource).sort()).toEqual(["null_resource", "terraform_data"]);
   });
@@ -534,7 +534,7 @@ describe("the stack sock-shop", () => {
     });
   });
 
-  it("has this output and no other", () => {
+  it("has exactly one output", () => {
     expect(ownOutputsOf(sockShopJson)).toEqual({
       services: {
         description: "Names of the services",
@@ -590,7 +590,7 @@ describe("the stack sock-shop", () => {
     expect(synth({ CDKTF_MESOS_AGENT_COUNT: "1", CDKTF_MESOS_AGENT_TYPE: "m5.xlarge" })).not.toThrow();
   });
 
-  it("runs on agents whose type has no known size, when the settings say what tasks may use", () => {
+  it("runs on agents whose type has no known size, when the settings give the resources for tasks", () => {
     const env = { CDKTF_MESOS_AGENT_TYPE: "m1.large" };
     const resources = { CDKTF_MESOS_AGENT_CPUS: "2", CDKTF_MESOS_AGENT_MEMORY_MIB: "6000" };
 
@@ -601,7 +601,7 @@ describe("the stack sock-shop", () => {
     ).toThrow("'memoryMiB' must be at most 468, as an agent has 500");
   });
 
-  it("contacts nothing once the cluster shall be forgotten", () => {
+  it("contacts nothing once the cluster is set to be forgotten", () => {
     const { sockShop: forgetting } = appStacks({ CDKTF_MESOS_FORGET_CLUSTER: "true" });
     const data: Record<string, Block> = configurationOf(forgetting).resource.terraform_data;
     const destroyers = Object.entries(data).filter(([id]) => id.includes("Teardown"));
@@ -637,7 +637,7 @@ describe.each<[string, TerraformStack]>([
     });
   });
 
-  it("names what it depends on as Terraform takes it", () => {
+  it("lists its dependencies in a form that Terraform accepts", () => {
     const names = allResources(stack).flatMap(({ block }) => block.depends_on ?? []);
 
     expect(names.length).toBeGreaterThan(0);

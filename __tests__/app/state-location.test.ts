@@ -68,11 +68,11 @@ describe("StateLocation", () => {
     ["/", "mesos.tfstate"],
     ["demo/", "demo/mesos.tfstate"],
     ["/team/demo//", "team/demo/mesos.tfstate"],
-  ])("takes a prefix with or without slashes around it: %j", (prefix, key) => {
+  ])("accepts a prefix with or without slashes around it: %j", (prefix, key) => {
     expect(stateOf({ backend: "s3", ...BUCKET, prefix }).mesos.s3.key).toBe(key);
   });
 
-  it("hands options on as they are written, also to the stack that reads the state", () => {
+  it("passes options on unchanged, also to the stack that reads the state", () => {
     const options = {
       profile: "states ${x}",
       kms_key_id: "alias/states",
@@ -180,7 +180,7 @@ describe("context.state", () => {
     expect(() => StateLocation.from("/", context)).toThrow(new Error(message));
   });
 
-  it("names the options there are when it does not know one", () => {
+  it("lists the valid options for an unknown one", () => {
     expect(() => StateLocation.from("/", { backend: "s3", ...BUCKET, toString: "x" })).toThrow(
       /^context\.state in cdktf\.json must not have the option "toString"; use one of bucket, region, prefix, acl, /,
     );

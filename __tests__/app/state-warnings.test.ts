@@ -23,7 +23,7 @@ describe("mayFindCredentials", () => {
     { AWS_PROFILE: "work" },
     { AWS_ACCESS_KEY_ID: "AKIA" },
     { AWS_WEB_IDENTITY_TOKEN_FILE: "/token" },
-  ])("finds some in %j", (env) => expect(mayFindCredentials({ HOME: home, ...env }, {})).toBe(true));
+  ])("finds credentials in %j", (env) => expect(mayFindCredentials({ HOME: home, ...env }, {})).toBe(true));
 
   it("finds a profile that context.state names", () => {
     expect(mayFindCredentials({ HOME: home }, { profile: "work" })).toBe(true);

@@ -15,6 +15,6 @@ test.each(["image: app:1, scale: 2", "image: app:1, scale: 0", "image: with-volu
   },
 );
 
-test("autoscaling allows no second writer unasked", () => {
+test("autoscaling allows no second writer without explicit permission", () => {
   expect(() => scaled("image: app:1, volumes: [data:/data]")).toThrow("only one replica may write");
 });

@@ -83,7 +83,7 @@ describe("mounted code", () => {
     ".dockerignore": "node_modules",
   };
 
-  it("is uploaded without its history, states and what a volume hides", () => {
+  it("is uploaded without its history, states and the files that a volume hides", () => {
     const secrets = {
       ".git/config": "",
       "infra/terraform.tfstate": "",
@@ -101,7 +101,7 @@ describe("mounted code", () => {
     );
   });
 
-  it("gets from the image only what the build has not got from this computer", () => {
+  it("takes from the image only the files that the build did not copy from this computer", () => {
     const [mount] = planned(built(".:/app"), FILES).spec("web").volumes.map(volumeInfo);
 
     expect(mount?.except).toEqual([".", ".dockerignore", "Dockerfile", "compose.yaml", "src"]);
@@ -162,7 +162,7 @@ describe("a large source", () => {
     );
   });
 
-  it("gets the time to load", () => {
+  it("gets more time to load", () => {
     const services = { web: { mounts: { "/docker-entrypoint-initdb.d": ComposeMount.UPLOAD } } };
 
     expect(JSON.stringify(allResources(declare("", {}, { ...project(), services }).stack))).toContain(

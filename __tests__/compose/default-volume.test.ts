@@ -37,7 +37,7 @@ describe("the default volume of an application", () => {
     ]);
   });
 
-  it("refuses a volumeHost that is no agent, or that comes with a volume", () => {
+  it("refuses a volumeHost that is not an agent, or that comes with a volume", () => {
     const cluster = onHosts(1)(testStack());
 
     expect(() => agentOf(onAws, "10.0.0.4")).toThrow(`'volumeHost' must be a machine like "agent-1"`);

@@ -182,7 +182,7 @@ describe("the VOLUME of an image", () => {
     expect(planned(IMAGE, { keepImageVolumes: true }, before).mounts).toEqual([FOLDER]);
   });
 
-  it("is missed if a well-known database has no mount either", () => {
+  it("is reported as missing if a well-known database has no mount either", () => {
     const image = "image: mcr.microsoft.com/mssql/server:2022-latest";
 
     expect(planned(image).warnings).toEqual([

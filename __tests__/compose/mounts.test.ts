@@ -148,7 +148,7 @@ describe("data", () => {
   });
 });
 
-it("the property mounts changes what was decided", () => {
+it("the property mounts changes the automatic choice", () => {
   const mounts = {
     "/a": ComposeMount.VOLUME,
     "/data": ComposeMount.FILES,

@@ -5,7 +5,7 @@ import { REFUSALS } from "./readings";
 
 const refused = (...args: Parameters<typeof inspect>) => inspect(...args).findings.refused;
 
-it("all refusals come together, each with its line and what to write instead", () => {
+it("reports all refusals together, each with its line and a fix", () => {
   const file = `services:
   web:
     image: App

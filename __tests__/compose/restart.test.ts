@@ -26,7 +26,7 @@ describe("restart", () => {
     expect(declare(web(keys)).spec("web").mayComplete).toBeUndefined();
   });
 
-  it("takes no service for a job by its name", () => {
+  it("does not treat a service as a job because of its name", () => {
     const { spec } = declare(BY_NAME, {}, V10);
 
     expect([spec("collectstatic").mayComplete, spec("migration-worker").mayComplete]).toEqual([true, true]);

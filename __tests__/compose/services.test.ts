@@ -170,7 +170,7 @@ describe("the order", () => {
     "  prepare: { image: app:1, depends_on: [db] }\n  db: { image: db, expose: [5432] }\n  cache: { image: cache }",
   );
 
-  it("follows depends_on and links, and makes a job of what must end", () => {
+  it("follows depends_on and links, and turns a service that must complete into a job", () => {
     const { stack, application, spec } = declare(file);
     const waits = (service: string): string[] =>
       allResources(stack)
@@ -198,7 +198,7 @@ describe("the order", () => {
     ["initial", "", false],
     ["setup", "ports: [80]", false],
     ["migrate", "restart: always", false],
-  ])("takes %s with %j for a job before V10: %s", (name, keys, isJob) => {
+  ])("treats %s with %j as a job before V10: %s", (name, keys, isJob) => {
     expect(
       inspect(
         `services:\n  ${name}:\n    image: app\n    ${keys}`,

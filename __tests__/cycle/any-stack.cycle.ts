@@ -46,7 +46,7 @@ describeTerraform("any stack, on a computer with an SSH server", () => {
     return { status, output: stdout + stderr, called: readFileSync(log, "utf8") };
   }
 
-  it("is rehearsed as the README has it, without that key", () => {
+  it("is rehearsed as the README describes, without that key", () => {
     const readme = programs(readFileSync(join(REPOSITORY, "README.md"), "utf8"));
     const folder = project("readme", "node --require tsx/cjs main.ts");
     writeFileSync(join(folder, "main.ts"), readme.find((program) => program.includes('"payments"')) ?? "");

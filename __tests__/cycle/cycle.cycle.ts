@@ -132,7 +132,7 @@ describe("the cycle of a deployment", () => {
     expect(await runningTasks(project.account)).toEqual(before.tasks);
   });
 
-  it("notes where the key lies now, and touches no service", async () => {
+  it("records the key's new path, and changes no service", async () => {
     const before = {
       connections: sshConnections(project.account),
       tasks: await runningTasks(project.account),
@@ -151,7 +151,7 @@ describe("the cycle of a deployment", () => {
     expect(await runningTasks(project.account)).toEqual(before.tasks);
   });
 
-  it("starts again only the service whose image has another tag", async () => {
+  it("restarts only the service whose image has another tag", async () => {
     const before = await runningTasks(project.account);
     declareServices(project.project, '{ payment: { image: "weaveworksdemos/payment:0.4.2" } }');
     const { code, output } = await deploy();
@@ -180,7 +180,7 @@ describe("the cycle of a deployment", () => {
     expect(await runningTasks(project.account)).toEqual(others);
   });
 
-  it("takes all of it back with the code", async () => {
+  it("reverts all these changes when the code is reverted", async () => {
     declareServices(project.project, "{}");
 
     expect((await deploy()).code).toBe(0);
@@ -193,7 +193,7 @@ describe("the cycle of a deployment", () => {
     ["2", "1 to add, 1 to change, 11 to destroy", 3, 2],
     ["3", "6 to add, 1 to change, 1 to destroy", 4, 0],
   ])(
-    "goes to %s agents by touching only those, and each of them serves the routes",
+    "scales to %s agents without changing other machines, and each agent serves the routes",
     async (count, plan, machines, emptied) => {
       const { code, output } = await deploy(STACKS, { CDKTF_MESOS_AGENT_COUNT: count });
 
@@ -213,7 +213,7 @@ describe("the cycle of a deployment", () => {
     },
   );
 
-  it("does not follow a new image", async () => {
+  it("replaces no machine for a new image", async () => {
     process.env.CDKTF_MESOS_TEST_AMI = "ami-0123456789abcdef0";
     const { code, output } = await deploy().finally(() => delete process.env.CDKTF_MESOS_TEST_AMI);
 
@@ -222,7 +222,7 @@ describe("the cycle of a deployment", () => {
     expect(results(output)).toEqual([NOTHING, NOTHING]);
   });
 
-  it("does not follow changed user-data", async () => {
+  it("replaces no machine for changed user-data", async () => {
     const before = userData();
     appendFileSync(
       join(project.project, "lib/machine/rootfs/common/opt/cdktf-mesos/bin/boot-node"),
@@ -264,7 +264,7 @@ describe("the cycle of a deployment", () => {
     await expectAllRunningSoon();
   });
 
-  it("is not destroyed by the CLI while sock-shop needs it, unless told to", async () => {
+  it("is not destroyed by the CLI while sock-shop needs it, unless forced", async () => {
     const { code, output } = await cdktf("destroy", ["mesos"]);
 
     expect(code).not.toBe(0);
@@ -272,7 +272,7 @@ describe("the cycle of a deployment", () => {
     await expectAllRunningSoon();
   });
 
-  it("then fails to destroy sock-shop with a hint, and succeeds when told to forget the cluster", async () => {
+  it("then fails to destroy sock-shop with a hint, and succeeds with the setting to forget the cluster", async () => {
     expect((await destroy(["mesos"])).code).toBe(0);
 
     const failed = await cdktf("destroy", ["sock-shop"]);
@@ -288,7 +288,7 @@ describe("the cycle of a deployment", () => {
   });
 });
 
-describe("a deployment that was cut short", () => {
+describe("an interrupted deployment", () => {
   const SERVICES = ["carts", "carts-db", "user", "user-db", "payment"];
 
   it("by Terraform in the stack's folder loses nothing", async () => {

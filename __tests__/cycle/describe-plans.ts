@@ -37,7 +37,7 @@ export function describePlans(
       output: expect.stringContaining(text),
     });
 
-    it("says what happens to a service that is added, scaled, updated, renamed and removed", async () => {
+    it("describes the effect on a service that is added, scaled, updated, renamed and removed", async () => {
       expect(await deploy(["app.synth();", `if (true) { ${TASK} }\napp.synth();`])).toEqual(
         says("start edited 1 replica", 0, 1),
       );

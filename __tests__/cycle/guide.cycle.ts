@@ -129,7 +129,7 @@ const outcomesOf = ({ exitCode, steps }: GuideReport) => ({
 const indices = GUIDE.steps.map((_step, index) => index);
 const named = (index: number) => `${index + 1}: ${GUIDE.steps[index]?.title}`;
 
-describe("the guide, with stand-ins for all programs", () => {
+describe("the guide, with simulators for all programs", () => {
   it("runs every block, and opens the cluster to the caller's address", async () => {
     const { calls, deployedFor, ...report } = await pretend(GUIDE.steps).play();
 
@@ -140,7 +140,7 @@ describe("the guide, with stand-ins for all programs", () => {
   });
 
   it.each(indices.map((index) => [named(index), index] as const))(
-    "ends as documented when block %s is broken, and destroys what it may have made",
+    "ends as documented when block %s is broken, and destroys any resources that it has created",
     async (_name, index) => {
       for (const place of ["first", "last"] as const) {
         const report = await pretend(withCommand(index, "false", place)).play();
@@ -154,7 +154,7 @@ describe("the guide, with stand-ins for all programs", () => {
   );
 
   it.each(indices.map((index) => [named(index), index] as const))(
-    "ends by 3 when it is interrupted in block %s, after the destruction of what it may have made",
+    "exits with 3 when it is interrupted in block %s, after it has destroyed its resources",
     async (_name, index) => {
       const wait = "touch waits; until [ -e go ]; do sleep 0.05; done";
       const { folder, run, play } = pretend(withCommand(index, wait, "first"));
@@ -169,14 +169,11 @@ describe("the guide, with stand-ins for all programs", () => {
     },
   );
 
-  it.each(PROGRAMS.filter((program) => program !== "npx"))(
-    "says that %s is missing where it is",
-    (program) => {
-      expect(prepareWithout(program)).toEqual({ status: 1, stdout: `install these first: ${program}\n` });
-    },
-  );
+  it.each(PROGRAMS.filter((program) => program !== "npx"))("reports that %s is missing", (program) => {
+    expect(prepareWithout(program)).toEqual({ status: 1, stdout: `install these first: ${program}\n` });
+  });
 
-  it("swallows the failure of no program it calls", async () => {
+  it("fails if any program that it calls fails", async () => {
     const { calls } = await pretend(GUIDE.steps).play();
     const swallowed: string[] = [];
     for (const [call, what] of calls.entries()) {
@@ -217,7 +214,7 @@ describeTerraform("the guide, rehearsed", () => {
   const runsOf = (folder: string) =>
     existsSync(join(folder, ".rehearsal")) ? readdirSync(join(folder, ".rehearsal")) : [];
 
-  it("runs every block as it stands, and leaves nothing", async () => {
+  it("runs every block unchanged, and leaves nothing", async () => {
     const file = join(directory, "report.json");
     const { output, ended } = start(REPOSITORY, FILE, "--json", file);
 
@@ -234,7 +231,7 @@ describeTerraform("the guide, rehearsed", () => {
     expect(output()).not.toContain("\u001b");
   });
 
-  it("destroys what was made when it is interrupted, and leaves nothing", async () => {
+  it("destroys its resources when it is interrupted, and leaves nothing", async () => {
     const source = join(directory, "interrupted");
     writeSmallProject(source);
     const guides = writePhases(directory, { "run-tests": `touch '${source}/waits'; sleep 600` });

@@ -21,7 +21,7 @@ describe("hostile inputs", () => {
     arrived += taken.length;
   });
 
-  it("were a thousand, and some were taken", () => {
+  it("number over 1,000, of which over 100 are accepted", () => {
     expect(put).toBeGreaterThan(1000);
     expect(arrived).toBeGreaterThan(100);
   });

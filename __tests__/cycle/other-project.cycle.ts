@@ -90,7 +90,7 @@ describeTerraform("a project that uses the cluster of another", () => {
     expect(await tasks()).toEqual(before);
   });
 
-  it("has the commands", async () => {
+  it("can use the commands on that cluster", async () => {
     expect(await inApi("npx cdktf-mesos open")).toContain(`${kept.url}/api`);
     expect(await inApi("npx cdktf-mesos logs api; npx cdktf-mesos exec api -- echo inside")).toContain(
       "inside",

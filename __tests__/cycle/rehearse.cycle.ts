@@ -74,7 +74,7 @@ describeTerraform("rehearse", () => {
       await once(killed.child, "exit");
     });
 
-    it("deploys, shows what runs, destroys, and leaves nothing, also of the killed one", () => {
+    it("deploys, lists the services, destroys, and also cleans up after the killed rehearsal", () => {
       const { status, stdout, stderr } = command("small", "--json", "--project", source);
       const report = JSON.parse(stdout) as RehearsalReport;
       const lines = stderr.trimEnd().split("\n");
@@ -141,7 +141,7 @@ describeTerraform("rehearse", () => {
       expect(kept.lines).toContain("aws_vpc.Vpc (Vpc): Creating...");
     });
 
-    it("keeps all of the other one up, as it was told to, prints how to reach it, and destroys it on Ctrl-C", async () => {
+    it("keeps the other rehearsal running on request, prints how to reach it, and destroys it on Ctrl-C", async () => {
       const { child, lines } = kept;
       const told = (word: string) => lines.find((line) => line.startsWith(`  ${word} `))?.trim() ?? "";
       const shell = (text: string) =>
@@ -187,7 +187,7 @@ describeTerraform("rehearse", () => {
     expect(rehearsals(source)).toEqual([]);
   });
 
-  it("fails when a fault does not do what it must", async () => {
+  it("fails when an injected fault does not have the expected effect", async () => {
     const source = join(directory, "well");
     writeSmallProject(source);
     const lines: string[] = [];

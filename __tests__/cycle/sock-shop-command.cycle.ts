@@ -65,7 +65,7 @@ function sockShopWith(env: Readonly<Record<string, string>>, folder: string, ...
 }
 
 describe("the command sock-shop status", () => {
-  it("tells of every copy, asks the next master when one is gone, and ends by 0", () => {
+  it("lists every replica, asks the next master when one is gone, and exits with 0", () => {
     const folder = project(OUTPUTS, [
       copy("carts-10", [running]),
       copy("carts-2", [{ ...running, healthy: null }]),
@@ -88,7 +88,7 @@ describe("the command sock-shop status", () => {
     expect(calls).toContain(`@192.0.2.2 ${readableLine(launcherScript("status", "--must-answer"))}\n`);
   });
 
-  it("shows the last and the next run of each job, ends by 1 if one has failed, and tells jobs from services", () => {
+  it("shows the last and the next run of each job, exits with 1 if one has failed, and distinguishes jobs from services", () => {
     const folder = project(OUTPUTS, [copy("carts-1", [running])]);
     const last = {
       state: "TASK_FAILED",
@@ -153,14 +153,14 @@ ${answerOf(folder)}`,
       "carts-1  unreachable  -       10.0.0.4  10.32.0.1  0         :0.4.8",
     ],
     ["runs twice", [running, running], "carts-1  running  well    10.0.0.4  10.32.0.1  0         :0.4.8"],
-  ])("ends by 1 when one %s", (_what, mesos, line) => {
+  ])("exits with 1 when one %s", (_what, mesos, line) => {
     const { status, stdout } = sockShop(project(OUTPUTS, [copy("carts-1", mesos, "TASK_FAILED")]), "status");
 
     expect(status).toBe(1);
     expect(stdout.split("\n")).toEqual(expect.arrayContaining([line, "0 of 1 are well"]));
   });
 
-  it("ends with the number of healthy copies, which scripts read, also after remarks", () => {
+  it("ends with the number of healthy replicas, which scripts read, also after remarks", () => {
     const { cluster, ...others } = OUTPUTS;
     const outputs = { ...others, cluster: { value: { ...cluster.value, outdated: ["shop-agent-1"] } } };
     const folder = project(outputs, [
@@ -187,7 +187,7 @@ ${answerOf(folder)}`,
     ]);
   });
 
-  it("tells what is stopped, and images as far as there is room in 80 columns", () => {
+  it("lists stopped services, and shortens images to fit 80 columns", () => {
     const agents = { ...running, agent: "10.0.160.10", address: "10.32.100.13" };
     const registry = "registry.example:5000/mirror/library";
     const folder = project(OUTPUTS, [
@@ -214,7 +214,7 @@ ${answerOf(folder)}`,
     expect(Math.max(...stdout.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80);
   });
 
-  it("ends by 1 when there is none", () => {
+  it("exits with 1 when there is no replica", () => {
     expect(sockShop(project(OUTPUTS), "status")).toMatchObject({ status: 1, stderr: "" });
   });
 
@@ -225,7 +225,7 @@ ${answerOf(folder)}`,
     expect({ status, copies: JSON.parse(stdout) }).toEqual({ status: 0, copies });
   });
 
-  it("goes on with --watch, also when no master answers for a while, and tells what has changed", async () => {
+  it("keeps running with --watch while no master answers, and prints the changes", async () => {
     const folder = project(OUTPUTS, [copy("carts-1", [])]);
     const child = spawn(process.execPath, [COMMAND, "status", "--watch"], {
       cwd: folder,
@@ -252,7 +252,7 @@ ${answerOf(folder)}`,
     await once(child, "exit");
   });
 
-  it("ends by 2 where no master answers, and names them", () => {
+  it("exits with 2 if no master answers, and names them", () => {
     const alone = {
       ...OUTPUTS,
       cluster: { value: { ssh_user: "ubuntu", masters: [{ host: "192.0.2.1" }] } },
@@ -265,7 +265,7 @@ ${answerOf(folder)}`,
     });
   });
 
-  it("ends by 2 where the cluster has no services yet, and tells the way out", () => {
+  it("exits with 2 if the cluster has no services yet, and prints the fix", () => {
     const folder = project(OUTPUTS);
     const script = "echo 'sudo: /opt/cdktf-mesos/launcher/bin/status: command not found' >&2; exit 1";
     writeFileSync(join(folder, "ssh"), `#!/bin/bash\n${script}\n`);
@@ -279,7 +279,7 @@ ${answerOf(folder)}`,
     });
   });
 
-  it("knows a machine by its instance, as another one at its address has another host key", () => {
+  it("identifies a machine by its instance id, because a successor at its address has another host key", () => {
     const masters = [{ host: "192.0.2.2", instance_id: "i-0a" }];
     const agents = [{ host: "192.0.2.7", instance_id: "i-0b" }];
     const folder = project({ ...OUTPUTS, cluster: { value: { ssh_user: "ubuntu", masters, agents } } }, []);
@@ -299,7 +299,7 @@ ${answerOf(folder)}`,
     ]);
   });
 
-  it("tells Terraform's error where it has one, without its frame and colours", () => {
+  it("prints Terraform's error without its frame and colours", () => {
     const folder = project(undefined);
     mkdirSync(join(folder, "cdktf.out/stacks/mesos"), { recursive: true });
     writeFileSync(join(folder, "cdktf.out/stacks/mesos/cdk.tf.json"), '{"terraform":{"backend":{"s3":{}}}}');
@@ -313,7 +313,7 @@ ${answerOf(folder)}`,
     );
   });
 
-  it("ends by 2 where nothing is deployed, and tells the way out", () => {
+  it("exits with 2 if nothing is deployed, and prints the fix", () => {
     const folder = project(undefined);
 
     expect(sockShop(folder, "status")).toEqual({
@@ -325,7 +325,7 @@ ${answerOf(folder)}`,
 });
 
 describe("the command sock-shop", () => {
-  it("prints where the shop is", () => {
+  it("prints the URL of the shop", () => {
     expect(sockShop(project(OUTPUTS), "open")).toEqual({
       status: 0,
       stdout: "http://192.0.2.7\nhttp://192.0.2.8\n",
@@ -342,14 +342,14 @@ describe("the command sock-shop", () => {
     expect(sockShopWith(env, project(OUTPUTS), "open")).toMatchObject({ stdout: "http://127.0.0.1:8080\n" });
   });
 
-  it("asks the stack it is told", () => {
+  it("reads the given stack", () => {
     const { status, stderr } = sockShop(project(undefined), "--stack", "payments", "open");
 
     expect(status).toBe(2);
     expect(stderr).toContain("the stack payments must be deployed");
   });
 
-  it("leads to the pages of Mesos through the master that answers", () => {
+  it("forwards to the Mesos web UI through a master that answers", () => {
     const folder = project(OUTPUTS);
     writeFileSync(join(folder, "copies"), 'http://10.0.0.2:5050\nuser = "name:password"\n');
 
@@ -398,7 +398,7 @@ describe("the command sock-shop", () => {
     expect(stdout.split("\n").filter((line) => line.length > 80)).toEqual([]);
   });
 
-  it("says nothing of it when nobody reads any more what it prints", async () => {
+  it("prints no error when its output is closed", async () => {
     const folder = project(OUTPUTS, [copy("carts-1", [running])]);
     const child = spawn(process.execPath, [COMMAND, "status", "--watch"], {
       cwd: folder,
@@ -425,7 +425,7 @@ describe("the command sock-shop", () => {
     [["health", "--colour"]],
     [["load-test", "--rate", "x"]],
     [["load-test", "--on-cluster", "--max-errors", "1"]],
-  ])("ends by 2 when it is told %j", (args) => {
+  ])("exits with 2 for the arguments %j", (args) => {
     const { status, stdout, stderr } = sockShop(project(OUTPUTS), ...args);
 
     expect({ status, stdout }).toEqual({ status: 2, stdout: "" });
@@ -433,7 +433,7 @@ describe("the command sock-shop", () => {
   });
 
   it.each(["logs", "start", "stop", "restart"])(
-    "%s names the services there are, when told another",
+    "%s lists the services if it gets an unknown name",
     (name) => {
       const folder = project(OUTPUTS, [copy("user-1", [running]), copy("carts-1", []), copy("carts-2", [])]);
 
@@ -478,7 +478,7 @@ esac`,
     });
   });
 
-  it("ssh runs a command where the name of a node leads, passes its options on, and ends as it does", () => {
+  it("ssh runs a command on the named node, passes its options on, and returns its exit code", () => {
     const folder = project(OUTPUTS);
 
     expect(sockShop(folder, "ssh", "agent-2", "--", "ls", "-l")).toMatchObject({ status: 0, stderr: "" });
@@ -492,14 +492,14 @@ esac`,
     ]);
   });
 
-  it("ssh finds a node by the address it has among the others", () => {
+  it("ssh finds a node by its address within the cluster", () => {
     const folder = project(OUTPUTS);
     writeFileSync(join(folder, "copies"), "10.0.0.5\n");
 
     expect(sockShop(folder, "ssh", "10.0.0.5", "id")).toMatchObject({ status: 0, stdout: "10.0.0.5\n" });
   });
 
-  it("ssh names the nodes there are, when told another", () => {
+  it("ssh lists the nodes if it gets an unknown name", () => {
     expect(sockShop(project(OUTPUTS), "ssh", "agent-3")).toEqual({
       status: 2,
       stdout: "",
@@ -509,7 +509,7 @@ esac`,
     });
   });
 
-  it("stop stops on every master, and ends by 1 naming one that was not reached", () => {
+  it("stop stops on every master, and exits with 1 naming one that was not reached", () => {
     const folder = project(OUTPUTS, [copy("carts-1", [running])]);
 
     expect(sockShop(folder, "stop", "carts")).toEqual({
@@ -524,7 +524,7 @@ esac`,
     }
   });
 
-  it("logs tells of a master that was not reached", () => {
+  it("logs reports a master that was not reached", () => {
     const folder = project(OUTPUTS, [copy("carts-1", [running])]);
 
     const { status, stderr } = sockShop(folder, "logs", "carts", "--lines", "7");
@@ -573,7 +573,7 @@ esac
     ["a service that wrote nothing", "carts", "true", 0, /^sock-shop: carts wrote nothing from /],
     ["an unknown service", "cart", "true", 2, /got "cart"; deployed: carts\n$/],
     ["agents that keep none", "carts", OLD, 2, /192\.0\.2\.7 keeps no logs.*192\.0\.2\.8 keeps no logs/],
-  ])("logs --since tells of %s", (_, service, answer, status, words) => {
+  ])("logs --since reports %s", (_, service, answer, status, words) => {
     expect(sockShop(keeping(answer, answer), "logs", service, "--since", "1h")).toEqual({
       status,
       stdout: "",
@@ -581,7 +581,7 @@ esac
     });
   });
 
-  it("start tells of a master that was not reached, and ends well when others do it", () => {
+  it("start reports an unreachable master, and succeeds if the others start the service", () => {
     const folder = project(OUTPUTS, [copy("carts-1", [])]);
 
     const { status, stdout, stderr } = sockShop(folder, "start", "carts");
@@ -608,7 +608,7 @@ esac
     [["logs", "carts"], "task-log carts 10", 1, 2],
     [["stop", "carts"], "pause-service carts", 1, 2],
     [["ssh", "agent-1", "false"], "false", 1, 1],
-  ])("%j, whose %j ends by %d, ends by %d", (args, words, code, status) => {
+  ])("for %j, if %j exits with %d, exits with %d", (args, words, code, status) => {
     expect(sockShop(failing(words, code), ...args)).toMatchObject({
       status,
       stdout: expect.not.stringMatching(/is healthy|is stopped/),

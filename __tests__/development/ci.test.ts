@@ -74,7 +74,7 @@ describe(".ci/run", () => {
     expect(STAGES.filter((stage) => !page.includes(`\`${stage}\``))).toEqual([]);
   });
 
-  it("begins with the README's test command and the cheap checks, and goes on after a later failure", () => {
+  it("begins with the README's test command and the cheap checks, and continues after a later failure", () => {
     const { status, begun, last } = run([], { package: "false" });
 
     expect(begun.slice(0, 6)).toEqual(["test", ...CHECKS]);
@@ -117,7 +117,7 @@ describe(".ci/run --release, a second time", () => {
   /** Runs only "test" and "lint", which fails. */
   const runShort = (args: readonly string[], commands = {}) => run(args, { lint: "false", ...commands });
 
-  it("runs only what has failed or was interrupted, and counts the tests of the other stages", () => {
+  it("runs only the failed or interrupted stages, and counts the tests of the other stages", () => {
     const results = {
       numPassedTests: 7,
       numFailedTests: 0,

@@ -82,7 +82,7 @@ describe("the preparation for npm start and npm test", () => {
     expect(npmCalls()).toBe("");
   });
 
-  it("names the package where it does not know the package manager", () => {
+  it("names the package if it does not know the package manager", () => {
     without("ip");
 
     expect(prepare()).toEqual({
@@ -153,7 +153,7 @@ describe("the preparation for npm start and npm test", () => {
     expect(npmCalls()).toMatch(/^ci /);
   });
 
-  it("ends npm on Ctrl-C, which would go on and then remove the files of the next installation", async () => {
+  it("ends npm on Ctrl-C, which would continue and then remove the files of the next installation", async () => {
     program("npm", `trap '' INT; echo unpacking; exec ${findProgram("sleep")} 600`);
     const env = { PATH: path("bin"), XDG_CACHE_HOME: path("cache") };
     const child = spawn(process.execPath, [MAIN], { cwd: folder.directory, env });

@@ -22,9 +22,12 @@ function problem(path: string, link: string): string | undefined {
   return `${link}: ${target} has no such heading`;
 }
 
-it.each(ALL.map(({ path, prose }) => [path, prose]))("the links of %s lead somewhere", (path, prose) => {
-  expect(links(prose).flatMap((link) => problem(path, link) ?? [])).toEqual([]);
-});
+it.each(ALL.map(({ path, prose }) => [path, prose]))(
+  "the links of %s have existing targets",
+  (path, prose) => {
+    expect(links(prose).flatMap((link) => problem(path, link) ?? [])).toEqual([]);
+  },
+);
 
 it("finds links and headings at all", () => {
   expect(links("[a](b.md#c) [d](https://e) `[f](g)`")).toEqual(["b.md#c"]);

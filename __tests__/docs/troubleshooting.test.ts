@@ -98,7 +98,7 @@ describe("docs/troubleshooting.md", () => {
     expect(keys).toEqual(keys.map((table) => [...table].sort()));
   });
 
-  it("knows no messages of others that it does not list", () => {
+  it("exempts only third-party messages that the page lists", () => {
     expect(OF_OTHERS.filter((message) => !messages.includes(message))).toEqual([]);
   });
 });

@@ -54,12 +54,12 @@ describe("a rehearsal with the fault", () => {
   });
   afterAll(remove);
 
-  it("is every one", () => {
+  it("list covers every fault", () => {
     expect(REHEARSED.flatMap(({ name }) => name.split("+")).sort()).toEqual([...names].sort());
   });
 
   test.concurrent.each(REHEARSED.map((fault) => [fault.name, fault] as const))(
-    "%s ends as told; the next deploy repairs, and destroy leaves nothing",
+    "%s has the expected outcome; the next deploy repairs, and destroy leaves nothing",
     async (name, fault) => {
       // half of the services must run before the interrupt
       const [source, units] =

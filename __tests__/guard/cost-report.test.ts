@@ -46,7 +46,7 @@ describe("CostReport", () => {
     expect(messages(report)[0]).toContain("$0.04 an hour and $26 a month");
   });
 
-  it("prints the costs of the app by part, and says for which region", () => {
+  it("prints the costs of the demo shop by part, and says for which region", () => {
     const { mesos } = appStacks();
 
     const [text] = messages(mesos.node.findChild("Costs") as CostReport);
@@ -103,7 +103,7 @@ describe("CostReport", () => {
     expect(text).toMatch(new RegExp(`^ {2}${name} +price not known$`, "m"));
   });
 
-  it("says so if no price of a region is known", () => {
+  it("reports it if no price of a region is known", () => {
     expect(messages(reportOn(web(), { region: "eu-west-9" }))).toEqual([
       expect.stringMatching(/^AWS's prices in eu-west-9 are not known; for other regions, see .*costs\.md$/),
     ]);

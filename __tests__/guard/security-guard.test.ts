@@ -56,11 +56,11 @@ function instance(config: Partial<InstanceConfig>) {
 }
 
 describe("SecurityGuard", () => {
-  it("has nothing against what the library makes", () => {
+  it("accepts the resources that the library creates", () => {
     expect(refusals(stackWith((stack) => testCluster(stack)))).toEqual([]);
   });
 
-  it("sees what the whole stack overrides", () => {
+  it("checks overrides of the whole stack", () => {
     const stack = instance({});
     stack.addOverride("resource.aws_instance.Web.root_block_device.encrypted", false);
 
@@ -78,7 +78,7 @@ describe("SecurityGuard", () => {
     expect(toTerraform).not.toHaveBeenCalled();
   });
 
-  it("guards both stacks of the app", () => {
+  it("guards both stacks of the demo shop", () => {
     const { mesos, sockShop } = appStacks();
 
     for (const stack of [mesos, sockShop]) {
@@ -225,7 +225,7 @@ describe("SecurityGuard", () => {
       "an instance of a template, which is looked at itself",
       stackWith((stack) => new Instance(stack, "Web", { launchTemplate: { id: "lt-1" } })),
     ],
-  ])("lets pass %s", (_, stack) => {
+  ])("allows %s", (_, stack) => {
     expect(refusals(stack)).toEqual([]);
   });
 
@@ -343,7 +343,7 @@ describe("SecurityGuard", () => {
     );
   });
 
-  it("sees what another aspect has changed after it", () => {
+  it("checks changes that a later aspect makes", () => {
     const stack = instance({});
     const guard = new SecurityGuard();
     Aspects.of(stack).add(guard);
@@ -356,7 +356,7 @@ describe("SecurityGuard", () => {
     expect(refusals(stackAnd(stack, weaken), guard)).toHaveLength(1);
   });
 
-  it("looks at no more than what it was added to", () => {
+  it("checks only the scope that it was added to", () => {
     const stack = testStack();
     const [guarded, other] = [new Construct(stack, "Guarded"), new Construct(stack, "Other")];
     for (const scope of [guarded, other]) new Instance(scope, "Web", { ...SAFE, metadataOptions: undefined });
@@ -373,7 +373,7 @@ function stackAnd(stack: TerraformStack, aspect: IAspect): TerraformStack {
 }
 
 describe("SecurityGuard.accept", () => {
-  it("lets pass what has a reason, and records it", () => {
+  it("allows a finding that has a reason, and records it", () => {
     const stack = rule({ cidrIpv4: "0.0.0.0/0" });
     const guard = new SecurityGuard();
     guard.accept("test/Rule", SecurityCheck.OPEN_PORT, "a honeypot");
@@ -385,7 +385,7 @@ describe("SecurityGuard.accept", () => {
     ]);
   });
 
-  it("lets pass no more than that", () => {
+  it("still refuses all other findings", () => {
     const guard = new SecurityGuard();
     guard.accept("test/Web", SecurityCheck.METADATA_SERVICE, "an old agent");
 
@@ -394,7 +394,7 @@ describe("SecurityGuard.accept", () => {
     ]);
   });
 
-  it("is refused where there is nothing to accept any more", () => {
+  it("is refused if the finding no longer exists", () => {
     const guard = new SecurityGuard();
     guard.accept("test/Web", SecurityCheck.METADATA_SERVICE, "an old agent");
 
@@ -403,7 +403,7 @@ describe("SecurityGuard.accept", () => {
     ]);
   });
 
-  it("fails without a reason, and for the same twice", () => {
+  it("fails without a reason, and for a duplicate", () => {
     const guard = new SecurityGuard();
     const accept = (reason: string) => guard.accept("test/Web", SecurityCheck.OPEN_PORT, reason);
 

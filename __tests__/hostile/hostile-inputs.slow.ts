@@ -3,14 +3,14 @@ import { checkTexts } from "./check-inputs";
 import { publicInputs } from "./public-inputs";
 import { runByBash } from "./run-by-bash";
 
-describe("every way of a text or a number into the library", () => {
+describe("every string or number input of the library", () => {
   it("has a case", () => {
     const ways = [...Object.keys(TEXTS), ...Object.keys(NUMBERS)].map((name) => name.replace(/ .*/, ""));
 
     expect([...new Set(ways)].sort()).toEqual(publicInputs());
   });
 
-  it.each(Object.entries(TEXTS))("refuses a hostile text, or brings it as data: %s", (name, place) => {
+  it.each(Object.entries(TEXTS))("refuses a hostile text, or passes it on as data: %s", (name, place) => {
     runByBash(place, checkTexts(name, place, 2));
   });
 });

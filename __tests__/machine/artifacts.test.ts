@@ -8,7 +8,7 @@ const routes: { name: ArtifactName; route: ArtifactRoute }[] = artifacts.flatMap
 );
 
 describe("the table of artifacts", () => {
-  it("holds what a node needs", () => {
+  it("lists all programs that a node needs", () => {
     expect(artifacts.map(([name]) => name)).toEqual(["mesos", "weaveImages", "zooKeeper"]);
   });
 
@@ -22,7 +22,7 @@ describe("the table of artifacts", () => {
     },
   );
 
-  it.each(routes)("gets $name by a route that would be taken from a user", ({ name, route }) => {
+  it.each(routes)("gets $name from a source that passes the checks for users' sources", ({ name, route }) => {
     const each =
       route.kind === "apt"
         ? (route.version ?? "").split(" ").map((version) => ({ ...route, version }))

@@ -44,7 +44,7 @@ describe("deterministicGzip", () => {
     );
   });
 
-  it("holds neither time, name nor operating system", () => {
+  it("contains no timestamp, file name or operating system", () => {
     const [flags, time, system] = [3, 4, 9];
     const bytes = deterministicGzip("text");
 

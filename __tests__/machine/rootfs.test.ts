@@ -27,7 +27,7 @@ describe("rootfsFiles", () => {
     ]);
   });
 
-  it("makes executable only what lies right in a directory bin", () => {
+  it("makes only the files directly in a bin directory executable", () => {
     for (const path of ["bin/a", "sbin/b", "bin/lib/c", "bin2/d", "x/bin/e"]) write(path, "");
 
     const executable = rootfsFiles(directory).filter(({ mode }) => mode === "0755");

@@ -39,7 +39,7 @@ describe("userDataBase64", () => {
     expect(gunzipSync(Buffer.from(text, "base64")).toString()).toBe(cloudConfig(config("hello")));
   });
 
-  it("fails when it is larger than EC2 takes, with its size", () => {
+  it("fails when it is larger than EC2 accepts, with its size", () => {
     const large = config(randomBytes(16384).toString("base64"));
     const size = quickGzip(cloudConfig(large)).length;
 
@@ -52,7 +52,7 @@ describe("userDataBase64", () => {
     );
   });
 
-  it("takes what is as large as EC2 takes, and not a byte more", () => {
+  it("accepts exactly the maximum size of EC2, and not a byte more", () => {
     const stack = testStack();
 
     expect(Buffer.from(userDataBase64(stack, configOfSize(16384)), "base64")).toHaveLength(16384);

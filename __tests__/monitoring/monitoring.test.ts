@@ -88,7 +88,7 @@ describe("Monitoring", () => {
     });
   });
 
-  it("lets no tasks that need each other excuse each other", () => {
+  it("does not let tasks that depend on each other suppress each other's alerts", () => {
     const specs = Object.entries({ web: ["api"], api: ["db", "web"], db: [] }).map(([taskName, links]) => ({
       ...{ taskName, replicas: 2 },
       links: links.map((other) => ({ taskName: other, port: 80 })),
@@ -293,7 +293,7 @@ describe("SockShop", () => {
   });
 });
 
-describe("the app", () => {
+describe("the demo shop", () => {
   const stacks = (context: Record<string, unknown>) => {
     const app = testApp();
     const { settings, hosts } = readContext({}, context);

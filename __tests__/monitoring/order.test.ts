@@ -118,7 +118,7 @@ describe("tasks of another stack", () => {
     return warningsOf(stack);
   }
 
-  it("are named in a warning, with what to add", () => {
+  it("are named in a warning, with the fix", () => {
     expect(warnings({})).toEqual([
       "it does not watch the tasks of the stack services; to watch them, name all tasks in 'tasks', with these: " +
         '{ taskName: "db", copies: 1 }, { taskName: "web", copies: 2 }',

@@ -286,7 +286,7 @@ describe("the rules of Prometheus", () => {
     expect(play(cluster, story)).toBe("passed");
   });
 
-  it("have a story for each alert, in which it begins and ends", () => {
+  it("have a scenario for each alert, in which it begins and ends", () => {
     const told = Object.values(STORIES).flatMap(({ alerts }) =>
       Object.keys(alerts).map((alert) => alert.split(" ")[0]),
     );

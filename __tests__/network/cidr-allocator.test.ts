@@ -9,7 +9,7 @@ function allocator(range: string): CidrAllocator {
 }
 
 describe("CidrAllocator", () => {
-  it("hands out /28 networks in the order they are asked for", () => {
+  it("allocates /28 networks in the order they are asked for", () => {
     const networks = allocator("10.0.0.0/20");
 
     expect(networks.allocate(2)).toEqual(["10.0.0.0/28", "10.0.0.16/28"]);
@@ -17,7 +17,7 @@ describe("CidrAllocator", () => {
     expect(networks.allocate(1)).toEqual(["10.0.0.32/28"]);
   });
 
-  it("hands out the last one", () => {
+  it("allocates the last one", () => {
     expect(allocator("10.0.0.0/27").allocate(2)).toEqual(["10.0.0.0/28", "10.0.0.16/28"]);
   });
 

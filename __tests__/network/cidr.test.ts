@@ -41,11 +41,11 @@ describe("parseCidr", () => {
     "10.0.0.0/8\n",
     "10.0.0.0/8,11.0.0.0/8",
     "fd00::/8",
-  ])("takes %j for no network", (text) => {
+  ])("rejects %j", (text) => {
     expect(parseCidr(text)).toBeUndefined();
   });
 
-  it("reads back what formatCidr writes", () => {
+  it("parses the output of formatCidr", () => {
     fc.assert(fc.property(cidrs(), (network) => expect(parseCidr(formatCidr(network))).toEqual(network)));
   });
 });

@@ -46,7 +46,7 @@ describe("FlowLogs", () => {
       ]);
     });
 
-    it("are kept for the days they are told to, by the key they are given", () => {
+    it("are kept for the configured days, and encrypted with the given key", () => {
       expect(resourcesOf(stack, CloudwatchLogGroup)).toEqual([
         { name_prefix: "demo-flow-logs-", retention_in_days: 365, kms_key_id: KEY, tags: TAGS },
       ]);
@@ -122,7 +122,7 @@ describe("FlowLogs", () => {
       FlowLogs.bucket("my logs"),
       `'flowLogs' must be an id of letters, digits and ._:/-, got "my logs"; copy it from AWS`,
     ],
-  ])("fail when it cannot be (%#)", (flowLogs, message) => {
+  ])("refuse invalid options (%#)", (flowLogs, message) => {
     expect(() => synthesized(flowLogs)).toThrow(new Error(`test/Network/FlowLogs: ${message}`));
   });
 

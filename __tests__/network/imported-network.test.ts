@@ -17,7 +17,7 @@ const ATTRIBUTES: NetworkAttributes = {
 const WITHOUT_SUBNETS = { ...ATTRIBUTES, publicSubnetIds: undefined, publicRouteTableIds: undefined };
 
 describe("Network.fromAttributes", () => {
-  it("is what it was given, and makes nothing", () => {
+  it("returns the given attributes, and creates nothing", () => {
     const stack = testStack();
     const network = Network.fromAttributes(stack, "Network", ATTRIBUTES);
 
@@ -49,7 +49,7 @@ describe("Network.fromAttributes", () => {
     });
   });
 
-  it("hands out the reserved range", () => {
+  it("allocates the reserved range", () => {
     const network = Network.fromAttributes(testStack(), "Network", ATTRIBUTES);
 
     expect(network.allocateSubnetCidrs(2)).toEqual(["10.0.255.0/28", "10.0.255.16/28"]);

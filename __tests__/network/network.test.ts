@@ -55,7 +55,7 @@ describe("Network", () => {
       ]);
     });
 
-    it("lets nothing pass in its default security group", () => {
+    it("allows no traffic in its default security group", () => {
       expect(resourcesOf(stack, DefaultSecurityGroup)).toEqual([
         { vpc_id: VPC, tags: tags("default-closed") },
       ]);
@@ -73,7 +73,7 @@ describe("Network", () => {
       );
     });
 
-    it("looks up zones that need no opt-in, and says in its own words when they are too few", () => {
+    it("looks up zones that need no opt-in, and has its own error if there are too few", () => {
       expect(dataSourcesOf(stack, DataAwsAvailabilityZones)).toEqual([
         {
           state: "available",
@@ -113,7 +113,7 @@ describe("Network", () => {
       ]);
     });
 
-    it("makes nothing else", () => {
+    it("creates nothing else", () => {
       expect(counts(stack)).toEqual({
         aws_default_security_group: 1,
         aws_internet_gateway: 1,
@@ -138,7 +138,7 @@ describe("Network", () => {
       expect(new Set(subnets.map(({ cidr_block }) => cidr_block)).size).toBe(2 * zones);
     });
 
-    it("are as many as are named, and names are followed", () => {
+    it("are exactly the named ones", () => {
       const stack = testStack();
       new Network(stack, "Network", { networkName: "demo", availabilityZones: ["eu-west-1c"] });
 
@@ -192,11 +192,11 @@ describe("Network", () => {
           Network_Private_RouteTable2: "Network_Private_Nat2",
         },
       ],
-    ])("%s routes each private subnet as it says", (_, props, routes) => {
+    ])("%s gives each private subnet the matching route", (_, props, routes) => {
       expect(privateRoutes(props)).toEqual(routes);
     });
 
-    it("stand in the public subnet of their zone with an address of their own, once it reaches the internet", () => {
+    it("are in the public subnet of their zone with an address of their own, once it reaches the internet", () => {
       const stack = synthesized({ natGateways: NatGateways.ONE_PER_ZONE });
       const internet = [
         "aws_route.Network_Public_InternetRoute_C05D71AC",
@@ -230,7 +230,7 @@ describe("Network", () => {
       expect(resourcesOf(stack, Eip)).toEqual([]);
     });
 
-    it("fail where there are no private subnets to use them", () => {
+    it("fail if there are no private subnets to use them", () => {
       expect(() => synthesized({ privateSubnets: false, natGateways: NatGateways.ONE })).toThrow(
         new Error(
           `test/Network: 'natGateways' is "one", but 'privateSubnets' is false; leave one of the two out`,
@@ -263,7 +263,7 @@ describe("Network", () => {
   });
 
   describe("attributes", () => {
-    it("give a route table for each public subnet, one and the same", () => {
+    it("share one route table among all public subnets", () => {
       const { publicRouteTableIds, publicSubnetIds } = testNetwork(testStack(), { zones: 3 });
 
       expect([publicSubnetIds.length, publicRouteTableIds.length]).toEqual([3, 3]);
@@ -274,11 +274,11 @@ describe("Network", () => {
       ["the route and each association", {}, 1 + 2],
       ["private associations too", { privateSubnets: true }, 1 + 2 + 2],
       ["routes through NAT gateways too", { natGateways: NatGateways.ONE }, 1 + 2 + 2 + 2],
-    ])("say what reaching the internet needs: %s", (_, props, length) => {
+    ])("list the resources that internet access depends on: %s", (_, props, length) => {
       expect(testNetwork(testStack(), props).internetAccess).toHaveLength(length);
     });
 
-    it("hand out the reserved range, which no subnet uses", () => {
+    it("allocate the reserved range, which no subnet uses", () => {
       const network = testNetwork(testStack(), { cidr: "172.20.0.0/20" });
 
       expect(network.vpcCidr).toBe("172.20.0.0/20");
@@ -287,7 +287,7 @@ describe("Network", () => {
     });
   });
 
-  it("refuses another place once, however many clusters it has", () => {
+  it("adds the check against a move only once, however many clusters it has", () => {
     const stack = testStack();
     const network = testNetwork(stack);
     for (let clusters = 0; clusters < 2; clusters++) network[KEEP_PLACE]();

@@ -1,7 +1,7 @@
 import { sha256 } from "../../lib/private/hash";
 
 describe("sha256", () => {
-  it("is the one everybody computes", () => {
+  it("matches the standard digest", () => {
     expect(sha256("abc")).toBe("ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
   });
 });

@@ -17,7 +17,7 @@ function refusal(name: string): unknown {
 }
 
 describe("validateOwnerName", () => {
-  test.each(["a", "sock-shop", "a1", "a".repeat(32), "a--b"])("takes %j", (name) => {
+  test.each(["a", "sock-shop", "a1", "a".repeat(32), "a--b"])("accepts %j", (name) => {
     expect(refusal(name)).toBeUndefined();
   });
 

@@ -45,7 +45,7 @@ describe("properties of the wrong kind", () => {
     );
   });
 
-  it("are none where Terraform knows the value, or an optional one is undefined", () => {
+  it("are not reported for a token, or for an undefined optional property", () => {
     const variable = new TerraformVariable(testStack(), "value", { type: "string" });
 
     expect(refusalOfTask({ args: [variable.stringValue], replicas: undefined })).toBe(undefined);

@@ -21,14 +21,14 @@ describe("terraformLiteral", () => {
     expect(terraformLiteral(text)).toBe(expected);
   });
 
-  it("brings every text through Terraform as it was", () => {
+  it("passes every text through Terraform unchanged", () => {
     fc.assert(
       fc.property(anyText, (text) => expect(readTemplate(terraformLiteral(text))).toBe(text)),
       { numRuns: 2000 },
     );
   });
 
-  it("brings every text through cdktf too", () => {
+  it("passes every text through cdktf unchanged", () => {
     const stack = testStack();
     const texts = fc.sample(anyText, { numRuns: 300, seed: 20261123 });
     new TerraformOutput(stack, "texts", { value: texts.map(terraformLiteral) });
@@ -38,7 +38,7 @@ describe("terraformLiteral", () => {
     expect(written.map(readTemplate)).toEqual(texts);
   });
 
-  it("leaves a token beside literal parts alive", () => {
+  it("still resolves a token next to literal parts", () => {
     const stack = testStack();
     const name = new TerraformVariable(stack, "name", { type: "string" }).stringValue;
     new TerraformOutput(stack, "text", { value: terraformLiteral(`\${HOME}/${name}`) });

@@ -3,7 +3,7 @@ import { validateKnownNumber, validateWholeNumber } from "../../lib/private/whol
 import { testCluster, testNetwork, testStack } from "../support/stacks";
 
 describe("validateWholeNumber", () => {
-  test.each([1, 2, 6])("takes %d of 1 to 6", (value) => {
+  test.each([1, 2, 6])("accepts %d of 1 to 6", (value) => {
     expect(() => validateWholeNumber(testStack(), "zones", value, [1, 6])).not.toThrow();
   });
 
@@ -26,14 +26,14 @@ describe("validateKnownNumber", () => {
     expect(() => testNetwork(stack, { zones: value })).toThrow(refusal("zones"));
   });
 
-  it.each(["masterCount", "agentCount"] as const)("fails for such a %s", (property) => {
+  it.each(["masterCount", "agentCount"] as const)("fails if %s is a token", (property) => {
     const stack = testStack();
     const value = new TerraformVariable(stack, "n", { type: "number" }).numberValue;
 
     expect(() => testCluster(stack, { [property]: value })).toThrow(refusal(property));
   });
 
-  it.each(["cpus", "memoryMiB"])("fails for such agentResources.%s", (property) => {
+  it.each(["cpus", "memoryMiB"])("fails if agentResources.%s is a token", (property) => {
     const stack = testStack();
     const value = new TerraformVariable(stack, "n", { type: "number" }).numberValue;
     const agentResources = { cpus: 2, memoryMiB: 1024, [property]: value };

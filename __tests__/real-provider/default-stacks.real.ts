@@ -9,7 +9,7 @@ import { useInstalledProvider } from "./terraform-environment";
 
 const REPOSITORY = join(__dirname, "../..");
 
-describe("the app with its default settings, and the real provider", () => {
+describe("the demo shop with its default settings, and the real provider", () => {
   const { directory, remove } = temporaryDirectory();
   afterAll(remove);
 

@@ -78,14 +78,14 @@ describe("every stack, deployed with the real provider", () => {
     return terraform(version, "apply", "-auto-approve", "-parallelism=30", ...args);
   }
 
-  it("begins with the app, the provider of both first releases and the documented permissions", async () => {
+  it("begins with the demo shop, the provider of both first releases and the documented permissions", async () => {
     const { code, output } = await apply(FIRST_VERSION, ...APP.map((name) => `-target=module.${name}`));
 
     expect({ code, errors: errorsIn(output) }).toEqual({ code: 0, errors: [] });
     expect(changesIn(output).filter((change) => !change.endsWith(" created"))).toEqual([]);
   });
 
-  it("goes on with the required provider, which only repairs what was changed by hand, and adds the examples", async () => {
+  it("continues with the required provider, which only repairs manual changes, and adds the examples", async () => {
     await checkPolicies(moto, false);
     const repairs = await changeByHand(moto, resourcesIn(stateServer.state()));
     await checkPolicies(moto, true);
@@ -129,7 +129,7 @@ describe("every stack, deployed with the real provider", () => {
     expect(await inventory(moto)).toEqual(before);
   });
 
-  it("has called only what the policies in the manual are made from", () => {
+  it("has made only the API calls that the manual's policies cover", () => {
     const called = [...actions].sort();
     if (process.env.UPDATE_GOLDEN === "1") {
       // volumes.real.ts records those of volumes

@@ -156,7 +156,7 @@ describe("volumes, deployed with the real provider and the documented permission
     expect(succeeded(await terraform("plan"))).toMatch(new RegExp(`\\+ snapshot_id += "${newest}"`));
   });
 
-  it("has called only what the policies in the manual are made from", () => {
+  it("has made only the API calls that the manual's policies cover", () => {
     if (process.env.UPDATE_GOLDEN === "1") recordActions([...actions, ...recordedActions()]);
     const recorded = recordedActions();
 

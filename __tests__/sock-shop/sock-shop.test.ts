@@ -102,7 +102,7 @@ describe("SockShop", () => {
   });
 
   // A changed file restarts the service on every live cluster: see 'released' in services.ts.
-  test.each(NAMES)("declares %s as the file of that name says", (name) => {
+  test.each(NAMES)("declares %s as in its golden file", (name) => {
     const [definition] = definitions(all[name]);
 
     expectGolden(`tasks/${name}.json`, `${JSON.stringify(definition, undefined, 2)}\n`);
@@ -119,7 +119,7 @@ describe("SockShop", () => {
     expect(hashes(routed)).toEqual(hashes(all));
   });
 
-  it("corrects what the first release declared, without a change of the definitions", () => {
+  it("corrects the declarations of the first release, without a change of the definitions", () => {
     const upload = Object.values(resourcesById(sockShop().stack, NullResource)).flatMap(({ provisioner }) =>
       provisioner.flatMap(({ file }: Block) =>
         file?.destination.endsWith("/etc/amendments") ? file.content : [],
@@ -222,7 +222,7 @@ describe("SockShop", () => {
       });
     });
 
-    it("are told secrets of their own", () => {
+    it("accept secrets for a single service", () => {
       const { stack, shop } = sockShop({
         services: {
           carts: {
@@ -265,10 +265,10 @@ describe("SockShop", () => {
     });
   });
 
-  describe("what is said of all services", () => {
+  describe("the options for all services", () => {
     const changed = services({ cpus: 0.3, environment: { TZ: "UTC", JAVA_OPTS: "-Xmx64m" } });
 
-    it("is their cpus, but for the edge router", () => {
+    it("set their cpus, except for the edge router", () => {
       expect(new Set(Object.values(each(all, cpus)))).toEqual(new Set([0.2, 0.1]));
       expect(each(changed, cpus)).toEqual({
         ...Object.fromEntries(NAMES.map((name) => [name, 0.3])),
@@ -276,7 +276,7 @@ describe("SockShop", () => {
       });
     });
 
-    it("is in their environment, over their own", () => {
+    it("override their own environment variables", () => {
       expect(each(changed, variables)).toMatchObject({
         carts: { JAVA_OPTS: "-Xmx64m", TZ: "UTC" },
         "catalogue-db": { MYSQL_DATABASE: "socksdb", TZ: "UTC" },
@@ -284,7 +284,7 @@ describe("SockShop", () => {
       });
     });
 
-    it("is how long they may take to start", () => {
+    it("set their start timeout", () => {
       const seconds = (all: Record<string, Block>) =>
         new Set(
           Object.values(all).map(({ provisioner }) =>
@@ -297,7 +297,7 @@ describe("SockShop", () => {
     });
   });
 
-  describe("what is said of one service", () => {
+  describe("the configuration of one service", () => {
     const changed = services({
       registry: "registry.example",
       cpus: 0.3,
@@ -309,7 +309,7 @@ describe("SockShop", () => {
       },
     });
 
-    it("wins over what is said of all, and over its own", () => {
+    it("overrides the options for all services, and its defaults", () => {
       const [carts] = definitions(changed.carts);
 
       expect([image(carts), cpus(carts), memory(carts)]).toEqual(["me/carts:1", 0.5, 300]);
@@ -317,7 +317,7 @@ describe("SockShop", () => {
       expect(cpus(definitions(changed["edge-router"])[0])).toBe(0.2);
     });
 
-    it("changes no other", () => {
+    it("changes no other service", () => {
       const others = services({ registry: "registry.example", cpus: 0.3, environment: { TZ: "UTC" } });
       const same = NAMES.filter(
         (name) => changed[name].triggers.definition === others[name].triggers.definition,
@@ -326,7 +326,7 @@ describe("SockShop", () => {
       expect(NAMES.filter((name) => !same.includes(name))).toEqual(["carts", "edge-router"]);
     });
 
-    it("may take it out, with what needs it", () => {
+    it("may remove it, together with the services that need it", () => {
       const off = { enabled: false };
       const { shop, stack } = sockShop({ services: { "edge-router": off, "front-end": off } });
 
@@ -340,14 +340,14 @@ describe("SockShop", () => {
       );
     });
 
-    it("fails when it takes out what another one needs", () => {
+    it("fails when it removes a service that another one needs", () => {
       expect(refusal({ services: { payment: { enabled: false } } })).toBe(
         'test/Shop: \'services\' must not disable what an enabled service needs, got "payment", which "orders" ' +
           'needs; enable it, or disable "orders" too',
       );
     });
 
-    it("fails by the path of the service for what a task refuses", () => {
+    it("fails with the service's path for an invalid task property", () => {
       expect(refusal({ services: { carts: { image: "me/carts:" } } })).toBe(
         'test/Shop/Carts: \'image\' must be a Docker image like "weaveworksdemos/catalogue:0.3.5", got "me/carts:"',
       );

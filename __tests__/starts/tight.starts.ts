@@ -12,8 +12,8 @@ describe("14 services of 0.4 cpu, of which 15 would fit, started side by side on
   it.each(seedsOr(SEEDS))("seed %i", (seed) => expectAllToStart(0.4, seed));
 });
 
-describe("what these starts are held against is real:", () => {
-  it("without turns in looking for an offer, some wait for ever", async () => {
+describe("the checks of these starts detect real faults:", () => {
+  it("some starts wait for ever unless they take turns to get an offer", async () => {
     let starving = 0;
     for (const seed of SEEDS_WITHOUT_TURNS) {
       starving = await starvingWithoutTurns(seed);
@@ -23,7 +23,7 @@ describe("what these starts are held against is real:", () => {
     expect(starving).toBeGreaterThan(0);
   }, 300_000);
 
-  it("a second copy, started by hand, is seen", async () => {
+  it("a duplicate replica that is started by hand is detected", async () => {
     const cluster = await ServiceCluster.boot(1);
     try {
       await cluster.start(["service-0"], 0.4);

@@ -5,7 +5,7 @@ import { type Changes, StayUpCluster } from "./stay-up-cluster";
 
 const WEB = service("web");
 
-describe("what services are held against is real:", () => {
+describe("the checks of services detect real faults:", () => {
   let cluster: StayUpCluster;
   const boot = async (masters: number, changes?: Changes) => {
     cluster = await StayUpCluster.boot(masters, changes);
@@ -14,7 +14,7 @@ describe("what services are held against is real:", () => {
   afterEach(() => cluster.close());
   const twice = /^web-1 lives as web-1-\d+ .* and web-1-\d+ /;
 
-  it("a second copy, started by hand, is seen, and the launcher ends one of the two", async () => {
+  it("a duplicate replica that is started by hand is detected, and the launcher ends one of the two", async () => {
     await boot(1);
     const [master] = cluster.nodes.masters as [string];
 
@@ -26,7 +26,7 @@ describe("what services are held against is real:", () => {
     expect(cluster.violations).toEqual([expect.stringMatching(twice)]);
   });
 
-  it("launchers that do not wait for the agents of a new leader start a second copy", async () => {
+  it("launchers that do not wait for the agents of a new leader start a second replica", async () => {
     await boot(3, { periods: { SETTLE_SEC: 0 }, reregisterSec: 60 });
 
     const { agent } = await cluster.task("web");

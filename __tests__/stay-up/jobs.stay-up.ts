@@ -133,7 +133,7 @@ describe("jobs of three masters", () => {
     expect(["good", "hangs", "huge"].map((name) => runsOf(name).length)).toEqual([1, 2, 0]);
   });
 
-  it("go on with one run through a restart of the launcher and the loss of the leader, and report its end", async () => {
+  it("continue with one run through a restart of the launcher and the loss of the leader, and report its end", async () => {
     await install("long", { command: UNTIL_TOLD });
     const time = await ask("long");
     const run = await running("long");

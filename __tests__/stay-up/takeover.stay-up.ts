@@ -44,7 +44,7 @@ afterAll(async () => {
   released.remove();
 });
 
-it(`takes over from ${THIRD_RELEASE} after an interruption: a task and a run go on, and a stopped service stays so`, async () => {
+it(`takes over from ${THIRD_RELEASE} after an interruption: a task and a run continue, and a stopped service stays so`, async () => {
   const { nodes } = cluster;
   const leader = nodes.leader as string;
   await Promise.all(["web", "resting"].map((name) => cluster.mustDeploy(service(name))));

@@ -34,7 +34,7 @@ const versionOf = (version: string, changes: Partial<Service> = {}): Service[] =
   SERVICES.map((each) => ({ ...each, version, ...changes }));
 
 // Each test goes on with the cluster of the one before.
-describe.each([1, 3])("an update of three copies with %i masters", (masters) => {
+describe.each([1, 3])("an update of three replicas with %i masters", (masters) => {
   let cluster: StayUpCluster;
   let worst: Record<string, { serving: number; live: number }>;
   /** Copies that have had a task, with the hash of its definition. */
@@ -84,7 +84,7 @@ describe.each([1, 3])("an update of three copies with %i masters", (masters) => 
   afterEach(() => cluster.livedOnce());
   afterAll(() => cluster.close());
 
-  it(`restarts nothing if only the launcher of ${SECOND_RELEASE} is new, and then changes one copy after another`, async () => {
+  it(`restarts nothing if only the launcher of ${SECOND_RELEASE} is new, and then changes one replica after another`, async () => {
     const before = frameworks();
     await Promise.all(cluster.nodes.masters.map((master) => cluster.install(master)));
     await deployAll(SERVICES);
@@ -96,7 +96,7 @@ describe.each([1, 3])("an update of three copies with %i masters", (masters) => 
     expect(worst).toEqual(WORST);
   });
 
-  it("ends with the first copy if it is bad, and goes back for good, also if the leading master reboots", async () => {
+  it("stops at the first replica if it is unhealthy, and stays rolled back even if the leading master reboots", async () => {
     const bad = versionOf("3", { fault: "fails" });
     // On a busy machine, the time limit could end before the version is even tried.
     await installAll(bad);
@@ -119,7 +119,7 @@ describe.each([1, 3])("an update of three copies with %i masters", (masters) => 
     expect(worst).toEqual(WORST);
   });
 
-  it("goes on if its deploy is interrupted, and the leading master reboots", async () => {
+  it("continues if its deploy is interrupted, and the leading master reboots", async () => {
     const next = versionOf("4");
     await installAll(next);
     await reaches(next, next.length + 1);
@@ -129,7 +129,7 @@ describe.each([1, 3])("an update of three copies with %i masters", (masters) => 
     expect(worst).toEqual(WORST);
   });
 
-  it("goes back from a later copy without taking a second one away", async () => {
+  it("rolls back from a later replica without stopping a second one", async () => {
     const next = versionOf("5").filter(({ name }) => name === "stops");
     const isUp = (task: Task) => isWell(task) && definitionOf(task.info) === hashesOf(next)[0];
     // The leader begins the update while the other masters are still being told of it.
@@ -148,7 +148,7 @@ describe.each([1, 3])("an update of three copies with %i masters", (masters) => 
     expect(worst.stops).toEqual(WORST.stops);
   });
 
-  it("leaves copies that get their successors first when their agent is drained", async () => {
+  it("leaves replicas whose successors start first when their agent is drained", async () => {
     await cluster.nodes.addAgent();
     const agent = await cluster.agentOf("starts");
     await cluster.drain(agent);

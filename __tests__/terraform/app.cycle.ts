@@ -45,7 +45,7 @@ function handedChecksum(role: NodeRole, secret: string): string {
   return sha256(names.map((name, index) => `${name}="${values[index]}"\n`).join(""));
 }
 
-describeTerraform("the app, with keys of an account and a secret", () => {
+describeTerraform("the demo shop, with keys of an account and a secret", () => {
   const directory = mkdtempSync(join(tmpdir(), "cdktf-mesos-app-"));
   let rehearsal: Rehearsal;
   let project: TerraformProject;
@@ -142,7 +142,7 @@ describeTerraform("the app, with keys of an account and a secret", () => {
     ).toEqual(["sock-shop-agent-1", "sock-shop-agent-2", "sock-shop-master-1"]);
   });
 
-  it("has handed each machine the passwords of its role", async () => {
+  it("has sent each machine the passwords of its role", async () => {
     const [master = "", agent = ""] = (["master", "agent"] as const).map((role) =>
       handedChecksum(role, CLUSTER_SECRET),
     );
@@ -152,7 +152,7 @@ describeTerraform("the app, with keys of an account and a secret", () => {
     );
   });
 
-  it("hands a machine that shall join again passwords of the private key, where there is no secret", async () => {
+  it("sends a rejoining machine passwords derived from the private key if there is no secret", async () => {
     const addresses = Object.keys(await stacks.mesos.resources());
     const address = addresses.find((name) => name.startsWith("null_resource.Cluster_Join_Agent2_"));
 
@@ -164,7 +164,7 @@ describeTerraform("the app, with keys of an account and a secret", () => {
     expect(await handed("agent-1")).toBe(`${handedChecksum("agent", CLUSTER_SECRET)}\n`);
   });
 
-  it("says what a master lacks", async () => {
+  it("reports the missing prerequisites of a master", async () => {
     const program = "/usr/local/bin/mesos-execute";
     await bash(master(), 'mv "$1" "$1.away"', program);
     await savePlan(stacks.shop);
@@ -179,7 +179,7 @@ describeTerraform("the app, with keys of an account and a secret", () => {
     expect(await serviceStatus(rehearsal)).toEqual([]);
   });
 
-  it("goes on from there: the database first, then the catalogue", async () => {
+  it("resumes in the next deploy: the database first, then the catalogue", async () => {
     const { code, output } = await run(stacks.shop, "apply");
 
     expect({ code, output }).toMatchObject({ code: 0 });
@@ -209,12 +209,12 @@ describeTerraform("the app, with keys of an account and a secret", () => {
     expect(routers.map(({ agent }) => agent).sort()).toEqual(["sock-shop-agent-1", "sock-shop-agent-2"]);
   });
 
-  it("has nothing to do a second time", async () => {
+  it("changes nothing in a second deploy", async () => {
     expect(await run(stacks.mesos, "plan", "-detailed-exitcode")).toMatchObject({ code: 0 });
     expect(await run(stacks.shop, "plan", "-detailed-exitcode")).toMatchObject({ code: 0 });
   });
 
-  it("looks after all services when told to repair, and leaves them alone where all is well", async () => {
+  it("checks all services in a repair, and leaves healthy ones alone", async () => {
     const before = await pids();
 
     const { code, output } = await run(stacks.shop, "apply", "-var", "repair=x");

@@ -38,7 +38,7 @@ describeTerraform("hosts behind a bastion", () => {
     copyFileSync(stateFile(), saved());
   });
 
-  it("are rid of it in the end", async () => {
+  it("lose the launcher in a destroy", async () => {
     const { code, output } = await stack().destroy();
 
     expect({ code, output }).toMatchObject({

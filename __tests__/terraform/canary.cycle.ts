@@ -125,7 +125,7 @@ class ProcessList {
   }
 }
 
-describeTerraform("secrets travel once", () => {
+describeTerraform("a deploy with traceable secrets", () => {
   const directory = mkdtempSync(join(tmpdir(), "cdktf-mesos-canary-"));
   const processes = new ProcessList();
   let rehearsal: Rehearsal;
@@ -270,7 +270,7 @@ describeTerraform("secrets travel once", () => {
     });
   const leftAt = (script: string) => statSync(join(agent().root, "home/ubuntu", script)).mtimeMs;
 
-  it("is a rehearsal with a failure in the middle of handing them over", async () => {
+  it("fails as planned while it uploads them", async () => {
     const { code, output } = await apply(
       "-var",
       'registry_auth={"registry.example":{"auth":"bWU6Y2FuYXJ5"}}',
@@ -282,11 +282,11 @@ describeTerraform("secrets travel once", () => {
     });
   });
 
-  it("leaves what could not be used where only its user can enter", () => {
+  it("leaves the unused upload in a private folder", () => {
     expect(found("demo-agent-1:")).toEqual(["demo-agent-1:/home/ubuntu/.cdktf-mesos/join.env 644 in 700"]);
   });
 
-  it("leaves the script that failed there, too, and none where everybody can enter", () => {
+  it("leaves the failed script there too, and none in a public folder", () => {
     const [script = "", ...others] = scripts(agent());
 
     expect(others).toEqual([]);
@@ -295,7 +295,7 @@ describeTerraform("secrets travel once", () => {
     utimesSync(join(agent().root, "home/ubuntu", script), 0, 0);
   });
 
-  it("goes on, and fails in the middle of starting a task", async () => {
+  it("continues, and fails in the middle of starting a task", async () => {
     await keepSecret();
     rehearsal.plan({ victim: "crash" });
 
@@ -321,7 +321,7 @@ describeTerraform("secrets travel once", () => {
     ]);
   });
 
-  it("ends well", async () => {
+  it("succeeds in the end", async () => {
     rehearsal.plan({});
 
     expect(await apply()).toMatchObject({ code: 0 });
@@ -361,17 +361,17 @@ describeTerraform("secrets travel once", () => {
     expect(printed).not.toContain(WRITTEN.LICENSE);
   });
 
-  it("holds what AWS keeps only in memory, and nowhere what masters log in there with", () => {
+  it("keeps secrets from AWS only in memory, and stores the masters' AWS credentials nowhere", () => {
     expect(found("", STORED_CANARIES)).toEqual([IN_MEMORY]);
   });
 
-  it("plans nothing for secrets that are others now", async () => {
+  it("plans no change when only the value of a secret changes", async () => {
     const plan = await stack.plan("-detailed-exitcode", "-var", "task_secret=another canary");
 
     expect(plan).toMatchObject({ code: 0 });
   });
 
-  it("has printed none, and started no process with one", () => {
+  it("prints no secret, and starts no process with one", () => {
     processes.stop();
     // what is looked for is found where it is
     const seen = [...processes.seen];
@@ -384,7 +384,7 @@ describeTerraform("secrets travel once", () => {
     }
   });
 
-  it("leaves none when all is destroyed", async () => {
+  it("leaves no secret after a destroy", async () => {
     const { code, output } = await stack.destroy();
     printed += output;
 

@@ -12,7 +12,7 @@ import { describeTerraform, type Json, type TerraformRun } from "../support/terr
 import { setVariables } from "./app-project";
 import { rehearsedTerraform } from "./rehearsed-terraform";
 
-describeTerraform("the app in a VPC that another stack created", () => {
+describeTerraform("the demo shop in a VPC that another stack created", () => {
   const terraform = rehearsedTerraform();
   let network: NetworkAttributes;
 

@@ -74,7 +74,7 @@ describeTerraform("the host key of a machine", () => {
     expect(readFileSync(record("i-first"), "utf8")).toBe(`${heading()}i-first ${shown()}\n`);
   });
 
-  it("is wanted from the second on: one that shows another is handed nothing, and it is said what helps", async () => {
+  it("is verified from the second connection on: a machine with another key gets nothing, and the error has the fix", async () => {
     recordAnother(new Date(Date.now() - 3_600_000));
 
     const { code, output } = await deployAnew();
@@ -88,7 +88,7 @@ describeTerraform("the host key of a machine", () => {
     expect(await bash(host.machine, INSTALLED)).toBe("");
   });
 
-  it("is wanted by Terraform itself, also when the machine was seen a moment ago", async () => {
+  it("is verified by Terraform itself, also when the machine was seen a moment ago", async () => {
     recordAnother(new Date());
 
     const { code, output } = await deployAnew();
@@ -98,14 +98,14 @@ describeTerraform("the host key of a machine", () => {
     expect(await bash(host.machine, INSTALLED)).toBe("");
   });
 
-  it("is another where another machine has taken its place", async () => {
+  it("may differ after the machine was replaced", async () => {
     declare("i-second");
 
     expect(await deployAnew()).toMatchObject({ code: 0 });
     expect(readFileSync(record("i-second"), "utf8")).toBe(`${heading()}i-second ${shown()}\n`);
   });
 
-  it("tells a destroy that another machine has taken the place, which is asked nothing", async () => {
+  it("lets a destroy detect and skip a replaced machine", async () => {
     renameSync(record("i-second"), record("i-third"));
     recordAnother(new Date(), "i-second");
 

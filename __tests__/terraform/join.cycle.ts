@@ -81,7 +81,7 @@ describeTerraform("machines join their cluster", () => {
   /** A checksum of those a machine was handed. */
   const PASSWORDS = "cat /etc/cdktf-mesos/secrets/joined";
 
-  it("not when a boot failed: it is tried again, says why, and no secret is handed over", async () => {
+  it("not after a failed boot, which is retried and explained, and gets no secret", async () => {
     equipAll({
       [CLOUD_INIT]: "exit 1",
       [BOOT_NODE]: "echo 'failed   weave      wrong checksum of /tmp/weave'; exit 1",
@@ -96,7 +96,7 @@ describeTerraform("machines join their cluster", () => {
     expect(await onMachines(HANDED)).toEqual(["", ""]);
   });
 
-  it("once it does not fail any more, in the deploy after that", async () => {
+  it("in the next deploy, once the boot succeeds", async () => {
     const before = rehearsal.machines().map(({ id }) => id);
     equipAll({ [CLOUD_INIT]: "exit 1", [BOOT_NODE]: "echo mended" });
 
@@ -108,7 +108,7 @@ describeTerraform("machines join their cluster", () => {
     expect(rehearsal.machines().map(({ id }) => id)).toEqual(before);
   });
 
-  it("when cloud-init only complained, and whatever the number of things Terraform does at once", async () => {
+  it("despite warnings of cloud-init, and at any parallelism of Terraform", async () => {
     await project.stack("nodes").destroy();
     equipAll({ [CLOUD_INIT]: "exit 2", [BOOT_NODE]: "exit 1" });
 
@@ -116,7 +116,7 @@ describeTerraform("machines join their cluster", () => {
     expect(await onMachines(HANDED)).toEqual(Array(2).fill("/etc/cdktf-mesos/secrets/joined\n"));
   });
 
-  it("each again that was replaced, and then all are waited for again", async () => {
+  it("again after a replacement, and the deploy then waits for all", async () => {
     const addresses = Object.keys(await project.stack("nodes").resources());
     const agent = addresses.find((address) => address.startsWith("aws_instance.Cluster_Agents_Agent1_"));
 
@@ -130,7 +130,7 @@ describeTerraform("machines join their cluster", () => {
     expect(output).not.toMatch(/Join_Master1_\w+ \(remote-exec\)/);
   });
 
-  it("with the passwords they had when another secret is given, and with those of that one when told to", async () => {
+  it("with their old passwords after the secret has changed, and with new ones only on request", async () => {
     const other = ["-var", "secret=another"];
     const before = await onMachines(PASSWORDS);
 

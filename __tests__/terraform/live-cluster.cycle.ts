@@ -182,14 +182,14 @@ describeTerraform("a live cluster in a stack of your own", () => {
       expect(ids[1]).toBe(second);
     });
 
-    it("makes those anew that are gone, however many they are", async () => {
+    it("recreates any number of masters that are gone", async () => {
       for (const id of (await machineIds()).slice(0, 2)) project.cloud.remove("aws_instance", id);
 
       expect(await launch(three())).toEqual(expect.arrayContaining(masters));
     });
   });
 
-  it("keeps its machines when the key pair is another", async () => {
+  it("keeps its machines when the key pair changes", async () => {
     const { resource_changes: changes } = await three({ keyName: "other" }).planJson();
 
     expect(
@@ -200,7 +200,7 @@ describeTerraform("a live cluster in a stack of your own", () => {
     ).toEqual([]);
   });
 
-  it("refuses another type for all agents, and takes it for one at a time", async () => {
+  it("refuses another type for all agents, and accepts it for one at a time", async () => {
     const other = three({ agentType: "m5.xlarge" });
 
     expect(await plan(other)).toEqual(
@@ -223,7 +223,7 @@ describeTerraform("a live cluster in a stack of your own", () => {
     );
   });
 
-  it("resizes a single master when told to, and never to the default", async () => {
+  it("resizes a single master on request, and never to the default", async () => {
     expect(await plan(declare(project, "one", { masterType: "m5.xlarge" }))).toMatchObject({ code: 0 });
     expect(await plan(declare(project, "one", {}))).toEqual(
       refusedWith(

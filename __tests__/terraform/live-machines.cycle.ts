@@ -36,7 +36,7 @@ const REPAIRED = {
 /** Attributes that a deploy resets on the running machine. */
 const DRIFTED = { metadata_options: { http_tokens: "optional" }, tags: { Owner: "payments" } };
 
-describeTerraform("a plan for machines that live", () => {
+describeTerraform("a plan for live machines", () => {
   let project: TerraformProject;
   let stack: StackFolder;
   let targets: string[];
@@ -94,7 +94,7 @@ describeTerraform("a plan for machines that live", () => {
     expect(await actionsAfter(REPAIRED)).toEqual(["no-op", "no-op"]);
   });
 
-  it("changes in place what has no reason to differ", async () => {
+  it("corrects other differences in place", async () => {
     expect(await actionsAfter(DRIFTED)).toEqual(["update", "update"]);
   });
 

@@ -45,7 +45,7 @@ describeTerraform("the stack mesos with a load balancer and flow logs", () => {
       .map(({ port, protocol }) => `${String(protocol)} ${String(port)}`)
       .sort();
 
-  it("leads to all agents, and has nothing to do a second time", async () => {
+  it("forwards to all agents, and changes nothing in a second deploy", async () => {
     const stack = declare({ ...SETTINGS, CDKTF_MESOS_AGENT_COUNT: "3" });
 
     expect(await stack.apply()).toMatchObject({ code: 0 });
@@ -89,7 +89,7 @@ describeTerraform("the stack mesos with a load balancer and flow logs", () => {
     ]);
   });
 
-  it("is destroyed without a rest", async () => {
+  it("is destroyed without leftovers", async () => {
     expect(await terraform.project.stack("mesos").destroy()).toMatchObject({ code: 0 });
     expect(terraform.project.cloud.objects()).toEqual([]);
   });

@@ -85,7 +85,7 @@ describeTerraform("a cluster on AWS in a stack of your own", () => {
     expect(await refusal(cluster("first", {}, "us-east-1"))).toContain(MOVED);
   });
 
-  it("does not take itself for a second one when it gets the newest defaults", async () => {
+  it("does not mistake itself for a duplicate when it gets the newest defaults", async () => {
     await deploy(cluster("first", newest));
 
     expect(await refusal(cluster("first", newest))).toBe("none");

@@ -32,7 +32,7 @@ describeTerraform("machine images", () => {
     ]);
   });
 
-  it("of Debian are refused where nobody is known to publish them", async () => {
+  it("of Debian are refused in partitions without a known publisher", async () => {
     const { code, output } = await plan(MachineImage.debian12(), "cn-northwest-1").plan();
 
     expect({ code, output: output.replace(/\s+/g, " ") }).toMatchObject({

@@ -12,7 +12,7 @@ import {
   terraformProject,
 } from "../support/terraform";
 
-describeTerraform("plans of Terraform for a cluster that lives", () => {
+describeTerraform("plans of Terraform for a live cluster", () => {
   let project: TerraformProject;
   let masters: string[];
 
@@ -62,7 +62,7 @@ describeTerraform("plans of Terraform for a cluster that lives", () => {
     expect(await refusals(declare(), "-destroy")).toEqual([]);
   });
 
-  it("are refused when two masters are replaced, with the sequence", async () => {
+  it("are refused when two masters are replaced, with the steps to take instead", async () => {
     const replaced = masters.slice(0, 2);
 
     expect(

@@ -41,7 +41,7 @@ describeTerraform("accounts of registries", () => {
   const login = { auth: Buffer.from("me:hunter2").toString("base64") };
 
   it.each([[""], [{ auths: { "registry.example": login } }], [{ "registry.example": login }]])(
-    "are taken: %j",
+    "are accepted: %j",
     async (auth) => expect(await plan(auth)).toMatchObject({ code: 0 }),
   );
 
@@ -63,7 +63,7 @@ describeTerraform("accounts of registries", () => {
   });
 });
 
-describeTerraform("an image in Amazon ECR of a task in the app's stack sock-shop", () => {
+describeTerraform("an image in Amazon ECR of a task in the demo shop's stack sock-shop", () => {
   let project: TerraformProject;
   beforeAll(async () => {
     project = await terraformProject();
@@ -115,7 +115,7 @@ describeTerraform("an image in Amazon ECR of a task in the app's stack sock-shop
     expect(output).toContain("arn:aws-cn:ecr:eu-west-1:123456789012:repository/web");
   });
 
-  it("goes on without them, and warns, if an earlier release deployed the cluster", async () => {
+  it("continues without them, and warns, if an earlier release deployed the cluster", async () => {
     const { code, output } = await planWith({});
 
     expect({ code, output }).toMatchObject({

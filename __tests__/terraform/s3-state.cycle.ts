@@ -150,7 +150,7 @@ describeTerraform("a state in S3", () => {
     synth({});
   });
 
-  it("stays the same state when another way to it is set", async () => {
+  it("stays the same state when its access settings change", async () => {
     const folder = sockShop({ AWS_ACCESS_KEY_ID: "AKIAKEY", AWS_SECRET_ACCESS_KEY: "x" });
     await folder.run("version");
     synth({
@@ -174,7 +174,7 @@ describeTerraform("a state in S3", () => {
     await folder.run("workspace", "select", "default");
   });
 
-  it("that the end of the session kept from being saved stops the next synth, which names the commands", async () => {
+  it("that was not saved because the session expired stops the next synth, which prints the commands to recover it", async () => {
     const keys = { AWS_ACCESS_KEY_ID: "ASIAKEY", AWS_SECRET_ACCESS_KEY: "x", AWS_SESSION_TOKEN: "token" };
     const mesos = new StackFolder(project.stack("mesos").directory, sockShop(keys).env);
     s3.objects.delete("/states/demo/mesos.tfstate");

@@ -53,7 +53,7 @@ describeTerraform("the machines of a group that AWS scales", () => {
   const machines = () =>
     project.cloud.objects("aws_instance").map(({ id, instance_type: type }) => [id, type] as const);
 
-  it("outlive an upgrade, are shown as out of date, and go when AWS is told to replace them", async () => {
+  it("outlive an upgrade, are shown as out of date, and are replaced by AWS on request", async () => {
     expect(await declare("m7i.large", true).apply()).toMatchObject({ code: 0 });
     const [[id] = []] = machines();
 

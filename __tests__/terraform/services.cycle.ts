@@ -71,7 +71,7 @@ describeTerraform("services", () => {
       `ls -d /opt/cdktf-mesos/launcher/tasks/${service}-1* /run/cdktf-mesos/records/${service}-1-* 2>/dev/null || true`,
     );
 
-  it("that do not come up fail the apply, each with what was seen of it; the others run", async () => {
+  it("that do not start fail the apply, each with its diagnosis, while the others run", async () => {
     hosts.rehearsal.plan({ broken: "launch-failed", refused: "refused" });
 
     const { code, output } = await declare({ ...KEPT, broken: FAILING, gone: {} }).apply();
@@ -114,7 +114,7 @@ describeTerraform("services", () => {
     expect(await filesOf("gone")).toEqual(["", "", ""]);
   });
 
-  it("are wanted by every master in the same generation, and launched by the one that leads", async () => {
+  it("are installed on every master in the same generation, and launched by the one that leads", async () => {
     const wanted = await onMasters("cat /opt/cdktf-mesos/launcher/tasks/*.wanted");
     const launching = await onMasters(`grep -l '"decision":"go"' /run/cdktf-mesos/records/* | wc -l`);
 
@@ -123,11 +123,11 @@ describeTerraform("services", () => {
     expect((await onMasters("pgrep -fc '[m]esos-execute --master' || true")).map(Number)).toEqual([0, 0, 0]);
   });
 
-  it("need nothing a second time", async () => {
+  it("need no change in a second apply", async () => {
     expect(await hosts.project.stack("services").plan("-detailed-exitcode")).toMatchObject({ code: 0 });
   });
 
-  it("that get worse keep their old version, fail the apply with the reason, and go on with a good one", async () => {
+  it("with a bad update keep their old version, fail the apply with the reason, and accept a good update", async () => {
     const before = await pid("web");
     const bad = { version: "bad", command: ["/bin/false"], ...FAILING };
 
@@ -140,7 +140,7 @@ describeTerraform("services", () => {
     expect(await pid("web")).toBe(before);
   });
 
-  it("come to what is declared when Terraform was killed in the middle", async () => {
+  it("reach the declared state after Terraform was killed halfway", async () => {
     declare({ ...KEPT, web: { version: "3" } });
     await killedApply(hosts.project, "services", "web-1 is not running");
 
@@ -224,7 +224,7 @@ describeTerraform("services", () => {
       expect(await pids()).toEqual(running);
     });
 
-    it("a destroy after the private key was moved, without a deploy that notes where, finds it where it is declared", async () => {
+    it("a destroy finds a moved private key at its declared path, without a deploy in between", async () => {
       const noted = key;
       key = join(hosts.directory, "moved again");
       renameSync(noted, key);

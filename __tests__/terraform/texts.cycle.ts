@@ -128,20 +128,20 @@ describeTerraform("any text", () => {
     });
   });
 
-  it("is the environment of the process", async () => {
+  it("arrives in the environment of the process", async () => {
     expect({ seed: SEED, ...(await taskEnvironment(machine(), "in-environment-1")) }).toMatchObject({
       seed: SEED,
       ...ENVIRONMENT,
     });
   });
 
-  it.each(["in-arguments", "in-command"])("is the arguments of the process: %s", async (task) => {
+  it.each(["in-arguments", "in-command"])("arrives in the arguments of the process: %s", async (task) => {
     const given = await taskArguments(machine(), `${task}-1`);
 
     expect({ seed: SEED, given: given.slice(3) }).toEqual({ seed: SEED, given: ARGUMENTS });
   });
 
-  it("is the text the shell reads", async () => {
+  it("arrives as the script of the shell", async () => {
     const [, , script] = await taskArguments(machine(), "in-shell-1");
 
     expect({ seed: SEED, script }).toEqual({ seed: SEED, script: `sleep infinity; exit\n${SHELL_TEXT}` });
@@ -154,7 +154,7 @@ describeTerraform("any text", () => {
     });
   });
 
-  it("of a Terraform value, when it changes, is brought to exactly the tasks that hold it", async () => {
+  it("of a Terraform value, when it changes, updates exactly the tasks that hold it", async () => {
     const { resource_changes: changes } = await hosts.project
       .stack("texts")
       .planJson("-var", `value=${VALUE}!`);

@@ -9,7 +9,7 @@ function weave(props?: WeaveNetworkProps): WeaveNetwork {
 }
 
 describe("WeaveNetwork", () => {
-  it("has defaults that fit a VPC, and makes nothing", () => {
+  it("has defaults that fit a VPC, and creates nothing", () => {
     const stack = testStack();
     const network = new WeaveNetwork(stack, "Weave");
 
@@ -17,7 +17,7 @@ describe("WeaveNetwork", () => {
     expect(allResources(stack)).toEqual([]);
   });
 
-  it("is what its props say", () => {
+  it("matches its props", () => {
     const network = weave({ ipRange: "172.20.0.0/16", mtu: 1376, encrypted: false });
 
     expect(network._nodeEnv()).toEqual({
@@ -28,7 +28,7 @@ describe("WeaveNetwork", () => {
   });
 
   describe("validateRange", () => {
-    it("takes a /24", () => {
+    it("accepts a /24", () => {
       expect(weave({ ipRange: "10.32.0.0/24" }).ipRange).toBe("10.32.0.0/24");
     });
 
@@ -52,7 +52,7 @@ describe("WeaveNetwork", () => {
   });
 
   describe("validateMtu", () => {
-    test.each([576, 8916])("takes %i", (mtu) => {
+    test.each([576, 8916])("accepts %i", (mtu) => {
       expect(weave({ mtu }).mtu).toBe(mtu);
     });
 
@@ -81,7 +81,7 @@ describe("WeaveNetwork", () => {
       );
     });
 
-    it("fails when the default range overlaps, by the path of the cluster's own network", () => {
+    it("fails when the default range overlaps, with the path of the cluster's own network", () => {
       const stack = testStack();
 
       expect(() => testCluster(stack, { network: testNetwork(stack, { cidr: "10.47.0.0/16" }) })).toThrow(

@@ -23,7 +23,7 @@ it.each([
   expect(warningOf(keys)).toContain(text);
 });
 
-it("does not take other words for the proxy", () => {
+it("does not mistake other words for the proxy", () => {
   const keys = {
     command: "proxy",
     environment: { A: "http://proxy.example.com/edge" },

@@ -50,7 +50,7 @@ export function describeBinds(
       );
     });
 
-    it("brings new code, and keeps what they have written", async () => {
+    it("uploads new code, and keeps the files that tasks have written", async () => {
       expect(await deploy("echo two >binds/content/code")).toEqual(expect.objectContaining({ code: 0 }));
 
       expect(await inside("web", ": >>/var/code; cat /var/code /var/new /shared/new /state.json")).toBe(

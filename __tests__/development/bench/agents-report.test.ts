@@ -23,7 +23,7 @@ describe("the report of the agents", () => {
     prices: { buildSec: 1, sendSec: [[0.04, 0.004], [0.04]] },
   });
 
-  it("lets all askers share a build of the state, and sends it to each", () => {
+  it("counts one build of the state for all clients, and one transfer for each", () => {
     expect(text).toContain("extrapolated | 251 % | 26.0 % |");
   });
 

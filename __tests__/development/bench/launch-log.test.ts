@@ -12,7 +12,7 @@ function logOf(...lines: [at: number, line: string, connections?: number][]): Lo
 }
 
 describe("lastStack", () => {
-  it("is what came between the ends of two applies", () => {
+  it("returns the log entries between the ends of two applies", () => {
     const log = logOf(
       [1, "Plan: 2 to add, 0 to change, 0 to destroy."],
       [3, APPLIED, 13],
@@ -22,7 +22,7 @@ describe("lastStack", () => {
     expect(lastStack(log)).toEqual({ seconds: 12.5, connections: 34 });
   });
 
-  it("fails where only one stack was deployed", () => {
+  it("fails if only one stack was deployed", () => {
     expect(() => lastStack(logOf([3, APPLIED]))).toThrow(
       "a deploy of two stacks must end two applies, got 1",
     );
@@ -30,7 +30,7 @@ describe("lastStack", () => {
 });
 
 describe("serviceSeconds", () => {
-  it("is the time between what Terraform says of each service, and of nothing else", () => {
+  it("measures each service between Terraform's lines about it, and ignores other resources", () => {
     const log = logOf(
       [1, "null_resource.Cluster_Launcher (Cluster/Launcher/Master1): Creating..."],
       [2, "null_resource.Cluster_Launcher (Cluster/Launcher/Master1): Creation complete after 1s [id=1]"],

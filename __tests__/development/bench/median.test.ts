@@ -14,7 +14,7 @@ describe("median", () => {
     expect(() => median([])).toThrow("a median needs at least one value, got []");
   });
 
-  it("takes each figure by itself", () => {
+  it("computes the median of each figure separately", () => {
     const runs = [
       { seconds: 1, peakMiB: 30 },
       { seconds: 3, peakMiB: 10 },

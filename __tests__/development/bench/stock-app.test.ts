@@ -13,7 +13,7 @@ describe("className", () => {
     ["resource", "null_resource", "nullProvider.resource.Resource"],
     ["resource", "terraform_data", "cdktf.DataResource"],
     ["provider", "aws", "aws.provider.AwsProvider"],
-  ] as const)("of the %s %s", (kind, type, expected) => {
+  ] as const)("returns the class of the %s %s", (kind, type, expected) => {
     expect(className(kind, type)).toBe(expected);
   });
 });

@@ -52,11 +52,11 @@ describe("served", () => {
 });
 
 describe("differences", () => {
-  it("are none when exactly the same serve", () => {
+  it("are empty when exactly the expected replicas serve", () => {
     expect(differences(state([true, task("web")], [true, task("db")]), { web: 1, db: 1 })).toEqual([]);
   });
 
-  it("name who serves too often, too seldom, or should not at all", () => {
+  it("name services with too many or too few replicas, and unexpected ones", () => {
     const now = state([true, task("web")], [true, task("web")], [true, task("new")]);
 
     expect(differences(now, { web: 1, db: 1 })).toEqual([

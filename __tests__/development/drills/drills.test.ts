@@ -9,7 +9,7 @@ import { withFigures } from "../../../development/drills/figures";
 import { KEPT_DATA } from "../../../development/drills/volumes/part";
 
 describe("drills", () => {
-  it("have each a name of its own, in all parts", () => {
+  it("have unique names across all parts", () => {
     const all = [
       ...DRILLS,
       ...VOLUME_DRILLS,
@@ -39,7 +39,7 @@ describe("chosen", () => {
 });
 
 describe("timed", () => {
-  it("keeps what a failure said", async () => {
+  it("keeps the message of a failure", async () => {
     expect(await timed("a", () => Promise.reject(new Error("no leader")))).toMatchObject({
       title: "a",
       failure: "no leader",
@@ -52,7 +52,7 @@ describe("an outcome", () => {
   const good = { title: "all reboot", seconds: 31.6, failure: undefined };
   const bad = { title: "all reboot", seconds: 150, failure: "2 masters lead" };
 
-  it("is a line for people", () => {
+  it("is formatted as one readable line", () => {
     expect(outcomeLine(good)).toBe("   32 s  all reboot");
     expect(outcomeLine(bad)).toBe("  150 s  FAILED: all reboot: 2 masters lead");
   });

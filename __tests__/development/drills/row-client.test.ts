@@ -43,7 +43,7 @@ describe("the client that inserts numbered rows", () => {
     await expect(client.check()).rejects.toThrow("but 1 are missing, from 1 to 1");
   });
 
-  it("goes on after a row that was refused, and does not expect that one", async () => {
+  it("continues after a row that was refused, and does not expect that one", async () => {
     refused = "1";
 
     await expect(client.check()).resolves.toBeGreaterThan(0);

@@ -4,7 +4,7 @@ const MASTER = "descriptors of mesos-master.service";
 
 const series = (key: string, amounts: readonly number[]) => amounts.map((amount) => ({ [key]: amount }));
 
-describe("what a machine uses", () => {
+describe("the resource usage of a machine", () => {
   it("is added up by unit, and for all tasks together", () => {
     const lines = [
       "descriptors 30 /system.slice/mesos-master.service",
@@ -27,15 +27,15 @@ describe("what a machine uses", () => {
     ]);
   });
 
-  it("is level in spite of peaks, and of growth at the start", () => {
+  it("counts as stable in spite of peaks, and of growth at the start", () => {
     expect(growths(series(MASTER, [5, 20, 40, 41, 40, 90, 400, 42]))).toEqual([]);
   });
 
-  it("is level although a sample has caught a process at its start", () => {
+  it("counts as stable although a sample has caught a process at its start", () => {
     expect(growths(series(MASTER, [81, 81, 81, 81, 59, 81, 81, 81, 81, 81, 81, 81]))).toEqual([]);
   });
 
-  it("is level for agents together when a task moves between them", () => {
+  it("counts as stable for agents together when a task moves between them", () => {
     const [left, entered] = [
       series("files of /var", [90, 90, 0, 0]),
       series("files of /var", [0, 0, 90, 90]),

@@ -9,20 +9,20 @@ import { addCommands, libraryManifest, stageTools } from "../../../tools/new-pro
 const REPOSITORY = join(__dirname, "../../..");
 
 describe("programs", () => {
-  it("are the blocks fenced as ts, as they stand", () => {
+  it("are the unchanged code blocks that are marked ts", () => {
     const markdown = "a\n```ts\nconst a = 1;\n\nb();\n```\n```sh\nls\n```\n```ts\napp.synth();\n```\n";
 
     expect(programs(markdown)).toEqual(["const a = 1;\n\nb();\n", "app.synth();\n"]);
     expect(programs(markdown).map(synthesizes)).toEqual([false, true]);
   });
 
-  it("are none where there is none", () => {
+  it("are empty for a page without such blocks", () => {
     expect(programs("```tsx\n<a/>\n```\n    ```ts\n")).toEqual([]);
   });
 });
 
 describe("libraryManifest", () => {
-  it("leaves out what serves only the repository or the commands", () => {
+  it("omits entries that only the repository or the commands need", () => {
     const text = JSON.stringify({
       name: "x",
       workspaces: ["tools"],
@@ -46,7 +46,7 @@ describe("libraryManifest", () => {
 describe("checkInStep", () => {
   const library = { name: "library", version: "1.2.0" };
 
-  it("holds for what this repository publishes", () => {
+  it("passes for the packages of this repository", () => {
     expect(() =>
       checkInStep(readManifest(REPOSITORY), readManifest(join(REPOSITORY, "tools"))),
     ).not.toThrow();
@@ -82,12 +82,12 @@ describe("files of a package", () => {
 
   afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-  it("are whole when each is there and executable where it was", () => {
+  it("are complete when each exists and has kept its executable bit", () => {
     expect(() => checkWhole(source, installed)).not.toThrow();
     expect(() => checkScripts(source, installed)).not.toThrow();
   });
 
-  it("are not whole when one is missing", () => {
+  it("are incomplete when one is missing", () => {
     const file = join(installed, "a.proto");
     rmSync(file);
 
@@ -96,7 +96,7 @@ describe("files of a package", () => {
     );
   });
 
-  it("are not whole when one is no longer executable", () => {
+  it("are incomplete when one is no longer executable", () => {
     const file = join(installed, "images/bin/run");
     chmodSync(file, 0o644);
 
@@ -106,7 +106,7 @@ describe("files of a package", () => {
     expect(() => checkScripts(source, installed)).toThrow(/EACCES/);
   });
 
-  it("must hold scripts where scripts are looked for", () => {
+  it("must include scripts in the expected folders", () => {
     const folder = join(source, "images/bin");
 
     expect(() => checkScripts(folder, folder)).toThrow(

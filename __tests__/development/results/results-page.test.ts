@@ -4,7 +4,7 @@ const PAGE =
   "# Page\n\n<!-- synth -->\n\nold\n\n<!-- end of synth -->\n\n<!-- launch -->\n<!-- end of launch -->\nrest\n";
 
 describe("withResults", () => {
-  it("replaces what stands between the marks of a part, and nothing else", () => {
+  it("replaces only the text between the markers of a part", () => {
     const page = withResults(withResults(PAGE, "synth", "new"), "launch", "fast");
 
     expect(page).toBe(
@@ -13,7 +13,7 @@ describe("withResults", () => {
     expect(withResults(page, "synth", "new")).toBe(page);
   });
 
-  it.each(["absent", "turned"])("fails where a part's marks are not there in order: %s", (part) => {
+  it.each(["absent", "turned"])("fails if a part's markers are missing or out of order: %s", (part) => {
     expect(() => withResults("<!-- end of turned --><!-- turned -->", part, "new")).toThrow(
       `the page must hold <!-- ${part} --> and, after it, <!-- end of ${part} -->`,
     );
