@@ -84,7 +84,7 @@ function visibleMembers(declaration: Documented): (ts.Declaration & { readonly n
 }
 
 describe("the public API", () => {
-  it("is these names", () => {
+  it("exports exactly the listed names", () => {
     expect(publicNames).toEqual([
       "ComposeApplication",
       "ComposeApplicationProps",
@@ -190,7 +190,7 @@ describe("the public API", () => {
     expect(publicTypes.filter((type) => !addsToClass(type))).toHaveLength(publicNames.length);
   });
 
-  it("has these classes and enums when it runs", () => {
+  it("exports the listed classes and enums at run time", () => {
     const values = Object.entries(api).filter(([, value]) => value !== undefined);
 
     expect(values.map(([name]) => name).sort()).toEqual([
@@ -232,13 +232,13 @@ describe("the public API", () => {
     ]);
   });
 
-  it("says of every member what it is", () => {
+  it("documents every member", () => {
     const silent = publicTypes.flatMap(visibleMembers).filter((member) => !hasDoc(member));
 
     expect(silent.map(where)).toEqual([]);
   });
 
-  it("says of every optional property what holds without it", () => {
+  it("documents the default of every optional property", () => {
     const optional = publicTypes
       .filter(ts.isInterfaceDeclaration)
       .flatMap(({ members }) => [...members])
@@ -250,7 +250,7 @@ describe("the public API", () => {
 });
 
 describe("everything exported", () => {
-  it("says what it is, also where it is for the library only", () => {
+  it("has a doc comment, even if it is internal", () => {
     expect(exported.length).toBeGreaterThan(80);
     expect(exported.filter((one) => !hasDoc(one) && !addsToClass(one)).map(where)).toEqual([]);
   });

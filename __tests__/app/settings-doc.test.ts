@@ -73,7 +73,7 @@ describe("docs/reference/settings.md", () => {
 });
 
 describe("the IAM policy of the guide", () => {
-  it("allows what the real provider called, and the commands of the manual", () => {
+  it("allows the recorded calls of the real provider, and the commands of the manual", () => {
     const manual = readdirSync(DOCS).filter((name) => name.endsWith(".md"));
     const text = manual.map((name) => readFileSync(join(DOCS, name), "utf8")).join("\n");
     const policy = `${JSON.stringify(guidePolicy(text), undefined, 2)}\n`;

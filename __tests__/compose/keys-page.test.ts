@@ -34,7 +34,7 @@ function table(title: string, column: string, level: Level | undefined): string 
   return `\n## ${title}\n\n| key | ${column} |\n|---|---|\n${lines.join("\n")}\n`;
 }
 
-it("the manual lists every key with what becomes of it", () => {
+it("the manual lists every key and how it is handled", () => {
   const tables = [
     table("Carried out", "becomes", undefined),
     table("No effect", "because", "no effect"),

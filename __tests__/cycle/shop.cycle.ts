@@ -167,7 +167,7 @@ describe("the shop of a rehearsal", () => {
     expectInDocs(COMMANDS_PAGE, "health", "health --timeout 0", health.stdout);
   });
 
-  it("is visited by the load test of its authors, as a task of the cluster", async () => {
+  it("serves Sock Shop's own load test, which runs as a task of the cluster", async () => {
     const run = (rate: string, duration: string) =>
       sockShop("load-test", "--on-cluster", "--rate", rate, "--duration", duration);
     const well = await run("10", "4");
@@ -194,7 +194,7 @@ describe("the shop of a rehearsal", () => {
     });
   });
 
-  it("is visited no more when the load test is interrupted", async () => {
+  it("gets no more requests after the load test is interrupted", async () => {
     const child = spawn(
       process.execPath,
       [COMMAND, "load-test", "--on-cluster", "--rate", "9999", "--duration", "999"],
@@ -212,7 +212,7 @@ describe("the shop of a rehearsal", () => {
     expect(runs()).toBe(false);
   });
 
-  it("restarts user after its database, and is well again once all run, with its customers", async () => {
+  it("restarts user after its database, and is healthy again once all run, with its customers", async () => {
     const user = () =>
       project.account.placements().find(({ task }) => /^user-\d+-\d+$/.test(task))?.framework;
     const before = user();

@@ -109,7 +109,7 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
     });
   });
 
-  it("open prints where the agents are", async () => {
+  it("open prints the URLs of the agents", async () => {
     const { code, all } = await sockShop("open");
 
     expect(code).toBe(0);
@@ -117,7 +117,7 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
     expect(all.trimEnd().split("\n").sort()).toEqual(addresses.map((address) => `http://${address}`).sort());
   });
 
-  it("ssh leads to each node, by its name or an address, and ends as the command does", async () => {
+  it("ssh logs in to each node by name or address, and returns the command's exit code", async () => {
     const [master] = machinesOf("master");
     const agent = machinesOf("agent").find(({ name }) => name.endsWith("agent-2"));
 
@@ -132,7 +132,7 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
     expect(all).toBe("frameworks\nprovisioner\n");
   });
 
-  it("logs prints what tasks and units said", async () => {
+  it("logs prints the output of tasks and units", async () => {
     const { code, all } = await sockShop("logs", "carts", "--lines", "3");
 
     expect(code).toBe(0);
@@ -141,7 +141,7 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
     expect(all.match(/^carts-1 unit /gm)).toHaveLength(3);
   });
 
-  it("restart starts one service anew and touches no other; logs -f goes on with what it writes, until Ctrl-C", async () => {
+  it("restart restarts only the named service, and logs -f follows its new output until Ctrl-C", async () => {
     const { "carts-1": old, ...others } = frameworks();
     const following = start("logs", "carts", "--follow");
     const started = () => following.said.all.split("| Started with").length - 1;
@@ -159,7 +159,7 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
     expect(all).toContain("carts-1 was restarted and is healthy\n");
   });
 
-  it("stop stops a service on every master, start brings it back, and a status that is watched tells both", async () => {
+  it("stop stops a service on every master, start starts it again, and status --watch shows both", async () => {
     const watching = start("status", "--watch");
     const { "payment-1": old, ...others } = frameworks();
     const stopped = await sockShop("stop", "payment");
@@ -182,7 +182,7 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
     expect(all).toContain("payment is healthy\n");
   });
 
-  it("console leads to the pages of masters and agents, with the name and password it prints", async () => {
+  it("console forwards to the web UI of masters and agents, which accepts the printed login", async () => {
     const port = String(await freePort());
     const console = start("console", "--port", port);
     await console.soon(() => console.said.all.includes("SOCKS proxy"));
@@ -207,7 +207,7 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
     expect(console.said.stdout).toContain(`SOCKS proxy: localhost:${port}, until Ctrl-C\n`);
   });
 
-  it("names the services there are, when told another", async () => {
+  it("lists the services if it gets an unknown name", async () => {
     const { code, all } = await sockShop("restart", "cart");
 
     expect(code).toBe(2);

@@ -35,7 +35,7 @@ describe("a group that AWS scales", () => {
     ]);
   });
 
-  it("has machines that get by themselves what Terraform gives to others", () => {
+  it("has machines that fetch the files and secrets that Terraform uploads to others", () => {
     const files = userDataFiles(userData);
     const settings = files.find(({ path }) => path.endsWith("/node.env"))?.content;
 
@@ -120,7 +120,7 @@ describe("a group that AWS scales", () => {
     expect(images.find(([id]) => id.includes("Burst"))?.[1].include_deprecated).toBe(true);
   });
 
-  it("hands the secret over in an argument that no state contains", () => {
+  it("passes the secret in an argument that no state contains", () => {
     const keys = resourcesOf(stack, SecretsmanagerSecretVersion).flatMap((one: Block) => Object.keys(one));
 
     expect(new Set(keys.filter((key) => key.startsWith("secret_")))).toEqual(

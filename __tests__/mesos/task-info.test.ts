@@ -59,7 +59,7 @@ describe("taskInfo", () => {
   test.each<[string, Partial<TaskSpec>, object]>([
     ["a shell's command line", { shellCommand: "exec sh" }, { shell: true, value: "exec sh" }],
     [
-      "a program, which stands first among its arguments too",
+      "a program, which is also its own first argument",
       { command: ["/app", "-port=80"] },
       { shell: false, value: "/app", arguments: ["/app", "-port=80"] },
     ],

@@ -134,7 +134,7 @@ describe("Alertmanager with our configuration", () => {
     expect([...seen, ...status, alertmanager.log].join()).not.toContain("canary");
   });
 
-  testWith(PROGRAM, "keeps back what is silenced, until the silence ends", async () => {
+  testWith(PROGRAM, "holds back silenced alerts until the silence ends", async () => {
     expect(silence(ask, { what: "cache", seconds: 60, by: "me" })).toMatch(
       /^cache is silenced until \S+, by me$/,
     );

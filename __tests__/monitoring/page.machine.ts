@@ -107,7 +107,7 @@ async function shows(...texts: string[]): Promise<void> {
 describe("the monitoring page, in a browser at 1400 and 390 px", () => {
   testWith(
     "chromium",
-    "says that all is well, with the load, the room, the tasks, routes, volumes and jobs",
+    "shows a healthy cluster with its load, free resources, tasks, routes, volumes and jobs",
     async () => {
       await open();
       await shows(
@@ -131,7 +131,7 @@ describe("the monitoring page, in a browser at 1400 and 390 px", () => {
     },
   );
 
-  testWith("chromium", "shows the names of the machines that its address has", async () => {
+  testWith("chromium", "shows the machine names from its URL", async () => {
     const page = await (browser as Browser).newPage();
     await page.goto(`${prometheus.url}/consoles/services.html?${MASTERS[0]}=master-1&${AGENTS[0]}=agent-1`);
 
@@ -151,7 +151,7 @@ describe("the monitoring page, in a browser at 1400 and 390 px", () => {
     await expectProblem("db is down", "api, web", "logs db");
   });
 
-  testWith("chromium", "names a lost agent, and keeps it in sight", async () => {
+  testWith("chromium", "names a lost agent, and keeps listing it", async () => {
     // An alert that has fired stays on the page, and on a slow machine that of the database has.
     Object.assign(cluster, { failing: 0 }).running.db = 1;
     await prometheus.follow();

@@ -294,7 +294,7 @@ describe("the rules of Prometheus", () => {
     expect(new Set(told)).toEqual(new Set(ALL_ALERTS.map(({ name }) => name)));
   });
 
-  testWith("promtool", "come with a configuration that Prometheus takes", () => {
+  testWith("promtool", "come with a configuration that Prometheus accepts", () => {
     const { tasks } = new ClusterModel();
     const files = {
       "prometheus.yml": prometheusConfig(tasks, { cluster: "notes" }),

@@ -102,12 +102,12 @@ describe("Network.fromAttributes", () => {
   describe("fails when", () => {
     test.each<[string, Partial<NetworkAttributes>, string]>([
       [
-        "vpcCidr is no network",
+        "vpcCidr is not a network",
         { vpcCidr: "10.0.0.0" },
         `'vpcCidr' must be a literal network like "10.0.0.0/16", got "10.0.0.0"`,
       ],
       [
-        "reservedCidr is no network",
+        "reservedCidr is not a network",
         { reservedCidr: "10.0.255.1/26" },
         `'reservedCidr' must be a literal network like "10.0.0.0/16", got "10.0.255.1/26"`,
       ],
@@ -124,7 +124,7 @@ describe("Network.fromAttributes", () => {
           "if the VPC has more ranges, add them to 'secondaryCidrs'",
       ],
       [
-        "a secondary range is no network",
+        "a secondary range is not a network",
         { secondaryCidrs: ["100.64.0.0"] },
         `'secondaryCidrs' must be a literal network like "10.0.0.0/16", got "100.64.0.0"`,
       ],

@@ -153,7 +153,7 @@ describe("install-launcher", () => {
 
   testWith(
     "systemd-analyze",
-    "has a unit that systemd takes, wherever a user has the launcher",
+    "has a unit that systemd accepts, for any folder of the launcher",
     async () => {
       // all that a directory's name may hold, see LauncherOptions
       const text = readFileSync(shipped("mesos/launcher/lib/mesos-launcher.service"), "utf8")

@@ -327,7 +327,11 @@ describe("join-node", () => {
       { ZOOKEEPER_SECRET: "0" },
       "must hold secrets of the role agent, got ZOOKEEPER_SECRET",
     ],
-    ["has what no secret may hold", { WEAVE_PASSWORD: "$(id)" }, 'must hold lines KEY="value", got another'],
+    [
+      "has characters that no secret may contain",
+      { WEAVE_PASSWORD: "$(id)" },
+      'must hold lines KEY="value", got another',
+    ],
   ])("refuses a file that %s, without printing its content", async (_, changed, message) => {
     machine("agent");
     const { code, stderr } = await join({ ...ofRole(), ...changed });

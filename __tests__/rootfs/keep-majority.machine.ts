@@ -80,7 +80,7 @@ describe("keep-majority", () => {
     ["terraform apply -destroy", ["apply", "-destroy"], {}],
     ["a destroy that an environment variable asks for", ["apply"], { TF_CLI_ARGS_apply: "-destroy" }],
     ["a saved plan that cannot be read", ["apply", "saved.plan"], { TERRAFORM_BINARY_NAME: "false" }],
-    ["a program that is no Terraform", ["up"], {}],
+    ["a program that is not Terraform", ["up"], {}],
     ["a process that cannot be seen", ["apply"], { TERRAFORM_PID: "0" }],
   ])("never stops %s", async (_, args, env) => {
     writeFileSync(join(directory, "saved.plan"), "PK");

@@ -77,7 +77,7 @@ describe("docs/reference/machines.md", () => {
     expect(files(role).filter((path) => !names.some((name) => matches(path, name)))).toEqual([]);
   });
 
-  test.each(ROLES)("has no row for a file that is not there: %s", (role) => {
+  test.each(ROLES)("has no row for a file that is missing: %s", (role) => {
     const paths = files(role);
 
     expect(told(role).filter((name) => !paths.some((path) => matches(path, name)))).toEqual([]);
@@ -91,7 +91,7 @@ describe("docs/reference/machines.md", () => {
     expect(own.filter((path) => !names.some((name) => matches(path, name)))).toEqual([]);
   });
 
-  it("tells who may do what in Mesos, as the machines are told", () => {
+  it("lists the same Mesos ACLs as the machines have", () => {
     const names = (cell = "") => cell.replace(/`/g, "").split(", ");
     const lines = rows("| action | who | to what |").flatMap(([, actions, whos, whats]) =>
       names(actions).flatMap((action) =>

@@ -27,7 +27,7 @@ function checkOf({ healthCheck }: SockShopService): string {
 }
 
 describe("docs/reference/services.md", () => {
-  it("holds the table of the services as it is", () => {
+  it("has an up-to-date table of the services", () => {
     const table = [...HEAD, ...SOCK_SHOP_SERVICES.map(row), ""].join("\n");
     if (process.env.UPDATE_GOLDEN === "1") {
       const text = readFileSync(FILE, "utf8");

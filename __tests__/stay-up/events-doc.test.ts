@@ -69,7 +69,7 @@ function rows(): string[] {
 }
 
 describe("docs/reference/services.md", () => {
-  it("tells what comes of each event that is played, in the same order", () => {
+  it("lists the outcome of each tested event, in the same order", () => {
     expect(rows()).toEqual(expect.arrayContaining(IN_SIMULATED_TIME));
     expect(rows().filter((row) => !IN_SIMULATED_TIME.includes(row))).toEqual([
       ...Object.keys(TOLD),
@@ -82,7 +82,7 @@ describe("docs/reference/services.md", () => {
     );
   });
 
-  it("tells of masters that are lost, and each such event is played", () => {
+  it("lists the losses of masters, each of which is tested", () => {
     const events = LOST_MASTERS_EVENTS.map(({ event }) => event);
 
     expect(SHARED).toEqual(expect.arrayContaining(["missed-update", "follower-missed-update"]));

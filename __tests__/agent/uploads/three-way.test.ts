@@ -74,14 +74,14 @@ describe("the three-way rule", () => {
   // prettier-ignore
   it.each<[string, first: Files, task: Partial<Files>, second: Files, result: Files, conflicts: object, Partial<Local>?]>([
     ["updates, adds and removes", { a: "1", "d/b": "1" }, {}, { a: "2", c: "1" }, { a: "2", c: "1" }, {}],
-    ["leaves what a task did", { a: "1", b: "1" }, { a: "t", b: undefined, c: "t" }, { a: "1", b: "1" }, { a: "t", c: "t" }, {}],
+    ["keeps a task's changes", { a: "1", b: "1" }, { a: "t", b: undefined, c: "t" }, { a: "1", b: "1" }, { a: "t", c: "t" }, {}],
     ["names each conflict", { a: "1", b: "1", d: "1" }, { a: "t", b: undefined, c: "t", d: "t" }, { a: "2", b: "2", c: "2" }, { a: "t", c: "t", d: "t" },
       { "app/a": "changed", "app/b": "deleted", "app/c": "created", "app/d": "removed" }],
     ["accepts the same change on both sides", { a: "1" }, { a: "2" }, { a: "2" }, { a: "2" }, {}],
-    ["overwrites only what is named", { a: "1", b: "1" }, { a: "t", b: "t" }, { a: "2", b: "2" }, { a: "2", b: "t" }, { "app/b": "changed" }, { overwrite: ["app/a"] }],
+    ["overwrites only the named files", { a: "1", b: "1" }, { a: "t", b: "t" }, { a: "2", b: "2" }, { a: "2", b: "t" }, { "app/b": "changed" }, { overwrite: ["app/a"] }],
     ["removes nothing for an empty source", { a: "1" }, {}, {}, { a: "1" }, { "app/a": "missing" }],
     ["removes nothing that is left out", { a: "1", "d/b": "1" }, {}, { a: "1" }, { a: "1", "d/b": "1" }, {}, { leftOut: ["app/d"] }],
-    ["lets another computer remove only what git tracks", { a: "1", b: "1", "ignored/c": "1" }, {}, { a: "1" }, { a: "1", "ignored/c": "1" },
+    ["lets another computer remove only files that git tracks", { a: "1", b: "1", "ignored/c": "1" }, {}, { a: "1" }, { a: "1", "ignored/c": "1" },
       { "app/ignored/c": "missing" }, { computer: "ci" }],
     ["uploads a database once", POSTGRES, {}, { ...POSTGRES, "pg/wal/2": "1" }, POSTGRES, { "app/pg": "database" }, { overwrite: ["app/pg"] }],
     ["never removes a database", POSTGRES, {}, { a: "1" }, { ...POSTGRES, a: "1" }, {}],

@@ -1,7 +1,7 @@
 import { launchTables, launchVerdicts, type LaunchResults } from "../../../development/bench/launch-report";
 
 describe("the report on launches", () => {
-  it("compares every way with ours, and tells connections, the longest chain and each service", () => {
+  it("compares every way with ours, and reports connections, the longest chain and each service", () => {
     const { text, details } = launchTables(results());
 
     expect(text).toBe(
@@ -61,7 +61,7 @@ describe("the report on launches", () => {
       { wavesPart: 101 },
       "at most 10 times the time of 10 tasks for 100, 10 at once",
     ],
-  ])("sees %s", (_, changed, goal) => {
+  ])("misses one goal for %s", (_, changed, goal) => {
     const missed = launchVerdicts(results(changed)).filter(({ met }) => !met);
 
     expect(missed.map((verdict) => verdict.goal)).toEqual([goal]);

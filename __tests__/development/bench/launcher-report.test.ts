@@ -19,14 +19,14 @@ describe("the report on the launcher", () => {
     },
   });
 
-  it("says what was simulated, and what the earlier launcher did not reach", () => {
+  it("reports a simulated Mesos, and the tasks that the earlier launcher did not start", () => {
     expect(text).toContain("with a simulated Mesos");
     expect(text).toContain("| one processor at rest, 300 tasks | 190.0 % (only 240 ran) | 3.1 % |");
     expect(text).toContain("| memory, 1000 tasks | not tried | 90 MiB |");
     expect(text).toContain("| time until a killed task runs again | 1.00 × | 0.04 × |");
   });
 
-  it("judges this launcher alone, and its memory with the most tasks", () => {
+  it("applies the goals only to the current launcher, and the memory goal to the most tasks", () => {
     expect(verdicts.map(({ goal, met }) => [goal, met])).toEqual([
       ["at most 3 % of one processor with 300 tasks", false],
       ["at most 10 % of one processor with 1000 tasks", true],

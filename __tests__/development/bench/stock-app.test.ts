@@ -26,7 +26,11 @@ describe("expression", () => {
       '{ "vpcId": "x", "rootBlockDevice": { "volumeSize": 1 } }',
     ],
     ["keys of maps as they are", { tags: { my_tag: "x" } }, '{ "tags": {"my_tag":"x"} }'],
-    ["addresses as what has one", { depends_on: ["aws_vpc.a"] }, '{ "dependsOn": [{ fqn: "aws_vpc.a" }] }'],
+    [
+      "addresses as objects that have them",
+      { depends_on: ["aws_vpc.a"] },
+      '{ "dependsOn": [{ fqn: "aws_vpc.a" }] }',
+    ],
     ["numbers Terraform computes", { port: "${var.p}" }, '{ "port": cdktf.Token.asNumber("${var.p}") }'],
   ])("writes %s", (_, value, expected) => {
     expect(expression(value)).toBe(expected);

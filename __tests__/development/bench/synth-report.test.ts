@@ -1,7 +1,7 @@
 import { type SynthResults, synthTables, synthVerdicts } from "../../../development/bench/synth-report";
 
 describe("the report on synths", () => {
-  it("compares every way with ours, and every number of agents and of tasks by the piece", () => {
+  it("compares every way with ours, and prints the time per agent and per task", () => {
     const { text, details } = synthTables(results());
 
     expect(text).toBe(
@@ -47,7 +47,7 @@ describe("the report on synths", () => {
     ["a thousand agents too large", { agents: [4, 401] }, "at most 400 MiB for 1000 agents"],
     ["tasks on a bend", { tasks: [9.7, 150] }, "at most 12 times the time of 100 `MesosTask`s for 1000"],
     ["a thousand tasks too large", { tasks: [2, 513] }, "at most 512 MiB for 1000 `MesosTask`s"],
-  ])("sees %s", (_, changed, goal) => {
+  ])("misses one goal for %s", (_, changed, goal) => {
     const missed = synthVerdicts(results(changed), "stock").filter(({ met }) => !met);
 
     expect(missed.map((verdict) => verdict.goal)).toEqual([goal]);

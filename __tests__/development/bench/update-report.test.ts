@@ -6,7 +6,7 @@ describe("the report on updates", () => {
     ours: { unchanged: 3, install: 4, running: 5.5, taskAnswer: 6, shopAnswer: 9.3, end: 14 },
   };
 
-  it("sets each step of our deploy beside that of cdktf", () => {
+  it("compares each step of our deploy with that of cdktf", () => {
     expect(updateTables(results).text.split("\n").slice(2)).toEqual([
       "| a deploy without changes ends | 1.00 × | 0.30 × | 0.30 |",
       "| an update: the master has the new version | 1.00 × | 0.40 × | 0.40 |",

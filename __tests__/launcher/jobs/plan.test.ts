@@ -62,7 +62,11 @@ describe("the next run of a job that is due at 03:00, with a time limit of 100 s
       { runs: [[`1-${today}`, "FINISHED", began - 2, began - 1]] },
       tomorrow,
     ],
-    ["is no second try by default", { runs: [[`1-${today}`, "FAILED", began, ended]] }, `${tomorrow} failed`],
+    [
+      "is not a second try by default",
+      { runs: [[`1-${today}`, "FAILED", began, ended]] },
+      `${tomorrow} failed`,
+    ],
     [
       "is another try, later each time",
       { tries: 3, runs: [[`2-${today}`, "FAILED", began, ended]] },
@@ -74,12 +78,12 @@ describe("the next run of a job that is due at 03:00, with a time limit of 100 s
       `100-${today} ${ended + 300}`,
     ],
     [
-      "is no try of another definition",
+      "is not a try of another definition",
       { tries: 3, hash: "new", runs: [[`1-${today}`, "FAILED", began, ended]] },
       `${tomorrow} failed`,
     ],
     [
-      "is none after a refusal of Mesos",
+      "does not happen after a refusal of Mesos",
       { tries: 3, runs: [[`1-${today}`, "ERROR", began, ended]] },
       `${tomorrow} failed`,
     ],
@@ -99,7 +103,7 @@ describe("the next run of a job that is due at 03:00, with a time limit of 100 s
       `2-${today} ${ended + 710}`,
     ],
     [
-      "is none if that agent reports a success after all",
+      "does not happen if that agent reports a success after all",
       {
         tries: 2,
         runs: [
@@ -159,7 +163,7 @@ describe("a job without a schedule, whose run was asked for at 60 s,", () => {
     expect(dueNow(planAt(now, given), DAY + now)?.task.id).toBe(expected && `job-${expected}`);
   });
 
-  it("keeps that run for as long as an earlier one goes on, and is not late", () => {
+  it("keeps that run for as long as an earlier one continues, and is not late", () => {
     const plan = planAt(1000, { runs: [[EARLIER, "RUNNING", 0]] });
 
     expect(plan).toMatchObject({ due: { at: DAY + 1002 }, isLate: false, hasFailed: false });

@@ -54,7 +54,7 @@ test.each<[string, Parameters<typeof verdict>[0], Partial<Situation>, number | u
   ["requests are high, and no target", [BUSY, BUSY], {}, undefined],
   ["requests are high, and a target", [BUSY, BUSY], BOTH, 5],
   ["only one of two loads is low", [400, 400, 400], BOTH, undefined],
-])("four replicas, when %s", (_, loads, more, expected) => {
+])("chooses the right number for four replicas when %s", (_, loads, more, expected) => {
   expect(verdict(loads, more)?.replicas).toBe(expected);
 });
 

@@ -59,7 +59,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
     seed: 5,
   },
   {
-    name: "does not flush what it writes",
+    name: "does not flush its writes",
     file: "system/durable-files.ts",
     from: "if (isLasting(path)) disk.sync(draft);",
     to: "",

@@ -16,7 +16,7 @@ describe("the launchers against a model of Mesos", () => {
     expect(failed.map((result) => report(result)).join("\n\n")).toBe("");
   });
 
-  it("have played with 1, 3 and 5 masters", () => {
+  it("are tested with 1, 3 and 5 masters", () => {
     const counts = results.map(({ trace }) => /has (\d) masters/.exec(trace[0] ?? "")?.[1]);
     expect(new Set(counts)).toEqual(new Set(["1", "3", "5"]));
   });

@@ -150,7 +150,7 @@ describe("artifactsFile", () => {
         'got "http://a.example/x.deb"; give its sha256, or set allowUnverified',
     ],
     [
-      "a package that is none",
+      "an invalid package",
       { zooKeeper: [distribution("zoo keeper")] },
       '\'artifacts.zooKeeper[0]\' must name a package like "zookeeper", got "zoo keeper"',
     ],
@@ -160,7 +160,7 @@ describe("artifactsFile", () => {
       '\'artifacts.zooKeeper[0]\' must name a package like "zookeeper", got "-o=x"',
     ],
     [
-      "a version that is none",
+      "an invalid version",
       { mesos: [apt({ ...REPOSITORY, version: "1.11 0" })] },
       '\'artifacts.mesos[0]\' must have a version like "1.11.0-0.7.1", got "1.11 0"',
     ],
@@ -170,12 +170,12 @@ describe("artifactsFile", () => {
       "'artifacts.mesos[0]' must have a fingerprint of its key of 40 hexadecimal digits, got \"63F8CEE149ACA59E\"",
     ],
     [
-      "a key's URL that is none",
+      "an invalid URL of a key",
       { mesos: [apt({ ...REPOSITORY, keyUrl: "/srv/key.asc" })] },
       '\'artifacts.mesos[0]\' must have a URL of its key like "https://example.com/key.asc", got "/srv/key.asc"',
     ],
     [
-      "a URL that is none",
+      "an invalid URL",
       { zooKeeper: [download("weave")] },
       '\'artifacts.zooKeeper[0]\' must have a URL like "https://example.com/mesos.deb", got "weave"',
     ],
@@ -200,7 +200,7 @@ describe("artifactsFile", () => {
       "'artifacts.weaveImages[0]' must be an image, or onImage, got a download",
     ],
     [
-      "an image that is none",
+      "an invalid image",
       { weaveImages: [image("avhost/weave:")] },
       '\'artifacts.weaveImages[0]\' must name an image like "avhost/weave:3.0.2", got "avhost/weave:"',
     ],

@@ -47,7 +47,7 @@ describe("findCluster", () => {
     return file;
   }
 
-  it("tells hosts at one address apart by their names, also as the place of a volume", () => {
+  it("distinguishes hosts at one address by their names, also as the place of a volume", () => {
     const host = "203.0.113.7";
     const masters = [{ host, instance_id: host }];
     const agents = [{ host, instance_id: "nas_2", name: "nas", port: 2202, user: "ops", key_file: "/nas" }];
@@ -135,7 +135,7 @@ describe("findCluster", () => {
     delete process.env.TF_VAR_deploy_key;
   });
 
-  it("asks the private copy where PATH has no Terraform", () => {
+  it("asks the private copy if PATH has no Terraform", () => {
     terraform("cache/cdktf-mesos/terraform/1.15.5");
 
     expect(findCluster(directory, "mesos").masters).toEqual(["203.0.113.1"]);

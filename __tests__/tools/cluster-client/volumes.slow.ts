@@ -176,7 +176,7 @@ it("a snapshot has the tags of its volume, and is awaited", () => {
 it.each([
   [3, /^snap-1\n$/],
   [12, /^AWS goes on with the snapshot snap-1, but its state is unknown: .*throttled/],
-])("a snapshot is awaited through %i failed questions", (failures, result) => {
+])("a snapshot is awaited through %i failed requests", (failures, result) => {
   box.command(
     "aws",
     `if [[ $2 == create-snapshot ]]; then echo '{"SnapshotId":"snap-1","State":"pending"}'; exit; fi
@@ -222,7 +222,7 @@ describe("the script volume-data", () => {
     box.write("state", JSON.stringify({ frameworks: [{ id: "F", executors: [executor] }] }));
   });
 
-  it("stops all processes of its tasks during a copy, and lets them go on, also if tar fails", async () => {
+  it("stops all processes of its tasks during a copy, and lets them continue, also if tar fails", async () => {
     const sharer = { id: `web-${id}`, tasks: [{ resources: { "shared-volume-a": 0.001 } }] };
     box.write("state", JSON.stringify({ frameworks: [{ id: "F", executors: [executor, sharer] }] }));
     const other = box.start(box.write("other", "exec sleep 60"), [], { MESOS_EXECUTOR_ID: sharer.id }).pid;
@@ -326,7 +326,7 @@ describe("the script volume-data", () => {
     });
   });
 
-  it("does not take a silent agent for one whose task has ended", async () => {
+  it("does not mistake a silent agent for one whose task has ended", async () => {
     fs.rmSync(box.path("state"));
     expect(await run("await-end", "volume-a")).toMatchObject({ code: 1 });
   });

@@ -12,7 +12,7 @@ const LABS = inOwnLabs([
   {
     name: "messages",
     title:
-      "a stopped database, a lost agent and a lost master are one message each; an update, a deploy and a renewal are none",
+      "a stopped database, a lost agent and a lost master send one message each; an update, a deploy and a renewal send none",
     start: alertedShop,
   },
   { name: "history", title: "the monitoring of an earlier release keeps its history", start: keptHistory },

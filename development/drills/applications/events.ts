@@ -14,7 +14,7 @@ export const EVENTS: readonly ApplicationEvent[] = [
   { name: "applications-killed", title: "every service is killed", play: killAll },
   {
     name: "applications-updated",
-    title: "an update brings changed files, keeps those that tasks have changed, and names them",
+    title: "an update uploads changed files, and keeps and lists those that tasks have changed",
     play: update,
   },
   {

@@ -36,7 +36,7 @@ const JOINING_SEC = 180;
 export const CHANGES: readonly Change[] = [
   {
     name: "logs-sent",
-    title: "what tasks write is in CloudWatch once, also when the unit that sends it starts again",
+    title: "the output of tasks reaches CloudWatch exactly once, even if the sending unit restarts",
     play: ({ cluster }, lab) => sendLogs(cluster, lab),
   },
   {
@@ -51,7 +51,7 @@ export const CHANGES: readonly Change[] = [
   {
     name: "machines-ended",
     title:
-      "AWS ends the spot instance, which the next deploy replaces, and then one of the 2 others: both leave the cluster before",
+      "AWS ends the spot instance, which the next deploy replaces, and then a machine of the group: each leaves the cluster first",
     play: async (shop, lab) => {
       const machine = spotMachine(lab);
       await lab.setCircumstances(machine.address, { metadata: NOTICE });

@@ -15,7 +15,7 @@ const PRINT_MUCH = 'yes "$(printf %099d 0)" | head -c "$1" >>/mnt/mesos/sandbox/
 /** The output of a task can be searched after its end, and does not fill the disk. */
 export const KEPT_LOGS_DRILL: Drill = {
   name: "kept-logs",
-  title: "what a task wrote is found after its end, and a task that writes much does not fill the disk",
+  title: "a task's output is kept after it ends, and a task with much output does not fill the disk",
   masters: 1,
   short: true,
   play,

@@ -81,7 +81,7 @@ export const EVENTS: readonly ContainerEvent[] = [
   },
   {
     name: "container-rename",
-    title: "a renamed PostgreSQL waits until its old self has stopped",
+    title: "a renamed PostgreSQL waits until the task with its old name has stopped",
     play: renameDatabase,
   },
   {

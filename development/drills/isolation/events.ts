@@ -18,7 +18,7 @@ export const EVENTS: readonly IsolationEvent[] = [
   },
   {
     name: "isolation-declared",
-    title: "tasks reach exactly what is declared, from their first packet on",
+    title: "tasks reach exactly their declared targets, from their first packet on",
     play: checkBefore,
   },
   {

@@ -23,7 +23,7 @@ export const DEPLOY_EVENTS: readonly JobEvent[] = [
   {
     name: "job-migration",
     title:
-      "a migration fails, and the old version serves on; the next deploy tries again and is interrupted; a third goes on with that run",
+      "a migration fails, and the old version keeps serving; the next deploy retries and is interrupted; a third resumes that run",
     play: migrate,
   },
 ];

@@ -10,7 +10,7 @@ import { dueOf, endRun, type SeenRun } from "./runs";
 
 /** Events in which no machine or process fails, so that all can be played at the same time. */
 export const RUN_EVENTS: readonly JobEvent[] = [
-  { name: "job-on-time", title: "a daily run, of which all masters have the record", play: onTime },
+  { name: "job-on-time", title: "a daily job runs on time, and all masters record the run", play: onTime },
   { name: "job-by-hand", title: "`sock-shop run` during a scheduled run waits for its end", play: byHand },
   { name: "job-tries", title: "a command fails in all three tries", play: tries },
   { name: "job-limit", title: "a command hangs, with a time limit of 10 s", play: limit },

@@ -45,7 +45,11 @@ export const ROUTE_EVENTS: readonly RouteEvent[] = [
     title: "an update that stops each old replica first, and changes the port",
     play: (stack) => stack.deploy({ version: "3", port: 4000, stopsFirst: true }),
   },
-  { name: "route-copies", title: "five replicas instead of three, then two", play: changeReplicas },
+  {
+    name: "route-copies",
+    title: "the service scales from three replicas to five, and then to two",
+    play: changeReplicas,
+  },
   { name: "route-crash", title: "a replica crashes", play: crashReplica },
   { name: "route-drain", title: "an agent is drained", play: drain },
   { name: "route-added", title: "a second name, a redirect and a path with a password", play: addRoutes },

@@ -15,7 +15,10 @@ import { RoutedStack } from "../routes/routed-stack";
 import { repairLeak } from "./repaired-leak";
 import { growths, levels, parseUsage, together, type Usage } from "./usage";
 
-const LEVEL = { name: "stays-level", title: "descriptors, memory, processes, files and disk use stay level" };
+const LEVEL = {
+  name: "stays-level",
+  title: "descriptors, memory, processes, files and disk use do not grow",
+};
 
 /** A cluster with routes, certificates and a job that is left running, while all that its machines use is counted. */
 export const SOAK: Part = { drills: [LEVEL], play };

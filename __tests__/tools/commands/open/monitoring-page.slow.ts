@@ -81,14 +81,14 @@ describe("the command sock-shop open --monitoring", () => {
     });
   });
 
-  it("says so if monitoring is stopped", () => {
+  it("reports it if monitoring is stopped", () => {
     const { status, stdout, stderr } = openMonitoring({ monitoring: "TASK_KILLED" });
 
     expect([status, stdout]).toEqual([2, ""]);
     expect(stderr).toMatch(/^sock-shop: monitoring does not run; .*npx sock-shop start monitoring\n$/);
   });
 
-  it("says so if the port is in use", async () => {
+  it("reports it if the port is in use", async () => {
     const other = createServer();
     await new Promise<void>((resolve) => other.listen(0, "localhost", resolve));
     const { port } = other.address() as AddressInfo;

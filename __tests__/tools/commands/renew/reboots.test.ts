@@ -97,7 +97,7 @@ describe("the reboot of a machine", () => {
     );
   });
 
-  it("fails after 10 minutes with what the machine said last, or that it does not answer", async () => {
+  it("fails after 10 minutes with the machine's last status, or that it does not answer", async () => {
     program("node-status", "echo 'waiting  weave  inactive'; exit 1");
     let now = 0;
     jest.spyOn(Date, "now").mockImplementation(() => (now += 250_000));

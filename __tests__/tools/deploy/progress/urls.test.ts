@@ -54,7 +54,7 @@ describe("the URLs after a deploy", () => {
   });
 });
 
-describe("the app", () => {
+describe("the demo shop", () => {
   const { mesos, sockShop } = appStacks();
   const stacks = [mesos, sockShop].map((stack) => ({
     name: stack.node.id,

@@ -98,7 +98,7 @@ describe("the simulators for a node's programs", () => {
       "got MESOS_AGENT_SECRET",
     ],
     [
-      "one stands twice",
+      "one is listed twice",
       "master",
       (all) => [...all, ...all.slice(0, 1)],
       "a machine that is master needs MESOS_AGENT_SECRET MESOS_DNS_SECRET MESOS_LAUNCHER_SECRET",
@@ -111,7 +111,7 @@ describe("the simulators for a node's programs", () => {
     ],
     ["one is empty", "agent", ([, ...rest]) => ['WEAVE_PASSWORD=""', ...rest], "WEAVE_PASSWORD must be 64"],
     [
-      "one is no hash",
+      "one is not a hash",
       "agent",
       ([, ...rest]) => [`WEAVE_PASSWORD="${SECRET.toUpperCase()}"`, ...rest],
       "WEAVE_PASSWORD must be 64 hexadecimal digits in double quotes",
@@ -151,7 +151,7 @@ describe("the simulators for a node's programs", () => {
   });
 
   it.each<[string, NodeRole, boolean, string, number, string]>([
-    ["is what it shall be", "master", true, "--wait 900 3 3", 0, "ok       cluster    3 masters, 3 agents\n"],
+    ["is as declared", "master", true, "--wait 900 3 3", 0, "ok       cluster    3 masters, 3 agents\n"],
     [
       "has other masters",
       "master",

@@ -22,7 +22,7 @@ while now=$(grep -s VmHWM /proc/$pid/status); do peak=$now; sleep 0.02; done; ec
 export const COPIES: readonly EverydayDrill[] = [
   {
     name: "everyday-cp",
-    title: "cp brings a dump to PostgreSQL, and files to WordPress and back",
+    title: "cp copies a dump to PostgreSQL, and files to WordPress and back",
     play: copyFiles,
   },
   { name: "everyday-cp-stopped", title: "cp reaches the volumes of a stopped service", play: copyStopped },

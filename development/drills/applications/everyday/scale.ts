@@ -15,7 +15,7 @@ export const SCALE: readonly EverydayDrill[] = [
   },
   {
     name: "everyday-scale",
-    title: "scale adds and removes replicas, and the next deploy does what its plan says",
+    title: "scale adds and removes replicas, and the next deploy matches its plan",
     play: byHand,
   },
   {

@@ -27,7 +27,7 @@ export const UPKEEP: readonly EverydayDrill[] = [
   {
     name: "everyday-passwords",
     title:
-      "change-passwords finishes after Ctrl-C, the old passwords are refused, and a second computer is told what it needs",
+      "change-passwords finishes after Ctrl-C, the old passwords are refused, and a second computer is asked for the new secret",
     play: changePasswords,
   },
 ];

@@ -73,7 +73,7 @@ describeTerraform("a mistake is shown readably", () => {
       ],
     ],
     [
-      "two of what must be one",
+      "two arguments that exclude each other",
       {
         aws_vpc_security_group_egress_rule: {
           r: {

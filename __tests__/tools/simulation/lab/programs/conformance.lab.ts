@@ -5,7 +5,7 @@ import { TestLab } from "./machines/test-lab";
 
 const NAMES = { cluster: "cluster-a", task: "task-a", image: "rabbitmq:3.6.8" };
 
-describe("what a real Mesos did, the programs of the lab do", () => {
+describe("the lab's simulators match the recordings of a real Mesos", () => {
   let lab: TestLab;
   let stand: RecordedCluster;
   beforeAll(async () => {

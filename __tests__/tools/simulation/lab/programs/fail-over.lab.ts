@@ -89,7 +89,7 @@ describe("three masters and an agent", () => {
     expect(masters.map(({ address }) => address)).toContain(leader.hostname);
   });
 
-  it("let only masters change what they have in ZooKeeper, and everybody read it", async () => {
+  it("let only masters change their data in ZooKeeper, and everybody read it", async () => {
     const acl = await launcher().shell(
       `/usr/share/zookeeper/bin/zkCli.sh -server ${launcher().address}:2181 getAcl /mesos 2>/dev/null | tail -n 4`,
     );
@@ -194,7 +194,7 @@ describe("three masters and an agent", () => {
     startMaster(leader);
   });
 
-  it("end it when mesos-execute goes", async () => {
+  it("end it when mesos-execute exits", async () => {
     await launch.stop("SIGTERM");
     await seen(({ frameworks }) => frameworks.length === 0);
     await comesTrue(

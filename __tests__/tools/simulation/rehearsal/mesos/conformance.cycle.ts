@@ -18,7 +18,7 @@ const SEED = 20_261_123;
 /** How many worlds a situation is played in. */
 const RUNS = 3;
 
-describe("what a real Mesos did, the stand-in does", () => {
+describe("the simulator matches the recordings of a real Mesos", () => {
   let machines: StandInMachines;
   beforeAll(async () => {
     const third = fc.sample(fc.nat(250), { seed: SEED, numRuns: 3 });
@@ -48,7 +48,7 @@ describe("what a real Mesos did, the stand-in does", () => {
     }),
   );
 
-  it("15-leader-and-launcher-died, and the orphan ends by a teardown on the new leader", async () => {
+  it("15-leader-and-launcher-died, and the orphan exits with a teardown on the new leader", async () => {
     await inManyWorlds(async (world) => {
       const [leader, next, follower] = world.masters;
       const stand = form(world, { resources: AGENT_OF_THREE, agents: 1 });

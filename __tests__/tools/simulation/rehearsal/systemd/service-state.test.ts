@@ -180,7 +180,7 @@ describe("transition", () => {
       ],
     ],
     [
-      "what means nothing",
+      "events without an effect",
       service(),
       [stop, up, exits(0), gone, timeout],
       Array<string>(5).fill("dead, success"),

@@ -42,7 +42,7 @@ const register = (state: ClusterState, tasks: readonly ReportedTask[]) =>
   reregister(state, registration(tasks), "S0", 7);
 
 describe("an agent that registers again", () => {
-  it("is the agent it was, and its frameworks are known as recovered", () => {
+  it("keeps its identity, and its frameworks are known as recovered", () => {
     const { state, effects } = register(emptyCluster(1), [reported("F1", "a"), reported("F2", "b")]);
     expect(effects).toEqual([]);
     expect(state.agents).toMatchObject([
@@ -54,20 +54,20 @@ describe("an agent that registers again", () => {
     ]);
   });
 
-  it("is there once, however often it registers", () => {
+  it("is listed once, however often it registers", () => {
     const once = register(emptyCluster(1), [reported("F1", "a")]).state;
     const twice = register(once, [reported("F1", "a")]).state;
     expect(twice).toEqual(once);
   });
 
-  it("is not waited for any more, as others are", () => {
+  it("is no longer awaited, while the others still are", () => {
     const recovered = ["S0", "S1"].map((id) => awaitedAgent({ id, address: "10.0.1.4", total: NOTHING }, 3));
     const { state } = register({ ...emptyCluster(1), recovered }, []);
     expect(state.agents).toMatchObject([{ id: "S0" }]);
     expect(state.recovered).toMatchObject([{ agent: { id: "S1" } }]);
   });
 
-  it("has to end what belongs to a framework that was removed", () => {
+  it("has to end the tasks of a framework that was removed", () => {
     const known = register(emptyCluster(1), [reported("F1", "a")]).state;
     const removed = { ...known, frameworks: [], removed: known.frameworks };
     const { state, effects } = register(removed, [reported("F1", "a")]);
