@@ -92,7 +92,7 @@ describe("enter-task", () => {
     expect(enter("absent", "true")).toMatchObject({
       status: 2,
       stderr: expect.stringMatching(
-        /^sock-shop: the agent has no container of this task; it may have just ended/,
+        /^cdktf-mesos: the agent has no container of this task; it may have just ended/,
       ),
     });
   });

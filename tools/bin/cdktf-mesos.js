@@ -1,4 +1,4 @@
 #!/usr/bin/env node
 // Runs the TypeScript sources directly, so there is no build that could be stale.
 require("tsx/cjs");
-require("./program.ts").main("cdktf-mesos");
+require("./program.ts").main();

@@ -6,7 +6,9 @@ import { Command, type CommanderError, program } from "commander";
 import { addClusterOptions, commandIn } from "../command-line/cluster-options";
 import { requireUnixLineEnds } from "../command-line/require-unix-line-ends";
 import { COMMANDS, type ListedCommand, loadCommand } from "../commands";
+import { IS_SHOP_ALIAS } from "../sock-shop/alias";
 import { ignoreClosedOutput } from "../terminal/closed-output";
+import { COMMAND } from "../terminal/command-name";
 import { progress } from "../terminal/print";
 
 const require = createRequire(__filename);
@@ -21,18 +23,17 @@ exit codes of each. 0 always means success; other codes differ by command.`;
 /**
  * Runs the command line.
  *
- * @param name the program or alias that the user typed
  * @param usualKind decides the exit code if no command is named
  */
-export function main(name: string, usualKind: ListedCommand["kind"] = "cluster"): void {
+export function main(usualKind: ListedCommand["kind"] = "cluster"): void {
   const named = commandIn(process.argv.slice(2));
   const chosen = COMMANDS.find((one) => one.name === named);
   const kind = chosen?.kind ?? usualKind;
   const exit = ({ exitCode }: CommanderError): never => process.exit(exitCode === 0 ? 0 : FAILED[kind]);
-  describeProgram(name).exitOverride(exit);
+  describeProgram().exitOverride(exit);
   for (const listed of COMMANDS) {
     const command = listed === chosen ? fullCommand(listed).exitOverride(exit) : new Command(listed.name);
-    const hidden = listed.name === "load-test" && name !== "sock-shop";
+    const hidden = listed.name === "load-test" && !IS_SHOP_ALIAS;
     program.addCommand(command.summary(listed.summary).helpGroup(`${listed.group}:`), { hidden });
   }
   program.commandsGroup("Help:").helpCommand("help [command]", "Show the options of a command");
@@ -44,17 +45,17 @@ export function main(name: string, usualKind: ListedCommand["kind"] = "cluster")
     const { messageOf } =
       require("../cluster-client/chosen-cluster") as typeof import("../cluster-client/chosen-cluster");
     const { explainedIn } = require("../deploy/failure") as typeof import("../deploy/failure");
-    progress(`${name}: ${await messageOf(explainedIn(process.cwd(), error))}`);
+    progress(`${COMMAND}: ${await messageOf(explainedIn(process.cwd(), error))}`);
     process.exitCode = FAILED[kind];
   });
 }
 
-function describeProgram(name: string): Command {
+function describeProgram(): Command {
   const { version } = JSON.parse(readFileSync(join(__dirname, "../package.json"), "utf8")) as {
     version: string;
   };
   return addClusterOptions(program)
-    .name(name)
+    .name(COMMAND)
     .usage("COMMAND [options]")
     .description("Run your application on a Mesos cluster.")
     .version(version)

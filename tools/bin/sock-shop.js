@@ -1,4 +1,4 @@
 #!/usr/bin/env node
 // An alias of cdktf-mesos.
 require("tsx/cjs");
-require("./program.ts").main("sock-shop");
+require("./program.ts").main();

@@ -1,4 +1,4 @@
-import { COMMAND, TOOLS_COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 
 /**
  * The warning for a service or job whose move to another stack was not finished.
@@ -8,7 +8,7 @@ import { COMMAND, TOOLS_COMMAND } from "../terminal/command-name";
 export function leftRemark(name: string, stack: string, options = ""): string {
   return (
     `${name} belongs to no stack: it has left the stack ${stack}, and no other has taken it over. ` +
-    `To keep it, declare it and run: npx ${TOOLS_COMMAND} deploy. To remove it, run: npx ${COMMAND}${options} stop --remove ${name}`
+    `To keep it, declare it and run: npx ${COMMAND} deploy. To remove it, run: npx ${COMMAND}${options} stop --remove ${name}`
   );
 }
 

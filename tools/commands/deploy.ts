@@ -4,7 +4,7 @@ import { APPLY_HELP, STACK_HELP, planCommand } from "../command-line/deploy-opti
 import type { ApplyOptions } from "../deploy/apply";
 import type { PlanOptions } from "../deploy/plan-stack";
 import { afterSynth, requireTerminal } from "../deploy/start";
-import { TOOLS_COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 
 const require = createRequire(__filename);
 
@@ -12,11 +12,11 @@ const HELP = `${STACK_HELP}
 ${APPLY_HELP}
 
 Examples:
-  $ npx ${TOOLS_COMMAND} deploy
-  $ npx ${TOOLS_COMMAND} deploy web
-  $ npx ${TOOLS_COMMAND} deploy --pull
-  $ npx ${TOOLS_COMMAND} deploy --repair
-  $ npx ${TOOLS_COMMAND} deploy services --auto-approve`;
+  $ npx ${COMMAND} deploy
+  $ npx ${COMMAND} deploy web
+  $ npx ${COMMAND} deploy --pull
+  $ npx ${COMMAND} deploy --repair
+  $ npx ${COMMAND} deploy services --auto-approve`;
 
 export const command: Command = planCommand("deploy")
   .description("Show what would change, ask, and deploy the stacks in the order of their dependencies.")

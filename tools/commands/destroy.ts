@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { APPLY_HELP, STACK_HELP, stackCommand } from "../command-line/deploy-options";
 import type { ApplyOptions } from "../deploy/apply";
 import { afterSynth, requireTerminal } from "../deploy/start";
-import { TOOLS_COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 
 const require = createRequire(__filename);
 
@@ -13,8 +13,8 @@ A stack that is no longer in the program is destroyed only if you give its full 
 ${APPLY_HELP}
 
 Examples:
-  $ npx ${TOOLS_COMMAND} destroy
-  $ npx ${TOOLS_COMMAND} destroy services`;
+  $ npx ${COMMAND} destroy
+  $ npx ${COMMAND} destroy services`;
 
 export const command: Command = stackCommand("destroy")
   .description("Show what would be lost, ask, and destroy the stacks, the services before their cluster.")

@@ -4,7 +4,7 @@ import { STACK_HELP, planCommand } from "../command-line/deploy-options";
 import type { SessionOptions } from "../deploy/session";
 import type { PlanOptions } from "../deploy/plan-stack";
 import { afterSynth } from "../deploy/start";
-import { TOOLS_COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 
 const require = createRequire(__filename);
 
@@ -44,9 +44,9 @@ Exit codes:
   2  a deploy would change something
 
 Examples:
-  $ npx ${TOOLS_COMMAND} diff
-  $ npx ${TOOLS_COMMAND} diff --pull web
-  $ npx ${TOOLS_COMMAND} diff --json | jq '.stacks[].data'`;
+  $ npx ${COMMAND} diff
+  $ npx ${COMMAND} diff --pull web
+  $ npx ${COMMAND} diff --json | jq '.stacks[].data'`;
 
 export const command: Command = planCommand("diff")
   .description("Show what a deploy would change: machines, services, data and cost.")

@@ -3,7 +3,7 @@ import { Command } from "commander";
 import { skipSynthOption } from "../command-line/synth-option";
 import { synthesizeOnce, type SynthOptions } from "../stacks/current-stacks";
 import { outputFolder } from "../stacks/stack-files";
-import { TOOLS_COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 import { print, warn } from "../terminal/print";
 
 const require = createRequire(__filename);
@@ -22,9 +22,9 @@ Exit codes:
   1  a stack could not be read, or there is nothing to draw
 
 Examples:
-  $ npx ${TOOLS_COMMAND} draw my-stack
-  $ npx ${TOOLS_COMMAND} draw machines services >cluster.mmd
-  $ npx ${TOOLS_COMMAND} draw --task db`;
+  $ npx ${COMMAND} draw my-stack
+  $ npx ${COMMAND} draw machines services >cluster.mmd
+  $ npx ${COMMAND} draw --task db`;
 
 /** Number of arrows beyond which Mermaid refuses a chart: the default of its setting `maxEdges`. */
 const MOST_ARROWS = 500;

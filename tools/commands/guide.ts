@@ -6,7 +6,7 @@ import { guideEnvironment } from "../guide/guide-environment";
 import { type GuideReport, junitReport } from "../guide/guide-report";
 import { GuideRun } from "../guide/guide-run";
 import { type Guide, parseGuide } from "../guide/parse-guide";
-import { TOOLS_COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 import { oncePerInterrupt } from "../terminal/interrupt";
 import { readText } from "../terminal/read-text";
 
@@ -29,9 +29,9 @@ Exit codes:
      just creating may be left, unless its program had recorded it
 
 Examples:
-  $ npx ${TOOLS_COMMAND} guide docs/my-guide.md --dry-run
-  $ npx ${TOOLS_COMMAND} guide docs/my-guide.md --rehearse
-  $ npx ${TOOLS_COMMAND} guide docs/my-guide.md --env AWS_PROFILE --junit guide.xml`;
+  $ npx ${COMMAND} guide docs/my-guide.md --dry-run
+  $ npx ${COMMAND} guide docs/my-guide.md --rehearse
+  $ npx ${COMMAND} guide docs/my-guide.md --env AWS_PROFILE --junit guide.xml`;
 
 interface Options {
   readonly rehearse?: boolean;

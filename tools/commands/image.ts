@@ -4,7 +4,7 @@ import { Command } from "commander";
 import { skipSynthOption } from "../command-line/synth-option";
 import { synthesizeFor, type SynthOptions } from "../stacks/current-stacks";
 import { readStack } from "../stacks/stack-files";
-import { TOOLS_COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 
 const require = createRequire(__filename);
 
@@ -19,7 +19,7 @@ Exit codes:
   1  the synth or Packer failed, or an argument is wrong
 
 Example:
-  $ npx ${TOOLS_COMMAND} image --region eu-west-1`;
+  $ npx ${COMMAND} image --region eu-west-1`;
 
 const { AWS_REGION, AWS_DEFAULT_REGION, TF_VAR_aws_region } = process.env;
 

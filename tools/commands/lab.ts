@@ -4,7 +4,7 @@ import { Command, Option } from "commander";
 import { numberParser } from "../command-line/parsers";
 import { imageOption, noBuildOption } from "../command-line/simulation-options";
 import { DEFAULT_SYSTEM, type SystemName, SYSTEMS } from "../simulation/lab/systems";
-import { TOOLS_COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 import { print } from "../terminal/print";
 
 const require = createRequire(__filename);
@@ -28,7 +28,7 @@ Exit codes:
   1  one of them failed or was interrupted, something is left, or an argument is wrong
 
 Example:
-  $ npx ${TOOLS_COMMAND} lab --masters 3 --agents 3`;
+  $ npx ${COMMAND} lab --masters 3 --agents 3`;
 
 interface Options {
   readonly project: string;

@@ -6,6 +6,7 @@ import { LOAD_TEST_IMAGE } from "../sock-shop/load-test-task";
 import { misses, reportLines, type Thresholds } from "../sock-shop/report";
 import { type Load, runLoad } from "../sock-shop/run-load";
 import { runOnCluster } from "../sock-shop/run-on-cluster";
+import { COMMAND } from "../terminal/command-name";
 import { abortOnInterrupt } from "../terminal/interrupt";
 import { print, progress } from "../terminal/print";
 
@@ -74,7 +75,7 @@ async function loadTest(given: string, options: LoadTestOptions): Promise<void> 
   print(reportLines(result).join("\n"));
   if (stop.aborted) throw new Error("the load test was interrupted");
   const missed = misses(result, thresholdsOf(options));
-  for (const miss of missed) progress(`sock-shop: ${miss}`);
+  for (const miss of missed) progress(`${COMMAND}: ${miss}`);
   process.exitCode = missed.length === 0 ? 0 : 1;
 }
 

@@ -9,7 +9,7 @@ import {
   network,
   regionName,
 } from "../new-project/cluster-options";
-import { TOOLS_COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 import { print } from "../terminal/print";
 import { timedLine } from "../terminal/timed-line";
 
@@ -38,9 +38,9 @@ Exit codes:
   1  it failed or was interrupted, and the folder is as it was
 
 Examples:
-  $ npx ${TOOLS_COMMAND} new ../blog-cluster --compose ../blog/compose.yaml --host admin@203.0.113.7
-  $ npx ${TOOLS_COMMAND} new ../blog-cluster --compose ../blog/compose.yaml --region us-east-1 --key-pair my-key
-  $ npx ${TOOLS_COMMAND} new ../notes`;
+  $ npx ${COMMAND} new ../blog-cluster --compose ../blog/compose.yaml --host admin@203.0.113.7
+  $ npx ${COMMAND} new ../blog-cluster --compose ../blog/compose.yaml --region us-east-1 --key-pair my-key
+  $ npx ${COMMAND} new ../notes`;
 
 const forAws = (flags: string, description: string) =>
   new Option(flags, description).conflicts(["host", "hosts"]);

@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { isTooMuch, masterLosses, readPlan, refusal } from "../inspect/plan-guard";
-import { TOOLS_COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 import { progress } from "../terminal/print";
 import { readText } from "../terminal/read-text";
 
@@ -16,7 +16,7 @@ Exit codes:
 
 Examples:
   $ terraform -chdir=cdktf.out/stacks/mesos plan -out=next.plan
-  $ terraform -chdir=cdktf.out/stacks/mesos show -json next.plan | npx ${TOOLS_COMMAND} plan-guard
+  $ terraform -chdir=cdktf.out/stacks/mesos show -json next.plan | npx ${COMMAND} plan-guard
   $ terraform -chdir=cdktf.out/stacks/mesos apply next.plan`;
 
 export const command: Command = new Command("plan-guard")

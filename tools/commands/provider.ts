@@ -7,7 +7,7 @@ import { join, resolve } from "node:path";
 import { Command } from "commander";
 
 import { cdktfCli } from "../stacks/cdktf-cli";
-import { TOOLS_COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 import { guardTerraform } from "../terraform/guarded-terraform";
 import { provideTerraform } from "../terraform/provide-terraform";
 import { requirePseudoTerminal } from "../terraform/pseudo-terminal";
@@ -32,9 +32,9 @@ Exit codes:
   Otherwise, the exit code is that of the command.
 
 Examples:
-  $ npx ${TOOLS_COMMAND} provider -- npx cdktf diff mesos --skip-provider-lock
-  $ npx ${TOOLS_COMMAND} provider -- terraform -chdir=cdktf.out/stacks/mesos plan
-  $ npx ${TOOLS_COMMAND} provider --project ../my-app --store /tmp/cloud.json -- npm test`;
+  $ npx ${COMMAND} provider -- npx cdktf diff mesos --skip-provider-lock
+  $ npx ${COMMAND} provider -- terraform -chdir=cdktf.out/stacks/mesos plan
+  $ npx ${COMMAND} provider --project ../my-app --store /tmp/cloud.json -- npm test`;
 
 interface Options {
   readonly project: string;

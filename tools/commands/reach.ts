@@ -7,7 +7,7 @@ import type { Cluster } from "../inspect/clusters";
 import type { Target } from "../inspect/reach";
 import { synthesizeFor, type SynthOptions } from "../stacks/current-stacks";
 import { outputFolder, readStack, stackFolder, stackNames } from "../stacks/stack-files";
-import { TOOLS_COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 
 const require = createRequire(__filename);
 const analysis = () => require("../inspect/reach") as typeof import("../inspect/reach");
@@ -43,10 +43,10 @@ Exit codes:
      not be read
 
 Examples:
-  $ npx ${TOOLS_COMMAND} reach cdktf.out/stacks/mesos | diff expected.txt -
-  $ npx ${TOOLS_COMMAND} reach --from web --to db
-  $ npx ${TOOLS_COMMAND} reach --from web --to machines:443
-  $ npx ${TOOLS_COMMAND} reach --to db`;
+  $ npx ${COMMAND} reach cdktf.out/stacks/mesos | diff expected.txt -
+  $ npx ${COMMAND} reach --from web --to db
+  $ npx ${COMMAND} reach --from web --to machines:443
+  $ npx ${COMMAND} reach --to db`;
 
 export const command: Command = new Command("reach")
   .description("List who can reach whom in a stack, and draw it in reachability.md in the stack's folder.")

@@ -5,14 +5,14 @@ import { imageOption, noBuildOption } from "../command-line/simulation-options";
 import { requireProject } from "../simulation/project/staged-project";
 import { showVisit } from "../sock-shop/show-visit";
 import { readCdktfJson } from "../stacks/cdktf-json";
-import { TOOLS_COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 import { print, progress } from "../terminal/print";
 import { textTable } from "../terminal/text-table";
 
 const require = createRequire(__filename);
 
 const HELP = `
-The stacks are deployed by "${TOOLS_COMMAND} deploy", with the real Terraform. Instances, and the hosts of a HostCluster, are
+The stacks are deployed by "${COMMAND} deploy", with the real Terraform. Instances, and the hosts of a HostCluster, are
 machines on this computer, each with a root directory, processes and an SSH server of its own. They run what would run on
 real ones, except that systemd and Mesos are simulated. At the end everything is destroyed, and the command reports anything
 that is left.
@@ -40,10 +40,10 @@ Exit codes:
   1  a step failed or was interrupted, something is left, or an argument is wrong
 
 Examples:
-  $ npx ${TOOLS_COMMAND} rehearse mesos sock-shop
-  $ npx ${TOOLS_COMMAND} rehearse --real-provider my-stack
-  $ npx ${TOOLS_COMMAND} rehearse --fault list
-  $ npx ${TOOLS_COMMAND} rehearse --fault image-missing --json >report.json`;
+  $ npx ${COMMAND} rehearse mesos sock-shop
+  $ npx ${COMMAND} rehearse --real-provider my-stack
+  $ npx ${COMMAND} rehearse --fault list
+  $ npx ${COMMAND} rehearse --fault image-missing --json >report.json`;
 
 interface Options {
   readonly project: string;

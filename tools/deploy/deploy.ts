@@ -1,5 +1,5 @@
 import { withPins } from "../cluster-client/pins";
-import { TOOLS_COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 import { progress } from "../terminal/print";
 import { shellWord } from "../terminal/shell-word";
 import { checksBeforeRemovals } from "../terraform/agent-check";
@@ -21,7 +21,7 @@ export async function deploy(names: readonly string[], options: ApplyOptions & P
   const flags = (["pull", "repair"] as const).flatMap((flag) => (options[flag] ? `--${flag}` : []));
   const choice = readChoice(names);
   const words = ["deploy", ...(choice.services.size > 0 ? names.map(shellWord) : []), ...flags].join(" ");
-  const afterStop = `stopped; Terraform has written its state. To continue, run npx ${TOOLS_COMMAND} ${words} again`;
+  const afterStop = `stopped; Terraform has written its state. To continue, run npx ${COMMAND} ${words} again`;
   await inSession(names, { ...options, stacks: choice.stacks }, afterStop, async (session) => {
     const { signal } = session.stop;
     const runners = session.chosen.map(session.runnerOf);

@@ -1,5 +1,5 @@
 import { inOrder, type ListedStack } from "../stacks/manifest";
-import { TOOLS_COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
 import { dependentsOf } from "./chosen-stacks";
 import { moveStates } from "./move-states";
@@ -12,7 +12,7 @@ import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
  * @param names of the stacks; none means all of the program. One that has left the program needs its full name.
  */
 export async function destroy(names: readonly string[], options: ApplyOptions): Promise<void> {
-  const afterStop = `stopped; Terraform has written its state. To continue, run npx ${TOOLS_COMMAND} destroy again`;
+  const afterStop = `stopped; Terraform has written its state. To continue, run npx ${COMMAND} destroy again`;
   await inSession(names, { ...options, takesRemoved: true }, afterStop, async (session) => {
     const { signal } = session.stop;
     const { all, chosen, removed, runnerOf } = session;
@@ -44,7 +44,7 @@ async function refuseDeployed(
     if (!plan?.resource_changes?.length) continue;
     const names = [...chosen, stack].map(({ name }) => name).join(" ");
     throw new Error(
-      `the stack ${stack.name} is deployed, and depends on ${stack.dependencies.join(" and ")}; destroy it too: npx ${TOOLS_COMMAND} destroy ${names}`,
+      `the stack ${stack.name} is deployed, and depends on ${stack.dependencies.join(" and ")}; destroy it too: npx ${COMMAND} destroy ${names}`,
     );
   }
 }

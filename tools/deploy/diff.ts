@@ -1,4 +1,4 @@
-import { TOOLS_COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 import { print } from "../terminal/print";
 import { TerraformFailure } from "../terraform/run-terraform";
 import { showPlan } from "./apply";
@@ -12,7 +12,7 @@ import { askAgents, askMasters, summarize } from "./summary";
 /** Exit code if a deploy would change something, as with `terraform plan -detailed-exitcode`. */
 const WOULD_CHANGE = 2;
 
-const UNMOVED = `can be planned once its state is copied to the new backend; to copy it, run npx ${TOOLS_COMMAND} deploy --migrate-state`;
+const UNMOVED = `can be planned once its state is copied to the new backend; to copy it, run npx ${COMMAND} deploy --migrate-state`;
 
 /**
  * Shows what a deploy would change. It writes no state.

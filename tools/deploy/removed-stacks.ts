@@ -12,7 +12,7 @@ import {
 } from "../stacks/known-stacks";
 import type { ListedStack } from "../stacks/manifest";
 import { stackFolder } from "../stacks/stack-files";
-import { TOOLS_COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 import { plural } from "../terminal/plural";
 import { shellWord } from "../terminal/shell-word";
 import { SIMULATED_VARIABLE } from "../terraform/aws-environment";
@@ -112,7 +112,7 @@ function judge(
     .filter(([, state]) => !isTakenOver(state))
     .map(([workspace, state]) => {
       const variable = workspace === DEFAULT_WORKSPACE ? "" : `TF_WORKSPACE=${shellWord(workspace)} `;
-      const destroy = `${variable}npx ${TOOLS_COMMAND} destroy ${shellWord(name)}`;
+      const destroy = `${variable}npx ${COMMAND} destroy ${shellWord(name)}`;
       const fix = isShared
         ? "Another stack has some of them too; take those out of this state with terraform state rm, and then run"
         : `To remove them, ${canDestroy ? "" : "declare the stack again, and "}run`;

@@ -1,4 +1,4 @@
 import { COMMAND } from "../terminal/command-name";
 
-/** Whether `open` implies `--addresses`. Scripts read the shop's addresses from `sock-shop open`. */
-export const OPENS_ADDRESSES: true | undefined = COMMAND === "sock-shop" || undefined;
+/** Whether the user typed `sock-shop`. Its help also lists `load-test`, and its `open` implies `--addresses`, which scripts rely on. */
+export const IS_SHOP_ALIAS: boolean = COMMAND === "sock-shop";

@@ -1,3 +1,4 @@
+import { COMMAND } from "../terminal/command-name";
 import { plural } from "../terminal/plural";
 
 /** Whether the shop passed, and the reason if that differs from Locust's own result. */
@@ -37,7 +38,7 @@ export function verdictOf(code: 0 | 1, output: string): Verdict {
   if (last !== undefined)
     return {
       code: 1,
-      reason: `${plural(exceptions.length, "visit")} ended early, the last with ${JSON.stringify(last)}; see 'sock-shop health'`,
+      reason: `${plural(exceptions.length, "visit")} ended early, the last with ${JSON.stringify(last)}; see '${COMMAND} health'`,
     };
   const errors = [...output.matchAll(ERROR_LINE)].map(([, count, request, error]) => ({
     count: Number(count),
@@ -51,7 +52,7 @@ export function verdictOf(code: 0 | 1, output: string): Verdict {
       code: 1,
       reason:
         `no order succeeded: the shop answered 406 to all ${declined}, as it does above $100, but also without an ` +
-        "address or a card; see 'sock-shop logs orders', or make more requests",
+        `address or a card; see '${COMMAND} logs orders', or make more requests`,
     };
   }
   return {

@@ -2,6 +2,7 @@ import { once } from "node:events";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { startRunOnce } from "../cluster-client/run-once";
 import { firstToAnswer } from "../cluster-client/ssh/run";
+import { COMMAND } from "../terminal/command-name";
 import { type LoadTestTask, loadTestTask } from "./load-test-task";
 import { verdictOf } from "./locust-verdict";
 
@@ -34,6 +35,6 @@ export async function runOnCluster(
   const [ended] = (await once(child, "close")) as [number | null];
   if (ended !== 0 && ended !== 1) return 2;
   const { code, reason } = verdictOf(ended, output);
-  if (reason !== undefined) process.stderr.write(`sock-shop: ${reason}\n`);
+  if (reason !== undefined) process.stderr.write(`${COMMAND}: ${reason}\n`);
   return code;
 }

@@ -1,10 +1,8 @@
 import { basename } from "node:path";
 
-/** Whether the user typed `cdktf-mesos`, and not `sock-shop` or `cdktf-mesos-tools`. */
-export const IS_NEUTRAL: boolean = basename(require.main?.filename ?? "") === "cdktf-mesos.js";
+const ALIASES = ["sock-shop", "cdktf-mesos-tools"];
 
-/** Name of the command that controls a cluster, for help, hints and errors. */
-export const COMMAND: string = IS_NEUTRAL ? "cdktf-mesos" : "sock-shop";
+const typed = basename(require.main?.filename ?? "", ".js");
 
-/** Name of the command with the tools that need no cluster, such as `rehearse`. */
-export const TOOLS_COMMAND: string = IS_NEUTRAL ? "cdktf-mesos" : "cdktf-mesos-tools";
+/** The name of the program that the user typed, for help, hints and errors. */
+export const COMMAND: string = ALIASES.includes(typed) ? typed : "cdktf-mesos";

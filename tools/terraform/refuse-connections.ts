@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import { hasStack, readStack } from "../stacks/stack-files";
 import { allResourcesOf, blocksOf, type TemplateResource } from "../stacks/template";
-import { TOOLS_COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 
 /** Provisioners that log in to a machine. */
 const REMOTE = ["file", "remote-exec"];
@@ -21,7 +21,7 @@ export function refusalOf(folder: string): string | undefined {
   const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
   return (
     `${name}: ${first.address}${more}: a stack deployed with the test provider must not log in to machines, ` +
-    `got a connection; plan it there, or deploy it with: npx ${TOOLS_COMMAND} rehearse ${name}`
+    `got a connection; plan it there, or deploy it with: npx ${COMMAND} rehearse ${name}`
   );
 }
 

@@ -66,7 +66,7 @@ describe("volumes of a stack", () => {
       "the disk of a is 90% full; deploy a larger 'sizeGiB'",
       expect.stringMatching(/^c has lost its data.* restore c\n/),
       expect.stringMatching(/^the disk of d is not mounted/),
-      "agent-1 has volumes and does not answer; if it is lost, run: npx sock-shop replace agent-1",
+      "agent-1 has volumes and does not answer; if it is lost, run: npx cdktf-mesos replace agent-1",
       expect.stringMatching(/^the last backup of a failed/),
     ]);
   });

@@ -50,7 +50,7 @@ describe("the verdict on a run of Locust", () => {
       "passed: only orders above $100 failed (3), which the shop declines; this test buys any socks",
     );
     expect(verdictOf(0, TRACEBACK + TRACEBACK).reason).toBe(
-      `2 visits ended early, the last with "KeyError: 2"; see 'sock-shop health'`,
+      `2 visits ended early, the last with "KeyError: 2"; see 'cdktf-mesos health'`,
     );
     expect(verdictOf(1, report(FAILED)).reason).toBeUndefined();
   });

@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import { Command } from "commander";
 import { collect } from "../../command-line/parsers";
-import { TOOLS_COMMAND } from "../../terminal/command-name";
+import { COMMAND } from "../../terminal/command-name";
 import { print } from "../../terminal/print";
 
 const require = createRequire(__filename);
@@ -16,9 +16,9 @@ Exit codes:
   1  something in it is refused
 
 Examples:
-  $ npx ${TOOLS_COMMAND} compose ../blog/compose.yaml
-  $ npx ${TOOLS_COMMAND} compose compose.yaml compose.prod.yaml --profile workers
-  $ npx ${TOOLS_COMMAND} new ../blog-cluster --compose ../blog/compose.yaml`;
+  $ npx ${COMMAND} compose ../blog/compose.yaml
+  $ npx ${COMMAND} compose compose.yaml compose.prod.yaml --profile workers
+  $ npx ${COMMAND} new ../blog-cluster --compose ../blog/compose.yaml`;
 
 interface Options {
   readonly envFile?: string[];

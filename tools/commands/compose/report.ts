@@ -1,6 +1,6 @@
 import { propertyName, routeLines } from "../../new-project/compose-program";
 import type { Inspection } from "../../new-project/inspect-compose";
-import { COMMAND, TOOLS_COMMAND } from "../../terminal/command-name";
+import { COMMAND } from "../../terminal/command-name";
 import { plural } from "../../terminal/plural";
 import { printable } from "../../terminal/printable";
 import { shellWord } from "../../terminal/shell-word";
@@ -40,7 +40,7 @@ export function reportLines(
   const verdict =
     findings.refused.length > 0
       ? `It cannot run, for ${plural(findings.refused.length, "reason")}. Change the file, or override it with a second one.`
-      : `It can run. To make a project for it: npx ${TOOLS_COMMAND} new FOLDER ${files.map((file) => `--compose ${shellWord(file)}`).join(" ")}`;
+      : `It can run. To make a project for it: npx ${COMMAND} new FOLDER ${files.map((file) => `--compose ${shellWord(file)}`).join(" ")}`;
   return [
     ...sections.flatMap(([title, lines]) =>
       lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`), ""],

@@ -6,7 +6,7 @@ import { askRouters, routeStates } from "../../cluster-client/routes";
 import { urlsOf } from "../../cluster-client/urls";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { portNumber } from "../../command-line/parsers";
-import { OPENS_ADDRESSES } from "../../sock-shop/alias";
+import { IS_SHOP_ALIAS } from "../../sock-shop/alias";
 import { print, progress } from "../../terminal/print";
 import { openMonitoring } from "./monitoring-page";
 
@@ -15,7 +15,7 @@ export const command: Command = new Command("open")
   .option(
     "--addresses",
     "print where the cluster answers instead: CDKTF_MESOS_URL if set, otherwise the load balancer or each agent",
-    OPENS_ADDRESSES,
+    IS_SHOP_ALIAS || undefined,
   )
   .option("--monitoring", "print the URL of the monitoring page instead, and forward it until Ctrl-C")
   .option("--port <number>", "local port of the monitoring page", portNumber, 9090)

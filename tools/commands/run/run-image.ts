@@ -1,6 +1,5 @@
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { visiting } from "../../cluster-client/visits";
-import { COMMAND } from "../../terminal/command-name";
 import { launchingMaster, OneRun } from "./one-run";
 
 /** A command to run once, in a container of its own. */
@@ -19,7 +18,7 @@ export interface ImageRun {
   readonly timeLimit?: number;
 }
 
-const NAME = `${COMMAND}-run`;
+const NAME = "cdktf-mesos-run";
 
 /** Runs an image on the cluster, prints its output, and returns its exit code. Ctrl-C ends it. */
 export async function runImage(cluster: DeployedCluster, run: ImageRun): Promise<number> {

@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { program } from "commander";
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import { hasStack, readStack, stackFolder, stackNames } from "../../stacks/stack-files";
-import { TOOLS_COMMAND } from "../../terminal/command-name";
+import { COMMAND } from "../../terminal/command-name";
 import { naturalOrder } from "../../terminal/natural-order";
 import { printable } from "../../terminal/printable";
 import { shellWord } from "../../terminal/shell-word";
@@ -37,7 +37,7 @@ interface Invocation {
 export function explained(error: unknown, { project, names, options }: Invocation): unknown {
   if (!(error instanceof TerraformFailure)) return error;
   const again = [
-    ...["npx", TOOLS_COMMAND, program.args[0] ?? "deploy", ...names.map(shellWord)],
+    ...["npx", COMMAND, program.args[0] ?? "deploy", ...names.map(shellWord)],
     ...(["pull", "repair"] as const).flatMap((flag) => (options[flag] ? `--${flag}` : [])),
     // a value may be a secret
     ...(options.var ?? []).map((text) => `--var ${text.split("=")[0]}=…`),

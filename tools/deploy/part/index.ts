@@ -1,5 +1,5 @@
 /** Plans a deploy of some services, which leaves the other changes of their stack pending. */
-import { TOOLS_COMMAND } from "../../terminal/command-name";
+import { COMMAND } from "../../terminal/command-name";
 import { plural } from "../../terminal/plural";
 import type { Plan } from "../../terraform/plan";
 import type { PlannedStack, StackRunner } from "../../terraform/stack-runner";
@@ -45,7 +45,7 @@ export async function planPart(
   if (harm !== undefined) {
     throw new Error(
       `${nameList(included.map(({ name }) => name))} cannot be deployed alone, because ${harm}; ` +
-        `deploy the whole stack: npx ${TOOLS_COMMAND} deploy ${planned.name}`,
+        `deploy the whole stack: npx ${COMMAND} deploy ${planned.name}`,
     );
   }
   const scope = { targets, replaced: replaced.filter((address) => needed.has(address)) };

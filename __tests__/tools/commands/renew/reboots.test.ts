@@ -93,7 +93,7 @@ describe("the reboot of a machine", () => {
 
     await expect(reboot(CLUSTER, MACHINE)).rejects.toThrow(
       "master-1 must be a healthy node within 600 s of its reboot, got failed ensemble another quorum; " +
-        "waiting mesos-master inactive; see: sock-shop ssh master-1",
+        "waiting mesos-master inactive; see: cdktf-mesos ssh master-1",
     );
   });
 

@@ -74,9 +74,9 @@ web: web-1 is not running after 15s
   the previous version runs on all replicas again, until the next deploy
 
 Next:
-  npx sock-shop logs web --since 30m
-  npx sock-shop events web
-  npx sock-shop status
+  npx cdktf-mesos logs web --since 30m
+  npx cdktf-mesos events web
+  npx cdktf-mesos status
   deploy`);
   });
 
@@ -102,7 +102,9 @@ Next:
     expect(text).toContain(
       "\n\nmaster-1: failed while joining the cluster\n  timeout - last error: i/o timeout\n\n",
     );
-    expect(text).toContain("npx sock-shop --cluster demo ssh master-1 sudo /opt/cdktf-mesos/bin/node-status");
+    expect(text).toContain(
+      "npx cdktf-mesos --cluster demo ssh master-1 sudo /opt/cdktf-mesos/bin/node-status",
+    );
   });
 
   it("takes output that Terraform has suppressed from the error, without the command", () => {

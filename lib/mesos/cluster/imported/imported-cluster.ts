@@ -105,20 +105,8 @@ export class ImportedCluster extends Construct implements IMesosCluster {
       typeof source === "function" ? source(this) : { attributes: source };
     warnOfUnknownProperties(this, "MesosClusterAttributes", attributes);
     refuseErroredState(this);
-    validateMasters(this, attributes.masters);
-    validateMasterUrl(this, attributes.masterUrl);
-    warnOfPassword(this, attributes.masterUrl);
-    validateOwnerName(this, "clusterName", attributes.clusterName);
-    const { agentCount, agentResources } = attributes;
-    if (agentCount !== undefined) validateWholeNumber(this, "agentCount", agentCount, [1, 1000]);
-    validateAgentResources(this, agentResources);
-    validateKind(this, "mastersRunTasks", attributes.mastersRunTasks, { kind: "flag" });
-    const { masterType, masterRoleArn, agentRoleArns = [] } = attributes;
-    if (masterType !== undefined) validateInstanceType(this, "masterType", masterType);
-    if (masterRoleArn !== undefined) validateIdentifier(this, "masterRoleArn", masterRoleArn);
-    if (!Token.isUnresolved(agentRoleArns)) {
-      for (const roleArn of agentRoleArns) validateIdentifier(this, "agentRoleArns", roleArn);
-    }
+    validateAttributes(this, attributes);
+    const { agentCount, agentResources, masterType, masterRoleArn, agentRoleArns = [] } = attributes;
     this.clusterName = attributes.clusterName;
     this.masterUrl = attributes.masterUrl;
     this.masters = attributes.masters;
@@ -172,6 +160,23 @@ function withOwnIds(masters: readonly MesosHost[]): MesosHost[] {
       ? { ...master, instanceId: `${nameOf(master)}_${instanceId}` }
       : master;
   });
+}
+
+function validateAttributes(scope: Construct, attributes: MesosClusterAttributes): void {
+  validateMasters(scope, attributes.masters);
+  validateMasterUrl(scope, attributes.masterUrl);
+  warnOfPassword(scope, attributes.masterUrl);
+  validateOwnerName(scope, "clusterName", attributes.clusterName);
+  const { agentCount, agentResources } = attributes;
+  if (agentCount !== undefined) validateWholeNumber(scope, "agentCount", agentCount, [1, 1000]);
+  validateAgentResources(scope, agentResources);
+  validateKind(scope, "mastersRunTasks", attributes.mastersRunTasks, { kind: "flag" });
+  const { masterType, masterRoleArn, agentRoleArns = [] } = attributes;
+  if (masterType !== undefined) validateInstanceType(scope, "masterType", masterType);
+  if (masterRoleArn !== undefined) validateIdentifier(scope, "masterRoleArn", masterRoleArn);
+  if (!Token.isUnresolved(agentRoleArns)) {
+    for (const roleArn of agentRoleArns) validateIdentifier(scope, "agentRoleArns", roleArn);
+  }
 }
 
 function validateMasters(scope: Construct, masters: MesosHost[]): void {

@@ -9,8 +9,8 @@ const SOCK_SHOP = "weaveworksdemos/";
 
 const PLACEHOLDER = "placeholder";
 
-/** Names of the task of `run`, in each of the two commands. */
-const RUN_BY_HAND = ["cdktf-mesos-run", "sock-shop-run"];
+/** Name of the task of `run`. */
+const RUN_BY_HAND = "cdktf-mesos-run";
 
 /** Where a container with an image has its sandbox. */
 const SANDBOX = "/mnt/mesos/sandbox";
@@ -88,8 +88,7 @@ function placeholderCommand(task: TaskInfo): CommandInfo {
   const ports = [...declared, check?.tcp?.port, check?.http?.port].flatMap((port) =>
     port ? String(port) : [],
   );
-  if (limit === undefined && !RUN_BY_HAND.includes(name))
-    return { shell: false, arguments: [...new Set(ports)] };
-  const value = RUN_BY_HAND.includes(name) ? `echo '${NOT_RUN}' >&2; exit 2` : `echo '${NOT_RUN}'`;
+  if (limit === undefined && name !== RUN_BY_HAND) return { shell: false, arguments: [...new Set(ports)] };
+  const value = name === RUN_BY_HAND ? `echo '${NOT_RUN}' >&2; exit 2` : `echo '${NOT_RUN}'`;
   return { shell: true, value };
 }
