@@ -116,7 +116,7 @@ describe("fetch-secrets", () => {
     ],
     ["is missing", { __type: "ParameterNotFound" }, "ParameterNotFound; create it there, or name another"],
     ["lacks the field", '{"other":"hunter2"}', 'it has no field "password"; name another'],
-    ["is no JSON", "hunter2", 'it has no field "password"; name another'],
+    ["is not JSON", "hunter2", 'it has no field "password"; name another'],
   ])("reports which secret %s, with the fix", async (_, kept, told) => {
     store.kept["ssm:/payments/db"] = kept;
 

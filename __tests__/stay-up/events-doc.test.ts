@@ -14,7 +14,7 @@ const TOLD: Readonly<Record<string, readonly string[]>> = {
     "task-killed",
     "exit 0",
   ],
-  "its image cannot be pulled": ["failed pull twice", "pull of a shared layer", "pull never"],
+  "its image cannot be pulled": ["the pull fails twice", "pull of a shared layer", "the pull never succeeds"],
   "it stays `staging`": ["staging for ever"],
   "it is unhealthy": ["unhealthy"],
   "an agent is lost": ["agent lost and back", "agent cut off and back"],
@@ -43,16 +43,20 @@ const TOLD: Readonly<Record<string, readonly string[]>> = {
   ],
   "two deploys define one service differently": ["two services with one name"],
   "you deploy": [
-    "update good",
-    "update good that stops first",
+    "a good update",
+    "a good update that stops first",
     "update bad: fails",
     "update bad: image-missing",
     "update bad: never healthy, and back to the old version",
-    "the same again",
+    "the same definition is deployed again",
     "scale up",
     "scale down",
   ],
-  "you remove or destroy a service": ["remove", "destroy half-made", "destroy what never came to be"],
+  "you remove or destroy a service": [
+    "remove",
+    "a half-deployed service is destroyed",
+    "a service that never started is destroyed",
+  ],
 };
 
 const AFTER_ITS_LOSS = ["a master has missed an update, or is replaced"];

@@ -42,7 +42,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "failed pull twice",
+    event: "the pull fails twice",
     play: async (cluster) => {
       cluster.plan({ web: "pull-fails-twice" });
       await cluster.mustDeploy(WEB);
@@ -56,7 +56,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "pull never",
+    event: "the pull never succeeds",
     play: async (cluster) => {
       cluster.plan({ web: "image-missing" });
       const { succeeded, output } = await cluster.deploy(WEB, FAILING_SEC);
@@ -299,14 +299,14 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "update good",
+    event: "a good update",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       await cluster.replaced("web", () => cluster.mustDeploy({ ...WEB, version: "2" }));
     },
   },
   {
-    event: "update good that stops first",
+    event: "a good update that stops first",
     play: async (cluster) => {
       await cluster.mustDeploy({ ...WEB, stopFirst: true });
       await cluster.replaced("web", () => cluster.mustDeploy({ ...WEB, stopFirst: true, version: "2" }));
@@ -340,7 +340,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "the same again",
+    event: "the same definition is deployed again",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       await cluster.kept("web", () => cluster.mustDeploy(WEB));
@@ -369,7 +369,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "destroy half-made",
+    event: "a half-deployed service is destroyed",
     play: async (cluster) => {
       cluster.plan({ web: "image-missing" });
       expect((await cluster.deploy(WEB, FAILING_SEC)).succeeded).toBe(false);
@@ -377,7 +377,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "destroy what never came to be",
+    event: "a service that never started is destroyed",
     play: async (cluster) => {
       expect((await cluster.remove("web")).succeeded).toBe(true);
     },

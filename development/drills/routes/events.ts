@@ -52,7 +52,11 @@ export const ROUTE_EVENTS: readonly RouteEvent[] = [
   },
   { name: "route-crash", title: "a replica crashes", play: crashReplica },
   { name: "route-drain", title: "an agent is drained", play: drain },
-  { name: "route-added", title: "a second name, a redirect and a path with a password", play: addRoutes },
+  {
+    name: "route-added",
+    title: "a second name, a redirect and a path with a password are added",
+    play: addRoutes,
+  },
   { name: "route-certificate", title: "a certificate is renewed", play: renewCertificate },
   {
     name: "route-package",

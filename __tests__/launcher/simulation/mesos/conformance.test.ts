@@ -9,7 +9,7 @@ import { LASTING } from "../../../tools/simulation/mesos/conformance/situation";
 import { IS_RUNNING, IS_SUBSCRIBED, jsonOf } from "../../../tools/simulation/mesos/conformance/stand";
 import { CLUSTER, SimulatedStand, taskId } from "./stand";
 
-describe("the Mesos in simulated time does what a real one did", () => {
+describe("the Mesos in simulated time matches the recordings of a real one", () => {
   itReplaysRecordings(async (replay) =>
     replay(await SimulatedStand.start(1, AGENT), { cluster: CLUSTER, task: taskId("task"), image: "app:1" }),
   );

@@ -37,7 +37,7 @@ describe("a time window", () => {
   });
 
   it.each(["", "2-5", "02:00", "25:00-26:00", "02:60-05:00", "02:00-02:00", "02:00-05:00 UTC"])(
-    "is not %j",
+    "cannot be read from %j",
     (text) => expect(readTimeWindow(text)).toBeUndefined(),
   );
 });

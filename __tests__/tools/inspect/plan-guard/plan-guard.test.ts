@@ -147,7 +147,7 @@ describe("a plan", () => {
   });
 
   it.each(["", "{}", "null", "[]", "Terraform will perform", '{"resource_changes": 1}'])(
-    "is not %j",
+    "cannot be read from %j",
     (text) => {
       expect(() => readPlan(text)).toThrow(
         new Error(

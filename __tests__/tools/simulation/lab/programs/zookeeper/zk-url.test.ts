@@ -18,7 +18,7 @@ describe("URL of ZooKeeper", () => {
     expect(() => parseZkUrl(text)).toThrow("Expecting a (chroot) path for ZooKeeper ('/' is not supported)");
   });
 
-  it.each(["10.0.0.4:2181/mesos", "zk:///mesos", "zk://a b/mesos"])("is not %j", (text) => {
+  it.each(["10.0.0.4:2181/mesos", "zk:///mesos", "zk://a b/mesos"])("cannot be read from %j", (text) => {
     expect(() => parseZkUrl(text)).toThrow(`Failed to parse '${text}'`);
   });
 
