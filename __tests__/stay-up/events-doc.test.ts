@@ -55,7 +55,7 @@ const TOLD: Readonly<Record<string, readonly string[]>> = {
   "you remove or destroy a service": [
     "remove",
     "a half-deployed service is destroyed",
-    "a service that never started is destroyed",
+    "a service that was never deployed is destroyed",
   ],
 };
 

@@ -377,7 +377,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "a service that never started is destroyed",
+    event: "a service that was never deployed is destroyed",
     play: async (cluster) => {
       expect((await cluster.remove("web")).succeeded).toBe(true);
     },
