@@ -26,12 +26,16 @@ export class Operator {
   }
 
   /** Installs a service, waits for it, and goes back to the previous version if it does not start. */
-  public async deploy(spec: ServiceSpec, isInterrupted: boolean): Promise<void> {
+  public async deploy(
+    spec: ServiceSpec,
+    isInterrupted: boolean,
+    limitSec = START_TIMEOUT_SEC,
+  ): Promise<void> {
     const { name } = spec;
     const generation = this.nextGeneration();
     await this.install(spec, generation);
     if (isInterrupted) return;
-    const { code } = await this.onLeader("wait-service", [name, String(START_TIMEOUT_SEC)]);
+    const { code } = await this.onLeader("wait-service", [name, String(limitSec)]);
     if (code !== 1) return;
     const versions = await this.onAll((master) => master.run("previous-version", [name, generation]));
     const previous = versions.find(({ stdout }) => stdout !== "")?.stdout;

@@ -1,5 +1,6 @@
 import { readCompletion } from "../../model/completion";
 import { readDefinition, readService, type Wanted } from "../../model/declared";
+import { labelOf } from "../../model/definition";
 import { readRecord, type TaskRecord } from "../../model/record";
 import { readScale } from "../../model/scale";
 import type { Task, View } from "../../model/view";
@@ -8,6 +9,8 @@ import { routesFile } from "../../routes/service-routes";
 import { type Command, type Context, Failure, requireName } from "../command";
 import { endFrameworks } from "../ending";
 import { awaitRoutes } from "../routes/await-routes";
+import { readPrevious } from "../services/previous";
+import { keepsCrashing } from "./crash-loop";
 import { NOT_RUNNING, progressOf, Stability } from "./progress";
 import { lastEnd, refusalOfImage, reportOn } from "./report";
 
@@ -110,6 +113,7 @@ class Wait {
       const records = new Map(lacking.map((want) => [want, readRecord(context, want.id)]));
       await this.failIfRefused(view, records);
       if (verdict === "late") return this.failLate(view, lacks);
+      await this.failIfDown(view, records, deadline);
       await this.tellRepeatedEnd(view, records, deadline);
       const pause = progress.isNear ? NEAR_SEC : FAR_SEC;
       await clock.sleep(Math.max(0.01, Math.min(pause, stability.secondsLeft(clock.elapsed()))));
@@ -159,6 +163,23 @@ class Wait {
     }
   }
 
+  /** Fails early if a replica has no task at all because of this update, so that the deploy can return to the previous version. */
+  private async failIfDown(view: View, records: Records, deadline: number): Promise<void> {
+    const { context, timeoutSec } = this;
+    if (view.leader === undefined) return;
+    const waitedSec = context.clock.elapsed() - (deadline - timeoutSec);
+    for (const [want, record] of records) {
+      if (!keepsCrashing(record, waitedSec, timeoutSec)) continue;
+      if (view.tasks.some(({ replica, isLive }) => isLive && replica === want.replica)) continue;
+      const previous = readPrevious(context, this.name);
+      if (previous.length === 0 || previous.some((one) => labelOf(one, "definition") === want.hash)) return;
+      // A replica that this deploy adds has served nobody yet.
+      if (want.number > previous.length) continue;
+      const why = `${want.replica} is down, and its new version has failed ${record.failures} times in a row`;
+      return this.fail(view, want, `${why}${this.droppedText()}`);
+    }
+  }
+
   /** The time limit is long, so the user learns early, and once, why a replica keeps ending. */
   private async tellRepeatedEnd(view: View, records: Records, deadline: number): Promise<void> {
     const { context } = this;
@@ -180,13 +201,16 @@ class Wait {
       .map((words) => words.join(" "))
       .join(", ");
     const goal = `wanted TASK_RUNNING and healthy for ${this.stableSec}s`;
-    const dropped = droppedOf(this.context, this.name).map(targetOf).join(", ");
-    const cause = dropped === "" ? "" : `; its connections to ${dropped} were dropped`;
     return this.fail(
       view,
       shown ?? this.wanted[0],
-      `${what || "it does not stay healthy"} after ${this.timeoutSec}s, ${goal}${cause}`,
+      `${what || "it does not stay healthy"} after ${this.timeoutSec}s, ${goal}${this.droppedText()}`,
     );
+  }
+
+  private droppedText(): string {
+    const dropped = droppedOf(this.context, this.name).map(targetOf).join(", ");
+    return dropped === "" ? "" : `; its connections to ${dropped} were dropped`;
   }
 
   private async fail(view: View, shown: Wanted | undefined, why: string): Promise<never> {
