@@ -88,7 +88,7 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
   const clusters = new Clusters(clusterOptions(options, images));
   const sshPorts = new Set([SSH_PORT, network.sshPort]);
   const forwardTo: Forwarding = (host, port) =>
-    own.places.at(host, port) ?? (sshPorts.has(port) ? (sshServerAt(host) ?? "refused") : undefined);
+    own.sshServerAt(host, port) ?? (sshPorts.has(port) ? (sshServerAt(host) ?? "refused") : undefined);
   const ofMachines = { directory: machines, mode, publicKey, forwardTo };
   const bastions = new Bastions(ofMachines);
   const existing = new ExistingHosts({ ...ofMachines, clusters });
@@ -106,7 +106,7 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
     sshPort: network.sshPort,
     sshPorts,
     sshServerAt: (address, port) =>
-      own.places.at(address, port) ?? bastions.at(address) ?? sshServerAt(address),
+      own.sshServerAt(address, port) ?? bastions.at(address) ?? sshServerAt(address),
     addBastion: (address, user) => bastions.add(address, user),
     addHosts: (hosts) => own.add(hosts),
     ...{ adoptHost: ADOPT_HOST, fetchSecrets: FETCH_SECRETS },

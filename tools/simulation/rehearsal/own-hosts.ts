@@ -16,7 +16,7 @@ interface Provided extends MachineSummary {
 
 /** Machines in the place of the user's own hosts. Each runs Mesos from the time that a deploy makes it a node. */
 export class OwnHosts {
-  public readonly places = new HostPlaces();
+  private readonly places = new HostPlaces();
   /** By the names of the hosts. */
   private readonly provided = new Map<string, Provided>();
   private adding: Promise<unknown> = Promise.resolve();
@@ -38,6 +38,12 @@ export class OwnHosts {
     this.adding = Promise.allSettled(added);
     await this.adding;
     await Promise.all(added);
+  }
+
+  /** The SSH server at a host's declared address, or at the address on loopback that is printed for it. */
+  public sshServerAt(address: string, port?: number): SshAccept | undefined {
+    const printed = this.machines().find(({ addresses }) => addresses.includes(address));
+    return this.places.at(address, port) ?? (printed && this.serverOf(printed.name));
   }
 
   /** A machine by its id. */
