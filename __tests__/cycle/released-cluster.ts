@@ -90,17 +90,8 @@ export class ReleasedCluster {
       });
   }
 
-  public async identities(): Promise<Identities> {
-    const { account } = this.project;
-    const secrets = account.machines().map(async ({ id, name }) => {
-      const result = await account.machine(id)?.run(["cat", "/etc/cdktf-mesos/secrets/joined"]);
-      return [name, result?.stdout.trim() ?? ""] as const;
-    });
-    return {
-      machines: account.machines().map(({ id, name }) => `${name} ${id}`),
-      tasks: await runningTasks(account),
-      secrets: Object.fromEntries(await Promise.all(secrets)),
-    };
+  public identities(): Promise<Identities> {
+    return identitiesOf(this.project);
   }
 
   /** Ends the rehearsal, and expects it to leave nothing on this computer. */
@@ -122,7 +113,21 @@ export class ReleasedCluster {
   }
 }
 
-function expectSuccess({ code, output }: CommandRun): void {
+/** Reads what must survive a takeover. */
+export async function identitiesOf({ account }: RehearsedProject): Promise<Identities> {
+  const secrets = account.machines().map(async ({ id, name }) => {
+    const result = await account.machine(id)?.run(["cat", "/etc/cdktf-mesos/secrets/joined"]);
+    return [name, result?.stdout.trim() ?? ""] as const;
+  });
+  return {
+    machines: account.machines().map(({ id, name }) => `${name} ${id}`),
+    tasks: await runningTasks(account),
+    secrets: Object.fromEntries(await Promise.all(secrets)),
+  };
+}
+
+/** Expects the exit code 0, and otherwise shows the end of the output. */
+export function expectSuccess({ code, output }: CommandRun): void {
   expect({ code, tail: code === 0 ? "" : output.slice(-4000) }).toEqual({ code: 0, tail: "" });
 }
 

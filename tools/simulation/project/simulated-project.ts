@@ -55,6 +55,12 @@ export interface SimulatedProjectOptions {
    * @default - Terraform's scripts look for a builder themselves, without the user's home and network
    */
   readonly folderImages?: FolderImagesOptions;
+  /**
+   * Port of a simulated S3 on 127.0.0.1. A stack whose backend has that endpoint keeps its state there.
+   *
+   * @default - all states are in files
+   */
+  readonly s3Port?: number;
 }
 
 /** Options for running a command. */
@@ -97,6 +103,7 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
       warn = (line) => void process.stderr.write(`${line}\n`),
       realProvider: real,
       folderImages,
+      s3Port,
     }: SimulatedProjectOptions,
   ): Promise<SimulatedProject<A>> {
     let realProvider: RealProvider | undefined;
@@ -118,7 +125,7 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
       });
       const images = folderImages && new FolderImages(account.images, builderFolder(directory), folderImages);
       const sandbox = await TerraformSandbox.start({
-        ...{ directory, project, account, warn, realProvider },
+        ...{ directory, project, account, warn, realProvider, s3Port },
         home: path.join(directory, HOME),
         providers: [...Object.values(provider.addresses), ...(realProvider ? [realProvider.server] : [])],
         prepareImages: images && ((stacks) => images.prepare(stacks)),
@@ -225,11 +232,12 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
     }
   }
 
-  private run(
+  /** Runs any program with the environment of the rehearsal. */
+  public run(
     command: string,
     args: readonly string[],
     cwd: string,
-    { env = {}, onLine, onRawLine, sharesOutput, onStart }: RunOptions,
+    { env = {}, onLine, onRawLine, sharesOutput, onStart }: RunOptions = {},
   ): Promise<CommandRun> {
     const child = spawn(command, args, {
       cwd,

@@ -26,6 +26,8 @@ export interface SandboxOptions {
   readonly covers: readonly Cover[];
   /** Servers of this process on loopback that can be reached from inside, as `host:port`. */
   readonly servers: readonly string[];
+  /** Port of one more such server, which has the same address inside, because `terraform init` reaches it from outside. */
+  readonly sharedPort?: number;
   /** Ports on which connections go to `answer` from the start. */
   readonly ports: readonly number[];
   readonly answer: Answering;
@@ -138,7 +140,11 @@ export class Sandbox {
   }
 
   private async serve(): Promise<void> {
-    const { servers, ports, addressOf, pluginCache } = this.options;
+    const { servers, sharedPort, ports, addressOf, pluginCache } = this.options;
+    if (sharedPort !== undefined) {
+      const [shared] = await listenInside(this.holder.pid, this.mode, [sharedPort]);
+      this.accept(shared as net.Server, (socket) => this.forward(socket, `127.0.0.1:${sharedPort}`));
+    }
     // 0 is any port that is free
     const own = [0, DNS_PORT, ...servers.map(() => 0)];
     const [control, names, ...forwarded] = (await listenInside(this.holder.pid, this.mode, own)) as [

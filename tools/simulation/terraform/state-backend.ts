@@ -9,10 +9,14 @@ export type Stacks = ReadonlyMap<string, Template>;
  * deployment is neither read nor written.
  *
  * @param project folder of the rehearsed project
+ * @param s3Port port of the rehearsal's own S3, whose states stay there
  * @returns by stack, a problem for each state of another project that it reads from a backend other than a file
  */
-export function keepStatesIn(project: string, stacks: Stacks): Map<string, string[]> {
-  const states = [...stacks].map(([stack, configuration]) => ({ stack, ...stateOf(configuration) }));
+export function keepStatesIn(project: string, stacks: Stacks, s3Port?: number): Map<string, string[]> {
+  const states = [...stacks].map(([stack, configuration]) => {
+    const state = stateOf(configuration);
+    return { stack, ...state, stays: isHere(state, project) || isInS3(state, s3Port) };
+  });
   const problems = [...stacks].map(([stack, configuration]): [string, string[]] => [
     stack,
     Object.entries(configuration.data?.terraform_remote_state ?? {}).flatMap(([name, block]) =>
@@ -21,9 +25,9 @@ export function keepStatesIn(project: string, stacks: Stacks): Map<string, strin
         : [foreignState(`${stack}: data.terraform_remote_state.${name}`, block)],
     ),
   ]);
-  for (const { stack, ...state } of states) {
+  for (const { stack, stays } of states) {
     const configuration = stacks.get(stack) as Template;
-    if (isHere(state, project)) continue;
+    if (stays) continue;
     const backend = { local: { path: stateFile(project, stack) } };
     configuration.terraform = { ...configuration.terraform, backend };
     delete configuration.terraform.cloud;
@@ -46,13 +50,17 @@ function stateOf({ terraform = {} }: Template): State {
 }
 
 /** Whether a stack can read a state in a rehearsal. Makes it read states of this project from their files. */
-function readHere(reader: Block, project: string, states: readonly (State & { stack: string })[]): boolean {
+function readHere(
+  reader: Block,
+  project: string,
+  states: readonly (State & { stack: string; stays: boolean })[],
+): boolean {
   const options = (reader.config ?? {}) as Block;
   const owner = states.find(
     ({ backend, ...state }) => backend === reader.backend && isSame(state.options, options),
   );
   if (owner === undefined) return reader.backend === "local";
-  if (isHere(owner, project)) return true;
+  if (owner.stays) return true;
   // both stacks may be in workspaces, whose states are in the folder of their stack
   const config = {
     path: stateFile(project, owner.stack),
@@ -76,6 +84,11 @@ function stateFile(project: string, stack: string): string {
 function isHere({ backend, options }: State, project: string): boolean {
   if (backend !== "local" || options.workspace_dir !== undefined) return false;
   return typeof options.path === "string" && path.resolve(project, options.path).startsWith(`${project}/`);
+}
+
+function isInS3({ backend, options }: State, port?: number): boolean {
+  const endpoint = (options.endpoints as Block | undefined)?.s3;
+  return port !== undefined && backend === "s3" && endpoint === `http://127.0.0.1:${port}`;
 }
 
 /** Whether options refer to the same state. A reader may leave some out, such as the table for locks. */

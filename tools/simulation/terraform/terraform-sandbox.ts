@@ -42,6 +42,8 @@ export interface TerraformSandboxOptions {
   >;
   /** Addresses of servers that the providers need, or of the providers themselves, as `host:port`. */
   readonly providers: readonly string[];
+  /** Port of a simulated S3 on 127.0.0.1, in which stacks may keep their states. */
+  readonly s3Port?: number;
   /** Finds the address in a DNS record of the stacks; undefined if there is none. */
   readonly recordOf: (name: string) => string | undefined;
   /**
@@ -83,6 +85,7 @@ export class TerraformSandbox {
       home,
       covers: fillHome(home, account.privateKeyFile),
       servers: providers,
+      sharedPort: options.s3Port,
       ports: [...account.sshPorts],
       answer: (socket, address, port) => prepared.answer(socket, address, port),
       addressOf: (name) => prepared.addressOf(name),
@@ -159,7 +162,7 @@ export class TerraformSandbox {
     const state = () => JSON.stringify([variables, ...stacks]);
     // Terraform is started several times for one deployment
     if (stacks.size === 0 || this.done.get(folder) === state()) return "";
-    const foreign = keepStatesIn(this.options.project, stacks);
+    const foreign = keepStatesIn(this.options.project, stacks, this.options.s3Port);
     const names = [...new Set([path.basename(folder), ...this.together])].filter((name) => stacks.has(name));
     const problems: string[] = [];
     // before any host boots, because real images need the tasks' network

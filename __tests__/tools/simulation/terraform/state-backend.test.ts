@@ -27,4 +27,17 @@ describe("keepStatesIn", () => {
       workspace: "${terraform.workspace}",
     });
   });
+
+  it.each([
+    ["http://127.0.0.1:9000", 9000, "s3"],
+    ["http://127.0.0.1:9000", 9001, "local"],
+    ["http://127.0.0.1:9000", undefined, "local"],
+    [undefined, 9000, "local"],
+  ])("leaves a state in S3 only if that is the rehearsal's own: %s, port %s", (s3, port, backend) => {
+    const stack: Template = { terraform: { backend: { s3: { bucket: "states", endpoints: { s3 } } } } };
+
+    keepStatesIn("/run/project", new Map([["mesos", stack]]), port);
+
+    expect(Object.keys(stack.terraform?.backend ?? {})).toEqual([backend]);
+  });
 });
