@@ -5,7 +5,7 @@ import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import type { SockShopService } from "../../lib/sock-shop/sock-shop-service";
 import { imageName } from "../../lib/sock-shop/image-name";
 
-const FILE = join(__dirname, "../../docs/reference/services.md");
+const FILE = join(__dirname, "../../docs/reference/sock-shop.md");
 
 const HEAD = [
   "| service | image | cpus | MiB | listens on | health check | talks to |",
@@ -26,7 +26,7 @@ function checkOf({ healthCheck }: SockShopService): string {
   return http ? `\`${http.path}\`` : "TCP";
 }
 
-describe("docs/reference/services.md", () => {
+describe("docs/reference/sock-shop.md", () => {
   it("has an up-to-date table of the services", () => {
     const table = [...HEAD, ...SOCK_SHOP_SERVICES.map(row), ""].join("\n");
     if (process.env.UPDATE_GOLDEN === "1") {

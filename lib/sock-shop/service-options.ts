@@ -35,7 +35,7 @@ export interface SockShopServiceOptions {
   /**
    * Memory of each replica, in MiB.
    *
-   * @default - the service's own value, listed in docs/reference/services.md
+   * @default - the service's own value, listed in docs/reference/sock-shop.md
    */
   readonly memoryMiB?: number;
   /**
