@@ -72,6 +72,12 @@ describe("context.hosts", () => {
     );
   });
 
+  it("names add-masters when the shop refuses another number of masters", () => {
+    expect(JSON.stringify(configurationOf(stacks(HOSTS).shop))).toMatch(
+      /masterCount is 1, but [^}]*}[^}]*}[^}]*add-masters/,
+    );
+  });
+
   it("fits the shop on agents of the documented size, but not on smaller ones", () => {
     const manual = readFileSync(join(__dirname, "../../docs/own-hosts.md"), "utf8");
     const find = (pattern: RegExp) => (pattern.exec(manual) ?? []).slice(1).map(Number);

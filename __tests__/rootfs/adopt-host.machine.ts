@@ -170,6 +170,13 @@ describe("adopt-host", () => {
       expect(Object.keys(sandbox.snapshot("var"))).not.toContain(RENEWAL);
     });
 
+    it("reloads systemd itself, and does not let it ask for that", async () => {
+      sandbox.program("opt/cdktf-mesos/bin/boot-node", 'echo "level $SYSTEMD_LOG_LEVEL"');
+
+      expect((await adopt()).stdout).toContain("level err");
+      expect(sandbox.calls("systemctl")).toContainEqual(["daemon-reload"]);
+    });
+
     it("removes the loops of an earlier release, and gives each container its own copy of its names", async () => {
       const [aliases, unit] = ["run/cdktf-mesos-aliases", "mesos-aliases.service"];
       const old = [`etc/systemd/system/${unit}`, "opt/cdktf-mesos/bin/follow-aliases"];

@@ -99,7 +99,8 @@ export function compareWithCluster(
           condition: `\${${cluster}.name == "" || ${masters} == var.master_count}`,
           errorMessage:
             `masterCount is ${settings.masterCount}, but the cluster has \${${masters}}. ` +
-            keepLine("masterCount", `\${${masters}}`),
+            keepLine("masterCount", `\${${masters}}`) +
+            "\n\nThe only possible change is from one master to three. For that, set masterCount to 3, and run:\n  npx cdktf-mesos add-masters",
         },
         rolesCheck(settings, cluster),
         ...defaults.map((name) => {

@@ -16,6 +16,9 @@ export interface Reading {
 const ROUTINE =
   /^(?:ok {2,}\S|(?:install-launcher|set-up-router): install(?:ed in|ing the package) |uninstall-launcher: removed |(?:stop-task|stop-service|remove-job): \S+ is (?:stopped|removed)$|drain-agent: moving the tasks |[\w-]+: ending framework |await-routes: the routers serve |volumes: restarting the Mesos agent |\S+: (?:\d+ of \d+ layers were new|a master has it, |Amazon ECR has it, |pushed to Amazon ECR))/;
 
+/** Our scripts reload systemd when that is needed. Newer versions of systemctl also print this after each `enable --no-reload`. */
+const RELOAD_ADVICE = /^Warning: The unit file, .* changed on disk\./;
+
 /** Lines that only tell the step. `$1` is the pattern's group. */
 const STEPS: readonly (readonly [RegExp, string])[] = [
   [/^waiting for \S+ at \S+(?: port \d+)?: (.*)$/, "waiting for SSH: $1"],
@@ -61,7 +64,7 @@ export class ScriptReader {
     }
     const step = STEPS.find(([pattern]) => pattern.test(line));
     if (step !== undefined) return { step: line.replace(...step) };
-    if (ROUTINE.test(line)) return {};
+    if (ROUTINE.test(line) || RELOAD_ADVICE.test(line)) return {};
     const kept = /^release-service: (\S+ keeps running; .*)$/.exec(line)?.[1];
     if (kept !== undefined) return { message: kept, result: "handed over" };
     if (this.role?.kind === "service") return this.ofService(line, this.role.name);
