@@ -272,8 +272,12 @@ describe("the shop of a rehearsal", () => {
 
     const { code, stdout } = await sockShopWith(changed, "renew");
 
-    const replaced = [...stdout.matchAll(/^replacing sock-shop-agent-(\d); then (\d) (?:is|are) left$/gm)];
-    expect(replaced.map(([, agent, left]) => `${agent} ${left}`)).toEqual(["1 2", "2 1", "3 0"]);
+    const replaced = [
+      ...stdout.matchAll(
+        /^replacing sock-shop-agent-(\d); (?:then (\d) (?:is|are) left|it is the last one)$/gm,
+      ),
+    ];
+    expect(replaced.map(([, agent, left = 0]) => `${agent} ${left}`)).toEqual(["1 2", "2 1", "3 0"]);
     expect(stdout).toMatch(/\ndone; all services are healthy\n$/);
     expect(code).toBe(0);
     expect(ids("-master-")).toEqual(master);

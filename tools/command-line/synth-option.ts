@@ -4,3 +4,11 @@ import { Option } from "commander";
 export function skipSynthOption(): Option {
   return new Option("--skip-synth", "use the stacks that were synthesized last");
 }
+
+/** The option `--with-edits`, for a command that deploys stacks without a question. */
+export function withEditsOption(): Option {
+  return new Option(
+    "--with-edits",
+    "also deploy your undeployed edits that restart or remove services and jobs",
+  );
+}

@@ -1,8 +1,9 @@
 import { Command } from "commander";
 import { owningMachines, synthesizedProject } from "../cluster-client/chosen-cluster";
 import type { DeployedProject } from "../cluster-client/deployed-cluster";
-import { skipSynthOption } from "../command-line/synth-option";
+import { skipSynthOption, withEditsOption } from "../command-line/synth-option";
 import { MachineStack } from "../deploy/machines/machine-stack";
+import type { EditOptions } from "../deploy/machines/other-edits";
 import { isMaster, type NamedMachine } from "../cluster-client/machines/outdated";
 import { replaceMachines } from "../deploy/machines/replace-machines";
 import type { SynthOptions } from "../stacks/current-stacks";
@@ -32,9 +33,10 @@ export const command: Command = new Command("replace")
   .description("Replace a machine on AWS, also a lost one. Its volumes go to the new machine.")
   .argument("<node...>", "agent-1, agent-big-1 or master-2; several are replaced at the same time")
   .option("--accept", "also if folder volumes cannot be copied and start empty, or if it is the only master")
+  .addOption(withEditsOption())
   .addOption(skipSynthOption())
   .addHelpText("after", HELP)
-  .action((nodes: string[], options: SynthOptions & { accept?: boolean }) =>
+  .action((nodes: string[], options: SynthOptions & EditOptions & { accept?: boolean }) =>
     replace(owningMachines(synthesizedProject(options)), nodes, options),
   );
 
@@ -47,14 +49,14 @@ export const command: Command = new Command("replace")
 async function replace(
   project: DeployedProject,
   nodes: readonly string[],
-  { accept = false }: { readonly accept?: boolean },
+  { accept = false, withEdits }: EditOptions & { readonly accept?: boolean },
 ): Promise<void> {
   const runner = StackRunner.open(project.folder, project.stack);
   const template = readStack(stackFolder(project.folder, project.stack));
   const cluster = await project.cluster();
   const machines = [...new Set(nodes)].map((node) => machineNamed(template, node, cluster.name));
   await finishCarrying(cluster);
-  const stack = await MachineStack.plan(runner, cluster);
+  const stack = await MachineStack.plan(runner, cluster, { withEdits });
   const masters = machines.filter(isMaster);
   if (!accept && (masters.length > 1 || masters.some(({ address }) => stack.onlyMasters.includes(address)))) {
     const hasFolders = foldersOnAws(cluster).some(({ machine }) =>

@@ -37,13 +37,17 @@ export async function renew(stack: ServerStack): Promise<void> {
   const since = `@${Math.floor(Date.now() / 1000)}`;
   await runScript(machine, `sed -i 's/^NODE_GENERATION=.*/NODE_GENERATION="old"/' /etc/cdktf-mesos/node.env`);
   await stack.cluster.whileTasksGoOn(async () =>
-    requireText("the output of renew", await stack.run(["renew"]), /changing master-1 in place; then 0/),
+    requireText(
+      "the output of renew",
+      await stack.run(["renew"]),
+      /changing master-1 in place; it is the last one/,
+    ),
   );
   await mustSucceed(machine, "touch", FLAG);
   requireText(
     "the output of renew",
     await stack.run(["renew"]),
-    /all services will be down.*rebooting master-1; then 0/s,
+    /all services will be down.*rebooting master-1; it is the last one/s,
   );
   await requireCleanStops(stack, since);
 }

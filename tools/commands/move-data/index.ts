@@ -1,8 +1,14 @@
 import { Command } from "commander";
 import { synthesizedProject } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
-import { skipSynthOption } from "../../command-line/synth-option";
-import { applyKeepingMachines } from "../../deploy/machines/machine-stack";
+import { skipSynthOption, withEditsOption } from "../../command-line/synth-option";
+import {
+  ALREADY_CHECKED,
+  applyKeepingMachines,
+  type ApplyOptions,
+  checkPlan,
+} from "../../deploy/machines/machine-stack";
+import type { EditOptions } from "../../deploy/machines/other-edits";
 import { hostOf } from "../../cluster-client/nodes";
 import { askJobs } from "../../cluster-client/jobs";
 import { askReplicas, type ReplicaStatus } from "../../cluster-client/replicas";
@@ -33,16 +39,17 @@ export const command: Command = new Command("move-data")
     "Give live tasks the volumes that the stacks declare, with the data of their containers. " +
       "Run it instead of a deploy.",
   )
+  .addOption(withEditsOption())
   .addOption(skipSynthOption())
   .addHelpText("after", HELP)
-  .action((options: SynthOptions) => moveData(synthesizedProject(options)));
+  .action((options: SynthOptions & EditOptions) => moveData(synthesizedProject(options), options));
 
 /**
  * Gives live tasks the volumes that their stacks declare, with the data of their containers. After an interruption, the next call goes on.
  *
  * @throws Error if a step fails; a task whose data was not copied goes on
  */
-async function moveData(project: DeployedProject): Promise<void> {
+async function moveData(project: DeployedProject, { withEdits }: EditOptions): Promise<void> {
   const replicas = askReplicas(await project.cluster());
   switchOnVolumes(project, declaredTasks(project));
   const tasks = declaredTasks(project).filter(({ name }) =>
@@ -53,8 +60,14 @@ async function moveData(project: DeployedProject): Promise<void> {
     return;
   }
   refuseShared(tasks, [...replicas, ...(await askJobs(await project.cluster())).jobs]);
+  const edits = { withEdits, intended: tasks.map(({ name }) => name) };
+  const runners = [...new Set(tasks.map(({ stack }) => stack))].map((stack) =>
+    StackRunner.open(project.folder, stack),
+  );
   try {
-    await createVolumes(project);
+    await createVolumes(project, edits);
+    // Their plans need the volumes. No task has been stopped yet.
+    for (const runner of runners) await runner.withPlan({}, (planned) => checkPlan(planned, edits));
     const cluster = await project.cluster();
     for (const task of tasks) await moveTask(cluster, task);
   } catch (error) {
@@ -63,27 +76,27 @@ async function moveData(project: DeployedProject): Promise<void> {
     );
     throw error;
   }
-  for (const stack of new Set(tasks.map((task) => task.stack)))
-    await makingRoom(
-      await project.cluster(),
-      deploy(StackRunner.open(project.folder, stack)),
-      STATELESS_IMAGES,
-    );
+  for (const runner of runners)
+    await makingRoom(await project.cluster(), deploy(runner, ALREADY_CHECKED), STATELESS_IMAGES);
   print(`done; these have volumes now: ${tasks.map(({ name }) => name).join(", ")}`);
 }
 
 /** Deploys the stack of the cluster, but none of its services. */
-async function createVolumes(project: DeployedProject): Promise<void> {
+async function createVolumes(project: DeployedProject, edits: EditOptions): Promise<void> {
   const runner = StackRunner.open(project.folder, project.stack);
   const offers = offersIn(runner.template);
   if (offers.length === 0)
     throw new Error(`the stack ${project.stack} has no volumes; name the one that has with --stack`);
-  await deploy(runner, runner.hasServices ? offers : []);
+  await deploy(runner, { edits }, runner.hasServices ? offers : []);
 }
 
-async function deploy(runner: StackRunner, targets: readonly string[] = []): Promise<void> {
+async function deploy(
+  runner: StackRunner,
+  options: ApplyOptions,
+  targets: readonly string[] = [],
+): Promise<void> {
   progress(`deploying ${runner.name}`);
-  await applyKeepingMachines(runner, { targets });
+  await applyKeepingMachines(runner, { targets }, options);
 }
 
 /** Copies the data of a task while it is frozen, and stops its service. */

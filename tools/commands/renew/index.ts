@@ -2,8 +2,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 import { owningMachines, synthesizedProject } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
-import { skipSynthOption } from "../../command-line/synth-option";
+import { skipSynthOption, withEditsOption } from "../../command-line/synth-option";
 import { MachineStack } from "../../deploy/machines/machine-stack";
+import type { EditOptions } from "../../deploy/machines/other-edits";
 import { holdReboots } from "../../cluster-client/machines/night-reboots";
 import { isMaster, nextMachines, type OutdatedMachine } from "../../cluster-client/machines/outdated";
 import { mastersRunTasks, replaceMachines } from "../../deploy/machines/replace-machines";
@@ -25,7 +26,7 @@ import { AFTERMATH_SEC, MACHINE_SEC, sendsAlerts, silenceRenewal } from "./silen
 import { isWithin, readTimeWindow, type TimeWindow } from "./time-window";
 
 /** Options of the `renew` command. */
-interface RenewOptions {
+interface RenewOptions extends EditOptions {
   /** Only list which machines would be replaced or rebooted. */
   readonly dryRun?: boolean;
   /** Replace the only master of a cluster, too. */
@@ -53,6 +54,7 @@ export const command: Command = new Command("renew")
     "only in this part of the day, in local time, like 02:00-05:00",
     parser("two times, like 02:00-05:00", readTimeWindow),
   )
+  .addOption(withEditsOption())
   .addOption(skipSynthOption())
   .addHelpText("after", CLUSTER_HELP)
   .action((options: RenewOptions & SynthOptions) =>
@@ -72,7 +74,7 @@ async function renew(project: DeployedProject, options: RenewOptions): Promise<v
     await holdReboots(deployed, print);
     await finishCarrying(deployed);
   }
-  const stack = await MachineStack.plan(StackRunner.open(project.folder, project.stack), deployed);
+  const stack = await MachineStack.plan(StackRunner.open(project.folder, project.stack), deployed, options);
   const todo = toReplace(stack, options.accept === true);
   const found = await outdatedHosts(readStack(stackFolder(project.folder, project.stack)), deployed);
   for (const { name, reason } of found) print(`${name}: ${reason}`);

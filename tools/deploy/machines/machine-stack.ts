@@ -5,7 +5,7 @@ import { targetsBeside, targetsBesideAgentCheck } from "../../terraform/agent-ch
 import type { Plan } from "../../terraform/plan";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { applyShown } from "../apply";
-import type { PlanScope, StackRunner } from "../../terraform/stack-runner";
+import type { PlannedStack, PlanScope, StackRunner } from "../../terraform/stack-runner";
 import {
   allowingLoss,
   type DeployedVolume,
@@ -21,7 +21,10 @@ import {
   targetsBesideSubnets,
 } from "../../cluster-client/machines/outdated";
 import { type OutdatedGroup, outdatedGroups } from "../../cluster-client/machines/scaling-groups";
+import { print } from "../../terminal/print";
+import { askAgents, askMasters, summarize } from "../summary";
 import { editedServices } from "./edited-services";
+import { type EditOptions, effectLines, refuseEdits } from "./other-edits";
 
 /** A stack with machines, and those that differ from what it declares. */
 export class MachineStack {
@@ -30,7 +33,11 @@ export class MachineStack {
    *
    * @throws Error if Terraform fails
    */
-  public static async plan(runner: StackRunner, cluster: DeployedCluster): Promise<MachineStack> {
+  public static async plan(
+    runner: StackRunner,
+    cluster: DeployedCluster,
+    edits: EditOptions,
+  ): Promise<MachineStack> {
     const addresses = await runner.read("state", "list");
     const instances = addresses.filter((address) => /^(?:module\..+\.)?aws_instance\./.test(address));
     const allowed = runner.withEnvironment(allowingLoss(foldersOnAws(cluster)));
@@ -39,7 +46,15 @@ export class MachineStack {
       const onlyMasters = alone.flatMap(({ lost }) => lost.map(({ address }) => address));
       const [machines, groups] = [outdatedMachines(plan, cluster.name), outdatedGroups(plan)];
       const forAgents = targetsBesideAgentCheck(plan, runner.template);
-      return new MachineStack(runner, machines, groups, onlyMasters, targetsBesideSubnets(plan), forAgents);
+      return new MachineStack(
+        runner,
+        machines,
+        groups,
+        onlyMasters,
+        targetsBesideSubnets(plan),
+        forAgents,
+        edits,
+      );
     });
   }
 
@@ -57,6 +72,7 @@ export class MachineStack {
     private readonly targets: readonly string[],
     /** The same for plans that replace only agents, so that they leave out tasks which need renewed ones. */
     private readonly agentTargets: readonly string[],
+    public readonly edits: EditOptions,
   ) {}
 
   /** Whether it has subnets that it no longer declares. Replacing machines keeps these. */
@@ -70,7 +86,7 @@ export class MachineStack {
    *
    * @param folders the folder volumes that go with them
    * @param before runs once the plan is accepted
-   * @throws Error if the stack would change other machines at the same time
+   * @throws Error if the stack would change other machines at the same time, or has edits that are not allowed
    */
   public async replace(
     machines: readonly NamedMachine[],
@@ -81,19 +97,23 @@ export class MachineStack {
     const runner = this.runner.withEnvironment(allowingLoss(folders));
     let targets = this.targetsFor(machines);
     if (folders.length > 0 && machines.some(isMaster)) {
-      const first = await runner.withPlan({ targets, replaced: addresses }, ({ plan = {} }) => {
-        refuseOtherChanges(plan, addresses);
-        return targetsBeside(taskResources(runner.template), plan, runner.template);
+      const first = await runner.withPlan({ targets, replaced: addresses }, async (planned) => {
+        await checkPlan(planned, this.edits, addresses);
+        return targetsBeside(taskResources(runner.template), planned.plan ?? {}, runner.template);
       });
       this.lacksTasks = first.length > 0;
       if (this.lacksTasks) targets = first;
     }
-    await applyKeepingMachines(runner, { targets, replaced: addresses }, { except: addresses, before });
+    await applyKeepingMachines(
+      runner,
+      { targets, replaced: addresses },
+      { except: addresses, before, edits: this.edits },
+    );
   }
 
   /** Deploys the tasks that `replace` has left out, if any. */
   public async deployTasks(): Promise<void> {
-    if (this.lacksTasks) await applyKeepingMachines(this.runner, { targets: this.targets });
+    if (this.lacksTasks) await applyKeepingMachines(this.runner, { targets: this.targets }, ALREADY_CHECKED);
     this.lacksTasks = false;
   }
 
@@ -113,6 +133,25 @@ export interface ApplyOptions {
   readonly keepsServices?: boolean;
   /** Runs once the plan is accepted, so that a refused one stops no task. */
   readonly before?: () => Promise<void>;
+  /** If set, other edits are checked against it, and printed. */
+  readonly edits?: EditOptions;
+}
+
+/** Options for a stack that has passed `checkPlan` before services were stopped. To refuse its edits now would leave those down. */
+export const ALREADY_CHECKED: ApplyOptions = { edits: { withEdits: true } };
+
+/**
+ * Refuses a plan as `applyKeepingMachines` would, for a command that applies it only in a later step.
+ *
+ * @param except addresses of the machines that it may change
+ */
+export async function checkPlan(
+  planned: PlannedStack,
+  edits: EditOptions,
+  except: readonly string[] = [],
+): Promise<void> {
+  refuseOtherChanges(planned.plan ?? {}, except);
+  refuseEdits(planned, await askMasters(planned), edits);
 }
 
 /**
@@ -123,7 +162,7 @@ export interface ApplyOptions {
 export async function applyKeepingMachines(
   runner: StackRunner,
   scope: PlanScope,
-  { except = [], keepsServices, before }: ApplyOptions = {},
+  { except = [], keepsServices, before, edits }: ApplyOptions = {},
 ): Promise<void> {
   await runner.withPlan(scope, async (planned) => {
     refuseOtherChanges(planned.plan ?? {}, except);
@@ -132,6 +171,11 @@ export async function applyKeepingMachines(
       throw new Error(
         `your program would also change or remove ${edited.join(", ")}; take that change back for now, or deploy it first`,
       );
+    if (edits !== undefined && planned.plan !== undefined) {
+      const answers = await askMasters(planned);
+      refuseEdits(planned, answers, edits);
+      effectLines(planned.name, summarize(planned, answers, await askAgents(planned))).forEach(print);
+    }
     await before?.();
     await applyShown(runner, planned);
   });

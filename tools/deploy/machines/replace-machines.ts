@@ -1,11 +1,11 @@
 import { stackNames } from "../../stacks/stack-files";
 import { print } from "../../terminal/print";
-import { applyShown } from "../apply";
+import { clusterSummaries } from "../../stacks/cluster-summary";
 import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
 import { StackRunner } from "../../terraform/stack-runner";
 import { askPins, withPins } from "../../cluster-client/pins";
 import { carryFolders } from "../../cluster-client/volumes/carry-folders";
-import { MachineStack } from "./machine-stack";
+import { ALREADY_CHECKED, applyKeepingMachines, checkPlan, type MachineStack } from "./machine-stack";
 import { isMaster, type NamedMachine } from "../../cluster-client/machines/outdated";
 
 const LOST_PINS =
@@ -22,8 +22,11 @@ export async function replaceMachines(
   machines: readonly NamedMachine[],
   acceptLoss = false,
 ): Promise<void> {
-  const services = otherStacks(project).filter((other) => other.hasServices);
   const cluster = await project.cluster();
+  const services = machines.some(isMaster) ? otherStacks(project).filter((one) => mayUse(one, cluster)) : [];
+  // With edits, a stack may need outputs that only the replacement deploys, so it cannot be planned yet.
+  if (!stack.edits.withEdits)
+    for (const other of services) await other.withPlan({}, (planned) => checkPlan(planned, stack.edits));
   if (mastersRunTasks(cluster) && machines.some(isMaster)) print(outageOfMaster(cluster));
   // No other master could pass them on.
   const isOnlyMaster = cluster.masters.length === 1 && machines.some(isMaster);
@@ -37,7 +40,7 @@ export async function replaceMachines(
     });
     if (!machines.some(isMaster)) return;
     await stack.deployTasks();
-    for (const other of services) await other.withPlan({}, (planned) => applyShown(other, planned));
+    for (const other of services) await applyKeepingMachines(other, {}, ALREADY_CHECKED);
   });
 }
 
@@ -50,6 +53,14 @@ function outageOfMaster({ masters }: DeployedCluster): string {
   const down =
     masters.length === 1 ? "all services" : "services that cannot move, such as those with volumes on it,";
   return `${down} will be down until the new machine is ready; it gets the address and the volumes of the old one`;
+}
+
+/** Whether a stack may have services on a cluster. An import can give the cluster any name. */
+function mayUse({ hasServices, template }: StackRunner, { name }: DeployedCluster): boolean {
+  const clusters = clusterSummaries(template).map(([, one]) => one);
+  return (
+    hasServices && (clusters.length === 0 || clusters.some((one) => one.isImported || one.name === name))
+  );
 }
 
 function otherStacks({ folder, stack }: DeployedProject): StackRunner[] {

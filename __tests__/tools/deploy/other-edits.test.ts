@@ -1,0 +1,98 @@
+import { type TerraformStack, TerraformVariable } from "cdktf";
+
+import { MesosStack, SockShopStack, StateLocation } from "../../../lib/app/index";
+import { readSettings } from "../../../lib/app/settings/read-settings";
+import { MesosJob } from "../../../lib/mesos/workloads/jobs/mesos-job";
+import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
+import { applyKeepingMachines } from "../../../tools/deploy/machines/machine-stack";
+import { type EditOptions, effectLines, refuseEdits } from "../../../tools/deploy/machines/other-edits";
+import { ScriptReader } from "../../../tools/deploy/progress/script-reader";
+import type { Template } from "../../../tools/stacks/template";
+import type { StackRunner } from "../../../tools/terraform/stack-runner";
+import { testApp, testCluster } from "../../support/stacks";
+import { configurationOf } from "../../support/template";
+import { planOf, summaryOf, synthesized, type TestPlan } from "./summary/plans";
+
+/** A cluster with tasks of these names and images. `migrate` is a job, and the image `variable` comes from one. */
+function program(images: Record<string, string>): Template {
+  return synthesized((stack: TerraformStack) => {
+    const cluster = testCluster(stack);
+    for (const [name, text] of Object.entries(images)) {
+      const image = text === "variable" ? new TerraformVariable(stack, "image", {}).stringValue : text;
+      if (name === "migrate") new MesosJob(stack, name, { cluster, jobName: name, image });
+      else new MesosTask(stack, name, { cluster, taskName: name, image });
+    }
+  });
+}
+
+const IMAGES = { web: "variable", db: "postgres:16", migrate: "tool:1" };
+const LIVE = program(IMAGES);
+const EDITED = planOf(LIVE, program({ ...IMAGES, db: "postgres:17" }));
+const check =
+  (plan: TestPlan, options: EditOptions = {}) =>
+  () =>
+    refuseEdits({ name: "blog", ...plan }, new Map(), options);
+const removalOf = (type: string) => planOf({ resource: { [type]: { mine: {} } } }, {});
+
+test.each([
+  ["another image", EDITED, "db"],
+  ["another value of a variable", planOf(LIVE, LIVE, { variables: { image: ["a:1", "a:2"] } }), "web"],
+  ["a removed service", planOf(LIVE, program({ web: "variable", migrate: "tool:1" })), "db"],
+  ["an edited job", planOf(LIVE, program({ ...IMAGES, migrate: "tool:2" })), "migrate"],
+  ["a new job that would run", planOf(program({}), LIVE), "migrate"],
+  ["a removed resource of an unknown type", removalOf("aws_docdb_cluster"), "mine"],
+])("%s needs --with-edits", (_, plan, name) => {
+  expect(check(plan)).toThrow(`the stack blog has undeployed edits of ${name}, and this`);
+  expect(check(plan, { withEdits: true })).not.toThrow();
+});
+
+test("not even --with-edits deletes a bucket", () => {
+  expect(check(removalOf("aws_s3_bucket"), { withEdits: true })).toThrow("would also delete mine");
+});
+
+test("new machines are no edit", () => {
+  expect(check(planOf(LIVE, LIVE, { replace: /^aws_instance\./ }))).not.toThrow();
+});
+
+test("a new service is allowed, and announced", () => {
+  const plan = planOf(LIVE, program({ ...IMAGES, cache: "redis:7" }));
+
+  expect(check(plan)).not.toThrow();
+  expect(effectLines("blog", summaryOf(plan)).join("\n")).toMatch(/Services +start +cache/);
+  expect(effectLines("blog", summaryOf(planOf(LIVE, LIVE)))).toEqual([]);
+});
+
+test("a refused plan stops no task", async () => {
+  const runner = { withPlan: (_: unknown, use: (plan: TestPlan) => unknown) => use(EDITED) };
+  const before = jest.fn();
+
+  await expect(
+    applyKeepingMachines(runner as unknown as StackRunner, {}, { edits: {}, before }),
+  ).rejects.toThrow("--with-edits");
+  expect(before).not.toHaveBeenCalled();
+});
+
+test("move-data edits only the databases of the shop", () => {
+  const shop = (shopVolumes: boolean) => {
+    const [app, state, context] = [
+      testApp(),
+      StateLocation.from("/", undefined),
+      { shopVolumes, monitoring: true, defaultsVersion: 2 },
+    ];
+    for (const [key, value] of Object.entries(context)) app.node.setContext(key, value);
+    const settings = readSettings({}, context);
+    new MesosStack(app, "mesos", settings, state);
+    return configurationOf(new SockShopStack(app, "sock-shop", settings, state)) as Template;
+  };
+  const plan = planOf(shop(false), shop(true));
+
+  expect(check(plan)).toThrow("carts-db");
+  expect(check(plan, { intended: ["carts-db", "orders-db", "user-db"] })).not.toThrow();
+});
+
+test("the progress of a renewal leaves out systemd's advice to reload", () => {
+  const line =
+    "Warning: The unit file, source configuration file or drop-ins of a.target changed on disk. Run";
+
+  expect(new ScriptReader(undefined).read(line)).toEqual({});
+});

@@ -1,0 +1,103 @@
+/** A plan of `renew`, `replace` or `move-data` also has the user's undeployed edits, and these commands do not ask. */
+import { clusterSummaries } from "../../stacks/cluster-summary";
+import { COMMAND } from "../../terminal/command-name";
+import type { PlannedStack } from "../../terraform/stack-runner";
+import { type Summary, summaryLines } from "../summary";
+import { type Change, changesOf, type Texts, triggersOf } from "../summary/changes";
+import { withMasters } from "../summary/comparison";
+import { storedData } from "../summary/data";
+import type { Answers } from "../summary/declarations";
+import { isWiped, machinesOf } from "../summary/machines";
+import { nameList } from "../summary/name-list";
+import { isInstalled, type Job, type Tasks, tasksOf } from "../summary/tasks";
+import { volumesOf } from "../summary/volumes";
+
+/** The edits that a command may deploy. */
+export interface EditOptions {
+  /** The option `--with-edits`: whether edits may restart or remove things. */
+  readonly withEdits?: boolean;
+  /** Services that the command is meant to change. */
+  readonly intended?: readonly string[];
+}
+
+const STEP = /^(?:null_resource|terraform_data)$/;
+
+/** Resources without data, which may go with a machine or a zone. Instances and disks have checks of their own. */
+const INFRASTRUCTURE =
+  /^aws_(?:autoscaling|ebs_volume|ec2|eip|iam|instance|internet_gateway|key_pair|launch_template|lb|nat_gateway|network|route(?:_|$)|security_group|subnet|volume_attachment|vpc)/;
+
+/**
+ * Refuses the edits in a plan that can lose data.
+ *
+ * @param answers from `askMasters`
+ * @throws Error if it deletes a store of data; without `withEdits`, also if it restarts or removes something, or runs another job
+ */
+export function refuseEdits(
+  { name, plan = {}, template }: Pick<PlannedStack, "name" | "plan" | "template">,
+  answers: Answers,
+  { withEdits = false, intended = [] }: EditOptions,
+): void {
+  const changes = changesOf(plan, template).filter(({ planned }) => planned.deposed === undefined);
+  const machines = machinesOf(changes);
+  const ofVolumes = new Set(volumesOf(changes, machines).flatMap(({ addresses }) => addresses));
+  const rest = changes.filter(({ address }) => !ofVolumes.has(address));
+  const stores = storedData(rest, []).map((one) => one.name);
+  if (stores.length > 0)
+    throw new Error(
+      `the stack ${name} would also delete ${nameList(stores)}, which only deploy may do; take that edit back for now`,
+    );
+  if (withEdits) return;
+  const clusters = clusterSummaries(template).map(([, cluster]) => cluster);
+  const tasks = tasksOf(changes, clusters, answers);
+  const edited = [
+    ...tasks.services.filter((one) => !intended.includes(one.name) && isEdited(one, tasks)),
+    ...tasks.jobs.filter((one) => isEdited(one, tasks)),
+    ...tasks.leaving,
+    ...machines.filter((one) => isWiped(one) && !one.addresses.some((at) => /\baws_instance\./.test(at))),
+    ...rest.filter(
+      ({ action, type }) => action === "destroy" && !STEP.test(type) && !INFRASTRUCTURE.test(type),
+    ),
+  ];
+  if (edited.length === 0) return;
+  throw new Error(
+    `the stack ${name} has undeployed edits of ${nameList([...new Set(edited.map((one) => one.name))])}, and this command would deploy ` +
+      `them too. A task that restarts loses the data outside its volumes. Take these edits back for now, or add --with-edits; ` +
+      `to see them, run: npx ${COMMAND} diff`,
+  );
+}
+
+function isEdited(task: Job, tasks: Tasks): boolean {
+  const { name, resource, old, version = resource, run } = task;
+  if (!isInstalled(task)) return false;
+  if (old !== undefined) return hasOtherDefinition(old, version);
+  if (run !== undefined) return true;
+  // After a failed deploy, only the masters may know the definition.
+  const live = tasks.declaredOn(resource.cluster)?.get(name);
+  return live !== undefined && withMasters(task, live, tasks).differs === "yes";
+}
+
+/** Values that are not from variables may follow from a new machine, so they do not count. */
+function hasOtherDefinition(old: Change, declared: Change): boolean {
+  const [[before], [, after]] = [triggersOf(old), triggersOf(declared)];
+  return Object.entries((declared.block?.triggers ?? {}) as Texts)
+    .filter(([key, text = ""]) => key === "definition" || (key.startsWith("value_") && /\bvar\./.test(text)))
+    .some(([key]) => after[key] !== undefined && after[key] !== before[key]);
+}
+
+/** The lines of a summary without the command's own work on machines and volumes; none if nothing is left. */
+export function effectLines(stack: string, summary: Summary): string[] {
+  const changes = ({ action }: { readonly action: string }) => action !== "check";
+  const lines = summaryLines(stack, {
+    ...summary,
+    machines: summary.machines.filter(
+      ({ addresses }) => !addresses.some((at) => /\baws_instance\./.test(at)),
+    ),
+    services: summary.services.filter(changes),
+    jobs: summary.jobs.filter(changes),
+    images: summary.images.filter(changes),
+    uploads: summary.uploads.filter(changes),
+    others: summary.others.filter(({ type }) => !STEP.test(type)),
+    ...{ data: [], cost: null, outputsChange: false, warnings: [], notes: [] },
+  }).slice(1);
+  return lines.length === 0 ? [] : [`this step also changes in ${stack}:`, ...lines];
+}
