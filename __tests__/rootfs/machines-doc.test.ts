@@ -84,7 +84,7 @@ describe("docs/reference/machines.md", () => {
   });
 
   it("leaves the files of your own hosts to a page that has them all", () => {
-    const page = readFileSync(join(__dirname, "../../docs/own-hosts.md"), "utf8");
+    const page = readFileSync(join(__dirname, "../../docs/reference/own-hosts.md"), "utf8");
     const own = rootfsFiles(shipped("machine/rootfs/host")).map(({ path }) => path);
     const names = [...told("agent"), ...[...page.matchAll(/`(\/[^`]+)`/g)].map(([, name = ""]) => name)];
 

@@ -1,4 +1,4 @@
-/** The steps from one master to three. docs/grow.md explains their order. */
+/** The steps from one master to three. docs/reference/maintenance.md explains their order. */
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
