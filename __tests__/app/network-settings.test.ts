@@ -79,7 +79,7 @@ describe("context.network", () => {
 
     expect(() => stacks({ network })).toThrow(
       `'ipRange' must not overlap the VPC's "10.40.0.0/16", got "10.32.0.0/12"; ` +
-        'choose another private range for one of the two (in the app: "weaveRange" in "context" of cdktf.json)',
+        'choose another private range for one of the two (in the demo shop: "weaveRange" in "context" of cdktf.json)',
     );
     expect(() => stacks({ network, weaveRange: "10.64.0.0/12" })).not.toThrow();
   });

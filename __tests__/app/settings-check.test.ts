@@ -39,6 +39,15 @@ describe("warnings of the stack mesos", () => {
     expect(warnings({ masterCount: 1, agentCount: 5 }, { agentCount: 4 })).toEqual([]);
   });
 
+  it.each([
+    { existingVpc: "vpc-1" },
+    { flowLogDays: "none, because the key network in cdktf.json names vpc-1" },
+  ])("name a forgotten network, and no other setting, after %j", (recorded) => {
+    expect(warnings(recorded)).toEqual([
+      expect.stringContaining("network is not set, but the cluster is in the existing VPC vpc-1,"),
+    ]);
+  });
+
   it("need no record of the settings, and read the state once", () => {
     const read = jest.spyOn(fs, "readFileSync");
     const cluster = { value: { name: "sock-shop", masters: [1], agents: [1, 2, 3, 4] } };

@@ -149,7 +149,7 @@ describe("validateResources", () => {
   it("fails when the size of the agents' type is not known", () => {
     expect(refusal({ agentType: "m1.large" })).toBe(
       `test/Cluster: 'agentResources' must be given for the instance type "m1.large", whose size is not known; ` +
-        'say how many cpus and MiB tasks may use (in the app: agentCpus and agentMemoryMiB in "context" of cdktf.json), ' +
+        'say how many cpus and MiB tasks may use (in the demo shop: agentCpus and agentMemoryMiB in "context" of cdktf.json), ' +
         "or choose a type like m7i.large",
     );
   });

@@ -92,7 +92,7 @@ describeTerraform("the demo shop in a VPC that another stack created", () => {
     expect(oneLine(await mesos().plan())).toMatchObject({
       code: 1,
       output: expect.stringContaining(
-        `the deployed value "none, because the key network in cdktf.json names ${network.vpcId}"`,
+        `network is not set, but the cluster is in the existing VPC ${network.vpcId},`,
       ),
     });
   });

@@ -103,7 +103,7 @@ describeTerraform("a live cluster in a stack of your own", () => {
 
   const countRefusal = (stack: string, declared: number, deployed: number) =>
     `${stack}/Cluster: 'masterCount' is ${declared}, but the cluster has ${deployed}, and a deploy cannot ` +
-    `change the number of masters. Set it: "masterCount": ${deployed} (in the app: in "context" of cdktf.json).`;
+    `change the number of masters. Set it: "masterCount": ${deployed} (in the demo shop: in "context" of cdktf.json).`;
 
   it.each([
     ["forgotten", undefined, 1],

@@ -76,7 +76,7 @@ describe("WeaveNetwork", () => {
       ).toThrow(
         new Error(
           `test/Weave: 'ipRange' must not overlap the VPC's "${cidr}", got "${ipRange}"; ` +
-            'choose another private range for one of the two (in the app: "weaveRange" in "context" of cdktf.json)',
+            'choose another private range for one of the two (in the demo shop: "weaveRange" in "context" of cdktf.json)',
         ),
       );
     });
@@ -87,7 +87,7 @@ describe("WeaveNetwork", () => {
       expect(() => testCluster(stack, { network: testNetwork(stack, { cidr: "10.47.0.0/16" }) })).toThrow(
         new Error(
           `test/Cluster/Weave: 'ipRange' must not overlap the VPC's "10.47.0.0/16", got "10.32.0.0/12"; ` +
-            'choose another private range for one of the two (in the app: "weaveRange" in "context" of cdktf.json)',
+            'choose another private range for one of the two (in the demo shop: "weaveRange" in "context" of cdktf.json)',
         ),
       );
     });

@@ -5,7 +5,7 @@ import { hasAwsResources } from "./live-cluster-rules/deployed-settings";
 import type { Variables } from "./variables/variables";
 
 /**
- * Adds the AWS provider to a stack, with the region and the keys from the app's variables.
+ * Adds the AWS provider to a stack, with the region and the keys from the demo shop's variables.
  *
  * @param tags tags for everything in the stack
  */

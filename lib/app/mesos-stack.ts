@@ -29,11 +29,16 @@ import {
 } from "./live-cluster-rules/cluster-defaults";
 import { type DeployedSettings, readDeployedCluster } from "./live-cluster-rules/deployed-settings";
 import { groupsKey, hostsKey, keepClusterData } from "./live-cluster-rules/kept-data";
-import { keepNetwork, recordWithNetwork } from "./live-cluster-rules/kept-network";
+import {
+  keepNetwork,
+  recordWithNetwork,
+  recordWithoutNetwork,
+  warnOfForgottenNetwork,
+} from "./live-cluster-rules/kept-network";
 import { keepRegion } from "./live-cluster-rules/kept-region";
 import { keepSshUser } from "./live-cluster-rules/kept-ssh-user";
 import { refuseSecondCluster } from "./live-cluster-rules/second-cluster";
-import { recordSettings, warnOfDefaults } from "./live-cluster-rules/settings-check";
+import { warnOfDefaults } from "./live-cluster-rules/settings-check";
 import { checkPrivateKeyFirst } from "./preflight";
 import type { ArtifactSettings } from "./settings/artifact-settings";
 import { readTags, tagScaledMachines } from "./settings/cluster-tags";
@@ -107,6 +112,7 @@ export class MesosStack extends TerraformStack {
     const deployed = { ...live.unrecorded, ...(stateFile === state.localFile(id) ? given : {}) };
     const defaultsVersion = clusterDefaults(this, settings, state, id, live);
     warnOfDefaults(this, withShopDefaults(settings, defaultsVersion), { ...deployed, ...live.recorded });
+    if (network === undefined) warnOfForgottenNetwork(this, live.existingVpc);
     warnOfUnreadKeys(this);
     Aspects.of(this).add(new SecurityGuard());
     const variables = new Variables(this, settings, true, bastion !== undefined);
@@ -144,7 +150,7 @@ export class MesosStack extends TerraformStack {
     const recorded = withShopDefaults(settings, cluster._launcher.defaultsVersion);
     const record =
       network === undefined
-        ? recordSettings(this, recorded, deployed)
+        ? recordWithoutNetwork(this, recorded, deployed)
         : recordWithNetwork(this, recorded, deployed, network);
     if (network !== undefined) keepNetwork(this, cluster, network);
     return recordDefaults(record, settings, cluster);

@@ -26,7 +26,7 @@ interface Acceptance {
  * Aspects.of(stack).add(new SecurityGuard());
  * ```
  *
- * Add it to each stack, or to a part of one. It has no effect on the app, because cdktf does not pass the app's aspects on to
+ * Add it to each stack, or to a part of one. It has no effect on cdktf's `App`, which does not pass its aspects on to
  * its stacks.
  */
 export class SecurityGuard implements IAspect {

@@ -102,7 +102,7 @@ export const URL_CHANNELS = ["slack", "teams", "discord", "ntfy", "webhook", "he
 /** Name of such a channel. */
 export type UrlChannel = (typeof URL_CHANNELS)[number];
 
-/** Name of the variable in which the app takes the secret of a channel. */
+/** Name of the variable in which the demo shop takes the secret of a channel. */
 export function channelVariable(channel: string): string {
   return channel === "mail" ? "alerts_mail_password" : `alerts_${channel}_url`;
 }

@@ -18,7 +18,7 @@ export function checkSecrets(scope: Construct, options: AlertOptions): Terraform
         : [channel, "^https?://[^ ]+$", "must be a URL that begins with https:// or http://"];
     return {
       condition: `\${can(regex("${form}", ${text}))}`,
-      errorMessage: `${scope.node.path}: 'alerts.${property}' ${rule}; set its variable, in the app TF_VAR_${channelVariable(channel)}.`,
+      errorMessage: `${scope.node.path}: 'alerts.${property}' ${rule}; set its variable (in the demo shop: TF_VAR_${channelVariable(channel)}).`,
     };
   });
   return new TerraformData(scope, "Secrets", {

@@ -55,7 +55,7 @@ export class ZoneSubnet extends Construct {
       "availability_zone",
       `"${zone}"`,
       (live) =>
-        `${this.node.path}: 'availabilityZones' (in the app: clusterZones) names ${zone}, but this subnet of the cluster is in ` +
+        `${this.node.path}: 'availabilityZones' (in the demo shop: clusterZones) names ${zone}, but this subnet of the cluster is in ` +
         `${live}, and a live subnet cannot move. Put that zone back; in 'availabilityZones', other zones can ` +
         "follow at the end. If no deploy has succeeded yet, destroy the stack, and deploy again.",
     );

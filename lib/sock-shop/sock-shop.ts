@@ -161,7 +161,7 @@ export class SockShop extends Construct {
     if (corrected !== undefined) amendments.set(name, corrected);
     // The edge router edits its settings, which belong to root.
     amendments.setUser(name, "root");
-    // The app has no settings for single services.
+    // The demo shop has no settings for single services.
     const alternative = "set protection to report";
     policies.setOrigin(name, { place: `services["${name}"] of the SockShop`, alternative });
     if (onEveryAgent) for (const port of hostPorts) servedPorts.add(port);

@@ -76,7 +76,7 @@ export class WeaveNetwork extends Construct {
       throw new ValidationError(
         this,
         `'ipRange' must not overlap the VPC's ${JSON.stringify(vpcCidr)}, got ${JSON.stringify(this.ipRange)}; ` +
-          'choose another private range for one of the two (in the app: "weaveRange" in "context" of cdktf.json)',
+          'choose another private range for one of the two (in the demo shop: "weaveRange" in "context" of cdktf.json)',
       );
     }
   }

@@ -12,7 +12,7 @@ export const STATELESS_IMAGES =
   /(^|\/)weaveworksdemos\/(carts|catalogue|front-end|orders|payment|queue-master|shipping|user)[:@]/;
 
 /**
- * Switches on the volumes of the shop's databases, if the project is the Sock Shop app and they have none.
+ * Switches on the volumes of the shop's databases, if the project is the demo shop and they have none.
  *
  * @param declared the tasks that have volumes
  * @throws Error if the synth fails with them

@@ -4,7 +4,7 @@ import { shellWord } from "../terminal/shell-word";
 export const SIMULATED_VARIABLE = "SIMULATED_AWS_ACCOUNT";
 
 /**
- * Environment for programs of AWS: they get the keys with which the app deploys. Without such keys, they find credentials as every
+ * Environment for programs of AWS: they get the keys with which the demo shop deploys. Without such keys, they find credentials as every
  * AWS tool does.
  */
 export function awsEnvironment(): NodeJS.ProcessEnv {

@@ -24,6 +24,12 @@ export const SETTINGS_RECORD = "Settings";
 /** Beginning of the keys that `keepData` adds to that record. */
 export const KEPT_PREFIX = "kept_";
 
+/**
+ * Pattern for the id of an existing VPC. Releases up to 0.3.0 recorded it in place of `flowLogDays`, at the end of a sentence. It is valid
+ * in JavaScript and in Terraform.
+ */
+export const VPC_IN_FLOW_LOG_DAYS = "vpc-.+";
+
 /** Name in Terraform of the resource in the stack `mesos` that `copyHistory` creates for the monitoring. */
 export const HISTORY_COPY = "Cluster_Volumes_monitoring-history_History_01D6D417";
 
@@ -35,6 +41,8 @@ export interface DeployedCluster {
   readonly unrecorded: DeployedSettings;
   /** The texts that `keepData` has recorded, by their keys. `monitoring` also follows from the resources. */
   readonly kept?: Readonly<Record<string, string>>;
+  /** Id of the VPC that the setting `network` named in the last deploy. */
+  readonly existingVpc?: string;
   /** Region of the masters. */
   readonly region?: string;
   /** Whether nothing is deployed. A file that only Terraform can read, as it is encrypted, counts as deployed. */
@@ -46,7 +54,7 @@ export function readDeployedCluster(stateFile: string | undefined): DeployedClus
   const state = stateFile === undefined ? {} : readState(stateFile);
   const hasNoText = !existsSync(stateFile ?? "") || statSync(stateFile ?? "").size === 0;
   return {
-    recorded: recordedSettings(state),
+    ...withVpcApart(recordedSettings(state)),
     unrecorded: deployedSettings(state),
     kept: keptKeys(state),
     region: regionIn(state),
@@ -64,6 +72,16 @@ function recordedSettings({ resources = [] }: State): DeployedSettings {
   const record = resources.find(isRecord);
   const output = record?.instances?.[0]?.attributes?.output as { value?: DeployedSettings } | undefined;
   return output?.value ?? {};
+}
+
+/** Separates the id of an existing VPC from the other recorded settings. */
+function withVpcApart({
+  existingVpc,
+  ...recorded
+}: DeployedSettings & { readonly existingVpc?: string }): Pick<DeployedCluster, "recorded" | "existingVpc"> {
+  const earlier = new RegExp(VPC_IN_FLOW_LOG_DAYS).exec(String(recorded.flowLogDays))?.[0];
+  if (earlier !== undefined) return { recorded: { ...recorded, flowLogDays: 0 }, existingVpc: earlier };
+  return { recorded, existingVpc: existingVpc || undefined };
 }
 
 function keptKeys(state: State): Record<string, string> {

@@ -1,7 +1,7 @@
 import { DataAwsInstances } from "@cdktf/provider-aws/lib/data-aws-instances";
 import { DataAwsVpcs } from "@cdktf/provider-aws/lib/data-aws-vpcs";
 import { IamInstanceProfile as AwsInstanceProfile } from "@cdktf/provider-aws/lib/iam-instance-profile";
-import { type ITerraformDependable, type TerraformStack, Token } from "cdktf";
+import { Annotations, type ITerraformDependable, type TerraformStack, Token } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
 import type { NetworkAttributes } from "../../network/imported-network";
 import { keepAttribute } from "../../private/kept-value";
@@ -9,7 +9,7 @@ import { CLUSTER_TAG } from "../../private/tags";
 import { TerraformData } from "../../private/terraform-data";
 import type { SettingName } from "../settings/schema";
 import type { Settings } from "../settings/settings";
-import type { DeployedSettings } from "./deployed-settings";
+import { type DeployedSettings, VPC_IN_FLOW_LOG_DAYS } from "./deployed-settings";
 import { recordSettings } from "./settings-check";
 
 /** A cluster in an existing VPC. */
@@ -24,7 +24,7 @@ export interface PlacedCluster extends IConstruct {
  * this before it changes anything, but not when it destroys the stack.
  *
  * The place is recorded once the cluster is ready, so you can still correct it after a first deploy that failed. A cluster in a VPC
- * that the app created has no such record; its machines show where it is.
+ * that the demo shop created has no such record; its machines show where it is.
  */
 export function keepNetwork(stack: TerraformStack, cluster: PlacedCluster, network: NetworkAttributes): void {
   const scope = new Construct(stack, "NetworkCheck");
@@ -45,7 +45,7 @@ export function keepNetwork(stack: TerraformStack, cluster: PlacedCluster, netwo
 }
 
 /**
- * Terraform expression for the ids of this cluster's machines in a VPC that the app created. Somebody else may have a cluster of the
+ * Terraform expression for the ids of this cluster's machines in a VPC that the demo shop created. Somebody else may have a cluster of the
  * same name, with the same tags, so the machines are known by their instance profiles, which no other cluster uses.
  */
 function machinesElsewhere(scope: Construct, cluster: PlacedCluster, { vpcId }: NetworkAttributes): string {
@@ -72,18 +72,50 @@ function placeOf(network: NetworkAttributes): string {
   return `${vpcId}, subnets ${subnets.join(" ")}, masters in ${reservedCidr ?? masterAddresses.join(" ")}`;
 }
 
-/**
- * Records the settings of a cluster in an existing VPC. If `network` is forgotten later, the recorded text in place of `flowLogDays`
- * stops the plan, which would move the cluster to a new VPC.
- */
+/** Records the settings of a cluster in an existing VPC, and the id of that VPC for `recordWithoutNetwork`. */
 export function recordWithNetwork(
   stack: TerraformStack,
   settings: Settings,
   deployed: DeployedSettings,
   { vpcId }: NetworkAttributes,
 ): TerraformData {
+  // This overwrites the sentence that earlier releases recorded there.
   const given: SettingName[] = [...(settings.given ?? []), "flowLogDays"];
   const record = recordSettings(stack, { ...settings, given }, deployed);
-  record.addOverride("input.flowLogDays", `none, because the key network in cdktf.json names ${vpcId}`);
+  record.addOverride("input.existingVpc", vpcId);
   return record;
+}
+
+/** Records the settings of a cluster without `network`, and stops the plan if the last deploy had that setting. */
+export function recordWithoutNetwork(
+  stack: TerraformStack,
+  settings: Settings,
+  deployed: DeployedSettings,
+): TerraformData {
+  const record = recordSettings(stack, settings, deployed);
+  record.addOverride("input.existingVpc", "");
+  keepAttribute(record, "input.existingVpc", '""');
+  const vpcId = `try(regex("${VPC_IN_FLOW_LOG_DAYS}", self.input.flowLogDays), self.input.existingVpc, "")`;
+  const check = { condition: `\${${vpcId} == ""}`, errorMessage: forgottenNetwork(`\${${vpcId}}`) };
+  record.lifecycle = {
+    ...record.lifecycle,
+    postcondition: [...(record.lifecycle?.postcondition ?? []), check],
+  };
+  return record;
+}
+
+/**
+ * Gives that refusal as a warning at synth, because `cdktf deploy` can lose the end of Terraform's output.
+ *
+ * @param vpcId the existing VPC of the last deploy, if a local state shows one
+ */
+export function warnOfForgottenNetwork(stack: TerraformStack, vpcId: string | undefined): void {
+  if (vpcId !== undefined) Annotations.of(stack).addWarning(forgottenNetwork(vpcId));
+}
+
+function forgottenNetwork(vpcId: string): string {
+  return (
+    `network is not set, but the cluster is in the existing VPC ${vpcId}, and a live cluster cannot move to a new one. ` +
+    'Put "network" back into "context" in cdktf.json.'
+  );
 }

@@ -16,7 +16,7 @@ import { settingEnvName } from "../settings/schema";
  * only a new resource contains what AWS reports today. `preflight` is in the state of every release, and so passes a cluster of an
  * earlier one. It becomes a new resource when it fails, so what it contained first is recorded in a resource that cannot fail.
  *
- * @param preflight resource that Terraform creates first in every stack of the app
+ * @param preflight resource that Terraform creates first in every stack of the demo shop
  */
 export function refuseSecondCluster(
   stack: TerraformStack,

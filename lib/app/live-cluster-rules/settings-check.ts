@@ -50,7 +50,9 @@ export function recordSettings(
       }),
       postcondition: defaults.map((name) => {
         // The record of an older version has fewer settings.
-        const value = `try(self.input.${name}, var.${SETTING_VARIABLES[name].name})`;
+        // Its `flowLogDays` may be a sentence about the VPC, which `recordWithoutNetwork` checks.
+        const live = name === "flowLogDays" ? `tonumber(self.input.${name})` : `self.input.${name}`;
+        const value = `try(${live}, var.${SETTING_VARIABLES[name].name})`;
         return defaultCheck(settings, name, value, `\${jsonencode(${value})}`);
       }),
     },

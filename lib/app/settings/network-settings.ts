@@ -6,12 +6,12 @@ import type { Settings } from "./settings";
 
 /** An existing VPC for the cluster and the way into it, as set in cdktf.json. */
 export interface NetworkSettings {
-  /** The VPC; without it, the app creates one. */
+  /** The VPC; without it, the demo shop creates one. */
   readonly network?: NetworkAttributes;
   readonly bastion?: Bastion;
 }
 
-/** Settings of a VPC that the app creates, each with what to do for an existing one. */
+/** Settings of a VPC that the demo shop creates, each with what to do for an existing one. */
 const OF_OWN_VPC: readonly (readonly [name: SettingName, way: string])[] = [
   ["flowLogDays", "Record flow logs where the VPC was created"],
   ["clusterZones", "Name the zones in context.network.availabilityZones"],

@@ -38,7 +38,7 @@ interface Setting<T> extends ContextKey<T> {
 }
 
 /**
- * The settings. `TF_VAR_<name>` does not work for them, because the CLI of cdktf hides those variables from the app.
+ * The settings. `TF_VAR_<name>` does not work for them, because the CLI of cdktf hides those variables from the program.
  *
  * @see https://github.com/hashicorp/terraform-cdk/blob/v0.21.0/packages/%40cdktf/cli-core/src/lib/synth-stack.ts
  */
@@ -290,7 +290,7 @@ export function settingValues(given: Partial<SettingValues>): SettingValues {
   return Object.fromEntries(values) as SettingValues;
 }
 
-/** The other keys that the app reads: objects, and values that are no Terraform variables. */
+/** The other keys that the demo shop reads: objects, and values that are no Terraform variables. */
 const OTHERS = {
   agentGroups: {
     kind: GROUPS,
@@ -323,7 +323,7 @@ const OTHERS = {
   state: { kind: S3_STATE, description: "Keeps Terraform's states in S3" },
 } satisfies Record<string, ContextKey<unknown>>;
 
-/** Name of a key of `context` that the app reads. */
+/** Name of a key of `context` that the demo shop reads. */
 export type ContextName = SettingName | keyof typeof OTHERS;
 
 /** Values of all keys. */
@@ -331,7 +331,7 @@ export type ContextValues = SettingValues & {
   readonly [Name in keyof typeof OTHERS]: ValueOf<(typeof OTHERS)[Name]>;
 };
 
-/** Every key of `context` in cdktf.json that the app reads. All others belong to cdktf or to the user. */
+/** Every key of `context` in cdktf.json that the demo shop reads. All others belong to cdktf or to the user. */
 export const SCHEMA: { readonly [Name in ContextName]: ContextKey<ContextValues[Name]> } = {
   ...SETTINGS,
   ...OTHERS,

@@ -16,7 +16,7 @@ type LaterSetting =
   | "shopRoutes"
   | "shopVolumes";
 
-/** The settings of the app, and which of them the user has set. */
+/** The settings of the demo shop, and which of them the user has set. */
 export interface Settings
   extends Omit<SettingValues, LaterSetting>, Partial<Pick<SettingValues, LaterSetting>>, MonitoringSettings {
   /** Settings that cdktf.json or the environment sets. The others have defaults, which must not replace deployed values. */

@@ -12,7 +12,7 @@ import { keyFileConditions } from "./key-file-conditions";
 const PRIVATE_NETWORKS = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"];
 
 /**
- * The Terraform variables of the app. Both stacks declare all of them, because `cdktf deploy mesos sock-shop --var …` passes
+ * The Terraform variables of the demo shop. Both stacks declare all of them, because `cdktf deploy mesos sock-shop --var …` passes
  * each variable to both stacks, and Terraform refuses unknown ones.
  */
 export class Variables {

@@ -50,7 +50,7 @@ export interface ClusterHome {
   readonly own_ssh: boolean;
 }
 
-/** Outputs with which a program describes a cluster itself, as the app does. */
+/** Outputs with which a program describes a cluster itself, as the demo shop does. */
 const DECLARED = ["cluster", "agent_addresses", "exports"] as const;
 
 /** The optional output with the URLs of such a cluster. Deployed states have it under this name. */

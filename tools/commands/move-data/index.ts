@@ -30,7 +30,7 @@ const ALIVE_MS = 10_000;
 const HELP = `
 It deploys the volumes, pauses each task, copies its data through this
 computer, and deploys the services. If the copying fails, the task goes on as
-before. It refuses services with several replicas. In the Sock Shop app, it
+before. It refuses services with several replicas. In the demo shop, it
 declares the volumes of the databases itself.
 ${CLUSTER_HELP}`;
 

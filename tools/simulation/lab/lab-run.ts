@@ -61,7 +61,7 @@ export class LabRun {
       CDKTF_MESOS_MASTER_COUNT: String(options.masters),
       CDKTF_MESOS_AGENT_COUNT: String(options.agents),
     };
-    // the app refuses them beside a list of hosts
+    // the demo shop refuses them beside a list of hosts
     this.settings = readCdktfJson(project.project).context?.hosts === undefined ? counts : {};
   }
 

@@ -98,7 +98,7 @@ export function runLab(
 ): Promise<boolean> {
   const { build = true, print } = options;
   return inLab(options, async ({ standIns, directory, interrupt, startProject }) => {
-    // the app reads the key `artifacts`, and the clusters of other programs read this one
+    // the demo shop reads the key `artifacts`, and the clusters of other programs read this one
     const context = { "cdktf-mesos:labArtifacts": standIns.routes };
     const project = await startProject({ context, folderImages: { build, print } });
     const stacks = options.stacks ?? defaultStacks(project, ["mesos"]);

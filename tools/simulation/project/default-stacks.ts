@@ -2,7 +2,7 @@ import { readCdktfJson } from "../../stacks/cdktf-json";
 import { stageOtherProjects } from "./other-projects";
 import type { SimulatedProject } from "./simulated-project";
 
-/** `projectId` of the app in this repository. */
+/** `projectId` of the demo shop in this repository. */
 const OWN_APP = "cdktf-mesos";
 
 /**

@@ -39,7 +39,7 @@ export function taskResourcesOf(scope: Construct, agentType: string): MachineSiz
     throw new ValidationError(
       scope,
       `'agentResources' must be given for the instance type ${JSON.stringify(agentType)}, whose size is not known; ` +
-        'say how many cpus and MiB tasks may use (in the app: agentCpus and agentMemoryMiB in "context" of cdktf.json), ' +
+        'say how many cpus and MiB tasks may use (in the demo shop: agentCpus and agentMemoryMiB in "context" of cdktf.json), ' +
         "or choose a type like m7i.large",
     );
   }

@@ -14,7 +14,7 @@ export function copyOf(scope: Construct, project: string): string | undefined {
 
 /** A stack of another project, which a rehearsal deploys first, with an empty state of its own. */
 export class RehearsedStack extends TerraformStack {
-  /** Adds the stack and those that it needs to the app, unless they are there. */
+  /** Adds the stack and those that it needs to the program, unless they are there. */
   public static add(scope: Construct, project: string, source: SynthesizedStack): RehearsedStack {
     const { root } = scope.node;
     const added = root.node.children.filter((one) => one instanceof RehearsedStack);

@@ -24,7 +24,7 @@ export function keepClusterRegion(cluster: Construct, network: IConstruct): void
   const region = `data.aws_region.${new DataAwsRegion(scope, "Provider").friendlyUniqueId}.region`;
   const refusal = (live: string) =>
     `${cluster.node.path}: the cluster is in ${live}, but the region of the AWS provider is \${${region}}, and a live cluster ` +
-    `cannot move. Set it to ${live} again (in the app: aws_region). For a cluster in another region, use another stack or workspace.`;
+    `cannot move. Set it to ${live} again (in the demo shop: aws_region). For a cluster in another region, use another stack or workspace.`;
   keepValue(new TerraformData(scope, "Record", {}), "region", region, refusal);
   const resources = [network, cluster]
     .filter((one) => TerraformStack.of(one) === TerraformStack.of(cluster))

@@ -116,7 +116,7 @@ export class MasterCount extends Construct {
         ? [`'masters' has ${counted(masterCount, "host")}`, "Declare as many as before."]
         : [
             `'masterCount' is ${masterCount}`,
-            `Set it: "masterCount": ${deployed} (in the app: in "context" of cdktf.json).`,
+            `Set it: "masterCount": ${deployed} (in the demo shop: in "context" of cdktf.json).`,
           ];
     const other =
       masterCount === 3

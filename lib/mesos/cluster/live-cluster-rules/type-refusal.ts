@@ -84,5 +84,5 @@ function difference(path: string, property: string, type: string): string {
 }
 
 function keep(property: string): string {
-  return `To keep the type, set it: "${property}": "${DEPLOYED}" (in the app: in "context" of cdktf.json).`;
+  return `To keep the type, set it: "${property}": "${DEPLOYED}" (in the demo shop: in "context" of cdktf.json).`;
 }

@@ -16,7 +16,7 @@ export function keepWeaveRange(cluster: Construct, ipRange: string): void {
     `"${ipRange}"`,
     (deployed) =>
       `${cluster.node.path}: 'weave.ipRange' is ${ipRange}, but the tasks of the cluster have addresses in ${deployed}, ` +
-      `and their range cannot change on a live cluster. Set it: "ipRange": "${deployed}" (in the app: "weaveRange" in ` +
+      `and their range cannot change on a live cluster. Set it: "ipRange": "${deployed}" (in the demo shop: "weaveRange" in ` +
       '"context" of cdktf.json). For another range, create a second cluster.',
   );
 }

@@ -17,7 +17,7 @@ interface Declared {
   readonly path: string;
 }
 
-/** The routes of all clusters in an app. Those of one cluster may be in several stacks. */
+/** The routes of all clusters in a program. Those of one cluster may be in several stacks. */
 const inApp = new WeakMap<IConstruct, DeclaredRoutes[]>();
 
 /** The routes of a cluster's tasks in one stack, and the checks that concern several tasks or the routers. */
@@ -139,7 +139,7 @@ export class DeclaredRoutes {
       if (loop === undefined) return [];
       return (
         `${path}: 'routes.redirectTo' must not cause a redirect loop, got ${JSON.stringify(route.redirectTo)}, ` +
-        `which leads back to ${loop.join(", ")}; a redirect keeps the whole path, so add a route for the target in this app, ` +
+        `which leads back to ${loop.join(", ")}; a redirect keeps the whole path, so add a route for the target in this program, ` +
         "or let the application redirect"
       );
     });

@@ -17,7 +17,7 @@ const inApp = new WeakMap<IConstruct, StackTasks[]>();
 /**
  * Registers the tasks of a stack, which may still grow.
  *
- * @returns a function that lists the tasks that only other stacks of the app declare on the same cluster, as words `NAME:KIND:STACK`. If
+ * @returns a function that lists the tasks that only other stacks of the program declare on the same cluster, as words `NAME:KIND:STACK`. If
  * one of these leaves this stack, it has moved.
  */
 export function registerTasks({ node: { root } }: IConstruct, own: StackTasks): () => string {

@@ -71,7 +71,7 @@ export interface TaskRoute {
    * URL to which requests are permanently redirected, like `https://example.com`. Their path and query are appended to it.
    *
    * The whole path is appended, including the route's own `path`. The synth refuses a redirect loop, but sees only the routes of its own
-   * app.
+   * program.
    *
    * @default - requests go to the task
    */

@@ -87,7 +87,7 @@ export class HostVolumes extends Volumes {
 function movedFrom({ node, _place: { host } }: IVolume, live: string): string {
   return (
     `${node.path}: 'host' is ${host}, but the volume's data is on ${live}, and a deploy does not move it. Set 'host' to ${live} ` +
-    `('volumeHost' of a ComposeApplication, or in the app's context.hosts). If that host only has another address now, give it the 'name' ${live}. ` +
+    `('volumeHost' of a ComposeApplication, or in the demo shop's context.hosts). If that host only has another address now, give it the 'name' ${live}. ` +
     "To move the volume with its data, make no other edit, and run:\n  npx cdktf-mesos move-volume"
   );
 }

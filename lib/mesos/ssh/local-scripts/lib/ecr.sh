@@ -10,7 +10,7 @@ readonly ECR_NEWEST_KEPT=4
 # The most that one request can delete.
 readonly ECR_BATCH=100
 
-# Runs a command of `aws ecr`. The app gives its keys to Terraform as variables.
+# Runs a command of `aws ecr`. The demo shop gives its keys to Terraform as variables.
 ecr_aws() (
   if [[ -n ${TF_VAR_access_key:-} && -n ${TF_VAR_secret_key:-} ]]; then
     export AWS_ACCESS_KEY_ID=$TF_VAR_access_key AWS_SECRET_ACCESS_KEY=$TF_VAR_secret_key
