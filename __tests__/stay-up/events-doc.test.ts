@@ -67,7 +67,7 @@ const IN_SIMULATED_TIME = ["a master loses power", "a file of a master is damage
 function rows(): string[] {
   const section = DOC.slice(
     DOC.indexOf("## What happens when"),
-    DOC.indexOf("While a single master is down"),
+    DOC.indexOf("## How many tasks a master holds"),
   );
   return [...section.matchAll(/^\| (.+?) \| /gm)].map(([, event]) => event as string).slice(1);
 }
