@@ -16,6 +16,9 @@ export const THIRD_RELEASE = "c8bdaba4";
 /** The last release, with format version 4. */
 export const LAST_RELEASE = "77708a9c";
 
+/** All releases, the oldest first. */
+export const RELEASES = [FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE, LAST_RELEASE] as const;
+
 /** Files of the app in all releases: an update replaces all of them and keeps the states beside them. */
 export const APP = ["lib", "main.ts", "cdktf.json", "package.json", "tsconfig.json"] as const;
 
@@ -25,12 +28,17 @@ export const PROGRAMS = ["launcher", "agent"] as const;
 /**
  * Writes the app of a release, by default the first one, into a folder, ready for `cdktf`, with the packages of this clone.
  *
+ * @param others more files and folders to write, if the release has them
  * @throws Error when the commit is not in this clone, as in a shallow one
  */
-export function checkOutRelease(directory: string, release = FIRST_RELEASE): void {
+export function checkOutRelease(
+  directory: string,
+  release = FIRST_RELEASE,
+  others: readonly string[] = [],
+): void {
   const exists = (path: string): boolean =>
     spawnSync("git", ["-C", REPOSITORY, "cat-file", "-e", `${release}:${path}`]).status === 0;
-  extractCommit(REPOSITORY, release, [...APP, ...PROGRAMS.filter(exists)], directory);
+  extractCommit(REPOSITORY, release, [...APP, ...[...PROGRAMS, ...others].filter(exists)], directory);
   symlinkSync(join(REPOSITORY, "node_modules"), join(directory, "node_modules"));
 }
 

@@ -6,11 +6,18 @@ import { tryGit } from "./try-git";
 import { tryNew } from "./try-new";
 import { tryPacked } from "./try-packed";
 import { tryPython } from "./try-python";
+import { tryReleased } from "./try-released";
 
 type Trials = Readonly<Record<string, (project: string) => void>>;
 
 /** These share a project, in which the manual's command has installed the package. The last one moves it to cdktn. */
-const INSTALLED: Trials = { packed: tryPacked, examples: tryExamples, compose: tryCompose, cdktn: tryCdktn };
+const INSTALLED: Trials = {
+  packed: tryPacked,
+  examples: tryExamples,
+  released: tryReleased,
+  compose: tryCompose,
+  cdktn: tryCdktn,
+};
 
 /** Each of these begins in an empty folder. */
 const OTHERS: Trials = { new: tryNew, git: tryGit, python: tryPython };
