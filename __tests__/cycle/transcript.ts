@@ -20,7 +20,7 @@ const CHANGING: readonly (readonly [what: RegExp, sign: string])[] = [
 ];
 
 /** What a wait tells on its way depends on when it looks. */
-const ON_THE_WAY = /^wait-service: .*\n/gm;
+const ON_THE_WAY = /^(?:wait-service| {2}\S+-\d+): .*\n/gm;
 
 /** As the docs show it: public addresses of a rehearsal are loopback, ids are long, and no password is shown. */
 export function plainTranscript(said: string): string {

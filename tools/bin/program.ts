@@ -4,6 +4,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { Command, type CommanderError, program } from "commander";
 import { addClusterOptions, commandIn } from "../command-line/cluster-options";
+import { withAdvice } from "../command-line/compose-habits";
 import { requireUnixLineEnds } from "../command-line/require-unix-line-ends";
 import { COMMANDS, type ListedCommand, loadCommand } from "../commands";
 import { IS_SHOP_ALIAS } from "../sock-shop/alias";
@@ -54,7 +55,7 @@ function describeProgram(): Command {
   const { version } = JSON.parse(readFileSync(join(__dirname, "../package.json"), "utf8")) as {
     version: string;
   };
-  return addClusterOptions(program)
+  return addClusterOptions(advising(program))
     .name(COMMAND)
     .usage("COMMAND [options]")
     .description("Run your application on a Mesos cluster.")
@@ -68,7 +69,7 @@ function describeProgram(): Command {
 
 /** Loads a command. The options that choose a cluster may come before or after its name. */
 function fullCommand({ name, kind }: ListedCommand): Command {
-  const command = loadCommand(name).showHelpAfterError("Add --help to see the options.");
+  const command = advising(loadCommand(name)).showHelpAfterError("Add --help to see the options.");
   const own = command.options.length;
   if (kind === "cluster") addClusterOptions(command);
   for (const option of command.options.slice(own))
@@ -82,6 +83,10 @@ function fullCommand({ name, kind }: ListedCommand): Command {
     if (kind === "project" && option !== undefined)
       command.error(`error: ${name} has no option '--${option}'`);
   });
+}
+
+function advising(command: Command): Command {
+  return command.configureOutput({ outputError: (text, write) => write(withAdvice(command.name(), text)) });
 }
 
 /** The reader of the output may close the pipe, as `head` does. */

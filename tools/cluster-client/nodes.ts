@@ -24,7 +24,11 @@ export async function hostOf(cluster: DeployedCluster, node: string): Promise<st
   );
 }
 
-/** Like `hostOf`, but returns undefined if no node has this name, and no reachable node has this address. */
+/**
+ * Like `hostOf`, but returns undefined if no node has this name or address.
+ *
+ * @throws Error with the message of ssh, if the outputs give this address to a node that accepts no login
+ */
 export async function findHost(cluster: DeployedCluster, node: string): Promise<string | undefined> {
   const names = nodeNames(cluster);
   const hosts = [...names.keys()];
@@ -34,7 +38,12 @@ export async function findHost(cluster: DeployedCluster, node: string): Promise<
   if (found !== undefined) return found;
   // Mesos and status know machines by their private addresses
   const answers = await onEach(cluster, hosts, PRIVATE_ADDRESS);
-  return answers.find(({ stdout }) => stdout.trim() === node)?.host;
+  const answered = answers.find(({ stdout }) => stdout.trim() === node);
+  if (answered !== undefined) return answered.host;
+  const [name, shown] = [namesByAddress(cluster).get(node), shownNames(cluster)];
+  const failed = answers.find(({ host, status }) => status !== 0 && shown.get(host) === name);
+  if (failed !== undefined) throw new Error(`cannot log in to ${name}: ${failed.stderr}`);
+  return undefined;
 }
 
 /** Names of the nodes by their hosts: masters, then agents. One with both roles counts only as a master. */

@@ -157,6 +157,8 @@ export function runningReplica(
   const found = running.find(({ task }) => isTaskHealthy(task)) ?? running[0];
   if (found === undefined && replicas.some(hasCompleted))
     throw new Error(`${name} has completed; to run it again: npx ${COMMAND} restart ${replicas[0]?.service}`);
+  if (found === undefined && replicas.some(isStopped))
+    throw new Error(`${name} is stopped; to start it: npx ${COMMAND} start ${replicas[0]?.service}`);
   if (found === undefined) throw new Error(`${name} does not run; to see why, run: npx ${COMMAND} status`);
   return found;
 }

@@ -1,11 +1,14 @@
-import { spawnSync } from "node:child_process";
-import { print, warn } from "../terminal/print";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { createInterface } from "node:readline";
+import { print, progress, warn } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
 import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
 import type { ReplicaStatus } from "./replicas";
 import { loginShellLine } from "./ssh/login-shell";
 import { onEach, onMaster } from "./ssh/run";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "./ssh/ssh-args";
+import { plainWaitLines } from "./wait-lines";
 
 /** How long a service may take to become healthy, including the pull of its image, in seconds. */
 const HEALTHY_SEC = 900;
@@ -33,18 +36,25 @@ export async function resume(cluster: DeployedCluster, service: string): Promise
 }
 
 /**
- * Waits until all replicas of a service are healthy, and shows the launcher's messages. The exit code is 1 if they are not healthy
+ * Waits until all replicas of a service are healthy, and shows their steps. The exit code is 1 if they are not healthy
  * in time.
  */
-export function becomesHealthy(cluster: DeployedCluster, service: string): boolean {
+export async function becomesHealthy(cluster: DeployedCluster, service: string): Promise<boolean> {
   const command = loginShellLine(launcherScript("wait-service", service, String(HEALTHY_SEC)));
   for (const master of cluster.masters) {
-    const { status } = spawnSync("ssh", ["-n", ...sshArgs(cluster, master), command], { stdio: "inherit" });
+    const ssh = spawn("ssh", ["-n", ...sshArgs(cluster, master), command], {
+      stdio: ["ignore", "inherit", "pipe"],
+    });
+    const [[status]] = await Promise.all([once(ssh, "close"), showSteps(ssh.stderr)]);
     if (status === SSH_COULD_NOT_CONNECT) continue;
     if (status !== 0) process.exitCode = 1;
     return status === 0;
   }
   throw new Error(`no master could be reached: ${cluster.masters.join(", ")}`);
+}
+
+async function showSteps(input: NodeJS.ReadableStream): Promise<void> {
+  for await (const line of plainWaitLines(createInterface({ input }))) progress(line);
 }
 
 /** Prints the services that restart whenever one of these tasks starts. */

@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
+import { fullName } from "../cluster-client/service-names";
 import { onEach } from "../cluster-client/ssh/run";
 import { Interrupted, outputOf } from "../cluster-client/ssh/stream";
 import { type DeployedVolume, volumeNamed } from "../cluster-client/volumes/deployed-volumes";
@@ -41,8 +42,11 @@ async function backup(
   names: readonly string[],
   { to }: { readonly to?: string },
 ): Promise<void> {
+  const known = cluster.volumes?.map(({ name }) => name) ?? [];
   const volumes =
-    names.length > 0 ? names.map((name) => volumeNamed(cluster, name)) : (cluster.volumes ?? []);
+    names.length > 0
+      ? names.map((name) => volumeNamed(cluster, fullName(name, known) ?? name))
+      : (cluster.volumes ?? []);
   if (volumes.length === 0)
     throw new Error(
       `the cluster has no volumes; give a task 'volumes', and deploy; to keep the data of live tasks, see: npx ${COMMAND} move-data --help`,

@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
+import { deployedNames } from "../cluster-client/deployed-names";
 import { askImages, type FolderImage } from "../cluster-client/image-versions";
 import { askPins } from "../cluster-client/pins";
 import { tagImages } from "../cluster-client/tag-versions";
@@ -19,15 +20,25 @@ export const command: Command = new Command("images")
   .description(
     "List the versions of your images from folders and the digests of tags, with the services and jobs that use them.",
   )
+  .argument("[service...]", "or jobs; list only their images (default: all)")
   .option("--json", "print JSON, for programs")
   .addHelpText("after", HELP)
-  .action(async (options: { json?: boolean }) => images(await cluster(), options));
+  .action(async (typed: string[], options: { json?: boolean }) => images(await cluster(), typed, options));
 
 /** Prints the versions of the images, and what runs them. */
-async function images(cluster: DeployedCluster, { json = false }: { json?: boolean }): Promise<void> {
+async function images(
+  cluster: DeployedCluster,
+  typed: readonly string[],
+  { json = false }: { json?: boolean },
+): Promise<void> {
   const [folders, pins] = await Promise.all([askImages(cluster), askPins(cluster)]);
-  const all = [...folders, ...tagImages(pins)];
-  print(json ? JSON.stringify(all, null, 2) : imageLines(all).join("\n"));
+  const names = await deployedNames(cluster, typed);
+  const all = [...folders, ...tagImages(pins)].filter(
+    ({ users }) => names.length === 0 || users.some(({ name }) => names.includes(name)),
+  );
+  if (json) print(JSON.stringify(all, null, 2));
+  else if (all.length === 0 && names.length > 0) print(`no versions are recorded for ${names.join(", ")}`);
+  else print(imageLines(all).join("\n"));
 }
 
 /** Table for people, with the newest version of each image first. */

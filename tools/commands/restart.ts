@@ -16,7 +16,7 @@ import { restartOrder } from "../cluster-client/restart-order";
 import { becomesHealthy, onLaunchers, resume, printDependents } from "../cluster-client/service-control";
 import { serviceNames } from "../cluster-client/service-names";
 import { clusterHelp } from "../command-line/help";
-import { print, warn } from "../terminal/print";
+import { print, progress, warn } from "../terminal/print";
 
 /** How long the old task of a replica may take to end, in seconds. Normally it ends within its grace period. */
 const END_SEC = 60;
@@ -69,7 +69,7 @@ async function restartReplicas(
     const isComplete = (all: readonly ReplicaStatus[]) =>
       all.some((one) => replicaName(one) === replica && hasCompleted(one));
     if (!wasStopped || isComplete(tasks)) await end(cluster, service, replica);
-    if (!becomesHealthy(cluster, service)) return false;
+    if (!(await becomesHealthy(cluster, service))) return false;
     print(
       `${replica} was restarted and ${isComplete(replicasOf(cluster, service)) ? "has completed" : "is healthy"}`,
     );
@@ -87,6 +87,7 @@ function frameworksOf(replicas: readonly ReplicaStatus[], replica: string): stri
 
 /** Ends the task of a replica, and waits until it is gone. */
 async function end(cluster: DeployedCluster, service: string, replica: string): Promise<void> {
+  progress(`  ${replica}: stopping`);
   const before = frameworksOf(replicasOf(cluster, service), replica);
   await onLaunchers(cluster, launcherScript("restart-copy", replica));
   const deadline = Date.now() + END_SEC * 1_000;

@@ -37,7 +37,7 @@ ${clusterHelp("the data is restored", "the data is restored, but a service did n
 
 export const command: Command = new Command("restore")
   .description("Give a volume the data of a backup, and restart its services.")
-  .argument("<volume>")
+  .argument("<volume>", "its full name, as status lists it")
   .argument("[backup]", "id of a snapshot in AWS, or of a backup in restic (default: its newest in restic)")
   .option("--from <repository>", "repository of restic (default for folders: RESTIC_REPOSITORY)")
   .option("--accept", "replace a disk with deleteOnRemoval, of which no snapshot is made")
@@ -79,7 +79,7 @@ export async function restore(
   } finally {
     if (state.hasStopped) await startUsers(cluster, services, [volume]);
   }
-  if (!services.every((service) => becomesHealthy(cluster, service))) return;
+  for (const service of services) if (!(await becomesHealthy(cluster, service))) return;
   print(`${name} is restored`);
   for (const service of services) printDependents(cluster, replicasOf(cluster, service));
 }

@@ -55,7 +55,7 @@ async function rollback(
     await setImage(cluster, user.name, image);
     if (user.isJob || replicasOf(cluster, user.name).every(isStopped)) {
       print(`${user.name} has version ${tag} when it next runs`);
-    } else if (becomesHealthy(cluster, user.name)) {
+    } else if (await becomesHealthy(cluster, user.name)) {
       print(`${user.name} runs version ${tag}`);
     } else {
       await setImage(cluster, user.name, user.image);

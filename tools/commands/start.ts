@@ -21,7 +21,7 @@ async function start(cluster: DeployedCluster, typed: readonly string[]): Promis
   // all at once, because one may need another to become healthy
   for (const service of services) await resume(cluster, service);
   for (const service of services) {
-    if (!becomesHealthy(cluster, service)) continue;
+    if (!(await becomesHealthy(cluster, service))) continue;
     if (replicasOf(cluster, service).every(hasCompleted))
       print(`${service} has completed; to run it again: npx ${COMMAND} restart ${service}`);
     else print(`${service} is healthy`);

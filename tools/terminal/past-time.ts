@@ -1,13 +1,16 @@
 const SECONDS = { s: 1, m: 60, h: 3_600, d: 86_400 };
 
-const AGO = /^(\d{1,6})([smhd])$/;
+const AGO = /^(?:\d{1,6}[smhd]){1,4}$/;
 const DATE = /^\d{4}-\d\d-\d\d$/;
 const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d)?(Z|[+-]\d\d:\d\d)?$/;
 
-/** Reads a length of time, such as `90m`, in seconds; undefined if the text is none. */
+/** Reads a length of time, such as `90m` or `1h30m`, in seconds; undefined if the text is none. */
 export function readDuration(text: string): number | undefined {
-  const [, amount, unit] = AGO.exec(text) ?? [];
-  return unit === undefined ? undefined : Number(amount) * SECONDS[unit as keyof typeof SECONDS];
+  if (!AGO.test(text)) return undefined;
+  return [...text.matchAll(/(\d+)(\D)/g)].reduce(
+    (sum, [, amount, unit]) => sum + Number(amount) * SECONDS[unit as keyof typeof SECONDS],
+    0,
+  );
 }
 
 /**

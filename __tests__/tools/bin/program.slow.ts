@@ -48,6 +48,18 @@ describe("cdktf-mesos", () => {
     expect(run(alias, "unknown").status).toBe(code);
   });
 
+  test.each([
+    ["up -d", 2, "npx cdktf-mesos deploy\n"],
+    ["deploy --scale=web=2", 1, "npx cdktf-mesos scale "],
+    ["-f compose.yaml ps", 2, "main.ts"],
+    ["statsu", 2, "Did you mean status?"],
+  ])("refuses %s, and names what to use instead", (line, status, advice) => {
+    expect(run("cdktf-mesos", ...line.split(" "))).toMatchObject({
+      status,
+      stderr: expect.stringContaining(advice),
+    });
+  });
+
   test("refuses --stack before destroy, instead of destroying all stacks", () => {
     expect(run("cdktf-mesos", "--stack", "web", "destroy")).toMatchObject({
       status: 1,

@@ -132,6 +132,21 @@ describe("the command events", () => {
     });
   });
 
+  it("prints the events of several services, and of no other", async () => {
+    const answer = prints(
+      ...["web", "db", "mail"].map((service) => ({
+        ...started,
+        service,
+        task: `${service}-1-20260101000000`,
+        framework: service,
+      })),
+    );
+
+    const { stdout } = await run([answer, answer], ["web", "db"]);
+
+    expect(stdout.match(/\w+(?=-1 started)/g)?.sort()).toEqual(["db", "web"]);
+  });
+
   it("follows all masters until Ctrl-C, and prints each event once", async () => {
     const follows = (event: ClusterEvent) =>
       `${prints(started)}; if [[ $* == *--follow* ]]; then ${prints(event)}; exec cat; fi`;

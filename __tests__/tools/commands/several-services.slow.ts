@@ -13,6 +13,8 @@ const CLUSTER = {
   node_addresses: ["10.0.1.4", "10.0.1.5"],
 };
 
+const VOLUMES = { "blog-data": { id: "1", agent: "agent-1", host: "192.0.2.7" } };
+
 const REPLICAS = [
   { name: "web", mesos: [{ framework: "F", state: "TASK_RUNNING", agent: "10.0.1.5", healthy: true }] },
   { name: "db" },
@@ -35,12 +37,16 @@ afterAll(remove);
 beforeAll(() => {
   const program = (name: string, text: string) =>
     writeFileSync(join(directory, name), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
-  program("terraform", `echo '${JSON.stringify({ mesos_cluster_blog_0123abcd: { value: CLUSTER } })}'`);
+  program(
+    "terraform",
+    `echo '${JSON.stringify({ mesos_cluster_blog_0123abcd: { value: CLUSTER }, mesos_volumes_blog: { value: VOLUMES } })}'`,
+  );
   program(
     "ssh",
     `${BEGINS}; echo "$*" >>calls
     case $* in
       */bin/status*) echo '${JSON.stringify(REPLICAS)}' | sed "s/\\"F\\"/\\"F$(grep -c restart-copy calls)\\"/" ;;
+      *192.0.2.7*NODE_ADDRESS*) echo 'Permission denied' >&2; exit 255 ;;
       *kept-logs?blog-*) printf '%s\\n' '3 blog-web-1 stdout | third' '1 blog-web-1 stdout | first' '2 blog-db-1 stdout | second' ;;
     esac`,
   );
@@ -112,6 +118,20 @@ describe("restart", () => {
   it("leaves out those that follow with --no-deps", () => {
     expect(run("restart", "db", "--no-deps").calls("restart-copy")).toEqual(["blog-db-1"]);
   });
+});
+
+describe("exec", () => {
+  it.each([
+    ["web", "cannot log in to agent-1: Permission denied"],
+    ["mail", "mail is stopped; to start it: npx cdktf-mesos start blog-mail"],
+  ])("explains why it cannot enter %s", (name, reason) => {
+    expect(run("exec", name, "id")).toMatchObject({ status: 2, stderr: `cdktf-mesos: ${reason}\n` });
+  });
+});
+
+it("backup takes the short name of a volume, and restore does not guess", () => {
+  expect(run("backup", "data", "--to", "").stderr).toContain("backing up blog-data");
+  expect(run("restore", "data").stderr).toContain("deployed: blog-data. Use the full name");
 });
 
 describe("stop and start", () => {

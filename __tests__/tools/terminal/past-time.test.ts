@@ -7,6 +7,7 @@ describe("a time in the past", () => {
   it.each([
     ["45s", SEC - 45],
     ["90m", SEC - 5_400],
+    ["1h30m", SEC - 5_400],
     ["2h", SEC - 7_200],
     ["1d", SEC - 86_400],
     ["999999d", 0],

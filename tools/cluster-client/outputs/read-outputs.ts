@@ -12,6 +12,9 @@ import { missingOutputs } from "./missing-outputs";
 
 const OUTPUT = ["output", "-no-color", "-json"];
 
+/** How often an empty local state is read again. */
+const REREADS = 2;
+
 /** Subfolder of a stack's folder, with a configuration that has only the stack's backend. */
 const READER = ".state-reader";
 
@@ -24,12 +27,24 @@ export function readOutputs(project: string, stack: string): StackOutputs {
   const folder = stackFolder(project, stack);
   // a private copy is installed only for a stack that was synthesized
   if (hasStack(folder)) provideTerraform();
-  const first = terraform(folder, OUTPUT);
+  let first = terraform(folder, OUTPUT);
+  // A running deploy empties a local state for a moment, each time that it saves it.
+  for (let left = REREADS; left > 0 && isEmptyLocalState(folder, first); left--)
+    first = terraform(folder, OUTPUT);
   const { status, stdout, stderr, error } = (first.status !== 0 && readWithoutProviders(folder)) || first;
   const outputs = status === 0 ? jsonIn<StackOutputs>(stdout.split("\n")) : {};
   if (hasDeclared(outputs) || ownOutputs(outputs).length > 0) return outputs;
 
   throw missingOutputs(project, stack, { status, printed: error?.message ?? stderr });
+}
+
+function isEmptyLocalState(folder: string, { status, stdout }: SpawnSyncReturns<string>): boolean {
+  return (
+    status === 0 &&
+    stdout.trim() === "{}" &&
+    hasStack(folder) &&
+    placeOfState(folder)?.backend?.local !== undefined
+  );
 }
 
 /**

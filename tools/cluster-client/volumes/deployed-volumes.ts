@@ -70,12 +70,19 @@ function volumesOf(cluster: string, output: Readonly<Record<string, VolumeOutput
   }));
 }
 
-/** @throws Error that lists the deployed volumes, when this is none of them */
+/**
+ * Takes only a full name. To a user of Compose, `data` is one of the folders in `blog-data`, and a restore would replace them all.
+ *
+ * @throws Error that lists the deployed volumes, when this is none of them
+ */
 export function volumeNamed({ volumes = [] }: WithVolumes, name: string): DeployedVolume {
   const found = volumes.find((volume) => volume.name === name);
   if (found !== undefined) return found;
   const known = volumes.map((volume) => volume.name).join(", ") || "none";
-  throw new Error(`VOLUME must be a deployed volume, got ${JSON.stringify(name)}; deployed: ${known}`);
+  const hint = volumes.some((volume) => volume.name.endsWith("-data"))
+    ? ". Use the full name; APPLICATION-data holds all volumes of a Compose file"
+    : "";
+  throw new Error(`VOLUME must be a deployed volume, got ${JSON.stringify(name)}; deployed: ${known}${hint}`);
 }
 
 /** The volumes whose data goes with their machine on AWS. */

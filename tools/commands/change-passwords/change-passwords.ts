@@ -60,7 +60,9 @@ export async function changePasswords(options: ChangeOptions): Promise<void> {
   conclusion(change).forEach(print);
   if (process.exitCode) return;
   progress("waiting until the services are healthy");
-  const unhealthy = change.services.filter((service) => !becomesHealthy(cluster, service));
+  const unhealthy: string[] = [];
+  for (const service of change.services)
+    if (!(await becomesHealthy(cluster, service))) unhealthy.push(service);
   if (unhealthy.length > 0) warn(`not healthy: ${unhealthy.join(", ")}; see: npx ${COMMAND} status`);
   else print("done");
 }

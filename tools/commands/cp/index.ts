@@ -18,7 +18,8 @@ const HELP = `
 A copy into an existing folder keeps the source's name; end the source with /.
 to copy only its contents. Files go to all replicas, and come from one. While a
 service is stopped, the paths in its volumes still work. Nothing is replaced
-until the whole copy has arrived.
+until the whole copy has arrived. A path in a container starts at /, not in its
+working folder, and takes no wildcards.
 
 Examples:
   ${COMMAND} cp dump.sql db:/tmp/

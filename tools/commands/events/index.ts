@@ -4,10 +4,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { jobNames } from "../../cluster-client/jobs";
+import { deployedNames } from "../../cluster-client/deployed-names";
 import { launcherScript } from "../../cluster-client/launcher-directory";
-import { declaredReplicas } from "../../cluster-client/replicas";
-import { serviceOrJobName } from "../../cluster-client/service-names";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
 import { streamOn } from "../../cluster-client/ssh/stream";
 import { WHERE_TO_RUN } from "../../command-line/help";
@@ -54,39 +52,43 @@ Exit codes:
 
 export const command: Command = new Command("events")
   .description("Print what has started, ended, moved or failed, when and why.")
-  .argument("[service]", "or a job (default: all)")
+  .argument("[service...]", "or jobs (default: all)")
   .option("-f, --follow", "keep printing new events until Ctrl-C")
   .option("--since <time>", "start, like 90m, 2h, 1d or 2026-12-21T10:00 in local time", pastTime)
   .option("--json", "print JSON, for programs")
   .addHelpText("after", HELP)
-  .action(async (service: string | undefined, options: EventsOptions) =>
-    events(await cluster(), service, options),
-  );
+  .action(async (typed: string[], options: EventsOptions) => events(await cluster(), typed, options));
 
 /**
  * Prints what has started, ended, moved or failed, from the records of all masters that answer.
  *
- * @throws Error if none does, or the service is unknown
+ * @throws Error if none does, or a service is unknown
  */
 async function events(
   cluster: DeployedCluster,
-  service: string | undefined,
+  typed: readonly string[],
   options: EventsOptions,
 ): Promise<void> {
   const { follow, since, json } = options;
-  // the name becomes a part of a command
-  if (service !== undefined && !/^[a-z]([a-z0-9-]*[a-z0-9])?$/.test(service))
-    return events(cluster, await deployedName(cluster, service), options);
-  const command = launcherScript("events", ...(service === undefined ? [] : [service]));
+  // The launcher filters by one name, which becomes a part of a command.
+  if (typed.some((name) => !/^[a-z]([a-z0-9-]*[a-z0-9])?$/.test(name)))
+    return events(cluster, await deployedNames(cluster, typed), options);
+  const command = launcherScript("events", ...(typed.length === 1 ? typed : []));
   const merged = await askMasters(cluster, command);
   const past = merged.take();
   // a service that was removed has events; a short name has none, and neither has a misspelt one
-  if (service !== undefined && past.length === 0) {
-    const name = await deployedName(cluster, service);
-    if (name !== service) return events(cluster, name, options);
-  }
+  const found = typed.filter((name) => past.some(({ service }) => service === name));
+  const names = [
+    ...found,
+    ...(await deployedNames(
+      cluster,
+      typed.filter((name) => !found.includes(name)),
+    )),
+  ];
+  if (typed.length === 1 && names[0] !== typed[0]) return events(cluster, names, options);
   // Only the merged event has the right time: a master that was down notices an end late.
-  const isShown = ({ time }: ClusterEvent) => time >= (since ?? 0);
+  const isShown = ({ time, service = "" }: ClusterEvent) =>
+    time >= (since ?? 0) && (names.length === 0 || names.includes(service));
   const show = (some: readonly ClusterEvent[]) => {
     const lines = some
       .filter(isShown)
@@ -96,10 +98,6 @@ async function events(
   show(past);
   if (follow === true) return followMasters(cluster, `${command} --follow`, merged, show);
   if (!past.some(isShown)) warn(`no events${since === undefined ? "" : ` since ${localTime(since)}`}`);
-}
-
-async function deployedName(cluster: DeployedCluster, typed: string): Promise<string> {
-  return serviceOrJobName(typed, declaredReplicas(cluster), await jobNames(cluster));
 }
 
 async function askMasters(cluster: DeployedCluster, command: string): Promise<MergedEvents> {

@@ -3,7 +3,7 @@ import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { askJobs, jobNames } from "../../cluster-client/jobs";
 import { launcherScript } from "../../cluster-client/launcher-directory";
-import { declaredReplicas, type ReplicaStatus } from "../../cluster-client/replicas";
+import { declaredReplicas, isHealthy, type ReplicaStatus } from "../../cluster-client/replicas";
 import { serviceNames, serviceOrJobName } from "../../cluster-client/service-names";
 import { loginShellLine } from "../../cluster-client/ssh/login-shell";
 import { onEach, onMaster } from "../../cluster-client/ssh/run";
@@ -35,7 +35,10 @@ interface LogsOptions {
 const DEFAULT_LINES = 10;
 
 const HELP = `
---since, --until, --timestamps and --tail all read the output that agents keep,
+Lines marked "unit" show how the launcher has tried to start a replica. On a
+terminal, they appear only for services that are not healthy.
+
+--since, --until, --timestamps and --tail=all read the output that agents keep,
 which includes replicas that have ended, and print each line with its time. They
 do not search agents that AWS scales; on those, run
 sudo journalctl --namespace=mesos-tasks.
@@ -49,7 +52,7 @@ Examples:
 ${CLUSTER_HELP}`;
 
 export const command: Command = new Command("logs")
-  .description("Print the last lines that services wrote, and what the launcher knows of their tasks.")
+  .description("Print the last lines that services wrote.")
   .argument("[service...]", "or jobs, for the output of their last run (default: all services)")
   .option("-f, --follow", "keep printing new output until Ctrl-C")
   .option(
@@ -127,12 +130,17 @@ async function printLast(
     await printLog({ ...cluster, masters: [master] }, command, follow);
   }
   if (services.length === 0) return;
-  const forEach = (script: string) =>
-    services.map((name) => launcherScript(script, name, String(lines))).join(" && ");
+  const forEach = (script: string, some = services) =>
+    some.map((name) => launcherScript(script, name, String(lines))).join(" && ");
+  // The records of a healthy service only distract a reader, but scripts may rely on them.
+  const explained = process.stdout.isTTY
+    ? services.filter((name) => replicas.some((one) => one.service === name && !isHealthy(one)))
+    : services;
+  const masters = explained.length > 0 ? cluster.masters : [];
   for (const { host, status, stdout, stderr } of await onEach(
     cluster,
-    cluster.masters,
-    forEach("unit-log"),
+    masters,
+    forEach("unit-log", explained),
   )) {
     process.stdout.write(stdout);
     if (status !== 0) warn(`${host}: ${stderr}`);

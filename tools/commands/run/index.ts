@@ -121,7 +121,8 @@ async function run(name: string, words: string[], options: RunOptions): Promise<
 function job(deployed: DeployedCluster, name: string, words: readonly string[]): Promise<number> {
   if (words.length > 0)
     throw new Error(
-      `${name} is a job, which runs as it was deployed; leave out the command, or give the image a tag`,
+      `${name} is a job, which runs as it was deployed; leave out the command, or run it in a service. ` +
+        "If you mean an image, add its tag",
     );
   const given = command.options.find(
     (one) =>

@@ -53,7 +53,7 @@ async function attach(cluster: DeployedCluster, run: OneRun, session: Session): 
         return `an earlier release has set up its agents (see: npx ${COMMAND} renew)`;
       return status || 2;
     }
-    const host = await findHost(cluster, agent);
+    const host = await findHost(cluster, agent).catch((error: Error) => void warn(error.message));
     if (run.isInterrupted) return await run.ended;
     if (host === undefined) return `its agent ${agent} accepts no login, like those that AWS scales`;
     const lines = new StartLines();

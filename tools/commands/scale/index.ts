@@ -58,7 +58,7 @@ async function scale(typed: readonly string[], { detach, dryRun }: Options): Pro
   if (missed.length > 0) warn(`not reached: ${missed.join(", ")}; the other masters will pass the change on`);
   for (const { next, ...service } of changes) {
     const { name } = service;
-    if (!detach && !becomesHealthy(deployed, name)) continue;
+    if (!detach && !(await becomesHealthy(deployed, name))) continue;
     print(`${name} ${detach ? "gets" : "has"} ${plural(next, "replica")}${outlook(service, next)}`);
     if (next > service.replicas)
       printDependents(

@@ -1,3 +1,4 @@
+import { REPLICA_STATES } from "../../cluster-client/wait-lines";
 import type { Task } from "../../stacks/cluster-summary";
 import type { Role } from "./roles";
 
@@ -27,16 +28,6 @@ const STEPS: readonly (readonly [RegExp, string])[] = [
   [/^leave-routes: the routers stop using .*$/, "waiting until it gets no more requests"],
   [/^wait-run: \S+ is TASK_STAGING$/, "pulling the image"],
   [/^wait-run: \S+ is TASK_(?:STARTING|RUNNING|FINISHED\b.*)$/, "running the job"],
-];
-
-/** The states of a replica that `wait-service` reports. Without a step, it runs or waits for other replicas. */
-const REPLICA_STATES: readonly (readonly [RegExp, string?])[] = [
-  [/^(?:is TASK_RUNNING|runs as declared|waits for its turn)$/],
-  [/^is (?:not running|TASK_STARTING)$/, "starting"],
-  [/^is TASK_STAGING$/, "pulling the image"],
-  [/^is TASK_RUNNING and not healthy$/, "waiting for the health check"],
-  [/^(?:(?:runs|has completed), but \S+ is still there|is TASK_KILLING)$/, "stopping the old version"],
-  [/^is unknown, as no leading master answers$/, "waiting for a leading master"],
 ];
 
 /** The first and the last line of the launcher's report on a replica that does not start. */

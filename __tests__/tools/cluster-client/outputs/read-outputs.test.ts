@@ -51,6 +51,18 @@ describe("readOutputs", () => {
     expect(() => readOutputs(project, "mesos")).toThrow(new Error(`${got}deploy it`));
   });
 
+  it("reads the state again if a running deploy has just emptied it", () => {
+    const outputs = { mesos_cluster_blog_0123abcd: { value: { name: "blog" } } };
+    synthesize("../../../terraform.mesos.tfstate");
+    writeFileSync(join(project, "terraform.mesos.tfstate"), "");
+    writeFileSync(
+      join(directory, "terraform"),
+      `#!/bin/sh\nmkdir "$0.asked" && echo {} || echo '${JSON.stringify(outputs)}'\n`,
+    );
+
+    expect(readOutputs(project, "mesos")).toEqual(outputs);
+  });
+
   it("explains how a new clone reaches a state in S3, without a deploy", () => {
     rmSync(join(project, "cdktf.out"), { recursive: true });
     process.env.TERRAFORM_BINARY_NAME = "false";

@@ -75,7 +75,7 @@ async function play(options: ChangeOptions, { failing = "", planned = "new", oth
   jest.mocked(pause.stopMesos).mockImplementation(async ({ masters }) => note(`mesos:${masters.join()}`));
   jest.mocked(pause.startWorkloads).mockImplementation(step("start"));
   jest.mocked(aws).mockImplementation((region) => note(`refresh:${region}`));
-  jest.mocked(becomesHealthy).mockImplementation(() => note("wait", true));
+  jest.mocked(becomesHealthy).mockImplementation(async () => note("wait", true));
   await changePasswords(options).catch(({ message }: Error) => done.push(`error: ${message}`));
   return done.join(" ");
 }
