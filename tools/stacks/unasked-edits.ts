@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { hasStack, outputFolder, stackFolder, stackNames } from "./stack-files";
+import { outputFolder, stackFolder, stackNames } from "./stack-files";
 
 const markOf = (project: string): string => join(outputFolder(project), "unasked-edits");
 
@@ -36,6 +36,6 @@ export function withAcceptedEdits<Options extends { readonly withEdits?: boolean
 function stacksHash(project: string): string {
   const hash = createHash("sha256");
   for (const folder of stackNames(project).map((name) => stackFolder(project, name)))
-    if (hasStack(folder)) hash.update(readFileSync(join(folder, "cdk.tf.json")));
+    hash.update(readFileSync(join(folder, "cdk.tf.json")));
   return hash.digest("hex");
 }

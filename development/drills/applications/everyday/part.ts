@@ -12,6 +12,10 @@ import { APPLICATIONS } from "../part";
 import { DRILLS } from "./drills";
 import { firstDeploy, setUp } from "./set-up";
 
+const run = promisify(execFile);
+
+const INSTALLED = ["node_modules", "package-lock.json"];
+
 /** The commands of everyday work, typed in a user's project that has installed the checkout's last commit. */
 export const EVERYDAY_WORK: Part = { drills: DRILLS, play };
 
@@ -19,15 +23,18 @@ async function play(options: RunOptions): Promise<Run> {
   const { source: checkout, print } = options;
   // With all of them, this part shares its cache with the part `applications`.
   const built = await buildImages(APPLICATIONS, print);
-  const labOptions = { ...options, source: writeProgram(), images: [built.layout], mesosDisk: true };
+  print("installing the last commit from its git URL");
+  const source = await installProject(checkout);
+  const labOptions = { ...options, source, images: [built.layout], mesosDisk: true };
   return playInLab(labOptions, async (place) => {
     const { lab, interrupt, outcomes, step } = place;
     const project = await setUp(place, built, print);
+    await copyPackages(source, project.folder);
     const passes = async (title: string, act: () => Promise<unknown>) =>
       !interrupt.happened && step(title, act);
-    const isDeployed =
-      (await passes("one npm install from a git URL succeeds", () => install(project.folder, checkout))) &&
-      (await passes("WordPress and Wagtail are deployed, and store data", () => firstDeploy(project)));
+    const isDeployed = await passes("WordPress and Wagtail are deployed, and store data", () =>
+      firstDeploy(project),
+    );
     for (const drill of isDeployed ? chosen(DRILLS, options) : []) {
       const goesOn =
         (await passes(drill.title, () => drill.play(project).then(() => project.check()))) ||
@@ -41,20 +48,21 @@ async function play(options: RunOptions): Promise<Run> {
 }
 
 /**
- * Writes the program outside the checkout, where Node finds none of the checkout's packages. Returns the folder. It is always the
+ * Installs a project outside the checkout, where Node finds none of the checkout's packages. Returns the folder. It is always the
  * same, so that a run cleans up after one that was killed.
  */
-function writeProgram(): string {
+async function installProject(checkout: string): Promise<string> {
   const folder = path.join(cacheDirectory(process.env), "everyday");
   fs.cpSync(path.join(__dirname, "project"), folder, { recursive: true });
   fs.writeFileSync(path.join(folder, "package.json"), '{ "name": "sites", "private": true }\n');
-  fs.mkdirSync(path.join(folder, "node_modules"), { recursive: true });
+  for (const name of INSTALLED) fs.rmSync(path.join(folder, name), { recursive: true, force: true });
+  const url = `git+${pathToFileURL(checkout).href}`;
+  await run("npm", ["install", "--no-audit", "--no-fund", url], { cwd: folder });
   return folder;
 }
 
-/** Replaces the link to `node_modules` in the lab's copy by an installation. */
-async function install(project: string, checkout: string): Promise<void> {
-  fs.unlinkSync(path.join(project, "node_modules"));
-  const url = `git+${pathToFileURL(checkout).href}`;
-  await promisify(execFile)("npm", ["install", "--no-audit", "--no-fund", url], { cwd: project });
+/** The lab's copy only links to the packages, but `upgrade` must be able to replace them. */
+async function copyPackages(source: string, project: string): Promise<void> {
+  for (const name of INSTALLED) fs.rmSync(path.join(project, name), { force: true });
+  await run("cp", ["--archive", "--link", ...INSTALLED, project], { cwd: source });
 }

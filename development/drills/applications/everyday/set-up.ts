@@ -20,7 +20,7 @@ import { HELLO_URL, publishHello } from "./hello";
 
 const [SERVER, AGENT] = ["192.168.1.11", "192.168.1.12"];
 
-/** Boots two plain hosts and an authority for certificates, and writes the project. Nothing is installed or deployed yet. */
+/** Boots two plain hosts and an authority for certificates, and writes the project. Nothing is deployed yet. */
 export async function setUp(
   { lab, directory, standIns, startProject }: LabPlace,
   { builderEnv }: BuiltImages,
