@@ -65,7 +65,7 @@ export function shownNames(cluster: DeployedCluster): ReadonlyMap<string, string
 }
 
 /** Those names by the addresses that Mesos knows. Agents that AWS scales have none. */
-function namesByAddress(cluster: DeployedCluster): ReadonlyMap<string, string> {
+export function namesByAddress(cluster: DeployedCluster): ReadonlyMap<string, string> {
   const names = shownNames(cluster);
   const hosts = [...cluster.masters, ...cluster.agents];
   const addresses = cluster.nodeAddresses?.length === hosts.length ? cluster.nodeAddresses : hosts;

@@ -1,14 +1,13 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { createInterface } from "node:readline";
-import { print, progress, warn } from "../terminal/print";
+import { print, warn } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
 import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
 import type { ReplicaStatus } from "./replicas";
 import { loginShellLine } from "./ssh/login-shell";
 import { onEach, onMaster } from "./ssh/run";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "./ssh/ssh-args";
-import { plainWaitLines } from "./wait-lines";
+import { showSteps } from "./wait-lines";
 
 /** How long a service may take to become healthy, including the pull of its image, in seconds. */
 const HEALTHY_SEC = 900;
@@ -51,10 +50,6 @@ export async function becomesHealthy(cluster: DeployedCluster, service: string):
     return status === 0;
   }
   throw new Error(`no master could be reached: ${cluster.masters.join(", ")}`);
-}
-
-async function showSteps(input: NodeJS.ReadableStream): Promise<void> {
-  for await (const line of plainWaitLines(createInterface({ input }))) progress(line);
 }
 
 /** Prints the services that restart whenever one of these tasks starts. */

@@ -1,4 +1,6 @@
-/** Plain words for the lines of the launcher's `wait-service`. */
+/** Plain words for the lines of the launcher's `wait-service` and `wait-run`. */
+import { createInterface } from "node:readline";
+import { progress } from "../terminal/print";
 
 /** The states of a replica that `wait-service` reports. Without a step, it runs or waits for other replicas. */
 export const REPLICA_STATES: readonly (readonly [RegExp, string?])[] = [
@@ -19,6 +21,30 @@ const LATER_STEPS = new Map([
   ["is TASK_RUNNING", "checking that it stays up"],
 ]);
 
+/** The states of a job's run. */
+const RUN_STATES: Readonly<Record<string, string>> = {
+  STAGING: "pulling the image",
+  STARTING: "starting",
+  RUNNING: "running",
+  KILLING: "stopping",
+  FINISHED: "succeeded",
+  FAILED: "failed",
+  KILLED: "killed",
+};
+
+function plainLine(line: string): string {
+  const [, run, state = "", rest] = /^wait-run: (\S+)-\d{14} is TASK_([A-Z_]+)(.*)$/.exec(line) ?? [];
+  const step = RUN_STATES[state];
+  return step === undefined
+    ? line.replace(/^(?:wait-service|wait-run|await-routes): /, "")
+    : `  ${run}: ${step}${rest}`;
+}
+
+/** Prints the error output of such a wait in plain words, until it ends. */
+export async function showSteps(input: NodeJS.ReadableStream): Promise<void> {
+  for await (const line of plainWaitLines(createInterface({ input }))) progress(line);
+}
+
 /** Turns the states of replicas into steps. All other lines pass, so that no warning or report is lost. */
 export async function* plainWaitLines(
   lines: AsyncIterable<string> | Iterable<string>,
@@ -29,7 +55,7 @@ export async function* plainWaitLines(
     const [, replica = "", state = ""] = /^wait-service: (\S+) (.*)$/.exec(line) ?? [];
     const known = REPLICA_STATES.find(([pattern]) => pattern.test(state));
     if (known === undefined) {
-      if (!SUCCESS.test(line)) yield line.replace(/^(?:wait-service|await-routes): /, "");
+      if (!SUCCESS.test(line)) yield plainLine(line);
       continue;
     }
     const step = (steps.has(replica) ? LATER_STEPS.get(state) : undefined) ?? known[1];

@@ -25,6 +25,15 @@ it("shows the steps of the replica that starts, and nothing of those that run", 
   ]);
 });
 
+it("shows how the run of a job has ended", async () => {
+  const lines = ["backup-1-20260101000000 is TASK_FAILED after 3 s: exit 1", "backup has failed"];
+
+  expect(await shown(lines.map((line) => `wait-run: ${line}`))).toEqual([
+    "  backup-1: failed after 3 s: exit 1",
+    "backup has failed",
+  ]);
+});
+
 it("shows a crash, its cause, and every line that it does not know", async () => {
   const lines = waited(
     "web-1 is not running",

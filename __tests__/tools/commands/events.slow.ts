@@ -74,6 +74,12 @@ describe("an event", () => {
     expect(event && eventLine(event).replace(/^\S+ /, "")).toBe(words);
   });
 
+  it("shows its machine by name, if that is known", () => {
+    expect(eventLine({ ...RUN, time: 1, kind: "started" }, new Map([[RUN.machine, "agent-2"]]))).toMatch(
+      / web-1 started on agent-2$/,
+    );
+  });
+
   it.each(["", "null", "Welcome", '{"kind":"started"}'])("is not read from %j", (line) => {
     expect(readEvent(line)).toBeUndefined();
   });

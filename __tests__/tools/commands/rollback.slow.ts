@@ -15,6 +15,25 @@ let sandbox: Sandbox;
 beforeEach(() => (sandbox = new Sandbox()));
 afterEach(() => sandbox.remove());
 
+it("images lists only the images of the named service", async () => {
+  const uses = ["report", "web"].map((name) => {
+    const image = `cdktf-mesos.local/${name}:${"1".repeat(16)}`;
+    return `echo service ${image} 20260201000000 blog-${name} ${image}`;
+  });
+  sandbox.command("terraform", `echo '${JSON.stringify(OUTPUTS)}'`);
+  sandbox.command(
+    "ssh",
+    `${BEGINS}
+    case $* in
+      *list-images*) ${uses.join("; ")} ;;
+      *bin/status*) echo '[{"service":"blog-web"}]' ;;
+    esac`,
+  );
+  const script = sandbox.write("run", `cd "$HOME" && exec '${process.execPath}' '${COMMAND}' images web`);
+
+  expect((await sandbox.run(script, [])).stdout.match(/blog-\w+/g)).toEqual(["blog-web"]);
+});
+
 it.each([
   ["the largest generation that a master proposes", 'echo "2099010100000${host: -1}"', /20990101000002/],
   ["the time on this computer for launchers of an earlier release", "exit 1", /20[2-8]\d{11}/],

@@ -44,8 +44,10 @@ const WORDS: Readonly<Record<string, string>> = {
   "agent-back": "is back",
 };
 
-/** A line for people. */
-export function eventLine({ time, kind, task, machine, state, reason }: ClusterEvent): string {
+/** A line for people. @param names of machines, by their addresses */
+export function eventLine(event: ClusterEvent, names?: ReadonlyMap<string, string>): string {
+  const { time, kind, task, state, reason } = event;
+  const machine = names?.get(event.machine ?? "") ?? event.machine;
   // Its reason is a whole sentence.
   if (kind === "refused") return `${localTime(time)} ${reason}`;
   if (kind === "scaled") return `${localTime(time)} ${task} was scaled ${reason}`;

@@ -6,6 +6,7 @@ import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { deployedNames } from "../../cluster-client/deployed-names";
 import { launcherScript } from "../../cluster-client/launcher-directory";
+import { namesByAddress } from "../../cluster-client/nodes";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
 import { streamOn } from "../../cluster-client/ssh/stream";
 import { WHERE_TO_RUN } from "../../command-line/help";
@@ -89,10 +90,12 @@ async function events(
   // Only the merged event has the right time: a master that was down notices an end late.
   const isShown = ({ time, service = "" }: ClusterEvent) =>
     time >= (since ?? 0) && (names.length === 0 || names.includes(service));
+  // as in status, scripts get the addresses
+  const machines = process.stdout.isTTY ? namesByAddress(cluster) : undefined;
   const show = (some: readonly ClusterEvent[]) => {
     const lines = some
       .filter(isShown)
-      .map((event) => (json === true ? JSON.stringify(event) : eventLine(event)));
+      .map((event) => (json === true ? JSON.stringify(event) : eventLine(event, machines)));
     if (lines.length > 0) print(lines.join("\n"));
   };
   show(past);

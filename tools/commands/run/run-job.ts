@@ -6,6 +6,7 @@ import { launcherScript } from "../../cluster-client/launcher-directory";
 import { loginShellLine } from "../../cluster-client/ssh/login-shell";
 import { onEach, onMaster } from "../../cluster-client/ssh/run";
 import { sshArgs } from "../../cluster-client/ssh/ssh-args";
+import { showSteps } from "../../cluster-client/wait-lines";
 import { NOT_RUN } from "../../simulation/mesos/task/not-run";
 import { COMMAND } from "../../terminal/command-name";
 
@@ -25,13 +26,16 @@ export async function runJob(cluster: DeployedCluster, name: string): Promise<nu
   const wait = loginShellLine(launcherScript("wait-run", name, time));
   for (const host of [master, ...others]) {
     const ssh = spawn("ssh", ["-n", ...sshArgs(cluster, host), wait], {
-      stdio: ["ignore", "pipe", "inherit"],
+      stdio: ["ignore", "pipe", "pipe"],
     });
     let head = "";
     ssh.stdout
       .on("data", (chunk: Buffer) => (head += chunk.toString("latin1", 0, HEAD_BYTES - head.length)))
       .pipe(process.stdout);
-    const [status] = (await once(ssh, "close")) as [number | null];
+    const [[status]] = await Promise.all([
+      once(ssh, "close") as Promise<[number | null]>,
+      showSteps(ssh.stderr),
+    ]);
     // In a rehearsal, such a job succeeds, so that deploys can go on.
     if (status === 0 && head.includes(NOT_RUN)) return 2;
     if (status === 0 || status === 1) return status;
