@@ -6,7 +6,7 @@ import { openFront } from "../../tools/simulation/rehearsal/front";
 import { FIRST_RELEASE, SECOND_RELEASE } from "../../development/package/extract-commit";
 import { Shopper } from "../tools/sock-shop/shopper";
 import { plans } from "./deploy-output";
-import { ReleasedCluster } from "./released-cluster";
+import { expectSuccess, ReleasedCluster } from "./released-cluster";
 import { withoutCli } from "./without-cli";
 
 const COMMAND = join(__dirname, "../../tools/bin/sock-shop.js");
@@ -55,6 +55,25 @@ describe.each([FIRST_RELEASE, SECOND_RELEASE])("a cluster made by release %s", (
 
     // what a later release corrects applies to the next start
     expect(await healthCheck("carts")).toMatchObject({ timeout_seconds: 15, grace_period_seconds: 600 });
+  });
+
+  it("runs the commands of everyday work on its old machines, which restart nothing", async () => {
+    const command = async (...args: string[]) => {
+      const run = await project.cdktfMesos(args, { env: SHAPE });
+      expectSuccess(run);
+      return run.output;
+    };
+    const before = await cluster.identities();
+
+    expect(await command("ps")).toMatch(/^own-1 +running/m);
+    await command("scale", "own=2");
+    expect((await cluster.identities()).tasks).toHaveProperty("own-2");
+    await command("deploy", "own", "--auto-approve");
+    expect(await cluster.identities()).toEqual(before);
+    // Only connected tasks have containers, and print something.
+    if (!connected) return;
+    expect(await command("exec", "own", "--", "echo", "inside")).toBe("inside");
+    expect(await command("logs", "--tail", "5")).toMatch(/-1 +std(out|err) +\|/);
   });
 
   it("has nothing left to change then: a new agent gets the passwords of the others, and only that is planned", async () => {
