@@ -15,10 +15,13 @@ export interface Reading {
 
 /** Reports of success, which the steps show too. */
 const ROUTINE =
-  /^(?:ok {2,}\S|(?:install-launcher|set-up-router): install(?:ed in|ing the package) |uninstall-launcher: removed |(?:stop-task|stop-service|remove-job): \S+ is (?:stopped|removed)$|drain-agent: moving the tasks |[\w-]+: ending framework |await-routes: the routers serve |volumes: restarting the Mesos agent |\S+: (?:\d+ of \d+ layers were new|a master has it, |Amazon ECR has it, |pushed to Amazon ECR))/;
+  /^(?:ok {2,}\S|(?:install-launcher|set-up-router): install(?:ed in|ing the package) |uninstall-launcher: removed |(?:stop-task|stop-service|remove-job|release-service): \S+ is (?:stopped|removed)$|drain-agent: moving the tasks |[\w-]+: ending framework |await-routes: the routers serve |volumes: restarting the Mesos agent |\S+: (?:\d+ of \d+ layers were new|a master has it, |Amazon ECR has it, |pushed to Amazon ECR))/;
 
 /** Our scripts reload systemd when that is needed. Newer versions of systemctl also print this after each `enable --no-reload`. */
 const RELOAD_ADVICE = /^Warning: The unit file, .* changed on disk\./;
+
+/** Another master may have ended it first. These scripts try again, and fail if the task stays. */
+const RETRIED = /^(?:stop-service|remove-job|release-service): could not end framework /;
 
 /** Lines that only tell the step. `$1` is the pattern's group. */
 const STEPS: readonly (readonly [RegExp, string])[] = [
