@@ -58,7 +58,7 @@ export class ScriptReader {
     }
     const step = STEPS.find(([pattern]) => pattern.test(line));
     if (step !== undefined) return { step: line.replace(...step) };
-    if (ROUTINE.test(line) || RELOAD_ADVICE.test(line)) return {};
+    if (ROUTINE.test(line) || RETRIED.test(line) || RELOAD_ADVICE.test(line)) return {};
     const kept = /^release-service: (\S+ keeps running; .*)$/.exec(line)?.[1];
     if (kept !== undefined) return { message: kept, result: "handed over" };
     if (this.role?.kind === "service") return this.ofService(line, this.role.name);
