@@ -14,7 +14,7 @@ import {
 } from "../development/package/extract-commit";
 import * as library from "../lib";
 import * as app from "../lib/app";
-import { importedCluster, testStack } from "./support/stacks";
+import { importedCluster, testApp, testStack } from "./support/stacks";
 import { configurationOf } from "./support/template";
 
 const REPOSITORY = join(__dirname, "..");
@@ -142,7 +142,7 @@ describe("a subclass with its own members of these names", () => {
     ADDED.filter((one) => one.type === type && one.name !== "addVolume").map(({ name }) => name);
 
   /** A program in which each of the classes is used by the others. */
-  function declare(classes: typeof library) {
+  function declare(classes: typeof library & typeof app) {
     const stack = testStack();
     Aspects.of(stack).add(new classes.SecurityGuard());
     const ssh = { privateKeyFile: "~/.ssh/demo", user: "admin" };
@@ -162,7 +162,16 @@ describe("a subclass with its own members of these names", () => {
       },
       defaultsVersion: library.DefaultsVersion.V8,
     });
+    const { settings } = app.readContext({}, {});
+    const state = app.StateLocation.from(__dirname, undefined, {});
+    const machines = {
+      user: "admin",
+      masters: [{ host: "192.168.1.11" }],
+      agents: [{ host: "192.168.1.12" }],
+    };
     const instances = {
+      MesosStack: new classes.MesosStack(testApp(), "mesos", settings, state),
+      HostsStack: new classes.HostsStack(testApp(), "mesos", settings, state, machines),
       ...{ Network: network, WeaveNetwork: weave, MesosCluster: cluster, HostCluster: hosts },
       NetworkLoadBalancer: new classes.NetworkLoadBalancer(stack, "Balancer", { cluster }),
       MesosTask: new classes.MesosTask(stack, "Game", {
@@ -175,14 +184,14 @@ describe("a subclass with its own members of these names", () => {
   }
 
   let plain: unknown;
-  beforeAll(() => (plain = declare(library).configuration));
+  beforeAll(() => (plain = declare({ ...library, ...app }).configuration));
 
   it.each(Object.entries(FORMS))("keeps them, and synthesizes the same stack: %s", (_form, extend) => {
     const types = [...new Set(ADDED.map(({ type }) => type))];
     const bases = { ...library, ...app } as unknown as Record<string, Class>;
     const subclasses = types.map((type) => [type, extend(bases[type] as Class, namesOf(type))]);
 
-    const { instances, configuration } = declare({ ...library, ...Object.fromEntries(subclasses) });
+    const { instances, configuration } = declare({ ...library, ...app, ...Object.fromEntries(subclasses) });
 
     const made = instances as unknown as Record<string, Record<string, unknown> | undefined>;
     const lost = types.flatMap((type) =>

@@ -75,8 +75,8 @@ describe("the command sock-shop status", () => {
       status: 0,
       stdout: [
         "copy      state    health  agent     address    restarts  image",
-        "carts-2   running  -       10.0.0.4  10.32.0.1  0         :0.4.8",
-        "carts-10  running  well    10.0.0.4  10.32.0.1  0         :0.4.8",
+        "carts-2   running  -       10.0.0.4  10.32.0.1  0         carts:0.4.8",
+        "carts-10  running  well    10.0.0.4  10.32.0.1  0         carts:0.4.8",
         "",
         "2 of 2 are well",
         "",
@@ -134,25 +134,29 @@ ${answerOf(folder)}`,
     [
       "is sick",
       [{ ...running, healthy: false }],
-      "carts-1  running  sick    10.0.0.4  10.32.0.1  0         :0.4.8",
+      "carts-1  running  sick    10.0.0.4  10.32.0.1  0         carts:0.4.8",
     ],
-    ["has not started", [], "carts-1  not (failed)  -       -      -        0         :0.4.8"],
+    ["has not started", [], "carts-1  not (failed)  -       -      -        0         carts:0.4.8"],
     [
       "is pulled",
       [{ ...running, state: "TASK_STAGING" }],
-      "carts-1  staging  well    10.0.0.4  10.32.0.1  0         :0.4.8",
+      "carts-1  staging  well    10.0.0.4  10.32.0.1  0         carts:0.4.8",
     ],
     [
       "runs by another definition than the declared one",
       [{ ...running, declared: false, image: "weaveworksdemos/carts:0.4.7" }],
-      "carts-1  other (running)  well    10.0.0.4  10.32.0.1  0         :0.4.7",
+      "carts-1  other (running)  well    10.0.0.4  10.32.0.1  0         carts:0.4.7",
     ],
     [
       "is on an agent that does not answer",
       [{ ...running, reachable: false }],
-      "carts-1  unreachable  -       10.0.0.4  10.32.0.1  0         :0.4.8",
+      "carts-1  unreachable  -       10.0.0.4  10.32.0.1  0         carts:0.4.8",
     ],
-    ["runs twice", [running, running], "carts-1  running  well    10.0.0.4  10.32.0.1  0         :0.4.8"],
+    [
+      "runs twice",
+      [running, running],
+      "carts-1  running  well    10.0.0.4  10.32.0.1  0         carts:0.4.8",
+    ],
   ])("exits with 1 when one %s", (_what, mesos, line) => {
     const { status, stdout } = sockShop(project(OUTPUTS, [copy("carts-1", mesos, "TASK_FAILED")]), "status");
 
@@ -187,7 +191,7 @@ ${answerOf(folder)}`,
     ]);
   });
 
-  it("lists stopped services, and shortens images to fit 80 columns", () => {
+  it("lists stopped services, and images without their registries", () => {
     const agents = { ...running, agent: "10.0.160.10", address: "10.32.100.13" };
     const registry = "registry.example:5000/mirror/library";
     const folder = project(OUTPUTS, [
@@ -202,9 +206,9 @@ ${answerOf(folder)}`,
 
     expect(stdout.split("\n")).toEqual([
       "copy            state    health  agent        address       restarts  image",
-      "carts-1         stopped  -       -            -             0         @sha256:0…",
+      "carts-1         stopped  -       -            -             0         carts@0a1b2c3d4e5f",
       "cartsy-1        running  well    10.0.0.4     10.32.0.1     0         carts:1",
-      "catalogue-db-1  running  well    10.0.160.10  10.32.100.13  0         mysql:5.7…",
+      "catalogue-db-1  running  well    10.0.160.10  10.32.100.13  0         mysql:5.7.44-oraclelinux",
       "plain-1         running  well    10.0.0.4     10.32.0.1     0         -",
       "session-db-1    running  well    10.0.0.4     10.32.0.1     0         redis:6.0",
       "",
@@ -414,13 +418,12 @@ describe("the command sock-shop", () => {
   });
 
   it.each([
-    [["logs"]],
-    [["stop"]],
+    [["connect"]],
     [["nothing"]],
     [["logs", "carts", "--lines", "x"]],
     [["logs", "carts", "--since", "yesterday"]],
-    [["logs", "carts", "--since", "1h", "--follow"]],
-    [["logs", "carts", "--since", "1h", "--lines", "5"]],
+    [["logs", "carts", "--until", "1h", "--follow"]],
+    [["logs", "carts", "--since", "1h", "--runs", "5"]],
     [["status", "--colour"]],
     [["health", "--colour"]],
     [["load-test", "--rate", "x"]],
@@ -474,7 +477,7 @@ esac`,
       stdout:
         "user-db-1 was restarted and is healthy\n" +
         "user restarts too, within half a minute\napi restarts too, within half a minute\n",
-      stderr: "",
+      stderr: "  user-db-1: stopping\n",
     });
   });
 
@@ -489,6 +492,8 @@ esac`,
       "192.0.2.8 ls -l",
       "192.0.2.7 ls",
       "192.0.2.1 ls",
+      // to see whether its host key has changed
+      "192.0.2.1",
     ]);
   });
 

@@ -1,5 +1,5 @@
 import { type ReplicaStatus, isHealthy } from "../../../../tools/cluster-client/replicas";
-import { statusLines } from "../../../../tools/commands/status/status-table";
+import { replicaTable, statusLines } from "../../../../tools/commands/status/status-table";
 import { TERMINAL_WORDS } from "../../../../tools/commands/status/words";
 
 type Task = ReplicaStatus["mesos"][number];
@@ -35,4 +35,12 @@ it("shows a replica once, with its newest definition, and that it has not been h
     "",
     "0 of 1 replica is healthy",
   ]);
+});
+
+it("shortens an image in its middle, to fit the terminal", () => {
+  const long = { ...replica(RUNNING), image: "registry.example.com/a-very-long-name-of-an-image:1.2.3" };
+  const [, row] = replicaTable(TERMINAL_WORDS, [long], 80);
+
+  expect(row).toHaveLength(80);
+  expect(row).toMatch(/ a-very.*….*:1\.2\.3$/);
 });
