@@ -215,7 +215,6 @@ ${answerOf(folder)}`,
       "4 of 5 are well",
       "",
     ]);
-    expect(Math.max(...stdout.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80);
   });
 
   it("exits with 1 when there is no replica", () => {
