@@ -93,12 +93,21 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
 
     expect(code).toBe(0);
     expect(all).toMatch(/\n14 of 14 are well\n$/);
-    expect(Math.max(...all.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80);
-    const shown = await promisify(execFile)(...onTerminal(process.execPath, COMMAND, "status"), {
-      cwd: project.project,
-      env: { ...process.env, ...project.variables() },
-    });
-    expectInDocs(PAGE, "status", "status", shown.stdout.replaceAll("\r", ""));
+    const shown = async (columns: number) => {
+      const command = [
+        "sh",
+        "-c",
+        `stty cols ${columns} rows 24 && "$@"`,
+        "sh",
+        process.execPath,
+        COMMAND,
+        "status",
+      ];
+      const options = { cwd: project.project, env: { ...process.env, ...project.variables() } };
+      return (await promisify(execFile)(...onTerminal(...command), options)).stdout.replaceAll("\r", "");
+    };
+    expectInDocs(PAGE, "status", "status", await shown(100));
+    expect(await shown(80)).not.toMatch(/.{81}/);
     const { code: jsonCode, stdout } = await sockShop("status", "--json");
     expect(jsonCode).toBe(0);
     const copies = JSON.parse(stdout) as ReplicaStatus[];

@@ -2,10 +2,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 
 import { withResults } from "../../development/results/results-page";
 
-/** What is the same in every run of a transcript is the rest. */
+/** The parts of a transcript that differ between runs. */
 const CHANGING: readonly (readonly [what: RegExp, sign: string])[] = [
   [/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(-\w+)?/g, "ID"],
   [/\b\d+(\.\d+){3}\b/g, "ADDRESS"],
+  [/\bagent-\d+\b/g, "AGENT"],
   [/-\d{14}\b/g, "-TIME"],
   [/operator:[^"]+/g, "operator:PASSWORD"],
   [/\b\d+% of [\d.]+ [MGT]iB/g, "USAGE"],
@@ -19,7 +20,7 @@ const CHANGING: readonly (readonly [what: RegExp, sign: string])[] = [
   [/ +/g, " "],
 ];
 
-/** What a wait tells on its way depends on when it looks. */
+/** The progress of a wait, which depends on when it polls. */
 const ON_THE_WAY = /^(?:wait-service| {2}\S+-\d+): .*\n/gm;
 
 /** As the docs show it: public addresses of a rehearsal are loopback, ids are long, and no password is shown. */

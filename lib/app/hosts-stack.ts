@@ -56,7 +56,7 @@ export class HostsStack extends TerraformStack {
     const variables = new Variables(this, settings, false);
     new NullProvider(this, "Null");
 
-    const { user, volumeHost, bastion, ...machines } = hosts;
+    const { user, volumeHost: host, bastion, ...machines } = hosts;
     const cluster = new HostCluster(this, "Cluster", {
       ...{ clusterName: settings.clusterName, tls: settings.tls, forget: settings.forgetCluster },
       ...machines,
@@ -74,9 +74,7 @@ export class HostsStack extends TerraformStack {
       registryAuthVersion: settings.registryAuthVersion,
     });
     this.#openShop(cluster, settings, variables.shopCidrs);
-    this[VOLUMES] = hasShopVolumes(settings, cluster)
-      ? addShopVolumes(cluster, SHOP_VOLUMES, volumeHost)
-      : {};
+    this[VOLUMES] = addShopVolumes(cluster, hasShopVolumes(settings, cluster) ? SHOP_VOLUMES : [], host);
     prepareMonitoring(cluster, settings);
     addClusterOutputs(this, cluster, settings, variables, bastion);
     this.#addOutputs(cluster, hosts);

@@ -52,6 +52,10 @@ async function rollback(
   const steps = images.flatMap((one) => one.users.map((user) => ({ user, ...chooseVersion(one, to) })));
   steps.sort((one, other) => Number(one.user.isJob) - Number(other.user.isJob));
   for (const { user, image, tag } of steps) {
+    if (tag === "unknown")
+      warn(
+        `the earlier digest of ${image} is not known, so ${user.name} gets the image that its agent has for that tag`,
+      );
     await setImage(cluster, user.name, image);
     if (user.isJob || replicasOf(cluster, user.name).every(isStopped)) {
       print(`${user.name} has version ${tag} when it next runs`);
