@@ -34,10 +34,10 @@ describe("scripts", () => {
         const [role, ...folder] = part.split("/");
         return ["lib/machine/rootfs", role, "opt/cdktf-mesos", ...folder].join("/");
       }),
+      "lib/mesos/access/routes/node",
       "lib/mesos/cluster/aws/node",
       "lib/mesos/cluster/hosts/node",
       "lib/mesos/launcher",
-      "lib/mesos/access/routes/node",
       "lib/mesos/ssh/local-scripts",
       "lib/mesos/workloads/volumes/agent",
       "lib/mesos/workloads/volumes/backups",
