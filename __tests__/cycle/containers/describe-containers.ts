@@ -38,6 +38,7 @@ export function describeContainers(
         touch /scratch/new /tmp/new /usr/share/nginx/html/greeting 2>&1 | grep -c Read-only`;
 
       expect((await exec(task, script)).split("\n")).toEqual([
+        ...(task === "unknown" ? [expect.stringContaining("this image is simulated")] : []),
         ...[user, "/usr/src/app", soft, "456"],
         ...["hello", "the secret", "tmpfs 2048", "2"],
       ]);
