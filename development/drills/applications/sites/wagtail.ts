@@ -20,7 +20,7 @@ export const WAGTAIL: Application = {
       { title: `report ${entry}` },
       { field: "file", name: `${entry}.txt`, content: entry },
     ),
-  read: (browser) => browser.follow("/admin/documents/?q=report", /\/documents\/\d+\/\w+\.txt/g),
+  read,
   release: { file: SETTINGS, read: (browser) => browser.get("/admin/"), restarts: ["web", "worker"] },
   mistake: { service: "migrate", file: SETTINGS, from: "import os", to: "improt os" },
 };
@@ -53,4 +53,17 @@ async function submit(
   const csrfmiddlewaretoken = await browser.field(page, "csrfmiddlewaretoken");
   const { status } = await browser.submit(page, { ...fields, csrfmiddlewaretoken }, file);
   if (status !== 302) throw new Error(`${page} must accept the form with a redirect, got ${status}`);
+}
+
+/** A page has 20 documents. Beyond the last page, Wagtail repeats that one. */
+async function read(browser: Browser): Promise<string> {
+  const pages: string[] = [];
+  for (;;) {
+    const page = await browser.follow(
+      `/admin/documents/?q=report&p=${pages.length + 1}`,
+      /\/documents\/\d+\/\w+\.txt/g,
+    );
+    if (pages.includes(page)) return pages.join("\n");
+    pages.push(page);
+  }
 }
