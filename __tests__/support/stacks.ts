@@ -15,7 +15,10 @@ import { Network, type NetworkProps } from "../../lib/network/network";
 
 const outdir = mkdtempSync(join(tmpdir(), "cdktf-mesos-test-"));
 
-afterAll(() => rmSync(outdir, { recursive: true }));
+const removeOutdir = (): void => rmSync(outdir, { recursive: true });
+// `npm run pictures` uses these stacks too, without Jest.
+if (typeof afterAll === "undefined") process.once("exit", removeOutdir);
+else afterAll(removeOutdir);
 
 /** An app that leaves nothing behind. */
 export function testApp(): App {
