@@ -103,7 +103,11 @@ describe("sock-shop run IMAGE", () => {
       "$(id) '",
     );
 
-    expect(run).toMatchObject({ status: 7, stdout: "out\nno end", stderr: "sock-shop: no service is named alpine, so this runs the image alpine:latest\nerr\n" });
+    expect(run).toMatchObject({
+      status: 7,
+      stdout: "out\nno end",
+      stderr: "sock-shop: no service is named alpine, so this runs the image alpine:latest\nerr\n",
+    });
     expect(run.read("calls")).not.toContain("s3cret");
     expect(JSON.parse(run.read("task.json"))).toMatchObject({
       command: {
