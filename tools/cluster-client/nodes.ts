@@ -47,14 +47,8 @@ export async function findHost(cluster: DeployedCluster, node: string): Promise<
 }
 
 /** Names of the nodes by their hosts: masters, then agents. One with both roles counts only as a master. */
-export function nodeNames({ masters, agents }: DeployedCluster): ReadonlyMap<string, string> {
-  return new Map([
-    ...numbered("master", masters),
-    ...numbered(
-      "agent",
-      agents.filter((host) => !masters.includes(host)),
-    ),
-  ]);
+export function nodeNames(cluster: DeployedCluster): ReadonlyMap<string, string> {
+  return new Map([...numbered("master", cluster.masters), ...numbered("agent", plainAgents(cluster))]);
 }
 
 /** Like `nodeNames`, but a host with a name of its own keeps that. */
@@ -84,9 +78,13 @@ export function withAgentNames(
   }));
 }
 
-/** Each host once: the agents that are no masters, then the masters. */
-export function agentsFirst({ masters, agents }: DeployedCluster): string[] {
-  return [...agents.filter((host) => !masters.includes(host)), ...masters];
+/** Each host once: the agents that are not masters, then the masters. */
+export function agentsFirst(cluster: DeployedCluster): string[] {
+  return [...plainAgents(cluster), ...cluster.masters];
+}
+
+function plainAgents({ masters, agents }: DeployedCluster): string[] {
+  return agents.filter((host) => !masters.includes(host));
 }
 
 function numbered(role: string, hosts: readonly string[]): (readonly [string, string])[] {

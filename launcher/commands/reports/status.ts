@@ -1,4 +1,3 @@
-import { LABELS } from "../../../lib/mesos/workloads/task-definitions/definition-format";
 import { type Attempt, attemptsIn } from "../../model/attempts";
 import {
   hasCompleted,
@@ -10,7 +9,7 @@ import {
   readServices,
   type Service,
 } from "../../model/declared";
-import { followedBy, imageOf } from "../../model/definition";
+import { followedBy, imageOf, labelOf } from "../../model/definition";
 import type { MasterState } from "../../model/mesos-json";
 import { readRecord, type TaskRecord } from "../../model/record";
 import type { Scale } from "../../model/scale";
@@ -158,7 +157,7 @@ function knownHere(
   return {
     task: task.id,
     service: service.name,
-    application: definition?.labels?.labels?.find(({ key }) => key === LABELS.names)?.value?.split(" ")[0],
+    application: labelOf(definition, "names")?.split(" ")[0],
     image: imageOf(definition) ?? null,
     unit: service.isPaused || isComplete ? "inactive" : record.isGivenUp ? "failed" : "active",
     restarts: Math.max(0, record.tries - 1),
