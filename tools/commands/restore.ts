@@ -31,8 +31,9 @@ old data stays as data.before-TIME, until you delete it or replace an agent on
 AWS that has it in a folder.
 
 With a snapshot, AWS keeps a final snapshot of the old disk. This command takes
-another before it stops the services, so that the final one is fast. With
-deleteOnRemoval there are none.
+another before it stops the services, so that the final one is fast. At the end
+it takes one of the restored disk, so that the newest snapshot has the restored
+data. With deleteOnRemoval there are none.
 ${clusterHelp("the data is restored", "the data is restored, but a service did not become healthy")}`;
 
 export const command: Command = new Command("restore")
@@ -67,7 +68,8 @@ export async function restore(
   const volume = volumeNamed(cluster, name);
   provideUploads(project, volume, options);
   const services = usersOf(cluster, [volume]);
-  const change = backup?.startsWith("snap-")
+  const isSnapshot = backup?.startsWith("snap-") === true;
+  const change = isSnapshot
     ? await prepareDisk(project, volume, backup, options)
     : await prepareFiles(cluster, volume, backup, options.from);
   const state = { hasStopped: false };
@@ -79,6 +81,7 @@ export async function restore(
   } finally {
     if (state.hasStopped) await startUsers(cluster, services, [volume]);
   }
+  if (isSnapshot) await snapshotRestoredDisk(project, name);
   for (const service of services) if (!(await becomesHealthy(cluster, service))) return;
   print(`${name} is restored`);
   for (const service of services) printDependents(cluster, replicasOf(cluster, service));
@@ -142,10 +145,6 @@ async function prepareDisk(
   return async (stop) => {
     const before = () => (disk.kept ? shortenFinalSnapshot(volume, disk).then(stop) : stop());
     await applyKeepingMachines(runner, { replaced: [disk.address] }, { before, keepsServices: !skipSynth });
-    if (disk.kept)
-      progress(
-        `the newest snapshot of ${name} now has the replaced data; for a newer one, run: npx ${COMMAND} backup ${name}`,
-      );
   };
 }
 
@@ -156,5 +155,19 @@ async function shortenFinalSnapshot(...snapshot: Parameters<typeof makeSnapshot>
     await makeSnapshot(...snapshot);
   } catch (error) {
     progress(`${(error as Error).message}; the service will be stopped until AWS has saved the whole disk`);
+  }
+}
+
+/** `useKeptData` takes the newest snapshot, which would otherwise be the final one of the replaced disk. */
+async function snapshotRestoredDisk(project: DeployedProject, name: string): Promise<void> {
+  try {
+    const volume = volumeNamed(await project.cluster(), name);
+    if (!volume.disk?.kept) return;
+    progress("making a snapshot of the restored data, while the service runs");
+    await makeSnapshot(volume, volume.disk);
+  } catch (error) {
+    progress(
+      `${(error as Error).message}; the newest snapshot may have the replaced data, so run: npx ${COMMAND} backup ${name}`,
+    );
   }
 }

@@ -2,6 +2,7 @@ import type { DeployedProject } from "../../../tools/cluster-client/deployed-clu
 import * as machineStack from "../../../tools/deploy/machines/machine-stack";
 import { restore } from "../../../tools/commands/restore";
 import { makeSnapshot } from "../../../tools/cluster-client/volumes/snapshots";
+import { progress } from "../../../tools/terminal/print";
 import { startUsers, stopUsers, usersOf } from "../../../tools/cluster-client/volumes/volume-users";
 
 jest.mock("../../../tools/deploy/machines/machine-stack");
@@ -14,31 +15,41 @@ jest.mock("../../../tools/terraform/stack-runner", () => ({
   StackRunner: { open: () => ({ withEnvironment: () => ({}) }) },
 }));
 
-const VOLUME = {
-  cluster: "shop",
-  name: "db",
-  disk: { id: "vol-1", address: "aws_ebs_volume.a", kept: true },
-};
-const PROJECT = { cluster: () => Promise.resolve({ volumes: [VOLUME] }) } as unknown as DeployedProject;
+/** Restores a volume whose disk `vol-1` Terraform replaces by `vol-2`, and returns the steps. */
+async function stepsOfRestore(snapshot: () => Promise<string>, kept = true): Promise<string[]> {
+  const steps: string[] = [];
+  const step = (name: string) => () => Promise.resolve(void steps.push(name));
+  const cluster = () => {
+    const disk = { id: steps.includes("apply") ? "vol-2" : "vol-1", address: "aws_ebs_volume.a", kept };
+    return Promise.resolve({ volumes: [{ cluster: "shop", name: "db", disk }] });
+  };
+  jest.mocked(usersOf).mockReturnValue(["postgres"]);
+  jest.mocked(makeSnapshot).mockImplementation((_, { id }) => snapshot().finally(step(`snapshot of ${id}`)));
+  jest.mocked(stopUsers).mockImplementation(step("stop"));
+  jest.mocked(startUsers).mockImplementation(step("start"));
+  jest.mocked(machineStack.applyKeepingMachines).mockImplementation(async (_folder, _options, options) => {
+    await options?.before?.();
+    steps.push("apply");
+  });
+  await restore({ cluster } as unknown as DeployedProject, "db", "snap-1", { accept: !kept });
+  return steps;
+}
 
 describe("a restore from a snapshot", () => {
-  it.each([
-    ["saves most of the old disk before it stops the service", () => Promise.resolve("snap-2")],
-    ["goes on if that snapshot fails", () => Promise.reject(new Error("throttled"))],
-  ])("%s", async (_, snapshot) => {
-    const steps: string[] = [];
-    const step = (name: string) => () => Promise.resolve(void steps.push(name));
-    jest.mocked(usersOf).mockReturnValue(["postgres"]);
-    jest.mocked(makeSnapshot).mockImplementation(() => snapshot().finally(step("snapshot")));
-    jest.mocked(stopUsers).mockImplementation(step("stop"));
-    jest.mocked(startUsers).mockImplementation(step("start"));
-    jest.mocked(machineStack.applyKeepingMachines).mockImplementation(async (_folder, _options, options) => {
-      await options?.before?.();
-      steps.push("apply");
-    });
+  const STEPS = ["snapshot of vol-1", "stop", "apply", "start", "snapshot of vol-2"];
 
-    await restore(PROJECT, "db", "snap-1", {});
+  it("saves the old disk before it stops the service, and the restored one last", async () => {
+    expect(await stepsOfRestore(() => Promise.resolve("snap-2"))).toEqual(STEPS);
+  });
 
-    expect(steps).toEqual(["snapshot", "stop", "apply", "start"]);
+  it("goes on if these snapshots fail, and asks for a backup", async () => {
+    expect(await stepsOfRestore(() => Promise.reject(new Error("throttled")))).toEqual(STEPS);
+    expect(progress).toHaveBeenCalledWith(
+      expect.stringMatching(/^throttled; .* replaced data, .* backup db$/),
+    );
+  });
+
+  it("makes no snapshot of a disk with deleteOnRemoval", async () => {
+    expect(await stepsOfRestore(() => Promise.resolve("snap-2"), false)).toEqual(["stop", "apply", "start"]);
   });
 });
