@@ -26,7 +26,7 @@ const MASTER = "sock-shop-master-1";
  * Connections, one for each provisioner, and one to record a machine's host keys: by which a machine joins, by which all are
  * waited for, by which the launcher's files come, by which a machine gets the router.
  */
-const [JOIN, READY, LAUNCHER, ROUTER] = [1 + 4, 1, 5, 5];
+const [JOIN, READY, LAUNCHER, ROUTER] = [1 + 4, 1, 5, 7];
 
 const DECLARED = ROUTED_SHOP.map((name) => `${name}-1 TASK_RUNNING active`).sort();
 
