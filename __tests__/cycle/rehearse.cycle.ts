@@ -2,6 +2,7 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { WITHOUT_AWS } from "../../tools/simulation/terraform/real-provider/loopback-aws";
 import { createInterface } from "node:readline";
 
 import { eventually } from "../../tools/simulation/aws/account/eventually";
@@ -147,16 +148,19 @@ describeTerraform("rehearse", () => {
       const shell = (text: string) =>
         spawnSync("bash", ["-c", text], { env: { ...process.env, AWS_PROFILE: "x" } });
 
-      const state = shell(
-        `${told("source")}; ${told("cd")}; ${told("terraform")}; env | grep ^AWS_ || echo none`,
-      );
+      const state = shell(`${told("source")}; ${told("cd")}; ${told("terraform")}; env | grep ^AWS_`);
       const hostname = shell(`${told("small-machine").replace(/^small-machine +/, "")} hostname`);
       const last = lines.at(-1);
       child.kill("SIGINT");
       const [code] = await once(child, "exit");
 
-      expect(state.stdout.toString().split("\n")).toEqual(
-        expect.arrayContaining([expect.stringMatching(/^aws_instance\.Machine/), "none"]),
+      const printed = state.stdout.toString().split("\n");
+      expect(printed).toContain("aws_instance.Machine");
+      // the user's profile is gone, and nothing points to the real AWS
+      expect(printed.filter((line) => line.startsWith("AWS_")).sort()).toEqual(
+        Object.entries(WITHOUT_AWS)
+          .map((variable) => variable.join("="))
+          .sort(),
       );
       expect(last).toBe(
         `To destroy everything and remove its files, press Ctrl-C here, or run: kill ${child.pid}`,
