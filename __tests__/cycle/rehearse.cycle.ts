@@ -2,13 +2,13 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { WITHOUT_AWS } from "../../tools/simulation/terraform/real-provider/loopback-aws";
 import { createInterface } from "node:readline";
 
 import { eventually } from "../../tools/simulation/aws/account/eventually";
 import { processesOf } from "../../tools/simulation/aws/account/leftovers";
 import type { RehearsalReport } from "../../tools/simulation/rehearsal/rehearsal-report";
 import { rehearse } from "../../tools/simulation/rehearsal/rehearse";
+import { WITHOUT_AWS } from "../../tools/simulation/terraform/real-provider/loopback-aws";
 import { describeTerraform } from "../support/terraform";
 import { writeSmallProject } from "../tools/simulation/rehearsal/small-project";
 import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
