@@ -171,7 +171,7 @@ describeTerraform("terraform under cdktf-mesos-tools provider", () => {
     expect(planned).toMatchObject({ code: 0, output: expect.stringContaining("1 to add") });
     const output =
       "Error: imported: terraform_data.Join: a stack deployed with the test provider must not log in to machines, " +
-      "got a connection; plan it there, or deploy it with: npx cdktf-mesos-tools rehearse imported\n";
+      "got a connection; plan it there, or deploy it with: npx cdktf-mesos rehearse imported\n";
     expect(refused).toEqual([
       { code: 1, output },
       { code: 1, output },
