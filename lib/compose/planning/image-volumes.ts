@@ -114,8 +114,8 @@ function planOwn(
     service.report(
       "warning",
       [],
-      `${notRead(unread)}. If it has one, that is kept, so the service runs on the volume's agent and stops before updates; ` +
-        "set keepImageVolumes to true, or to false if it has no data there",
+      `${notRead(unread)}. Any data there is kept, so the service runs on the volume's agent and stops before updates. ` +
+        "In your program, set keepImageVolumes to true to confirm that, or to false if the image has no such data",
     );
   if (paths.length > 0)
     service.report(

@@ -42,7 +42,7 @@ export function howToDeploy(
     "",
     "That folder is a copy of your project, and is deleted afterwards. To try a change, make it there.",
     "A Compose file that your program names by a relative path is the exception: it is read from your real project.",
-    "To try a change without touching it, write an override file, and add its absolute path to files in the copy's program.",
+    "To try a change without touching it, write an override file. Then add its absolute path to 'files' in the copy's program.",
   ];
 }
 
