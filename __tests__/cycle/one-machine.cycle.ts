@@ -132,8 +132,9 @@ describeTerraform("one machine on AWS that is master and agent", () => {
     expect(code).not.toBe(0);
   });
 
-  it("moves both volumes to the other agent", async () => {
+  it("moves both volumes to the other agent, with the time of the last backup", async () => {
     for (const option of ["sizeGiB: 1", "deleteOnRemoval: true"]) await edit(option, `${option}, agent: 1`);
+    await run("npx cdktf-mesos ssh master-1 -- sudo /opt/cdktf-mesos/bin/volumes note-backup folder ok");
 
     expect(await run("npx cdktf-mesos move-volume --auto-approve")).toContain(
       "follows its volume to agent-1",
@@ -141,6 +142,7 @@ describeTerraform("one machine on AWS that is master and agent", () => {
     expect(await run(`npx cdktf-mesos ssh agent-1 -- sudo cat ${note("disk")} ${note("folder")}`)).toContain(
       "on disk\non folder",
     );
+    expect(await run("npx cdktf-mesos status")).toMatch(/^folder +agent-1 .* \d+ min ago$/m);
   });
 
   it("gets two more masters without a restart of its task", async () => {

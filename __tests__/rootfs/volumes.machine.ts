@@ -124,6 +124,9 @@ describe("volumes", () => {
     expect((await metrics()).replaceAll('{volume="db"}', "")).toMatch(
       /^\w+_present 1\n\w+_used_bytes \d+\n\w+_free_bytes \d+\n\w+_backup_failed 1\n\w+_backup_timestamp_seconds \d{10}\n$/,
     );
+    // as move-volume does it
+    await sandbox.node("volumes", "note-backup", "db", "ok", "1700000000");
+    expect(await metrics()).toMatch(/_failed\S+ 0\n\S+ 1700000000\n$/);
   });
 
   it("restarts the agent only for a new volume, continues offering earlier ones, and makes no empty one for one that is missing", async () => {

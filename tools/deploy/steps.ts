@@ -98,6 +98,11 @@ export class Steps {
     return this.deploy(this.users);
   }
 
+  /** The cluster as the steps so far have deployed it. */
+  public clusterNow(): Promise<DeployedCluster> {
+    return deployedProject().cluster();
+  }
+
   /** The cluster as it is after a plan of its whole stack, without the machines that have no address yet. */
   public clusterAfter({ plan, folder }: PlannedStack): Promise<DeployedCluster> {
     const outputs = Object.fromEntries(

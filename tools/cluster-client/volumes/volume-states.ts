@@ -3,7 +3,7 @@ import { textTable } from "../../terminal/text-table";
 import type { DeployedCluster } from "../deployed-cluster";
 import { onEach } from "../ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../ssh/ssh-args";
-import type { DeployedVolume } from "./deployed-volumes";
+import { type DeployedVolume, volumeNamed } from "./deployed-volumes";
 
 /** The script for volumes on their agents. */
 export const VOLUMES = "sudo /opt/cdktf-mesos/bin/volumes";
@@ -38,6 +38,15 @@ export async function askVolumes(
     const seen = status === SSH_COULD_NOT_CONNECT ? { state: "no-answer" } : readState(stdout, volume.name);
     return { ...volume, seen };
   });
+}
+
+/** Gives the new agents of volumes what the old ones have reported about their last backups. Only `status` and alerts need that. */
+export async function noteBackups(cluster: DeployedCluster, before: readonly SeenVolume[]): Promise<void> {
+  for (const { name, seen } of before) {
+    if (seen.backup !== "ok" && seen.backup !== "failed") continue;
+    const { host } = volumeNamed(cluster, name);
+    await onEach(cluster, [host], `${VOLUMES} note-backup ${name} ${seen.backup} ${seen.backup_time}`);
+  }
 }
 
 /** Finds a volume in the output of `volumes status`. */

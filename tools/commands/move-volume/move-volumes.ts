@@ -5,6 +5,7 @@ import { onEach } from "../../cluster-client/ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../../cluster-client/ssh/ssh-args";
 import { allowingSources, volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
 import { makeSnapshot, newestSnapshot } from "../../cluster-client/volumes/snapshots";
+import { askVolumes, noteBackups } from "../../cluster-client/volumes/volume-states";
 import { startUsers, stopUsers, usersOf } from "../../cluster-client/volumes/volume-users";
 import type { ApplyOptions } from "../../deploy/apply";
 import type { PlannedStack } from "../../terraform/stack-runner";
@@ -121,6 +122,7 @@ async function carry(steps: Steps, moves: readonly Move[]): Promise<void> {
   );
   // A first snapshot, while the services run, makes the second one fast.
   await takeSnapshots(steps, moves);
+  const states = await askVolumes(cluster, volumes);
   await holdReboots(cluster, progress);
   try {
     await stopUsers(cluster, services, volumes);
@@ -137,6 +139,7 @@ async function carry(steps: Steps, moves: readonly Move[]): Promise<void> {
     throw error;
   }
   await steps.apply(planned).finally(() => copies.forEach(({ leftover }) => print(leftover)));
+  await noteBackups(await steps.clusterNow(), states);
 }
 
 /** Completed snapshots of the disks that change their zone. */

@@ -1,5 +1,6 @@
 import { onEach } from "../../../../tools/cluster-client/ssh/run";
 import { makeSnapshot } from "../../../../tools/cluster-client/volumes/snapshots";
+import { VOLUMES } from "../../../../tools/cluster-client/volumes/volume-states";
 import { startUsers, stopUsers, usersOf } from "../../../../tools/cluster-client/volumes/volume-users";
 import { FolderCopy } from "../../../../tools/commands/move-volume/folder-copy";
 import { type MoveOptions, moveVolumes } from "../../../../tools/commands/move-volume/move-volumes";
@@ -35,6 +36,7 @@ async function play(way: Move["way"], failing = "", options: MoveOptions = {}): 
       signal: new AbortController().signal,
       state: () => [],
       clusterAfter: () => cluster,
+      clusterNow: () => ({ volumes: [{ ...from, host: "new" }] }),
     },
     ...{ ask: step("ask"), deployOthers: step("others") },
     plan: () => ({ source: JSON.parse(process.env.TF_VAR_mesos_volume_sources ?? "")["a/db"] }),
@@ -42,9 +44,8 @@ async function play(way: Move["way"], failing = "", options: MoveOptions = {}): 
   };
   jest.mocked(inSteps).mockImplementation((_name, _options, work) => work(steps as unknown as Steps));
   jest.mocked(movesOf).mockReturnValue([{ from, to: "new", way } as Move]);
-  jest
-    .mocked(onEach)
-    .mockResolvedValue([{ host: "old", status: failing === "login" ? 255 : 0, stdout: "", stderr: "" }]);
+  const answer = { host: "old", stdout: "db ok 1 1 failed 1700000000\n", stderr: "" };
+  jest.mocked(onEach).mockResolvedValue([{ ...answer, status: failing === "login" ? 255 : 0 }]);
   jest.mocked(usersOf).mockReturnValue(["db"]);
   jest.mocked(stopUsers).mockImplementation(step("stop"));
   jest.mocked(startUsers).mockImplementation(step("start"));
@@ -73,6 +74,13 @@ describe("move-volume", () => {
     ["snapshot", "last", "ask early stop last start FAILS"],
   ] as const)("by %s, with a failure in '%s', takes the steps: %s", async (way, failing, steps) => {
     expect(await play(way, failing)).toBe(steps);
+  });
+
+  it("gives the new agent the result and the time of the last backup", async () => {
+    await play("copy");
+
+    const [, hosts, command] = jest.mocked(onEach).mock.lastCall ?? [];
+    expect([hosts, command]).toEqual([["new"], `${VOLUMES} note-backup db failed 1700000000`]);
   });
 
   it("lets only a folder start empty, and only if its agent does not answer", async () => {

@@ -37,10 +37,10 @@ volumes_metrics() {
     $5 != "none" { metric("backup_failed", $5 == "failed"); metric("backup_timestamp_seconds", $6) }'
 }
 
-# Records how a backup has ended: volume_note_backup NAME ok|failed
+# Records how a backup has ended: volume_note_backup NAME ok|failed [TIME]. A volume that has moved here brings the TIME of its last one.
 volume_note_backup() {
   local file=$VOLUMES_BACKUPS/$1 last=0
   { read -r _ last <"$file"; } 2>/dev/null || true
   if [[ $2 == ok ]]; then last=$(date +%s); fi
-  node_write "$file" 0644 echo "$2 $last"
+  node_write "$file" 0644 echo "$2 ${3:-$last}"
 }
