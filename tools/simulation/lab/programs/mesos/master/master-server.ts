@@ -145,7 +145,8 @@ async function fromApi(
 ) {
   const { leader, leading, info, flags } = view;
   const { url = "/" } = request;
-  if (leader === undefined && leading?.pid === info.pid && url !== "/version") {
+  // The real master redirects to itself as soon as it is elected, also before it has read its registry: `Master::Http::redirect`.
+  if (leader === undefined && leading?.pid === info.pid && !OPEN_PATHS.includes(url)) {
     return void response.writeHead(503).end(NOT_RECOVERED);
   }
   const state = leader?.state ?? followerState(view);
