@@ -62,8 +62,8 @@ describe("SshServer", () => {
     expect(await client.ssh("echo up; kill -KILL $$")).toMatchObject({ code: 255, stdout: "up\n" });
   });
 
-  it("grants a terminal on request", async () => {
-    expect(await client.ssh("echo hello", { args: ["-tt"] })).toMatchObject({ code: 0, stdout: "hello\n" });
+  it("grants a terminal on request, whose lines end with CR LF", async () => {
+    expect(await client.ssh("echo hello", { args: ["-tt"] })).toMatchObject({ code: 0, stdout: "hello\r\n" });
   });
 
   it("serves a shell", async () => {

@@ -118,7 +118,10 @@ describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name"
   });
 
   it("leaves the digest of the tag latest in its sandbox, by which it starts again", async () => {
-    const look = () => onAgents(`cat ${MESOS}/frameworks/*/executors/web/runs/latest/image-digest || true`);
+    const files = `${MESOS}/frameworks/*/executors/web/runs/latest/image-digest`;
+    const look = () => onAgents(`cat ${files} || true`);
+    // those of the tasks of earlier tests
+    await onAgents(`rm -f ${files}`);
     const digest = (await run("registry.example/me/web", "healthy?: 1", look)).seen.join("").trim();
 
     expect(digest).toMatch(/^sha256:[0-9a-f]{64}$/);
