@@ -71,10 +71,10 @@ export class ConfigurationFiles {
     files.write(file, haproxyConfiguration(routes, { ...around, paths: { ...paths, certificateList } }));
     const { code, stdout, stderr } = await processes.run("haproxy", ["-c", "-f", file]);
     if (code === 0) return;
-    // Without the number of the process, so that the same failure is logged only once.
-    const alerts = [...(stdout + stderr).matchAll(/^\[ALERT\].*? : (.*)/gm)]
+    // Without the number of the process, so that the same failure is logged only once. HAProxy 3 puts the cause on indented lines.
+    const alerts = [...(stdout + stderr).matchAll(/^\[ALERT\].*? : (.*(?:\n[ \t].*)*)/gm)]
       .slice(0, 3)
-      .map(([, text]) => text);
+      .map(([, text = ""]) => text.replace(/\s+/g, " "));
     throw new Error(`HAProxy refuses the current routes: ${alerts.join(" ") || `it exits with ${code}`}`);
   }
 }
