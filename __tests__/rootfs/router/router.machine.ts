@@ -353,6 +353,21 @@ describe("a reload", () => {
     for (const socket of [kept, ...webSockets]) socket.destroy();
   });
 
+  // HAProxy 3 could check the first server before it had its address, and then answered 503 for a second.
+  it("serves the only replica of the first route at once, every time", async () => {
+    await router.use(["only 127.0.1.1 3000 o-1"]);
+    const answers = new Set<string>();
+    for (let count = 0; count < 20; count++) {
+      const routes = [{ host: `only${count}.lan`, path: "", port }];
+      await router.serve(`only ${JSON.stringify({ copies: 1, routes })}\n`);
+      answers.add(await outcome(`http://only${count}.lan/`));
+    }
+    await router.use([...copies, "changing 127.0.2.2 3000 c-1"]);
+    await router.serve(allLines());
+
+    expect([...answers]).toEqual(["rest"]);
+  });
+
   it("is not prepared with files that HAProxy refuses, so it can still restart", async () => {
     const broken = { host: "a.lan", path: "", port, certificate: "own", pem: "none", pemId: "0" };
 

@@ -102,9 +102,29 @@ local function follow_all(has_started)
   time, copies_id = its_time, id
 end
 
+-- From HAProxy 2.9 on, a server gets its new address a moment later. Its first check could come before that, and mark it as down.
+local unchecked = {}
+local function lacks_address(server) return server:get_addr():match("^0%.0%.0%.0:") end
+
 core.register_init(function() -- before the first request
   find_tasks()
   follow_all(false)
+  for backend, slot in pairs(slots) do
+    for id in pairs(slot.used) do
+      local server = core.backends[backend].servers[id]
+      if lacks_address(server) then
+        server:check_disable()
+        table.insert(unchecked, server)
+      end
+    end
+  end
+end)
+
+core.register_task(function()
+  for _, server in ipairs(unchecked) do
+    while lacks_address(server) do core.msleep(10) end
+    server:check_enable()
+  end
 end)
 
 -- Unlike a task or an action, a fetch is never interrupted by another one.
