@@ -288,7 +288,8 @@ describe("a run of a guide, interrupted", () => {
   it("exits with 3 even if the current step completes", async () => {
     const { end } = await interruptIn(
       "run-tests",
-      "trap heard=1 INT; touch waits; until [[ -n ${heard-} ]]; do sleep 0.05 || true; done",
+      // The shell itself creates the file, because the signal could kill a `touch` that has not yet exited.
+      "trap heard=1 INT; : >waits; until [[ -n ${heard-} ]]; do sleep 0.05 || true; done",
     );
 
     expect(await end()).toMatchObject({ exitCode: 3, done: PHASES });
