@@ -137,10 +137,23 @@ export class Judge implements Witness {
       ({ id }) =>
         id.service === service &&
         id.number <= (this.fewest.get(service) ?? 0) &&
-        this.finished(id.replica).length === 0,
+        this.finished(id.replica).length === 0 &&
+        !this.seemsToServe(id.replica),
     );
     if (taken.length > (stopsFirst ? 1 : 0))
       this.world.fail(`too many taken away: nothing serves instead of ${taken.join(" and ")}`);
+  }
+
+  /** Without a health check, no launcher can tell a running task that is about to exit with 0 from one that serves. */
+  private seemsToServe(replica: string): boolean {
+    return this.tasks.some(
+      ({ id, version, info, hasProcesses }) =>
+        id.replica === replica &&
+        version.startsWith("ending") &&
+        hasProcesses &&
+        !info.health_check &&
+        !id.isFill,
+    );
   }
 
   /** The versions of a replica that have exited with 0 by themselves. Only that excuses a replica that does not run. */
