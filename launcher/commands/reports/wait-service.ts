@@ -148,7 +148,9 @@ class Wait {
     const frameworks = surplus
       .filter(({ generation }) => generation <= declaredAt)
       .map((task) => task.framework);
-    if (frameworks.length > 0) await endFrameworks(this.context, this.name, frameworks);
+    // A damaged file may hide that a replica is wanted.
+    if (frameworks.length === 0 || readService(this.context, this.name).damaged.length > 0) return;
+    await endFrameworks(this.context, this.name, frameworks);
   }
 
   /** Waiting does not help if Mesos refuses a definition, AWS a secret, or the image lacks a user, an entrypoint or a check. */

@@ -62,10 +62,11 @@ export async function installWanted(
     wishes.some(({ replica, hash }) => replica === task.replica && hash === task.hash);
   // Also without a definition: a command may have been killed before it ended the task, or the leader changed during a deploy.
   const isSurplus = (task: Task): boolean => !wanted.has(task.replica) && task.generation <= generation;
+  const mayServe = servingIn(view);
   // A task that has become healthy since that view stays until the update comes to it.
   const ends = (task: Task, isRun: boolean): boolean =>
     isSurplus(task) ||
-    (isRun && !isWished(task) && (before.isPaused || !task.isHealthy || !wanted.has(task.replica)));
+    (isRun && !isWished(task) && (before.isPaused || !mayServe(task) || !wanted.has(task.replica)));
   if (stopped.length > 0 || view.tasks.some(isSurplus))
     await stopTasks(context, readService(context, before.name), stopped, ends);
   pruneArchives(context, before.name, () => [
@@ -79,15 +80,17 @@ export async function installWanted(
 function keptForNow(context: Context, service: Service, view: View): (task: Installed) => boolean {
   if (service.isPaused) return () => false;
   if (!isSettled(view, context.clock.now(), context.periods)) return () => true;
-  // The tasks of an agent that does not answer may still serve, for example while its process restarts.
-  const silent = new Set(view.agents.filter(({ isReachable }) => !isReachable).map(({ id }) => id));
-  const healthy = view.tasks.filter(
-    ({ isHealthy, agent, isFill }) => (isHealthy || silent.has(agent)) && !isFill,
-  );
+  const healthy = view.tasks.filter(servingIn(view));
   const serving = new Set(healthy.map(({ replica, hash }) => `${replica} ${hash}`));
   const previous = leads(context, view) ? [] : readPrevious(context, service.name);
   const spare = new Set(previous.map(({ task_id }) => task_id?.value));
   return ({ id, replica, hash }) => serving.has(`${replica} ${hash}`) || spare.has(id);
+}
+
+/** Whether a task may serve. That includes those of an agent that does not answer, for example while its process restarts. */
+function servingIn({ agents }: View): (task: Task) => boolean {
+  const silent = new Set(agents.filter(({ isReachable }) => !isReachable).map(({ id }) => id));
+  return ({ isHealthy, agent, isFill }) => (isHealthy || silent.has(agent)) && !isFill;
 }
 
 /** Makes the launcher start these tasks, even if the service was stopped by hand. Their last failures do not delay them. */
