@@ -8,7 +8,7 @@ import { type DeployedVolume, volumeNamed } from "../cluster-client/volumes/depl
 import { repositoryFor, Restic } from "../cluster-client/volumes/restic";
 import { makeSnapshot } from "../cluster-client/volumes/snapshots";
 import { startVolumeData } from "../cluster-client/volumes/volume-data";
-import { VOLUMES } from "../cluster-client/volumes/volume-states";
+import { noteBackup } from "../cluster-client/volumes/volume-states";
 import { CLUSTER_HELP } from "../command-line/help";
 import { COMMAND } from "../terminal/command-name";
 import { print, progress } from "../terminal/print";
@@ -53,7 +53,7 @@ async function backup(
     );
   const failed: string[] = [];
   for (const volume of volumes) {
-    const { name, host } = volume;
+    const { name } = volume;
     progress(`backing up ${name}`);
     try {
       print(`${name}: backup ${await backUp(cluster, volume, to)}`);
@@ -62,11 +62,7 @@ async function backup(
       progress(`${name}: ${(error as Error).message}`);
       failed.push(name);
     }
-    await onEach(
-      cluster,
-      [host],
-      `${VOLUMES} note-backup ${name} ${failed.includes(name) ? "failed" : "ok"}`,
-    );
+    await noteBackup(cluster, volume, failed.includes(name) ? "failed" : "ok");
   }
   if (failed.length > 0) throw new Error(`the backup of ${failed.join(", ")} failed, see above`);
 }

@@ -156,7 +156,7 @@ export class Judge implements Witness {
     );
   }
 
-  /** The versions of a replica that have exited with 0 by themselves. Only that excuses a replica that does not run. */
+  /** The versions of a replica that have exited with 0 by themselves. That excuses a replica that does not run. */
   private finished(replica: string): string[] {
     return this.tasks
       .filter(({ id, hasFinished }) => hasFinished && id.replica === replica && !id.isFill)

@@ -40,12 +40,25 @@ export async function askVolumes(
   });
 }
 
+/**
+ * Records on a volume's agent how its last backup has ended.
+ *
+ * @param time of the last one that succeeded, in seconds since 1970; by default the agent works that out
+ */
+export async function noteBackup(
+  cluster: DeployedCluster,
+  { name, host }: DeployedVolume,
+  result: "ok" | "failed",
+  time?: number,
+): Promise<void> {
+  await onEach(cluster, [host], `${VOLUMES} note-backup ${name} ${result} ${time ?? ""}`.trimEnd());
+}
+
 /** Gives the new agents of volumes what the old ones have reported about their last backups. Only `status` and alerts need that. */
 export async function noteBackups(cluster: DeployedCluster, before: readonly SeenVolume[]): Promise<void> {
   for (const { name, seen } of before) {
     if (seen.backup !== "ok" && seen.backup !== "failed") continue;
-    const { host } = volumeNamed(cluster, name);
-    await onEach(cluster, [host], `${VOLUMES} note-backup ${name} ${seen.backup} ${seen.backup_time}`);
+    await noteBackup(cluster, volumeNamed(cluster, name), seen.backup, seen.backup_time);
   }
 }
 
