@@ -10,6 +10,8 @@ export type Status = Pick<Update, "state" | "reason" | "message" | "healthy" | "
 export const SUBSCRIBED = /^Subscribed with ID (\S+)/;
 export const SUBMITTED = /^Submitted task '.*' to agent '([^']+)'/;
 export const UPDATE = /^Received status update (\S+)/;
+/** Its scheduler library logs this whenever it has lost the connection to the master. */
+export const DISCONNECTED = /^I.* scheduler\.cpp:\d+\] Re-detecting master$/;
 
 /**
  * libprocess warns that it cannot reach remote masters from a loopback address. That is true only of old schedulers, to which masters

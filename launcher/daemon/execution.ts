@@ -4,7 +4,15 @@ import { withFiles } from "../model/task-files";
 import { withProtection } from "../protection/policies";
 import type { View } from "../model/view";
 import type { Host, RunningProcess } from "../system/ports";
-import { continuesUpdate, isNoise, parseUpdate, SUBMITTED, SUBSCRIBED, UPDATE } from "./execute-output";
+import {
+  continuesUpdate,
+  DISCONNECTED,
+  isNoise,
+  parseUpdate,
+  SUBMITTED,
+  SUBSCRIBED,
+  UPDATE,
+} from "./execute-output";
 import type { LaunchRequest, LaunchResult, Update } from "./part";
 
 /** The lines of an update come at once, and nothing marks their end. */
@@ -126,6 +134,9 @@ export class Execution {
       this.lastLine = line;
       this.request.line?.(line);
       if (!this.isDecided) this.follow(line);
+      // If the master is restarting, the process would subscribe again, and its task would end with it. Without a subscriber, the new
+      // leader keeps the task until the launcher takes it over.
+      else if (DISCONNECTED.test(line)) this.process.kill();
     }
   }
 

@@ -115,3 +115,22 @@ it("tears down the framework of a removed service whose task has ended before an
 
     expect(judge.lacks(cluster)).toBeUndefined();
   }));
+
+it("keeps a task whose only master restarts before the launcher has taken it over", () =>
+  Story.play(async ({ operator, world, cluster, judge, master }) => {
+    const installed = operator.install(WEB);
+    while (judge.tasks.length === 0) await world.sleep(0.0004);
+    cluster.elected?.process.kill();
+    await installed;
+    await world.sleep(5);
+    expect(judge.tasks).toMatchObject([{ serves: true, wasHeld: false }]);
+    // A mesos-execute that still ran would reach the new leader first, then the launcher, and then the agent.
+    judge.tasks[0]?.agent.restart(30);
+    master.daemon?.pause();
+    await world.sleep(10);
+    master.daemon?.resume();
+    await world.sleep(120);
+
+    expect(judge.tasks.map(({ serves }) => serves)).toEqual([true]);
+    expect(judge.lacks(cluster)).toBeUndefined();
+  }));
