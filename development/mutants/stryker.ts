@@ -25,6 +25,8 @@ function optionsOf({ file, test }: RuleFile, folder: string): object {
     // The copy has only what these tests import. It is outside the clone, where other stages would find it.
     ignorePatterns: ["**", "!package.json", "!launcher/**", "!lib/mesos/**/*.ts", "!__tests__/launcher/**"],
     tempDirName: path.join(folder, "copy"),
+    // Stryker would search the whole clone for node_modules, and fail if a lab removes one of its folders meanwhile.
+    symlinkNodeModules: false,
     disableTypeChecks: false,
     testRunner: "jest",
     coverageAnalysis: "perTest",
@@ -55,6 +57,7 @@ export async function testMutants(rules: RuleFile): Promise<Mutant[]> {
   const { Stryker } = await import("@stryker-mutator/core");
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "mutants-"));
   try {
+    fs.symlinkSync(path.resolve("node_modules"), path.join(folder, "node_modules"));
     return await new Stryker(optionsOf(rules, folder)).runMutationTest();
   } finally {
     fs.rmSync(folder, { recursive: true, force: true });

@@ -46,8 +46,9 @@ describe("a try to start a service", () => {
     launcher.host.install(definitionOf(TASK, labels, more));
     const task = readService(launcher.host, "db").installed[0] as Installed;
     recorder = new Recorder(launcher, task);
-    return () =>
-      launcher.host.clock.until(new Attempt(launcher, task, recorder, launcher.leader, () => isWanted).run());
+    const attempt = (): Attempt => new Attempt(launcher, task, recorder, launcher.leader, () => isWanted);
+    // With this limit, a mutant that polls forever fails quickly.
+    return () => launcher.host.clock.until(attempt().run(), 180);
   }
 
   describe("with a volume", () => {

@@ -42,13 +42,13 @@ export class SimulatedClock implements Clock {
     if (!isOver()) this.time = end;
   }
 
-  /** Lets time pass until a promise has settled, for at most a day. */
-  public async until<T>(promise: Promise<T>): Promise<T> {
+  /** Lets time pass until a promise has settled, by default for at most a day. */
+  public async until<T>(promise: Promise<T>, limitSec = 86_400): Promise<T> {
     let isOver = false;
     const mark = () => (isOver = true);
     promise.then(mark, mark);
-    await this.pass(86_400, () => isOver);
-    if (!isOver) throw new Error("it has not ended within a simulated day");
+    await this.pass(limitSec, () => isOver);
+    if (!isOver) throw new Error(`it has not ended within ${limitSec} simulated seconds`);
     return promise;
   }
 }
