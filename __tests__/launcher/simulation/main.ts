@@ -1,17 +1,25 @@
 /** `npm run seeds [-- COUNT [FIRST]]` plays many seeds on all cores. `SEED=N npm run seeds` prints the whole trace of one. */
 import { availableParallelism } from "node:os";
+import type { Result } from "./play";
 import { playSeeds, report, seedsFrom } from "./seeds";
+
+const hasFailed = ({ violation }: Result): boolean => violation !== undefined;
 
 async function replay(seed: number): Promise<boolean> {
   const results = await playSeeds([seed], { keepsTraces: true });
   for (const { trace, violation } of results)
     console.log([...trace, `seed ${seed}: ${violation ?? "passed"}`].join("\n"));
-  return results.every(({ violation }) => violation === undefined);
+  return !results.some(hasFailed);
 }
 
 async function playMany(count: number, first: number): Promise<boolean> {
-  const results = await playSeeds(seedsFrom(first, count), { threads: availableParallelism() });
-  const failed = results.filter(({ violation }) => violation !== undefined);
+  const progress = (played: readonly Result[]): void => {
+    if (played.length % 200 !== 0) return;
+    const seeds = played.filter(hasFailed).map(({ seed }) => seed);
+    console.error(`${played.length} of ${count} seeds played; failed: ${seeds.join(", ") || "none"}`);
+  };
+  const results = await playSeeds(seedsFrom(first, count), { threads: availableParallelism(), progress });
+  const failed = results.filter(hasFailed);
   if (failed[0] !== undefined) console.log(report(failed[0]));
   for (const { seed, violation } of failed.slice(1)) console.log(`seed ${seed}: ${violation}`);
   const hours = results.reduce((sum, { simulatedSec }) => sum + simulatedSec, 0) / 3600;

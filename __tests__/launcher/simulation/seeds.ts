@@ -22,13 +22,15 @@ export interface Options {
   readonly keepsTraces?: boolean;
   /** No further seed begins after a result for which this is true. */
   readonly until?: (result: Result) => boolean;
+  /** Called after each seed, with all results so far. */
+  readonly progress?: (results: readonly Result[]) => void;
 }
 
 export const seedsFrom = (first: number, count: number): number[] =>
   Array.from({ length: count }, (_, index) => first + index);
 
 export async function playSeeds(seeds: readonly number[], options: Options = {}): Promise<Result[]> {
-  const { mutation, threads = 1, keepsTraces = false, until } = options;
+  const { mutation, threads = 1, keepsTraces = false, until, progress } = options;
   const code = await bundle(mutation);
   const left = [...seeds].reverse();
   const results: Result[] = [];
@@ -42,6 +44,7 @@ export async function playSeeds(seeds: readonly number[], options: Options = {})
       worker.postMessage({ seed, keepsTraces });
       const [result] = (await once(worker, "message")) as [Result];
       results.push(result);
+      progress?.(results);
       if (until?.(result)) left.length = 0;
     }
     await worker.terminate();
