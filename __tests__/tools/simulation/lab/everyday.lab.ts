@@ -7,8 +7,8 @@ test("everyday work takes one command in a project that is installed from a git 
     print: (line) => void process.stderr.write(`${line}\n`),
   });
 
-  // The other steps are the installation, the deploy and the destroy.
-  const steps = EVERYDAY_WORK.drills.length + 3;
+  // The other steps are the deploy and the destroy.
+  const steps = EVERYDAY_WORK.drills.length + 2;
   expect(outcomes.map(({ failure }) => failure ?? "passed")).toEqual(Array(steps).fill("passed"));
   expect(succeeded).toBe(true);
 }, 5_000_000);
