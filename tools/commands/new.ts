@@ -1,10 +1,11 @@
 import { createRequire } from "node:module";
-import { Command, Option } from "commander";
+import { Command, InvalidArgumentError, Option } from "commander";
 import { collect } from "../command-line/parsers";
 import {
   type ClusterOptions,
   type Destination,
   destination,
+  domainName,
   keyPairName,
   network,
   regionName,
@@ -21,14 +22,17 @@ own address may use. A file for Traefik or nginx-proxy gets the routes of that p
 Let's Encrypt, everyone reaches them.
 
 Without it, the project has a small web application in web/, PostgreSQL with backups, and a nightly job. Everyone reaches that
-application, unless you give --address. The cluster gets the name of the folder.
+application, unless you give --address or --domain. The cluster gets the name of the folder.
+
+With --domain, the page gets a certificate from Let's Encrypt once that name points to the server. Only your own address may open
+the page, unless you give --public.
 
 With --host, the cluster runs on your server, which may be unreachable for now. User, port, key and jump host default to those
 that ssh would use. All hosts run tasks. The first is the master; of three or more hosts, the first three are masters.
 A deploy closes the hosts' other ports.
 
-Otherwise the cluster is the cheapest machine on AWS that fits, and its price is printed. On a terminal, you are asked for the
-options that you leave out. Elsewhere, main.ts gets placeholders.
+Otherwise the cluster is the cheapest machine on AWS that fits, from a t3.small up, and its price is printed. On a terminal, you
+are asked for the options that you leave out. Elsewhere, main.ts gets placeholders.
 
 The package cdktf-mesos is copied into vendor/, so every clone of the project can install it with npm ci. All other
 packages come from npm. The first project takes longer, because the library is compiled; ~/.cache/cdktf-mesos keeps the result.
@@ -38,7 +42,7 @@ Exit codes:
   1  it failed or was interrupted, and the folder is as it was
 
 Examples:
-  $ npx ${COMMAND} new ../blog-cluster --compose ../blog/compose.yaml --host admin@203.0.113.7
+  $ npx ${COMMAND} new ../blog-cluster --compose ../blog/compose.yaml --host admin@203.0.113.7 --domain blog.example.com
   $ npx ${COMMAND} new ../blog-cluster --compose ../blog/compose.yaml --region us-east-1 --key-pair my-key
   $ npx ${COMMAND} new ../notes`;
 
@@ -68,6 +72,10 @@ export const command: Command = new Command("new")
     "your address or network, which may open the page, and log in on AWS; repeat it for more (default: as the host or checkip.amazonaws.com sees it)",
     (text, earlier?: string[]) => collect(network(text), earlier),
   )
+  .option("--domain <name>", "serve the page at this name, over HTTPS", (text, earlier?: string) => {
+    if (earlier === undefined) return domainName(text);
+    throw new InvalidArgumentError("Give only one name here, and add routes for the others in main.ts.");
+  })
   .option("--public", "let everyone open the page")
   .addHelpText("after", HELP)
   .action(async (folder: string, options: ClusterOptions & { readonly compose?: string[] }) => {

@@ -1,5 +1,6 @@
 /** The options of `new` that describe the cluster, and their parsers, which also check the answers on a terminal. */
 import { isIPv4 } from "node:net";
+import { domainToASCII } from "node:url";
 import { parser, type Parser } from "../command-line/parsers";
 
 /** A host as the user wrote it. It may be an alias of `~/.ssh/config`. */
@@ -17,6 +18,7 @@ export interface ClusterOptions {
   readonly keyPair?: string;
   readonly region?: string;
   readonly address?: readonly string[];
+  readonly domain?: string;
   readonly public?: boolean;
 }
 
@@ -42,6 +44,17 @@ export const network: Parser<string> = parser(
     const [, address = "", prefix = "32"] = /^([\d.]+)(?:\/([12]?\d|3[0-2]))?$/.exec(text) ?? [];
     const number = address.split(".").reduce((sum, byte) => sum * 256 + Number(byte), 0);
     return isIPv4(address) && number % 2 ** (32 - Number(prefix)) === 0 ? `${address}/${prefix}` : undefined;
+  },
+);
+
+const DOMAIN = /^(?=.{1,253}$)(?:(?!-)[a-z\d-]{1,63}(?<!-)\.)+[a-z][a-z\d-]{1,62}(?<!-)$/;
+
+/** Returns the name as DNS has it: in lower case and ASCII. It also takes a URL without a path. */
+export const domainName: Parser<string> = parser(
+  "a name like blog.example.com, without a wildcard, port or path",
+  (text) => {
+    const [, name = ""] = /^(?:https?:\/\/)?([\p{L}\p{M}\p{N}.-]+?)\.?\/?$/iu.exec(text) ?? [];
+    return DOMAIN.exec(domainToASCII(name))?.[0];
   },
 );
 

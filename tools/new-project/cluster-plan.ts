@@ -13,6 +13,8 @@ interface CommonPlan {
   /** The user's networks. Without them, the template's placeholder stays. */
   readonly addresses?: readonly string[];
   readonly isPublic: boolean;
+  /** The page's host name. With it, the router is open to everyone, and the route limits the visitors. */
+  readonly domain?: string;
   /** Facts that the user should know. */
   readonly notes: readonly string[];
   /** Steps that the user must take before a deploy. */

@@ -10,14 +10,31 @@ export function clusterProgram(template: string, plan: ClusterPlan, acmeEmail?: 
   return plan.kind === "aws" ? onAws(program, plan) : onHosts(program, plan);
 }
 
-function routerLine(
-  { kind, isPublic, addresses = ["203.0.113.7/32"] }: ClusterPlan,
-  acmeEmail?: string,
-): string {
+/** The source text that a domain adds to the page's route. */
+export interface DomainRoute {
+  readonly properties: string;
+  readonly comment: string;
+}
+
+export function domainRoute(plan: ClusterPlan): DomainRoute | undefined {
+  if (plan.domain === undefined) return undefined;
+  const host = `host: "${plan.domain}"`;
+  return plan.isPublic
+    ? { properties: host, comment: "// to limit who may open it, add cidrs" }
+    : { properties: `${host}, cidrs: ${ownNetworks(plan)}`, comment: "// to let everyone in, remove cidrs" };
+}
+
+function ownNetworks({ kind, addresses = ["203.0.113.7/32"] }: ClusterPlan): string {
+  return kind === "aws" ? "myAddresses" : list(addresses);
+}
+
+function routerLine(plan: ClusterPlan, acmeEmail?: string): string {
   const email = acmeEmail === undefined ? "" : `, acmeEmail: ${JSON.stringify(acmeEmail)}`;
-  if (isPublic)
+  if (plan.domain !== undefined)
+    return `router: { cidrs: ["0.0.0.0/0"]${email} }, // open for Let's Encrypt; only a route with its own cidrs is private`;
+  if (plan.isPublic)
     return `router: { cidrs: ["0.0.0.0/0"]${email} }, // everyone reaches the routes, which Let's Encrypt needs`;
-  return `router: { cidrs: ${kind === "aws" ? "myAddresses" : list(addresses)}${email} }, // only these reach the routes; for everyone, write ["0.0.0.0/0"]`;
+  return `router: { cidrs: ${ownNetworks(plan)}${email} }, // only these reach the routes; for everyone, write ["0.0.0.0/0"]`;
 }
 
 function onAws(program: string, { region, masterType, keyName, privateKeyFile, addresses }: AwsPlan): string {

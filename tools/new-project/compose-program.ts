@@ -1,5 +1,6 @@
 /** Fits the `main.ts` of a new project to its Compose file. */
 import type { Inspection } from "../../lib/compose/inspection";
+import type { DomainRoute } from "./cluster-program";
 
 /** A Compose file for a new project. */
 export interface ComposeSource {
@@ -9,10 +10,11 @@ export interface ComposeSource {
 }
 
 /** Puts the application into the template's program. */
-export function composeProgram(template: string, source: ComposeSource): string {
-  const application = applicationLines(source, template.includes("new MesosCluster(")).join("\n");
+export function composeProgram(template: string, source: ComposeSource, domain?: DomainRoute): string {
+  const application = applicationLines(source, template.includes("new MesosCluster("), domain).join("\n");
   return template
     .replace(" ComposeApplication,", application.includes("ComposeMount.") ? "$& ComposeMount," : "$&")
+    .replace(" ComposeApplication,", domain ? " ClusterAccess,$&" : "$&")
     .replace(/^new ComposeApplication.*$/m, () => application);
 }
 
@@ -28,7 +30,11 @@ export function isPublic({ services }: Inspection): boolean {
   return services.some(({ routes }) => routes.some(({ needsCertificate }) => needsCertificate));
 }
 
-function applicationLines({ files, inspection }: ComposeSource, isOnAws: boolean): string[] {
+function applicationLines(
+  { files, inspection }: ComposeSource,
+  isOnAws: boolean,
+  domain?: DomainRoute,
+): string[] {
   const { applicationName, volumeGiB, services, web } = inspection;
   const volume = `cluster.addVolume("${applicationName}-data"${isOnAws ? `, { sizeGiB: ${volumeGiB} }` : ""})`;
   const additions = services.flatMap(({ name, data }) => {
@@ -36,9 +42,15 @@ function applicationLines({ files, inspection }: ComposeSource, isOnAws: boolean
     const route = web?.service === name ? `routes: [{ port: ${web.port} }]` : undefined;
     const hint = '// for HTTPS, add host: "www.example.com" to the route, and open router.cidrs';
     const consent = consentLines(data);
+    const block = (lines: string[]) => [`    ${key}: {`, ...lines.map((line) => `      ${line}`), "    },"];
+    if (domain && web?.service === name)
+      return block([
+        `routes: [{ ${domain.properties}, port: ${web.port} }], ${domain.comment}`,
+        "clusterAccess: [ClusterAccess.ROUTES], // for applications that call their own URL, as WordPress does",
+        ...consent,
+      ]);
     if (consent.length === 0) return route === undefined ? [] : `    ${key}: { ${route} }, ${hint}`;
-    const properties = [...(route === undefined ? [] : [`${route}, ${hint}`]), ...consent];
-    return [`    ${key}: {`, ...properties.map((line) => `      ${line}`), "    },"];
+    return block([...(route === undefined ? [] : [`${route}, ${hint}`]), ...consent]);
   });
   return [
     'new ComposeApplication(stack, "Application", {',

@@ -1,11 +1,18 @@
-/** Fits the example application to a small machine. */
+/** Fits the example application to its domain and to a small machine. */
 import type { ClusterPlan, Workload } from "./cluster-plan";
+import { domainRoute } from "./cluster-program";
 
 /** It needs the most while its backup runs: 512 MiB, beside the database and two replicas of `web`. */
 export const EXAMPLE: Omit<Workload, "isPublic"> = { needs: { cpus: 1, memoryMiB: 1024 }, volumeGiB: 10 };
 
-/** Has its tasks reserve less than their default, which stays their limit. One machine cannot spread replicas. */
 export function exampleProgram(template: string, plan: ClusterPlan): string {
+  const [program, route] = [fitted(template, plan), domainRoute(plan)];
+  if (route === undefined) return program;
+  return program.replace(/(routes: \[\{ )(.*?)\/\/.*/, `$1${route.properties}, $2${route.comment}`);
+}
+
+/** Has its tasks reserve less than their default, which stays their limit. One machine cannot spread replicas. */
+function fitted(template: string, plan: ClusterPlan): string {
   const machines = plan.kind === "aws" ? 1 : plan.logins.length;
   if (machines === 0) return template;
   return template

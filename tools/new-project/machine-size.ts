@@ -26,17 +26,22 @@ const USUAL_MIB = 256;
 /** The root disk of a machine that runs tasks. */
 const ROOT_GIB = 50;
 
-/** Current families without special hardware, from 2 GiB on. */
-const ORDINARY = /^(?:t3a?|[cmr][5-9][ai]?(?:-flex)?)\.(?:small|medium|\d*x?large)$/;
+/** Current families without special hardware, from 2 GiB on. A t3a.small saves about $2 a month, but fails on the free plan. */
+const ORDINARY = /^(?!t3a\.small)(?:t3a?|[cmr][5-9][ai]?(?:-flex)?)\.(?:small|medium|\d*x?large)$/;
 
 /** For a region without prices: the families that new regions usually have. */
 const WIDESPREAD = /^(?:t3|[cmr]6i)\./;
+
+/** The types for x86-64 from 2 GiB on that AWS's free plan allows: https://github.com/RhinoSecurityLabs/cloudgoat/issues/375 */
+const FREE_PLAN = ["t3.small", "c7i-flex.large", "m7i-flex.large"];
 
 /** An instance type with its CPUs and memory. */
 export interface MachineType extends MachineSize {
   readonly type: string;
   /** False for the largest type, if none is large enough. */
   readonly fits: boolean;
+  /** The cheapest type that fits and that AWS's free plan allows, if there is one. */
+  readonly onFreePlan?: string;
 }
 
 /** CPUs and memory for all reservations during an update, and for the memory that the services will probably use. */
@@ -58,12 +63,13 @@ export function cheapestType(needs: MachineSize, region = DEFAULT_REGION): Machi
   const known = typesIn(region);
   const types = known.length > 0 ? known : typesIn(DEFAULT_REGION).filter((type) => WIDESPREAD.test(type));
   const scope = new Construct(undefined as never, "");
-  const fitting = types.find((type) => {
+  const fitting = types.filter((type) => {
     const offer = masterResourcesOf(scope, type);
     return offer.cpus >= needs.cpus && offer.memoryMiB >= needs.memoryMiB;
   });
-  const type = fitting ?? (types.at(-1) as string);
-  return { type, fits: fitting !== undefined, ...(instanceSize(type) as MachineSize) };
+  const type = fitting[0] ?? (types.at(-1) as string);
+  const onFreePlan = fitting.find((one) => FREE_PLAN.includes(one));
+  return { type, fits: fitting.length > 0, onFreePlan, ...(instanceSize(type) as MachineSize) };
 }
 
 /** The costs of one machine with its address, its root disk and a volume. */

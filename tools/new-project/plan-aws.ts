@@ -47,7 +47,7 @@ export async function planAws(
     privateKeyFile: key?.privateKeyFile,
     masterType: machine.type,
     isPublic: workload.isPublic,
-    notes: [...machineNotes(machine, region, workload), OUTAGES],
+    notes: [...machineNotes(machine, region, workload), freePlanNote(machine, region, workload), OUTAGES],
     todos: todos.filter((todo) => todo !== undefined),
   };
 }
@@ -75,8 +75,16 @@ async function privateKey(
   return read(await answerTo("File with its private key", proposal, checked, around));
 }
 
+function freePlanNote({ type, onFreePlan }: MachineType, region: string, { volumeGiB }: Workload): string {
+  if (onFreePlan === type) return "AWS's free plan allows this type.";
+  if (onFreePlan === undefined)
+    return `AWS's free plan allows no machine of this size in ${region}, so your account needs the paid plan.`;
+  const { monthly } = machineCosts(onFreePlan, region, volumeGiB);
+  return `AWS's free plan does not allow this type. On that plan, set masterType in main.ts to "${onFreePlan}", for $${monthly.toFixed(0)} a month.`;
+}
+
 function machineNotes(
-  { type, cpus, memoryMiB, fits }: MachineType,
+  { type, cpus, memoryMiB }: MachineType,
   region: string,
   { volumeGiB }: Workload,
 ): string[] {
@@ -85,7 +93,7 @@ function machineNotes(
     .map((part) => `${part.name} ${part.monthly === undefined ? "(unknown)" : `$${part.monthly.toFixed(2)}`}`)
     .join(", ");
   return [
-    `The cluster is one ${type} with ${cpus} vCPU and ${memoryMiB / 1024} GiB${fits ? ", the cheapest machine that fits" : ""}.`,
+    `The cluster is one ${type} with ${cpus} vCPU and ${memoryMiB / 1024} GiB.`,
     unknown.length === parts.length
       ? `We know no prices for ${region}; check that region's name.`
       : `It costs ${unknown.length > 0 ? "at least " : ""}$${monthly.toFixed(0)} a month in ${region}, without traffic and taxes: ${list}.`,

@@ -1,6 +1,7 @@
 import type { ClusterOptions } from "./cluster-options";
 import type { ClusterPlan } from "./cluster-plan";
 import { isPublic, routeLines } from "./compose-program";
+import { checkDomain, domainAdvice } from "./domain";
 import { EXAMPLE } from "./example-program";
 import type { Inspection } from "./inspect-compose";
 import { needsOf } from "./machine-size";
@@ -20,19 +21,27 @@ export async function planCluster(
   compose: Inspection | undefined,
   around: Surroundings,
 ): Promise<ClusterPlan> {
+  const { domain } = options;
+  if (domain !== undefined) checkDomain(domain, compose);
   const workload = {
     ...(compose ? { needs: needsOf(compose.services), volumeGiB: compose.volumeGiB } : EXAMPLE),
-    isPublic: options.public ?? (compose ? isPublic(compose) : options.address === undefined),
+    isPublic: options.public ?? (compose ? isPublic(compose) : (options.address ?? domain) === undefined),
   };
-  const plan = await (options.host || options.hosts ? planHosts : planAws)(options, workload, around);
-  return { ...plan, notes: [...plan.notes, audience(plan, compose)] };
+  const planMachines = options.host || options.hosts ? planHosts : planAws;
+  const plan = { ...(await planMachines(options, workload, around)), domain };
+  const { notes, todos } = domainAdvice(plan);
+  return {
+    ...plan,
+    notes: [...plan.notes, ...notes, audience(plan, compose)],
+    todos: [...plan.todos, ...todos],
+  };
 }
 
 function audience(plan: ClusterPlan, compose?: Inspection): string {
   if (compose && !compose.web && routeLines(compose).length === 0)
     return "No port of the file looks like a web page, so there is no URL. To get one, give a service routes in main.ts.";
   if (!plan.isPublic && !plan.addresses?.includes("0.0.0.0/0"))
-    return `Only ${plan.addresses?.join(", ") ?? "your address"} may open the page. To change that, edit router.cidrs in main.ts.`;
+    return `Only ${plan.addresses?.join(", ") ?? "your address"} may open the page. To change that, edit ${plan.domain ? "the route's cidrs" : "router.cidrs"} in main.ts.`;
   if (!compose) return "Everyone may open the page.";
   const why = isPublic(compose) ? ", because Let's Encrypt must reach it" : "";
   return `warning: everyone may open the page${why}. If it has an installer, finish that right after the deploy.`;

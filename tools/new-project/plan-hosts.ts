@@ -10,7 +10,7 @@ const FIREWALL =
   "can then no longer be reached. To keep them, set firewall: false in main.ts.";
 
 const NO_ADDRESS =
-  "Your address could not be found, so the page is closed to the internet. Put your address into router.cidrs in main.ts.";
+  "Your address could not be found, so the page is closed to the internet. Put your address in place of the private networks in main.ts.";
 
 const GUESSED_KEY =
   "warning: you have several keys, and no login has confirmed this choice. Check privateKeyFile in main.ts.";

@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { isStray } from "../system/stray-files";
 import type { ClusterPlan } from "./cluster-plan";
-import { clusterProgram } from "./cluster-program";
+import { clusterProgram, domainRoute } from "./cluster-program";
 import { type ComposeSource, composeProgram } from "./compose-program";
 import { exampleProgram } from "./example-program";
 
@@ -49,7 +49,7 @@ export function writeTemplate(folder: string, plan: ClusterPlan, compose?: Compo
   const { kind } = plan;
   const program = (template: string): string => {
     const text = clusterProgram(template, plan, compose?.inspection.acmeEmail);
-    return compose ? composeProgram(text, compose) : exampleProgram(text, plan);
+    return compose ? composeProgram(text, compose, domainRoute(plan)) : exampleProgram(text, plan);
   };
   const name = projectName(folder);
   for (const part of ["common", ...(compose ? ["compose", `compose-${kind}`] : ["example", kind])].map(

@@ -183,7 +183,7 @@ describe("new for AWS", () => {
   });
 
   it.each([
-    ["image: a, scale: 2", "t3a.small"],
+    ["image: a, scale: 2", "t3.small"],
     ["image: a, scale: 8", "t3a.medium"],
     ["image: neo4j, volumes: [./data:/data]", "t3a.medium"],
     ["image: neo4j", "t3a.large"],
@@ -192,15 +192,69 @@ describe("new for AWS", () => {
     expect(cheapestType(needsOf(inspect(`services: { web: { ${keys} } }`).services)).type).toBe(type);
   });
 
+  it.each([
+    [2, "free plan allows this type"],
+    [8, 'set masterType in main.ts to "c7i-flex.large", for $'],
+    [40, "needs the paid plan"],
+  ])("advises on the free plan for %d replicas", async (scale, advice) => {
+    const plan = await planFor([], inspect(`services: { web: { image: a, scale: ${scale} } }`));
+
+    expect(plan.notes.join()).toContain(advice);
+  });
+
   it("finds a small machine in every region, and reports if none is large enough", () => {
     for (const region of [...Object.keys(priceTable().regions), "xx-new-1"]) {
-      expect(cheapestType({ cpus: 1, memoryMiB: 512 }, region).type).toMatch(/^t3a?\.small$/);
+      expect(cheapestType({ cpus: 1, memoryMiB: 512 }, region).type).toBe("t3.small");
       expect(cheapestType({ cpus: 1000, memoryMiB: 512 }, region).fits).toBe(false);
     }
   });
 });
 
+describe("new --domain", () => {
+  const DOMAIN = ["--domain", "blog.example.com"];
+
+  it.each([
+    [HOST, 'cidrs: ["198.51.100.4/32"], ', "points blog.example.com to 203.0.113.7."],
+    [["--host", "me@10.0.0.4", "--address", "10.0.0.9"], 'cidrs: ["10.0.0.9/32"], ', "cannot reach 10.0.0.4"],
+    [["--hosts"], 'cidrs: ["203.0.113.7/32"], ', "the address of an agent"],
+    [["--key-pair", "mine"], "cidrs: myAddresses, ", "After the deploy, add an A record"],
+    [[...HOST, "--public"], "", "open TCP ports 80 and 443"],
+  ])("with %j opens the router, and gives the route '%s'", async (options, cidrs, advice) => {
+    for (const application of [BLOG, undefined]) {
+      const program = await programFor([...DOMAIN, ...options], application);
+      const { notes, todos } = await planFor([...DOMAIN, ...options], application);
+
+      expect(program).toContain('router: { cidrs: ["0.0.0.0/0"] }');
+      expect(program).toContain(`routes: [{ host: "blog.example.com", ${cidrs}port: `);
+      expect([...notes, ...todos].join()).toContain(advice);
+    }
+  });
+
+  it.each([
+    ["https://Blog.Example.com./", "blog.example.com"],
+    ["bücher.example.com", "xn--bcher-kva.example.com"],
+  ])("reads %s", async (text, domain) => {
+    expect(await planFor(["--domain", text])).toMatchObject({ domain });
+  });
+
+  it.each([
+    ["db: { image: a, ports: [5432] }", "needs a web page"],
+    [
+      "proxy: { image: nginxproxy/nginx-proxy, ports: ['80:80'], volumes: ['/var/run/docker.sock:/tmp/docker.sock'] }, " +
+        "web: { image: a, environment: [VIRTUAL_HOST=a.example.com] }",
+      "has its own routes",
+    ],
+  ])("refuses { %s }", async (services, message) => {
+    await expect(planFor(DOMAIN, inspect(`services: { ${services} }`))).rejects.toThrow(message);
+  });
+});
+
 it.each([
+  [["--domain", "*.example.com"], "without a wildcard"],
+  [["--domain", "example.com/blog"], "port or path"],
+  [["--domain", "203.0.113.7"], "a name like"],
+  [["--domain", "blog.lan"], "must be a public name"],
+  [["--domain", "example.com", "--domain", "example.org"], "only one name"],
   [["--host=-oProxyCommand=x"], "[USER@]HOST[:PORT]"],
   [["--host", "me@203.0.113.256"], "[USER@]HOST[:PORT]"],
   [["--host", "me@2001:db8::1"], "IPv4"],

@@ -2,6 +2,7 @@ import { shellWord } from "../../terminal/shell-word";
 import { CHANGED_BACKEND, REMOTE_RUNS, UNSAVED_PLAN } from "../../terraform/backend-errors";
 import { terraformIn } from "../../terraform/command-text";
 import type { Diagnostic } from "../../terraform/diagnostics";
+import { Roles } from "../progress/roles";
 import type { Cause, FailedCommand } from "./cause";
 
 type Explanation = (error: Diagnostic, failed: FailedCommand) => Cause | undefined;
@@ -25,6 +26,7 @@ const KNOWN: readonly (readonly [RegExp, Explanation])[] = [
     }),
   ],
   [/^Failed to persist state to backend/, unsavedState],
+  [/instance type is not eligible for Free Tier/, paidType],
   [/ provisioner error$/, changedHostKey],
 ];
 
@@ -39,6 +41,19 @@ function changedHostKey({ detail }: Diagnostic): Cause | undefined {
   return {
     text: "a machine has a different host key than the recorded one; nothing was sent to it",
     next: ["npx cdktf-mesos accept-host-key"],
+  };
+}
+
+/** The types are those of https://github.com/RhinoSecurityLabs/cloudgoat/issues/375 */
+function paidType({ address = "" }: Diagnostic, { template }: FailedCommand): Cause | undefined {
+  const machine = new Roles(template).of(address);
+  if (machine === undefined) return undefined;
+  return {
+    names: [machine.name],
+    text: "AWS's free plan does not allow this instance type",
+    details: [
+      `Set ${machine.kind}Type to t3.small (2 GiB), c7i-flex.large (4 GiB) or m7i-flex.large (8 GiB), or upgrade to the paid plan.`,
+    ],
   };
 }
 

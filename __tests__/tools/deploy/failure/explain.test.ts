@@ -217,6 +217,15 @@ describe("the explanation of another error", () => {
   });
 });
 
+it.each([
+  ["Masters/Master1/Machine", /master-1: AWS's free plan.*\n {2}Set masterType/],
+  ["Agents/Agent1", /agent-1: AWS's free plan.*\n {2}Set agentType/],
+])("the advice for the free plan names the property of %s", (path, advice) => {
+  const summary = "creating EC2 Instance: The specified instance type is not eligible for Free Tier.";
+
+  expect(explanation(error(summary, "", at(`Cluster/${path}/Resource`)))).toMatch(advice);
+});
+
 it.each(["move-volume", "add-masters"])(
   "a refusal that names %s does not propose the deploy again",
   (name) => {

@@ -119,7 +119,7 @@ export class Router {
     const { id, routes, answers } = configuration;
     const own = OWN_PATH.exec(url)?.[1];
     if (own !== undefined) return this.answerItself(own, id, response);
-    const route = findRoute(routes, headers.host ?? "", url);
+    const route = findRoute(routes, meantHost(routes, headers.host ?? ""), url);
     if (route === undefined) return plain(response, 404, "No application has this address.");
     response.once("finish", () => {
       const key = `${routes.indexOf(route)} ${Math.floor(response.statusCode / 100)}`;
@@ -214,4 +214,10 @@ export class Router {
 
 function plain(response: http.ServerResponse, status: number, text: string): void {
   response.writeHead(status, { "Content-Type": "text/plain" }).end(`${text}\n`);
+}
+
+/** If all routes have the same host name, the URL that a rehearsal prints stands for it, so that a browser can open the page. */
+function meantHost(routes: readonly Route[], header: string): string {
+  const [only, ...others] = new Set(routes.map(({ host }) => host));
+  return only && others.length === 0 && /^127\.0\.0\.1:\d+$/.test(header) ? only : header;
 }

@@ -1,0 +1,50 @@
+/** The checks and the advice for `new --domain`. */
+import { isIPv4 } from "node:net";
+import type { ClusterPlan } from "./cluster-plan";
+import { routeLines } from "./compose-program";
+import type { Inspection } from "./inspect-compose";
+import { fromLibrary } from "./library";
+import { isPrivate } from "./own-address";
+
+const { hasPublicName } = fromLibrary(
+  "./lib/mesos/workloads/task-properties/task-route",
+) as typeof import("../../lib/mesos/workloads/task-properties/task-route");
+
+/** @throws Error if the name can get no certificate, or the Compose file has no page for it */
+export function checkDomain(domain: string, compose?: Inspection): void {
+  if (!hasPublicName({ host: domain }))
+    throw new Error(
+      `--domain must be a public name, got "${domain}", for which Let's Encrypt issues no certificate; leave it out to use HTTP`,
+    );
+  if (compose === undefined || compose.web) return;
+  throw new Error(
+    routeLines(compose).length > 0
+      ? `the Compose file has its own routes for a proxy; put ${domain} into those, and leave out --domain`
+      : "--domain needs a web page, but no port of the Compose file looks like one; add its port to 'ports' of its service",
+  );
+}
+
+/** Advice on the DNS record. A machine on AWS has no address before the deploy. */
+export function domainAdvice(plan: ClusterPlan): { notes: string[]; todos: string[] } {
+  const { domain } = plan;
+  if (domain === undefined) return { notes: [], todos: [] };
+  const page = `The page will be at https://${domain}, with a certificate from Let's Encrypt.`;
+  const record = `add an A record that points ${domain} to`;
+  if (plan.kind === "aws")
+    return { notes: [page, `After the deploy, ${record} the address that it prints.`], todos: [] };
+  const hosts = plan.logins.map(({ host }) => host);
+  const [host = "an agent"] = hosts.filter((one) => !isPrivate(one));
+  const todos =
+    hosts.length > 0 && hosts.every(isPrivate)
+      ? [
+          `Let's Encrypt cannot reach ${hosts[0]}. Forward ports 80 and 443 of a public address to it, and ${record} ` +
+            "that address. Or set router.dnsProvider in main.ts, as docs/routes.md shows.",
+        ]
+      : [
+          ...(hosts.includes(domain)
+            ? []
+            : [`At your DNS provider, ${record} ${isIPv4(host) ? host : `the address of ${host}`}.`]),
+          "If your server's provider has a firewall, open TCP ports 80 and 443 there.",
+        ];
+  return { notes: [page], todos };
+}
