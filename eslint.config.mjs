@@ -72,6 +72,7 @@ const LAYERS = {
   "tools/inspect": ["plan-guard", "clusters", "reach", "draw"],
   development: [
     "results",
+    "macos",
     "package",
     "prices",
     "real-provider",

@@ -9,15 +9,16 @@ const LIMIT_SEC = 1800;
  * @throws Error with all its output, when it fails or takes more than half an hour
  */
 export function command(directory: string, program: string, ...args: string[]): string {
-  const limited = ["--kill-after=30", String(LIMIT_SEC), program, ...args];
-  const { status, signal, stdout, stderr, error } = spawnSync("timeout", limited, {
+  const { status, signal, stdout, stderr, error } = spawnSync(program, args, {
     cwd: directory,
     encoding: "utf8",
     stdio: ["ignore", "pipe", "pipe"],
+    timeout: LIMIT_SEC * 1000,
   });
-  if (error !== undefined) throw new Error(`${program}: ${error.message}`);
-  if (status !== 0) {
-    const ended = status === 124 ? `did not end within ${LIMIT_SEC} s` : `ended with ${status ?? signal}`;
+  const isLate = (error as NodeJS.ErrnoException | undefined)?.code === "ETIMEDOUT";
+  if (error !== undefined && !isLate) throw new Error(`${program}: ${error.message}`);
+  if (isLate || status !== 0) {
+    const ended = isLate ? `did not end within ${LIMIT_SEC} s` : `ended with ${status ?? signal}`;
     throw new Error(`${program} ${args.join(" ")} ${ended}:\n${stdout}${stderr}`);
   }
   return stdout;

@@ -1,14 +1,26 @@
 import { writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
+import { macosPath } from "../macos/macos-path";
 import { commandsBelow } from "./documented";
 import { checkTypes, readmeProgram, readPage, REPOSITORY, runCommands, synthesize } from "./project";
 import { checkInstalled } from "./shipped-files";
+
+/** Tries the installation from git with only the programs that a user has on macOS. */
+export function tryGit(project: string): void {
+  const { PATH } = process.env;
+  process.env.PATH = macosPath(dirname(project));
+  try {
+    installAndSynthesize(project);
+  } finally {
+    process.env.PATH = PATH;
+  }
+}
 
 /**
  * Installs library and commands from git, as from a repository on a server, and synthesizes the README's program, as an ES module here and
  * CommonJS in the other trials. Those deploy it: here only the way to the library is another.
  */
-export function tryGit(project: string): void {
+function installAndSynthesize(project: string): void {
   writeFileSync(
     join(project, "package.json"),
     JSON.stringify({ name: "trial", private: true, type: "module" }),
