@@ -5,10 +5,6 @@ import { NodeSandbox } from "./node-sandbox";
 const SETTINGS =
   'CLUSTER_NAME="home"\nHOST_PORTS="tcp/5051 tcp/53 udp/53 tcp/80"\nNODE_ROLE="agent"\nWEAVE_SUBNET="10.32.0.0/12"\n';
 
-/** A line of `ss -H -lntup`. */
-const listens = (protocol: string, address: string, program: string) =>
-  `${protocol} LISTEN 0 128 ${address} 0.0.0.0:* users:(("${program}",pid=1,fd=3))`;
-
 const SCRIPT = "opt/cdktf-mesos/bin/adopt-host";
 
 describe("adopt-host", () => {
@@ -16,7 +12,7 @@ describe("adopt-host", () => {
 
   beforeEach(() => {
     sandbox = new NodeSandbox("agent", "host");
-    for (const command of ["ss", "ip", "sysctl", "iptables", "base64", "tar"]) sandbox.command(command, "");
+    for (const command of ["sysctl", "iptables", "base64", "tar"]) sandbox.command(command, "");
     sandbox.command("dpkg-query", "echo 'installed package bash'");
     sandbox.write("settings", SETTINGS);
     sandbox.write("archive", gzipSync("").toString("base64"));
@@ -32,17 +28,15 @@ describe("adopt-host", () => {
 
   const adopt = () => sandbox.node("adopt-host", sandbox.path("archive"), sandbox.path("settings"));
 
-  /** Routes that have a prefix at least as long as Weave's range (`root`), or at most (`match`). */
-  const routes = (side: "root" | "match", ...lines: string[]) =>
-    sandbox.command(
-      "ip",
-      `[[ "$*" != *" table all ${side} "* ]] || printf '%s\\n' ${lines.map((line) => `'${line}'`).join(" ")}`,
-    );
-
   it("records everything that it installs, and nothing that the host already had", async () => {
     sandbox.program(
       "opt/cdktf-mesos/bin/boot-node",
       `printf '%s\\n' '#!/usr/bin/env bash' 'printf "installed package %s\\n" bash jq' >'${sandbox.path("bin/dpkg-query")}'`,
+    );
+
+    sandbox.write(
+      "var/log/apt/history.log",
+      "Commandline: apt-get --quiet=2 --option DPkg::Lock::Timeout=300 install jq\nInstall: jq:amd64 (1.6)\n",
     );
 
     expect(await adopt()).toMatchObject({ code: 0, stderr: "" });
@@ -52,71 +46,6 @@ describe("adopt-host", () => {
   it("boots the node with its settings", async () => {
     expect(await adopt()).toMatchObject({ code: 0, stdout: "booted\n" });
     expect(sandbox.read("etc/cdktf-mesos/node.env")).toBe(SETTINGS);
-  });
-
-  it.each([
-    [
-      "a port that another program has",
-      () => sandbox.command("ss", `echo '${listens("tcp", "0.0.0.0:80", "nginx")}'`),
-      "ports that the node needs are in use: tcp/80 by nginx; stop these programs, or take another host",
-    ],
-    [
-      "a network inside of Weave's range, of a VPN",
-      () => routes("root", "throw 10.41.0.0/16 table 52", "10.40.0.0/16 dev tailscale0 table 52"),
-      "'weave.ipRange' 10.32.0.0/12 must not hold networks of this host, or be in one, got 10.40.0.0/16; choose another range (in the demo shop: weaveRange)",
-    ],
-    [
-      "a network around Weave's range",
-      () => routes("match", "default via 10.0.0.1 dev eth0", "10.0.0.0/8 dev eth0 proto kernel scope link"),
-      "'weave.ipRange' 10.32.0.0/12 must not hold networks of this host, or be in one, got 10.0.0.0/8; choose another range (in the demo shop: weaveRange)",
-    ],
-    [
-      "a node of another cluster",
-      () => sandbox.write("etc/cdktf-mesos/node.env", 'CLUSTER_NAME="other"\n'),
-      "this host belongs to the cluster other; remove it there first, or run: sudo /opt/cdktf-mesos/bin/remove-node",
-    ],
-  ])("refuses a host with %s, and changes nothing", async (_, prepare, words) => {
-    prepare();
-    const before = sandbox.snapshot("etc", "var");
-    const { code, stderr } = await adopt();
-
-    expect([code, sandbox.machineWords(stderr)]).toEqual([1, `adopt-host: ${words}\n`]);
-    expect(sandbox.snapshot("etc", "var")).toEqual(before);
-  });
-
-  it.each([
-    ["a password", "exit 1", "me must be allowed to use sudo without a password; as root, run: apt-get"],
-    [
-      "a terminal",
-      "[[ -z ${NO_TERMINAL-} ]] || exit 1",
-      "sudo must work without a terminal, which later steps do not have; as root, run: echo 'Defaults:me !requiretty'",
-    ],
-  ])("shows a user whose sudo asks for %s how to change that", async (_, sudo, words) => {
-    sandbox.write(SCRIPT, sandbox.read(SCRIPT).replace(/\(\(EUID [=>]= 0\)\)/, "false"));
-    sandbox.command("sudo", sudo);
-    sandbox.command("setsid", 'NO_TERMINAL=yes exec "${@:2}"');
-
-    expect(await sandbox.run(sandbox.path(SCRIPT), ["archive", "settings"], { USER: "me" })).toMatchObject({
-      code: 1,
-      stderr: expect.stringContaining(words),
-    });
-  });
-
-  it("accepts default routes, and those of Weave", async () => {
-    routes(
-      "match",
-      "default via 10.0.0.1 dev eth0",
-      "0.0.0.0/1 via 172.27.0.1 dev tun0",
-      "10.32.0.0/12 dev weave proto kernel scope link",
-    );
-
-    expect((await adopt()).code).toBe(0);
-  });
-
-  it("accepts programs that listen at one address only", async () => {
-    sandbox.command("ss", `echo '${listens("udp", "127.0.0.53%lo:53", "systemd-resolve")}'`);
-
-    expect((await adopt()).code).toBe(0);
   });
 
   it("uses the proxy of the host", async () => {
@@ -145,6 +74,17 @@ describe("adopt-host", () => {
       "[Resolve]\nDNS=192.168.1.1 fe80::1%eth0\nDomains=corp.example example\n",
     );
     expect(sandbox.read("var/lib/cdktf-mesos/host/resolv.conf")).toContain("nameserver 192.168.1.1\n");
+  });
+
+  it("leaves the resolver of a host with resolvconf alone", async () => {
+    unlinkSync(sandbox.path("lib/systemd/system/systemd-resolved.service"));
+    sandbox.write("usr/sbin/resolvconf", "");
+
+    expect((await adopt()).code).toBe(0);
+    expect(Object.keys(sandbox.snapshot("var")).join()).not.toContain("resolv");
+    expect((await sandbox.shell(["role"], 'echo "${ROLE_PACKAGES[*]}"')).stdout).toMatch(
+      /libunwind8 dnsmasq-base\n$/,
+    );
   });
 
   describe("on a live node", () => {

@@ -45,7 +45,9 @@ export class NodeSandbox extends Sandbox {
       cpSync(shipped(`machine/rootfs/${part}`), this.directory, { recursive: true });
     const signature = "lib/aws-signature.sh";
     if (place === "cloud") cpSync(shipped(`mesos/launcher/${signature}`), this.path(SCRIPTS, signature));
-    else cpSync(shipped("mesos/ssh/local-scripts/bin/spare-docker"), this.path(SCRIPTS, "bin/spare-docker"));
+    else
+      for (const script of ["bin/correct-inventory", "bin/spare-docker"])
+        cpSync(shipped(`mesos/ssh/local-scripts/${script}`), this.path(SCRIPTS, script));
     for (const script of this.scripts()) this.move(script);
     // three tries, and no time between them
     const library = this.path(SCRIPTS, "lib/node.sh");

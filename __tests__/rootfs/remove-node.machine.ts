@@ -1,3 +1,4 @@
+import { readlinkSync, symlinkSync } from "node:fs";
 import { NodeSandbox } from "./node-sandbox";
 
 /** Files that come with a node. */
@@ -59,7 +60,11 @@ describe("remove-node", () => {
     sandbox.command("dpkg-query", "echo 'installed package bash'");
     for (const file of [...OF_NODE, ...OF_OWNER]) sandbox.write(file, "{}");
     for (const file of ["passwd", "group"]) sandbox.write(`etc/${file}`, "root:x:0:0\n");
-    sandbox.write("var/lib/cdktf-mesos/host/came", "group mesos\npackage iptables\npackage jq\nuser mesos\n");
+    for (const list of ["came", "proven"])
+      sandbox.write(
+        `var/lib/cdktf-mesos/host/${list}`,
+        "group mesos\npackage iptables\npackage jq\nuser mesos\n",
+      );
     sandbox.write("var/lib/cdktf-mesos/host/sysctl", "net.ipv4.tcp_retries2 = 15\n");
   });
 
@@ -129,6 +134,27 @@ describe("remove-node", () => {
     expect((await sandbox.node("remove-node")).stderr).toContain(
       "remove-node: these packages stay, because others need them: jq\n",
     );
+  });
+
+  it("keeps the user of a package that stays", async () => {
+    sandbox.command("dpkg-query", "echo 'installed package jq'");
+    sandbox.write("var/lib/dpkg/info/jq.postinst", "adduser --system --group mesos");
+
+    expect((await sandbox.node("remove-node")).code).toBe(0);
+    expect([sandbox.calls("userdel"), sandbox.calls("groupdel")]).toEqual([[], []]);
+  });
+
+  it("restores a resolv.conf that was a relative link", async () => {
+    symlinkSync("../run/NetworkManager/resolv.conf", sandbox.path("var/lib/cdktf-mesos/host/resolv.conf"));
+
+    expect((await sandbox.node("remove-node")).code).toBe(0);
+    expect(readlinkSync(sandbox.path("etc/resolv.conf"))).toBe("../run/NetworkManager/resolv.conf");
+  });
+
+  it("works on a host without systemd's resolver", async () => {
+    sandbox.command("systemctl", '[[ "$*" != *systemd-resolved* ]] || exit 5');
+
+    expect((await sandbox.node("remove-node")).code).toBe(0);
   });
 
   it("leaves Docker alone", async () => {

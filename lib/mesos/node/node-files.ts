@@ -84,7 +84,7 @@ export function nodeFiles(roles: NodeRoles, place: NodePlace = "cloud"): Machine
   return [
     ...files.values(),
     ...listOfRoles(roles).flatMap((role) => PROGRAMS[role].map(programFile)),
-    place === "cloud" ? signatureFile() : spareDockerFile(),
+    ...(place === "cloud" ? [signatureFile()] : ["correct-inventory", "spare-docker"].map(removalFile)),
   ];
 }
 
@@ -101,9 +101,9 @@ function signatureFile(): MachineFile {
 }
 
 /** A destroy sends the same script to hosts of earlier releases. */
-function spareDockerFile(): MachineFile {
-  const content = machineText(join(__dirname, "../ssh/local-scripts/bin/spare-docker"));
-  return { path: "/opt/cdktf-mesos/bin/spare-docker", mode: "0755", content };
+function removalFile(name: string): MachineFile {
+  const content = machineText(join(__dirname, "../ssh/local-scripts/bin", name));
+  return { path: `/opt/cdktf-mesos/bin/${name}`, mode: "0755", content };
 }
 
 /**

@@ -53,13 +53,16 @@ export async function declaredHosts(stack: Template, evaluate: Evaluate): Promis
 }
 
 /**
- * Has hosts run another script in place of the one that is uploaded to make them nodes.
+ * Has hosts run another script in place of the one that is uploaded to make them nodes. They install nothing, so they are not checked.
  *
  * @param stack is changed
  */
 export function adoptHostsWith(script: string, stack: Template): void {
   for (const { command } of adoptionsIn(stack)) {
-    const inline = listOf(command.inline).map((line) => String(line).replace(ADOPT_HOST, script));
+    const inline = listOf(command.inline)
+      .map(String)
+      .filter((line) => !line.includes("/bin/check-host "))
+      .map((line) => line.replace(ADOPT_HOST, script));
     Object.assign(command, { inline });
   }
 }

@@ -248,6 +248,7 @@ export class HostCluster extends Construct implements IMesosCluster {
             hostTraffic(host, this.#plan, this.#open, this.#routers.options, this.#routers.published.all),
         }),
         settings: hostSettings(roles, host, { ...props, ...this.#plan, files }),
+        routerPorts: props.router && roles.includes("agent") ? this.#routerPorts() : undefined,
         isAlone,
       }).done;
     };
@@ -257,6 +258,13 @@ export class HostCluster extends Construct implements IMesosCluster {
       ...masters.flatMap((host) => setUp(host, this.#createMasterRemoval(host, agentRemoval, removalProps))),
       ...others.flatMap((host) => setUp(host, agentRemoval)),
     ];
+  }
+
+  /** Tasks may publish ports until the synth. */
+  #routerPorts(): string {
+    const published = () => this.#routers.published.all.map(({ protocol, port }) => `${protocol}/${port}`);
+    const own = ROUTER_PORTS.map(({ port }) => `tcp/${port}`);
+    return Lazy.stringValue({ produce: () => [...own, ...published()].join(" ") });
   }
 
   #createMasterRemoval(

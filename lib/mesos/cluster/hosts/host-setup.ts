@@ -33,6 +33,12 @@ export interface HostSetupProps {
   readonly firewall: string;
   /** Text of the file with the traffic that its owner's firewall must allow. */
   readonly traffic: string;
+  /**
+   * Ports of its router, as words like `tcp/443`. They must be free on a new host.
+   *
+   * @default - it has no router
+   */
+  readonly routerPorts?: string;
   readonly ssh: ResolvedSshAccess;
   /** The resource that cleans the host when it leaves the cluster. */
   readonly removal: ITerraformDependable;
@@ -40,6 +46,9 @@ export interface HostSetupProps {
 
 /** Upload folder for the files of a host, below the home directory of the SSH user. */
 const UPLOAD = `${UPLOADS}/host`;
+
+/** Raise this when `repair-host` gets another fix, so that the next deploy runs it on live hosts. */
+const REPAIRS_VERSION = "1";
 
 /** Makes a host a node that waits for its secrets, and closes it to other networks. */
 export class HostSetup extends Construct {
@@ -66,7 +75,7 @@ export class HostSetup extends Construct {
     this.adopted = node;
     const found = host.machine.name === undefined ? [node] : [node, this.followMoves(scope, node)];
     this.firewall = this.createFirewall(found);
-    this.done = [...found, this.firewall];
+    this.done = [...found, this.firewall, this.createRepairs(found)];
   }
 
   /** Has the firewall keep its rules until these resources exist. */
@@ -80,25 +89,22 @@ export class HostSetup extends Construct {
   }
 
   private adoption(): (FileProvisioner | RemoteExecProvisioner)[] {
-    const { files, settings } = this.props;
-    const [archive, env] = [`${UPLOAD}.files`, `${UPLOAD}.env`];
-    return [
-      {
-        type: "remote-exec",
-        inline: ["set -eu", REMOVE_OLD_SCRIPTS, `rm -rf ${UPLOAD}`, `mkdir -p -m 700 ${UPLOADS} ${UPLOAD}`],
-      },
-      { type: "file", content: files, destination: archive },
-      { type: "file", content: settings, destination: env },
-      {
-        type: "remote-exec",
-        inline: [
-          "set -eu",
-          `base64 -d ${archive} | tar -xz -C ${UPLOAD}`,
-          `bash ${UPLOAD}${ROOT}/bin/adopt-host "$HOME/${archive}" "$HOME/${env}"`,
-          `rm -r ${UPLOAD} ${archive} ${env}`,
-        ],
-      },
-    ];
+    const { files, settings, routerPorts = "" } = this.props;
+    const env = `"$HOME/${UPLOAD}.env"`;
+    return runFromUpload({ files, env: settings }, [
+      `bash ${UPLOAD}${ROOT}/bin/check-host ${env} ${routerPorts}`,
+      `bash ${UPLOAD}${ROOT}/bin/adopt-host "$HOME/${UPLOAD}.files" ${env}`,
+    ]);
+  }
+
+  private createRepairs(after: NullResource[]): NullResource {
+    const { host, ssh, files } = this.props;
+    const repair = `sudo bash ${UPLOAD}${ROOT}/bin/repair-host`;
+    return new NullResource(this, "Repairs", {
+      triggers: { version: REPAIRS_VERSION },
+      dependsOn: after,
+      provisioners: onNode(this, ssh, host.machine, runFromUpload({ files }, [repair])),
+    });
   }
 
   /** Only a host with a name can get another address and stay the same node. */
@@ -130,6 +136,31 @@ export class HostSetup extends Construct {
       provisioners: onNode(this, ssh, host.machine, [...check(traffic), ...load(rules)]),
     });
   }
+}
+
+/**
+ * Provisioners that unpack the files of a host into `UPLOAD`, run commands, and remove all uploads again.
+ *
+ * @param uploads the archive and other contents, by the extension that each gets after `UPLOAD`
+ */
+function runFromUpload(
+  uploads: { readonly files: string; readonly env?: string },
+  commands: readonly string[],
+): (FileProvisioner | RemoteExecProvisioner)[] {
+  const prepare = [REMOVE_OLD_SCRIPTS, `rm -rf ${UPLOAD}`, `mkdir -p -m 700 ${UPLOADS} ${UPLOAD}`];
+  const unpack = [
+    `trap 'rm -r ${UPLOAD} ${UPLOAD}.*' EXIT`,
+    `base64 -d ${UPLOAD}.files | tar -xz -C ${UPLOAD}`,
+  ];
+  return [
+    { type: "remote-exec", inline: ["set -eu", ...prepare] },
+    ...Object.entries(uploads).map(([extension, content]): FileProvisioner => ({
+      type: "file",
+      content,
+      destination: `${UPLOAD}.${extension}`,
+    })),
+    { type: "remote-exec", inline: ["set -eu", ...unpack, ...commands] },
+  ];
 }
 
 /** Stops the deploy if the owner's firewall blocks the cluster. Hosts that an earlier release has set up have no script for that. */

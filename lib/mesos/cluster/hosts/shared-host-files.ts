@@ -4,6 +4,7 @@ import type { MachineFile } from "../../../machine/cloud-config";
 import { archiveOf, nodeFiles } from "../../node/node-files";
 import { idOfRoles, type NodeRole } from "../../node/node-roles";
 import type { Role } from "../../node/ports";
+import { sourceUrlsFile } from "./source-urls";
 
 /** The files of a host, and references to their archive and to the rules of its firewall. */
 export interface HostFiles {
@@ -35,7 +36,7 @@ export class SharedHostFiles {
   private create(roles: readonly NodeRole[]): HostFiles {
     const refer = (id: string, text: string) =>
       new TerraformLocal(this.cluster, `${idOfRoles(roles)}${id}`, text).asString;
-    const files = [...nodeFiles(roles, "host"), this.artifacts];
+    const files = [...nodeFiles(roles, "host"), this.artifacts, sourceUrlsFile(this.artifacts)];
     const produce = () => this.rulesOf(roles.map((role) => `${role}s` as const));
     return {
       files,

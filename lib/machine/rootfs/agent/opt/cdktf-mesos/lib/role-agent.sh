@@ -3,8 +3,10 @@
 # The parts of an agent: its packages, units, files and secrets. Sourced by role.sh.
 
 ROLE_SETTINGS+=(MESOS_RESOURCES)
-# Debian has it as a package of its own, and not on every image.
-if [[ ! -e /lib/systemd/system/systemd-resolved.service ]]; then ROLE_PACKAGES+=(systemd-resolved); fi
+# Debian has it as a package of its own, and not on every image. It would remove resolvconf, so a host of your own with that does without.
+if [[ ! -e /lib/systemd/system/systemd-resolved.service && ! (-e /usr/sbin/resolvconf && -e ${BASH_SOURCE[0]%/*}/inventory.sh) ]]; then
+  ROLE_PACKAGES+=(systemd-resolved)
+fi
 if [[ ! -e /usr/sbin/dnsmasq ]]; then ROLE_PACKAGES+=(dnsmasq-base); fi
 # The error for a machine that cannot get Node. A role without it boots anyway.
 ROLE_NO_NODE="an agent needs Node 12.22 or newer, outside of home folders and snaps; put one at /usr/local/bin/node"

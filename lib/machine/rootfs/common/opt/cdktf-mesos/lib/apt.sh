@@ -11,6 +11,8 @@ apt_ran=
 #
 # The rest saves time. install-node waits for the disk once, not after each file, and starts new services, for which each package
 # would make systemd reload all units. Nobody needs manual pages, or advice on restarts.
+#
+# correct-inventory recognizes our runs in apt's log by the first two options.
 apt_run() {
   local log status end=$((SECONDS + 300))
   apt_ran=1
@@ -19,7 +21,7 @@ apt_run() {
     status=0
     LC_ALL=C DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 SYSTEMD_OFFLINE=1 apt-get --quiet=2 --option DPkg::Lock::Timeout=300 \
       --option DPkg::Options::=--force-unsafe-io --option DPkg::Options::=--path-exclude=/usr/share/man/* \
-      "$@" </dev/null >"$log" 2>&1 || status=$?
+      "${PLACE_APT_OPTIONS[@]}" "$@" </dev/null >"$log" 2>&1 || status=$?
     if ((status == 0 || SECONDS >= end)) || ! grep -q '^E: Could not get lock' "$log"; then break; fi
     sleep 2
   done

@@ -3,10 +3,11 @@
 
 INVENTORY=$NODE_STATE/host
 
-# A line `package NAME`, `user NAME` or `group NAME` for each that is there.
+# A line `package NAME`, `user NAME` or `group NAME` for each that is there. That includes packages that are being updated, and removed
+# ones whose settings are left.
 inventory_now() {
   {
-    dpkg-query --show --showformat '${db:Status-Status} package ${Package}\n' | sed -n 's/^installed //p'
+    dpkg-query --show --showformat '${db:Status-Status} package ${Package}\n' | sed '/^not-installed /d; s/^[^ ]* //'
     sed 's/^\([^:]*\):.*/user \1/' /etc/passwd
     sed 's/^\([^:]*\):.*/group \1/' /etc/group
   } | LC_ALL=C sort --unique
@@ -21,11 +22,18 @@ inventory_begin() {
   fi
 }
 
+# Other programs may have installed packages meanwhile, which correct-inventory takes off the list.
 inventory_end() {
   if [[ -e $INVENTORY/before ]]; then
     inventory_now | LC_ALL=C comm -13 "$INVENTORY/before" - >>"$INVENTORY/came"
     rm "$INVENTORY/before"
   fi
+  bash "${BASH_SOURCE[0]%/*}/../bin/correct-inventory"
+}
+
+# Whether the host's own resolv.conf has been saved. It may be a relative link, which leads nowhere from here.
+inventory_has_resolver() {
+  [[ -e $INVENTORY/resolv.conf || -L $INVENTORY/resolv.conf ]]
 }
 
 # Names of a kind that came with the node, one a line: inventory_came package|user|group

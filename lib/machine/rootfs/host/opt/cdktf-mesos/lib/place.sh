@@ -2,7 +2,11 @@
 # shellcheck disable=SC2034 # sourced, so used elsewhere
 # The part of a node's setup that only hosts of your own have. Sourced after node.sh; machines on AWS have another place.sh.
 
-PLACE_PACKAGES=(nftables sudo)
+PLACE_PACKAGES=(nftables)
+# The owner's may be another, such as sudo-rs or sudo-ldap.
+command -v sudo >/dev/null || PLACE_PACKAGES+=(sudo)
+# apt must fail rather than remove a package of the owner that conflicts with one of ours.
+PLACE_APT_OPTIONS=(--option APT::Get::Remove=false)
 PLACE_SYSTEM="this host"
 
 # Systemd's resolver asks whomever this host asks, also a router that has only a link-local address, which configure-node skips.

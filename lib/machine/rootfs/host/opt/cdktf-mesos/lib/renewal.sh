@@ -28,8 +28,6 @@ renewal_spares() {
 # Installs what the new files need while the old ones are still in place, so a failure leaves a working node: renewal_begin UPLOAD
 renewal_begin() {
   [[ -e $NODE_SECRETS/joined ]] || return 0
-  # after a failure, packages that the owner installs must not count as the node's
-  trap inventory_end EXIT
   if [[ ! -e $RENEWAL ]]; then node_write "$RENEWAL" 0644 renewal_checksums; fi
   (node_lock && bash "$1/bin/install-node")
   # Mesos refuses an agent that comes back with less memory or fewer CPUs before its next boot.
