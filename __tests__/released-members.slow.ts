@@ -5,20 +5,13 @@ import { join } from "node:path";
 import { Aspects } from "cdktf";
 import ts from "typescript";
 
-import {
-  extractCommit,
-  FIRST_RELEASE,
-  LAST_RELEASE,
-  THIRD_RELEASE,
-  SECOND_RELEASE,
-} from "../development/package/extract-commit";
+import { extractCommit, RELEASES } from "../development/package/extract-commit";
 import * as library from "../lib";
 import * as app from "../lib/app";
 import { importedCluster, testApp, testStack } from "./support/stacks";
 import { configurationOf } from "./support/template";
 
 const REPOSITORY = join(__dirname, "..");
-const RELEASES = [FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE, LAST_RELEASE];
 const EXPORTED = Object.keys({ ...library, ...app });
 
 /** A member of instances that has a plain name. */

@@ -8,6 +8,7 @@ import ts from "typescript";
 import {
   extractCommit,
   FIRST_RELEASE,
+  FOURTH_RELEASE,
   LAST_RELEASE,
   THIRD_RELEASE,
   SECOND_RELEASE,
@@ -18,7 +19,14 @@ import { stageLibrary } from "../tools/new-project/stage";
 const REPOSITORY = join(__dirname, "..");
 /** The last commit of `main` before `lib/legacy` and `lib/mesos/workloads/placement`. People may have installed it from git. */
 const BEFORE_LEGACY_FOLDER = "300c2799";
-const RELEASES = [FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE, BEFORE_LEGACY_FOLDER, LAST_RELEASE];
+const RELEASES = [
+  FIRST_RELEASE,
+  SECOND_RELEASE,
+  THIRD_RELEASE,
+  BEFORE_LEGACY_FOLDER,
+  FOURTH_RELEASE,
+  LAST_RELEASE,
+];
 
 const directory = mkdtempSync(join(tmpdir(), "cdktf-mesos-released-"));
 const stage = join(directory, "stage");

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { checkOutRelease, extractCommit, LAST_RELEASE } from "../../development/package/extract-commit";
+import { checkOutRelease, extractCommit, FOURTH_RELEASE } from "../../development/package/extract-commit";
 import {
   type RehearsedProject,
   startRehearsedProject,
@@ -48,7 +48,7 @@ const backend = (s3: string) => `new S3Backend(stack, {
   accessKey: "AKIAKEY", secretKey: "x", skipCredentialsValidation: true, skipRequestingAccountId: true, skipMetadataApiCheck: true,
 }).addOverride("use_lockfile", true);`;
 
-describe(`a Compose application on three masters with its state in S3, deployed by release ${LAST_RELEASE}`, () => {
+describe(`a Compose application on three masters with its state in S3, deployed by release ${FOURTH_RELEASE}`, () => {
   const { directory, remove } = temporaryDirectory();
   const [release, source] = [join(directory, "release"), join(directory, "source")];
   let s3: SimulatedS3;
@@ -91,8 +91,8 @@ describe(`a Compose application on three masters with its state in S3, deployed 
 
   beforeAll(async () => {
     mkdirSync(release);
-    checkOutRelease(release, LAST_RELEASE);
-    extractCommit(REPOSITORY, LAST_RELEASE, ["tools"], release);
+    checkOutRelease(release, FOURTH_RELEASE);
+    extractCommit(REPOSITORY, FOURTH_RELEASE, ["tools"], release);
     for (const part of ["common", "compose-aws"])
       cpSync(join(release, "tools/new-project/template", part), source, { recursive: true });
     linkModules(join(source, "node_modules"));

@@ -3,16 +3,25 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import type { RehearsedProject } from "../../tools/simulation/rehearsal/rehearsed-project";
 import { openFront } from "../../tools/simulation/rehearsal/front";
-import { FIRST_RELEASE, SECOND_RELEASE } from "../../development/package/extract-commit";
+import {
+  FIRST_RELEASE,
+  FOURTH_RELEASE,
+  SECOND_RELEASE,
+  THIRD_RELEASE,
+} from "../../development/package/extract-commit";
 import { Shopper } from "../tools/sock-shop/shopper";
 import { plans } from "./deploy-output";
 import { expectSuccess, ReleasedCluster } from "./released-cluster";
+import { describeShopTakeover } from "./shop-takeover";
 import { withoutCli } from "./without-cli";
 
 const COMMAND = join(__dirname, "../../tools/bin/sock-shop.js");
 const SHAPE = { CDKTF_MESOS_MASTER_COUNT: "3", CDKTF_MESOS_AGENT_COUNT: "2" };
 
-/** `last-release.cycle.ts` takes over the newest one. */
+// last-release.cycle.ts takes over the newest one.
+describeShopTakeover(THIRD_RELEASE);
+describeShopTakeover(FOURTH_RELEASE);
+
 describe.each([FIRST_RELEASE, SECOND_RELEASE])("a cluster made by release %s", (commit) => {
   let cluster: ReleasedCluster;
   let project: RehearsedProject;

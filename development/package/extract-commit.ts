@@ -13,11 +13,14 @@ export const SECOND_RELEASE = "5f41f44";
 /** The release with format version 3, the last whose launcher was scripts. */
 export const THIRD_RELEASE = "c8bdaba4";
 
-/** The last release, with format version 4. */
-export const LAST_RELEASE = "77708a9c";
+/** The release with format version 4, the last whose agents ran Mesos-DNS. */
+export const FOURTH_RELEASE = "77708a9c";
+
+/** The last release, with format version 5. */
+export const LAST_RELEASE = "ba7bb509";
 
 /** All releases, the oldest first. */
-export const RELEASES = [FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE, LAST_RELEASE] as const;
+export const RELEASES = [FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE, FOURTH_RELEASE, LAST_RELEASE] as const;
 
 /** Files of the app in all releases: an update replaces all of them and keeps the states beside them. */
 export const APP = ["lib", "main.ts", "cdktf.json", "package.json", "tsconfig.json"] as const;

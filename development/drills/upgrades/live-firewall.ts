@@ -2,7 +2,7 @@ import { FAST_PATH_PORT } from "../../../lib/mesos/node/ports";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
-import { LAST_RELEASE } from "../../package/extract-commit";
+import { FOURTH_RELEASE } from "../../package/extract-commit";
 import { updateApp } from "../../package/update-app";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { requireText } from "../require-text";
@@ -28,12 +28,12 @@ sysctl --values net.ipv4.conf.datapath.arp_ignore`;
 /** Takes over hosts whose firewall takes anything at the fast data path, and whose switch answers ARP. */
 export async function liveFirewall(place: LabPlace): Promise<Steps> {
   const hosts = await bootHosts(place.lab, { masters: 1, agents: 2 }, { together: true });
-  const project = await startEarlierProgram(place, LAST_RELEASE, addressesByRole(hosts));
+  const project = await startEarlierProgram(place, FOURTH_RELEASE, addressesByRole(hosts));
   const cluster = new LabCluster(place.lab);
   const deploy = () => cdktf(project, ["deploy", ...MESOS_STACK]);
   const plain = await footprints(hosts);
   return {
-    [`${LAST_RELEASE} deploys a task with a route, and one with a volume`]: async () => {
+    [`${FOURTH_RELEASE} deploys a task with a route, and one with a volume`]: async () => {
       await deploy();
       await takeAddresses(hosts);
       await cluster.remember();
