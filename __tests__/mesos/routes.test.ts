@@ -196,6 +196,10 @@ describe("the routes of a task", () => {
     ["'routes.port' must not be given with 'redirectTo'", { port: 80, redirectTo: "https://a.com" }],
     ["'routes.cidrs' must hold a network, got []", { cidrs: [] }],
     [`'routes.cidrs' must hold networks like "203.0.113.7/32", got "all"`, { cidrs: ["all"] }],
+    [
+      `'routes.cidrs' must hold networks like "2001:db8:1::/48", got "2001:db8::1/6"`,
+      { cidrs: ["::/0", "2001:db8::1/6"] },
+    ],
     ["'routes.cidrs' must be at most 1000, got 1001", { cidrs: Array(1001).fill("10.0.0.0/8") }],
     ["'routes.cidrs' must be a list known at synth", { cidrs: variable(testStack(), "list").listValue }],
     ["'routes.password' must be a Terraform value, got a literal string", { password: "secret" }],

@@ -27,6 +27,9 @@ function literal(text: string): string {
 export function* changes(route: Route): Iterable<string> {
   yield* redirects(route);
   yield* paths(route);
+  // gunicorn refuses a request whose headers disagree about HTTPS.
+  if (Object.keys(route.requestHeaders ?? {}).some((name) => /^x-forwarded-proto(?:col)?$/i.test(name)))
+    yield "  http-request del-header X-Forwarded-Ssl";
   yield* headers("http-request", route.requestHeaders);
   yield* headers("http-after-response", route.responseHeaders);
   if (route.compress) yield* ["  compression algo gzip", `  compression type ${COMPRESSED}`];
@@ -49,6 +52,7 @@ function* paths({ path, pathMatch, taskPath }: Route): Iterable<string> {
     const start = `(?i)^${path.replace(/\./g, "[.]")}`;
     // The route was chosen by the decoded path, but the task must get the rest as it was sent.
     yield `  http-request deny deny_status 400 unless { path -m reg '${start}' }`;
+    yield "  http-request set-header X-Original-URI %[pathq]";
     yield `  http-request replace-path '${start}${taskPath.endsWith("/") ? "/?" : ""}(.*)' '${taskPath}\\1'`;
   }
   if ((pathMatch ?? taskPath) !== undefined) yield DENY_DOTS;

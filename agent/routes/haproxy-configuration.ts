@@ -24,12 +24,19 @@ const VALUES_PER_LINE = 50;
 
 const NAME_REPLICAS = "hdr X-Replicas %[var(proc.replicas)]";
 
+/** CGI would turn the header `Proxy` into the variable `HTTP_PROXY`: https://httpoxy.org */
 const FORWARDED = `  http-request del-header Forwarded
+  http-request del-header Proxy
   http-request set-header X-Forwarded-For %[var(txn.client)]
   http-request set-header X-Real-IP %[var(txn.client)]
   http-request set-header X-Forwarded-Proto %[var(txn.scheme)]
+  http-request set-header X-Forwarded-Ssl %[var(txn.scheme),regsub(https,on),regsub(http,off)]
   http-request set-header X-Forwarded-Host %[req.hdr(host)]
   http-request set-header X-Forwarded-Port %[var(txn.scheme),regsub(https,443),regsub(http,80)]`;
+
+/** Behind Traefik or nginx-proxy, a visitor cannot send these headers, so applications believe them. */
+const DROP_CLAIMS =
+  "  http-request del-header '^x-(original-uri|forwarded-(prefix|server|uri|method|tls-client-cert(-info)?))$' -m reg";
 
 const NO_ROUTE = `  default_backend none
 
@@ -134,9 +141,10 @@ frontend web
 }
 
 function proxies(trusted: readonly string[]): string[] {
-  if (trusted.length === 0) return [];
+  if (trusted.length === 0) return [DROP_CLAIMS];
   return [
     ...acl("proxy src", trusted),
+    `${DROP_CLAIMS} unless proxy`,
     "  http-request set-var(txn.client) req.hdr_ip(x-forwarded-for,-1) if proxy",
     "  http-request set-var(txn.scheme) str(https) if proxy { req.hdr(x-forwarded-proto) -i https }",
   ];
@@ -196,8 +204,7 @@ function pathTests(route: Route): string[] {
 
 function* guards(route: Route, index: number, isCertified: boolean): Iterable<string> {
   const { cidrs, certificate, login, redirectTo } = route;
-  if (cidrs !== undefined)
-    yield* [...acl("allowed var(txn.client) -m ip", cidrs), "  http-request deny unless allowed"];
+  if (cidrs !== undefined) yield* networkCheck(cidrs);
   // Before the certificate has come, visitors would see a warning. But a password must not be sent in clear text even then.
   if (certificate !== "none" && (login !== undefined || (isCertified && redirectTo === undefined)))
     yield "  http-request redirect prefix https://%[var(txn.host)] code 308 unless { var(txn.scheme) -m str https }";
@@ -205,6 +212,19 @@ function* guards(route: Route, index: number, isCertified: boolean): Iterable<st
   if (login === undefined) return;
   const isLoggedIn = `{ req.fhdr(authorization),word(2,' '),sha2(256),hex -i ${login} }`;
   yield `  http-request auth realm ${quoted(titleOf(route))} unless ${isLoggedIn}`;
+}
+
+/** The routers listen only on IPv4, but a trusted proxy may report an IPv6 address. */
+function* networkCheck(cidrs: readonly string[]): Iterable<string> {
+  const ipv4 = cidrs.filter((one) => !one.includes(":"));
+  const ipv6 = cidrs.filter((one) => one.includes(":"));
+  if (ipv4.includes("0.0.0.0/0") && ipv6.length === 0) return;
+  yield* acl("allowed var(txn.client) -m ip", ipv4);
+  yield* acl("allowed6 var(txn.client) -m ip", ipv6);
+  const tests = ipv4.length > 0 ? ["allowed"] : ["FALSE"];
+  // HAProxy maps IPv4 addresses into IPv6, so ::/0 alone would admit them all.
+  if (ipv6.length > 0) tests.push("allowed6 !{ var(txn.client) -m ip ::ffff:0:0/96 }");
+  yield `  http-request deny unless ${tests.join(" || ")}`;
 }
 
 function* answers({ page, redirectTo, copies, port }: Route): Iterable<string> {

@@ -4,6 +4,7 @@ import { ValidationError } from "../errors";
 import { validateKnownList } from "../private/known-at-synth";
 import { validateKind } from "../private/property-kinds";
 import { parseCidr } from "./cidr";
+import { isIpv6Cidr } from "./ipv6";
 
 const MOST_NETWORKS = 1000;
 
@@ -30,12 +31,26 @@ export function validateCidrs(scope: Construct, property: string, cidrs: string[
  *
  * @throws ValidationError naming the property, the value and the rule
  */
-export function validateNetworks(scope: Construct, property: string, cidrs: string[] | undefined): void {
+export function validateNetworks(
+  scope: Construct,
+  property: string,
+  cidrs: string[] | undefined,
+  { allowsIpv6 = false } = {},
+): void {
   validateKind(scope, property, cidrs, { kind: "texts" });
   if (cidrs === undefined) return;
   validateKnownList(scope, property, cidrs);
   if (cidrs.length > MOST_NETWORKS) {
     throw new ValidationError(scope, `'${property}' must be at most ${MOST_NETWORKS}, got ${cidrs.length}`);
   }
-  validateCidrs(scope, property, cidrs);
+  for (const cidr of cidrs) {
+    if (!allowsIpv6 || Token.isUnresolved(cidr) || !cidr.includes(":"))
+      validateCidrs(scope, property, [cidr]);
+    else if (!isIpv6Cidr(cidr)) {
+      throw new ValidationError(
+        scope,
+        `'${property}' must hold networks like "2001:db8:1::/48", got ${JSON.stringify(cidr)}; for one address, end it with /128`,
+      );
+    }
+  }
 }

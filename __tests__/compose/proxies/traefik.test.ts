@@ -103,6 +103,10 @@ describe("a middleware", () => {
   it.each([
     [["compress=true"], { compress: true }],
     [["addprefix.prefix=/site"], { taskPath: "/site/" }],
+    [
+      ["ipAllowList.sourceRange=2001:DB8:1::5/48, 2001:db8::7"],
+      { cidrs: ["2001:db8:1::/48", "2001:db8::7/128"] },
+    ],
     [["ipWhiteList.sourceRange=10.1.2.3/8, 192.0.2.7, ::1/128"], { cidrs: ["10.0.0.0/8", "192.0.2.7/32"] }],
     [
       [
@@ -138,16 +142,16 @@ describe("a middleware", () => {
 
   it("strips a prefix only where it is, and needs both lists of a chain", () => {
     const parts = [
-      "a.ipallowlist.sourcerange=10.0.0.0/8",
-      "b.ipallowlist.sourcerange=10.1.0.0/16,192.0.2.1",
+      "a.ipallowlist.sourcerange=10.0.0.0/8,2001:db8:1::/48,fd00::/8",
+      "b.ipallowlist.sourcerange=10.1.0.0/16,192.0.2.1,2001:db8::/32",
       "c.stripprefix.prefixes=/api",
     ];
     const routes = routesOf(
       labelled(...through("chain.middlewares=a,b,c"), ...parts.map((one) => `middlewares.${one}`)),
     );
     expect(routes.map(({ path, taskPath, cidrs }) => [path, taskPath, cidrs])).toEqual([
-      [undefined, undefined, ["10.1.0.0/16"]],
-      ["/api", "/", ["10.1.0.0/16"]],
+      [undefined, undefined, ["10.1.0.0/16", "2001:db8:1::/48"]],
+      ["/api", "/", ["10.1.0.0/16", "2001:db8:1::/48"]],
     ]);
   });
 

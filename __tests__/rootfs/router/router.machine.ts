@@ -68,6 +68,13 @@ beforeAll(async () => {
       { host: "WWW.shop.lan", port },
       { host: "old.shop.lan", redirectTo: "https://www.shop.lan/from-old/" },
       { host: "new.example.com", port },
+      {
+        host: "changed.lan",
+        path: "/app",
+        taskPath: "/",
+        port,
+        requestHeaders: { "X-Forwarded-Proto": "https" },
+      },
     ],
     api: [{ host: "www.shop.lan", path: "/api/", port }],
     v2: [{ host: "www.shop.lan", path: "/api/v2", port }],
@@ -83,6 +90,10 @@ beforeAll(async () => {
       { host: "open.lan", port },
       { host: "open.lan", path: "/admin", port, user: "ann", password: PASSWORD },
       { host: "office.lan", port, cidrs: NETWORKS },
+      { host: "all.lan", port, cidrs: ["0.0.0.0/0"] },
+      { host: "all6.lan", port, cidrs: ["::/0"] },
+      { host: "both.lan", port, cidrs: ["192.0.2.0/24", "2001:DB8:1::/48", "2001:db8:3:0:0:0:0:1/128"] },
+      { host: "some6.lan", port, cidrs: ["0.0.0.0/0", "2001:db8:1::/48"] },
       { host: "login.example.com", port, password: PASSWORD },
       { host: "moved.example.com", redirectTo: "https://own.lan", password: PASSWORD },
     ],
@@ -194,6 +205,7 @@ describe("the router", () => {
   const claims = {
     ...{ "x-forwarded-for": "192.0.2.1, 198.51.100.7", "x-real-ip": "192.0.2.1", forwarded: "for=192.0.2.1" },
     ...{ "x-forwarded-proto": "https", "x-forwarded-host": "other.lan", "x-forwarded-port": "1" },
+    ...{ "x-forwarded-ssl": "on", Proxy: "http://192.0.2.1" },
   };
   it.each([
     ["a client", "http", "127.0.8.1", claims, "127.0.8.1 http 80"],
@@ -206,7 +218,27 @@ describe("the router", () => {
 
     expect(["for", "proto", "port"].map((name) => seen[`x-forwarded-${name}`]).join(" ")).toBe(expected);
     expect(seen).toMatchObject({ "x-real-ip": expected.split(" ")[0], "x-forwarded-host": "www.shop.lan" });
-    expect(seen.forwarded).toBeUndefined();
+    expect(seen["x-forwarded-ssl"]).toBe(expected.includes("https") ? "on" : "off");
+    expect([seen.forwarded, seen.proxy]).toEqual([undefined, undefined]);
+  });
+
+  it.each(["X-Original-URI", "X-Forwarded-Prefix", "X-Forwarded-Tls-Client-Cert"])(
+    "passes %s on only from a trusted proxy",
+    async (name) => {
+      const seenFrom = async (from: string) =>
+        (await router.ask("http://www.shop.lan/", { from, headers: { [name]: "/a" } })).seen?.[
+          name.toLowerCase()
+        ];
+
+      expect([await seenFrom("127.0.8.1"), await seenFrom(PROXY)]).toEqual([undefined, "/a"]);
+    },
+  );
+
+  it("reports the path before a route changed it, and does not contradict the route's own headers", async () => {
+    const { seen } = await router.ask("http://changed.lan/app/a?b=c");
+
+    expect(seen).toMatchObject({ "x-original-uri": "/app/a?b=c", "x-forwarded-proto": "https" });
+    expect(seen).not.toHaveProperty("x-forwarded-ssl");
   });
 });
 
@@ -234,6 +266,20 @@ describe("a guarded route", () => {
     ["a name as the user", "http://open.lan:@office.lan/", {}, "400"],
   ])("answers %s", async (_, url, asking, expected) => {
     expect(await outcome(url, asking)).toBe(expected);
+  });
+
+  it.each([
+    ["192.0.2.1", "all both some6"],
+    ["198.51.100.1", "all some6"],
+    ["::ffff:198.51.100.1", "all some6"],
+    ["2001:db8:1::7", "all all6 both some6"],
+    ["2001:db8:2::7", "all all6"],
+    ["2001:db8:3::1", "all all6 both"],
+  ])("admits a proxy's visitor %s only to: %s", async (client, open) => {
+    for (const name of ["office", "all", "all6", "both", "some6"]) {
+      const answer = await outcome(`http://${name}.lan/`, { from: PROXY, headers: via(client) });
+      expect([name, answer]).toEqual([name, open.split(" ").includes(name) ? "guarded" : "403"]);
+    }
   });
 
   it.each([
@@ -270,6 +316,9 @@ describe("accept-routes", () => {
     ["www.shop.lan/api belongs to the task api", () => ({ host: "www.shop.lan", path: "/api", port })],
     ["needs a dnsProvider", () => ({ host: "*.example.com", port })],
     ['got "10.0.0.0/8\\n"', () => ({ host: "a.lan", port, cidrs: ["10.0.0.0/8\n"] })],
+    ['got "1::2::/64"', () => ({ host: "a.lan", port, cidrs: ["1::2::/64"] })],
+    ['got "1:2:3:4::5:6:7:8/128"', () => ({ host: "a.lan", port, cidrs: ["1:2:3:4::5:6:7:8/128"] })],
+    ['got "::/129"', () => ({ host: "a.lan", port, cidrs: ["::/129"] })],
     ['got "10.0.0.1./8"', () => ({ host: "a.lan", port, cidrs: ["10.0.0.1./8"] })],
     ['got "10.09.0.0/16"', () => ({ host: "a.lan", port, cidrs: ["10.09.0.0/16"] })],
   ])("refuses a route: %s", async (reason, route) => {
@@ -388,7 +437,7 @@ describe("router-status", () => {
   it("prints the replicas, answers and certificate of each route", async () => {
     const { running, routes } = JSON.parse(await machine.output("router-status"));
 
-    expect([running, routes.length]).toEqual([true, 14]);
+    expect([running, routes.length]).toEqual([true, 19]);
     expect(routes).toContainEqual({
       ...{ route: "own.lan", task: "secure", certificate: "own", certificateEnd: end(), redirectTo: null },
       responses: { "1xx": 0, "2xx": 2, "3xx": 1, "4xx": 0, "5xx": 0 },

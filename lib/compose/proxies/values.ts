@@ -1,7 +1,8 @@
 /** Reads the values that all proxies have. Each function throws a `Refusal` for one that a route cannot take. */
 import { isIPv6 } from "node:net";
 import { brokenRule } from "../../mesos/workloads/task-properties/route-checks";
-import { type Cidr, cidrContains, cidrSize, formatCidr, parseCidr } from "../../network/cidr";
+import { cidrContains, cidrSize, formatCidr, parseCidr } from "../../network/cidr";
+import { formatIpv6Prefix, ipv6Prefix } from "../../network/ipv6";
 import { OWN_ROUTES, Refusal, type Setting } from "./settings";
 
 /** The same as `is_user` in the router's `extended.jq`. A higher cost of bcrypt would stall HAProxy. */
@@ -45,22 +46,22 @@ export function usersFrom(lines: readonly string[], origin: Setting): string {
 }
 
 /**
- * The IPv4 networks among these addresses and networks. The routers have no IPv6.
+ * The networks for these addresses and networks.
  *
  * @param within networks of an earlier list, which a client must be in too
  */
 export function networksFrom(
   texts: readonly string[],
   origin: Setting,
-  within: readonly string[] = ["0.0.0.0/0"],
+  within: readonly string[] = ["0.0.0.0/0", "::/0"],
 ): string[] {
   const refusal = new Refusal(
     origin,
-    `must allow 1 to ${MOST_NETWORKS} IPv4 addresses or networks like 203.0.113.0/24; correct it`,
+    `must allow 1 to ${MOST_NETWORKS} addresses or networks like 203.0.113.0/24; correct it`,
   );
   if (texts.length > MOST_NETWORKS) throw refusal;
-  const outer = within.map((one) => parseCidr(one) as Cidr);
-  const networks = [...new Set(texts)].flatMap((text) => {
+  const outer = within.flatMap((one) => parseCidr(one) ?? []);
+  const ipv4 = [...new Set(texts)].flatMap((text) => {
     const [, address = "", bits = "32"] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(text) ?? [];
     if (isIPv6(address)) return [];
     const [base, prefix] = [parseCidr(`${address}/32`)?.base, Number(bits)];
@@ -70,6 +71,18 @@ export function networksFrom(
       ? [own]
       : outer.filter((one) => cidrContains(own, one));
   });
-  if (networks.length === 0) throw refusal;
-  return [...new Set(networks.map(formatCidr))];
+  const networks = new Set([...ipv4.map(formatCidr), ...commonIpv6(texts, within)]);
+  if (networks.size === 0) throw refusal;
+  return [...networks];
+}
+
+/** The IPv6 networks that both lists cover, without the loopback address, which no visitor has. */
+function commonIpv6(texts: readonly string[], within: readonly string[]): string[] {
+  const prefixesOf = (list: readonly string[]): string[] => list.flatMap((one) => ipv6Prefix(one) ?? []);
+  const [own, outer] = [prefixesOf(texts), prefixesOf(within)];
+  const covered = (inner: string[], others: string[]): string[] =>
+    inner.filter((one) => others.some((other) => one.startsWith(other)));
+  return [...covered(own, outer), ...covered(outer, own)]
+    .map(formatIpv6Prefix)
+    .filter((one) => one !== "::1/128");
 }

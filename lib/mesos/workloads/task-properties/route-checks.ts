@@ -98,7 +98,7 @@ function validateKnownText(scope: Construct, name: string, text: string | undefi
 }
 
 function validateGuards(scope: Construct, { cidrs, password, user, htpasswd }: TaskRoute): void {
-  validateNetworks(scope, "routes.cidrs", cidrs);
+  validateNetworks(scope, "routes.cidrs", cidrs, { allowsIpv6: true });
   if (cidrs?.length === 0) {
     throw new ValidationError(
       scope,

@@ -85,6 +85,9 @@ export interface TaskRoute {
   /**
    * Networks that may use the route, like `["203.0.113.0/24"]`, at most 1000. Others get the status 403.
    *
+   * Behind a proxy such as Cloudflare, a visitor may have an IPv6 address, so add your IPv6 networks too. `0.0.0.0/0` also admits all
+   * IPv6 addresses, unless the list has an IPv6 network.
+   *
    * @default - all that reach the routers
    */
   readonly cidrs?: string[];
@@ -117,7 +120,7 @@ export interface TaskRoute {
    *
    * A Terraform value stays out of the state, as a `password` does. If only that value changes, change `secretsVersion` of the task too.
    *
-   * @default - only `X-Real-IP` and those that begin with `X-Forwarded-`
+   * @default - only `X-Real-IP`, those that begin with `X-Forwarded-`, and with `taskPath` also `X-Original-URI`
    */
   readonly requestHeaders?: Record<string, string>;
   /**

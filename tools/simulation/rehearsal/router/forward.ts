@@ -4,6 +4,10 @@ import { pipeline } from "node:stream";
 import { taskUrl, withHeaders } from "./changes";
 import type { Route } from "./routes";
 
+/** Headers of clients that the routers do not pass on. */
+const DROPPED =
+  /^(?:forwarded|proxy|x-original-uri|x-forwarded-(?:ssl|prefix|server|uri|method|tls-client-cert(?:-info)?))$/;
+
 /**
  * Passes a request on to a replica, and its answer back. After an upgrade, as to a WebSocket, it joins the two connections.
  *
@@ -20,7 +24,7 @@ export function forward(
   const onward = http.request({
     method,
     path: taskUrl(route, url),
-    headers: withHeaders(headersFor(request), route.requestHeaders),
+    headers: withHeaders(headersFor(request, route), route.requestHeaders),
     createConnection: () => socket,
   });
   response.once("close", () => socket.destroy());
@@ -48,9 +52,9 @@ export function hasBody({ headers }: http.IncomingMessage): boolean {
   return Number(headers["content-length"] ?? 0) > 0 || "transfer-encoding" in headers;
 }
 
-function headersFor({ headers, socket }: http.IncomingMessage): http.OutgoingHttpHeaders {
-  const own = { ...headers };
-  delete own.forwarded;
+function headersFor({ headers, socket, url }: http.IncomingMessage, route: Route): http.OutgoingHttpHeaders {
+  const own = Object.fromEntries(Object.entries(headers).filter(([name]) => !DROPPED.test(name)));
+  const setsScheme = Object.keys(route.requestHeaders ?? {}).some((name) => /^x-forwarded-proto/i.test(name));
   return {
     ...own,
     connection: headers.upgrade === undefined ? "close" : "upgrade",
@@ -59,5 +63,7 @@ function headersFor({ headers, socket }: http.IncomingMessage): http.OutgoingHtt
     "x-forwarded-host": headers.host ?? "",
     "x-forwarded-proto": "http",
     "x-forwarded-port": "80",
+    ...(!setsScheme && { "x-forwarded-ssl": "off" }),
+    ...(route.taskPath !== undefined && { "x-original-uri": url }),
   };
 }
