@@ -2,8 +2,8 @@
 import { randomBytes } from "crypto";
 import { decrypt, share } from "../routes/router";
 import { certificateIn, servedCertificate } from "./chains";
-import { order } from "./lego";
 import type { Master } from "./master";
+import { order } from "./order";
 import {
   afterLoss,
   afterRefusal,
@@ -82,7 +82,7 @@ export class Keeper {
   private async order(name: string, begun: Tries): Promise<void> {
     const { master } = this;
     const { host } = master;
-    const result = await order(master, name);
+    const result = await order(master, name, begun.count);
     if ("refusal" in result) {
       const { count, reason } = master.note(name, afterRefusal(begun, result.refusal, host.clock.now()));
       host.log(`${name}: no certificate, the next try is in ${waitMin(count)} min: ${reason}`);

@@ -1,98 +1,119 @@
-/** Orders one certificate with lego: https://go-acme.github.io/lego/usage/cli/ */
+/** The command lines and account files of lego 4 and 5: https://go-acme.github.io/lego/ */
+import { parseJson } from "../model/definition";
 import type { Finished } from "../system/ports";
 import type { Master } from "./master";
+import { type Variables, waitVariables } from "./propagation";
 
 const LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory";
-const ORDER_SEC = 600;
-/** How long lego waits for a new record to reach all of Cloudflare's name servers. */
-const PROPAGATION_SEC = 30;
+/** The time limit of a call, apart from its waits for DNS. */
+const CALL_SEC = 600;
 
-/** Gives the chain in PEM, or the reason why there is none. The account is found by its key, so nothing of it is kept. */
-export async function order(master: Master, name: string): Promise<{ chain: string } | { refusal: string }> {
-  const { files } = master.host;
-  const results = `${master.orderFolder}/certificates`;
-  files.makeFolder(master.orderFolder, 0o700);
-  try {
-    const request = await writeRequest(master, name);
-    const last = request.code === 0 ? await runWithProvider(master, name) : request;
-    if (last.code !== 0) return { refusal: reasonIn(last) };
-    const parts = files.list(results).filter((file) => file.endsWith(".crt"));
-    return { chain: parts.map((file) => files.read(`${results}/${file}`)).join("\n") };
-  } finally {
-    files.remove(master.orderFolder);
+/** The first is the default since lego 4.9, and only lego 5 knows the second. */
+const DEFAULTS: Variables = { LEGO_EXPERIMENTAL_CNAME_SUPPORT: "true", LEGO_LOG_FORMAT: "json" };
+
+/** The settings of DNS-01. */
+export interface Dns {
+  readonly provider: string;
+  readonly waitSec: number;
+}
+
+/** The installed lego, for one order. */
+export class Lego {
+  private readonly server: string;
+  private readonly email: string;
+  private readonly accountFolder: string;
+
+  /** @param dns undefined for HTTP-01 */
+  constructor(
+    private readonly master: Master,
+    name: string,
+    private readonly variables: Variables,
+    private readonly dns?: Dns,
+  ) {
+    const { settings, orderFolder } = master;
+    this.server = settings.acmeServer ?? LETS_ENCRYPT;
+    // lego wants a mail address, and this one exists by custom (RFC 2142).
+    this.email = settings.acmeEmail ?? `hostmaster@${name.replace("*.", "")}`;
+    this.accountFolder = `${orderFolder}/accounts/${this.server.split("/")[2]?.replace(/:/g, "_")}/${this.email}`;
+  }
+
+  /** Orders the certificate for the file `request` in the order's folder. */
+  public async order(): Promise<Finished> {
+    // Debian's build reports its version as "dev". Only lego 4 lists the flags of an order here.
+    const help = await this.master.host.processes.run("lego", ["--help"]);
+    if (help.code !== 0) return help;
+    return help.stdout.includes("--accept-tos") ? this.orderWith4(help.stdout) : this.orderWith5();
+  }
+
+  private orderWith4(help: string): Promise<Finished> {
+    const { dns } = this;
+    this.writeKey(`${this.accountFolder}/keys`);
+    if (dns === undefined || help.includes("--dns.propagation-wait"))
+      return this.call([...this.orderFlags("--dns.propagation-wait"), "run"]);
+    return this.call(
+      [...this.orderFlags(), "--dns.disable-cp", "run"],
+      waitVariables(dns.provider, dns.waitSec),
+    );
+  }
+
+  private async orderWith5(): Promise<Finished> {
+    const run = (): Promise<Finished> => this.call(["run", ...this.orderFlags("--dns.propagation.wait")]);
+    this.writeKey(this.accountFolder);
+    // With this file, lego 5 looks the account up by our key. Without it, it would replace the key.
+    const account = { id: this.email, email: this.email, keyType: "EC256", server: this.server };
+    this.master.host.files.write(`${this.accountFolder}/account.json`, JSON.stringify(account));
+    const first = await run();
+    if (first.code === 0 || !first.stdout.includes("accountDoesNotExist")) return first;
+    const registered = await this.registerWith5();
+    return registered.code === 0 ? run() : registered;
+  }
+
+  /** lego 5 registers only keys that it has made. The routers answer challenges for our key, so the new account changes to that. */
+  private async registerWith5(): Promise<Finished> {
+    const { host, orderFolder } = this.master;
+    host.files.remove(this.accountFolder);
+    const created = await this.call(["accounts", "register", "--accept-tos", ...this.accountFlags()]);
+    if (created.code !== 0) return created;
+    const key = this.writeKey(orderFolder);
+    return this.call(["accounts", "keyrollover", "--private-key", key, ...this.accountFlags()], {}, "Y\n");
+  }
+
+  /** Returns the path of the file. */
+  private writeKey(folder: string): string {
+    const { host, keys } = this.master;
+    const file = `${folder}/${this.email}.key`;
+    host.files.makeFolder(folder, 0o700);
+    host.files.write(file, keys.accountKey);
+    return file;
+  }
+
+  private accountFlags(): string[] {
+    return ["--server", this.server, "--email", this.email, "--path", this.master.orderFolder];
+  }
+
+  private orderFlags(waitFlag?: string): string[] {
+    const { dns, master } = this;
+    const challenge = dns
+      ? ["--dns", dns.provider, ...(waitFlag ? [waitFlag, `${dns.waitSec}s`] : [])]
+      : ["--http", "--http.webroot", master.orderFolder];
+    return ["--accept-tos", ...this.accountFlags(), "--csr", `${master.orderFolder}/request`, ...challenge];
+  }
+
+  private async call(args: readonly string[], more: Variables = {}, input?: string): Promise<Finished> {
+    // A provider may also wait when it adds the record, and when it removes it.
+    const limitSec = CALL_SEC + 3 * (this.dns?.waitSec ?? 0);
+    const options = { environment: { ...DEFAULTS, ...this.variables, ...more }, input };
+    const finished = await this.master.host.processes.run(
+      "timeout",
+      [String(limitSec), "lego", ...args],
+      options,
+    );
+    return { ...finished, stdout: finished.stdout.replace(/^\{.*/gm, messageIn) };
   }
 }
 
-/** lego gets only this request, and not the key of the certificate. */
-async function writeRequest({ host, keys, orderFolder }: Master, name: string): Promise<Finished> {
-  const key = `${orderFolder}/key`;
-  host.files.write(key, keys.privateKey);
-  const finished = await host.processes.run("openssl", [
-    ...["req", "-new", "-config", "/dev/null", "-key", key, "-out", `${orderFolder}/request`],
-    ...["-subj", "/", "-addext", `subjectAltName=DNS:${name}`],
-  ]);
-  host.files.remove(key);
-  return finished;
-}
-
-/** Debian and Ubuntu build lego without Cloudflare, so it calls a program of ours instead. */
-async function runWithProvider(master: Master, name: string): Promise<Finished> {
-  const { dnsProvider } = master.settings;
-  const finished = await runLego(master, name, dnsProvider);
-  if (dnsProvider !== "cloudflare" || !/unrecognized DNS provider/.test(finished.stdout + finished.stderr))
-    return finished;
-  return runLego(master, name, "exec", {
-    EXEC_PATH: `${master.host.paths.router}/bin/cloudflare-record`,
-    EXEC_POLLING_INTERVAL: String(PROPAGATION_SEC),
-  });
-}
-
-function runLego(
-  master: Master,
-  name: string,
-  provider?: string,
-  defaults: Record<string, string> = {},
-): Promise<Finished> {
-  const { host, settings, orderFolder } = master;
-  const server = settings.acmeServer ?? LETS_ENCRYPT;
-  // lego wants a mail address, and this one exists by custom (RFC 2142).
-  const email = settings.acmeEmail ?? `hostmaster@${name.replace("*.", "")}`;
-  const account = `${orderFolder}/accounts/${server.split("/")[2]?.replace(/:/g, "_")}/${email}/keys`;
-  host.files.makeFolder(account, 0o700);
-  host.files.write(`${account}/${email}.key`, master.keys.accountKey);
-  // lego would ask the provider's name servers whether they have the record, but machines on AWS may not connect to port 53.
-  const challenge = provider
-    ? ["--dns", provider, "--dns.disable-cp"]
-    : ["--http", "--http.webroot", orderFolder];
-  const lego = [
-    ...["lego", "--accept-tos", "--server", server, "--email", email],
-    ...["--path", orderFolder, "--csr", `${orderFolder}/request`, ...challenge, "run"],
-  ];
-  // To follow a CNAME is the default since lego 4.9.
-  const environment = {
-    LEGO_EXPERIMENTAL_CNAME_SUPPORT: "true",
-    ...defaults,
-    ...variablesIn(master.routerFile("dns")),
-  };
-  return host.processes.run("timeout", [String(ORDER_SEC), ...lego], { environment });
-}
-
-/** The secrets of the DNS provider, from lines of `NAME BASE64`. */
-function variablesIn(lines: string): Record<string, string> {
-  // A token from a file ends with a line break. Node refuses a null byte with an error that quotes the value.
-  const decode = (value = ""): string =>
-    Buffer.from(value, "base64")
-      .toString()
-      .replace(/\0|\n+$/g, "");
-  return Object.fromEntries(
-    [...lines.matchAll(/^(\S+) (.*)/gm)].map(([, name, value]) => [name, decode(value)]),
-  );
-}
-
-/** The words of Cloudflare or the authority, or else the last ones of the program. */
-function reasonIn({ code, stdout, stderr }: Finished): string {
-  const output = `${stdout}\n${stderr}`;
-  const lines =
-    output.match(/Cloudflare .+/) ?? output.match(/(?<= acme: error: ).+/g) ?? output.match(/.+/g);
-  return lines?.pop() ?? `the order exited with ${code}`;
+/** The text of a line in the log of lego 5. */
+function messageIn(line: string): string {
+  const entry = parseJson<{ msg?: string; error?: string }>(line);
+  return entry?.error ?? entry?.msg ?? line;
 }

@@ -13,6 +13,8 @@ export class SimulatedMaster extends TestHost {
   public readonly master: Master;
   public readonly calls: { at: number; words: string[]; environment?: object }[] = [];
   public pointsHere = true;
+  /** The flags that `lego --help` lists. */
+  public help = "--accept-tos --dns.disable-cp";
   /** The chain that browsers get. */
   public served = "";
   /** The files that lego could read at the last order. */
@@ -36,7 +38,7 @@ export class SimulatedMaster extends TestHost {
   }
 
   public get orders() {
-    return this.calls.filter(({ words }) => words[0] === "lego");
+    return this.calls.filter(({ words }) => words[0] === "lego" && words[1] !== "--help");
   }
 
   public get orderTimes(): number[] {
@@ -67,6 +69,7 @@ export class SimulatedMaster extends TestHost {
 
   private async answer(words: string[], { input }: RunOptions) {
     const { keys, orderFolder } = this.master;
+    if (words[1] === "--help") return { stdout: this.help };
     if (words[1] === "req") return {};
     if (words[1] === "x509") return { stdout: atob(String(input).split("\n")[1] ?? "") };
     if (words[1] === "s_client") return { stdout: `CONNECTED\n${this.served}---\n` };
@@ -76,7 +79,8 @@ export class SimulatedMaster extends TestHost {
       path.startsWith(orderFolder) ? text : [],
     );
     const answer = await this.authority();
-    if (!answer.startsWith("-----")) return { code: 1, stderr: answer };
+    if (!answer.startsWith("-----"))
+      return { code: 1, [answer.startsWith("{") ? "stdout" : "stderr"]: answer };
     this.files.put(`${orderFolder}/certificates/name.crt`, answer);
     return {};
   }

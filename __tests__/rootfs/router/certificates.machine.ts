@@ -13,10 +13,11 @@ const SETTINGS = { acmeServer: "https://127.0.0.1:14000/dir", dnsProvider: "exec
 const ROOT = "opt/cdktf-mesos/router";
 const STORE = "var/lib/cdktf-mesos/router/certificates";
 
-/** The DNS provider, for lego: present|cleanup NAME VALUE. It knows only one domain. */
+/** The DNS provider, for lego: present|cleanup NAME VALUE. It knows only one domain, and publishes a change after `DELAY_SEC`. */
 const PROVIDER = `[[ $TOKEN == 'a secret $token' && $2 == *.shop.test. ]] || exit 0
 if [[ $1 == present ]]; then call=set; else call=clear; fi
-curl --silent --data "{\\"host\\":\\"$2\\",\\"value\\":\\"$3\\"}" "127.0.0.1:8055/$call-txt"`;
+(sleep "\${DELAY_SEC:-0}"; curl --silent --data "{\\"host\\":\\"$2\\",\\"value\\":\\"$3\\"}" "127.0.0.1:8055/$call-txt") &>/dev/null &
+[[ -n $DELAY_SEC ]] || wait`;
 
 let network: PrivateNetwork;
 /** Runs Pebble, the test server of Let's Encrypt, and the DNS. */
@@ -72,8 +73,9 @@ class Master extends RouterMachine {
     return JSON.parse(await this.output("router-status"));
   }
 
+  /** Each order begins with this call, in all versions of lego. To try another version, put it first on `PATH`. */
   orders(): number {
-    return this.calls("lego").length;
+    return this.calls("lego").filter(([first]) => first === "--help").length;
   }
 
   private shared(): Buffer {
@@ -208,6 +210,20 @@ describe("the certificate of a single name", () => {
     const master = await new Master({ dnsProvider: undefined }).keep(["single.test"]);
 
     expect((await master.certificate()).subjectAltName).toBe("DNS:single.test");
+  });
+});
+
+describe("an order whose record comes late", () => {
+  it("waits for it", async () => {
+    // By itself, lego would wait 2 seconds.
+    const master = await new Master({}, { DELAY_SEC: "3", EXEC_POLLING_INTERVAL: "8" }).keep([
+      "a.late.shop.test",
+    ]);
+
+    expect([(await master.certificate()).subjectAltName, master.orders()]).toEqual([
+      "DNS:a.late.shop.test",
+      1,
+    ]);
   });
 });
 

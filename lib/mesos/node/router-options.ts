@@ -45,6 +45,9 @@ export interface RouterOptions {
   /**
    * Variables that lego needs for `dnsProvider`. Tokens and passwords must be Terraform values, like those of ephemeral variables.
    *
+   * An order waits up to two minutes for its DNS record, and twice as long after each failure. To choose the first wait, set the
+   * provider's polling interval in seconds, like `DESEC_POLLING_INTERVAL`.
+   *
    * @default - none
    */
   readonly dnsEnvironment?: Record<string, string>;

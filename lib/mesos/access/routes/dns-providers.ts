@@ -23,7 +23,7 @@ export function dnsProviderProblem({ dnsProvider }: RouterOptions): string | und
     return undefined;
   return (
     `'router.dnsProvider' must be one that works with the lego of Debian and Ubuntu, got ${JSON.stringify(dnsProvider)}; ` +
-    "install a current lego on your own hosts or machine image, or point _acme-challenge of your names by CNAME to a zone at one " +
+    "install a current lego (4 or 5) on your own hosts or machine image, or point _acme-challenge of your names by CNAME to a zone at one " +
     `of these: ${DNS_PROVIDERS.join(", ")}`
   );
 }
