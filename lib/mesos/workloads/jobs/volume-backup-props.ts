@@ -14,6 +14,8 @@ export interface VolumeBackupProps {
    * Number of this job's backups to keep, from 1 to 100000. Each run deletes older ones, but none that you have made by hand.
    *
    * The job's backups have the tag `scheduled:JOB`. If you remove the job, they stay.
+   *
+   * A bucket with versioning, such as any at Backblaze B2, frees their space only if a lifecycle rule deletes old versions.
    */
   readonly keep: number;
   /**
