@@ -1,3 +1,5 @@
+import { withoutEscapes } from "../model/escapes";
+
 /** A line of the history of a cluster. `cdktf-mesos events` reads these keys. */
 export interface ClusterEvent {
   /** In seconds since 1970. */
@@ -32,6 +34,8 @@ const MOST_CHARACTERS = 300;
 
 /** One short line without control characters. Mesos' messages can contain text from tasks and registries. */
 export function plainLine(text: string): string {
-  const line = text.replace(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, " ").trim();
+  const line = withoutEscapes(text)
+    .replace(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, " ")
+    .trim();
   return line.length > MOST_CHARACTERS ? `${line.slice(0, MOST_CHARACTERS)}…` : line;
 }

@@ -1,4 +1,5 @@
 /** The record of a job's runs. A run is a task such as `backup-1-20261224020000`: the first try of the run that was due then, in UTC. */
+import { withoutEscapes } from "../model/escapes";
 import { labelIn } from "../model/definition";
 import { parseTaskId, type TaskId } from "../model/ids";
 import { statusesOf } from "../model/memory";
@@ -117,7 +118,9 @@ function runOf(json: TaskV1, isOver: boolean, now: number): Run | undefined {
 
 /** A message of Mesos as a field of the record. */
 export function oneLine(message = ""): string {
-  return message.replace(/\p{Cc}+/gu, " ").slice(0, 500);
+  return withoutEscapes(message)
+    .replace(/\p{Cc}+/gu, " ")
+    .slice(0, 500);
 }
 
 /** The state or the result of a run, in words. */

@@ -1,3 +1,4 @@
+import { withoutEscapes } from "../terminal/printable";
 import type { Step } from "./parse-guide";
 
 /** Result of a step. */
@@ -59,6 +60,6 @@ const ENTITIES: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", 
 
 /** Escapes a text for XML, and removes control characters that XML does not allow. */
 function xml(text: string): string {
-  const allowed = text.replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/g, "");
+  const allowed = withoutEscapes(text).replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/g, "");
   return allowed.replace(/[&<>"]/g, (sign) => ENTITIES[sign] ?? sign);
 }

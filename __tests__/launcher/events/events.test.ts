@@ -97,7 +97,7 @@ describe("the recorder of events", () => {
   });
 
   it.each<[string, Partial<Update>, string]>([
-    ["TASK_FAILED", { message: "exit\u001b[2J 1\nmore" }, "failed 10.0.1.1 TASK_FAILED exit [2J 1"],
+    ["TASK_FAILED", { message: "exit\u001b[2J 1\nmore" }, "failed 10.0.1.1 TASK_FAILED exit 1"],
     ["TASK_FAILED", { limitation: "mem:532" }, "failed 10.0.1.1 TASK_FAILED Memory limit exceeded: 500 MiB"],
     [
       "TASK_KILLED",

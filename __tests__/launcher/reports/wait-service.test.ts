@@ -155,7 +155,7 @@ describe("wait-service", () => {
       stderr: logged(
         "web-1 is not running",
         "web-1 has ended several times, last with: status 1",
-        "web-1 stdout |  [2Jone",
+        "web-1 stdout | one",
         ...[2, 3, 4].map((number) => `web-1 stderr | error ${number}`),
         "web-1 is tried again for up to 590 s",
         "web-1 is TASK_RUNNING",

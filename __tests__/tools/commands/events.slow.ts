@@ -65,7 +65,7 @@ describe("an event", () => {
     [{ ...RUN, kind: "moving" }, "web-1 is moving to another agent"],
     [
       { task: RUN.task, kind: "waiting", reason: "a\u001b[2J\u009bb\r\n\u202ec" },
-      "web-1 waits to start: a [2J b c",
+      "web-1 waits to start: a b c",
     ],
     [{ kind: "leader", machine: "10.0.0.2" }, "10.0.0.2 is the leading master"],
   ])("is a line of plain text: %j", (fields, words) => {

@@ -74,7 +74,9 @@ describe("the command guide", () => {
   });
 
   it("writes reports that nobody else may read", () => {
-    const folder = writePhases(directory, { "create-infrastructure": "printf '<&\\033%s' \"bad\"; exit 4" });
+    const folder = writePhases(directory, {
+      "create-infrastructure": "printf '<&\\033[31m%s' \"bad\"; exit 4",
+    });
     const { status } = guide(folder, "--json", "report.json", "--junit", "report.xml");
     const [json, xml] = ["report.json", "report.xml"].map((name) => readFileSync(join(folder, name), "utf8"));
 
@@ -91,7 +93,7 @@ describe("the command guide", () => {
           outcome: "passed",
           exitCode: 0,
         },
-        { phase: "create-infrastructure", outcome: "failed", exitCode: 4, output: "<&\u001bbad" },
+        { phase: "create-infrastructure", outcome: "failed", exitCode: 4, output: "<&\u001b[31mbad" },
         { phase: "run-tests", outcome: "skipped" },
         { phase: "destroy-infrastructure", outcome: "passed", exitCode: 0 },
       ],

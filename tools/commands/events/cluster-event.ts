@@ -1,4 +1,5 @@
 import { localTime } from "../../terminal/past-time";
+import { withoutEscapes } from "../../terminal/printable";
 
 /** Something that has happened on a cluster, as a master has recorded it. */
 export interface ClusterEvent {
@@ -20,7 +21,7 @@ export interface ClusterEvent {
 /** Reads a line that a master has printed; undefined if it is no event. Control characters are removed from its texts. */
 export function readEvent(line: string): ClusterEvent | undefined {
   const plain = (_key: string, value: unknown) =>
-    typeof value === "string" ? value.replace(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, " ") : value;
+    typeof value === "string" ? withoutEscapes(value).replace(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, " ") : value;
   try {
     const event = JSON.parse(line, plain) as Partial<ClusterEvent> | null;
     return typeof event?.time === "number" && typeof event.kind === "string"
