@@ -10,6 +10,7 @@ describeTerraform("the README's blog", () => {
     const kept = await KeptProject.start("rehearse", project);
     try {
       expect(await (await fetch(kept.url)).text()).toContain("This is the task blog-web");
+      if (heading === "Start on one server") await checkFromOutside(kept);
     } finally {
       await kept.end();
     }
@@ -17,3 +18,23 @@ describeTerraform("the README's blog", () => {
     expect(await kept.end()).toMatchObject({ code: 0, output: expect.stringContaining("nothing is left") });
   });
 });
+
+/** In this shell, the check sends its requests only to the rehearsal's port. */
+async function checkFromOutside(kept: KeptProject): Promise<void> {
+  const run = (line: string) => kept.shell(`CDKTF_MESOS_URL_CHECK=on node_modules/.bin/cdktf-mesos ${line}`);
+  const quiet = { code: 0, output: expect.not.stringMatching(/cannot open|not be checked/) };
+  const warning = expect.stringContaining("warning: this computer cannot open http://blog.example.com\n");
+  const again = "deploy --auto-approve --skip-synth";
+  await kept.shell(
+    `sed -i 's|router: .*|router: { cidrs: ["0.0.0.0/0"] },|; s|{ port: 80|{ host: "blog.example.com", port: 80|' main.ts`,
+  );
+
+  expect(await run("deploy --auto-approve")).toMatchObject(quiet);
+  expect(await run("open --check")).toMatchObject({ code: 0, output: expect.stringContaining("no problem") });
+  expect(await (await fetch(kept.url)).text()).toContain("This is the task blog-web");
+
+  expect(await run("stop web")).toMatchObject({ code: 0 });
+  expect(await run(again)).toMatchObject({ code: 0, output: warning });
+  expect(await run(`${again} --skip-url-check`)).toMatchObject(quiet);
+  expect(await run("open --check")).toMatchObject({ code: 1, output: warning });
+}

@@ -5,6 +5,8 @@ import { provideTerraform } from "../../tools/terraform/provide-terraform";
 export default function globalSetup(): void {
   // No test may ask a real registry.
   process.env.CDKTF_MESOS_IMAGE_LOOKUP = "off";
+  // Nor may a deploy request its URLs, even outside a rehearsal.
+  process.env.CDKTF_MESOS_URL_CHECK = "off";
   usePrivatePrograms();
   try {
     provideTerraform();

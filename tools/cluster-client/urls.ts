@@ -15,7 +15,7 @@ export interface KnownRoute {
 export function frontsOf({ urls, masters, agents }: ClusterOutput): readonly string[] {
   const url = givenUrl();
   if (url) return [url];
-  const instances = masters.map(({ instance_id: id = "" }) => id).filter((id) => /^i-[0-9a-f]{17}$/.test(id));
+  const instances = masters.map(({ instance_id: id = "" }) => id).filter(isAwsInstance);
   const fixed = agents.filter(({ instance_id: id = "" }) => instances.includes(id));
   return urls.length > 0
     ? urls
@@ -40,6 +40,11 @@ export function urlsOf(
   if (fronts.length === 0 || routes.every(({ route }) => isForAnyHost(route))) return { urls };
   const named = `${fronts.slice(0, NAMED).join(", ")}${fronts.length > NAMED ? " and its other agents" : ""}`;
   return { urls, note: `host names must point to the cluster, which answers at ${named}` };
+}
+
+/** Whether an instance id is that of a machine on AWS, and not of a host of your own. */
+export function isAwsInstance(id = ""): boolean {
+  return /^i-[0-9a-f]{17}$/.test(id);
 }
 
 /** Number of agents that the note names. */

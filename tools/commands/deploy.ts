@@ -1,8 +1,7 @@
 import { createRequire } from "node:module";
 import type { Command } from "commander";
 import { APPLY_HELP, STACK_HELP, planCommand } from "../command-line/deploy-options";
-import type { ApplyOptions } from "../deploy/apply";
-import type { PlanOptions } from "../deploy/plan-stack";
+import type { DeployOptions } from "../deploy/deploy";
 import { afterSynth, requireTerminal } from "../deploy/start";
 import { COMMAND } from "../terminal/command-name";
 
@@ -21,8 +20,9 @@ Examples:
 export const command: Command = planCommand("deploy")
   .description("Show what would change, ask, and deploy the stacks in the order of their dependencies.")
   .option("--auto-approve", "do not ask; needed without a terminal")
+  .option("--skip-url-check", "do not request the URLs afterwards; the same as CDKTF_MESOS_URL_CHECK=off")
   .addHelpText("after", HELP)
-  .action(async (names: string[], options: ApplyOptions & PlanOptions) => {
+  .action(async (names: string[], options: DeployOptions) => {
     requireTerminal(options);
     const load = () => require("../deploy/deploy") as typeof import("../deploy/deploy");
     await (await afterSynth(options, load)).deploy(names, options);

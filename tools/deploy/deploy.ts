@@ -12,12 +12,17 @@ import { inSession } from "./session";
 import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 import type { DeployPlan } from "./summary";
 
+/** Options of the command `deploy`. */
+export interface DeployOptions extends ApplyOptions, PlanOptions {
+  readonly skipUrlCheck?: boolean;
+}
+
 /**
  * Deploys stacks, one after another. The plan of a stack may depend on the outputs of those before it, so each is confirmed by itself.
  *
  * @param names of stacks, services or jobs; none means all
  */
-export async function deploy(names: readonly string[], options: ApplyOptions & PlanOptions): Promise<void> {
+export async function deploy(names: readonly string[], options: DeployOptions): Promise<void> {
   const flags = (["pull", "repair"] as const).flatMap((flag) => (options[flag] ? `--${flag}` : []));
   const choice = readChoice(names);
   const words = ["deploy", ...(choice.services.size > 0 ? names.map(shellWord) : []), ...flags].join(" ");
@@ -59,6 +64,7 @@ export async function deploy(names: readonly string[], options: ApplyOptions & P
       await early.drop();
     }
     await results.print();
+    if (!options.skipUrlCheck) await results.check([...choice.services.values()].flat());
     moves.warn();
   });
 }

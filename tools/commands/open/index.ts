@@ -1,13 +1,14 @@
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { askReplicas } from "../../cluster-client/replicas";
 import { askRouters, routeStates } from "../../cluster-client/routes";
 import { urlsOf } from "../../cluster-client/urls";
-import { CLUSTER_HELP } from "../../command-line/help";
+import { clusterHelp } from "../../command-line/help";
 import { portNumber } from "../../command-line/parsers";
 import { IS_SHOP_ALIAS } from "../../sock-shop/alias";
 import { print, progress } from "../../terminal/print";
+import { checkRoutes } from "./check-routes";
 import { openMonitoring } from "./monitoring-page";
 
 export const command: Command = new Command("open")
@@ -17,14 +18,19 @@ export const command: Command = new Command("open")
     "print where the cluster answers instead: CDKTF_MESOS_URL if set, otherwise the load balancer or each agent",
     IS_SHOP_ALIAS || undefined,
   )
+  .addOption(
+    new Option("--check", "also request the URLs from this computer, and explain any failure").conflicts(
+      "monitoring",
+    ),
+  )
   .option("--monitoring", "print the URL of the monitoring page instead, and forward it until Ctrl-C")
   .option("--port <number>", "local port of the monitoring page", portNumber, 9090)
-  .addHelpText("after", CLUSTER_HELP)
-  .action(async (options: { addresses?: boolean; monitoring?: boolean; port: number }) =>
-    options.monitoring === true
-      ? openMonitoring(await cluster(), options.port)
-      : (options.addresses ? printFronts : openRoutes)(await cluster()),
-  );
+  .addHelpText("after", clusterHelp("it succeeded", "with --check, a URL does not work"))
+  .action(async (options: { addresses?: boolean; check?: boolean; monitoring?: boolean; port: number }) => {
+    if (options.monitoring) await openMonitoring(await cluster(), options.port);
+    else if (options.addresses && !options.check) printFronts(await cluster());
+    else await openRoutes(await cluster(), options.check);
+  });
 
 function printFronts({ fronts }: DeployedCluster): void {
   for (const url of fronts) print(url);
@@ -35,9 +41,10 @@ function printFronts({ fronts }: DeployedCluster): void {
  *
  * @throws Error if there are neither
  */
-async function openRoutes(cluster: DeployedCluster): Promise<void> {
+async function openRoutes(cluster: DeployedCluster, check = false): Promise<void> {
   const replicas = askReplicas(cluster);
-  const routes = routeStates(await askRouters(cluster, replicas));
+  const reports = await askRouters(cluster, replicas);
+  const routes = routeStates(reports);
   const { urls, note } = urlsOf(
     routes.map(({ route, certificateEnd }) => ({ route, hasCertificate: certificateEnd !== null })),
     cluster,
@@ -51,4 +58,5 @@ async function openRoutes(cluster: DeployedCluster): Promise<void> {
   }
   for (const url of urls) print(url);
   if (note !== undefined) progress(note);
+  if (check) await checkRoutes(cluster, reports);
 }

@@ -1,3 +1,4 @@
+import { clusterOf } from "../../cluster-client/deployed-cluster";
 import {
   DESCRIBING_OUTPUTS,
   hasDeclared,
@@ -10,11 +11,23 @@ import { print, progress } from "../../terminal/print";
 import { printable } from "../../terminal/printable";
 import { jsonIn, runTerraform } from "../../terraform/run-terraform";
 import type { Session } from "../session";
+import { checkUrls } from "../url-check";
+import { allowedNetwork } from "../url-check/network";
+import { ownAddress } from "../url-check/own-address";
 import { RAW_LINES_VARIABLE } from "./raw-lines";
-import { type NamedTemplate, servingClusters, type ServingCluster, urlLines } from "./urls";
+import {
+  declaredSite,
+  type NamedTemplate,
+  outputAt,
+  servingClusters,
+  type ServingCluster,
+  urlLines,
+} from "./urls";
 
 /** Outputs that the library and cdktf add for programs. */
 const INTERNAL = /^(?:mesos_cluster_.+_[0-9a-f]{8}$|mesos_volumes_|mesos_upload_|cross-stack-output-)/;
+
+const CHECK_AGAIN = "The deploy itself has succeeded. To check again, run: npx cdktf-mesos open --check";
 
 /** The end of a deploy: the user's own outputs, and the URLs. Remote states are read while Terraform plans. */
 export class Results {
@@ -23,7 +36,10 @@ export class Results {
   private readonly own: ReadonlyMap<string, readonly string[]>;
   /** Outputs of the stacks that matter; undefined if they cannot be read. */
   private readonly outputs = new Map<string, Promise<StackOutputs | undefined>>();
-  private readonly uncertified = new Set<string>();
+  /** The reasons why host names have no certificate. */
+  private readonly uncertified = new Map<string, string>();
+  /** The clusters whose URLs were printed. */
+  private readonly printed: (readonly [ServingCluster, StackOutputs])[] = [];
 
   /** @param chosen the stacks that are deployed */
   constructor(
@@ -47,8 +63,8 @@ export class Results {
 
   /** Takes a line of the output of an apply. */
   public readonly hear = (line: string): void => {
-    const host = /await-routes: (\S+) has no certificate yet/.exec(line)?.[1];
-    if (host !== undefined) this.uncertified.add(host);
+    const [, host, reason = ""] = /await-routes: (\S+) has no certificate yet: (.*)/.exec(line) ?? [];
+    if (host !== undefined) this.uncertified.set(host, reason);
   };
 
   /** Reads the outputs of a stack again, after an apply. */
@@ -67,6 +83,7 @@ export class Results {
         if (outputs === undefined) throw new Error("terraform output has failed");
         values.push(...this.valueLines(stack, outputs));
         urls.push(...clusters.flatMap((one) => urlLines(one, outputs, this.uncertified)));
+        this.printed.push(...clusters.map((one) => [one, outputs] as const));
       } catch {
         if (this.session.stop.signal.aborted) return;
         progress(
@@ -75,6 +92,38 @@ export class Results {
       }
     }
     for (const lines of [values, urls]) if (lines.length > 0) print(["", ...lines.map(printable)].join("\n"));
+  }
+
+  /**
+   * Requests the printed URLs, and warns of those that do not work. It never fails either.
+   *
+   * @param services those that were deployed; none means all
+   */
+  public async check(services: readonly string[]): Promise<void> {
+    const { project, stop } = this.session;
+    const network = allowedNetwork(stop.signal);
+    if (network === undefined) return;
+    const checks = this.printed.map(async ([serving, outputs]) => {
+      const cluster = outputAt(serving.path, outputs);
+      if (cluster === undefined) return [];
+      // without an ssh-agent of our own, which might ask for a passphrase
+      const login = () => clusterOf(cluster, stackFolder(project, serving.stack));
+      const live = { uncertified: this.uncertified, ownAddress: async () => ownAddress(login()) };
+      const { warnings, hints } = await checkUrls(
+        { ...declaredSite(serving, cluster, services), ...live },
+        network,
+      );
+      return [...warnings, ...(warnings.length > 0 ? [CHECK_AGAIN] : []), ...hints];
+    });
+    const notice = setTimeout(
+      () => process.stderr.isTTY && progress("checking the URLs from this computer"),
+      1000,
+    );
+    const lines = await Promise.all(checks).catch((error: Error) => [
+      [`the URLs could not be checked: ${error.message}`],
+    ]);
+    clearTimeout(notice);
+    if (lines.flat().length > 0 && !stop.signal.aborted) progress(["", ...lines.flat()].join("\n"));
   }
 
   private valueLines(stack: string, outputs: StackOutputs): string[] {

@@ -1,8 +1,14 @@
-import { chooseCluster, hasDeclared, type StackOutputs } from "../../cluster-client/outputs/cluster-outputs";
-import { frontsOf, type KnownRoute, urlsOf } from "../../cluster-client/urls";
+import {
+  chooseCluster,
+  type ClusterOutput,
+  hasDeclared,
+  type StackOutputs,
+} from "../../cluster-client/outputs/cluster-outputs";
+import { frontsOf, isAwsInstance, type KnownRoute, urlsOf } from "../../cluster-client/urls";
 import { clusterSummaries, type Task } from "../../stacks/cluster-summary";
 import { allResourcesOf, blocksOf, type Template } from "../../stacks/template";
 import { givenUrl } from "../../terminal/cluster-url";
+import type { Site } from "../url-check/site";
 
 /** A synthesized stack. */
 export interface NamedTemplate {
@@ -17,12 +23,16 @@ export interface ServingCluster {
   /** Path of its construct there. */
   readonly path: string;
   readonly routes: DeclaredRoute[];
+  /** Its `router.cidrs`, if the synth knows them. */
+  readonly cidrs?: readonly string[];
 }
 
 /** A route, with the kind of its certificate: `own`, `automatic` or `none`. */
 interface DeclaredRoute {
   readonly route: string;
   readonly certificate: string;
+  readonly task: string;
+  readonly cidrs?: readonly string[];
 }
 
 /** Number of URLs that are printed for a cluster. Without a load balancer, each agent has its own. */
@@ -39,12 +49,21 @@ export function servingClusters(
   const serving = new Map<string, ServingCluster>();
   for (const used of chosen.flatMap(clustersOf)) {
     const [same, ...others] = used.isImported ? created.filter(({ name }) => name === used.name) : [];
-    const { stack, path, template } = same === undefined || others.length > 0 ? used : same;
+    const { stack, path, template, routerCidrs } = same === undefined || others.length > 0 ? used : same;
     const routes = (used.tasks ?? []).flatMap((task) => routesOf(task, used.template));
     if (!used.tasks?.length || (routes.length === 0 && !mayHaveFront(template))) continue;
-    serving.set(path, { stack, path, routes: [...(serving.get(path)?.routes ?? []), ...routes] });
+    serving.set(path, {
+      stack,
+      path,
+      cidrs: literalCidrs(routerCidrs),
+      routes: [...(serving.get(path)?.routes ?? []), ...routes],
+    });
   }
   return [...serving.values()];
+}
+
+function literalCidrs(value: unknown): string[] | undefined {
+  return Array.isArray(value) && !value.join().includes("${") ? value.map(String) : undefined;
 }
 
 function mayHaveFront({ output = {} }: Template): boolean {
@@ -62,9 +81,17 @@ function routesOf({ name, routes = [] }: Task, template: Template): DeclaredRout
     .find(({ destination }) => String(destination).endsWith(`/${name}.routes`));
   const values = (pattern: RegExp) => [...String(file?.content).matchAll(pattern)].map((match) => match[1]);
   const [kinds, arePublic] = [values(/"certificate":"(\w+)"/g), values(/"isPublic":(\w+)/g)];
+  // a route's networks come before its `isPublic`
+  const parts = String(file?.content).split(/"isPublic":\w/);
   return routes.map((route, index) => {
+    const cidrs = literalCidrs(/"cidrs":\["(.*?)"\]/.exec(parts[index] ?? "")?.[1]?.split('","'));
     const kind = kinds[index] ?? "none";
-    return { route, certificate: kind === "automatic" && arePublic[index] !== "true" ? "none" : kind };
+    return {
+      route,
+      task: name,
+      cidrs,
+      certificate: kind === "automatic" && arePublic[index] !== "true" ? "none" : kind,
+    };
   });
 }
 
@@ -76,10 +103,9 @@ function routesOf({ name, routes = [] }: Task, template: Template): DeclaredRout
 export function urlLines(
   { path, routes }: ServingCluster,
   outputs: StackOutputs,
-  uncertified: ReadonlySet<string>,
+  uncertified: Pick<ReadonlySet<string>, "has">,
 ): string[] {
-  const declared = chooseCluster(outputs, hasDeclared(outputs) ? undefined : path);
-  const cluster = (declared?.path ?? path) === path ? declared : chooseCluster(outputs, path);
+  const cluster = outputAt(path, outputs);
   if (cluster === undefined) return [];
   // whatever answers at that URL instead of the routers gets no certificates
   const isOrdered = (route: string) => !givenUrl() && !uncertified.has(route.split("/")[0] ?? "");
@@ -98,4 +124,34 @@ export function urlLines(
     ...(isPart ? [`to list all URLs, run: npx cdktf-mesos open`] : []),
     ...urls.slice(0, SHOWN),
   ];
+}
+
+/** The output of the cluster with this construct path. */
+export function outputAt(path: string, outputs: StackOutputs): ClusterOutput | undefined {
+  const declared = chooseCluster(outputs, hasDeclared(outputs) ? undefined : path);
+  return (declared?.path ?? path) === path ? declared : chooseCluster(outputs, path);
+}
+
+/**
+ * The facts that the program and the outputs have for the check of URLs.
+ *
+ * @param services those that were deployed, if not all; the routes of the others may be pending
+ */
+export function declaredSite(
+  { routes, cidrs }: ServingCluster,
+  cluster: ClusterOutput,
+  services: readonly string[] = [],
+): Omit<Site, "uncertified" | "ownAddress"> {
+  return {
+    routes: routes
+      .filter(
+        ({ route, task }) => !route.includes("${") && (services.length === 0 || services.includes(task)),
+      )
+      .map((route) => ({ ...route, hasCertificate: route.certificate !== "none" })),
+    fronts: frontsOf(cluster),
+    hasFront: cluster.urls.length > 0 && routes.length === 0,
+    agents: cluster.agents.map(({ host }) => host),
+    isOnAws: isAwsInstance(cluster.masters[0]?.instance_id),
+    cidrs,
+  };
 }

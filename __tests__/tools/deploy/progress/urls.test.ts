@@ -1,7 +1,8 @@
 import { TerraformOutput, TerraformVariable } from "cdktf";
 import { MesosTask, RouteCertificate, type TaskRoute } from "../../../../lib";
+import type { ClusterOutput } from "../../../../tools/cluster-client/outputs/cluster-outputs";
 import { ownOutputNames } from "../../../../tools/deploy/progress/results";
-import { servingClusters, urlLines } from "../../../../tools/deploy/progress/urls";
+import { declaredSite, servingClusters, urlLines } from "../../../../tools/deploy/progress/urls";
 import { appStacks } from "../../../support/app";
 import { testCluster, testStack } from "../../../support/stacks";
 import { synthesized } from "./sample-stack";
@@ -53,6 +54,32 @@ describe("the URLs after a deploy", () => {
     expect(linesFor([{ port: 80 }])).toEqual(["http://127.0.0.1:8080"]);
   });
 });
+
+it.each([true, false])(
+  "the check gets the deployed routes, and the cidrs if they are literal: %s",
+  (isLiteral) => {
+    const stack = testStack();
+    const cidrs = isLiteral ? ["192.0.2.0/24"] : new TerraformVariable(stack, "cidrs", {}).listValue;
+    const cluster = testCluster(stack, { router: { cidrs } });
+    const own = ["192.0.2.1/32", "192.0.2.2/32"];
+    for (const name of ["web", "pending"]) {
+      const routes = [{ host: `${name}.lan` }, { path: `/${name}`, cidrs: own }];
+      new MesosTask(stack, name, { cluster, taskName: name, image: "nginx", ports: [80], routes });
+    }
+    const stacks = [{ name: "test", template: synthesized(stack) }];
+    const output = { masters: [], agents: [], urls: [] } as unknown as ClusterOutput;
+
+    expect(servingClusters(stacks, stacks).map((one) => declaredSite(one, output, ["web"]))).toMatchObject([
+      {
+        cidrs: isLiteral ? cidrs : undefined,
+        routes: [
+          { route: "web.lan", cidrs: undefined },
+          { route: "*/web", cidrs: own },
+        ],
+      },
+    ]);
+  },
+);
 
 describe("the demo shop", () => {
   const { mesos, sockShop } = appStacks();

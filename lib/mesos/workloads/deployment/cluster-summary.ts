@@ -23,6 +23,8 @@ export interface ClusterSummary {
   readonly olderDefaults?: { readonly used: number; readonly newest: number };
   /** TCP ports of the masters that no task reaches. Absent unless masters run tasks. */
   readonly closedPorts?: readonly number[];
+  /** Its `router.cidrs`. Absent behind a `LoadBalancer`, which has its own. */
+  readonly routerCidrs?: readonly string[];
   /** Ports of the agents that are open to networks, if no security group in the stack lists them. */
   readonly open?: readonly { readonly port: number; readonly cidrs: readonly string[] }[];
 }

@@ -218,9 +218,10 @@ export class Launcher extends Construct implements ClusterLauncher {
   }
 
   private summary(): ClusterSummary {
-    const { clusterName, hosts, agents, openPorts } = this.props;
+    const { clusterName, hosts, agents, openPorts, routers } = this.props;
     return {
       ...clusterSummary(clusterName, hosts.length, agents, this.tasks.specs),
+      routerCidrs: routers?.balancer?.proxies === undefined ? routers?.options?.cidrs : undefined,
       open: openPorts?.map(({ port, cidrs }) => ({ port, cidrs })),
       ...(this.defaultsVersion < NEWEST_DEFAULTS && {
         olderDefaults: { used: this.defaultsVersion, newest: NEWEST_DEFAULTS },

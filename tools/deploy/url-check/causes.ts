@@ -1,0 +1,136 @@
+/** Finds out why a URL does not work from this computer. */
+import { BlockList, isIPv4 } from "node:net";
+import type { Network, Reply } from "./network";
+import { isLimited, type Page, type Site } from "./site";
+
+/** Every router answers here, whatever a route's `cidrs` are. A request for its health would make it expect a load balancer. */
+const STATE_PATH = "/.well-known/cdktf-mesos/state";
+
+/** Exit codes of curl: https://curl.se/libcurl/c/libcurl-errors.html */
+const CURL = { unresolved: [6], unreachable: [7, 28], untrusted: [51, 60] };
+
+const STATUS = "npx cdktf-mesos status";
+
+/** Requests a page, and returns the likely causes of its failure, each with its fix; none if it works. */
+export async function causesOf({ url, route }: Page, site: Site, network: Network): Promise<string[]> {
+  const target = new URL(url);
+  const front = new URL(site.fronts[0] ?? url);
+  const isOwnName = !site.fronts.some((one) => new URL(one).hostname === target.hostname);
+  const [reply, state] = await Promise.all([network.request(url), probe(target.origin, network)]);
+  const isRouter = /\r\n\r\n(?:router \S+ |This router closes)/.test(state.text);
+  const answered = () => answerCauses(reply, site);
+  if (reply.status !== undefined && (isRouter || !isOwnName || route === undefined)) return answered();
+
+  const dns = await dnsCauses(target.hostname, { reply, isOwnName, isRouter }, site, network);
+  // If the name points elsewhere, the cluster's own ports are tried, so that all problems show at once.
+  const isAstray = dns.length > 0 && !isRouter;
+  const host = isAstray ? front.host : target.host;
+  const origins = [...new Set(["http:", target.protocol])].map((scheme) => `${scheme}//${host}`);
+  const causes = [...dns, ...(await portCauses(origins, site, network))];
+  if (is(reply, "untrusted") && !isAstray) causes.push(certificateCause(target.hostname, reply, site));
+  if (causes.length > 0) return causes;
+  if (reply.status !== undefined) return answered();
+  return isRouter
+    ? [
+        `The router answers, but the application does not (${reply.error}). It may still be starting; see ${STATUS}.`,
+      ]
+    : [`The request has failed: ${reply.error}`];
+}
+
+function is({ code = 0, status }: Reply, failure: keyof typeof CURL): boolean {
+  return status === undefined && CURL[failure].includes(code);
+}
+
+/** It sends nothing secret, and must get through before there is a certificate. */
+function probe(origin: string, network: Network): Promise<Reply> {
+  return network.request(`${origin}${STATE_PATH}`, ["--insecure"]);
+}
+
+/** The application's own answers are fine, also a 401, 403 or 404. */
+async function answerCauses({ status = 0, text }: Reply, site: Site): Promise<string[]> {
+  // HAProxy's page for `http-request deny`
+  if (status === 403 && text.includes("Request forbidden by administrative rules")) {
+    const address = (await site.ownAddress()) ?? "your address";
+    return [
+      `The route's cidrs do not allow this computer (status 403). To open it from here, add ${address} to them.`,
+    ];
+  }
+  if (status === 404 && text.includes("No application has this address."))
+    return [`The router does not have this route (status 404); see ${STATUS}.`];
+  return status >= 500 ? [`It answers with status ${status}; see ${STATUS}, and the service's logs.`] : [];
+}
+
+async function dnsCauses(
+  name: string,
+  { reply, isOwnName, isRouter }: { reply: Reply; isOwnName: boolean; isRouter: boolean },
+  { fronts, agents }: Site,
+  network: Network,
+): Promise<string[]> {
+  const hosts = fronts.map((url) => new URL(url).hostname);
+  const [front = "the cluster"] = hosts;
+  if (is(reply, "unresolved")) {
+    const fix = isOwnName
+      ? ` Add ${isIPv4(front) ? "an A record" : "a record"} that points it to ${front}.`
+      : "";
+    return [`DNS has no address for ${name}.${fix} A new record can take a while to reach this computer.`];
+  }
+  if (!isOwnName) return [];
+  const [found = [], ...lists] = await Promise.all(
+    [name, ...hosts, ...agents].map((one) => network.lookUp(one)),
+  );
+  // routers do not listen on IPv6
+  const ours = lists.flat().filter((address) => isIPv4(address));
+  const others = found.filter((address) => !ours.includes(address));
+  if (others.length === 0 || ours.length === 0) return [];
+  if (others.length < found.length)
+    return [
+      `DNS also points ${name} to ${others.join(", ")}. Remove all A and AAAA records but those of the cluster.`,
+    ];
+  // a proxy, a forwarded port or a shared address
+  if (isRouter) return [];
+  return [
+    `DNS points ${name} to ${others.join(", ")}, where the cluster does not answer. The cluster is at ${front}.`,
+  ];
+}
+
+async function portCauses(origins: readonly string[], site: Site, network: Network): Promise<string[]> {
+  const replies = await Promise.all(origins.map((origin) => probe(origin, network)));
+  const closed = origins
+    .filter((_, index) => is(replies[index] as Reply, "unreachable"))
+    .map((one) => new URL(one));
+  if (closed[0] === undefined) return [];
+  const numbers = closed.map(({ port, protocol }) => port || (protocol === "https:" ? 443 : 80));
+  const ports = `TCP port${closed.length > 1 ? "s" : ""} ${numbers.join(" and ")}`;
+  const fact = `This computer cannot reach ${ports} of ${closed[0].hostname}.`;
+  const firewall = site.isOnAws
+    ? "a firewall in between blocks the connection, or a new load balancer needs a few more minutes."
+    : `your provider's firewall blocks the connection: open ${ports} there.`;
+  // `cidrs` treat both ports alike
+  if (closed.length < origins.length || site.cidrs?.includes("0.0.0.0/0"))
+    return [`${fact} Most likely, ${firewall}`];
+  const address = await site.ownAddress();
+  if (address === undefined || !isLimited(site.cidrs)) {
+    const cidrs =
+      site.routes.length > 0
+        ? "the cidrs of the router or load balancer"
+        : "the port's cidrs (in the demo shop, TF_VAR_shop_cidrs)";
+    return [`${fact} Check that ${cidrs} allow ${address ?? "your address"}. If they do, ${firewall}`];
+  }
+  return allows(site.cidrs, address)
+    ? [`${fact} Your address ${address} is in router.cidrs, so most likely ${firewall}`]
+    : [`${fact} Your address ${address} is not in router.cidrs. To open the site from here, add it.`];
+}
+
+function allows(cidrs: readonly string[], address: string): boolean {
+  const list = new BlockList();
+  for (const [network = "", prefix] of cidrs.map((cidr) => cidr.split("/")))
+    if (isIPv4(network)) list.addSubnet(network, Number(prefix));
+  return list.check(address);
+}
+
+function certificateCause(name: string, { error }: Reply, { uncertified }: Site): string {
+  const reason = uncertified.get(name);
+  return reason === undefined
+    ? `This computer does not accept the certificate (${error}). A new one may still be on order; see ${STATUS}.`
+    : `There is no certificate yet (${reason}). The masters keep trying; see ${STATUS}.`;
+}
