@@ -31,16 +31,16 @@ require("commander").Command.prototype.parseAsync = async function () {
   }))));
 };`;
 
-/** Today's programs are aliases of one, which loads only the command that it runs. This one has them all. */
-const TODAY = `
+/** Since 0.4.0, the programs are aliases of one, which loads only the command that it runs. This one has them all. */
+const ALL_COMMANDS = `
 require("tsx/cjs");
 const { COMMANDS, loadCommand } = require("./tools/commands/index.ts");
 const { program } = require("commander");
 for (const { name } of COMMANDS) program.addCommand(loadCommand(name));
 program.parseAsync();`;
 
-function commandsOf(program: string): Syntax[] {
-  const options = { cwd: REPOSITORY, encoding: "utf8" } as const;
+function commandsOf(program: string, cwd = REPOSITORY): Syntax[] {
+  const options = { cwd, encoding: "utf8" } as const;
   return JSON.parse(execFileSync(process.execPath, ["--eval", DESCRIBE + program], options));
 }
 
@@ -50,7 +50,7 @@ describe("the commands of earlier releases", () => {
 
   let today: Map<string, Syntax>;
   beforeAll(() => {
-    today = new Map(commandsOf(TODAY).map((one) => [one.name, one]));
+    today = new Map(commandsOf(ALL_COMMANDS).map((one) => [one.name, one]));
   });
 
   it.each(RELEASES)("still accept the flags and arguments of %s", (release) => {
@@ -61,9 +61,11 @@ describe("the commands of earlier releases", () => {
     mkdirSync(join(checkout, "tools/node_modules"));
     writeFileSync(join(checkout, "tools/node_modules/autocannon.js"), "");
     const programs = PROGRAMS.map((name) => join(checkout, `tools/bin/${name}.js`));
-    const released = programs
-      .filter((file) => existsSync(file))
-      .flatMap((file) => commandsOf(`require(${JSON.stringify(file)});`));
+    const released = existsSync(join(checkout, "tools/bin/program.ts"))
+      ? commandsOf(ALL_COMMANDS, checkout)
+      : programs
+          .filter((file) => existsSync(file))
+          .flatMap((file) => commandsOf(`require(${JSON.stringify(file)});`));
 
     const refused = released.flatMap(({ name, flags, counts }) => [
       ...flags.filter((flag) => !today.get(name)?.flags.includes(flag)).map((flag) => `${name} ${flag}`),
