@@ -54,6 +54,7 @@ const LAYERS = {
   tools: [
     "system",
     "terminal",
+    "ssh-keys",
     "stacks",
     "terraform",
     "inspect",

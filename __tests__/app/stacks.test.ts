@@ -221,7 +221,7 @@ describe("the stack mesos", () => {
 
     expect(joining.provisioner[2].file.content).toContain(
       'sha256("weave:${sensitive(coalesce(local.Cluster_Join_KeyLayout_Secret_F93678DC, var.cluster_secret, ' +
-        'sha256(join("", [local.Cluster_Join_KeyText_A6FCEA82, "sock-shop"]))))}")',
+        'local.Cluster_Join_KeyLayout_Generated_013FA3DF, sha256(join("", [local.Cluster_Join_KeyText_A6FCEA82, "sock-shop"]))))}")',
     );
   });
 

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { chmodSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, rmSync, symlinkSync } from "node:fs";
 
 import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { KEY_FORMS, makeKeys } from "../support/key-forms";
@@ -108,7 +108,7 @@ describe("check-private-key", () => {
 
   test.each([
     ["nothing", "", "is empty"],
-    ["a public key", makeKeyPair("").public, "is a public key"],
+    ["a public key", makeKeyPair("").public, "is not in your ssh-agent, and only its public half is on disk"],
     ["another text", "password=x\n", "holds no private key"],
     ["a broken key", KEY.replace(/(?<=\n.+\n).+\n/, ""), "holds a key that ssh cannot use"],
     ["PuTTY's form", "PuTTY-User-Key-File-3: ssh-ed25519\n", "convert it: puttygen '"],
@@ -120,7 +120,7 @@ describe("check-private-key", () => {
   });
 
   test.each(["OpenSSH", "PEM", "PKCS8"])(
-    "refuses a key with a passphrase, with a command that makes one without: %s",
+    "accepts a key with a passphrase after the command that it prints: %s",
     async (form) => {
       const path = sandbox.path("locked");
       spawnSync("ssh-keygen", [
@@ -135,13 +135,22 @@ describe("check-private-key", () => {
         "-f",
         path,
       ]);
+      rmSync(`${path}.pub`);
       const { code, stderr } = await check(path);
-      const command = stderr.split("without one: ")[1] as string;
-      const unlock = command.replace("ssh-keygen -p", "ssh-keygen -P 'a passphrase' -p");
+      const SSH_ASKPASS = key("askpass", 0o700, "#!/bin/sh\necho a passphrase\n");
+      const script = `${stderr.split("; run: ")[1]}trap 'kill $SSH_AGENT_PID' EXIT; bash "$0"`;
+      const env = {
+        PATH: process.env.PATH,
+        HOME: sandbox.directory,
+        PRIVATE_KEY_FILE: path,
+        SSH_ASKPASS,
+        SSH_ASKPASS_REQUIRE: "force",
+      };
 
-      expect([code, stderr]).toEqual([1, expect.stringContaining("has a passphrase")]);
-      expect(spawnSync("bash", ["-c", unlock]).status).toBe(0);
-      expect(await check(`${path}.plain`)).toMatchObject({ code: 0 });
+      expect([code, stderr]).toEqual([1, expect.stringContaining("is not in your ssh-agent")]);
+      expect(spawnSync("bash", ["-c", script, SCRIPT], { env, encoding: "utf8" })).toMatchObject({
+        status: 0,
+      });
     },
   );
 

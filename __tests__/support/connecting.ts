@@ -38,6 +38,11 @@ export function keyOf(path: string): unknown {
   );
 }
 
+/** The arguments by which a connection uses a key, from its file or through an ssh-agent. */
+export function credentialsOf(path: string): Block {
+  return { agent: keyOf(path), agent_identity: expect.stringContaining(path), private_key: keyOf(path) };
+}
+
 /** Connection of a provisioner to a master of `testCluster`, by its number. */
 export function connectionTo(number: number | string): Block {
   return {
@@ -46,8 +51,7 @@ export function connectionTo(number: number | string): Block {
     user: "admin",
     port: 22,
     host_key: expect.stringContaining(`known_hosts.d/%s", "i-${number}"`),
-    agent: "false",
-    private_key: keyOf('"/keys/demo"'),
+    ...credentialsOf('"/keys/demo"'),
     timeout: "900s",
     script_path: "./.cdktf-mesos-%RAND%.sh",
   };

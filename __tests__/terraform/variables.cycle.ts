@@ -38,7 +38,6 @@ const ofSynth = (name: string, key: string) =>
 const REFUSED: Readonly<Record<string, readonly (readonly [value: string, error: string])[]>> = {
   private_key_file: [
     ["~/none", MISSING],
-    ["~/rsa.pub", "is a public key or a certificate; name the private key"],
     ["id_rsa", NOT_ABSOLUTE],
     ["", NOT_ABSOLUTE],
     ["~/", NO_FILE],
@@ -48,7 +47,6 @@ const REFUSED: Readonly<Record<string, readonly (readonly [value: string, error:
     ["~/nothing", "is empty; copy the key there again, or name another."],
     ["~/it's.ppk", "/it'\\''s.ppk' -O private-openssh -o "],
     ["~/escaped", "has \\n where lines should end; convert it: (umask 077; printf"],
-    ...Object.keys(KINDS).map((kind) => [`~/locked-${kind}`, "has a passphrase"] as const),
   ],
   admin_cidrs: [
     [
@@ -185,6 +183,13 @@ describeTerraform("the variables", () => {
     it.each(Object.keys(KINDS))("is accepted without a passphrase: %s", async (kind) => {
       expect(await plan("sock-shop", `private_key_file=${inHome(kind)}`)).toMatchObject({ code: 0 });
     });
+
+    it.each(["rsa.pub", ...Object.keys(KINDS).map((kind) => `locked-${kind}`)])(
+      "is left to an ssh-agent: %s",
+      async (name) => {
+        expect(await plan("sock-shop", `private_key_file=${inHome(name)}`)).toMatchObject({ code: 0 });
+      },
+    );
 
     it("that others can read stops everything before a resource exists", async () => {
       chmodSync(inHome("ecdsa"), 0o644);

@@ -18,7 +18,7 @@ interface Choice extends ClusterChoice {
 export async function cluster(): Promise<DeployedCluster> {
   const project = process.cwd();
   const { key, ...choice } = program.opts<Choice>();
-  if (key !== undefined && !existsSync(key))
+  if (key !== undefined && ![key, `${key}.pub`].some(existsSync))
     throw new Error(
       `--key must be the file of a private key, got ${JSON.stringify(key)}, which does not exist`,
     );

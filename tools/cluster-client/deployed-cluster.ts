@@ -13,6 +13,13 @@ import type { Bastion } from "./ssh/bastion";
 import { frontsOf } from "./urls";
 import { type DeployedVolume, uploadsIn, volumesIn } from "./volumes/deployed-volumes";
 
+/** An ssh-agent that holds a key. */
+export interface KeyAgent {
+  readonly socket: string;
+  /** File with the public half, if the agent may have other keys too. */
+  readonly identity?: string;
+}
+
 /** A deployed cluster: addresses of its machines, and how to log in to them. */
 export interface DeployedCluster {
   /** Absent if the program describes the cluster in outputs of its own. */
@@ -31,10 +38,8 @@ export interface DeployedCluster {
   /** Whether the stack outputs these URLs. If so, something answers there even without routes. */
   readonly hasFront?: boolean;
   readonly privateKeyFile: string;
-  /** Socket of an ssh-agent that holds the private key; without one, ssh reads the file. */
-  readonly keyAgent?: string;
-  /** Sockets of the ssh-agents for the keys of single machines and of the bastion, by key file. */
-  readonly otherKeyAgents?: ReadonlyMap<string, string | undefined>;
+  /** The ssh-agents that hold the keys, by key file; without one, ssh reads the file. */
+  readonly keyAgents?: ReadonlyMap<string, KeyAgent | undefined>;
   readonly sshPort: string;
   /** Machines with a name, port, user or key of their own, by host; absent if there are none. */
   readonly ownLogins?: ReadonlyMap<string, MachineOutput>;

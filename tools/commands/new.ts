@@ -64,7 +64,10 @@ export const command: Command = new Command("new")
       "key",
     ]),
   )
-  .option("--key <file>", "the private SSH key (default: that of ssh; on AWS, ~/.ssh/KEY-PAIR.pem)")
+  .option(
+    "--key <file>",
+    "the private SSH key, or the .pub of one in an ssh-agent (default: that of ssh; on AWS, ~/.ssh/KEY-PAIR.pem)",
+  )
   .addOption(forAws("--key-pair <name>", "your key pair in AWS").argParser(keyPairName))
   .addOption(forAws("--region <region>", "the AWS region (default: eu-west-1)").argParser(regionName))
   .option(

@@ -1,22 +1,22 @@
-/** Finds a private key that a deploy can use. Deploys read a file, and use no ssh-agent. */
+/** Finds a key that a deploy can use: in a file, or in an ssh-agent. */
+import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { expandHome, readKey } from "../ssh-keys/read-key";
+import { type HeldKey, isSameKey } from "../ssh-keys/user-agents";
 import { shellWord } from "../terminal/shell-word";
 
-/** No private key is larger. */
-const MOST_BYTES = 65_536;
-
-/** The second form is OpenSSH's, with any cipher but "none". */
-const ENCRYPTED =
-  /BEGINENCRYPTED|Proc-Type:4,ENCRYPTED|BEGINOPENSSHPRIVATEKEY-----(?!b3BlbnNzaC1rZXktdjEAAAAABG5vbm)/;
-
-/** A file that may hold a private key. */
+/** A file that may hold a key. */
 export interface KeyFile {
   /** Absolute. */
   readonly file: string;
-  /** An exposed key can be read by other users, and a locked one has a passphrase. */
-  readonly state: "ready" | "exposed" | "locked" | "missing" | "no key";
+  /**
+   * An exposed key can be read by other users. A held one is in an ssh-agent. A locked one has a passphrase, and a public one lacks its
+   * private half; no agent has these.
+   */
+  readonly state: "ready" | "held" | "exposed" | "locked" | "public" | "missing" | "no key";
+  readonly held?: HeldKey;
 }
 
 /** The key of a project. */
@@ -26,26 +26,46 @@ export interface ProjectKey {
   readonly todo?: string;
 }
 
-/** Looks at a file. For a key with a passphrase, it takes the copy without one, if that exists. */
-export function keyFile(written: string): KeyFile {
-  const file = path.resolve(written.replace(/^~(?=\/)/, () => os.homedir()));
-  const state = stateOf(file);
-  return state === "locked" && stateOf(`${file}.plain`) === "ready"
-    ? keyFile(`${file}.plain`)
-    : { file, state };
+/** @param inAgents the keys of the user's ssh-agents */
+export function keyFile(written: string, inAgents: readonly HeldKey[]): KeyFile {
+  const named = path.resolve(expandHome(written));
+  const key = readKey(named);
+  if (key === undefined) return { file: named, state: fs.existsSync(named) ? "no key" : "missing" };
+  const { kind, path: file } = key;
+  if (kind === "readable") return { file, state: fs.statSync(file).mode & 0o077 ? "exposed" : "ready" };
+  const held = inAgents.find((one) => isSameKey(key, one));
+  if (held !== undefined) return { file, state: "held", held };
+  // earlier releases asked for this copy without a passphrase
+  const copy = keyFile(`${file}.plain`, []);
+  return copy.state === "ready" ? copy : { file, state: kind };
 }
 
-/** The keys among these files, with those first that need the least work. */
-export function keysAmong(files: readonly string[]): KeyFile[] {
-  const found = files.map(keyFile);
-  return ["ready", "exposed", "locked"].flatMap((wanted) => found.filter(({ state }) => state === wanted));
+/** A key of an agent. Its file does not exist before `projectKey` has got it. */
+export function agentKey(held: HeldKey): KeyFile {
+  const id = createHash("sha256").update(held.blob).digest("hex").slice(0, 8);
+  return { file: expandHome(`~/.ssh/cdktf-mesos-${id}.pub`), state: "held", held };
+}
+
+/** The keys among these, each once, with those first that need the least work. */
+export function keysAmong(found: readonly KeyFile[]): KeyFile[] {
+  const isTwin = (key: KeyFile, { held, file, state }: KeyFile) =>
+    key.held !== undefined &&
+    (held === key.held || (state === "ready" && readKey(`${file}.pub`)?.known?.equals(key.held.blob)));
+  const distinct = found.filter(
+    (key, index) => !found.slice(0, index).some((earlier) => isTwin(key, earlier)),
+  );
+  return ["ready", "held", "exposed", "locked", "public"].flatMap((wanted) =>
+    distinct.filter(({ state }) => state === wanted),
+  );
 }
 
 /**
+ * Chooses a key for a project. If only an agent has it, this saves its public half.
+ *
  * @param create gives the commands that create a missing key, from its path as a word of the shell
  * @throws Error if the file holds something else, or Terraform cannot read such a path
  */
-export function projectKey({ file, state }: KeyFile, create: (word: string) => string): ProjectKey {
+export function projectKey({ file, state, held }: KeyFile, create: (word: string) => string): ProjectKey {
   const home = path.join(os.homedir(), "/");
   const isAtHome = file.startsWith(home);
   const name = isAtHome ? `~/${file.slice(home.length)}` : file;
@@ -57,30 +77,20 @@ export function projectKey({ file, state }: KeyFile, create: (word: string) => s
   }
   if (state === "no key") {
     throw new Error(
-      `the key must be a readable private key in PEM or OpenSSH form, got ${JSON.stringify(name)}; name one with --key, usually a file in ~/.ssh without .pub`,
+      `the key must be a private key in PEM or OpenSSH form, or the public half of one in your ssh-agent, got ${JSON.stringify(name)}; name one with --key, usually a file in ~/.ssh`,
     );
   }
+  if (held !== undefined && !fs.existsSync(file)) {
+    fs.mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
+    fs.writeFileSync(file, `${held.line}\n`, { mode: 0o600 });
+  }
   const todo = {
+    held: undefined,
     ready: undefined,
     exposed: `Other users can read the key ${name}. Run:\n  chmod 600 ${word}`,
-    locked:
-      `The key ${name} has a passphrase, which Terraform cannot ask for. Make the copy without one that main.ts names:\n` +
-      `  (umask 077; cat ${word} >${word}.plain) && ssh-keygen -p -N '' -f ${word}.plain`,
-    missing: `There is no private key in ${name}, and deploys do not use an ssh-agent. Put your key there, or create one:\n  ${create(word)}`,
+    locked: `The key ${name} has a passphrase. Each command asks for it, unless you run:\n  ssh-add ${word}`,
+    public: `No ssh-agent has the key ${name}. Unlock the agent that has it, or add the key with ssh-add.`,
+    missing: `There is no key in ${name}. Put your private key there, or its public half if an ssh-agent has it, or create one:\n  ${create(word)}`,
   }[state];
-  return { privateKeyFile: state === "locked" ? `${name}.plain` : name, todo };
-}
-
-function stateOf(file: string): KeyFile["state"] {
-  try {
-    const found = fs.statSync(file);
-    if (!found.isFile() || found.size > MOST_BYTES) return "no key";
-    // UTF-16 has a zero byte beside each letter
-    const text = fs.readFileSync(file, "latin1").replace(/[\s\0]/g, "");
-    if (!text.includes("PRIVATEKEY-----")) return "no key";
-    if (ENCRYPTED.test(text)) return "locked";
-    return found.mode & 0o077 ? "exposed" : "ready";
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === "ENOENT" ? "missing" : "no key";
-  }
+  return { privateKeyFile: name, todo };
 }

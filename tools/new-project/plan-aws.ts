@@ -1,7 +1,8 @@
+import { type HeldKey, keysIn, userAgents } from "../ssh-keys/user-agents";
 import { shellWord } from "../terminal/shell-word";
 import { type ClusterOptions, keyPairName, regionName } from "./cluster-options";
 import type { AwsPlan, Workload } from "./cluster-plan";
-import { keyFile, keysAmong, projectKey, type ProjectKey } from "./key-file";
+import { agentKey, keyFile, keysAmong, projectKey, type ProjectKey } from "./key-file";
 import { cheapestType, DEFAULT_REGION, machineCosts, type MachineType } from "./machine-size";
 import { publicAddress } from "./own-address";
 import { answerTo, type Surroundings } from "./surroundings";
@@ -66,11 +67,15 @@ async function privateKey(
   const create = (word: string) =>
     `mkdir -p ~/.ssh && (umask 077; set -C; aws ec2 create-key-pair --region ${region} --key-name ${shellWord(keyName ?? "my-key-pair")} ` +
     `--key-type ed25519 --query KeyMaterial --output text >${word})`;
-  const read = (file: string) => projectKey(keyFile(file), create);
+  const held = userAgents(around.env).flatMap(keysIn);
+  const read = (file: string) => projectKey(keyFile(file, held), create);
   if (given !== undefined) return read(given);
   if (keyName === undefined) return undefined;
   const base = `~/.ssh/${keyName.replace(/[^\w .@+-]/g, "-")}`;
-  const proposal = keysAmong([`${base}.pem`, base])[0]?.file ?? `${base}.pem`;
+  const [found] = keysAmong([`${base}.pem`, base].map((file) => keyFile(file, held)));
+  const inAgent = found === undefined ? await keyOfPair(keyName, region, held, around) : undefined;
+  if (inAgent !== undefined) return projectKey(agentKey(inAgent), create);
+  const proposal = found?.file ?? `${base}.pem`;
   const checked = (file: string) => (read(file), file);
   return read(await answerTo("File with its private key", proposal, checked, around));
 }
@@ -81,6 +86,23 @@ function freePlanNote({ type, onFreePlan }: MachineType, region: string, { volum
     return `AWS's free plan allows no machine of this size in ${region}, so your account needs the paid plan.`;
   const { monthly } = machineCosts(onFreePlan, region, volumeGiB);
   return `AWS's free plan does not allow this type. On that plan, set masterType in main.ts to "${onFreePlan}", for $${monthly.toFixed(0)} a month.`;
+}
+
+/** The key of a key pair among those of agents. If the AWS CLI cannot tell, it is the one with the pair's name. */
+async function keyOfPair(
+  keyName: string,
+  region: string,
+  held: readonly HeldKey[],
+  { run }: Surroundings,
+): Promise<HeldKey | undefined> {
+  if (held.length === 0) return undefined;
+  const { stdout } = await run("aws", [
+    ...["ec2", "describe-key-pairs", "--region", region, `--key-names=${keyName}`],
+    ...["--include-public-key", "--output", "text"],
+  ]);
+  return held.find(({ blob, comment }) =>
+    stdout === "" ? comment === keyName : stdout.includes(blob.toString("base64")),
+  );
 }
 
 function machineNotes(

@@ -55,7 +55,7 @@ export async function planHosts(
     ({ user, host, port, privateKeyFile }, index) =>
       `${host} becomes ${index < masterCount ? "master and agent" : "an agent"}. Deploys log in as ${user} on port ${port}, with ${privateKeyFile}.`,
   );
-  const isGuess = targets.some(({ keys }, index) => keys.length > 1 && visits[index]?.client === undefined);
+  const isGuess = targets.some(({ keys }, index) => keys.length > 1 && !visits[index]?.isAccepted);
   const notes = [
     ...roles,
     ...(isGuess ? [GUESSED_KEY] : []),
@@ -84,7 +84,9 @@ async function bastionOf(targets: readonly SshTarget[], around: Surroundings): P
   if (jump === undefined || targets.some((one) => JSON.stringify(one.jump) !== JSON.stringify(jump)))
     return undefined;
   const target = await sshTarget(jump, undefined, around);
-  return target.hasProxy ? undefined : loginTo(target, { key: target.keys[0] });
+  if (target.hasProxy) return undefined;
+  const mustChoose = target.keys.length > 1 && target.keys.some(({ held }) => held !== undefined);
+  return loginTo(target, mustChoose ? await visit(target, around) : { key: target.keys[0] });
 }
 
 /** Only a host knows for sure from where the user comes. */

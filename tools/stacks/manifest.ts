@@ -23,7 +23,12 @@ export function manifestFile(project: string): string {
  * @throws Error with the fix, if there was no synth
  */
 export function readManifest(project: string): ListedStack[] {
-  const listed = Object.values(readSynthesized<Manifest>(manifestFile(project)).stacks);
+  return stacksInManifest(manifestFile(project));
+}
+
+/** The same from the path of the list. */
+export function stacksInManifest(file: string): ListedStack[] {
+  const listed = Object.values(readSynthesized<Manifest>(file).stacks);
   const names = new Map(listed.map(({ constructPath, name }) => [constructPath, name]));
   return inOrder(
     listed.map(({ name, annotations, dependencies }) => ({

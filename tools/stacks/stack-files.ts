@@ -83,3 +83,12 @@ export function writeStacksAround(folder: string, stacks: ReadonlyMap<string, Te
     fs.renameSync(`${file}.new`, file);
   }
 }
+
+/** Reads a stack for a command that can do without it; empty if it is missing or damaged. */
+export function readStackOrNothing(folder: string): Template {
+  try {
+    return readStack(folder);
+  } catch {
+    return {};
+  }
+}

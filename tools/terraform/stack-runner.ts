@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { ownPrompt } from "../ssh-keys/hold-key";
 import { synthesizeOnce } from "../stacks/current-stacks";
 import { isInitialized } from "../stacks/data-folder";
 import { useFolder } from "../stacks/folder-lock";
@@ -14,6 +15,7 @@ import { terraformIn } from "./command-text";
 import { hasChanges, type Plan } from "./plan";
 import { jsonIn, type RunOptions, runTerraform, TerraformFailure, type TerraformRun } from "./run-terraform";
 import { untilStopped } from "./safe-stop";
+import { agentEnvironment } from "./stack-agent";
 import { variableArguments, type VariableOptions } from "./variables";
 
 /** Options for Terraform from the command line. */
@@ -96,6 +98,7 @@ export class StackRunner {
   private readonly snapshot: StackSnapshot;
   private planFolder?: string;
   private variantFolder?: string;
+  private agent?: Record<string, string>;
   private isInitDone = false;
   private isMoving = false;
 
@@ -265,6 +268,19 @@ export class StackRunner {
   }
 
   /**
+   * Gets the SSH keys for `apply` that Terraform cannot read. It may ask for passphrases, so call it before progress is drawn.
+   *
+   * @throws Error if a key is in no ssh-agent, and cannot be unlocked
+   */
+  public async unlockKeys({ resource_changes: changes = [] }: Plan): Promise<void> {
+    this.agent ??= await agentEnvironment(this.template, {
+      args: variableArguments(this.project, this.template, this.options),
+      destroys: changes.every(({ change }) => change.actions.join() === "delete"),
+      prompt: ownPrompt(),
+    });
+  }
+
+  /**
    * Applies the last plan. Terraform refuses it if the state has changed since.
    *
    * @throws TerraformFailure, also after an interrupt; Error if another synth has changed the stack
@@ -277,8 +293,13 @@ export class StackRunner {
     const scripts = changes.filter(
       ({ address, change }) => /\bnull_resource\./.test(address) && change.actions[0] !== "no-op",
     );
+    await this.unlockKeys({ resource_changes: changes });
+    const environment = { ...this.options.environment, ...this.agent };
     // a plan does not store ephemeral variables
-    await this.run(["apply", ...PLAIN, ...this.settings(scripts.length), this.planFile], options);
+    await this.run(["apply", ...PLAIN, ...this.settings(scripts.length), this.planFile], {
+      environment,
+      ...options,
+    });
   }
 
   /** A plan has the values of variables, so it is in a folder that no other user can read. */

@@ -3,10 +3,14 @@ import { once } from "node:events";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { isatty } from "node:tty";
+import type { Prompt } from "../ssh-keys/hold-key";
+import { stacksInManifest } from "../stacks/manifest";
+import { readStackOrNothing } from "../stacks/stack-files";
 import { ignoreClosedOutput } from "../terminal/closed-output";
-import { progress } from "../terminal/print";
+import { print, progress } from "../terminal/print";
 import { awaitStopped, interruptOnAbort } from "./interrupted-terraform";
 import { SafeStop } from "./safe-stop";
+import { agentEnvironment } from "./stack-agent";
 import { interruptedDestroy, recordDestroy } from "./unfinished-destroy";
 
 /**
@@ -21,7 +25,8 @@ export async function supervise(program: string, args: readonly string[]): Promi
   stop.tell = () => undefined;
   ignoreClosedOutput();
   const endRecord = destroys ? recordDestroy(folder, cdktf, stop.signal) : undefined;
-  const tell = terminalOf(cdktf);
+  const { device, isForeground } = terminalOf(cdktf);
+  const tell = printerOn(device);
   const interrupted = destroys ? interruptedDestroy(folder, cdktf) : undefined;
   if (interrupted !== undefined) {
     progress(`${stack} is not destroyed, because the destroy of ${interrupted} was interrupted`);
@@ -29,16 +34,22 @@ export async function supervise(program: string, args: readonly string[]): Promi
     return void (process.exitCode = 1);
   }
   await awaitStopped(folder, stop.signal);
-  if (stop.signal.aborted) return void (process.exitCode = stop.exitCode);
+  const changes = args[0] !== "plan";
+  const prompt = isForeground ? promptOn(device, stop.signal) : undefined;
+  const agent = await agentEnvironment(changes ? readStackOrNothing(folder) : {}, {
+    args,
+    destroys,
+    prompt,
+  }).catch((error: unknown) => void progress(`Error: ${(error as Error).message}`));
+  if (stop.signal.aborted || agent === undefined) return void (process.exitCode = stop.exitCode ?? 1);
 
   // A write to a closed terminal only fails, but one to a closed pipe would end Terraform.
   const outputs = [1, 2].map((descriptor) => (isatty(descriptor) ? "inherit" : "pipe"));
-  const env = { ...process.env, CDKTF_MESOS_SUPERVISED: "yes" };
+  const env = { ...process.env, ...agent, CDKTF_MESOS_SUPERVISED: "yes" };
   const child = spawn(program, args, { env, stdio: ["inherit", ...outputs], detached: true });
   child.stdout?.on("data", (data: Buffer) => process.stdout.write(data));
   child.stderr?.on("data", (data: Buffer) => process.stderr.write(data));
   interruptOnAbort(child, folder, stop.signal);
-  const changes = args[0] !== "plan";
   stop.signal.addEventListener("abort", () => {
     if (changes) tell(`${stack}: Terraform ends its running steps in the background, and writes its state`);
   });
@@ -54,12 +65,35 @@ export async function supervise(program: string, args: readonly string[]): Promi
   );
 }
 
-/** Makes a function that prints a line on the user's terminal, if there is one, even after cdktf has exited. */
-function terminalOf(cdktf: number): (text: string) => void {
-  const { stdout } = spawnSync("ps", ["-o", "tty=", "-p", String(cdktf)], { encoding: "utf8" });
+/** The device of the user's terminal. Without one, ps prints question marks, and the device does not exist. */
+function terminalOf(cdktf: number): { device: string; isForeground: boolean } {
+  const { stdout, error } = spawnSync("ps", ["-o", "stat=", "-o", "tty=", "-p", String(cdktf)], {
+    encoding: "utf8",
+  });
+  const [state = "", name = "?"] = error ? [] : stdout.trim().split(/\s+/);
+  return { device: `/dev/${name}`, isForeground: state.includes("+") };
+}
+
+/** cdktf draws over the question of ssh-add, but keeps the lines that this process prints. */
+function promptOn(device: string, signal: AbortSignal): Prompt | undefined {
+  const announce = (file: string) => print(`Type the passphrase for ${file}, and press Enter.`);
+  return runsAlone() ? { device, signal, announce } : undefined;
+}
+
+/** Whether cdktf can work on only one stack at a time. Otherwise its question about another stack could take the passphrase as an answer. */
+function runsAlone(): boolean {
   try {
-    // without a terminal, ps prints question marks
-    const terminal = fs.openSync(`/dev/${stdout.trim()}`, fs.constants.O_WRONLY | fs.constants.O_NOCTTY);
+    const stacks = stacksInManifest("../../manifest.json");
+    return stacks.every(({ name }, index) => stacks[index + 1]?.dependencies.includes(name) ?? true);
+  } catch {
+    return false;
+  }
+}
+
+/** Makes a function that prints a line on a terminal, if it exists, even after cdktf has exited. */
+function printerOn(device: string): (text: string) => void {
+  try {
+    const terminal = fs.openSync(device, fs.constants.O_WRONLY | fs.constants.O_NOCTTY);
     return (text) => fs.write(terminal, `\r\n${text}\r\n`, () => undefined);
   } catch {
     return () => undefined;

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { TerraformVariable } from "cdktf";
 
 import { resolveSshAccess, type SshAccess } from "../../../lib/mesos/ssh/ssh-access";
-import { connectingById, connectionOf, keyOf } from "../../support/connecting";
+import { connectingById, connectionOf, credentialsOf, keyOf } from "../../support/connecting";
 import { importedCluster, testCluster, testStack } from "../../support/stacks";
 
 /** A key whose private half nobody has: no text whose hash is its public half tells one. */
@@ -34,8 +34,7 @@ describe("sshConnection", () => {
       user: "ubuntu",
       port: 22,
       host_key: NOBODY + recorded('"~/.cdktf-mesos/known_hosts.d/%s", "i-1"', "198.51.100.1", 22),
-      agent: "false",
-      private_key: keyOf('"~/.ssh/demo"'),
+      ...credentialsOf('"~/.ssh/demo"'),
       timeout: "900s",
       script_path: "./.cdktf-mesos-%RAND%.sh",
     });
@@ -61,8 +60,7 @@ describe("sshConnection", () => {
       user: "core",
       port: 2222,
       host_key: keys,
-      agent: "false",
-      private_key: keyOf('"/k/my key é"'),
+      ...credentialsOf('"/k/my key é"'),
       bastion_host: "bastion.example",
       bastion_port: 22,
       bastion_host_key: keys,

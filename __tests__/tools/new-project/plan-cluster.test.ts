@@ -102,11 +102,7 @@ describe("new --host", () => {
   });
 
   it.each([
-    [
-      "there is no key",
-      () => undefined,
-      /no private key in ~\/.ssh\/id_ed25519.*\n.*ssh-keygen.*ssh-copy-id/,
-    ],
+    ["there is no key", () => undefined, /no key in ~\/.ssh\/id_ed25519.*\n.*ssh-keygen.*ssh-copy-id/],
     ["the host refuses the key", () => createKey("id_rsa"), /refuses the key ~\/.ssh\/id_rsa/],
     [
       "others can read the key",
@@ -120,16 +116,13 @@ describe("new --host", () => {
     expect((await planFor(HOST, BLOG, world({ accepted: "other" }))).todos.join("\n")).toMatch(advice);
   });
 
-  it("prints a command for a key with a passphrase, after which the same program works", async () => {
+  it("names a key with a passphrase itself, and suggests ssh-add", async () => {
     createKey("id_rsa", "my passphrase");
-    const before = await programFor(HOST, BLOG, world());
-    const [problem, fix] = (await planFor(HOST, BLOG, world())).todos.join().split("\n");
 
-    execFileSync("bash", ["-c", `${fix} -P 'my passphrase'`], { env: { ...process.env, HOME: mockHome } });
-
-    expect(problem).toContain("~/.ssh/id_rsa has a passphrase");
-    expect((await planFor(HOST, BLOG, world())).todos).toEqual([]);
-    expect(await programFor(HOST, BLOG, world())).toBe(before);
+    expect(await programFor(HOST, BLOG, world())).toContain('privateKeyFile: "~/.ssh/id_rsa"');
+    expect((await planFor(HOST, BLOG, world())).todos).toEqual([
+      expect.stringMatching(/\n {2}ssh-add ~\/.ssh\/id_rsa$/),
+    ]);
   });
 
   it.each([
@@ -160,7 +153,7 @@ describe("new for AWS", () => {
 
   it("asks on a terminal, and again after a wrong answer", async () => {
     createKey("mine");
-    const answers = ["Ireland", "", 'my "$&" key', "~/.ssh/mine.pub", "~/.ssh/mine", ""];
+    const answers = ["Ireland", "", 'my "$&" key', "~/.ssh/config", "~/.ssh/mine", ""];
     const print = jest.fn();
 
     const program = await programFor([], BLOG, {
@@ -262,7 +255,7 @@ it.each([
   [["--host", "me@no_alias"], "must lead to a user and"],
   [[...HOST, ...HOST], '"203.0.113.7" twice'],
   [[...HOST, "--region", "eu-west-1"], "cannot be used with"],
-  [[...HOST, "--key", "~/.ssh"], "must be a readable private key"],
+  [[...HOST, "--key", "~/.ssh"], "must be a private key"],
   [["--key", "~/${key}"], "the key's path must have no"],
   [["--address", "192.0.2.1/24"], "IPv4 address or network"],
 ])("new refuses %j", async (args, message) => {

@@ -18,8 +18,8 @@ export function keyFileConditions(variable: string): TerraformVariableValidation
       errorMessage: `${variable} is a directory or a pipe, or in a directory that you may not open; name the file with the private key.`,
     },
     {
-      condition: `\${try(fileexists(${path}), true)}`,
-      errorMessage: `${variable} does not exist; name the private key whose public half is in the key pair aws_key_name.`,
+      condition: `\${try(fileexists(${path}), true) || try(fileexists(format("%s.pub", ${path})), false)}`,
+      errorMessage: `${variable} does not exist; name the private key whose public half is in the key pair aws_key_name. If only an ssh-agent has that key, save its line of ssh-add -L in a file, and name that.`,
     },
     {
       condition: `\${!try(fileexists(${path}), false) || can(filebase64(try(fileexists(${path}), false) ? ${path} : "/"))}`,

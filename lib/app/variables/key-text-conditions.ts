@@ -10,9 +10,11 @@ import { fileText, keyIn } from "../../mesos/ssh/private-key";
 const ENCRYPTED_KEY =
   "BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED|BEGIN OPENSSH PRIVATE KEY-----[[:space:]]+b3BlbnNzaC1rZXktdjEAAAAA(?:[^B]|B[^G]|BG[^5]|BG5[^v])";
 
-/** Matches public keys, SSH certificates and X.509 certificates. */
-const PUBLIC_KEY =
-  "^(?:ssh-|ecdsa-|sk-|---- BEGIN SSH2 PUBLIC|-----BEGIN (?:[A-Z ]*PUBLIC KEY|CERTIFICATE)-)";
+/** Matches a public key in OpenSSH's format, which names a key of the user's ssh-agent. */
+const AGENT_KEY = "(?:ssh|ecdsa|sk)-[a-z0-9@.-]+ AAAA";
+
+/** Matches other public keys, and X.509 certificates. */
+const PUBLIC_KEY = "^(?:---- BEGIN SSH2 PUBLIC|-----BEGIN (?:[A-Z ]*PUBLIC KEY|CERTIFICATE)-)";
 
 /** A problem in the text of a key file. */
 interface TextProblem {
@@ -30,9 +32,8 @@ const TEXT_PROBLEMS: readonly TextProblem[] = [
     message: "is empty; copy the key there again, or name another.",
   },
   {
-    found: `can(regex("${ENCRYPTED_KEY}", text))`,
-    message: "has a passphrase, and Terraform cannot ask for it; use a copy without one:",
-    command: "(umask 077; cat PATH >PATH.plain) && ssh-keygen -p -N '' -f PATH.plain",
+    found: `(length(regexall("${AGENT_KEY}", text)) > 1 && !strcontains(text, "PRIVATE KEY"))`,
+    message: "has several public keys; keep only the line of the key that the machines accept.",
   },
   {
     found: 'can(regex("^PuTTY-User-Key-File", text))',
@@ -42,7 +43,7 @@ const TEXT_PROBLEMS: readonly TextProblem[] = [
   {
     found: `can(regex("${PUBLIC_KEY}", text))`,
     message:
-      "is a public key or a certificate; name the private key, usually the file beside it without .pub.",
+      "is a public key or a certificate that ssh cannot use; name the private key, or a file with its line of ssh-add -L.",
   },
   {
     found: 'can(regex("PRIVATE KEY-----[\\\\\\\\]n", text))',
@@ -74,7 +75,9 @@ export function keyTextConditions(variable: string): TerraformVariableValidation
         (command === undefined ? "" : `\n\n  ${command.replace(/PATH/g, () => quoted)}`),
     })),
     {
-      condition: about(`${anyProblem} || can(${keyIn("text")})`),
+      condition: about(
+        `${anyProblem} || can(${keyIn("text")}) || can(regex("${ENCRYPTED_KEY}|${AGENT_KEY}", text))`,
+      ),
       errorMessage: `${variable} \${${path}} is not a private key in PEM or OpenSSH format; name the private key of the machines' key pair.`,
     },
   ];

@@ -13,6 +13,7 @@ import {
 import { statsOf } from "../../private/file-stats";
 
 const WITHHELD = [
+  ".cluster-secrets",
   ".git",
   "cdktf.out",
   ".terraform",

@@ -8,7 +8,7 @@ import { dependable, TerraformLocal, TerraformStack, TerraformVariable } from "c
 import type { TerraformData } from "../../private/terraform-data";
 
 /** Variable with the secrets, each of 64 hexadecimal digits. */
-const SECRETS = "mesos_cluster_secrets";
+export const SECRETS = "mesos_cluster_secrets";
 
 /** Variable with words `CLUSTER:CHECKSUM`. A record takes the last one of its cluster when it is created. */
 const CHECKSUMS = "mesos_cluster_checksums";

@@ -35,16 +35,24 @@ export interface SecretSource {
   readonly clusterName: string;
   /** Text of the private key: `keyText`. */
   readonly keyText: string;
-  /** A Terraform value to use instead of the key, unless it is null or empty. */
+  /** A Terraform value to use instead of the key, unless it is empty: `generatedSecret`. */
+  readonly generated?: string;
+  /** A Terraform value to use instead of these, unless it is null or empty. */
   readonly clusterSecret?: string;
-  /** A Terraform value to use instead of both, unless it is empty: `changedSecret`. */
+  /** A Terraform value to use instead of all others, unless it is empty: `changedSecret`. */
   readonly changed?: string;
 }
 
 /** Terraform expression for the secret of a cluster. Only Terraform knows the value, and it does not print it. */
-export function clusterSecret({ clusterName, keyText, clusterSecret: own, changed }: SecretSource): string {
+export function clusterSecret({
+  clusterName,
+  keyText,
+  clusterSecret: own,
+  changed,
+  generated,
+}: SecretSource): string {
   const ofKey = Fn.sha256(Fn.join("", [keyText, clusterName]));
-  const given = [changed, own].filter((one) => one !== undefined);
+  const given = [changed, own, generated].filter((one) => one !== undefined);
   return Token.asString(Fn.sensitive(given.length === 0 ? ofKey : Fn.coalesce([...given, ofKey])));
 }
 

@@ -1,14 +1,16 @@
-import type {
-  FileProvisioner,
-  LocalExecProvisioner,
-  RemoteExecProvisioner,
-  SSHProvisionerConnection,
+import {
+  type FileProvisioner,
+  Fn,
+  type LocalExecProvisioner,
+  type RemoteExecProvisioner,
+  type SSHProvisionerConnection,
+  Token,
 } from "cdktf";
 import type { Construct } from "constructs";
 import { resolvedOnce } from "../../private/resolved-once";
 import { checkHostKeys, knownHosts } from "./host-keys";
 import type { MesosHost } from "./mesos-host";
-import { privateKey } from "./private-key";
+import { agentIdentity, needsAgent, privateKey } from "./private-key";
 import type { ResolvedSshAccess } from "./ssh-access";
 
 /** Directory on a launcher, below the home directory of the SSH user, where uploads arrive. */
@@ -53,13 +55,26 @@ export function sshConnection(access: ResolvedSshAccess, machine: MesosHost): SS
     user,
     port,
     hostKey: keys,
-    // The user's ssh-agent may have stopped, or may offer too many other keys.
-    agent: "false",
-    privateKey: resolvedOnce(privateKey(privateKeyFile)),
+    ...credentials(privateKeyFile, bastionHost === undefined ? privateKeyFile : bastionPrivateKeyFile),
     bastionHost,
     ...(bastionHost !== undefined && { ...bastion, bastionHostKey: keys }),
     timeout: `${access.connectTimeoutSec}s`,
     scriptPath: "./.cdktf-mesos-%RAND%.sh",
+  };
+}
+
+/**
+ * Readable keys go without the user's ssh-agent, which may have stopped, and which Terraform would forward to the machine.
+ *
+ * Terraform offers a bastion without a readable key the machine's key, and then never asks the agent. So the agent must have both.
+ */
+function credentials(file: string, bastionFile: string): Partial<SSHProvisionerConnection> {
+  const key =
+    file === bastionFile ? privateKey(file) : Fn.conditional(needsAgent([bastionFile]), "", privateKey(file));
+  return {
+    agent: resolvedOnce(Token.asString(needsAgent([...new Set([file, bastionFile])]))),
+    agentIdentity: resolvedOnce(agentIdentity(file)),
+    privateKey: resolvedOnce(Token.asString(key)),
   };
 }
 

@@ -9,6 +9,14 @@ import { fileText, KEY_PART, keyIn } from "./private-key";
 const TAKEN_AS_IT_IS =
   "(?:^|\\n)-----BEGIN (?:RSA |EC |)PRIVATE KEY-----|^-----BEGIN OPENSSH PRIVATE KEY-----\\n[A-Za-z0-9+/=\\r\\n]*\\n-----END OPENSSH PRIVATE KEY-----\\n";
 
+/** In place of a layout, if the first deploy could not read the key. */
+const NO_KEY = '"no readable key"';
+
+/** Condition about the resource `KeyLayout`: the passwords cannot be derived from the key. */
+export function hadNoKey(record: string): string {
+  return `(${record}.output == ${NO_KEY})`;
+}
+
 /**
  * Terraform expression for the text of the private key from which a cluster's passwords are derived. The text is the
  * same for every copy of the key, whatever line ends and blanks the file has.
@@ -19,16 +27,17 @@ const TAKEN_AS_IT_IS =
  * no layout: its whole text counts.
  *
  * @param check resource that checks the private key, whose output is the path of the key
- * @returns expression for a sensitive text; null if the key cannot be read, as in a plan on a computer without it
+ * @returns expression for a sensitive text; a random one if the key cannot be read, so that no password ever comes from a public key
  */
 export function keyText(scope: Construct, check: TerraformData): string {
   const path = `pathexpand(${dependable(check)}.output)`;
   const layout = new TerraformData(scope, "KeyLayout", {
-    input: `\${${layoutOf(path)}}`,
+    input: `\${try(${layoutOf(path)}, ${NO_KEY})}`,
     lifecycle: { ignoreChanges: ["input"] },
   });
   const kept = `${dependable(layout)}.output`;
-  const text = `try(${kept} == null ? ${fileText(path)} : ${composed(fileText(path), kept)}, null)`;
+  const whole = `[for text in [${fileText(path)}] : text if can(${keyIn("text")})][0]`;
+  const text = `try(${kept} == null ? ${whole} : ${composed(fileText(path), kept)}, uuid())`;
   return new TerraformLocal(scope, "KeyText", `\${sensitive(${text})}`).asString;
 }
 

@@ -1,13 +1,15 @@
-import { dependable, Fn, TerraformResource, TerraformStack } from "cdktf";
+import { dependable, Fn, type IResolvable, Op, TerraformResource, TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import { TerraformData } from "../../private/terraform-data";
 import { localScript } from "./local-scripts";
 
 /**
- * Pattern of a private key in PEM or OpenSSH form, with any blanks and line ends. The lines that a passphrase adds to
- * PEM do not match.
+ * Pattern of a private key without a passphrase, in PEM or OpenSSH form, with any blanks and line ends. In OpenSSH's form, such a key
+ * begins with the cipher "none".
  */
-const KEY = "-----BEGIN [A-Z ]*PRIVATE KEY-----[A-Za-z0-9+/=[:space:]]+-----END [A-Z ]*PRIVATE KEY-----";
+const KEY =
+  "-----BEGIN (?:(?:RSA |EC |DSA |)PRIVATE KEY-----|OPENSSH PRIVATE KEY-----[[:space:]]*b3BlbnNzaC1rZXktdjEAAAAABG5vbm)" +
+  "[A-Za-z0-9+/=[:space:]]+-----END [A-Z ]*PRIVATE KEY-----";
 
 /** Pattern of a part of a key: its first or last line, or a piece of its base64 text without blanks. */
 export const KEY_PART = "-----[A-Z ]+-----|[A-Za-z0-9+/=]+";
@@ -30,13 +32,27 @@ export function keyIn(text: string): string {
  * The private key for a connection, without the blanks, line ends, byte-order mark and other text that its file may
  * contain. Terraform reads the file when it connects.
  *
- * The value is empty if the file contains no key, so that a cluster can be planned without its key. `checkPrivateKey`
- * refuses such a file before anything is created.
+ * The value is empty if the file contains no readable key. Then the user's ssh-agent must have the key, or `checkPrivateKey` refuses
+ * the file before anything is created.
  */
 export function privateKey(file: string): string {
+  return Fn.try([Fn.join("\n", Fn.regexall(KEY_PART, readableKey(file))), ""]) as string;
+}
+
+/** Terraform expression for whether any of these files has no readable key. */
+export function needsAgent(files: readonly string[]): IResolvable {
+  return Op.not(Fn.can(files.map(readableKey))) as IResolvable;
+}
+
+/** Path of the public key that Terraform offers first among those of an agent. `agent-key.sh` writes the file. */
+export function agentIdentity(file: string): string {
+  return Fn.pathexpand(Fn.format("~/.cdktf-mesos/public-keys/%s.pub", [Fn.replace(file, "/", "+")]));
+}
+
+function readableKey(file: string): string {
   const path = Fn.pathexpand(file);
   const text = Fn.try([Fn.file(path), Fn.textdecodebase64(Fn.filebase64(path), "UTF-16")]) as string;
-  return Fn.try([Fn.join("\n", Fn.regexall(KEY_PART, Fn.regex(KEY, text) as string)), ""]) as string;
+  return Fn.regex(KEY, text) as string;
 }
 
 /**

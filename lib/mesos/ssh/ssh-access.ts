@@ -10,8 +10,10 @@ export interface SshAccess {
   /**
    * Path of the private key on the machine that runs Terraform: absolute, or beginning with `~/`.
    *
-   * Terraform reads the file when it connects. The key itself is never in the configuration or the state. It must not
-   * have a passphrase.
+   * Terraform reads the file when it connects. The key itself is never in the configuration or the state.
+   *
+   * The file may also have a passphrase, or be the public half of a key that only an ssh-agent has. The agent then logs in, and the first
+   * deploy generates the secret for the cluster's passwords, in the project's folder `.cluster-secrets`.
    */
   readonly privateKeyFile: string;
   /**

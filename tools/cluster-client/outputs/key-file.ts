@@ -1,8 +1,7 @@
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { resolve } from "node:path";
-import { readStack } from "../../stacks/stack-files";
-import type { Template } from "../../stacks/template";
+import { readStackOrNothing } from "../../stacks/stack-files";
 import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
 import { type ClusterOutput, ownOutputs } from "./cluster-outputs";
 
@@ -13,7 +12,7 @@ import { type ClusterOutput, ownOutputs } from "./cluster-outputs";
  * @returns the first path that exists, or else that of the last deploy
  */
 export function keyFileOf(cluster: ClusterOutput, folder: string): string {
-  const { output = {}, variable = {} } = templateIn(folder);
+  const { output = {}, variable = {} } = readStackOrNothing(folder);
   const declared = ownOutputs(output).find(({ path }) => path === cluster.path)?.key_file ?? "";
   const name = /^\$\{var\.([\w-]+)\}$/.exec(declared)?.[1];
   const paths = [
@@ -25,14 +24,5 @@ export function keyFileOf(cluster: ClusterOutput, folder: string): string {
   ];
   const absolute = (path: string) => resolve(folder, path.replace(/^~(?=\/)/, homedir()));
   const files = paths.flatMap((path) => (typeof path === "string" && path !== "" ? absolute(path) : []));
-  return files.find(existsSync) ?? cluster.key_file;
-}
-
-/** Empty if the stack is missing or damaged. The state still has the path of the last deploy. */
-function templateIn(folder: string): Template {
-  try {
-    return readStack(folder);
-  } catch {
-    return {};
-  }
+  return files.find(existsSync) ?? files.find((file) => existsSync(`${file}.pub`)) ?? cluster.key_file;
 }

@@ -41,8 +41,7 @@ export function recordsFolder(): string {
 
 function loginArgs(cluster: DeployedCluster, login: Login, more: readonly string[] = []): string[] {
   const { address, port, user, keyFile, record: name } = login;
-  const keyAgent =
-    keyFile === cluster.privateKeyFile ? cluster.keyAgent : cluster.otherKeyAgents?.get(keyFile);
+  const agent = cluster.keyAgents?.get(keyFile);
   const records = recordsFolder();
   const record = path.join(records, name);
   fs.mkdirSync(records, { recursive: true });
@@ -50,9 +49,8 @@ function loginArgs(cluster: DeployedCluster, login: Login, more: readonly string
   const options = [
     "BatchMode=yes",
     // Without IdentitiesOnly, ssh tries the ssh-agent's key before key files.
-    ...(keyAgent === undefined
-      ? ["IdentitiesOnly=yes"]
-      : ["IdentitiesOnly=no", `IdentityAgent="${keyAgent}"`]),
+    `IdentitiesOnly=${agent === undefined || agent.identity !== undefined ? "yes" : "no"}`,
+    ...(agent === undefined ? [] : [`IdentityAgent="${agent.socket}"`]),
     ...OWN_OPTIONS,
     "ConnectTimeout=10",
     // a machine that loses power or reboots may not close its connections
@@ -65,5 +63,5 @@ function loginArgs(cluster: DeployedCluster, login: Login, more: readonly string
     ...more,
   ];
   const all = options.flatMap((option) => ["-o", option]);
-  return ["-i", keyFile, "-p", port, ...all, `${user}@${address}`];
+  return ["-i", agent?.identity ?? keyFile, "-p", port, ...all, `${user}@${address}`];
 }

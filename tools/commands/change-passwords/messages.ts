@@ -20,7 +20,7 @@ export function announcement(change: Change): string[] {
   const { clusterName, keepsSecret, wasChanged, hasRouters, services, jobs, groups, skipped } = change;
   const kept = wasChanged
     ? "They stay the same: the secret is the one that this command created earlier, and not 'clusterSecret'."
-    : "They are derived from 'clusterSecret', or else from your private key.";
+    : "They are derived from 'clusterSecret', or else from the generated secret or your private key.";
   const certificates =
     "With a new secret, automatic certificates are ordered again. Let's Encrypt issues 5 a week for a name.";
   const effects = [

@@ -6,7 +6,8 @@ set -euo pipefail
 
 # commands in the sandbox use the host's programs again, and an scp that works with the machines
 PATH=${PATH//"$OWN_PROGRAMS:"/"$OWN_PROGRAMS/inside:"}
-unset SSH_AUTH_SOCK
+# only a test may bring an ssh-agent, which it has started itself
+if [[ -z ${CDKTF_MESOS_TEST_AGENT:-} ]]; then unset SSH_AUTH_SOCK; fi
 
 # Returns to the current folder, because entering other mounts changes to their root folder.
 # shellcheck disable=SC2016,SC2034 # expanded by the shell inside; used by the scripts sourced after this one

@@ -36,7 +36,7 @@ const REPLACED = [
 export const OWN_KEYS = "cdktf-mesos-lab-keys";
 
 /** The path of a key, as people read it in a connection, and as `privateKey` of the library does. */
-const KEY_FILE = /(?<=^\$\{file\().*(?=\)\}$)|(?<=, try\(file\().*(?=\), textdecodebase64\()/s;
+const KEY_FILE = /(?<=^\$\{file\().*(?=\)\}$)|(?<=, try\(file\().*?(?=\), textdecodebase64\()/gs;
 
 /**
  * Makes the connections of a stack log in with the rehearsal's key, and finds out which hosts, ports and keys they use.
@@ -57,8 +57,9 @@ export async function prepareConnections(
     valuesOf("port", "bastion_port"),
   ]);
   const keys = connections.flatMap(({ block }) => [block.private_key, block.bastion_private_key]);
-  const files = keys.flatMap((key) => (isOwnKey(key) ? [] : (KEY_FILE.exec(String(key))?.[0] ?? [])));
-  const keyFiles = await context.evaluate([...new Set(files)].map((file) => `\${${file}}`));
+  const files = [...new Set(keys.flatMap((key) => fileOf(key) ?? []))];
+  const paths = await context.evaluate(files.map((file) => `\${${file}}`));
+  const pathOf = (key: unknown) => paths[files.indexOf(fileOf(key) ?? "")] ?? key;
   const made = addressesIn(stack);
   const leads = (host: string | undefined) => !host || made.has(host) || context.isMachine(host);
   const problems = connections.flatMap(({ resource }, index) => {
@@ -71,13 +72,19 @@ export async function prepareConnections(
         "a rehearsal simulates only machines that the stack creates; use an attribute of the instance, such as its public_ip",
     ];
   });
-  for (const { block } of connections) logInWith(context.privateKeyFile, block);
+  for (const { block } of connections)
+    if (!isOwnKey(pathOf(block.private_key))) logInWith(context.privateKeyFile, block);
   return {
     problems: [...new Set(problems)],
     ports: [...new Set(ports.flatMap((port) => (port ? [Number(port)] : [])))],
     bastions: [...new Set(bastions.flatMap((host) => (host && !leads(host) ? [host] : [])))],
-    keyFiles: keyFiles.flatMap((file) => file ?? []),
+    keyFiles: paths.flatMap((file) => (file === undefined || isOwnKey(file) ? [] : file)),
   };
+}
+
+/** Expression for the path of a key. A condition about the bastion's key may come before it. */
+function fileOf(key: unknown): string | undefined {
+  return String(key).match(KEY_FILE)?.at(-1);
 }
 
 function isOwnKey(key: unknown): boolean {
@@ -85,7 +92,6 @@ function isOwnKey(key: unknown): boolean {
 }
 
 function logInWith(privateKeyFile: string, connection: Block): void {
-  if (isOwnKey(connection.private_key)) return;
   for (const name of REPLACED) Reflect.deleteProperty(connection, name);
   const path = JSON.stringify(privateKeyFile).replace(/[$%](?=\{)/g, "$&$&");
   Object.assign(connection, { private_key: `\${file(${path})}`, agent: false });

@@ -275,7 +275,8 @@ export class TerraformSandbox {
     if (this.placed.has(file)) return undefined;
     this.placed.add(file);
     const isOwn = file.startsWith(`${directory}/`);
-    if (isOwn && !file.startsWith(`${project}/`) && fs.existsSync(file)) return undefined;
+    if (isOwn && !file.startsWith(`${project}/`) && fs.existsSync(file) && !file.endsWith(".pub"))
+      return undefined;
     try {
       if (isOwn) placeKey(file, account.privateKeyFile);
       else await this.sandbox.placeFile(account.privateKeyFile, file);

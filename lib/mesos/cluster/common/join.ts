@@ -10,6 +10,7 @@ import type { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import type { MesosHost } from "../../ssh/mesos-host";
 import { changedSecret } from "../../node/changed-secret";
+import { generatedSecret } from "./generated-secret";
 import { nodeArchive } from "../../node/node-files";
 import { idOfRoles, type NodeRole, type NodeRoles, rolesOf } from "../../node/node-roles";
 import { keyText } from "../../ssh/key-text";
@@ -92,8 +93,10 @@ export class Join extends Construct {
     const { masters, agents, reach, privateKey, clusterName, options } = props;
     const ofKey = keyText(this, privateKey);
     // The layout of the key no longer matters once the passwords have changed, so its record can be replaced then.
-    const changed = changedSecret(this.node.findChild("KeyLayout") as TerraformData, clusterName);
-    this.secret = clusterSecret({ ...options, clusterName, keyText: ofKey, changed });
+    const record = this.node.findChild("KeyLayout") as TerraformData;
+    const changed = changedSecret(record, clusterName);
+    const generated = generatedSecret(record, privateKey, { ...options, clusterName });
+    this.secret = clusterSecret({ ...options, clusterName, keyText: ofKey, changed, generated });
     const joined = this.join("master", masters, reach);
     if (masters.length > 1) {
       for (const [index, master] of joined.entries()) {

@@ -7,8 +7,8 @@ import { DockerIgnore } from "./docker-ignore";
 /** States and saved plans, with their backups and JSON forms, and the folders that hold copies of them. */
 const STATES = ["**/.terraform", "**/*.tfstate*", "**/*.tfplan*", "**/tfplan.json", ".rehearsal", ".lab"];
 
-/** Files of variables, likewise. */
-const VARIABLES = ["**/*.tfvars*", "!**/*.tfvars*.example", "!**/*.tfvars*.sample"];
+/** Files of variables, likewise, and the generated secrets of clusters. */
+const VARIABLES = ["**/*.tfvars*", "!**/*.tfvars*.example", "!**/*.tfvars*.sample", "**/.cluster-secrets"];
 
 /** A saved plan is a ZIP archive whose first entry is `tfplan`. The name of an entry begins at byte 30. */
 const PLAN_START = /^PK.{28}tfplan/s;

@@ -47,14 +47,8 @@ private_key_explain_text() { # FILE TEXT
       echo "the private key file $1 is in PuTTY's own form; convert it: puttygen '$path' -O private-openssh -o '$path.pem'" >&2
       ;;
     ssh-* | ecdsa-* | sk-* | *'PUBLIC KEY'* | *'BEGIN CERTIFICATE'*)
-      echo "the private key file $1 is a public key or a certificate; name the private key, usually the file beside it without .pub" >&2
+      echo "the private key file $1 is a public key or a certificate that ssh cannot use; name the private key, or a file with its line of: ssh-add -L" >&2
       ;;
     *) echo "the private key file $1 holds no private key in PEM or OpenSSH form; put it back, or deploy once with its new path" >&2 ;;
   esac
-}
-
-private_key_explain_passphrase() { # FILE
-  local path
-  path=$(private_key_path "$1")
-  echo "the private key file $1 has a passphrase, which Terraform cannot ask for; use a copy without one: (umask 077; cat '$path' >'$path.plain') && ssh-keygen -p -N '' -f '$path.plain'" >&2
 }

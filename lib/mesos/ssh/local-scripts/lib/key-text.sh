@@ -1,25 +1,28 @@
 # shellcheck shell=bash
 # The text of a private key. Sourced by private-key.sh; holds functions only.
 
-# Prints the key as every program takes it, whatever line ends, blanks, byte-order mark or other text the file has. In UTF-16
-# each letter of a key is followed or preceded by a zero byte.
+# Prints a file as one line of ASCII. In UTF-16 each letter of a key is followed or preceded by a zero byte.
+private_key_flat() { # PATH
+  LC_ALL=C tr -d '\000\200-\377' <"$1" | tr '\r\n\t' '   '
+}
+
+# Whether a key has a passphrase. Without one, OpenSSH's form begins with the cipher "none".
+private_key_is_locked() { # TEXT
+  case $1 in
+    *'BEGIN ENCRYPTED PRIVATE KEY'* | *'Proc-Type: 4,ENCRYPTED'*) ;;
+    *) [[ $1 == *'BEGIN OPENSSH PRIVATE KEY'* && $1 != *b3BlbnNzaC1rZXktdjEAAAAABG5vbm* ]] ;;
+  esac
+}
+
+# Prints a readable key as every program takes it, whatever line ends, blanks, byte-order mark or other text the file has.
 private_key_text() { # FILE
   local text begin body end
-  text=$(LC_ALL=C tr -d '\000\200-\377' <"$(private_key_path "$1")" | tr '\r\n\t' '   ')
-  if [[ $text == *'BEGIN ENCRYPTED PRIVATE KEY'* || $text == *'Proc-Type: 4,ENCRYPTED'* ]]; then
-    private_key_explain_passphrase "$1"
-    return 1
-  fi
+  text=$(private_key_flat "$(private_key_path "$1")")
   if ! [[ $text =~ (-----BEGIN [A-Z ]*PRIVATE KEY-----)([A-Za-z0-9+/= ]+)(-----END [A-Z ]*PRIVATE KEY-----) ]]; then
     private_key_explain_text "$1" "$text"
     return 1
   fi
   begin=${BASH_REMATCH[1]} body=${BASH_REMATCH[2]// /} end=${BASH_REMATCH[3]}
-  # the beginning of each key whose cipher is "none"
-  if [[ $begin == *OPENSSH* && $body != b3BlbnNzaC1rZXktdjEAAAAABG5vbm* ]]; then
-    private_key_explain_passphrase "$1"
-    return 1
-  fi
   text=$(
     printf '%s\n' "$begin"
     printf '%s' "$body" | fold -w 64

@@ -73,26 +73,54 @@ logins_other_keys() {
 # The file with the public half of each key, once the agent holds several: PRIVATE_FILE, and then PUBLIC_FILE.
 login_keys=()
 
-# Gives all keys to an agent. That starts the script again, so it needs the script's arguments.
+# The keys that the user's own agent has, each between line breaks.
+login_agent_keys=$'\n'
+
+# Gives all readable keys to an agent, and finds the others in the user's. That starts the script again, so it needs the script's arguments.
 logins_hold_keys() { # [ARGUMENT]…
   local key keys=() public
-  while IFS= read -r key; do keys+=("$key"); done < <(logins_other_keys)
-  for key in "$SSH_KEY_FILE" ${keys[@]+"${keys[@]}"}; do private_key_require "$key" || return; done
-  SSH_HOSTS=$LOGINS_HOSTS SSH_BASTION=$LOGINS_BASTION private_key_hold "$SSH_KEY_FILE" "$@" || return
+  while IFS= read -r key; do
+    if agent_key_is "$key"; then
+      agent_key_hold "$key" || return
+      login_agent_keys+=$key$'\n'
+    else
+      private_key_require "$key" || return
+      keys+=("$key")
+    fi
+  done < <(printf '%s\n' "$SSH_KEY_FILE" && logins_other_keys)
   if ((${#keys[@]} == 0)); then return; fi
+  SSH_HOSTS=$LOGINS_HOSTS SSH_BASTION=$LOGINS_BASTION private_key_hold "${keys[0]}" "$@" || return
+  if ((${#keys[@]} == 1)); then return; fi
   mkdir -p "$KNOWN_HOSTS/.keys"
-  for key in "$SSH_KEY_FILE" "${keys[@]}"; do
+  for key in "${keys[@]}"; do
     public=$KNOWN_HOSTS/.keys/$(cksum <<<"$key" | tr -c '0-9\n' -).pub
     private_key_public "$key" >"$public.$$" || return
     mv "$public.$$" "$public"
     login_keys+=("$key" "$public")
   done
-  for key in "$SSH_KEY_FILE" "${keys[@]}"; do private_key_hold "$key" || return; done
+  for key in "${keys[@]}"; do private_key_hold "$key" || return; done
+}
+
+# Fails unless the user's agent has the keys that Terraform will ask it for, which connection.ts decides. Terraform itself would keep trying.
+logins_require_agent() {
+  local machine login_name login_user login_port login_key needs_all=''
+  if [[ -n $SSH_BASTION ]] && agent_key_is "$bastion_key"; then
+    agent_key_hold "$bastion_key" || return
+    needs_all=yes
+  fi
+  for machine in $SSH_HOSTS; do
+    login_find "${machine#*/}"
+    if [[ -n $needs_all ]] || agent_key_is "$login_key"; then agent_key_hold "$login_key" || return; fi
+  done
 }
 
 # Prints options by which ssh offers only this key, one a line: a server may end the connection, or ban you, after a few wrong ones.
 login_key_options() { # KEY
   local index
+  if [[ $login_agent_keys == *$'\n'"$1"$'\n'* ]]; then
+    printf '%s\n' -o IdentitiesOnly=yes -o "IdentityFile=\"$(agent_key_identity "$1")\"" -o "IdentityAgent=\"$USER_AUTH_SOCK\""
+    return
+  fi
   for ((index = 0; index < ${#login_keys[@]}; index += 2)); do
     if [[ ${login_keys[index]} != "$1" ]]; then continue; fi
     printf '%s\n' -o IdentitiesOnly=yes -o "IdentityFile=\"${login_keys[index + 1]}\""

@@ -3,7 +3,10 @@
 #
 # ssh never reads the file itself: it is particular about line ends, blanks and permissions, and takes files beside the key
 # (KEY.pub, KEY-cert.pub) and keys of the user's own agent into account. It gets the key from an agent that holds nothing else.
+# agent-key.sh handles the keys that cannot be read.
 
+# shellcheck source=agent-key.sh
+source "${BASH_SOURCE[0]%/*}/agent-key.sh"
 # shellcheck source=key-problems.sh
 source "${BASH_SOURCE[0]%/*}/key-problems.sh"
 # shellcheck source=key-text.sh

@@ -1,7 +1,7 @@
 import { utils } from "ssh2";
 
-import { readPrivateKey } from "../../../../tools/cluster-client/ssh/private-key";
-import { KEY_FORMS, makeKeys } from "../../../support/key-forms";
+import { readPrivateKey } from "../../../tools/ssh-keys/private-key";
+import { KEY_FORMS, makeKeys } from "../../support/key-forms";
 
 describe("readPrivateKey", () => {
   const keys = makeKeys();

@@ -45,7 +45,7 @@ function ed25519(pem: string): string | undefined {
 }
 
 /** A value with its length before it. */
-function field(value: string | Buffer): Buffer {
+export function field(value: string | Buffer): Buffer {
   const bytes = Buffer.from(value as string);
   const length = Buffer.alloc(4);
   length.writeUInt32BE(bytes.length);

@@ -1,0 +1,96 @@
+/** Finds keys in the user's own ssh-agents. */
+import { spawnSync } from "node:child_process";
+import * as fs from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import { expandHome, type Key, PUBLIC_KEY, textOf } from "./read-key";
+
+/** Time limit for an agent's list of keys, in milliseconds. A password manager may wait until it is unlocked. */
+const TIME_LIMIT_MS = 60_000;
+
+/** A key in an ssh-agent. */
+export interface HeldKey {
+  readonly socket: string;
+  /** The public key as a line of a `.pub` file. */
+  readonly line: string;
+  /** The same in the form of the SSH protocol. */
+  readonly blob: Buffer;
+  readonly comment: string;
+}
+
+/** The keys of an agent; none if it does not answer. */
+export function keysIn(socket: string | undefined): HeldKey[] {
+  if (!socket) return [];
+  const env = { ...process.env, SSH_AUTH_SOCK: socket };
+  const { status, stdout } = spawnSync("ssh-add", ["-L"], { env, encoding: "utf8", timeout: TIME_LIMIT_MS });
+  return (status === 0 ? stdout.split("\n") : []).flatMap((line) => {
+    const [key, base64 = ""] = PUBLIC_KEY.exec(line) ?? [];
+    return key === undefined
+      ? []
+      : { socket, line, blob: Buffer.from(base64, "base64"), comment: line.slice(key.length + 1) };
+  });
+}
+
+/** Whether an agent's key is that of a file. ssh-add names a key in PEM form after its file. */
+export function isSameKey({ known, path: file }: Key, { blob, comment }: HeldKey): boolean {
+  return known?.includes(blob) ?? comment === file;
+}
+
+/** Asks one agent after another, until one has the key. */
+export function findHeld(key: Key): HeldKey | undefined {
+  for (const socket of userAgents(process.env)) {
+    const found = keysIn(socket).find((held) => isSameKey(key, held));
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/**
+ * The sockets of `SSH_AUTH_SOCK` and of every `IdentityAgent` in `~/.ssh/config`. `ssh -G` would miss those of a `Host` with a nickname,
+ * because a cluster knows only addresses.
+ */
+export function userAgents(env: NodeJS.ProcessEnv): string[] {
+  const written = ["SSH_AUTH_SOCK", ...agentsInConfig(expandHome("~/.ssh/config"), new Set())];
+  return [...new Set(written.flatMap((one) => agentSocket(one, env) ?? []))];
+}
+
+/** The socket that a value of `IdentityAgent` means. */
+export function agentSocket(written: string, env: NodeJS.ProcessEnv): string | undefined {
+  if (written === "none") return undefined;
+  if (written === "SSH_AUTH_SOCK") return env.SSH_AUTH_SOCK;
+  return expandHome(written.replace(/^%d/, "~"))
+    .replace(/%[iu]/g, (token) => String(os.userInfo()[token === "%i" ? "uid" : "username"]))
+    .replace(/\$\{?(\w+)\}?/g, (_, name: string) => env[name] ?? "");
+}
+
+function agentsInConfig(file: string, seen: Set<string>): string[] {
+  if (seen.has(file)) return [];
+  seen.add(file);
+  return [...textOf(file).matchAll(/^[ \t]*(IdentityAgent|Include)[ \t=]+(.+)/gim)].flatMap(
+    ([, option = "", rest = ""]) => {
+      const words = (rest.match(/"[^"]*"|'[^']*'|#.*|(?:\\ |\S)+/g) ?? [])
+        .filter((word) => !word.startsWith("#"))
+        .map((word) => word.replace(/^["']|["']$|\\(?= )/g, ""));
+      if (option.toLowerCase() !== "include") return words;
+      return words
+        .flatMap((word) => filesLike(path.resolve(expandHome("~/.ssh"), expandHome(word))))
+        .flatMap((included) => agentsInConfig(included, seen));
+    },
+  );
+}
+
+/** The files that match a path with `*` or `?` in its last part. */
+function filesLike(pattern: string): string[] {
+  const { dir, base } = path.parse(pattern);
+  const name = new RegExp(
+    `^${base
+      .replace(/[^\w*?]/g, "\\$&")
+      .replaceAll("?", ".")
+      .replaceAll("*", ".*")}$`,
+  );
+  try {
+    return fs.readdirSync(dir).flatMap((one) => (name.test(one) ? path.join(dir, one) : []));
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,99 @@
+/** Gives Terraform the SSH keys that it cannot read itself. */
+import { startRelay } from "../ssh-keys/agent-relay";
+import { holdKey, notHeld, type Prompt } from "../ssh-keys/hold-key";
+import { needsAgent, readKey, textOf } from "../ssh-keys/read-key";
+import { type HeldKey, keysIn } from "../ssh-keys/user-agents";
+import { allResourcesOf, type Template } from "../stacks/template";
+import { SIMULATED_VARIABLE } from "./aws-environment";
+
+/** Tests set this variable, so that a rehearsal or the lab uses their ssh-agent. */
+const TEST_AGENT = "CDKTF_MESOS_TEST_AGENT";
+
+/** A run of Terraform that may log in to machines. */
+export interface AgentOptions {
+  /** Its arguments, with those that set variables. */
+  readonly args: readonly string[];
+  /** A destroy goes on without a key, because it needs none for machines that are gone. */
+  readonly destroys: boolean;
+  readonly prompt?: Prompt;
+}
+
+/** Whether this is a simulation, whose own key replaces those of the user. */
+export function ignoresAgents(): boolean {
+  return Boolean(process.env[SIMULATED_VARIABLE]) && !process.env[TEST_AGENT];
+}
+
+/**
+ * Environment with an agent that has the keys of a stack, and no others. It is empty if Terraform can read all keys.
+ *
+ * @throws Error with the fix, if a key is in no agent and cannot be unlocked
+ */
+export async function agentEnvironment(
+  template: Template,
+  { args, destroys, prompt }: AgentOptions,
+): Promise<Record<string, string>> {
+  if (ignoresAgents()) return {};
+  const files = keyFilesOf(template, args);
+  const keys = files.flatMap((file) => readKey(file) ?? []);
+  if (!keys.some(needsAgent)) return {};
+  const held: HeldKey[] = [];
+  for (const key of keys) {
+    const found = await holdKey(key, prompt);
+    if (found !== undefined) held.push(found);
+    else if (needsAgent(key) && !destroys) throw new Error(notHeld(key));
+  }
+  if (held.length === 0) return {};
+  // A path that only Terraform knows may mean any key.
+  const others = keys.length < files.length ? keysIn(process.env.SSH_AUTH_SOCK) : [];
+  return { SSH_AUTH_SOCK: await startRelay([...held, ...others]) };
+}
+
+/** The paths of the keys that the library's scripts get. Expressions other than variables stay as they are. */
+export function keyFilesOf(template: Template, args: readonly string[]): string[] {
+  const written = allResourcesOf(template)
+    .flatMap(
+      (resource) =>
+        (resource.args.provisioner ?? []) as { "local-exec"?: { environment?: Record<string, string> } }[],
+    )
+    .flatMap((provisioner) => keyFilesIn(provisioner["local-exec"]?.environment ?? {}))
+    .filter((file) => file !== "" && !/\$\{(?:self|each)\./.test(file));
+  const files = [...new Set(written)].map((file) =>
+    file.replace(/\$\{var\.([\w-]+)\}/g, (whole, name: string) => valueOf(name, template, args) ?? whole),
+  );
+  return [...new Set(files)];
+}
+
+/** `logins.sh` in the library describes the lists. */
+function keyFilesIn(environment: Partial<Record<string, string>>): string[] {
+  const {
+    PRIVATE_KEY_FILE = "",
+    OTHER_KEY_FILES = "",
+    SSH_KEY_FILE = "",
+    SSH_HOSTS,
+    SSH_BASTION,
+  } = environment;
+  const listed = `${SSH_HOSTS} ${SSH_BASTION}`
+    .replace(/\$\{replace\((\S+), " ", "%20"\)\}/g, "$${$1}")
+    .replace(/\$\{[^}]*\}/g, (expression) => expression.replace(/[ /]/g, ""))
+    .split(" ")
+    .map((entry, index, { length }) =>
+      entry
+        .split("/")
+        .slice(index === length - 1 ? 2 : 5)
+        .join("/")
+        .replaceAll("%20", " "),
+    );
+  return [PRIVATE_KEY_FILE, ...OTHER_KEY_FILES.split("\n"), SSH_KEY_FILE, ...listed];
+}
+
+/** The text in a variable: from the last argument that sets it, or else the environment or its default. */
+function valueOf(name: string, { variable }: Template, args: readonly string[]): string | undefined {
+  const assignment = new RegExp(`(?:^|[{,])\\s*"?${name}"?\\s*[=:]\\s*"([^"]*)"`, "m");
+  const given = args.flatMap((arg, index) => {
+    const [, option, value = args[index + 1] ?? ""] = /^-(var|var-file)(?:=(.*))?$/s.exec(arg) ?? [];
+    if (option === "var-file") return assignment.exec(textOf(value))?.[1] ?? [];
+    return option === "var" && value.startsWith(`${name}=`) ? value.slice(name.length + 1) : [];
+  });
+  const value = given.at(-1) ?? process.env[`TF_VAR_${name}`] ?? variable?.[name]?.default;
+  return typeof value === "string" ? value : undefined;
+}
