@@ -50,6 +50,7 @@ export async function applyPlan(
   { verbose = false }: ApplyOptions,
   onLine?: (line: string) => void,
 ): Promise<void> {
+  await runner.unlockKeys(planned.plan ?? {});
   const display = startProgress(planned, { verbose });
   const { signal, tell } = stop;
   // Ctrl-C also ends the reader of a pipe, such as tee
