@@ -53,7 +53,7 @@ describeTerraform("a project that names only a public key", () => {
   }
 
   it("is rehearsed with the rehearsal's own key", async () => {
-    expect(await run("test ! -e .cluster-secrets", "npx cdktf-mesos status")).toMatch(/^web /m);
+    expect(await run("test ! -e .cluster-secrets", "npx cdktf-mesos status")).toMatch(/^web-1 +running/m);
   });
 
   it("needs new passwords once that key has moved into an agent", async () => {
@@ -75,7 +75,7 @@ describeTerraform("a project that names only a public key", () => {
     const output = await run(
       withAgent,
       "rm secrets.auto.tfvars",
-      "npx cdktf deploy --auto-approve",
+      "npx cdktf deploy --auto-approve --skip-provider-lock",
       "npx cdktf-mesos status",
     );
     const secret = await run("cat .cluster-secrets/one-*");

@@ -72,7 +72,7 @@ export class TaskImage {
    * These are left out by default:
    * - your program's `cdktf.out`, `.DS_Store`, and `.git`, `.rehearsal` and `.lab` at the top
    * - Terraform's files: `.terraform`, `*.tfstate*`, `*.tfvars*` unless they end in `.example` or `.sample`, `*.tfplan*`, `tfplan.json`,
-   *   and saved plans that have `plan` in their name or end in `.out`
+   *   `.cluster-secrets`, and saved plans that have `plan` in their name or end in `.out`
    *
    * A line like `!.git` in `.dockerignore` includes one again, except for `cdktf.out`. Terraform's files may hold secrets, so name them
    * explicitly, like `!infra/test.tfstate`: `!infra` is not enough.
