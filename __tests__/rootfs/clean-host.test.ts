@@ -77,14 +77,12 @@ describe("clean-host", () => {
     );
   });
 
-  it("protects a Docker that the owner uses, before an earlier release's script can remove it", async () => {
+  it("protects the owner's packages and Docker, before an earlier release's script can remove them", async () => {
     hostShows(OLD.public);
     sandbox.command("sudo", 'if [[ $1 == bash ]]; then cat >"$HOME/sent"; else exec "$@"; fi');
-    sandbox.write("node/bin/remove-node", '#!/usr/bin/env bash\nhead -n 2 "$HOME/sent" >&2\n', 0o755);
+    sandbox.write("node/bin/remove-node", '#!/usr/bin/env bash\ncat "$HOME/sent" >&2\n', 0o755);
 
-    expect((await clean()).stderr).toContain(
-      "# Leaves a Docker that an earlier release installed to the host's owner",
-    );
+    expect((await clean()).stderr).toMatch(/# Takes everything off the list .*# Leaves a Docker that/s);
   });
 
   it("fails when the node cannot be removed, also on a host that does not come back", async () => {
