@@ -4,7 +4,7 @@ import { RootConstruct } from "constructs";
 import { ImageCatalog, RECORD_FILE } from "../../lib/compose/image-lookup/image-catalog";
 import { fullName, parseImageName } from "../../lib/compose/image-lookup/image-name";
 import { askRegistry } from "../../lib/compose/image-lookup/registry";
-import type { Answer } from "../../lib/compose/image-lookup/requests";
+import type { Answer, Request } from "../../lib/compose/image-lookup/requests";
 import { givenImagesContext } from "../../tools/simulation/mesos/registry/image-configs";
 import { writeProject } from "./projects";
 
@@ -71,6 +71,39 @@ describe("the lookup of images", () => {
   it("sends no login in clear text, and takes no web page for an image without volumes", () => {
     expect(play("registry.example:80/app", { status: 401 }).logins).toBe(0);
     expect(play("app", { body: "<html>" }).steps.at(-1)).toHaveProperty("unread");
+  });
+
+  it("follows a registry to another, and gives each only its own login", () => {
+    const url = "https://b.example/v2/moved/manifests/1";
+    const challenge = 'www-authenticate: Bearer realm="https://b.example/token",scope="moved"';
+    const answers = [
+      ...[{ status: 401 }, { status: 401, url, challenge }, { status: 401 }],
+      ...[{ token: "t" }, { config: { digest: DIGEST } }].map((one) => ({ body: JSON.stringify(one) })),
+    ];
+    const dialogue = askRegistry(parseImageName("a.example/app:1"), (registry) => `of-${registry}`);
+    dialogue.next();
+    const requests = answers.map(
+      (one) => dialogue.next({ status: 200, challenge: "", body: "", ...one }).value as Request,
+    );
+
+    expect(requests.map((one) => [one.url, /Authorization: (.*)/.exec(one.headers.join())?.[1]])).toEqual([
+      ["https://a.example/v2/app/manifests/1", "Basic of-a.example"],
+      ["https://b.example/token?service=&scope=moved", undefined],
+      ["https://b.example/token?service=&scope=moved", "Basic of-b.example"],
+      [url, "Bearer t"],
+      [`https://a.example/v2/app/blobs/${DIGEST}`, "Basic of-a.example"],
+    ]);
+  });
+
+  it("asks over IPv4 after a rate limit, and reports the limit on a computer without IPv4", () => {
+    const dialogue = askRegistry(parseImageName("app"), () => undefined);
+    const limit = { status: 429, challenge: "", body: "" };
+    dialogue.next();
+
+    expect(dialogue.next(limit).value).toMatchObject({ onlyIpv4: true });
+    expect(dialogue.next({ ...limit, status: 0, problem: "no route" }).value).toMatchObject({
+      unread: "the registry's rate limit is reached",
+    });
   });
 
   it("records nothing while it is off", () => {

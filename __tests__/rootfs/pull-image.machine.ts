@@ -204,6 +204,39 @@ describe("the curl of an agent", () => {
     );
   });
 
+  it.each(["none", "basic"] as const)(
+    "follows a registry with the login %s to another, and gives each only its own",
+    async (login) => {
+      await open("token", "second");
+      const [second, { digest }] = [registry, image("amd64", "oci", "1")];
+      await open(login, "first");
+      registry.movedTo = second.host;
+      const auths = {
+        [registry.host]: { auth: btoa("me:first") },
+        [second.host]: { auth: btoa("me:second") },
+      };
+      sandbox.write("etc/cdktf-mesos/secrets/docker.json", JSON.stringify({ auths }));
+
+      expect(await pulled("1").finally(() => second.close())).toEqual(withDigest(digest));
+      expect([...registry.authorizations]).toEqual(login === "none" ? [] : [`Basic ${btoa("me:first")}`]);
+      expect([...second.authorizations]).toEqual([
+        `Basic ${btoa("me:second")}`,
+        "Bearer for repository:org/app:pull",
+      ]);
+    },
+  );
+
+  it("pulls over IPv4 after a rate limit", async () => {
+    await open();
+    const { digest } = image("amd64", "oci", "1");
+    sandbox.command(
+      "curl",
+      `[[ $* == *--ipv4* ]] && exec /usr/bin/curl "$@"; printf 'HTTP/1.1 429\\r\\n\\r\\n{}'`,
+    );
+
+    expect(await pulled("1")).toEqual(withDigest(digest));
+  });
+
   it("reads the login at each pull, and distinguishes a wrong one from a missing one", async () => {
     await open("basic");
     image("amd64", "oci", "app");
@@ -268,7 +301,7 @@ describe("the curl of an agent", () => {
           *)
             status=401
             if [[ $header == "Authorization: Basic QVdTOng=" ]]; then status=200; fi
-            printf 'HTTP/1.1 %s\\r\\nWWW-Authenticate: Basic realm="x"\\r\\n\\r\\n{"schemaVersion":2}' "$status" ;;
+            printf 'HTTP/1.1 %s\\r\\nWWW-Authenticate: Basic realm="x"\\r\\n\\r\\n{"schemaVersion":2}\\nanswered by %s' "$status" "$word" ;;
         esac`,
       );
 

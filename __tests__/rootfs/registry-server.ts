@@ -9,6 +9,10 @@ type Login = "none" | "basic" | "token";
 export class RegistryServer {
   /** What answers all requests instead: status and error code. */
   refusal?: { readonly status: number; readonly code: string };
+  /** Host of another registry, to which it redirects those who may pull. */
+  movedTo?: string;
+  /** Each header `Authorization` that it got. */
+  readonly authorizations = new Set<string>();
   /** Address and port, once it listens. */
   host = "";
   private readonly contents = new Map<string, { readonly type: string; readonly body: string }>();
@@ -45,6 +49,7 @@ export class RegistryServer {
       send(status, "application/json", JSON.stringify({ errors: [{ code, message: code }] }), more);
     const basic = `Basic ${Buffer.from(`me:${this.password}`).toString("base64")}`;
 
+    if (headers.authorization !== undefined) this.authorizations.add(headers.authorization);
     if (this.refusal !== undefined) return refuse(this.refusal.status, this.refusal.code);
     if (url.startsWith("/token")) {
       const { searchParams } = new URL(url, "http://registry");
@@ -61,6 +66,8 @@ export class RegistryServer {
           : `Bearer realm="http://${this.host}/token",service="test",scope="repository:org/app:pull"`;
       return refuse(401, "authentication required", { "WWW-Authenticate": challenge });
     }
+    if (this.movedTo !== undefined)
+      return send(307, "text/html", "", { Location: `http://${this.movedTo}${url}` });
     if (url.startsWith("/moved/")) return this.reply(url, send, refuse);
     if (url.includes("/blobs/"))
       return send(307, "text/html", "", { Location: url.replace("/v2/", "/moved/") });

@@ -6,6 +6,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 
 import { NodeSandbox } from "./node-sandbox";
+import { RegistryServer } from "./registry-server";
 import type { Run } from "./sandbox";
 
 const LOGIN = Buffer.from("me:s3cret").toString("base64");
@@ -75,6 +76,33 @@ describe("unpack-image", () => {
 
     expect(readdirSync(sandbox.path("image/bin"))).toEqual(["kept", "new"]);
     expect(sandbox.calls("curl").join()).not.toMatch(new RegExp(`${LOGIN}|Bearer`));
+  });
+
+  it("follows a registry to another, and gives each only its own login", async () => {
+    const first = new RegistryServer("basic", "first");
+    await first.listen();
+    first.movedTo = registry;
+    const seen = new Set<string | undefined>();
+    server.on("request", ({ headers }) => seen.add(headers.authorization));
+    const auths = { [first.host]: { auth: btoa("me:first") }, [registry]: { auth: LOGIN } };
+    sandbox.write("~root/.docker/config.json", JSON.stringify({ auths }));
+    sandbox.write("etc/docker/daemon.json", JSON.stringify({ "insecure-registries": [first.host] }));
+
+    expect(await unpack(`${first.host}/team/weave:3`).finally(() => first.close())).toMatchObject({
+      code: 0,
+    });
+    expect([...first.authorizations]).toEqual([`Basic ${btoa("me:first")}`]);
+    expect([...seen]).toEqual([undefined, `Basic ${LOGIN}`, "Bearer T"]);
+  });
+
+  it("pulls over IPv4 after a rate limit", async () => {
+    sandbox.command(
+      "curl",
+      '[[ $* == *"--ipv4 http://127.0.0.1:"* ]] && exec /usr/bin/curl "$@"; echo 429; exit 22',
+    );
+
+    expect(await unpack(`${registry}/team/weave:3`)).toMatchObject({ code: 0 });
+    expect(readdirSync(sandbox.path("image/bin"))).toEqual(["kept", "new"]);
   });
 
   it.each([

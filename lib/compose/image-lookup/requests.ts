@@ -8,6 +8,7 @@ import { join } from "node:path";
 export interface Request {
   readonly url: string;
   readonly headers: readonly string[];
+  readonly onlyIpv4?: boolean;
 }
 
 /** The last answer to a request. */
@@ -16,6 +17,8 @@ export interface Answer {
   /** Its headers `WWW-Authenticate`. */
   readonly challenge: string;
   readonly body: string;
+  /** The URL that gave it, which differs from that of the request after a redirect. */
+  readonly url?: string;
   /** The reason why there is no answer, as a clause. */
   readonly problem?: string;
 }
@@ -71,17 +74,21 @@ function send(requests: readonly Request[], env: NodeJS.ProcessEnv): Answer[] {
       timeout: 3000 * REQUEST_SEC,
     });
     const ends = new Map(
-      [...(stdout ?? "").matchAll(/^(\d+) (\d+) (\d*)/gm)].map(([, index, ...end]) => [Number(index), end]),
+      [...(stdout ?? "").matchAll(/^(\d+) (\d+) (\d*) (.*)/gm)].map(([, index, ...end]) => [
+        Number(index),
+        end,
+      ]),
     );
     const silence =
       ends.size === 0 && signal === null ? "that needs curl 7.68 or later" : "the registry does not answer";
     return requests.map((_, index) => {
-      const [status, code = ""] = ends.get(index) ?? [];
+      const [status, code = "", url] = ends.get(index) ?? [];
       if (!Number(status) || Number(code))
         return { status: 0, challenge: "", body: "", problem: PROBLEMS[code] ?? silence };
       const challenges = readLimited(join(cwd, `head-${index}`)).match(/^www-authenticate:.*/gim) ?? [];
       return {
         status: Number(status),
+        url,
         challenge: challenges.join("\n"),
         body: readLimited(join(cwd, `body-${index}`)),
       };
@@ -91,7 +98,7 @@ function send(requests: readonly Request[], env: NodeJS.ProcessEnv): Answer[] {
   }
 }
 
-function optionsOf({ url, headers }: Request, index: number): string {
+function optionsOf({ url, headers, onlyIpv4 }: Request, index: number): string {
   const options = [
     ["url", url],
     ...headers.map((header) => ["header", header]),
@@ -102,11 +109,12 @@ function optionsOf({ url, headers }: Request, index: number): string {
     ["dump-header", `head-${index}`],
     ["output", `body-${index}`],
     // Before 7.75, curl prints nothing for the exit code.
-    ["write-out", `${index} %{http_code} %{exitcode}\n`],
+    ["write-out", `${index} %{http_code} %{exitcode} %{url_effective}\n`],
   ];
   return [
     "location",
     "globoff",
+    ...(onlyIpv4 ? ["ipv4"] : []),
     ...options.map(([name, value]) => `${name} = ${JSON.stringify(value)}`),
   ].join("\n");
 }

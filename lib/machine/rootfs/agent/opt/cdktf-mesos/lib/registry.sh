@@ -3,12 +3,14 @@
 
 REGISTRY_LOGINS=/etc/cdktf-mesos/secrets/docker.json
 
-# The last answer, without redirects before it.
-status='' type='' challenge='' body=''
+# The last answer, without redirects before it, and the URL that gave it.
+status='' type='' challenge='' body='' answered=''
 
 # Names the registry and the repository of all requests: registry_open HOST REPOSITORY
 registry_open() {
-  registry=$1 repository=$2 authorization='' login='' login_origin='' registry_options=()
+  registry=$1 repository=$2 authorization='' login='' login_origin='' registry_options=() registry_family=()
+  # Where the last request ended up, and the name of that registry.
+  location='' asked=$1
 }
 
 # Sets `url` to a file of an image that a deploy has built: registry_find_on_masters manifests|blobs TAG_OR_DIGEST
@@ -34,42 +36,71 @@ registry_fail() {
 
 # Runs curl with the login. In an argument, other users of the machine could read it. The registry names the URL that gives tokens.
 registry_curl() {
-  curl "${registry_options[@]}" --silent --show-error --proto =http,https --connect-timeout 10 --header @<(printf %s "$authorization") "$@"
+  curl "${registry_options[@]}" "${registry_family[@]}" --silent --show-error --proto =http,https --connect-timeout 10 \
+    --header @<(printf %s "$authorization") "$@"
 }
 
 # Gets a text: registry_get URL [CURL_OPTION]…
 registry_get() {
-  registry_ask "$@"
-  if [[ $status == 401 ]]; then
-    registry_renew_logins
-    registry_log_in
-    registry_ask "$@"
-  fi
+  registry_reach "$@"
   [[ $status == 200 ]] || registry_refuses
 }
 
 # Writes a layer to a file, and prints the status as Mesos expects it: registry_download URL FILE
 registry_download() {
-  registry_request --head "$1"
-  if [[ $status == 401 ]]; then registry_log_in; fi
+  # The request for the manifest has just renewed the logins.
+  JOIN_SECRET='' registry_reach "$1" --head
   # Mesos ends this process if nobody waits for the image any more. curl must end too.
-  exec curl "${registry_options[@]}" --silent --show-error --location --connect-timeout 10 --speed-time 60 --retry 3 \
-    --header @<(printf %s "$authorization") --output "$2" --write-out '%{http_code}' "$1"
+  exec curl "${registry_options[@]}" "${registry_family[@]}" --silent --show-error --location --connect-timeout 10 --speed-time 60 --retry 3 \
+    --header @<(printf %s "$authorization") --output "$2" --write-out '%{http_code}' "$location"
 }
 
-registry_ask() {
-  registry_request --location "${@:2}" "$1"
+# Sends a request, and logs in where that is needed: registry_reach URL [CURL_OPTION]…
+# A registry may redirect to another one. Both may want a login, and neither gets the other's.
+registry_reach() {
+  if [[ $asked != "$registry" ]]; then authorization='' login=''; fi
+  location=$1 asked=$registry
+  registry_ask "$@"
+  if [[ $status != 401 ]]; then return; fi
+  registry_renew_logins
+  if ! registry_has_moved; then
+    registry_log_in
+    registry_ask "$@"
+  fi
+  if [[ $status == 401 ]] && registry_has_moved; then
+    location=$answered asked=$(registry_host "$answered")
+    [[ $1 == http:* || $location == https:* ]] || registry_fail "$registry redirects to $asked, which wants a login without HTTPS"
+    registry_log_in
+    registry_ask "$location" "${@:2}"
+  fi
+}
+
+# Whether the last challenge is from another host. Requests to masters carry the cluster's password, so they never move.
+registry_has_moved() {
+  [[ -n $challenge && ${#registry_options[@]} == 0 && $(registry_host "$answered") != "$(registry_host "$location")" ]]
+}
+
+registry_host() {
+  local rest=${1#*://}
+  echo "${rest%%[/?#]*}"
 }
 
 # Sets the answer to a request, which is repeated if the registry is busy or does not answer. curl itself would print each answer.
-registry_request() {
-  local answer pause
+# Over IPv6, a server may share its rate limit with its neighbours: https://github.com/docker/hub-feedback/issues/2464
+registry_ask() {
+  local answer pause mark=$'\nanswered by '
   for pause in 1 3 0; do
-    if answer=$(registry_curl --include --max-time 60 "$@" 2>&1 && echo .); then
-      registry_read "${answer%.}"
+    if answer=$(registry_curl --include --location --max-time 60 --write-out "$mark%{url_effective}" "${@:2}" "$1" 2>&1); then
+      body=${answer%"$mark"*}
+      answered=${answer:${#body}+${#mark}}
+      registry_read "$body"
       if [[ $status != 429 && $status != 5?? ]]; then return; fi
+      if [[ $status == 429 ]]; then registry_family=(--ipv4); fi
     elif ((pause == 0)); then
-      registry_fail "$registry does not answer: ${answer##*$'\n'}"
+      registry_fail "$asked does not answer: $(grep --only-matching 'curl: (.*' <<<"$answer" | tail -n 1)"
+    else
+      # this machine may have no IPv4
+      registry_family=()
     fi
     sleep "$pause"
   done
@@ -100,21 +131,23 @@ registry_refuses() {
   reason=${reason:-it gives no reason}
   case $status in
     401 | 403)
-      [[ -n $login ]] || registry_fail "$registry needs a login, or has no such image: $reason; set 'registryAuth'"
-      registry_fail "$registry refuses the login ${login_origin}: $reason"
+      [[ -n $login ]] || registry_fail "$asked needs a login, or has no such image: $reason; set 'registryAuth'"
+      registry_fail "$asked refuses the login ${login_origin}: $reason"
       ;;
-    404) registry_fail "$registry has no such image or tag: $reason" ;;
-    *) registry_fail "$registry answers $status: $reason" ;;
+    404) registry_fail "$asked has no such image or tag: $reason" ;;
+    *) registry_fail "$asked answers $status: $reason" ;;
   esac
 }
 
 # Sets the authorization that the last answer asks for.
 registry_log_in() {
+  local scope
   registry_find_login
   authorization=${login:+Authorization: Basic $login}
   if [[ ${challenge,,} != bearer* ]]; then return; fi
+  scope=$(registry_parameter scope)
   registry_ask "$(registry_parameter realm)" --get --data-urlencode "service=$(registry_parameter service)" \
-    --data-urlencode "scope=repository:$repository:pull"
+    --data-urlencode "scope=${scope:-repository:$repository:pull}"
   [[ $status == 200 ]] || registry_refuses
   authorization="Authorization: Bearer $(jq --raw-output '.token // .access_token' <<<"$body")"
 }
@@ -126,13 +159,13 @@ registry_parameter() {
 # Sets the login for this registry, in the form of Basic authentication. Amazon ECR gives one to machines by their role.
 registry_find_login() {
   local region='' reason=''
-  if [[ $registry =~ \.dkr\.ecr(-fips)?\.([a-z0-9-]+)\.amazonaws\.com(\.cn)?$ ]]; then
+  if [[ $asked =~ \.dkr\.ecr(-fips)?\.([a-z0-9-]+)\.amazonaws\.com(\.cn)?$ ]]; then
     region=${BASH_REMATCH[2]} login_origin="of this machine's role"
     if login=$(registry_role_login "$region" 2>&1); then return; fi
     reason=$login
   fi
   login=$(registry_listed_login) login_origin="in 'registryAuth'"
-  [[ -n $login || -z $region ]] || registry_fail "the role of this machine gets no login for $registry: $reason"
+  [[ -n $login || -z $region ]] || registry_fail "the role of this machine gets no login for $asked: $reason"
 }
 
 # Reads the current logins from AWS, where Terraform keeps them for groups that AWS scales. Without an answer, the last ones stay.
@@ -152,7 +185,7 @@ registry_renew_logins() {
 
 # The login in the file that Terraform uploads. Docker Hub has several names.
 registry_listed_login() {
-  jq --raw-output --arg registry "$registry" 'def host: sub("^https?://"; "") | split("/")[0] | sub(".*docker\\.io$"; "docker.io");
+  jq --raw-output --arg registry "$asked" 'def host: sub("^https?://"; "") | split("/")[0] | sub("^(.*\\.)?docker\\.io$"; "docker.io");
     [.auths // . | to_entries[] | select((.key | host) == ($registry | host)).value.auth][0] // empty' "$REGISTRY_LOGINS"
 }
 
