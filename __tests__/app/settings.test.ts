@@ -169,6 +169,7 @@ describe("readSettings", () => {
       state: { backend: "s3" },
       artifacts: {},
       artifactMirror: "https://files.example.com",
+      artifactFolder: "artifacts",
       cdktfVersion: "0.21.0",
       cdktfRelativeModules: [],
       "@cdktf/disable_stack_trace_in_metadata": true,

@@ -862,6 +862,10 @@ export const TEXTS: Places<string> = {
     named: "outbound[0].securityGroupId",
     put: (stack, securityGroupId) => outbound(stack, { securityGroupId }),
   },
+  "NodeOptions.artifactFolder": {
+    like: [],
+    put: (stack, artifactFolder) => cluster(stack, { artifactFolder }),
+  },
   "NodeOptions.artifactMirror": {
     like: ["https://mirror.example.com/a"],
     put: (stack, artifactMirror) => cluster(stack, { artifactMirror }),

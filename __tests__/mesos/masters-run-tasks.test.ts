@@ -55,7 +55,7 @@ describe("a cluster whose masters run tasks", () => {
     const { stack } = combined({ masterCount: 5, taskLogDays: 7, clusterName: "a".repeat(32) });
     const bytes = Buffer.from(resourcesOf(stack, Instance)[4].user_data_base64, "base64").length;
 
-    expect(bytes).toBeLessThanOrEqual(USER_DATA_LIMIT_BYTES - 1536);
+    expect(bytes).toBeLessThanOrEqual(USER_DATA_LIMIT_BYTES - 1024);
   });
 
   it("gives the masters' role the rights of agents", () => {

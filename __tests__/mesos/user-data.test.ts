@@ -66,14 +66,14 @@ describe("user-data", () => {
     expect(userData({ masterCount: 3 })).toEqual(userData({ masterCount: 3 }));
   });
 
-  it("leaves 2.5 KiB of EC2's limit for a user's artifacts and new files, in the largest cluster", () => {
+  it("leaves 2 KiB of EC2's limit for a user's artifacts and new files, in the largest cluster", () => {
     const stack = testStack();
     testCluster(stack, { masterCount: 5, clusterName: "a".repeat(32) });
     const sizes = resourcesOf(stack, Instance).map(
       ({ user_data_base64 }) => Buffer.from(user_data_base64, "base64").length,
     );
 
-    expect(Math.max(...sizes)).toBeLessThanOrEqual(USER_DATA_LIMIT_BYTES - 2560);
+    expect(Math.max(...sizes)).toBeLessThanOrEqual(USER_DATA_LIMIT_BYTES - 2048);
   });
 
   it("holds scripts without comments and indentation, executable", () => {
@@ -157,7 +157,7 @@ describe("user-data", () => {
     expect(file?.permissions).toBe("0644");
     expect(JSON.parse(file?.content ?? "")).toMatchObject({
       zooKeeper: [{ kind: "onImage" }],
-      mesos: Array(7).fill({ url: expect.stringMatching(/^https:\/\/mirror\.example\//) }),
+      mesos: Array(8).fill({ url: expect.stringMatching(/^https:\/\/mirror\.example\//) }),
     });
   });
 

@@ -215,6 +215,16 @@ describe("check-host", () => {
       expect(await check()).toMatchObject({ code: 0, stderr: "" });
     });
 
+    it("needs no source of Mesos and Weave if artifactFolder was uploaded", async () => {
+      hasSources({
+        mesos: [download(`${closed}/mesos.deb`)],
+        weaveImages: [{ kind: "image", image: `${closed}/weave:1` }],
+      });
+      sandbox.write("opt/cdktf-mesos/saved/weave.tar.gz", "");
+
+      expect(await check()).toMatchObject({ code: 0, stderr: "" });
+    });
+
     it("names each download that has no source, and shows no password", async () => {
       sandbox.command("apt-get", `echo "'http://me:secret@${closed}/dists/trixie/InRelease' file 0"`);
       hasSources({

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, readlinkSync, rmSync } from "node:fs";
 
@@ -129,6 +130,39 @@ describe("install-node", () => {
     expect(sandbox.read("used")).toBe(
       `deb [arch=amd64 trusted=yes check-valid-until=no] ${APT.url}/noble noble main\n`,
     );
+  });
+
+  it("takes the package for another system from a source that names one", async () => {
+    routes({ mesos: [{ kind: "apt", package: APT.package, url: APT.url, codename: "jammy" }] });
+    sandbox.command("apt-get", "cp ~/etc/apt/sources.list.d/cdktf-mesos.list ~/used || true");
+
+    expect((await sandbox.node("install-node")).code).toBe(0);
+    expect(sandbox.read("used")).toContain(`${APT.url}/jammy jammy main`);
+  });
+
+  describe("with an upload of artifactFolder", () => {
+    const SAVED = "var/lib/cdktf-mesos/saved";
+
+    beforeEach(() => {
+      for (const version of [12, 13]) sandbox.write(`${SAVED}/mesos-debian-${version}.deb`, "");
+      sandbox.write("image/home/weave/weaver", "saved", 0o755);
+      execFileSync("tar", ["-czf", sandbox.path(SAVED, "weave.tar.gz"), "-C", sandbox.path("image"), "."]);
+    });
+
+    it("takes Weave and its own system's Mesos from there", async () => {
+      sandbox.write("etc/os-release", "ID=debian\nVERSION_ID=13\n");
+
+      expect((await sandbox.node("install-node")).code).toBe(0);
+      expect(installed().map((args) => args.at(-1))).toEqual([sandbox.path(SAVED, "mesos-debian-13.deb")]);
+      expect(sandbox.read("opt/weave/home/weave/weaver")).toBe("saved");
+    });
+
+    it("uses no other source if no package fits", async () => {
+      sandbox.write("etc/os-release", "ID=ubuntu\nVERSION_ID=22.04\n");
+      sandbox.command("apt-get", "[[ $* != *.deb ]]");
+
+      expect(await refusal()).toMatch(/got artifactFolder \(it has no package for this system\)$/);
+    });
   });
 
   it("trusts no repository over plain HTTP without a key", async () => {

@@ -12,6 +12,8 @@ export interface AptRoute {
   readonly version?: string;
   /** URL of the repository, to which the distribution's code name is appended, unless it ends in a slash. */
   readonly url: string;
+  /** Code name to use instead of the machine's own; only for a repository without a key. */
+  readonly codename?: string;
   readonly keyUrl?: string;
   /** 40 hexadecimal digits. */
   readonly keyFingerprint?: string;

@@ -71,8 +71,11 @@ export function imageParts(template: Template, name: string, place: ImagePlace):
       source: { "amazon-ebs": { node: source } },
       build: {
         sources: ["source.amazon-ebs.node"],
-        // the script removes itself: nobody can log in after it
-        provisioner: { shell: { script: SCRIPT, execute_command: "sudo bash {{.Path}}", skip_clean: true } },
+        provisioner: [
+          ...artifactUpload(template),
+          // the script removes itself: nobody can log in after it
+          { shell: { script: SCRIPT, execute_command: "sudo bash {{.Path}}", skip_clean: true } },
+        ],
         "post-processor": { manifest: { output: MANIFEST_FILE } },
       },
     },
@@ -102,8 +105,31 @@ function sshUserOf(template: Template): string {
   return "ubuntu";
 }
 
+/** The steps with which Terraform uploads `artifactFolder`, in Packer's form. The master's user-data waits for them. */
+function artifactUpload(template: Template): object[] {
+  for (const { args } of resourcesOf(template, "null_resource")) {
+    const steps = listOf(args.provisioner) as Provisioner[];
+    const last = steps.findIndex((step) =>
+      step["remote-exec"]?.inline.includes(
+        "sudo mv /var/lib/cdktf-mesos/saved.new /var/lib/cdktf-mesos/saved",
+      ),
+    );
+    if (last < 0) continue;
+    return steps.slice(0, last + 1).flatMap(({ file, "remote-exec": shell }): object[] => {
+      if (file) return [{ file: { source: file.source, destination: file.destination } }];
+      return shell ? [{ shell: { inline: shell.inline } }] : [];
+    });
+  }
+  return [];
+}
+
 interface Provisioner {
-  readonly file?: { readonly connection?: { readonly user?: string } };
+  readonly "remote-exec"?: { readonly inline: readonly string[] };
+  readonly file?: {
+    readonly source?: string;
+    readonly destination: string;
+    readonly connection?: { readonly user?: string };
+  };
 }
 
 /** The image that the stack uses: its id, or how the stack finds it. */

@@ -5,7 +5,7 @@ import { isObject, refusal } from "./context-json";
 import { type Keys, listOf, objectOf, optional } from "./kinds";
 
 /** Sources from which machines install their components, as set in cdktf.json. */
-export type ArtifactSettings = Pick<NodeOptions, "artifacts" | "artifactMirror">;
+export type ArtifactSettings = Pick<NodeOptions, "artifacts" | "artifactMirror" | "artifactFolder">;
 
 /** Fields of a source in JSON; missing ones are `undefined`. */
 type Fields = Readonly<Record<string, string>> & { readonly allowUnverified?: boolean };

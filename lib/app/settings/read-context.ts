@@ -45,7 +45,11 @@ export function readContext(
   const settings = { ...settingsWithHosts(given, hosts), ...Object.fromEntries(optional) };
   return {
     ...{ settings, hosts },
-    artifacts: { artifacts: read("artifacts"), artifactMirror: read("artifactMirror") },
+    artifacts: {
+      artifacts: read("artifacts"),
+      artifactMirror: read("artifactMirror"),
+      artifactFolder: read("artifactFolder"),
+    },
     groups: read("agentGroups") ?? {},
     monthlyBudget: read("monthlyBudget"),
     outbound: read("outbound"),

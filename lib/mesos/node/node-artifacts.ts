@@ -12,8 +12,8 @@ export interface NodeArtifacts {
   /**
    * Mesos: master, agent and `mesos-execute`.
    *
-   * @default - aventer-mesos 1.11.0-0.7.1, or else 0.8.0 or 0.9.0, from a copy of its repository, then from the repositories for
-   * Ubuntu and Debian, then from these over HTTPS without their key, then its `.deb` alone
+   * @default - aventer-mesos 1.11.0-0.7.1, or else 0.8.0 or 0.9.0, from its repositories for Ubuntu and Debian or a copy of them, then
+   * from these over HTTPS without their key, then the copy's packages for Ubuntu 24.04 and 22.04
    * @see https://github.com/m3scluster/clusterd
    */
   readonly mesos?: ArtifactSource[];
@@ -57,13 +57,13 @@ const LAB_ROUTES = "cdktf-mesos:labArtifacts";
 /**
  * Checks the sources of all components, and returns the file that lists them for the machines.
  *
- * @param options `mirror` is a prefix for all URLs
+ * @param options `mirror` is a prefix for all URLs; with `awaitsUpload`, machines wait for the files of `artifactFolder`
  * @throws ValidationError naming the property, the value and the fix
  */
 export function artifactsFile(
   scope: Construct,
   given: NodeArtifacts,
-  { mirror }: { readonly mirror?: string } = {},
+  { mirror, awaitsUpload }: { readonly mirror?: string; readonly awaitsUpload?: boolean } = {},
 ): MachineFile {
   if (mirror !== undefined) validateMirror(scope, mirror);
   const names = Object.keys(ARTIFACTS) as ArtifactName[];
@@ -75,7 +75,7 @@ export function artifactsFile(
       given[name] === undefined
         ? (inLab[name] ?? defaultRoutes(name, mirror))
         : givenRoutes(scope, name, given[name], mirror);
-    return [name, all];
+    return [name, awaitsUpload && name !== "zooKeeper" ? [{ kind: "artifactFolder" }] : all];
   });
   return {
     path: "/etc/cdktf-mesos/artifacts.json",

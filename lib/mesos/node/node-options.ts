@@ -22,6 +22,16 @@ export interface NodeOptions {
    */
   readonly artifactMirror?: string;
   /**
+   * Folder that `cdktf-mesos save-artifacts` has written, relative to the project. A deploy uploads Mesos and Weave from it to each new
+   * machine, which then uses no other source for them. Live machines do not change.
+   *
+   * The synth fails if a file in it is missing or differs from its checksum. Agents that AWS scales get no upload: give the cluster an
+   * image from `cdktf-mesos image`, which uses the folder too.
+   *
+   * @default - none: machines download both
+   */
+  readonly artifactFolder?: string;
+  /**
    * Docker's `config.json` with the credentials for private registries, from which agents pull the images of tasks.
    *
    * It must be a Terraform value, preferably a sensitive and ephemeral variable, so that neither plan nor state contains it.

@@ -33,6 +33,8 @@ export interface ClusterPlan {
   readonly weave: WeaveNetwork;
   /** File with the sources from which machines download their programs. */
   readonly artifacts: MachineFile;
+  /** The same for agents that AWS scales, to which no deploy can upload `artifactFolder`. */
+  readonly scaledArtifacts: MachineFile;
   readonly startTimeoutSec: number;
   /** Hours in which machines reboot for updates; undefined if they do not. */
   readonly rebootHours?: string;
@@ -63,7 +65,11 @@ export function planCluster(scope: Construct, props: MesosClusterProps): Cluster
     ssh: resolveSshAccess(scope, props.ssh, image.sshUser),
     ...placeMasters(scope, network, masterCount),
     weave,
-    artifacts: artifactsFile(scope, props.artifacts ?? {}, { mirror: props.artifactMirror }),
+    artifacts: artifactsFile(scope, props.artifacts ?? {}, {
+      mirror: props.artifactMirror,
+      awaitsUpload: props.artifactFolder !== undefined,
+    }),
+    scaledArtifacts: artifactsFile(scope, props.artifacts ?? {}, { mirror: props.artifactMirror }),
     startTimeoutSec: props.startTimeoutSec ?? DEFAULTS.startTimeoutSec,
     rebootHours: planRebootHours(scope, props.rebootHours ?? defaultRebootHours(props.defaultsVersion)),
   };

@@ -1,4 +1,4 @@
-import type { ITerraformDependable } from "cdktf";
+import { Annotations, type ITerraformDependable } from "cdktf";
 import type { Construct } from "constructs";
 import type { MachineSize } from "../../../machine/instance-type";
 import type { Machine } from "../../../machine/machine";
@@ -130,7 +130,13 @@ export class Nodes {
    * @returns its name in AWS
    */
   public addScalingGroup(id: string, { offer, ...kind }: ScalingKindProps): string {
-    const { clusterName } = this.props.options;
+    const { clusterName, artifactFolder } = this.props.options;
+    if (artifactFolder !== undefined && !this.agentProps.imageId.startsWith("ami-")) {
+      Annotations.of(this.cluster).addWarning(
+        `AWS starts the agents of ${id}, so they cannot get 'artifactFolder', and download Mesos and Weave; ` +
+          "to avoid that, build an image with: npx cdktf-mesos image",
+      );
+    }
     const part = `agent-${id.toLowerCase()}`;
     const [groupName, secretName] = [`${clusterName}-${part}`, `${clusterName}/${part}`];
     const settings = () => ({
@@ -145,7 +151,7 @@ export class Nodes {
       part,
       secretName,
       subnetIds: kind.subnetIds ?? agentSubnets(this.agentProps),
-      userData: () => nodeUserData("agent", settings(), this.props.plan.artifacts),
+      userData: () => nodeUserData("agent", settings(), this.props.plan.scaledArtifacts),
       secretsVersion: this.props.options.registryAuthVersion,
       registryAuth: this.props.options.registryAuth,
       taskLogs: this.taskLogs,

@@ -7,6 +7,7 @@ import { warnOfUnknownProperties } from "../../../private/unknown-properties";
 import { AGENT_PORTS } from "../../workloads/placement/host-ports";
 import { validateCidrs } from "../../../network/cidr-checks";
 import { validateDescription, validateOpenPort, validateRuleId } from "../../access/firewall/firewall";
+import { savedArtifacts } from "../common/artifact-upload";
 import { Join } from "../common/join";
 import { leaveMajority } from "../live-cluster-rules/keep-majority";
 import { holdAgentPlace } from "../live-cluster-rules/kept-roles";
@@ -237,6 +238,7 @@ export class HostCluster extends Construct implements IMesosCluster {
       );
     }
     const removalProps = { ssh, forget, gone, dependsOn };
+    const saved = savedArtifacts(this, props.artifactFolder);
     const isAlone = nodesOf(this.#plan).length === 1;
     const setUp = (host: PlannedHost, removal: ITerraformDependable) => {
       const roles = rolesOf(host, this.#plan);
@@ -250,6 +252,7 @@ export class HostCluster extends Construct implements IMesosCluster {
         settings: hostSettings(roles, host, { ...props, ...this.#plan, files }),
         routerPorts: props.router && roles.includes("agent") ? this.#routerPorts() : undefined,
         isAlone,
+        saved,
       }).done;
     };
     const others = agents.filter((host) => !masters.includes(host));

@@ -10,6 +10,7 @@ import {
 } from "cdktf";
 import { Construct } from "constructs";
 import { scriptDirectory } from "../../../machine/script-directory";
+import { type SavedArtifact, uploadArtifacts } from "../common/artifact-upload";
 import { keepRoles } from "../live-cluster-rules/kept-roles";
 import type { NodeRole } from "../../node/node-roles";
 import { onNode, REMOVE_OLD_SCRIPTS, uploadDirectory, UPLOADS } from "../../ssh/connection";
@@ -39,6 +40,12 @@ export interface HostSetupProps {
    * @default - it has no router
    */
   readonly routerPorts?: string;
+  /**
+   * The files of `artifactFolder`.
+   *
+   * @default - it downloads Mesos and Weave
+   */
+  readonly saved?: readonly SavedArtifact[];
   readonly ssh: ResolvedSshAccess;
   /** The resource that cleans the host when it leaves the cluster. */
   readonly removal: ITerraformDependable;
@@ -89,12 +96,16 @@ export class HostSetup extends Construct {
   }
 
   private adoption(): (FileProvisioner | RemoteExecProvisioner)[] {
-    const { files, settings, routerPorts = "" } = this.props;
+    const { files, settings, saved, routerPorts = "" } = this.props;
     const env = `"$HOME/${UPLOAD}.env"`;
-    return runFromUpload({ files, env: settings }, [
-      `bash ${UPLOAD}${ROOT}/bin/check-host ${env} ${routerPorts}`,
-      `bash ${UPLOAD}${ROOT}/bin/adopt-host "$HOME/${UPLOAD}.files" ${env}`,
-    ]);
+    return runFromUpload(
+      { files, env: settings },
+      [
+        `bash ${UPLOAD}${ROOT}/bin/check-host ${env} ${routerPorts}`,
+        `bash ${UPLOAD}${ROOT}/bin/adopt-host "$HOME/${UPLOAD}.files" ${env}`,
+      ],
+      saved,
+    );
   }
 
   private createRepairs(after: NullResource[]): NullResource {
@@ -146,6 +157,7 @@ export class HostSetup extends Construct {
 function runFromUpload(
   uploads: { readonly files: string; readonly env?: string },
   commands: readonly string[],
+  saved: readonly SavedArtifact[] = [],
 ): (FileProvisioner | RemoteExecProvisioner)[] {
   const prepare = [REMOVE_OLD_SCRIPTS, `rm -rf ${UPLOAD}`, `mkdir -p -m 700 ${UPLOADS} ${UPLOAD}`];
   const unpack = [
@@ -159,6 +171,7 @@ function runFromUpload(
       content,
       destination: `${UPLOAD}.${extension}`,
     })),
+    ...uploadArtifacts(saved, `${UPLOAD}${ROOT}/saved`),
     { type: "remote-exec", inline: ["set -eu", ...unpack, ...commands] },
   ];
 }

@@ -23,7 +23,7 @@ function urlsOf(route: ArtifactRoute): string[] {
       return [`https://${registryOf(route.image)}/v2/`];
     case "apt":
       // Newer systems fall back to the package for Ubuntu 24.04.
-      return ["@CODENAME@", "noble"].flatMap((codename) => {
+      return (route.codename ? [route.codename] : ["@CODENAME@", "noble"]).flatMap((codename) => {
         const root = route.url.endsWith("/") ? route.url : `${route.url}/${codename}/`;
         return ["InRelease", "Release"].map((index) => `${root}dists/${codename}/${index}`);
       });

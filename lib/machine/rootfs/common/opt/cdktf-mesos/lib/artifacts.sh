@@ -4,6 +4,12 @@
 artifact_reason=
 # Packages of the distribution that came with the prerequisites.
 artifact_packages=()
+# Where a deploy uploads the files of 'artifactFolder', and checks them. They replace all other routes to Mesos and Weave.
+: "${NODE_SAVED:=$NODE_STATE/saved}"
+
+artifact_is_saved() {
+  [[ -d $NODE_SAVED && $1 != zooKeeper ]]
+}
 
 # Installs an artifact by the first of its routes that works, and notes which one that was.
 artifact_install() {
@@ -17,7 +23,7 @@ artifact_try_routes() {
   failures=
   # shellcheck disable=SC2034 # used by download.sh
   while IFS='|' read -r words ROUTE_KIND ROUTE_URL ROUTE_PACKAGE ROUTE_IMAGE ROUTE_VERSION ROUTE_SHA256 ROUTE_UNVERIFIED \
-    ROUTE_KEY_URL ROUTE_KEY; do
+    ROUTE_KEY_URL ROUTE_KEY ROUTE_CODENAME; do
     if artifact_try "$name"; then
       node_write "$NODE_STATE/artifacts/$name" 0644 echo "$words"
       return
@@ -29,15 +35,17 @@ artifact_try_routes() {
 
 # Of Weave's images, only that of the router is needed.
 artifact_routes() {
+  artifact_is_saved "$1" && echo 'artifactFolder|artifactFolder' && return
   jq --raw-output --arg name "$1" '.[$name][] | select(.image // "" | test("weave(exec|db)([:@][^/]*)?$") | not)
     | [([.kind, .url, .package, .image] | map(values) | join(" ")), .kind, .url, .package, .image, .version, .sha256,
-      .allowUnverified, .keyUrl, .keyFingerprint] | map(. // "" | tostring) | join("|")' "$NODE_ETC/artifacts.json"
+      .allowUnverified, .keyUrl, .keyFingerprint, .codename] | map(. // "" | tostring) | join("|")' "$NODE_ETC/artifacts.json"
 }
 
 # What the first route of an artifact takes from the distribution: its package, or gpg to trust another repository. It does without
 # jq, which may not be there yet.
 artifact_package() {
   local routes
+  artifact_is_saved "$1" && return
   routes=$(<"$NODE_ETC/artifacts.json")
   # check_routes says so of a table that was cut off
   [[ $routes == *']}' && $routes =~ \"$1\":\[\{\"kind\":\"(distribution|apt)\",\"package\":\"([^\"]+)\" ]] || return 0
@@ -54,6 +62,7 @@ artifact_try() {
     distribution) [[ " ${artifact_packages[*]} " == *" $ROUTE_PACKAGE "* ]] || apt_install "$ROUTE_PACKAGE" || status=$? ;;
     apt) artifact_from_repository || status=$? ;;
     download) artifact_download "$name" || status=$? ;;
+    artifactFolder) wait_until 900 artifact_is_saved "$name" && artifact_from_folder "$name" || status=$? ;;
     image) artifact_unpack || status=$? ;;
     onImage) artifact_is_there "$name" || { [[ $name == weaveImages ]] && artifact_unpack; } || status=$? ;;
   esac
@@ -69,12 +78,27 @@ artifact_is_there() {
   esac >/dev/null 2>&1
 }
 
+# Without a package from the same system, one from another system may fit.
+artifact_from_folder() {
+  local file files
+  if [[ $1 == weaveImages ]]; then
+    artifact_unpack
+    return
+  fi
+  # shellcheck source=/dev/null
+  files=("$NODE_SAVED/mesos-$(source /etc/os-release && echo "$ID-${VERSION_ID:-}").deb")
+  [[ -e ${files[0]} ]] || files=("$NODE_SAVED"/*.deb) artifact_reason="it has no package for this system"
+  for file in "${files[@]}"; do apt_install "$file" && return; done
+}
+
 # Unpacks Weave's image to /opt/weave, which is never there in part.
 artifact_unpack() {
   local new=/opt/weave.new words
   rm -rf "$new"
   mkdir -p "$new"
-  if ! artifact_from_docker "$new" &>/dev/null </dev/null; then
+  if artifact_is_saved weaveImages; then
+    tar --extract --no-same-owner --file "$NODE_SAVED/weave.tar.gz" --directory "$new" || return
+  elif ! artifact_from_docker "$new" &>/dev/null </dev/null; then
     if [[ -z $ROUTE_IMAGE ]] || ! words=$("$ROOT/bin/unpack-image" "$ROUTE_IMAGE" "$new" 2>&1 </dev/null); then
       artifact_reason=${words:+${words##*$'\n'}}
       rm -rf "$new"

@@ -38,9 +38,10 @@ artifact_fetch() {
 }
 
 artifact_from_repository() {
-  local status=0 key=/etc/apt/keyrings/cdktf-mesos.asc
+  local status=0 key=/etc/apt/keyrings/cdktf-mesos.asc install=(apt_install_from)
   if [[ -z $ROUTE_KEY$ROUTE_KEY_URL && $ROUTE_URL == https:* ]]; then
-    apt_install_from "$ROUTE_URL" 'trusted=yes check-valid-until=no' "$ROUTE_PACKAGE" "$ROUTE_VERSION"
+    [[ -z $ROUTE_CODENAME ]] || install=(apt_install_for "$ROUTE_CODENAME")
+    "${install[@]}" "$ROUTE_URL" 'trusted=yes check-valid-until=no' "$ROUTE_PACKAGE" "$ROUTE_VERSION"
     return
   fi
   command -v gpg >/dev/null || apt_install gpg || return

@@ -52,6 +52,8 @@ check_repositories() {
 check_artifact() { # NAME URL…
   local name=$1 urls=("${@:2}") pattern="$UNREACHABLE|$MISSING" reasons
   [[ " weaveImages ${ROLE_ARTIFACTS[*]} " == *" $name "* && ! -s $NODE_STATE/artifacts/$name ]] || return 0
+  # 'artifactFolder' has come with the upload
+  if [[ -d $UPLOAD/saved && $name != zooKeeper ]]; then return; fi
   if [[ $name == weaveImages ]]; then
     # Docker's settings may name other sources, and a registry shows its images only after a login.
     if grep --quiet --no-messages registr /etc/docker/daemon.json; then return; fi
@@ -60,7 +62,7 @@ check_artifact() { # NAME URL…
   # shellcheck source=/dev/null
   source /etc/os-release
   if reasons=$(all_fail "$pattern" "${urls[@]//@CODENAME@/$VERSION_CODENAME}"); then
-    node_log "no source of 'artifacts.$name' answers ($reasons); check the host's DNS, firewall and proxy, or set another source"
+    node_log "no source of 'artifacts.$name' answers ($reasons); check the host's DNS, firewall and proxy, or set another source, such as a folder from save-artifacts"
   fi
 }
 

@@ -1,0 +1,91 @@
+import * as fs from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { storedName, verifiedFiles } from "../../lib/machine/artifact-folder";
+import { savedArtifacts } from "../../lib/mesos/cluster/common/artifact-upload";
+import { writeFolder } from "../../tools/commands/save-artifacts/write-folder";
+import { imageParts } from "../../tools/machine-image/packer-template";
+import { testCluster, testStack } from "../support/stacks";
+import { type Block, configurationOf } from "../support/template";
+
+describe("a folder of artifacts", () => {
+  let folder: string;
+  const save = (files: Record<string, Iterable<string>>) =>
+    writeFolder(folder, async (store) => {
+      for (const [name, data] of Object.entries(files)) await store(name, Readable.from(data));
+    });
+  const pathOf = (end: string) =>
+    join(folder, fs.readdirSync(folder).find((name) => name.endsWith(end)) ?? end);
+  const contents = () =>
+    verifiedFiles(folder).map((file) => fs.readFileSync(join(folder, storedName(file)), "utf8"));
+  const editList = (edit: (text: string) => string | Buffer) =>
+    fs.writeFileSync(pathOf("SUMS"), edit(fs.readFileSync(pathOf("SUMS"), "utf8")));
+
+  beforeEach(() => {
+    folder = fs.mkdtempSync(join(tmpdir(), "artifacts-"));
+    return save({ "mesos-debian-12.deb": "twelve", "weave.tar.gz": "weave" });
+  });
+  afterEach(() => fs.rmSync(folder, { recursive: true }));
+
+  it("keeps the packages of other systems and the user's files, and drops what a save replaces", async () => {
+    fs.writeFileSync(join(folder, "notes"), "");
+    await save({ "mesos-debian-13.deb": "thirteen", "weave.tar.gz": "newer" });
+
+    expect(contents()).toEqual(["thirteen", "newer", "twelve"]);
+    expect(fs.readdirSync(folder)).toHaveLength(5);
+  });
+
+  it("stays intact during a save, and after it breaks off", async () => {
+    function* broken() {
+      yield "half";
+      throw new Error(`lost with ${contents().join()}`);
+    }
+
+    await expect(save({ "mesos-debian-12.deb": "newer", "weave.tar.gz": broken() })).rejects.toThrow(
+      "lost with twelve,weave",
+    );
+    expect(contents()).toEqual(["twelve", "weave"]);
+    expect(fs.readdirSync(folder)).toHaveLength(3);
+  });
+
+  it("does not overwrite the checksums of other files", async () => {
+    editList(() => `${"0".repeat(64)}  photo.png\n`);
+
+    await expect(save({})).rejects.toThrow("name another folder");
+  });
+
+  it("reads a list that Windows has saved", () => {
+    editList((text) => Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le"));
+
+    expect(contents()).toEqual(["twelve", "weave"]);
+  });
+
+  it("is uploaded by Packer as by Terraform, before the wait for the boot", () => {
+    const stack = testStack();
+    testCluster(stack, { artifactFolder: folder });
+    const { build } = imageParts(configurationOf(stack), "mine", {}).template as Block;
+
+    expect(build.provisioner).toMatchObject([
+      { shell: { inline: expect.arrayContaining([expect.stringMatching(/^mkdir/)]) } },
+      { file: { source: pathOf(".deb") } },
+      { file: { source: pathOf(".gz") } },
+      { shell: { inline: expect.arrayContaining([expect.stringContaining("sha256sum --check")]) } },
+      { shell: { script: expect.stringMatching(/prepare-image$/) } },
+    ]);
+  });
+
+  it.each([
+    ["mesos-debian-12.deb differs from its checksum", () => fs.truncateSync(pathOf(".deb"), 1)],
+    ["weave.tar.gz is missing", () => fs.rmSync(pathOf(".gz"))],
+    ["SHA256SUMS is missing", () => fs.rmSync(pathOf("SUMS"))],
+    ["SHA256SUMS does not list Mesos", () => editList((text) => text.replace(/.*\n/, ""))],
+    ["line 2 of SHA256SUMS is not a checksum", () => editList((text) => text.slice(0, -5))],
+  ])("is refused if %s", (problem, damage) => {
+    damage();
+
+    expect(() => savedArtifacts(testStack(), folder)).toThrow(
+      new RegExp(`^test: 'artifactFolder' must be an intact folder .*${problem}`),
+    );
+  });
+});

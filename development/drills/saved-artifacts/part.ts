@@ -1,0 +1,109 @@
+import { strictEqual } from "node:assert";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import type { Lab, LabMachine } from "../../../tools/simulation/lab";
+import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import { cdktf, MESOS_STACK } from "../cdktf-command";
+import { changeContext, useProgram } from "../edit-project";
+import { bootHosts, type PlainHost } from "../hosts/boot-hosts";
+import { changedSince, footprints } from "../hosts/footprint";
+import { LabCluster, runScript } from "../lab-cluster";
+import { allPassed } from "../outcome";
+import { type Part, type PartLab, playInLab, type RunOptions } from "../part";
+import { requireText } from "../require-text";
+
+/** Saves Mesos and Weave after their sources have vanished, and sets up a host and a machine on AWS from that folder. */
+export const SAVED_ARTIFACTS: Part = {
+  drills: [{ name: "saved-artifacts", title: "new machines get Mesos and Weave from a saved folder" }],
+  play: (options) => playInLab(options, (place) => play(place, options)),
+};
+
+type Project = SimulatedProject<Lab>;
+
+/** Prints the checksums of the files of Mesos, and of Weave's programs. */
+const PROGRAMS = `package=$(dpkg-query --search "$(readlink -f "$(command -v mesos-agent)")")
+{ dpkg-query --listfiles "\${package%%:*}"; find /opt/weave/{home,usr}; } | sort | while read -r file; do
+  if [ -f "$file" ]; then sha256sum "$file"; fi
+done`;
+
+const DEPLOY = ["deploy", "--auto-approve"];
+
+async function play(place: PartLab, { source, print }: RunOptions): Promise<void> {
+  const hosts = await bootHosts(place.lab, { masters: 1, agents: 1 }, { together: true });
+  const [first, second] = hosts as [PlainHost, PlainHost];
+  const before = await footprints(hosts);
+  const project = await place.startProject();
+  const declare = (...agents: string[]) =>
+    changeContext(project, { labHosts: { masters: [first.host], agents } });
+  let programs = "";
+  const steps: Record<string, () => Promise<unknown>> = {
+    "a host is set up from the sources, which then vanish": async () => {
+      useProgram(project, "saved-artifacts");
+      declare(first.host);
+      await run(project, DEPLOY);
+      programs = await runScript(first.machine, PROGRAMS);
+      fs.rmSync(place.standIns.artifacts, { recursive: true });
+    },
+    "save-artifacts copies both programs": async () => print(await run(project, ["save-artifacts"])),
+    "the folder changes nothing in the live cluster": async () => {
+      changeContext(project, { artifactFolder: "artifacts" });
+      requireText("the deploy", await run(project, DEPLOY), /no changes/i);
+    },
+    "a damaged folder is refused, and is saved again without apt's cache": async () => {
+      await runScript(first.machine, "apt-get clean");
+      await damageAndSave(project);
+    },
+    "a new host gets the same bytes": async () => {
+      declare(first.host, second.host);
+      await run(project, DEPLOY);
+      strictEqual(await runScript(second.machine, PROGRAMS), programs);
+    },
+    "a destroy leaves the hosts as they were": async () => {
+      await run(project, ["destroy", "--auto-approve"]);
+      await changedSince(hosts, before);
+    },
+    "a machine on AWS gets the same bytes": async () =>
+      strictEqual(await programsOnAws(project, source, hosts), programs),
+  };
+  for (const [title, step] of Object.entries(steps))
+    if (allPassed(place.outcomes) && !place.interrupt.happened)
+      await place.step(title, async () => void (await step()));
+  await place.keepLogsOfFailure();
+}
+
+async function damageAndSave(project: Project): Promise<void> {
+  const folder = path.join(project.project, "artifacts");
+  const name = fs.readdirSync(folder).find((one) => one.endsWith(".deb")) as string;
+  fs.truncateSync(path.join(folder, name), 1000);
+  requireText("the refusal", await run(project, DEPLOY, 1), /\.deb differs from its checksum/);
+  changeContext(project, { artifactFolder: undefined });
+  await run(project, ["save-artifacts"]);
+  changeContext(project, { artifactFolder: "artifacts" });
+}
+
+/** Deploys the demo shop's cluster on one machine. */
+async function programsOnAws(project: Project, source: string, hosts: readonly PlainHost[]): Promise<string> {
+  fs.copyFileSync(path.join(source, "main.ts"), path.join(project.project, "main.ts"));
+  changeContext(project, {
+    labHosts: undefined,
+    masterCount: 1,
+    agentCount: 0,
+    mastersRunTasks: true,
+    masterType: "m5.2xlarge",
+  });
+  await cdktf(project, ["deploy", ...MESOS_STACK]);
+  const master = new LabCluster(project.account).masters.find((one) =>
+    hosts.every(({ machine }) => machine !== one),
+  );
+  // The first boot must have waited for the upload.
+  return runScript(
+    master as LabMachine,
+    `grep -q '"errors": \\[\\]' /run/cloud-init/result.json || exit\n${PROGRAMS}`,
+  );
+}
+
+async function run(project: Project, args: readonly string[], wantedCode = 0): Promise<string> {
+  const { code, output } = await project.cdktfMesos(args);
+  if (code === wantedCode) return output;
+  throw new Error(`${args.join(" ")} must exit with ${wantedCode}, got ${code}: ${output.slice(-3000)}`);
+}

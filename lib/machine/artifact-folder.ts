@@ -1,0 +1,73 @@
+/**
+ * The folder that `save-artifacts` writes: Weave's image, a package of Mesos for each system, and a list in the format of `sha256sum`.
+ *
+ * The command has a link to this file and is also published without the library, so import nothing of the library here.
+ */
+import { createHash } from "node:crypto";
+import * as fs from "node:fs";
+import { join } from "node:path";
+
+/** Name of the list. */
+export const CHECKSUMS = "SHA256SUMS";
+
+/** Name of Weave's image on machines. */
+export const WEAVE_FILE = "weave.tar.gz";
+
+const LINE = /^([0-9a-f]{64}) [ *][0-9a-f]{12}-(weave\.tar\.gz|mesos-[a-z]+-[\d.]+\.deb)$/;
+
+/** A file of the folder. */
+export interface SavedFile {
+  /** Its name on machines: `weave.tar.gz`, or one like `mesos-debian-13.deb`. */
+  readonly name: string;
+  readonly sha256: string;
+}
+
+/** Its name in the folder. Other content has another name, so a save never overwrites a good file. */
+export function storedName({ name, sha256 }: SavedFile): string {
+  return `${sha256.slice(0, 12)}-${name}`;
+}
+
+/** The text of the list. */
+export function checksumsText(files: readonly SavedFile[]): string {
+  return files.map((file) => `${file.sha256}  ${storedName(file)}\n`).join("");
+}
+
+/**
+ * The files that a folder lists.
+ *
+ * @throws Error if its list is missing, or is not one of ours
+ */
+export function listedFiles(folder: string): SavedFile[] {
+  const list = join(folder, CHECKSUMS);
+  if (!fs.existsSync(list)) throw new Error(`${CHECKSUMS} is missing`);
+  // The list is ASCII. This drops the bytes that a byte order mark or UTF-16 adds.
+  const bytes = fs.readFileSync(list).filter((byte) => byte > 0 && byte < 128);
+  const lines = Buffer.from(bytes).toString().trimEnd().split(/\r?\n/);
+  return lines.map((line, index) => {
+    const [, sha256, name] = LINE.exec(line) ?? [];
+    if (sha256 !== undefined && name !== undefined) return { name, sha256 };
+    throw new Error(`line ${index + 1} of ${CHECKSUMS} is not a checksum of Mesos or Weave`);
+  });
+}
+
+/** Describes the damage to a file; undefined if it has none. */
+export function damageOf(folder: string, file: SavedFile): string | undefined {
+  const path = join(folder, storedName(file));
+  if (!fs.existsSync(path)) return `${storedName(file)} is missing`;
+  const sha256 = createHash("sha256").update(fs.readFileSync(path)).digest("hex");
+  return sha256 === file.sha256 ? undefined : `${storedName(file)} differs from its checksum`;
+}
+
+/**
+ * The files of a complete folder.
+ *
+ * @throws Error that names each damaged or missing file
+ */
+export function verifiedFiles(folder: string): SavedFile[] {
+  const files = listedFiles(folder);
+  const problems = files.flatMap((file) => damageOf(folder, file) ?? []);
+  if (files.every(({ name }) => name !== WEAVE_FILE)) problems.push(`${CHECKSUMS} does not list Weave`);
+  if (files.every(({ name }) => name === WEAVE_FILE)) problems.push(`${CHECKSUMS} does not list Mesos`);
+  if (problems.length > 0) throw new Error(problems.join(", and "));
+  return files;
+}

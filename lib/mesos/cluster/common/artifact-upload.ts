@@ -1,0 +1,83 @@
+/** Uploads `artifactFolder` to new machines. Terraform does not compare provisioners, so live machines do not notice the folder. */
+import { resolve } from "node:path";
+import type { FileProvisioner, RemoteExecProvisioner } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { type SavedFile, storedName, verifiedFiles } from "../../../machine/artifact-folder";
+import { validateKnown } from "../../../private/known-at-synth";
+import { terraformLiteral } from "../../../private/terraform-literal";
+import { UPLOADS } from "../../ssh/connection";
+
+type Provisioner = FileProvisioner | RemoteExecProvisioner;
+
+/** A file of the folder, with its absolute path. It is too large to be copied into the stack at each synth. */
+export interface SavedArtifact extends SavedFile {
+  readonly path: string;
+}
+
+/** Where the boot of a machine on AWS waits for the files. */
+const AWAITED = "/var/lib/cdktf-mesos/saved";
+
+/**
+ * The files of `artifactFolder`; none without a folder.
+ *
+ * @throws ValidationError if the folder is missing or damaged
+ */
+export function savedArtifacts(scope: Construct, folder: string | undefined): SavedArtifact[] {
+  if (folder === undefined) return [];
+  validateKnown(scope, "artifactFolder", folder);
+  try {
+    return verifiedFiles(folder).map((file) => ({ ...file, path: resolve(folder, storedName(file)) }));
+  } catch (error) {
+    throw new ValidationError(
+      scope,
+      `'artifactFolder' must be an intact folder from save-artifacts, got ${JSON.stringify(folder)}, in which ${(error as Error).message}; ` +
+        "restore it from a copy, or leave the property out until you have run: npx cdktf-mesos save-artifacts",
+    );
+  }
+}
+
+/**
+ * Provisioners that upload the files, and check them on the machine.
+ *
+ * @param folder below `UPLOADS`
+ * @param then commands to run after the check
+ */
+export function uploadArtifacts(
+  files: readonly SavedArtifact[],
+  folder: string,
+  ...then: string[]
+): Provisioner[] {
+  if (files.length === 0) return [];
+  const check = ({ name, sha256 }: SavedFile) =>
+    `echo '${sha256}  ${folder}/${name}' | sha256sum --check --status || ` +
+    `{ echo "the upload of ${name} from 'artifactFolder' differs from its checksum; deploy again" >&2; exit 1; }`;
+  return [
+    run(`rm -rf ${folder}`, `mkdir -p -m 700 ${UPLOADS} ${folder}`),
+    ...files.map(({ name, path }): Provisioner => ({
+      type: "file",
+      source: terraformLiteral(path),
+      destination: `${folder}/${name}`,
+    })),
+    run(...files.map(check), ...then),
+  ];
+}
+
+/** Provisioners that give the files to a booting machine on AWS, wait for its boot with the given one, and remove them. */
+export function bootWithArtifacts(files: readonly SavedArtifact[], awaitBoot: Provisioner): Provisioner[] {
+  if (files.length === 0) return [awaitBoot];
+  const folder = `${UPLOADS}/saved`;
+  // /home may be another disk, so only the second move is atomic.
+  const handOver = [
+    `sudo rm -rf ${AWAITED} ${AWAITED}.new`,
+    `sudo install -d ${AWAITED}.new`,
+    `sudo mv ${folder}/* ${AWAITED}.new`,
+    `sudo mv ${AWAITED}.new ${AWAITED}`,
+    `rmdir ${folder}`,
+  ];
+  return [...uploadArtifacts(files, folder, ...handOver), awaitBoot, run(`sudo rm -r ${AWAITED}`)];
+}
+
+function run(...commands: string[]): Provisioner {
+  return { type: "remote-exec", inline: ["set -eu", ...commands] };
+}

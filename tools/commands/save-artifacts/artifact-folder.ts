@@ -1,0 +1,1 @@
+../../../lib/machine/artifact-folder.ts
