@@ -3,6 +3,7 @@ import { once } from "node:events";
 import * as fs from "node:fs";
 import { join } from "node:path";
 
+import { macosPath } from "../../development/macos/macos-path";
 import type { DeployedCluster } from "../../tools/cluster-client/deployed-cluster";
 import { withKeyAgents } from "../../tools/cluster-client/ssh/key-agent";
 import { sshArgs } from "../../tools/cluster-client/ssh/ssh-args";
@@ -132,11 +133,14 @@ describeTerraform(
       ["held.pub", "held.pub"],
       ["held", "readable"],
       ["locked", "locked"],
-    ])("Terraform alone logs in with %s, through a bastion with %s", async (key, ofBastion) => {
-      succeed(await run(APPLY, { ...agent(), ...keys(key, ofBastion) }));
+    ])(
+      "Terraform alone, with the programs of macOS, logs in with %s, through a bastion with %s",
+      async (key, ofBastion) => {
+        succeed(await run(APPLY, { ...agent(), ...keys(key, ofBastion), PATH: macosPath(mockHome) }));
 
-      expect(forwarded()).toHaveLength(10);
-    });
+        expect(forwarded()).toHaveLength(10);
+      },
+    );
 
     it("leaves the agent alone with a readable key", async () => {
       succeed(await run(APPLY, { ...agent(), ...keys("readable") }));

@@ -3,6 +3,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { TerraformLocal, TerraformStack, TerraformVariable } from "cdktf";
 
+import { macosPath } from "../../development/macos/macos-path";
 import { generatedSecret } from "../../lib/mesos/cluster/common/generated-secret";
 import { changedSecret } from "../../lib/mesos/node/changed-secret";
 import { clusterSecret } from "../../lib/mesos/node/node-secrets";
@@ -52,6 +53,7 @@ describeTerraform("the secret of a cluster", () => {
         provisioners: [{ type: "local-exec", command: `printf %s "$SECRET" >${at("sent")}`, environment }],
       });
     });
+    stack().env.PATH = macosPath(project.directory);
   });
   afterEach(() => project.close());
 

@@ -7,7 +7,7 @@ import type { Provision } from "./deployed-stack";
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Scripts that change neither tasks nor data. */
-const CHECKS = ["check-host-keys", "check-private-key", "check-agents", "keep-majority"];
+const CHECKS = ["check-host-keys", "check-private-key", "cluster-secret", "check-agents", "keep-majority"];
 
 /** Destinations of uploads are relative to this folder. */
 const HOME = "/home/admin";
