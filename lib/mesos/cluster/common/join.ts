@@ -19,6 +19,7 @@ import type { NodeOptions } from "../../node/node-options";
 import { onNode, REMOVE_OLD_SCRIPTS, UPLOADS } from "../../ssh/connection";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { FilesAsset } from "../../workloads/task-definitions/files-asset";
+import { bootWithArtifacts, type SavedArtifact, savedArtifacts } from "./artifact-upload";
 import { rebootPlanCommand } from "./reboot-hours";
 
 /** Properties for `Join`. */
@@ -46,7 +47,10 @@ export interface JoinProps {
   readonly ssh: ResolvedSshAccess;
   /** Resource that checks the private key. */
   readonly privateKey: TerraformData;
-  readonly options: Pick<NodeOptions, "clusterSecret" | "registryAuth" | "registryAuthVersion" | "tls">;
+  readonly options: Pick<
+    NodeOptions,
+    "artifactFolder" | "clusterSecret" | "registryAuth" | "registryAuthVersion" | "tls"
+  >;
   readonly startTimeoutSec: number;
   /** Hours in which the first master has machines reboot for updates; without them, none does. */
   readonly rebootHours?: string;
@@ -83,6 +87,8 @@ export class Join extends Construct {
   private readonly secret: string;
   /** The results of `handed`, which machines with the same roles share. */
   private readonly secrets: Record<string, string> = {};
+  /** Files that machines on AWS wait for. Hosts of your own have got them with their setup. */
+  private readonly saved: SavedArtifact[];
 
   constructor(
     scope: Construct,
@@ -97,6 +103,7 @@ export class Join extends Construct {
     const changed = changedSecret(record, clusterName);
     const generated = generatedSecret(record, privateKey, { ...options, clusterName });
     this.secret = clusterSecret({ ...options, clusterName, keyText: ofKey, changed, generated });
+    this.saved = props.machines.length === 0 ? [] : savedArtifacts(scope, options.artifactFolder);
     const joined = this.join("master", masters, reach);
     if (masters.length > 1) {
       for (const [index, master] of joined.entries()) {
@@ -168,7 +175,7 @@ export class Join extends Construct {
         triggers: { instance_id: machine.instanceId as string, ...this.loginTriggers(roles) },
         dependsOn: [...after],
         provisioners: onNode(this, ssh, machine, [
-          { type: "remote-exec", inline: awaitBoot(startTimeoutSec) },
+          ...bootWithArtifacts(this.saved, { type: "remote-exec", inline: awaitBoot(startTimeoutSec) }),
           // The secrets have their own provisioner, because Terraform hides the output of one that contains a secret.
           { type: "file", content: this.handed(roles), destination: `${UPLOADS}/join.env` },
           { type: "file", ...this.files(roles), destination: NODE_FILES },
