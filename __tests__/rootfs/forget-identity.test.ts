@@ -82,7 +82,8 @@ describe("forget-identity", () => {
     expect(sandbox.calls("systemctl")).toEqual([
       ["kill", "--signal=SIGKILL", "mesos-agent.service"],
       ["disable", "--quiet", "--now", "mesos-launcher.service"],
-      ["stop", ...units, "*@mesos-tasks.*", "mesos-aliases*", "mesos-dns@*"],
+      ["stop", ...units, "*sync@mesos-tasks.*", "mesos-aliases*", "mesos-dns@*"],
+      ["stop", "*@mesos-tasks.*"],
       ["disable", "--quiet", ...units],
     ]);
   });

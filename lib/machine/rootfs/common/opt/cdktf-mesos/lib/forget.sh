@@ -6,7 +6,9 @@ forget_services() {
   [[ -e /etc/systemd/system/cdktf-mesos.target ]] || return 0
   systemctl kill --signal=SIGKILL mesos-agent.service 2>/dev/null || true
   systemctl disable --quiet --now mesos-launcher.service 2>/dev/null || true
-  systemctl stop cdktf-mesos.target "${ROLE_UNITS[@]}" '*@mesos-tasks.*' 'mesos-aliases*' 'mesos-dns@*'
+  systemctl stop cdktf-mesos.target "${ROLE_UNITS[@]}" '*sync@mesos-tasks.*' 'mesos-aliases*' 'mesos-dns@*'
+  # Only now: the unit that syncs the journal would start it again, which cancels its stop.
+  systemctl stop '*@mesos-tasks.*'
   systemctl disable --quiet cdktf-mesos.target "${ROLE_UNITS[@]}"
   nft list tables 2>/dev/null | sed -En 's/^table \w+ cdktf_mesos_(task_|addresses|masters)/delete &/p' | nft --file - 2>/dev/null || true
 }
