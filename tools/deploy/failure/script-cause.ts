@@ -117,6 +117,8 @@ function commandsFor({ kind, name }: Role, lines: readonly string[]): string[] {
   const word = shellWord(name);
   // the check of the agents
   if (kind === "cluster" && lines.some((line) => line.endsWith(" renew"))) return ["renew"];
+  // a host that was refused has none of our scripts
+  if (lines.some((line) => /^check-host: (?!warning)/.test(line))) return [];
   // without a verdict, it has not reached the launcher, and neither would these commands
   const hasRun = lines.some((line) => /^wait-(?:service|run): /.test(line));
   // the last lines are now those of the previous version; a rehearsal keeps no older ones

@@ -107,6 +107,16 @@ Next:
     );
   });
 
+  it("suggests no script of ours on a host that was refused", () => {
+    const address = at("Cluster/Join/Master1");
+    const output = script(address, "check-host: this host cannot be set up", "- too little memory");
+
+    const text = explanation(error("remote-exec provisioner error", REMOTE, address), output);
+
+    expect(text).toContain("- too little memory");
+    expect(text).not.toContain("node-status");
+  });
+
   it("takes output that Terraform has suppressed from the error, without the command", () => {
     const output = script("null_resource.mine", "(output suppressed due to sensitive value in config)");
 

@@ -68,8 +68,9 @@ apt_install_for() {
   [[ $url == */ ]] || url+=/$codename
   echo "deb [arch=amd64 $trust] $url $codename main" >"$list"
   read -r -a wanted <<<"$5"
+  # The next source may work. If none does, the error has all reasons.
   if apt_run --error-on=any --option "Dir::Etc::sourcelist=$list" --option Dir::Etc::sourceparts=- \
-    --option APT::Get::List-Cleanup=0 update; then
+    --option APT::Get::List-Cleanup=0 update 2>/dev/null; then
     for version in "${wanted[@]:-}"; do
       apt_run install --yes --no-install-recommends "$package${version:+=$version}" && status=0
       [[ $status != 0 && $apt_reason == *Version*'not found' ]] || break
