@@ -27,9 +27,6 @@ function literal(text: string): string {
 export function* changes(route: Route): Iterable<string> {
   yield* redirects(route);
   yield* paths(route);
-  // gunicorn refuses a request whose headers disagree about HTTPS.
-  if (Object.keys(route.requestHeaders ?? {}).some((name) => /^x-forwarded-proto(?:col)?$/i.test(name)))
-    yield "  http-request del-header X-Forwarded-Ssl";
   yield* headers("http-request", route.requestHeaders);
   yield* headers("http-after-response", route.responseHeaders);
   if (route.compress) yield* ["  compression algo gzip", `  compression type ${COMPRESSED}`];

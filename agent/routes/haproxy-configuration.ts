@@ -30,13 +30,12 @@ const FORWARDED = `  http-request del-header Forwarded
   http-request set-header X-Forwarded-For %[var(txn.client)]
   http-request set-header X-Real-IP %[var(txn.client)]
   http-request set-header X-Forwarded-Proto %[var(txn.scheme)]
-  http-request set-header X-Forwarded-Ssl %[var(txn.scheme),regsub(https,on),regsub(http,off)]
   http-request set-header X-Forwarded-Host %[req.hdr(host)]
   http-request set-header X-Forwarded-Port %[var(txn.scheme),regsub(https,443),regsub(http,80)]`;
 
 /** Behind Traefik or nginx-proxy, a visitor cannot send these headers, so applications believe them. */
 const DROP_CLAIMS =
-  "  http-request del-header '^x-(original-uri|forwarded-(prefix|server|uri|method|tls-client-cert(-info)?))$' -m reg";
+  "  http-request del-header '^x-(original-uri|forwarded-(ssl|prefix|server|uri|method|tls-client-cert(-info)?))$' -m reg";
 
 const NO_ROUTE = `  default_backend none
 

@@ -41,6 +41,12 @@ describe("nginx-proxy", () => {
     });
   });
 
+  it("sets X-Forwarded-Ssl for HTTPS", () => {
+    expect(routesOf(file({ proxy: proxy(), web: web({ LETSENCRYPT_HOST: HOST }) }))).toMatchObject([
+      { requestHeaders: { "X-Forwarded-Ssl": "on" } },
+    ]);
+  });
+
   it.each([
     [{ VIRTUAL_PROTO: "fastcgi" }, "plain HTTP"],
     [{ VIRTUAL_HOST: "~^a\\..*" }, "a host must be"],

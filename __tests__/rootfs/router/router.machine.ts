@@ -205,7 +205,7 @@ describe("the router", () => {
   const claims = {
     ...{ "x-forwarded-for": "192.0.2.1, 198.51.100.7", "x-real-ip": "192.0.2.1", forwarded: "for=192.0.2.1" },
     ...{ "x-forwarded-proto": "https", "x-forwarded-host": "other.lan", "x-forwarded-port": "1" },
-    ...{ "x-forwarded-ssl": "on", Proxy: "http://192.0.2.1" },
+    Proxy: "http://192.0.2.1",
   };
   it.each([
     ["a client", "http", "127.0.8.1", claims, "127.0.8.1 http 80"],
@@ -218,11 +218,10 @@ describe("the router", () => {
 
     expect(["for", "proto", "port"].map((name) => seen[`x-forwarded-${name}`]).join(" ")).toBe(expected);
     expect(seen).toMatchObject({ "x-real-ip": expected.split(" ")[0], "x-forwarded-host": "www.shop.lan" });
-    expect(seen["x-forwarded-ssl"]).toBe(expected.includes("https") ? "on" : "off");
     expect([seen.forwarded, seen.proxy]).toEqual([undefined, undefined]);
   });
 
-  it.each(["X-Original-URI", "X-Forwarded-Prefix", "X-Forwarded-Tls-Client-Cert"])(
+  it.each(["X-Original-URI", "X-Forwarded-Ssl", "X-Forwarded-Prefix", "X-Forwarded-Tls-Client-Cert"])(
     "passes %s on only from a trusted proxy",
     async (name) => {
       const seenFrom = async (from: string) =>
@@ -234,11 +233,10 @@ describe("the router", () => {
     },
   );
 
-  it("reports the path before a route changed it, and does not contradict the route's own headers", async () => {
+  it("reports the path before a route changed it, and lets the route set the protocol", async () => {
     const { seen } = await router.ask("http://changed.lan/app/a?b=c");
 
     expect(seen).toMatchObject({ "x-original-uri": "/app/a?b=c", "x-forwarded-proto": "https" });
-    expect(seen).not.toHaveProperty("x-forwarded-ssl");
   });
 });
 

@@ -89,6 +89,8 @@ function rulesOf(group: readonly Location[], nginx: Nginx): ProxyRule[] {
   const route = {
     port,
     taskPath,
+    // Other routes go without it: gunicorn refuses a request if a proxy in between has changed only X-Forwarded-Proto.
+    ...(hasTls && { requestHeaders: { "X-Forwarded-Ssl": "on" } }),
     ...(hasTls && strictTransport(variables.get("hsts") ?? common.get("hsts"))),
   };
   const answer = () => files.applyTo(route, host, path, internal);

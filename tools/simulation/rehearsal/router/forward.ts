@@ -54,7 +54,6 @@ export function hasBody({ headers }: http.IncomingMessage): boolean {
 
 function headersFor({ headers, socket, url }: http.IncomingMessage, route: Route): http.OutgoingHttpHeaders {
   const own = Object.fromEntries(Object.entries(headers).filter(([name]) => !DROPPED.test(name)));
-  const setsScheme = Object.keys(route.requestHeaders ?? {}).some((name) => /^x-forwarded-proto/i.test(name));
   return {
     ...own,
     connection: headers.upgrade === undefined ? "close" : "upgrade",
@@ -63,7 +62,6 @@ function headersFor({ headers, socket, url }: http.IncomingMessage, route: Route
     "x-forwarded-host": headers.host ?? "",
     "x-forwarded-proto": "http",
     "x-forwarded-port": "80",
-    ...(!setsScheme && { "x-forwarded-ssl": "off" }),
     ...(route.taskPath !== undefined && { "x-original-uri": url }),
   };
 }
