@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { App } from "cdktf";
+import { TaskFile } from "../../../lib";
 import { HostCluster } from "../../../lib/mesos/cluster/hosts/host-cluster";
 import type { MesosCluster } from "../../../lib/mesos/cluster/aws/mesos-cluster";
 import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
@@ -40,6 +41,11 @@ export function addWriterTask(
     volumes: [
       { volume: lines, path: "/var/lib/lines" },
       { volume: filled, path: "/etc/traefik", readOnly: true },
+      // Mesos mounts whole volumes. Our scripts mount this and the rest, with the host's `mount`.
+      { volume: lines, path: "/var/lib/part", subPath: "part" },
     ],
+    files: { "/etc/greeting": TaskFile.fromText("hello") },
+    tmpfs: [{ path: "/scratch", sizeMiB: 1 }],
+    extraHosts: { "printer.example.com": "192.0.2.9" },
   });
 }

@@ -8,6 +8,12 @@ trap '' TERM
 test -s /etc/traefik/traefik.toml
 if touch /etc/traefik/written 2>/dev/null; then exit 1; fi
 
+# its other mounts must be in place too
+test /var/lib/part -ef /var/lib/lines/part
+grep -q hello /etc/greeting
+grep -q ' /scratch tmpfs ' /proc/mounts
+grep -q printer.example.com /etc/hosts
+
 file=/var/lib/lines/lines
 start=$(date +%s)
 touch "$file"
