@@ -26,7 +26,9 @@ import { REAL_KERNEL } from "./kernel/part";
 import { ONE_SERVER } from "./one-server/part";
 import { chosen, type Part, type RunOptions } from "./part";
 import { REFUSED_MACHINES } from "./refusals/part";
+import { RENTED_SERVERS } from "./rented/part";
 import { SERVED_ROUTES } from "./routes/part";
+import { SAVED_ARTIFACTS } from "./saved-artifacts/part";
 import { SOAK } from "./soak/part";
 import { UPGRADES } from "./upgrades/part";
 import { KEPT_DATA } from "./volumes/part";
@@ -48,6 +50,8 @@ const PARTS: Readonly<Record<string, Part>> = {
   applications: REAL_APPLICATIONS,
   everyday: EVERYDAY_WORK,
   "one-server": ONE_SERVER,
+  rented: RENTED_SERVERS,
+  artifacts: SAVED_ARTIFACTS,
   addresses: FIXED_ADDRESSES,
   isolation: DECLARED_CONNECTIONS,
   routes: SERVED_ROUTES,
@@ -86,6 +90,8 @@ Parts, each in a lab of its own:
              runs WordPress, Wagtail and four more from Compose files, and checks their data after kills, updates, a restore and a reboot
   everyday   installs the last commit from a git URL, and types the commands of everyday work against WordPress and Wagtail
   one-server runs WordPress and MariaDB on one host that is master and agent, reboots and renews it, and adds hosts
+  rented     always on Debian 13: runs the README's blog and the shop with a key in ssh-agent, and deploys to a host with uutils during an upgrade
+  artifacts  saves Mesos and Weave after their sources have vanished, and sets up a host and a machine on AWS from that folder
   addresses  updates and kills services behind nginx and PgBouncer, which look names up once, and counts failed requests
   isolation  has tasks try every port of each other and of the cluster during updates and failures, and compares that with the links
   routes     updates, drains and renews under load through a balancer, with real HAProxy and certificates, and counts failed requests

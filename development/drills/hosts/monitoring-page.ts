@@ -112,7 +112,7 @@ export async function query(agent: LabMachine, text: string, host = PROMETHEUS):
 }
 
 /** Visits the shop on an agent as a new customer. */
-async function placeOrder(agent: LabMachine): Promise<void> {
+export async function placeOrder(agent: LabMachine): Promise<void> {
   const basket = { name: `drill-${randomUUID()}`, item: "" };
   const jar = `/tmp/${basket.name}`;
   for (const step of VISIT) {

@@ -137,7 +137,8 @@ export class ServerStack {
   }
 }
 
-async function bootHost(lab: Lab, number: number, roles: Roles): Promise<PlainHost> {
+/** Boots a plain host. A master has 2 GiB. */
+export async function bootHost(lab: Lab, number: number, roles: Roles): Promise<PlainHost> {
   const host = `192.168.1.${10 + number}`;
   const machine = await bootPlainMachine(lab, {
     ...{ number, address: host, cidr: "192.168.1.0/24" },

@@ -62,12 +62,13 @@ async function play(drills: readonly Upgrade[], options: RunOptions): Promise<Ru
   const runs: Run[] = [];
   // also one that comes while a lab starts or closes
   const interrupt = onInterrupt();
-  for (const { start } of chosen(drills, options)) {
+  for (const { prepare, start } of chosen(drills, options)) {
     if (interrupt.happened) break;
-    const run = await playInLab(options, async (place) => {
+    const run = await playInLab({ ...options, ...(await prepare?.(options)) }, async (place) => {
       for (const [title, act] of Object.entries(await start(place, options))) {
         if (place.interrupt.happened || !(await place.step(title, act))) break;
       }
+      await place.keepLogsOfFailure();
     });
     runs.push(run);
   }

@@ -2,7 +2,7 @@ import type { Lab } from "../../../tools/simulation/lab";
 import { within } from "../../../tools/simulation/lab/within";
 import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { type LabCluster, mustSucceed } from "../lab-cluster";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
+import type { LabOptions, LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { type Drill, DRILLS } from "../cluster";
 import type { Listed, RunOptions } from "../part";
 
@@ -11,6 +11,8 @@ export type Steps = Readonly<Record<string, () => Promise<unknown>>>;
 
 /** A drill that needs a lab of its own. */
 export interface Upgrade extends Listed {
+  /** Prepares the options that its lab must have. */
+  readonly prepare?: (options: RunOptions) => Promise<Partial<LabOptions>>;
   readonly start: (place: LabPlace, options: RunOptions) => Promise<Steps>;
 }
 

@@ -28,7 +28,7 @@ export async function backUpEveryMinute(stack: VolumeStack, renew: () => Promise
   await mustSucceed(master, "systemd-run", "--unit=restic-server", "node", "--eval", server, String(PORT));
   const forwarder = await forwardPort(() => master.connect(PORT).catch(() => undefined));
   try {
-    const repository = new Repository(`rest:${forwarder.url}/`);
+    const repository = new Repository(`rest:${forwarder.url}/`, DATABASE);
     await stack.cluster.whileTasksGoOn(() =>
       stack.deploy({ repository: `rest:http://${master.address}:${PORT}/` }),
     );
@@ -72,17 +72,20 @@ async function restoreLast(stack: VolumeStack, { address }: Repository, before: 
   await client.check();
 }
 
-/** The backups of the database, as this computer sees them. */
-class Repository {
+/** The backups of a volume, as this computer sees them. */
+export class Repository {
   /** Times of all that were seen, also of those that are deleted by now. */
   private readonly seen = new Set<string>();
 
-  constructor(public readonly address: string) {}
+  constructor(
+    public readonly address: string,
+    private readonly volume: string,
+  ) {}
 
   /** The backups that it has now. */
   public async backups(): Promise<Backup[]> {
     const env = { ...process.env, RESTIC_REPOSITORY: this.address, RESTIC_PASSWORD: PASSWORD };
-    const args = ["snapshots", "--no-lock", "--no-cache", "--json", "--path", `/${DATABASE}.tar`];
+    const args = ["snapshots", "--no-lock", "--no-cache", "--json", "--path", `/${this.volume}.tar`];
     const { stdout } = await promisify(execFile)("restic", args, { env });
     return (JSON.parse(stdout) ?? []) as Backup[];
   }

@@ -25,6 +25,8 @@ main() {
     scp | sftp) exec "$PROGRAM" -S "$OWN_PROGRAMS/ssh" "$@" ;;
     ssh-keyscan) exec "${ENTER[@]}" "${IN_FOLDER[@]}" "$PROGRAM" "$@" ;;
   esac
+  # -G connects to nothing, and must not print our proxy as a setting of the user
+  if [[ ${1:-} == -G ]]; then exec "${ENTER[@]}" "${IN_FOLDER[@]}" "$PROGRAM" "$@"; fi
   # a proxy connects in the sandbox's network, where only machines answer
   if has_proxy "$@"; then exec "${ENTER[@]}" "${IN_FOLDER[@]}" "$PROGRAM" "$@"; fi
   exec "${ENTER_MOUNTS[@]}" "${IN_FOLDER[@]}" "$PROGRAM" -o "ProxyCommand=bash -c '$CONNECT' %h %p" "$@"

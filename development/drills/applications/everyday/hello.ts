@@ -9,8 +9,6 @@ import { parseImageName, registryHost } from "../../../../tools/simulation/mesos
 /** Route of the task `hello`. `/` answers with its release, and `/cgi-bin/work` keeps a processor busy for a moment. */
 export const HELLO_URL = "http://hello.example.com";
 
-const IMAGE = parseImageName("example/hello:latest");
-
 const WORK = `#!/bin/sh
 i=0; while [ $i -lt 20000 ]; do i=$((i + 1)); done
 printf 'Content-Type: text/plain\\r\\n\\r\\ndone'
@@ -22,7 +20,11 @@ printf 'Content-Type: text/plain\\r\\n\\r\\ndone'
  * @param registries the lab's folder with one for each registry
  * @returns the digest
  */
-export async function publishHello(registries: string, release: string): Promise<string> {
+export async function publishHello(
+  registries: string,
+  release: string,
+  name = "example/hello:latest",
+): Promise<string> {
   const unpacked = await debianFiles("busybox-static", path.join(cacheDirectory(process.env), "files"));
   const root = fs.mkdtempSync(path.join(registries, "../hello-"));
   const busybox = path.join(root, "bin/busybox");
@@ -32,8 +34,9 @@ export async function publishHello(registries: string, release: string): Promise
   fs.mkdirSync(path.join(root, "site/cgi-bin"), { recursive: true });
   fs.writeFileSync(path.join(root, "site/index.html"), release);
   fs.writeFileSync(path.join(root, "site/cgi-bin/work"), WORK, { mode: 0o755 });
-  const { repository, reference: tag } = IMAGE;
-  const registry = path.join(registries, registryHost(IMAGE));
+  const image = parseImageName(name);
+  const { repository, reference: tag } = image;
+  const registry = path.join(registries, registryHost(image));
   const entrypoint = ["/bin/httpd", "-f", "-vv", "-p", "8080", "-h", "/site"];
   await buildRegistry({ names: [repository], tag, root, entrypoint }, registry);
   fs.rmSync(root, { recursive: true });

@@ -66,7 +66,8 @@ async function upgrade(project: EverydayProject, file: string, text: string, cod
   }
 }
 
-async function npmSetting(name: string): Promise<string> {
+/** A setting of this computer's npm, as a shell's assignment. */
+export async function npmSetting(name: string): Promise<string> {
   const { stdout } = await promisify(execFile)("npm", ["config", "get", name]);
   return `npm_config_${name}=${shellWord(stdout.trim())}`;
 }

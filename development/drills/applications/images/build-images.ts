@@ -23,7 +23,7 @@ export interface BuiltImages {
  * @throws Error with the last lines of a build that failed
  */
 export async function buildImages(
-  applications: readonly Application[],
+  applications: readonly Pick<Application, "images">[],
   print: (line: string) => void,
 ): Promise<BuiltImages> {
   prepareHost(print);

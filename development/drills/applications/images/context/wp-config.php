@@ -1,7 +1,8 @@
 <?php
-foreach (['DB_HOST', 'DB_NAME', 'DB_USER', 'DB_PASSWORD'] as $name) {
+foreach (['DB_HOST', 'DB_USER', 'DB_PASSWORD'] as $name) {
     define($name, getenv("WORDPRESS_$name"));
 }
+define('DB_NAME', getenv('WORDPRESS_DB_NAME') ?: 'wordpress');
 $table_prefix = 'wp_';
 if (($_SERVER['HTTP_X_FORWARDED_PROTO'] ?? '') === 'https') {
     $_SERVER['HTTPS'] = 'on';
