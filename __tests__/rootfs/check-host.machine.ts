@@ -64,7 +64,7 @@ describe("check-host", () => {
     sandbox.write("etc/os-release", "ID=debian\nVERSION_ID=11\n");
     hasMemory(960);
     sandbox.command("df", "echo 900");
-    sandbox.command("ss", "printf 'tcp LISTEN 0 128 %s *:*\\n' 0.0.0.0:443 [::]:443 '*:80'");
+    sandbox.command("ss", "printf 'tcp LISTEN 0 128 %s *:*\\n' 0.0.0.0:443 [::]:443 192.0.2.7:80");
     const { code, stderr } = await checkAs("me", "tcp/80", "tcp/443");
 
     expect(code).toBe(1);
@@ -221,6 +221,16 @@ describe("check-host", () => {
         weaveImages: [{ kind: "image", image: `${closed}/weave:1` }],
       });
       sandbox.write("opt/cdktf-mesos/saved/weave.tar.gz", "");
+
+      expect(await check()).toMatchObject({ code: 0, stderr: "" });
+    });
+
+    it("waits for a network that is not ready yet", async () => {
+      sandbox.program(
+        "usr/lib/apt/apt-helper",
+        `mkdir ~/asked && echo "Temporary failure resolving 'mirror'"`,
+      );
+      hasSources({ mesos: [download(`${open}/mesos.deb`)] });
 
       expect(await check()).toMatchObject({ code: 0, stderr: "" });
     });

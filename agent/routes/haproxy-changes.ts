@@ -28,6 +28,9 @@ export function* changes(route: Route): Iterable<string> {
   yield* redirects(route);
   yield* paths(route);
   yield* headers("http-request", route.requestHeaders);
+  // Until its certificate has come, the route answers over HTTP. gunicorn refuses a request whose headers disagree about that.
+  if (route.certificate !== "none" && route.requestHeaders?.["X-Forwarded-Ssl"] === "on")
+    yield "  http-request set-header X-Forwarded-Ssl off if { req.hdr(X-Forwarded-Proto) -m str http }";
   yield* headers("http-after-response", route.responseHeaders);
   if (route.compress) yield* ["  compression algo gzip", `  compression type ${COMPRESSED}`];
 }

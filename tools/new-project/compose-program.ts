@@ -46,7 +46,7 @@ function applicationLines(
     if (domain && web?.service === name)
       return block([
         `routes: [{ ${domain.properties}, port: ${web.port} }], ${domain.comment}`,
-        "clusterAccess: [ClusterAccess.ROUTES], // for applications that call their own URL, as WordPress does",
+        "clusterAccess: [ClusterAccess.ROUTES], // once the route has no cidrs, lets an application such as WordPress call its own URL",
         ...consent,
       ]);
     if (consent.length === 0) return route === undefined ? [] : `    ${key}: { ${route} }, ${hint}`;

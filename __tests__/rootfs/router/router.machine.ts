@@ -67,7 +67,7 @@ beforeAll(async () => {
     web: [
       { host: "WWW.shop.lan", port },
       { host: "old.shop.lan", redirectTo: "https://www.shop.lan/from-old/" },
-      { host: "new.example.com", port },
+      { host: "new.example.com", port, requestHeaders: { "X-Forwarded-Ssl": "on" } },
       {
         host: "changed.lan",
         path: "/app",
@@ -232,6 +232,10 @@ describe("the router", () => {
       expect([await seenFrom("127.0.8.1"), await seenFrom(PROXY)]).toEqual([undefined, "/a"]);
     },
   );
+
+  it("does not claim HTTPS while a route waits for its certificate", async () => {
+    expect((await router.ask("http://new.example.com/")).seen).toMatchObject({ "x-forwarded-ssl": "off" });
+  });
 
   it("reports the path before a route changed it, and lets the route set the protocol", async () => {
     const { seen } = await router.ask("http://changed.lan/app/a?b=c");

@@ -21,10 +21,17 @@ export function forward(
   route: Route,
 ): Promise<boolean> {
   const { method, url = "/" } = request;
+  const sent = withHeaders(headersFor(request, route), route.requestHeaders);
+  if (
+    route.certificate !== "none" &&
+    sent["x-forwarded-ssl"] === "on" &&
+    sent["x-forwarded-proto"] === "http"
+  )
+    sent["x-forwarded-ssl"] = "off";
   const onward = http.request({
     method,
     path: taskUrl(route, url),
-    headers: withHeaders(headersFor(request, route), route.requestHeaders),
+    headers: sent,
     createConnection: () => socket,
   });
   response.once("close", () => socket.destroy());

@@ -3,7 +3,7 @@
 # The parts of an agent: its packages, units, files and secrets. Sourced by role.sh.
 
 ROLE_SETTINGS+=(MESOS_RESOURCES)
-# Debian has it as a package of its own, and not on every image. It would remove resolvconf, so a host of your own with that does without.
+# Debian has it as a package of its own, and not on every image. It would remove resolvconf, so we skip it on hosts of your own that have that.
 if [[ ! -e /lib/systemd/system/systemd-resolved.service && ! (-e /usr/sbin/resolvconf && -e ${BASH_SOURCE[0]%/*}/inventory.sh) ]]; then
   ROLE_PACKAGES+=(systemd-resolved)
 fi

@@ -17,7 +17,7 @@ probe() {
     || echo ok
 }
 
-# Prints the reasons and succeeds if no URL can be downloaded. The first one usually works, so only the others are asked at once.
+# Prints the reasons and succeeds if no URL can be downloaded. The others are tried, in parallel, only if the first one fails.
 all_fail() ( # PATTERN URL…
   local work url number=0
   work=$(mktemp --directory) || exit
@@ -32,6 +32,15 @@ all_fail() ( # PATTERN URL…
   ! grep --quiet --line-regexp ok "$work/reasons" && awk '!seen[$1]++ { printf "%s%s", (NR > 1 ? "; " : ""), $0 }' "$work/reasons"
 )
 
+# A new server's network may not be ready yet, so this tries for half a minute. Sets `reasons`: keep_failing PATTERN URL…
+keep_failing() {
+  ! wait_until 30 one_works "$@"
+}
+
+one_works() {
+  ! reasons=$(all_fail "$@")
+}
+
 lacks_packages() {
   local package
   for package in "${ROLE_PACKAGES[@]}"; do
@@ -44,7 +53,7 @@ check_repositories() {
   local urls reasons
   lacks_packages || return 0
   mapfile -t urls < <(apt-get update --print-uris | sed -n "s/^'\([^']*InRelease\)'.*/\1/p")
-  if ((${#urls[@]} > 0)) && reasons=$(all_fail "$UNREACHABLE" "${urls[@]}"); then
+  if ((${#urls[@]} > 0)) && keep_failing "$UNREACHABLE" "${urls[@]}"; then
     node_log "apt reaches none of its repositories ($reasons); check the host's DNS, firewall and proxy with: sudo apt-get update"
   fi
 }
@@ -61,7 +70,7 @@ check_artifact() { # NAME URL…
   fi
   # shellcheck source=/dev/null
   source /etc/os-release
-  if reasons=$(all_fail "$pattern" "${urls[@]//@CODENAME@/$VERSION_CODENAME}"); then
+  if keep_failing "$pattern" "${urls[@]//@CODENAME@/$VERSION_CODENAME}"; then
     node_log "no source of 'artifacts.$name' answers ($reasons); check the host's DNS, firewall and proxy, or set another source, such as a folder from save-artifacts"
   fi
 }
