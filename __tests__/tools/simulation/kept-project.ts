@@ -35,6 +35,9 @@ export class KeptProject {
     });
   }
 
+  /** The `PATH` of the second shell. */
+  public path = process.env.PATH;
+
   private constructor(
     private readonly lines: readonly string[],
     /** Presses Ctrl-C, and waits for the end. */
@@ -53,7 +56,8 @@ export class KeptProject {
   /** Runs commands in a second shell. */
   public shell(commands: string): Promise<CommandRun> {
     const script = ["set -e", this.printed(/^ +(source .*\n +cd .*)$/m), commands].join("\n");
-    return outputOf(spawn("bash", ["-c", script], { stdio: ["ignore", "pipe", "pipe"] }));
+    const env = { ...process.env, PATH: this.path };
+    return outputOf(spawn("bash", ["-c", script], { env, stdio: ["ignore", "pipe", "pipe"] }));
   }
 
   /** The first group of a pattern in its output. */

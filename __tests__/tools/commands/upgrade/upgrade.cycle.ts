@@ -3,6 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { macosPath } from "../../../../development/macos/macos-path";
 
 const COMMAND = join(__dirname, "../../../../tools/bin/cdktf-mesos.js");
 const PROGRAM = "tools/bin/cdktf-mesos.js";
@@ -49,7 +50,7 @@ function upgrade(args: string[], event = "") {
   const { status, stdout, stderr } = spawnSync(
     COMMAND,
     ["upgrade", "--auto-approve", ...args],
-    inFolder("blog", { EVENT: event }),
+    inFolder("blog", { EVENT: event, PATH: macosPath(parent) }),
   );
   return { status, output: stdout + stderr };
 }
