@@ -9,7 +9,11 @@ import { propagationSec, withoutInterval } from "./propagation";
  *
  * @param count the number of this try, from 1
  */
-export async function order(master: Master, name: string, count: number): Promise<{ chain: string } | { refusal: string }> {
+export async function order(
+  master: Master,
+  name: string,
+  count: number,
+): Promise<{ chain: string } | { refusal: string }> {
   const { files } = master.host;
   const results = `${master.orderFolder}/certificates`;
   files.makeFolder(master.orderFolder, 0o700);
