@@ -14,6 +14,8 @@ export function command(directory: string, program: string, ...args: string[]): 
     encoding: "utf8",
     stdio: ["ignore", "pipe", "pipe"],
     timeout: LIMIT_SEC * 1000,
+    // After SIGTERM, npm would go on waiting for its scripts.
+    killSignal: "SIGKILL",
   });
   const isLate = (error as NodeJS.ErrnoException | undefined)?.code === "ETIMEDOUT";
   if (error !== undefined && !isLate) throw new Error(`${program}: ${error.message}`);
