@@ -1,13 +1,14 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 
 import { macosPath } from "../../development/macos/macos-path";
 import type { DeployedCluster } from "../../tools/cluster-client/deployed-cluster";
 import { withKeyAgents } from "../../tools/cluster-client/ssh/key-agent";
 import { sshArgs } from "../../tools/cluster-client/ssh/ssh-args";
 import { realSurroundings, type Surroundings } from "../../tools/new-project/surroundings";
+import { agentEnvironment } from "../../tools/terraform/stack-agent";
 import { fromConda } from "../support/conda";
 import { freePort } from "../support/free-port";
 import { onTerminal } from "../support/on-terminal";
@@ -104,6 +105,7 @@ describeTerraform(
     beforeAll(async () => {
       // sshd puts the sockets of forwarded agents there, so the path must be short
       mockHome = fs.mkdtempSync("/tmp/agent-keys-");
+      delete process.env.SSH_AUTH_SOCK;
       port = await freePort();
       fs.mkdirSync(at(".ssh"));
       await start("ssh-agent", "-D", "-a", at("my agent"));
@@ -186,6 +188,32 @@ describeTerraform(
         expect(forwarded()).toHaveLength(1);
       });
     });
+
+    it.each(["locked", "readable"])(
+      "scripts log in with a key that only the state names, if the stack has the %s one",
+      async (key) => {
+        nameAgent();
+        const provisioner = [{ "local-exec": { environment: { SSH_KEY_FILE: at(key) } } }];
+        const template = { resource: { terraform_data: { Login: { provisioner } } } };
+        const env: Record<string, string> = {
+          ...(await agentEnvironment(template, { args: [], destroys: false })),
+          SSH_HOSTS: `127.0.0.1/removed/removed///${at("held.pub")}`,
+          SSH_USER: "machine",
+          SSH_PORT: `${port}`,
+          SSH_KEY_FILE: at(key),
+          LAUNCHER_ROOT: at("no-node"),
+        };
+        fs.writeFileSync(at(".cdktf-mesos-left.sh"), "");
+
+        succeed(
+          await run(["bash", join(__dirname, "../../lib/mesos/ssh/local-scripts/bin/clean-host")], env),
+        );
+        expect(fs.existsSync(at(".cdktf-mesos-left.sh"))).toBe(false);
+        expect((await run(["ssh-add", "-L"], env)).output).not.toContain("key-held!");
+        // Jest runs no exit handlers
+        if (env.SSH_AUTH_SOCK) fs.rmSync(dirname(env.SSH_AUTH_SOCK), { recursive: true });
+      },
+    );
 
     it("other commands log in", async () => {
       nameAgent();

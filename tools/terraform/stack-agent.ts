@@ -2,7 +2,7 @@
 import { startRelay } from "../ssh-keys/agent-relay";
 import { holdKey, notHeld, type Prompt } from "../ssh-keys/hold-key";
 import { needsAgent, readKey, textOf } from "../ssh-keys/read-key";
-import { type HeldKey, keysIn } from "../ssh-keys/user-agents";
+import { type HeldKey, keysIn, userAgents } from "../ssh-keys/user-agents";
 import { allResourcesOf, type Template } from "../stacks/template";
 import { SIMULATED_VARIABLE } from "./aws-environment";
 
@@ -24,7 +24,8 @@ export function ignoresAgents(): boolean {
 }
 
 /**
- * Environment with an agent that has the keys of a stack, and no others. It is empty if Terraform can read all keys.
+ * Environment with an agent that has the keys of a stack, and no others, unless Terraform can read them all. It also lists the user's own
+ * agents for `agent-key.sh`, because only the state names the key of a host that is being removed.
  *
  * @throws Error with the fix, if a key is in no agent and cannot be unlocked
  */
@@ -33,19 +34,20 @@ export async function agentEnvironment(
   { args, destroys, prompt }: AgentOptions,
 ): Promise<Record<string, string>> {
   if (ignoresAgents()) return {};
+  const own = { CDKTF_MESOS_USER_AGENTS: userAgents(process.env).join("\n") };
   const files = keyFilesOf(template, args);
   const keys = files.flatMap((file) => readKey(file) ?? []);
-  if (!keys.some(needsAgent)) return {};
+  if (!keys.some(needsAgent)) return own;
   const held: HeldKey[] = [];
   for (const key of keys) {
     const found = await holdKey(key, prompt);
     if (found !== undefined) held.push(found);
     else if (needsAgent(key) && !destroys) throw new Error(notHeld(key));
   }
-  if (held.length === 0) return {};
+  if (held.length === 0) return own;
   // A path that only Terraform knows may mean any key.
   const others = keys.length < files.length ? keysIn(process.env.SSH_AUTH_SOCK) : [];
-  return { SSH_AUTH_SOCK: await startRelay([...held, ...others]) };
+  return { ...own, SSH_AUTH_SOCK: await startRelay([...held, ...others]) };
 }
 
 /** The paths of the keys that the library's scripts get. Expressions other than variables stay as they are. */

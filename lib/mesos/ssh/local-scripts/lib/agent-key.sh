@@ -33,6 +33,16 @@ agent_key_hold() { # FILE
   mv "$identity.$$" "$identity"
 }
 
+# Prints the socket of an agent that has a key, or else USER_AUTH_SOCK. Our commands give Terraform an agent with only the keys that the
+# code names now, because Terraform forwards it. Our scripts forward nothing, so they may also ask the user's other agents.
+agent_key_socket() { # FILE
+  local socket
+  while IFS= read -r socket; do
+    if USER_AUTH_SOCK=$socket agent_key_find "$1" >/dev/null; then break; fi
+  done <<<"$USER_AUTH_SOCK"$'\n'"${CDKTF_MESOS_USER_AGENTS:-}"
+  printf '%s\n' "${socket:-$USER_AUTH_SOCK}"
+}
+
 # Prints the agent's public key for a file.
 agent_key_find() { # FILE
   local path=${1/#\~/$HOME} known kind blob comment

@@ -73,16 +73,17 @@ logins_other_keys() {
 # The file with the public half of each key, once the agent holds several: PRIVATE_FILE, and then PUBLIC_FILE.
 login_keys=()
 
-# The keys that the user's own agent has, each between line breaks.
-login_agent_keys=$'\n'
+# The keys that the user's own agents have: FILE, and then SOCKET.
+login_agent_keys=()
 
 # Gives all readable keys to an agent, and finds the others in the user's. That starts the script again, so it needs the script's arguments.
 logins_hold_keys() { # [ARGUMENT]…
-  local key keys=() public
+  local key keys=() public socket
   while IFS= read -r key; do
     if agent_key_is "$key"; then
-      agent_key_hold "$key" || return
-      login_agent_keys+=$key$'\n'
+      socket=$(agent_key_socket "$key")
+      USER_AUTH_SOCK=$socket agent_key_hold "$key" || return
+      login_agent_keys+=("$key" "$socket")
     else
       private_key_require "$key" || return
       keys+=("$key")
@@ -117,10 +118,11 @@ logins_require_agent() {
 # Prints options by which ssh offers only this key, one a line: a server may end the connection, or ban you, after a few wrong ones.
 login_key_options() { # KEY
   local index
-  if [[ $login_agent_keys == *$'\n'"$1"$'\n'* ]]; then
-    printf '%s\n' -o IdentitiesOnly=yes -o "IdentityFile=\"$(agent_key_identity "$1")\"" -o "IdentityAgent=\"$USER_AUTH_SOCK\""
+  for ((index = 0; index < ${#login_agent_keys[@]}; index += 2)); do
+    if [[ ${login_agent_keys[index]} != "$1" ]]; then continue; fi
+    printf '%s\n' -o IdentitiesOnly=yes -o "IdentityFile=\"$(agent_key_identity "$1")\"" -o "IdentityAgent=\"${login_agent_keys[index + 1]}\""
     return
-  fi
+  done
   for ((index = 0; index < ${#login_keys[@]}; index += 2)); do
     if [[ ${login_keys[index]} != "$1" ]]; then continue; fi
     printf '%s\n' -o IdentitiesOnly=yes -o "IdentityFile=\"${login_keys[index + 1]}\""
