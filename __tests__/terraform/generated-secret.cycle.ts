@@ -31,9 +31,7 @@ describeTerraform("the secret of a cluster", () => {
     return read(at("sent"));
   }
 
-  beforeEach(async () => {
-    project = await terraformProject();
-    execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", at("id")]);
+  function synth(): void {
     project.synth((app) => {
       const scope = new TerraformStack(app, "demo");
       const own = new TerraformVariable(scope, "own", { type: "string", default: "", sensitive: true });
@@ -42,10 +40,11 @@ describeTerraform("the secret of a cluster", () => {
       const check = new TerraformData(scope, "PrivateKey", { input, triggersReplace: { input } });
       const source = { clusterName: "demo", clusterSecret: own.stringValue, keyText: keyText(scope, check) };
       const record = scope.node.findChild("KeyLayout") as TerraformData;
+      const oldest = new TerraformData(scope, "Reachable", { dependsOn: [check] });
       const secret = clusterSecret({
         ...source,
         changed: changedSecret(record, "demo"),
-        generated: generatedSecret(record, check, source),
+        generated: generatedSecret(record, check, source, oldest),
       });
       // as for a group that AWS scales; a destroy evaluates it too
       const environment = { SECRET: new TerraformLocal(scope, "Passwords", secret).asString };
@@ -53,6 +52,12 @@ describeTerraform("the secret of a cluster", () => {
         provisioners: [{ type: "local-exec", command: `printf %s "$SECRET" >${at("sent")}`, environment }],
       });
     });
+  }
+
+  beforeEach(async () => {
+    project = await terraformProject();
+    execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", at("id")]);
+    synth();
     stack().env.PATH = macosPath(project.directory);
   });
   afterEach(() => project.close());
@@ -76,7 +81,7 @@ describeTerraform("the secret of a cluster", () => {
     fs.writeFileSync(file, sha256("another"));
     expect(await stack().plan()).toEqual(refusal("is missing or has another one"));
     fs.rmSync(file);
-    expect(await stack().plan()).toEqual(refusal("is missing or has another one"));
+    expect(await stack().plan()).toEqual(refusal("Copy the whole folder"));
     expect(await sent(`-var=mesos_cluster_secrets=${secret}`)).toBe(secret);
     expect(await stack().destroy()).toMatchObject({ code: 0 });
     expect(await sent()).not.toBe(secret);
@@ -86,6 +91,24 @@ describeTerraform("the secret of a cluster", () => {
     expect(await sent(key("id.pub"), "-var=own=my own secret")).toBe("my own secret");
     expect(fs.existsSync(at(".cluster-secrets"))).toBe(false);
     expect(await stack().plan(key("id.pub"))).toEqual(refusal("set that again"));
+  });
+
+  it("is not generated for a cluster of version 0.1, whose state has no record of the key", async () => {
+    project.synth((app) => void new TerraformData(new TerraformStack(app, "demo"), "Reachable", {}));
+    expect(await stack().apply()).toMatchObject({ code: 0 });
+    synth();
+    fs.copyFileSync(at("id"), at("original"));
+    lock();
+
+    for (const name of ["id", "id.pub"])
+      expect(await stack().apply(key(name))).toEqual(refusal("are derived from its private key file"));
+    expect(await stack().stateJson()).toMatchObject({
+      values: { root_module: { resources: [{ name: "Reachable" }] } },
+    });
+    for (const way of ["-destroy", "-var=own=my own secret"])
+      expect(await stack().plan(way)).toMatchObject({ code: 0 });
+    expect(await sent(key("original"))).toBe(sha256(`${read(at("original"))}demo`));
+    expect(fs.existsSync(at(".cluster-secrets"))).toBe(false);
   });
 
   it("stops the plan if it is derived from a key that can no longer be read, until it is given or changed", async () => {

@@ -49,6 +49,7 @@ it.each(["aws", "hosts"] as const)(
     expect(variableFiles(project)).toEqual([join(project, "secrets.auto.tfvars")]);
     expect(fs.statSync(join(project, "secrets.auto.tfvars")).mode & 0o777).toBe(0o600);
     expect(read(".gitignore")).toMatch(/^secrets\.auto\.tfvars$/m);
+    expect(read(".gitignore")).toMatch(/^\.cluster-secrets\/$/m);
   },
 );
 

@@ -191,7 +191,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     this.sshUser = ssh.user;
     this._givenArtifacts = options.artifacts ?? {};
 
-    this.#join = this.#createJoin(options, plan, privateKey, checks);
+    this.#join = this.#createJoin(options, plan, privateKey, [reachable, record]);
     this.ready = [this.#join.ready];
     this.#volumes = this.#createVolumes(options, plan, privateKey);
     this[ROUTERS] = this.#createRouters(options, plan);
@@ -380,7 +380,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     options: MesosClusterProps,
     { ssh, startTimeoutSec, rebootHours }: ClusterPlan,
     privateKey: TerraformData,
-    checks: readonly TerraformData[],
+    [reachable, record]: readonly [TerraformData, TerraformData],
   ): Join {
     return new Join(this, "Join", {
       clusterName: this.clusterName,
@@ -393,7 +393,8 @@ export class MesosCluster extends Construct implements IMesosCluster {
       options,
       startTimeoutSec,
       rebootHours,
-      reach: [...checks, ...this[NODES].masters.reach],
+      oldest: reachable,
+      reach: [reachable, record, ...this[NODES].masters.reach],
     });
   }
 

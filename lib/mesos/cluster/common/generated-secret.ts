@@ -26,16 +26,22 @@ const NEW_PASSWORDS = "run npx cdktf-mesos change-passwords, which stops the ser
  *
  * @param record resource of `keyText`, after `changedSecret` has got it
  * @param check resource that checks the private key
+ * @param oldest resource without triggers that a cluster of version 0.1 has too, unlike the record; none for kinds of clusters that came later
  */
 export function generatedSecret(
   record: TerraformData,
   check: TerraformData,
   { clusterName, clusterSecret }: Pick<SecretSource, "clusterName" | "clusterSecret">,
+  oldest?: TerraformData,
 ): string {
   const nameOf = (owner: string) => `${FOLDER}/${clusterName}-\${substr(${owner}.id, 0, 8)}`;
   const fileOf = (owner: string) => `${projectFolder(record)}/${nameOf(owner)}`;
   const hasOther = hasOtherSecret(record, clusterSecret);
   const isNeeded = `(${hadNoKey("self")} && !${hasOther})`;
+  const mayGenerate = oldest === undefined ? "true" : markNewCluster(oldest);
+  // Not &&, whose result is unknown in a plan that creates the record.
+  const needsNoKey = `(${mayGenerate} ? ${hadNoKey("self")} : false)`;
+  const isReadable = isKeyReadable(dependable(check), oldest === undefined ? "self" : dependable(oldest));
   const run = (action: string, more = {}): LocalExecProvisioner => ({
     type: "local-exec",
     command: `${localScript(record, "cluster-secret")} ${action}`,
@@ -43,7 +49,7 @@ export function generatedSecret(
   });
   // Terraform hides the output of the first if it depends on 'clusterSecret'.
   record.provisioners = [
-    run("create", { IS_NEEDED: `\${${isNeeded}}`, RECORD_ID: "${self.id}" }),
+    run("create", { IS_NEEDED: `\${${mayGenerate} && ${isNeeded}}`, RECORD_ID: "${self.id}" }),
     run("report"),
   ];
   const postcondition = [
@@ -52,11 +58,11 @@ export function generatedSecret(
       condition: `\${!${isNeeded} || ${secretOf("self", fileOf("self"))} != ""}`,
       errorMessage:
         `The passwords of the cluster ${clusterName} come from a generated secret, and ${nameOf("self")} is missing or has another one. ` +
-        `Copy that file from the project that first deployed the cluster, or set TF_VAR_${SECRETS} to its content. If you deployed with ` +
-        `a cluster secret of your own, set that again. If the secret is lost, ${NEW_PASSWORDS}.`,
+        `Copy the whole folder ${FOLDER} from the project that first deployed the cluster, or set TF_VAR_${SECRETS} to the file's content. ` +
+        `If you deployed with a cluster secret of your own, set that again. If the secret is lost, ${NEW_PASSWORDS}.`,
     },
     {
-      condition: `\${${hadNoKey("self")} || ${hasOther} || ${isKeyReadable(dependable(check))}}`,
+      condition: `\${${needsNoKey} || ${hasOther} || ${isReadable}}`,
       errorMessage:
         `The passwords of the cluster ${clusterName} are derived from its private key file, which is now missing, has a passphrase, or is ` +
         "a public key. Put back a copy of the original file; removing the passphrase again would give other passwords. To go on with " +
@@ -66,6 +72,18 @@ export function generatedSecret(
   record.lifecycle = { ...record.lifecycle, postcondition };
   const address = dependable(record);
   return new TerraformLocal(record, "Generated", `\${${secretOf(address, fileOf(address))}}`).asString;
+}
+
+/**
+ * Gives a resource a trigger that is only stored when the resource is created, and never replaces it.
+ *
+ * @returns condition that is false if a release without generated secrets created the cluster
+ */
+function markNewCluster(resource: TerraformData): string {
+  resource.addOverride("triggers_replace", "may have a generated secret");
+  const ignoreChanges = [...(resource.lifecycle?.ignoreChanges ?? []), "triggers_replace"];
+  resource.lifecycle = { ...resource.lifecycle, ignoreChanges };
+  return `(${dependable(resource)}.triggers_replace != null)`;
 }
 
 /** Condition in the record: `change-passwords` or the user has given the cluster a secret. */
@@ -83,10 +101,10 @@ function secretOf(record: string, file: string): string {
 
 /**
  * Condition in the record. If the key has a new path at which there is no file yet, the same deploy may write it. The check's output then
- * delays the answer until the apply, and so does the id of a new record.
+ * delays the answer until the apply, and so does the id of `oldest` in a new cluster.
  */
-function isKeyReadable(check: string): string {
-  const now = `pathexpand(self.id == "" ? "" : ${check}.input)`;
+function isKeyReadable(check: string, oldest: string): string {
+  const now = `pathexpand(${oldest}.id == "" ? "" : ${check}.input)`;
   const text = `try(${fileText(now)}, file(format("%s.pub", ${now})), ${fileText(`pathexpand(${check}.output)`)})`;
   return `can(${keyIn(text)})`;
 }

@@ -47,6 +47,12 @@ export interface JoinProps {
   readonly ssh: ResolvedSshAccess;
   /** Resource that checks the private key. */
   readonly privateKey: TerraformData;
+  /**
+   * Resource by which `generatedSecret` recognizes a cluster of version 0.1.
+   *
+   * @default - that version had no such clusters
+   */
+  readonly oldest?: TerraformData;
   readonly options: Pick<
     NodeOptions,
     "artifactFolder" | "clusterSecret" | "registryAuth" | "registryAuthVersion" | "tls"
@@ -101,7 +107,7 @@ export class Join extends Construct {
     // The layout of the key no longer matters once the passwords have changed, so its record can be replaced then.
     const record = this.node.findChild("KeyLayout") as TerraformData;
     const changed = changedSecret(record, clusterName);
-    const generated = generatedSecret(record, privateKey, { ...options, clusterName });
+    const generated = generatedSecret(record, privateKey, { ...options, clusterName }, props.oldest);
     this.secret = clusterSecret({ ...options, clusterName, keyText: ofKey, changed, generated });
     this.saved = props.machines.length === 0 ? [] : savedArtifacts(scope, options.artifactFolder);
     const joined = this.join("master", masters, reach);
