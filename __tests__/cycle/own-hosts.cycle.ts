@@ -13,154 +13,149 @@ import { describePlans } from "./describe-plans";
 
 const NOTHING_LEFT = "nothing is left: no process, no listener, no mount, no namespace, no file";
 
-describeTerraform(
-  "a rehearsal of the template for hosts of your own, with only the programs of macOS",
-  () => {
-    const { directory, remove } = temporaryDirectory();
-    const images = temporaryDirectory();
-    let kept: KeptProject;
-    beforeAll(async () => {
-      writeHostsProject(directory);
-      kept = await KeptProject.start("rehearse", directory, "--image", await boxImage(images.directory));
-      // The rehearsal's own `terraform init` needs umount.
-      kept.path = macosPath(images.directory, "umount");
-    });
-    afterAll(async () => {
-      await kept.end();
-      remove();
-      images.remove();
-    });
+describeTerraform("a rehearsal of the template for own hosts, with only the programs of macOS", () => {
+  const { directory, remove } = temporaryDirectory();
+  const images = temporaryDirectory();
+  let kept: KeptProject;
+  beforeAll(async () => {
+    writeHostsProject(directory);
+    kept = await KeptProject.start("rehearse", directory, "--image", await boxImage(images.directory));
+    // The rehearsal's own `terraform init` needs umount.
+    kept.path = macosPath(images.directory, "umount");
+  });
+  afterAll(async () => {
+    await kept.end();
+    remove();
+    images.remove();
+  });
 
-    /** Changes the program of the rehearsal's copy. */
-    async function edit(text: string, replacement: string): Promise<void> {
-      const file = join((await kept.shell("pwd")).output, "main.ts");
-      const program = readFileSync(file, "utf8");
-      expect(program).toContain(text);
-      writeFileSync(
-        file,
-        program.replace(text, () => replacement),
-      );
-    }
+  /** Changes the program of the rehearsal's copy. */
+  async function edit(text: string, replacement: string): Promise<void> {
+    const file = join((await kept.shell("pwd")).output, "main.ts");
+    const program = readFileSync(file, "utf8");
+    expect(program).toContain(text);
+    writeFileSync(
+      file,
+      program.replace(text, () => replacement),
+    );
+  }
 
-    it("shows the services on the declared hosts, and its URL answers", async () => {
-      expect(kept.output).toMatch(/^database-1 +TASK_RUNNING .* 192\.0\.2\.12 +192\.0\.2\.11$/m);
-      expect(await (await fetch(kept.url)).text()).toContain("This is the task web-");
-    });
+  it("shows the services on the declared hosts, and its URL answers", async () => {
+    expect(kept.output).toMatch(/^database-1 +TASK_RUNNING .* 192\.0\.2\.12 +192\.0\.2\.11$/m);
+    expect(await (await fetch(kept.url)).text()).toContain("This is the task web-");
+  });
 
-    it("lets the commands work in a second shell", async () => {
-      const { code, output } = await kept.shell(
-        "for c in status open 'logs web'; do npx cdktf-mesos $c; done",
-      );
+  it("lets the commands work in a second shell", async () => {
+    const { code, output } = await kept.shell("for c in status open 'logs web'; do npx cdktf-mesos $c; done");
 
-      expect(output).toContain("3 of 3 are");
-      expect(output).toContain(kept.url);
-      expect(output).toContain("TASK_RUNNING for task 'web-1-");
-      expect(code).toBe(0);
-    });
+    expect(output).toContain("3 of 3 are");
+    expect(output).toContain(kept.url);
+    expect(output).toContain("TASK_RUNNING for task 'web-1-");
+    expect(code).toBe(0);
+  });
 
-    it.each(["ps", "events", "diff", "stop web", "start web", "restart web"])(
-      "runs the command %s",
-      async (line) => {
-        const { code, output } = await kept.shell(`npx cdktf-mesos ${line}`);
+  it.each(["ps", "events", "diff", "stop web", "start web", "restart web"])(
+    "runs the command %s",
+    async (line) => {
+      const { code, output } = await kept.shell(`npx cdktf-mesos ${line}`);
 
-        expect([code, output]).toEqual([0, expect.not.stringMatching(/command not found|not work on macOS/)]);
-      },
+      expect([code, output]).toEqual([0, expect.not.stringMatching(/command not found|not work on macOS/)]);
+    },
+  );
+
+  it("replaces an agent by one with a name and a login of its own, behind a jump host", async () => {
+    const login = 'port: 2202, user: "j.doe", privateKeyFile: "/etc/no/such/key"';
+    await edit('{ host: "192.0.2.13" }', `{ name: "new", host: "Gate.example.com", ${login} }`);
+    await edit('user: "me"', 'user: "me", bastionHost: "gate.example.com", bastionUser: "jump"');
+
+    const { code, output } = await kept.shell(
+      "npx cdktf-mesos deploy --auto-approve\nnpx cdktf-mesos ssh new -- 'echo logged in as $USER'",
     );
 
-    it("replaces an agent by one with a name and a login of its own, behind a jump host", async () => {
-      const login = 'port: 2202, user: "j.doe", privateKeyFile: "/etc/no/such/key"';
-      await edit('{ host: "192.0.2.13" }', `{ name: "new", host: "Gate.example.com", ${login} }`);
-      await edit('user: "me"', 'user: "me", bastionHost: "gate.example.com", bastionUser: "jump"');
+    expect(output).toContain("logged in as j.doe");
+    expect(code).toBe(0);
+  });
 
-      const { code, output } = await kept.shell(
-        "npx cdktf-mesos deploy --auto-approve\nnpx cdktf-mesos ssh new -- 'echo logged in as $USER'",
-      );
+  it("refuses a property that an old agent would ignore, before it removes anything, until that agent is renewed", async () => {
+    // With V7, the tasks need renewed agents already, and the deploy does not check them again.
+    await edit("DefaultsVersion.V10", "DefaultsVersion.V6");
+    expect(await kept.shell("npx cdktf-mesos deploy --auto-approve")).toMatchObject({ code: 0 });
+    const age =
+      "sudo sed -i -e s/.level-1:1.level-2:1.level-3:1.level-4:1.level-5:1// -e /GENERATION/d /etc/cdktf-mesos/node.env /etc/cdktf-mesos/facts.env";
+    await kept.shell(`npx cdktf-mesos ssh new -- '${age} && sudo systemctl restart mesos-agent'`);
+    await edit('taskName: "web"', 'taskName: "web", memoryLimitMiB: 2048');
+    await edit('jobName: "nightly"', 'jobName: "daily"');
 
-      expect(output).toContain("logged in as j.doe");
-      expect(code).toBe(0);
-    });
+    const refused = await kept.shell("npx cdktf-mesos deploy --auto-approve");
 
-    it("refuses a property that an old agent would ignore, before it removes anything, until that agent is renewed", async () => {
-      // With V7, the tasks need renewed agents already, and the deploy does not check them again.
-      await edit("DefaultsVersion.V10", "DefaultsVersion.V6");
-      expect(await kept.shell("npx cdktf-mesos deploy --auto-approve")).toMatchObject({ code: 0 });
-      const age =
-        "sudo sed -i -e s/.level-1:1.level-2:1.level-3:1.level-4:1.level-5:1// -e /GENERATION/d /etc/cdktf-mesos/node.env /etc/cdktf-mesos/facts.env";
-      await kept.shell(`npx cdktf-mesos ssh new -- '${age} && sudo systemctl restart mesos-agent'`);
-      await edit('taskName: "web"', 'taskName: "web", memoryLimitMiB: 2048');
-      await edit('jobName: "nightly"', 'jobName: "daily"');
+    expect(refused.output).toMatch(
+      /agents of an earlier release \([\d.]+\) would ignore 'memoryLimitMiB' of web/,
+    );
+    expect(refused.code).toBe(1);
+    expect((await kept.shell("npx cdktf-mesos status")).output).toMatch(/^nightly /m);
 
-      const refused = await kept.shell("npx cdktf-mesos deploy --auto-approve");
+    await edit("DefaultsVersion.V6", "DefaultsVersion.V10");
+    const { code, output } = await kept.shell(
+      "for c in renew 'deploy --auto-approve' status; do npx cdktf-mesos $c; done",
+    );
 
-      expect(refused.output).toMatch(
-        /agents of an earlier release \([\d.]+\) would ignore 'memoryLimitMiB' of web/,
-      );
-      expect(refused.code).toBe(1);
-      expect((await kept.shell("npx cdktf-mesos status")).output).toMatch(/^nightly /m);
+    expect(output).toMatch(/^daily /m);
+    expect(code).toBe(0);
+  });
 
-      await edit("DefaultsVersion.V6", "DefaultsVersion.V10");
-      const { code, output } = await kept.shell(
-        "for c in renew 'deploy --auto-approve' status; do npx cdktf-mesos $c; done",
-      );
-
-      expect(output).toMatch(/^daily /m);
-      expect(code).toBe(0);
-    });
-
-    it("shares a live volume without a restart of its task, and stops all its users for a restore", async () => {
-      const task = async () =>
-        /"task":"database-1-\d+","framework":"[^"]+"/.exec(
-          (await kept.shell("npx cdktf-mesos status --json")).output,
-        )?.[0];
-      const before = await task();
-      const mount = '{ volume, path: "/srv", subPath: "files", readOnly: true }';
-      const reader = `{ cluster, image: "reader:1", volumes: [${mount}] }`;
-      await edit(
-        "app.synth();",
-        `new MesosTask(stack, "Reader", { ...${reader}, taskName: "reader", replicas: 2 });
+  it("shares a live volume without a restart of its task, and stops all its users for a restore", async () => {
+    const task = async () =>
+      /"task":"database-1-\d+","framework":"[^"]+"/.exec(
+        (await kept.shell("npx cdktf-mesos status --json")).output,
+      )?.[0];
+    const before = await task();
+    const mount = '{ volume, path: "/srv", subPath: "files", readOnly: true }';
+    const reader = `{ cluster, image: "reader:1", volumes: [${mount}] }`;
+    await edit(
+      "app.synth();",
+      `new MesosTask(stack, "Reader", { ...${reader}, taskName: "reader", replicas: 2 });
       new MesosJob(stack, "Scan", { ...${reader}, jobName: "scan", runOnDeploy: false });
       app.synth();`,
-      );
+    );
 
-      expect(await kept.shell("npx cdktf-mesos deploy --auto-approve")).toMatchObject({ code: 0 });
-      expect([before, await task()]).toEqual([expect.any(String), before]);
+    expect(await kept.shell("npx cdktf-mesos deploy --auto-approve")).toMatchObject({ code: 0 });
+    expect([before, await task()]).toEqual([expect.any(String), before]);
 
-      const restic = "export RESTIC_PASSWORD=test RESTIC_REPOSITORY=$PWD/backups RESTIC_CACHE_DIR=$PWD/cache";
-      const { code, output } = await kept.shell(
-        `${restic}\nnpx cdktf-mesos backup\nnpx cdktf-mesos restore data`,
-      );
+    const restic = "export RESTIC_PASSWORD=test RESTIC_REPOSITORY=$PWD/backups RESTIC_CACHE_DIR=$PWD/cache";
+    const { code, output } = await kept.shell(
+      `${restic}\nnpx cdktf-mesos backup\nnpx cdktf-mesos restore data`,
+    );
 
-      expect([code, output]).toEqual([
-        0,
-        expect.stringMatching(/stopping scan[^]*stopping database[^]*stopping reader[^]*is restored/),
-      ]);
-    });
+    expect([code, output]).toEqual([
+      0,
+      expect.stringMatching(/stopping scan[^]*stopping database[^]*stopping reader[^]*is restored/),
+    ]);
+  });
 
-    it("runs a task with a secret that AWS stores", async () => {
-      const script = "/opt/cdktf-mesos/launcher/bin/fetch-secrets";
-      // This comes first, because the launcher's own script would try the metadata address.
-      expect((await kept.shell(`npx cdktf-mesos ssh master-1 -- sudo cat ${script}`)).output).toContain(
-        "only-for-a-rehearsal",
-      );
-      await edit(
-        'taskName: "reader"',
-        'taskName: "reader", secrets: { A: TaskSecret.fromParameter("/a", { field: "b" }) }',
-      );
+  it("runs a task with a secret that AWS stores", async () => {
+    const script = "/opt/cdktf-mesos/launcher/bin/fetch-secrets";
+    // This comes first, because the launcher's own script would try the metadata address.
+    expect((await kept.shell(`npx cdktf-mesos ssh master-1 -- sudo cat ${script}`)).output).toContain(
+      "only-for-a-rehearsal",
+    );
+    await edit(
+      'taskName: "reader"',
+      'taskName: "reader", secrets: { A: TaskSecret.fromParameter("/a", { field: "b" }) }',
+    );
 
-      expect(await kept.shell("npx cdktf-mesos deploy --auto-approve")).toMatchObject({ code: 0 });
-    });
+    expect(await kept.shell("npx cdktf-mesos deploy --auto-approve")).toMatchObject({ code: 0 });
+  });
 
-    describePlans(() => kept, edit);
-    describeContainers(() => kept, edit);
-    describeBinds(() => kept, edit);
-    describeUploads(() => kept, edit);
+  describePlans(() => kept, edit);
+  describeContainers(() => kept, edit);
+  describeBinds(() => kept, edit);
+  describeUploads(() => kept, edit);
 
-    it("destroys everything, and leaves nothing", async () => {
-      const { code, output } = await kept.end();
+  it("destroys everything, and leaves nothing", async () => {
+    const { code, output } = await kept.end();
 
-      expect(output).not.toContain("refused a connection");
-      expect(output.split("\n").slice(-2)).toEqual(["every state is empty", NOTHING_LEFT]);
-      expect(code).toBe(0);
-    });
-  },
-);
+    expect(output).not.toContain("refused a connection");
+    expect(output.split("\n").slice(-2)).toEqual(["every state is empty", NOTHING_LEFT]);
+    expect(code).toBe(0);
+  });
+});
