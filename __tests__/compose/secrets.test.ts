@@ -19,7 +19,7 @@ function synthesized({ stack }: Declared): { configuration: string; secrets: str
     .filter((file) => fs.statSync(file).isFile());
   expect(paths.map((file) => fs.statSync(file).mode & 0o777)).toEqual(paths.map(() => 0o600));
   const configuration = fs.readFileSync(join(folder, "cdk.tf.json"), "utf8");
-  const read = [...configuration.matchAll(/filebase64\(\\"([^"]*secrets[^"]*)\\"\)/g)];
+  const read = [...configuration.matchAll(/filebase64\(\\"([^"]*(?<!\.cluster-)secrets[^"]*)\\"\)/g)];
   expect(new Set(read.map(([, file = ""]) => join(folder, file)))).toEqual(new Set(paths));
   return { configuration, secrets: paths.map((file) => fs.readFileSync(file, "latin1")).sort() };
 }

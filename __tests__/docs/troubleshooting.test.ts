@@ -40,7 +40,7 @@ const OF_OTHERS = [
 
 /** Messages that our code composes of shorter parts. */
 const COMPOSED: Readonly<Record<string, readonly string[]>> = {
-  "… answers 429": ["$registry answers "],
+  "… answers 429": ["$asked answers "],
   "no sufficient offer within …": ["sufficient offer", "within"],
 };
 

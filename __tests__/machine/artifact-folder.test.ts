@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { homedir, tmpdir } from "node:os";
+import { join, relative } from "node:path";
 import { Readable } from "node:stream";
 import { storedName, verifiedFiles } from "../../lib/machine/artifact-folder";
 import { savedArtifacts } from "../../lib/mesos/cluster/common/artifact-upload";
@@ -53,6 +53,17 @@ describe("a folder of artifacts", () => {
     editList(() => `${"0".repeat(64)}  photo.png\n`);
 
     await expect(save({})).rejects.toThrow("name another folder");
+  });
+
+  it("may be named with ~", () => {
+    expect(savedArtifacts(testStack(), `~/${relative(homedir(), folder)}`)).toEqual(
+      savedArtifacts(testStack(), folder),
+    );
+  });
+
+  it("must exist, and not be a file", async () => {
+    expect(() => savedArtifacts(testStack(), pathOf("typo"))).toThrow("which does not exist");
+    await expect(writeFolder(pathOf("SUMS"), async () => {})).rejects.toThrow("which is a file");
   });
 
   it("reads a list that Windows has saved", () => {

@@ -9,6 +9,7 @@ import { programText } from "../../lib/machine/programs";
 import { leanAgentArchive } from "../../lib/mesos/node/node-files";
 import type { ScalingGroupProps } from "../../lib/mesos/cluster/aws/agent-group";
 import { userDataFiles } from "../../tools/stacks/user-data";
+import { USER_DATA_LIMIT_BYTES } from "../../lib/machine/user-data-base64";
 import { testCluster, testStack } from "../support/stacks";
 import { type Block, configurationOf, resourcesOf } from "../support/template";
 
@@ -42,7 +43,7 @@ describe("a group that AWS scales", () => {
     expect(files.map(({ path }) => path)).toContain("/opt/cdktf-mesos/bin/join-by-role");
     expect(settings).toContain('JOIN_SECRET="demo/agent-burst"\n');
     expect(settings).toContain(`SCALING_GROUP="${name}"\n`);
-    expect(Buffer.from(userData, "base64").length).toBeLessThanOrEqual(15_000);
+    expect(Buffer.from(userData, "base64").length).toBeLessThanOrEqual(USER_DATA_LIMIT_BYTES - 1024);
   });
 
   it("lets their role read its secrets and complete one hook, and masters see which machines exist", () => {

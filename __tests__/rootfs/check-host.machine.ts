@@ -77,6 +77,7 @@ describe("check-host", () => {
         "got 900 MiB",
         "tcp/443",
         "tcp/80",
+        "could not be checked",
       ].map((words) => expect.stringContaining(words)),
     );
   });
@@ -120,12 +121,12 @@ describe("check-host", () => {
     [
       "a network inside of Weave's range, of a VPN",
       () => routes("root", "throw 10.41.0.0/16 table 52", "10.40.0.0/16 dev tailscale0 table 52"),
-      "'weave.ipRange' 10.32.0.0/12 must not hold networks of this host, or be in one, got 10.40.0.0/16; choose another range (in the demo shop: weaveRange)",
+      "'weave.ipRange' 10.32.0.0/12 must not overlap a network of this host, got 10.40.0.0/16; choose another range (in the demo shop: weaveRange)",
     ],
     [
       "a network around Weave's range",
       () => routes("match", "default via 10.0.0.1 dev eth0", "10.0.0.0/8 dev eth0 proto kernel scope link"),
-      "'weave.ipRange' 10.32.0.0/12 must not hold networks of this host, or be in one, got 10.0.0.0/8; choose another range (in the demo shop: weaveRange)",
+      "'weave.ipRange' 10.32.0.0/12 must not overlap a network of this host, got 10.0.0.0/8; choose another range (in the demo shop: weaveRange)",
     ],
     [
       "a node of another cluster",

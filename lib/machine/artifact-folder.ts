@@ -5,6 +5,7 @@
  */
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
+import { homedir } from "node:os";
 import { join } from "node:path";
 
 /** Name of the list. */
@@ -20,6 +21,11 @@ export interface SavedFile {
   /** Its name on machines: `weave.tar.gz`, or one like `mesos-debian-13.deb`. */
   readonly name: string;
   readonly sha256: string;
+}
+
+/** The path of a folder as the user wrote it, which may begin with `~`. */
+export function folderPath(written: string): string {
+  return written.replace(/^~(?=\/|$)/, () => homedir());
 }
 
 /** Its name in the folder. Other content has another name, so a save never overwrites a good file. */

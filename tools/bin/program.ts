@@ -42,13 +42,22 @@ export function main(usualKind: ListedCommand["kind"] = "cluster"): void {
   if (kind === "project") ignoreClosedOutput();
   else exitAtClosedOutput();
   program.parseAsync().catch(async (error: unknown) => {
+    progress(`${COMMAND}: ${await explanation(error)}`);
+    process.exitCode = FAILED[kind];
+  });
+}
+
+async function explanation(error: unknown): Promise<string> {
+  try {
     // loaded only here, so that commands start faster
     const { messageOf } =
       require("../cluster-client/chosen-cluster") as typeof import("../cluster-client/chosen-cluster");
     const { explainedIn } = require("../deploy/failure") as typeof import("../deploy/failure");
-    progress(`${COMMAND}: ${await messageOf(explainedIn(process.cwd(), error))}`);
-    process.exitCode = FAILED[kind];
-  });
+    return await messageOf(explainedIn(process.cwd(), error));
+  } catch {
+    // Ctrl-C also ends the compiler that would load those files.
+    return error instanceof Error ? error.message : String(error);
+  }
 }
 
 function describeProgram(): Command {

@@ -4,7 +4,7 @@ import type { Command } from "commander";
 const OPTIONS: Readonly<Record<string, readonly [value: string, description: string]>> = {
   "--stack": ["<name>", "stack with the cluster, if several have one"],
   "--cluster": ["<name>", "name of the cluster, if there are several"],
-  "--key": ["<file>", "private key for SSH (default: the one that a deploy uses)"],
+  "--key": ["<file>", "SSH key, or its .pub (default: the one that a deploy uses)"],
 };
 
 export function addClusterOptions(command: Command): Command {

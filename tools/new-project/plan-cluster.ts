@@ -30,9 +30,13 @@ export async function planCluster(
   const planMachines = options.host || options.hosts ? planHosts : planAws;
   const plan = { ...(await planMachines(options, workload, around)), domain };
   const { notes, todos } = domainAdvice(plan);
+  const unused =
+    plan.kind === "hosts" && options.public && options.address
+      ? ["warning: with --public, --address does not limit who may open the page."]
+      : [];
   return {
     ...plan,
-    notes: [...plan.notes, ...notes, audience(plan, compose)],
+    notes: [...plan.notes, ...notes, ...unused, audience(plan, compose)],
     todos: [...plan.todos, ...todos],
   };
 }

@@ -164,6 +164,18 @@ describe("wait-service", () => {
     });
   });
 
+  it("says why the task that fills the volumes keeps failing", async () => {
+    const statuses = [{ state: "TASK_FAILED", message: "no such tag", timestamp: 1 }];
+    host.mesos.tasks = async () => ({
+      completed_tasks: [attempt("F1", statuses, { id: "web-1-fill-20260101000000" })],
+    });
+    serveFiles(host, {});
+    record(host, TASK, { failures: 2 });
+    host.clock.after(30, () => runs(taskJson(TASK)));
+
+    expect((await wait(600)).stderr).toContain("web-1 has ended several times, last with: no such tag");
+  });
+
   it("reports every replica with a problem, and shows details of the first", async () => {
     for (const id of [SECOND, "web-10-20260101000000"]) host.install(definitionOf(id));
     runs(taskJson(TASK), taskJson("web-10-20260101000000", { state: "TASK_STAGING" }));

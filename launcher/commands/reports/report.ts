@@ -2,6 +2,7 @@
 import { plainLine } from "../../events/event";
 import { type Attempt, attemptsIn, reasonOf } from "../../model/attempts";
 import { readDefinition, type Wanted } from "../../model/declared";
+import { fillId } from "../../model/ids";
 import { readRecord, type TaskRecord } from "../../model/record";
 import type { View } from "../../model/view";
 import { droppedOf } from "../../protection/refusals";
@@ -46,10 +47,12 @@ export async function reportOn(
 }
 
 /** Why the last run of a replica has ended, and its last lines; nothing if the leader knows no such run. */
-export async function lastEnd(host: Host, view: View, { id, replica }: Wanted): Promise<string[]> {
-  const ended = attemptsIn(await host.mesos.tasks())
-    .filter(({ task, isCurrent }) => task === id && !isCurrent)
-    .pop();
+export async function lastEnd(host: Host, view: View, wanted: Wanted): Promise<string[]> {
+  const { id, replica } = wanted;
+  const all = attemptsIn(await host.mesos.tasks()).filter(({ isCurrent }) => !isCurrent);
+  // The task that fills the volumes is the first to pull the image.
+  const fills = all.filter((one) => one.task === fillId(wanted) && stateOf(one) !== "TASK_FINISHED");
+  const ended = all.filter(({ task }) => task === id).pop() ?? fills.pop();
   if (ended === undefined) return [];
   const lines = [
     `${replica} has ended several times, last with: ${reasonOf(ended.status ?? {}) ?? stateOf(ended)}`,

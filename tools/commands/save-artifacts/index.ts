@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { Command } from "commander";
-import { WEAVE_FILE } from "./artifact-folder";
+import { folderPath, WEAVE_FILE } from "./artifact-folder";
 import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { shownNames } from "../../cluster-client/nodes";
@@ -36,7 +36,7 @@ export const command: Command = new Command("save-artifacts")
 
 async function save(cluster: DeployedCluster, folder: string): Promise<void> {
   const systems = await hostsBySystem(cluster);
-  await writeFolder(folder, async (store) => {
+  await writeFolder(folderPath(folder), async (store) => {
     for (const [system, hosts] of systems)
       await copy(cluster, { program: "Mesos", name: `mesos-${system}.deb`, hosts }, store);
     await copy(cluster, { program: "Weave", name: WEAVE_FILE, hosts: [...systems.values()].flat() }, store);

@@ -45,6 +45,8 @@ export async function writeFolder(folder: string, fill: (store: Store) => Promis
 }
 
 function earlierFiles(folder: string): SavedFile[] {
+  if (fs.statSync(folder, { throwIfNoEntry: false })?.isFile())
+    throw new Error(`cannot save to ${folder}, which is a file; name a folder`);
   try {
     return fs.existsSync(join(folder, CHECKSUMS)) ? listedFiles(folder) : [];
   } catch (cause) {

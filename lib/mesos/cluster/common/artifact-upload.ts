@@ -1,9 +1,10 @@
 /** Uploads `artifactFolder` to new machines. Terraform does not compare provisioners, so live machines do not notice the folder. */
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { FileProvisioner, RemoteExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { type SavedFile, storedName, verifiedFiles } from "../../../machine/artifact-folder";
+import { folderPath, type SavedFile, storedName, verifiedFiles } from "../../../machine/artifact-folder";
 import { validateKnown } from "../../../private/known-at-synth";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { UPLOADS } from "../../ssh/connection";
@@ -26,12 +27,14 @@ const AWAITED = "/var/lib/cdktf-mesos/saved";
 export function savedArtifacts(scope: Construct, folder: string | undefined): SavedArtifact[] {
   if (folder === undefined) return [];
   validateKnown(scope, "artifactFolder", folder);
+  const path = folderPath(folder);
   try {
-    return verifiedFiles(folder).map((file) => ({ ...file, path: resolve(folder, storedName(file)) }));
+    return verifiedFiles(path).map((file) => ({ ...file, path: resolve(path, storedName(file)) }));
   } catch (error) {
+    const problem = existsSync(path) ? `in which ${(error as Error).message}` : "which does not exist";
     throw new ValidationError(
       scope,
-      `'artifactFolder' must be an intact folder from save-artifacts, got ${JSON.stringify(folder)}, in which ${(error as Error).message}; ` +
+      `'artifactFolder' must be an intact folder from save-artifacts, got ${JSON.stringify(folder)}, ${problem}; ` +
         "restore it from a copy, or leave the property out until you have run: npx cdktf-mesos save-artifacts",
     );
   }

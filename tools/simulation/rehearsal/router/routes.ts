@@ -8,6 +8,7 @@ export interface Route {
   /** SHA-256 of the credentials of basic authentication. */
   readonly login?: string;
   readonly users?: readonly (readonly [name: string, hash: string])[];
+  readonly certificate?: string;
   readonly page?: string;
   readonly pathMatch?: "prefix" | "exact";
   readonly taskPath?: string;
