@@ -37,7 +37,11 @@ export function writeReleasedProjects(
     ...projectsIn(examples).map((name) => copy(name, join(examples, name))),
     ...projectsIn(template).map((name) => {
       const application = name.startsWith("compose") ? join(examples, "compose") : join(template, "example");
-      return copy(`new-${name}`, application, join(template, "common"), join(template, name));
+      const folder = copy(`new-${name}`, application, join(template, "common"), join(template, name));
+      // `new` replaces this type by one that fits the application.
+      const text = readFileSync(join(folder, program), "utf8");
+      writeFileSync(join(folder, program), text.replace('masterType: "t3.small"', 'masterType: "t3.xlarge"'));
+      return folder;
     }),
   ];
 }
