@@ -1,28 +1,57 @@
 const { availableParallelism } = require("node:os");
 
-/** These tests compute. The others wait for Terraform and machines most of their time. */
-const isComputing = ["test", "test:slow"].includes(process.env.npm_lifecycle_event);
+const DRILLS = "<rootDir>/__tests__/drills";
+const STAND_INS = "<rootDir>/__tests__/tools/simulation/lab/programs";
 
-/**
- * Tests mirror lib/ and tools/; every file that is a test ends in `.test.ts`, so helpers are never mistaken for one. Tests that
- * take longer end in `.slow.ts`, `.machine.ts`, `.cycle.ts` and so on: the scripts `test:…` in package.json run them.
- */
-module.exports = {
-  testEnvironment: "node",
-  // Each worker loads and optimizes cdktf again.
-  maxWorkers: isComputing ? Math.min(availableParallelism(), 4) : 4,
-  // a bound for what hangs, wide enough for a busy machine
-  testTimeout: 60_000,
-  globalSetup: "<rootDir>/__tests__/support/global-setup.ts",
-  setupFilesAfterEnv: isComputing ? ["<rootDir>/__tests__/support/remember-results.ts"] : [],
+const COMMON = {
+  roots: ["<rootDir>/__tests__"],
+  testEnvironment: "<rootDir>/__tests__/support/jest-environment.js",
   runtime: "<rootDir>/__tests__/support/jest-runtime.js",
-  testMatch: ["<rootDir>/__tests__/**/*.test.ts"],
   moduleFileExtensions: ["ts", "js", "json", "node"],
   transform: { "^.+\\.ts$": ["@swc/jest", { jsc: { target: "es2022", parser: { syntax: "typescript" } } }] },
-  modulePathIgnorePatterns: [
-    "<rootDir>/dist/",
-    "<rootDir>/cdktf.out/",
-    "<rootDir>/.lab/",
-    "<rootDir>/.rehearsal/",
+};
+const WITHOUT_CLUSTER = {
+  ...COMMON,
+  setupFilesAfterEnv: ["<rootDir>/__tests__/support/remember-results.ts"],
+};
+
+/**
+ * The suffix of a file says what its tests need: `.test.ts` nothing, `.program.ts` processes or a sandbox, `.cluster.ts` a cluster, and
+ * `.search.ts` new seeds. `npm test` runs the first kind, and `npx jest PATH` any file. The time limits are in `jest-environment.js`.
+ */
+module.exports = {
+  // Each worker loads and optimizes cdktf again.
+  maxWorkers: Math.min(availableParallelism(), 4),
+  maxConcurrency: 8,
+  globalSetup: "<rootDir>/__tests__/support/global-setup.ts",
+  projects: [
+    {
+      ...WITHOUT_CLUSTER,
+      displayName: "test",
+      // for --watch and --coverage
+      roots: ["__tests__", "agent", "development", "launcher", "lib", "tools"],
+      testMatch: ["<rootDir>/__tests__/**/*.test.ts"],
+    },
+    { ...WITHOUT_CLUSTER, displayName: "program", testMatch: ["**/*.program.ts", "**/*.search.ts"] },
+    {
+      ...COMMON,
+      displayName: "cluster",
+      testMatch: ["**/*.cluster.ts", "**/*.lab.ts"],
+      testPathIgnorePatterns: [`${DRILLS}/`, `${STAND_INS}/`],
+    },
+    {
+      ...COMMON,
+      displayName: "stand-ins",
+      roots: [STAND_INS],
+      testMatch: ["**/*.cluster.ts"],
+      globalSetup: `${STAND_INS}/machines/prepare.ts`,
+      globalTeardown: `${STAND_INS}/machines/clean-up.ts`,
+    },
+    {
+      ...COMMON,
+      displayName: "drills",
+      testMatch: [`${DRILLS}/**/*.cluster.ts`],
+      testEnvironmentOptions: { globalsCleanup: "off" },
+    },
   ],
 };

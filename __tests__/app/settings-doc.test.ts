@@ -87,7 +87,7 @@ describe("the IAM policy of the guide", () => {
     expect(POLICY_BLOCK.exec(readFileSync(GUIDE_FILE, "utf8"))?.[0]).toBe(policy);
   });
 
-  // __tests__/real-provider/deploy.real.ts deploys all settings with both
+  // __tests__/real-provider/deploy.cluster.ts deploys all settings with both
   it("is enough for the default settings", () => {
     const types = Object.keys(configurationOf(appStacks().mesos).resource as Block);
 

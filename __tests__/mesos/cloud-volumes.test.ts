@@ -18,7 +18,7 @@ function withGroups(): MesosCluster {
   return cluster;
 }
 
-// __tests__/real-provider/volumes.real.ts has what Terraform does with them
+// __tests__/real-provider/volumes.cluster.ts has what Terraform does with them
 describe("a volume on AWS", () => {
   it("is an encrypted disk that leaves a snapshot, and stays as it is when the code around it changes", () => {
     const declare = (agentCount: number, ...names: string[]) => {

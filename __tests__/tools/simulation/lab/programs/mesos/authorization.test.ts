@@ -47,7 +47,7 @@ const ROWS = Object.keys(ACTIONS).flatMap((action) =>
   ),
 );
 
-/** Agents alone ask for these: `agent-flags.lab.ts` leaves them out. */
+/** Agents alone ask for these: `agent-flags.cluster.ts` leaves them out. */
 const OF_AGENTS = ["view_executors operator", "access_sandboxes operator"];
 
 async function until(condition: () => boolean): Promise<void> {

@@ -19,6 +19,9 @@ import {
   terraformProject,
 } from "../support/terraform";
 
+// remember-results.ts would return the bytes of the first zlib
+jest.unmock("../../lib/machine/tar");
+
 /** Does something as a Node would whose zlib compresses to other bytes. */
 function withOtherZlib<Result>(action: () => Result): Result {
   const real = zlib.gzipSync;

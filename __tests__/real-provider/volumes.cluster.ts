@@ -22,7 +22,7 @@ interface Disk {
 
 const OF_VOLUME = { "Filter.1.Name": "tag:cdktf-mesos:volume", "Filter.1.Value.1": "data" };
 
-// __tests__/tools/simulation/aws/provider/volumes.cycle.ts has the cases that need no real provider.
+// __tests__/tools/simulation/aws/provider/volumes.cluster.ts has the cases that need no real provider.
 describe("volumes, deployed with the real provider and the documented permissions", () => {
   const project = mkdtempSync(join(tmpdir(), "cdktf-mesos-real-"));
   const actions = new Set<string>();

@@ -18,7 +18,7 @@ import { withoutCli } from "./without-cli";
 const COMMAND = join(__dirname, "../../tools/bin/sock-shop.js");
 const SHAPE = { CDKTF_MESOS_MASTER_COUNT: "3", CDKTF_MESOS_AGENT_COUNT: "2" };
 
-// last-release.cycle.ts takes over the newest one.
+// last-release.cluster.ts takes over the newest one.
 describeShopTakeover(THIRD_RELEASE);
 describeShopTakeover(FOURTH_RELEASE);
 

@@ -132,7 +132,7 @@ describe("every stack, deployed with the real provider", () => {
   it("has made only the API calls that the manual's policies cover", () => {
     const called = [...actions].sort();
     if (process.env.UPDATE_GOLDEN === "1") {
-      // volumes.real.ts records those of volumes
+      // volumes.cluster.ts records those of volumes
       recordActions([...called, ...recordedActions().filter((action) => /Volume|Snapshot/.test(action))]);
     }
     const recorded = recordedActions();
