@@ -2,7 +2,7 @@ import { appendFileSync, copyFileSync, mkdtempSync, readFileSync, rmSync } from 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { synthesizedMachines } from "../../development/drills/synthesized-user-data";
+import { synthesizedMachines } from "../drills/synthesized-user-data";
 import { SHOP_VOLUMES } from "../../lib/sock-shop/shop-volumes";
 import { eventually } from "../../tools/simulation/aws/account/eventually";
 import { leftBehind } from "../../tools/simulation/aws/account/leftovers";

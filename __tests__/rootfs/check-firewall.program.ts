@@ -7,7 +7,7 @@ import { testStack } from "../support/stacks";
 import { NodeSandbox } from "./node-sandbox";
 
 const owners = (name: string) =>
-  readFileSync(join(__dirname, "../../development/drills/firewalls", name), "utf8");
+  readFileSync(join(__dirname, "../../__tests__/drills/firewalls", name), "utf8");
 
 const PLAN = planHosts(testStack(), {
   clusterName: "home",

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { FILE_CASES, NOT_TAKEN } from "../../development/drills/files/file-cases";
+import { FILE_CASES, NOT_TAKEN } from "../drills/files/file-cases";
 import { rootfsFiles } from "../../lib/machine/rootfs";
 import { PORT_RULES, type Role } from "../../lib/mesos/node/ports";
 import { shipped } from "./sandbox";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { SCENARIOS } from "../../development/drills/scenarios";
+import { SCENARIOS } from "../drills/scenarios";
 import { SERVICE_EVENTS } from "./events";
 import { LOST_MASTERS_EVENTS } from "./lost-masters-events";
 

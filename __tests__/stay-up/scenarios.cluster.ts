@@ -1,5 +1,5 @@
-import { SCENARIOS } from "../../development/drills/scenarios";
-import type { Scenario, Testbed } from "../../development/drills/scenarios/scenario";
+import { SCENARIOS } from "../drills/scenarios";
+import type { Scenario, Testbed } from "../drills/scenarios/scenario";
 import { eventually } from "../../tools/simulation/aws/account/eventually";
 import { play } from "./play";
 import { service } from "./service";

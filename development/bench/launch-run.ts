@@ -7,7 +7,7 @@ import {
   type RehearsedProject,
   startRehearsedProject,
 } from "../../tools/simulation/rehearsal/rehearsed-project";
-import { cdktf } from "../drills/cdktf-command";
+import { cdktf } from "../../__tests__/drills/cdktf-command";
 import { unchangedParts } from "./unchanged";
 import { lastStack, type LogEntry, serviceSeconds } from "./launch-log";
 

@@ -1,7 +1,7 @@
 import { availableParallelism, loadavg, totalmem } from "node:os";
 import { DEFAULT_SYSTEM } from "../../tools/simulation/lab/systems";
-import type { Outcome } from "./outcome";
-import type { Listed, Part, RunOptions } from "./part";
+import type { Outcome } from "../../__tests__/drills/outcome";
+import type { Listed, Part, RunOptions } from "../../__tests__/drills/part";
 
 /** Default number of masters, and of agents. */
 export const DEFAULT_COUNT = 3;

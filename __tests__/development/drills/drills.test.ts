@@ -1,12 +1,12 @@
-import { DRILLS } from "../../../development/drills/cluster";
-import { APPLICATIONS } from "../../../development/drills/images/part";
-import { MISSED_FILES } from "../../../development/drills/files/part";
-import { VOLUME_DRILLS } from "../../../development/drills/hosts/volume-drills";
-import { type Outcome, outcomeLine, timed } from "../../../development/drills/outcome";
-import { chosen } from "../../../development/drills/part";
-import { REFUSED_MACHINES } from "../../../development/drills/refusals/part";
+import { DRILLS } from "../../drills/recovery";
+import { APPLICATIONS } from "../../drills/images/part";
+import { MISSED_FILES } from "../../drills/files/part";
+import { VOLUME_DRILLS } from "../../drills/hosts/volume-drills";
+import { type Outcome, outcomeLine, timed } from "../../drills/outcome";
+import { chosen } from "../../drills/part";
+import { REFUSED_MACHINES } from "../../drills/refusals/part";
 import { withFigures } from "../../../development/drills/figures";
-import { KEPT_DATA } from "../../../development/drills/volumes/part";
+import { KEPT_DATA } from "../../drills/volumes/part";
 
 describe("drills", () => {
   it("have unique names across all parts", () => {

@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { CHANGED_MACHINES } from "../../../development/drills/changes/part";
-import { DEPLOYED_CLUSTER } from "../../../development/drills/cluster/part";
+import { CHANGED_MACHINES } from "../../drills/changes/part";
+import { DEPLOYED_CLUSTER } from "../../drills/recovery/part";
 import { RECORDED_DRILLS } from "../../../development/drills/figures";
-import { FILE_CASES, NOT_TAKEN } from "../../../development/drills/files/file-cases";
-import { PLAYED_CASES } from "../../../development/drills/files/played-cases";
-import { COUNTED_RUNS } from "../../../development/drills/jobs/part";
-import { SERVED_ROUTES } from "../../../development/drills/routes/part";
-import { KEPT_DATA } from "../../../development/drills/volumes/part";
+import { FILE_CASES, NOT_TAKEN } from "../../drills/files/file-cases";
+import { PLAYED_CASES } from "../../drills/files/played-cases";
+import { COUNTED_RUNS } from "../../drills/jobs/part";
+import { SERVED_ROUTES } from "../../drills/routes/part";
+import { KEPT_DATA } from "../../drills/volumes/part";
 
 const read = (path: string): string => readFileSync(join(__dirname, "../../..", path), "utf8");
 

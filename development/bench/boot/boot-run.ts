@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { BOTH_STACKS, cdktf } from "../../drills/cdktf-command";
-import { LabCluster, runScript } from "../../drills/lab-cluster";
+import { BOTH_STACKS, cdktf } from "../../../__tests__/drills/cdktf-command";
+import { LabCluster, runScript } from "../../../__tests__/drills/lab-cluster";
 import { cdktfLine } from "../cdktf-line";
 import { measureInLab } from "./measure-in-lab";
 

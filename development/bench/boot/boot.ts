@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { makeMachineImage } from "../../drills/changes/machine-image";
+import { makeMachineImage } from "../../../__tests__/drills/changes/machine-image";
 import { checkOutRelease } from "../../package/extract-commit";
 import type { Findings } from "../goal";
 import { bootTables, bootVerdicts, timeline } from "./boot-report";

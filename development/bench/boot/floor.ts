@@ -1,6 +1,6 @@
 import { gzipSync } from "node:zlib";
-import type { PlannedMachine } from "../../drills/refusals/planned-machines";
-import { RefusedMachine } from "../../drills/refusals/refused-machine";
+import type { PlannedMachine } from "../../../__tests__/drills/refusals/planned-machines";
+import { RefusedMachine } from "../../../__tests__/drills/refusals/refused-machine";
 import { measureInLab } from "./measure-in-lab";
 
 /** Packages of Debian that all nodes install. Masters also need ZooKeeper. */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { outputOf } from "../../../tools/simulation/project/command-run";
 import type { Rehearsal } from "../../../tools/simulation/rehearsal";
 import type { RehearsedProject } from "../../../tools/simulation/rehearsal/rehearsed-project";
-import { BOTH_STACKS } from "../../drills/cdktf-command";
+import { BOTH_STACKS } from "../../../__tests__/drills/cdktf-command";
 import { declareVersion, firstAnswers, frontEnds } from "./front-end";
 
 /** The two commands that deploy, with the arguments that the manual gives them. */

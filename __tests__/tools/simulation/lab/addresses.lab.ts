@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { FIXED_ADDRESSES } from "../../../../development/drills/addresses/part";
+import { FIXED_ADDRESSES } from "../../../drills/addresses/part";
 
 test("programs that look a name up once follow its service", async () => {
   const { succeeded, outcomes } = await FIXED_ADDRESSES.play({

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { REAL_APPLICATIONS } from "../../../../development/drills/applications/part";
+import { REAL_APPLICATIONS } from "../../../drills/applications/part";
 
 test("third-party applications keep their data", async () => {
   const { succeeded, outcomes } = await REAL_APPLICATIONS.play({

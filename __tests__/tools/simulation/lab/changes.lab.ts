@@ -1,6 +1,6 @@
 import * as path from "node:path";
-import { DRILLS } from "../../../../development/drills/cluster";
-import { CHANGED_MACHINES, playChanges } from "../../../../development/drills/changes/part";
+import { DRILLS } from "../../../drills/recovery";
+import { CHANGED_MACHINES, playChanges } from "../../../drills/changes/part";
 import { declareOnly } from "../../../../development/package/declare-services";
 
 const SOURCE = path.join(__dirname, "../../../..");

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { COMPOSE_FILES } from "../../../../development/drills/compose/part";
+import { COMPOSE_FILES } from "../../../drills/compose/part";
 
 test("unchanged Compose files answer requests, and keep their data", async () => {
   const { succeeded, outcomes } = await COMPOSE_FILES.play({

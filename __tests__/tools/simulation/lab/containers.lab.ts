@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { ORDINARY_CONTAINERS } from "../../../../development/drills/containers/part";
+import { ORDINARY_CONTAINERS } from "../../../drills/containers/part";
 
 test("nginx, PostgreSQL and Redis get all that ordinary containers expect", async () => {
   const { succeeded, outcomes } = await ORDINARY_CONTAINERS.play({

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { EVERYDAY_WORK } from "../../../../development/drills/applications/everyday/part";
+import { EVERYDAY_WORK } from "../../../drills/everyday/part";
 
 test("everyday work takes one command in a project that is installed from a git URL", async () => {
   const { succeeded, outcomes } = await EVERYDAY_WORK.play({

@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { LabCluster } from "../../../../development/drills/lab-cluster";
+import { LabCluster } from "../../../drills/lab-cluster";
 import { type Lab, startLab } from "../../../../tools/simulation/lab";
 import { prepareCache } from "../../../../tools/simulation/lab/cache";
 import { prepareHost } from "../../../../tools/simulation/lab/host";

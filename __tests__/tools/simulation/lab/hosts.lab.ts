@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { HOST_DRILLS, OWN_HOSTS } from "../../../../development/drills/hosts/part";
+import { HOST_DRILLS, OWN_HOSTS } from "../../../drills/hosts/part";
 
 const SOURCE = path.join(__dirname, "../../../..");
 

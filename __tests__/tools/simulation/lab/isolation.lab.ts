@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { DECLARED_CONNECTIONS } from "../../../../development/drills/isolation/part";
+import { DECLARED_CONNECTIONS } from "../../../drills/isolation/part";
 
 test("tasks reach exactly their declared targets, also during updates and failures", async () => {
   const { succeeded, outcomes } = await DECLARED_CONNECTIONS.play({

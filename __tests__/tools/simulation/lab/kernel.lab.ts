@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { REAL_KERNEL } from "../../../../development/drills/kernel/part";
+import { REAL_KERNEL } from "../../../drills/kernel/part";
 
 test("firewall, limits and data hold on Debian's kernel, also after restarts of Weave and a power cut", async () => {
   const { succeeded, outcomes } = await REAL_KERNEL.play({

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { UPGRADES } from "../../../../development/drills/upgrades/part";
+import { UPGRADES } from "../../../drills/upgrades/part";
 
 test.each([
   ["a corrected firewall", "live-firewall"],

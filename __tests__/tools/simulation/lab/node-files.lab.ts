@@ -1,14 +1,14 @@
 import * as path from "node:path";
-import { bash, bootCluster, ClusterNode, join } from "../../../../development/drills/files/booted-cluster";
+import { bash, bootCluster, ClusterNode, join } from "../../../drills/files/booted-cluster";
 import {
   FACTS_OF_AGENTS,
   FILE_CASES,
   KEY_CASES,
   NOT_TAKEN,
-} from "../../../../development/drills/files/file-cases";
-import { nodeFiles } from "../../../../development/drills/files/file-list";
-import { FileOutcome, breakEachFile } from "../../../../development/drills/files/break-files";
-import { prepareProbes, ProbedNodes } from "../../../../development/drills/files/probes";
+} from "../../../drills/files/file-cases";
+import { nodeFiles } from "../../../drills/files/file-list";
+import { FileOutcome, breakEachFile } from "../../../drills/files/break-files";
+import { prepareProbes, ProbedNodes } from "../../../drills/files/probes";
 import { type Lab, startLab } from "../../../../tools/simulation/lab";
 import { prepareCache } from "../../../../tools/simulation/lab/cache";
 import { prepareHost } from "../../../../tools/simulation/lab/host";

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { ONE_SERVER } from "../../../../development/drills/one-server/part";
+import { ONE_SERVER } from "../../../drills/one-server/part";
 
 test("a blog on one server keeps its posts while the cluster grows", async () => {
   const { succeeded, outcomes } = await ONE_SERVER.play({

@@ -1,7 +1,7 @@
 import * as path from "node:path";
-import type { Run } from "../../../../development/drills/part";
-import { REFUSALS } from "../../../../development/drills/refusals/refusals";
-import { REFUSED_MACHINES } from "../../../../development/drills/refusals/part";
+import type { Run } from "../../../drills/part";
+import { REFUSALS } from "../../../drills/refusals/refusals";
+import { REFUSED_MACHINES } from "../../../drills/refusals/part";
 
 /** Those that are short, or those an expression names, as in `REFUSAL=clock`; `npm run drills` plays all. */
 const PLAYED = REFUSALS.filter(({ name, short }) =>

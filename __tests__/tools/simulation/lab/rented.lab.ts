@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { RENTED_SERVERS } from "../../../../development/drills/rented/part";
+import { RENTED_SERVERS } from "../../../drills/rented/part";
 
 test.each(RENTED_SERVERS.drills.map(({ title, name }) => [title, name]))(
   "%s",

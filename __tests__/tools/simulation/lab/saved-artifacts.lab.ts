@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { SAVED_ARTIFACTS } from "../../../../development/drills/saved-artifacts/part";
+import { SAVED_ARTIFACTS } from "../../../drills/saved-artifacts/part";
 
 test("new machines are set up from a saved folder after the sources have vanished", async () => {
   const { succeeded, outcomes } = await SAVED_ARTIFACTS.play({

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { SOAK } from "../../../../development/drills/soak/part";
+import { SOAK } from "../../../drills/soak/part";
 
 test("three masters with routes and a job use no more after a long run than before", async () => {
   const { succeeded, outcomes } = await SOAK.play({

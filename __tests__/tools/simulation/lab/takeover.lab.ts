@@ -1,4 +1,4 @@
-import { connectCommand, inContainer } from "../../../../development/drills/lab-cluster";
+import { connectCommand, inContainer } from "../../../drills/lab-cluster";
 import { SOCK_SHOP_SERVICES } from "../../../../lib/sock-shop/services";
 import { SKIP_SYNTH } from "../../../../tools/simulation/project/narrated-run";
 import { temporaryDirectory } from "../rehearsal/support";

@@ -1,0 +1,102 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { LabMachine } from "../../../tools/simulation/lab/machine";
+import { within } from "../../../tools/simulation/lab/within";
+import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import { type Drill, recovery } from "../recovery/drill";
+import { killProcess } from "../recovery/recoveries";
+import { bash, type LabCluster, mustSucceed } from "../lab-cluster";
+
+/** Folder of the volumes of the app's cluster. */
+export const VOLUMES = "/var/lib/cdktf-mesos-volumes/sock-shop";
+
+/** The writer's file. */
+const LINES = `${VOLUMES}/lines/data/lines`;
+
+/** How long the writer may take to start again, in seconds. */
+const START_SEC = 150;
+
+/** Faults of the agent with volumes, and of their task. */
+export const VOLUME_DRILLS: readonly Drill[] = [
+  recovery(
+    "volume-restart",
+    "the Mesos agent with volumes is killed and their task is restarted: the new replica writes only after the old one has ended",
+    (cluster) =>
+      withNewWriter(cluster, async (agent) => {
+        await killProcess(agent, "mesos-agent");
+        await cluster.untilHealthy();
+        const { master } = await cluster.leading();
+        await mustSucceed(master, "/opt/cdktf-mesos/launcher/bin/restart-copy", "writer-1");
+      }),
+  ),
+  recovery(
+    "volume-agent-hangs",
+    "the Mesos agent with volumes hangs for 2 minutes while their task writes: the new replica writes only after the old one has ended",
+    (cluster) =>
+      withNewWriter(cluster, async (agent) => {
+        const signal = (name: string) =>
+          mustSucceed(agent, "systemctl", "kill", `--signal=${name}`, "--kill-whom=main", "mesos-agent");
+        await signal("SIGSTOP");
+        await sleep(120_000);
+        await signal("SIGCONT");
+      }),
+    { short: false },
+  ),
+];
+
+/** Adds the writer of `volume-program.ts` to the app in a project's copy. */
+export function declareWriter({ project }: Pick<SimulatedProject, "project">): void {
+  const file = path.join(project, "main.ts");
+  const main = fs.readFileSync(file, "utf8").replace("app.synth();", "addWriter(app);\n  app.synth();");
+  fs.writeFileSync(file, `${main}\nimport { addWriter } from "./__tests__/drills/hosts/volume-program";\n`);
+}
+
+/**
+ * Reads what the writer has written.
+ *
+ * @param earlier what an earlier call has returned
+ * @throws Error when a line of that is gone, or two replicas have written at the same time
+ */
+export async function writtenLines(agent: LabMachine, earlier: readonly string[] = []): Promise<string[]> {
+  const lines = (await mustSucceed(agent, "cat", LINES)).split("\n").slice(0, -1);
+  const lost = earlier.find((line, index) => lines[index] !== line);
+  if (lost !== undefined) throw new Error(`the volume must keep all lines, but "${lost}" is gone`);
+  const wrong = lines.findIndex((line, index) => !line.startsWith(`${index + 1} `));
+  if (wrong >= 0)
+    throw new Error(`only one replica may write, got: ${lines.slice(wrong - 1, wrong + 4).join(", ")}`);
+  return lines;
+}
+
+/**
+ * Deletes the kept volume by the command that a destroy has printed.
+ *
+ * @throws Error when it has printed none, or anything else is left of the volumes
+ */
+export async function deleteKept(agent: LabMachine, destroyOutput: string): Promise<void> {
+  const command =
+    /local-exec.*volume lines is kept on \S+ To delete it, run there: sudo (rm -r [\w/-]+)/.exec(
+      destroyOutput,
+    );
+  if (command === null) throw new Error("the destroy must name the volume that it keeps");
+  const { code, stderr } = await bash(agent, `${command[1]} && rmdir "$1" "\${1%/*}"`, VOLUMES);
+  if (code !== 0) throw new Error(`only the volume "lines" may be left: ${stderr}`);
+}
+
+/** Causes a fault on the writer's agent, and waits until another replica writes. */
+export async function withNewWriter(
+  cluster: LabCluster,
+  fault: (agent: LabMachine) => Promise<void>,
+): Promise<void> {
+  const { machine: agent } = await cluster.taskOf("writer");
+  const before = await writtenLines(agent);
+  const startOf = (line = "") => line.trim().split(" ")[2];
+  await fault(agent);
+  await within(START_SEC, "the writer", async () => {
+    const last = await mustSucceed(agent, "tail", "-n", "1", LINES);
+    if (startOf(last) === startOf(before.at(-1))) throw new Error("no new replica writes");
+  });
+  // for the next lines of an old replica, if it still runs
+  await sleep(2_000);
+  await writtenLines(agent, before);
+}

@@ -1,0 +1,61 @@
+import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
+import { within } from "../../../tools/simulation/lab/within";
+import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
+import { declareOnly } from "../../../development/package/declare-services";
+import { BOTH_STACKS, cdktf } from "../cdktf-command";
+import { reboot } from "../recovery/recoveries";
+import { bootHosts, hostsContext, type PlainHost } from "../hosts/boot-hosts";
+import { changedSince, type Footprints, footprints, takeAddresses } from "../hosts/footprint";
+import { LabCluster, mustSucceed } from "../lab-cluster";
+import { OwnersDocker } from "./owners-docker";
+import { type Steps, TRAFFIC } from "./steps";
+
+const ENV = { CDKTF_MESOS_COPIES: "2", CDKTF_MESOS_SHOP_ROUTES: "false", CDKTF_MESOS_SHOP_VOLUMES: "false" };
+
+/** Lines of the footprint that a restart of the owner's container changes. */
+const OF_RESTART = /interface veth[0-9a-f]{7}$| \/var\/lib\/containerd\//;
+
+/** How long the owner's container may take to run again, in seconds. */
+const START_SEC = 60;
+
+/** Deploys onto hosts of which one has a Docker of its owner. */
+export async function ownDocker({ lab, startProject }: LabPlace): Promise<Steps> {
+  const hosts = await bootHosts(lab, { masters: 1, agents: 2 });
+  const [master, host] = hosts as [PlainHost, PlainHost];
+  const project = await startProject({ context: { hosts: hostsContext(hosts) } });
+  // Protection lets only linked tasks reach each other.
+  declareOnly(project.project, ["catalogue", "catalogue-db"]);
+  const cluster = new LabCluster(lab);
+  let docker: OwnersDocker;
+  let before: Footprints;
+  const isBack = async () => {
+    await cluster.untilHealthy();
+    await within(START_SEC, "the owner's Docker", () => docker.isSameAfterBoot());
+    await TRAFFIC.play(cluster);
+  };
+  return {
+    "a deploy leaves a host's own Docker, its container and its firewall rules as they are": async () => {
+      docker = await OwnersDocker.use(host, master.host, { install: true });
+      before = await footprints([host]);
+      await cdktf(project, ["deploy", ...BOTH_STACKS], ENV);
+      await takeAddresses(hosts);
+      await cluster.remember();
+      await docker.isSame();
+      await TRAFFIC.play(cluster);
+    },
+    "the owner restarts Docker, and no task notices": () =>
+      cluster.whileTasksGoOn(async () => {
+        await mustSucceed(host.machine, "systemctl", "restart", "docker");
+        await isBack();
+      }),
+    "the host reboots: Docker has its rules and its policy again": async () => {
+      await reboot([host.machine]);
+      await isBack();
+    },
+    "a destroy leaves Docker and every file as they were": async () => {
+      await cdktf(project, ["destroy", ...BOTH_STACKS, SKIP_SYNTH], ENV);
+      await docker.isAlone();
+      await changedSince([host], before, OF_RESTART);
+    },
+  };
+}
