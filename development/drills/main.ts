@@ -1,73 +1,23 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Argument, Command, InvalidArgumentError } from "commander";
+import { Command, InvalidArgumentError } from "commander";
+import { type Request, session } from "../../__tests__/drills/harness/session";
 import { programsOption, systemOption, virtualOption } from "../../tools/commands/lab";
+import { readProgramFolder } from "../../tools/simulation/lab/real-programs/program-folder";
 import { ignoreClosedOutput } from "../../tools/terminal/closed-output";
-import { onInterrupt } from "../../tools/terminal/interrupt";
 import { textTable } from "../../tools/terminal/text-table";
-import { REACHED_HOSTS } from "../../__tests__/drills/access/part";
-import { FIXED_ADDRESSES } from "../../__tests__/drills/addresses/part";
-import { SENT_ALERTS } from "../../__tests__/drills/alerts/part";
-import { EVERYDAY_WORK } from "../../__tests__/drills/everyday/part";
-import { REAL_APPLICATIONS } from "../../__tests__/drills/applications/part";
-import { CHANGED_MACHINES } from "../../__tests__/drills/changes/part";
-import { COMPOSE_FILES } from "../../__tests__/drills/compose/part";
-import { APPLICATIONS } from "../../__tests__/drills/images/part";
-import { DEPLOYED_CLUSTER, keepCluster } from "../../__tests__/drills/recovery/part";
-import { ORDINARY_CONTAINERS } from "../../__tests__/drills/containers/part";
-import { DEFAULT_COUNT, withFigures } from "./figures";
-import { MISSED_FILES } from "../../__tests__/drills/files/part";
-import { OWNERS_FIREWALLS } from "../../__tests__/drills/firewalls/part";
-import { outcomeLine } from "../../__tests__/drills/outcome";
-import { keepHosts, OWN_HOSTS } from "../../__tests__/drills/hosts/part";
-import { DECLARED_CONNECTIONS } from "../../__tests__/drills/isolation/part";
-import { COUNTED_RUNS } from "../../__tests__/drills/jobs/part";
-import { REAL_KERNEL } from "../../__tests__/drills/kernel/part";
-import { ONE_SERVER } from "../../__tests__/drills/one-server/part";
-import { chosen, type Part, type RunOptions } from "../../__tests__/drills/part";
-import { REFUSED_MACHINES } from "../../__tests__/drills/refusals/part";
-import { RENTED_SERVERS } from "../../__tests__/drills/rented/part";
-import { SERVED_ROUTES } from "../../__tests__/drills/routes/part";
-import { SAVED_ARTIFACTS } from "../../__tests__/drills/saved-artifacts/part";
-import { SOAK } from "../../__tests__/drills/soak/part";
-import { UPGRADES } from "../../__tests__/drills/upgrades/part";
-import { KEPT_DATA } from "../../__tests__/drills/volumes/part";
+import { type ListedCluster, partNames, readCatalog } from "./catalog";
+import { withFigures } from "./figures";
+import { isKept, keepCluster, playOnKept } from "./kept-cluster";
+import { runJest } from "./run-jest";
+import { type Choice, chooseDrills } from "./selection";
 
-const REPOSITORY = join(__dirname, "../..");
-const PAGE = join(REPOSITORY, "docs/contributing/lab.md");
+const PAGE = join(__dirname, "../../docs/contributing/lab.md");
 
-const PARTS: Readonly<Record<string, Part>> = {
-  drills: DEPLOYED_CLUSTER,
-  refusals: REFUSED_MACHINES,
-  files: MISSED_FILES,
-  changes: CHANGED_MACHINES,
-  hosts: OWN_HOSTS,
-  access: REACHED_HOSTS,
-  images: APPLICATIONS,
-  containers: ORDINARY_CONTAINERS,
-  volumes: KEPT_DATA,
-  compose: COMPOSE_FILES,
-  applications: REAL_APPLICATIONS,
-  everyday: EVERYDAY_WORK,
-  "one-server": ONE_SERVER,
-  rented: RENTED_SERVERS,
-  artifacts: SAVED_ARTIFACTS,
-  addresses: FIXED_ADDRESSES,
-  isolation: DECLARED_CONNECTIONS,
-  routes: SERVED_ROUTES,
-  jobs: COUNTED_RUNS,
-  soak: SOAK,
-  alerts: SENT_ALERTS,
-  upgrades: UPGRADES,
-  firewalls: OWNERS_FIREWALLS,
-  kernel: REAL_KERNEL,
-};
-
-/** Parts that need EBS disks, or read the files of machines from the host. */
-const ONLY_CONTAINERS = ["refusals", "volumes", "isolation", "jobs", "soak", "alerts"];
-
-/** Drills that had other names, which still work. */
+/** Parts and drills that had other names, which still work. */
 const FORMER_NAMES: Readonly<Record<string, string>> = {
+  drills: "recovery",
+  artifacts: "saved-artifacts",
   "group-added": "groups-added",
   "spot-interrupted": "machines-ended",
   "aws-scales": "machines-ended",
@@ -75,8 +25,8 @@ const FORMER_NAMES: Readonly<Record<string, string>> = {
 };
 
 const HELP = `
-Parts, each in a lab of its own:
-  drills     deploys both stacks with cdktf, injects failures, and checks that the cluster recovers
+Parts, each a folder of Jest tests in __tests__/drills:
+  recovery   deploys both stacks with cdktf, injects failures, and checks that the cluster recovers
   refusals   boots machines under faults that must stop them from joining, and checks that they report the cause
   files      deletes or changes each of our files on a machine, and checks that this is reported
   changes    adds, removes, replaces and reboots machines, while customers use a service with two replicas
@@ -91,7 +41,8 @@ Parts, each in a lab of its own:
   everyday   installs the last commit from a git URL, and types the commands of everyday work against WordPress and Wagtail
   one-server runs WordPress and MariaDB on one host that is master and agent, reboots and renews it, and adds hosts
   rented     always on Debian 13: runs the README's blog and the shop with a key in ssh-agent, and deploys to a host with uutils during an upgrade
-  artifacts  saves Mesos and Weave after their sources have vanished, and sets up a host and a machine on AWS from that folder
+  saved-artifacts
+             saves Mesos and Weave after their sources have vanished, and sets up a host and a machine on AWS from that folder
   addresses  updates and kills services behind nginx and PgBouncer, which look names up once, and counts failed requests
   isolation  has tasks try every port of each other and of the cluster during updates and failures, and compares that with the links
   routes     updates, drains and renews under load through a balancer, with real HAProxy and certificates, and counts failed requests
@@ -108,100 +59,85 @@ is destroyed and checked for leftovers. After a failure, the logs of all machine
 Needs Debian, root and terraform; it installs the Debian packages it needs. No account.
 
 Examples:
-  $ sudo npm run drills -- --keep
-  $ sudo npm run drills -- hosts --keep      # plain machines, for a deploy by hand
-  $ sudo npm run drills -- routes --write
-  $ sudo npm run drills -- drills --programs ~/mesos-programs      # with a real Mesos
-  $ sudo npm run drills -- --masters 1 --agents 2 --only traffic agent-reboots`;
+  $ sudo npm run drills -- routes
+  $ sudo npm run drills -- routes --keep                  # and in a second terminal, as often as you like:
+  $ sudo npm run drills -- routes --only route-update
+  $ sudo npm run drills -- hosts --keep                   # plain machines, for a deploy by hand
+  $ sudo npm run drills -- recovery --programs ~/mesos-programs
+  $ sudo npm run drills -- recovery --masters 1 --agents 2 --only traffic agent-reboots`;
 
-interface Options extends Pick<
-  RunOptions,
-  "masters" | "agents" | "only" | "hours" | "system" | "virtual" | "programs"
-> {
-  readonly keep?: boolean;
+interface Options extends Choice, Omit<Request, "clusters" | "hasRealMesos"> {
   readonly list?: boolean;
-  readonly write?: boolean;
+  readonly results?: string;
 }
 
 function command(): Command {
   return new Command("npm run drills --")
     .description("Run the drills on Debian machines that boot on this host.")
-    .addArgument(
-      new Argument("[parts...]", "parts to run").choices(Object.keys(PARTS)).default(Object.keys(PARTS)),
-    )
-    .option("--masters <number>", "number of masters", wholeNumber, DEFAULT_COUNT)
-    .option("--agents <number>", "number of agents", wholeNumber, DEFAULT_COUNT)
+    .argument("[parts...]", "parts to run (default: all)", addPart)
+    .option("--masters <number>", "number of masters (default: as in CI)", wholeNumber)
+    .option("--agents <number>", "number of agents (default: as in CI)", wholeNumber)
     .option(
       "--keep",
-      "run no drills: only deploy, keep everything running until Ctrl-C, and print how to log in",
+      "only deploy the cluster of one part (default: recovery), print how to log in, and keep it until Ctrl-C; later runs with no option but --only use it",
     )
-    .option("--only <names...>", "drills to run", (name: string, names: string[] = []) => [
-      ...names,
-      FORMER_NAMES[name] ?? name,
-    ])
+    .option("--only <names...>", "drills to run", addName)
+    .option("--real-mesos", "run only the drills that need the real Mesos")
     .option(
       "--hours <number>",
       "length of the soak, with the shipped periods instead of short ones",
       wholeNumber,
     )
-    .addOption(systemOption())
+    .addOption(systemOption().default(undefined))
     .addOption(virtualOption())
     .addOption(programsOption())
     .option("--list", "list the drills")
+    .option("--results <file>", "write Jest's results to a file, as JSON")
     .option("--write", "update the figures in docs/contributing/lab.md from each part that passes")
     .addHelpText("after", HELP)
     .action(main);
 }
 
-async function main(parts: readonly string[], options: Options): Promise<void> {
-  if (options.list) return list(parts);
-  refuseUnknown(options);
-  if (options.virtual && !options.keep) refuseVirtual(parts, options);
-  if (options.keep) {
-    const keep = parts.join() === "hosts" ? keepHosts : keepCluster;
-    if (!(await keep({ source: REPOSITORY, print, ...options }))) process.exitCode = 1;
-    return;
+async function main(named: readonly string[], options: Options): Promise<void> {
+  const defaultParts = options.keep && options.only === undefined ? ["recovery"] : partNames();
+  const clusters = chooseDrills(readCatalog(named.length > 0 ? named : defaultParts), options);
+  if (options.list) return list(clusters);
+  const hasRealMesos =
+    options.programs !== undefined && (await readProgramFolder(options.programs)).mesos !== undefined;
+  if (options.realMesos && !hasRealMesos)
+    throw new Error(
+      "'--real-mesos' needs '--programs' with a package of Mesos; see docs/contributing/lab.md",
+    );
+  if (options.keep) return keepCluster(clusters[0] as ListedCluster, { ...options, hasRealMesos });
+  const only = options.realMesos
+    ? clusters.flatMap(({ drills }) => drills.map(({ name }) => name))
+    : options.only;
+  const results: boolean[] = [];
+  const others: ListedCluster[] = [];
+  // Any other option asks for a cluster that may differ from the kept one.
+  const mayUseKept = Object.keys(options).every((name) => name === "only");
+  for (const cluster of clusters) {
+    if (mayUseKept && (await isKept(cluster))) results.push(await playOnKept(cluster, only));
+    else others.push(cluster);
   }
-  const interrupt = onInterrupt();
-  for (const part of parts) if (!interrupt.happened) await play(part, options);
-  interrupt.stop();
+  if (others.length > 0)
+    results.push(await runJest(others, { ...options, only, hasRealMesos }, options.results));
+  if (options.write) writeFileSync(PAGE, withFigures(readFileSync(PAGE, "utf8"), session.outcomes, options));
+  process.exitCode = results.every(Boolean) ? 0 : 1;
 }
 
-async function play(name: string, { write, ...options }: Options): Promise<void> {
-  const part = PARTS[name] as Part;
-  if (chosen(part.drills, options).length === 0) return;
-  const { succeeded, outcomes } = await part.play({ source: REPOSITORY, print, ...options });
-  ["", `${name}:`, ...outcomes.map(outcomeLine), ""].forEach(print);
-  if (!succeeded) process.exitCode = 1;
-  if (!write || !succeeded) return;
-  const run = { name, drills: part.drills, outcomes, setup: options };
-  writeFileSync(PAGE, withFigures(readFileSync(PAGE, "utf8"), run));
+function list(clusters: readonly ListedCluster[]): void {
+  const rows = clusters.flatMap(({ part, drills }) => drills.map(({ name, title }) => [part, name, title]));
+  process.stdout.write(`${textTable(["part", "drill", "description"], rows).join("\n")}\n`);
 }
 
-function list(parts: readonly string[]): void {
-  const rows = parts.flatMap((part) =>
-    (PARTS[part] as Part).drills.map(({ name, title }) => [part, name, title]),
-  );
-  textTable(["part", "drill", "description"], rows).forEach(print);
+function addName(name: string, names: readonly string[] = []): string[] {
+  return [...new Set([...names, FORMER_NAMES[name] ?? name])];
 }
 
-function refuseUnknown({ only, write }: Options): void {
-  if (only === undefined) return;
-  const names = Object.values(PARTS).flatMap(({ drills }) => drills.map(({ name }) => name));
-  const unknown = only.find((name) => !names.includes(name));
-  if (unknown !== undefined)
-    throw new Error(`'--only' must name drills, got ${JSON.stringify(unknown)}; '--list' lists them`);
-  if (write) throw new Error("'--write' must be used with whole parts, got '--only'; omit one of them");
-}
-
-function refuseVirtual(parts: readonly string[], options: Options): void {
-  const refused = parts.filter(
-    (name) => ONLY_CONTAINERS.includes(name) && chosen((PARTS[name] as Part).drills, options).length > 0,
-  );
-  if (refused.length === 0) return;
-  throw new Error(
-    `'--virtual' must be used with parts that need no containers, got ${refused.join(", ")}; name other parts`,
-  );
+function addPart(name: string, names?: readonly string[]): string[] {
+  if (partNames().includes(FORMER_NAMES[name] ?? name)) return addName(name, names);
+  throw new InvalidArgumentError(`The parts are ${partNames().join(", ")}.`);
 }
 
 function wholeNumber(text: string): number {
@@ -209,16 +145,12 @@ function wholeNumber(text: string): number {
   return Number(text);
 }
 
-function print(line: string): void {
-  process.stdout.write(`${line}\n`);
-}
-
-// The images of drills only have the names of those in real registries.
-process.env.CDKTF_MESOS_IMAGE_LOOKUP = "off";
 ignoreClosedOutput();
 command()
   .parseAsync()
   .catch((error: unknown) => {
     process.stderr.write(`${(error as Error).message.replace(/^(?:lab: )?/, "lab: ")}\n`);
     process.exitCode = 1;
-  });
+  })
+  // A drill that hangs would keep this process alive.
+  .finally(() => process.stderr.write("", () => process.stdout.write("", () => process.exit())));

@@ -9,7 +9,7 @@ import { changeContext, useProgram } from "../edit-project";
 import { addressesByRole, bootHosts, type PlainHost } from "../hosts/boot-hosts";
 import { takeAddresses } from "../hosts/footprint";
 import { LabCluster, runScript } from "../lab-cluster";
-import type { RunOptions } from "../part";
+import type { RunOptions } from "../harness";
 import { keptConnection, request } from "../routes/request";
 import type { Declared } from "./declared";
 

@@ -1,6 +1,10 @@
+// Real programs that look a name up once must follow its service through updates and crashes.
 import { derivedAddress } from "../../../launcher/addresses/assignments";
 import type { LabCommandResult } from "../../../tools/simulation/lab";
 import { within } from "../../../tools/simulation/lab/within";
+import { describeCluster, lab } from "../harness";
+import { APP_IMAGES, taskNameOf } from "../images/app-images";
+import { buildImages, type BuiltImage } from "../images/image-layout";
 import {
   asTask,
   connectCommand,
@@ -10,39 +14,48 @@ import {
   mustSucceed,
   runScript,
 } from "../lab-cluster";
-import type { Listed } from "../part";
-import { type AddressStack, ANSWER_SEC } from "./address-stack";
-import { EDGE_PORT, SIDE_PORT } from "./declared";
+import { AddressStack, ANSWER_SEC } from "./address-stack";
+import { EDGE_PORT, NODE_IMAGE, SIDE_PORT } from "./declared";
 
-/** Something after which the application must answer through nginx. */
-export interface AddressEvent extends Listed {
-  readonly play: (stack: AddressStack) => Promise<unknown>;
-}
+const imageOf = (name: string) => APP_IMAGES.find((one) => taskNameOf(one) === name) as BuiltImage;
 
-export const EVENTS: readonly AddressEvent[] = [
-  {
-    name: "addresses-closed",
-    title: "only declared connections are open, also with host ports",
-    play: tryConnections,
-  },
-  {
-    name: "addresses-updates",
-    title: "three updates behind nginx lose no request, and a flow of UDP follows",
-    play: update,
-  },
-  { name: "addresses-crash", title: "the application behind nginx is killed", play: crash },
-  { name: "addresses-pool", title: "PgBouncer follows a restarted PostgreSQL", play: restartDatabase },
-  {
-    name: "addresses-follower",
-    title: "`mesos-network` is killed, and the agents' own rules are deleted",
-    play: killFollowers,
-  },
-  {
-    name: "addresses-opt-in",
-    title: "the cluster opts out and in again, and no task restarts",
-    play: optOutAndIn,
-  },
+const IMAGES: readonly BuiltImage[] = [
+  imageOf("nginx"),
+  { ...imageOf("postgres"), packages: [...imageOf("postgres").packages, "pgbouncer"] },
+  // The same layer as in other parts.
+  { image: NODE_IMAGE, packages: ["nodejs", "iputils-ping"], files: [], settings: { Cmd: ["node"] } },
 ];
+
+describeCluster(
+  {
+    name: "addresses",
+    masters: 1,
+    agents: 2,
+    machines: lab({
+      prepare: async ({ source, print }) => ({ images: await buildImages(IMAGES, source, print, hubName) }),
+    }),
+    start: AddressStack.start,
+    deploy: { title: "a plain nginx reaches its application", play: (stack) => stack.deploy() },
+    check: (stack) => stack.untilAnswering(),
+    destroy: { title: "the destroy leaves no rules and no route", play: (stack) => stack.destroy() },
+  },
+  (drill) => {
+    drill("addresses-closed", "only declared connections are open, also with host ports", tryConnections);
+    drill(
+      "addresses-updates",
+      "three updates behind nginx lose no request, and a flow of UDP follows",
+      update,
+    );
+    drill("addresses-crash", "the application behind nginx is killed", crash);
+    drill("addresses-pool", "PgBouncer follows a restarted PostgreSQL", restartDatabase);
+    drill(
+      "addresses-follower",
+      "`mesos-network` is killed, and the agents' own rules are deleted",
+      killFollowers,
+    );
+    drill("addresses-opt-in", "the cluster opts out and in again, and no task restarts", optOutAndIn);
+  },
+);
 
 /** A client, a server and its port, and whether that connection is declared. */
 const CONNECTIONS = [

@@ -1,0 +1,128 @@
+import { join } from "node:path";
+import type { ClusterDefinition, Drill } from "./drill";
+import { closeOnInterrupt, type Outcome, print, session } from "./session";
+import { SharedCluster } from "./shared-cluster";
+
+const REPOSITORY = join(__dirname, "../../..");
+
+/** Jest's own limit would let the next drill start beside one that hangs. */
+const NO_LIMIT_MS = 2 ** 31 - 1;
+
+/** Declares a drill, as `test` declares a test. */
+export interface DeclareDrill<Subject> {
+  (
+    name: string,
+    title: string,
+    play: Drill<Subject>["play"],
+    options?: Omit<Drill<Subject>, "name" | "title" | "play">,
+  ): void;
+  /** Declares the drills of a list. */
+  each(drills: readonly Drill<Subject>[]): void;
+}
+
+/**
+ * Declares a test for a cluster's deploy, for each of its drills, and for its destroy.
+ *
+ * `npm run drills -- --list` loads the file without Jest, so use Jest's globals only inside drills.
+ */
+export function describeCluster<Place, Subject>(
+  definition: ClusterDefinition<Place, Subject>,
+  declare: (drill: DeclareDrill<Subject>) => void,
+): void {
+  const drills: Drill<Subject>[] = [];
+  const drill: DeclareDrill<Subject> = (name, title, play, options) =>
+    drills.push({ ...options, name, title, play });
+  drill.each = (list) => drills.push(...list);
+  declare(drill);
+  if (session.catalog) session.catalog.push({ ...definition, drills });
+  else if (session.request?.clusters.includes(definition.name) ?? true)
+    describe(definition.name, () => declareTests(definition, drills));
+}
+
+function declareTests<Place, Subject>(
+  definition: ClusterDefinition<Place, Subject>,
+  drills: readonly Drill<Subject>[],
+): void {
+  const { name, deploy, destroy, keptEmpty } = definition;
+  const { request } = session;
+  const {
+    masters = definition.masters,
+    agents = definition.agents,
+    only,
+    keep,
+    hasRealMesos,
+  } = request ?? {};
+  const clusters = session.clusters as Map<string, unknown> as Map<string, SharedCluster<Place, Subject>>;
+  // A stage runs several clusters at once.
+  const say = (line: string): void => print(request ? line : `${name}: ${line}`);
+  const onOutcome = (outcome: Outcome): void => {
+    session.outcomes.push(outcome);
+    say(outcomeLine(outcome));
+  };
+  // A kept cluster must be ready for any drill.
+  const options = {
+    ...request,
+    masters,
+    agents,
+    only: keep ? undefined : only,
+    source: REPOSITORY,
+    print: say,
+    onOutcome,
+  };
+  const cluster = new SharedCluster(definition, drills, options, clusters.get(name));
+  const chosen = drills.filter((drill) =>
+    request ? (only?.includes(drill.name) ?? true) : !drill.playedElsewhere,
+  );
+  const declareDrill = (drill: Drill<Subject>): void => {
+    const isSkipped = (drill.masters ?? 1) > masters || (drill.realMesos && !hasRealMesos);
+    const declare = isSkipped ? test.skip : drill.lane === undefined ? test : test.concurrent;
+    declare(
+      `${drill.name}: ${drill.title}${drill.realMesos ? " [real Mesos]" : ""}`,
+      untilInterrupt(() => cluster.play(drill)),
+      NO_LIMIT_MS,
+    );
+  };
+
+  beforeAll(() => {
+    closeOnInterrupt();
+    clusters.set(name, cluster);
+  });
+  if (keep && chosen.length === 0)
+    test(
+      "starts",
+      untilInterrupt(() => cluster.setUp(keptEmpty)),
+      NO_LIMIT_MS,
+    );
+  chosen.filter(({ beforeDeploy }) => beforeDeploy).forEach(declareDrill);
+  if (deploy && !keep)
+    test(
+      `deploy: ${deploy.title}`,
+      untilInterrupt(() => cluster.setUp()),
+      NO_LIMIT_MS,
+    );
+  chosen.filter(({ beforeDeploy }) => !beforeDeploy).forEach(declareDrill);
+  if (destroy && !keep)
+    test(
+      `destroy: ${destroy.title}`,
+      untilInterrupt(() => cluster.destroy(destroy)),
+      NO_LIMIT_MS,
+    );
+  if (!keep)
+    afterAll(
+      untilInterrupt(() => cluster.close().finally(() => clusters.delete(name))),
+      NO_LIMIT_MS,
+    );
+}
+
+/** After an interrupt, Jest waits here for the end of the process, instead of reporting failures and starting more clusters. */
+function untilInterrupt(act: () => Promise<void>): () => Promise<void> {
+  return () => act().finally(() => session.isInterrupted && new Promise(() => undefined));
+}
+
+/** A result as a line for people to read. */
+export function outcomeLine({ name, title, seconds, failure }: Omit<Outcome, "cluster">): string {
+  const took = `${seconds.toFixed(0).padStart(5)} s`;
+  return failure === undefined
+    ? `${took}  ${name}: ${title}`
+    : `${took}  FAILED: ${name}: ${title}: ${failure}`;
+}

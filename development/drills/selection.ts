@@ -1,0 +1,47 @@
+import type { ListedCluster } from "./catalog";
+
+/** The options of `npm run drills` that choose drills, or limit that choice. */
+export interface Choice {
+  readonly only?: readonly string[];
+  readonly realMesos?: boolean;
+  readonly virtual?: boolean;
+  readonly write?: boolean;
+}
+
+/**
+ * The clusters that have a chosen drill, each with only those drills.
+ *
+ * @throws Error if a name is unknown, nothing is chosen, or the options do not go together
+ */
+export function chooseDrills(
+  all: readonly ListedCluster[],
+  { only, realMesos, virtual, write }: Choice,
+): ListedCluster[] {
+  const unknown = only?.find(
+    (wanted) => !all.some(({ drills }) => drills.some(({ name }) => name === wanted)),
+  );
+  if (unknown !== undefined)
+    throw new Error(
+      `'--only' must name drills of the chosen parts, got ${JSON.stringify(unknown)}; '--list' lists them`,
+    );
+  if (write && only)
+    throw new Error("'--write' must be used with whole parts, got '--only'; omit one of them");
+  const clusters = all
+    .map((cluster) => ({
+      ...cluster,
+      drills: cluster.drills.filter(
+        (drill) => (only?.includes(drill.name) ?? true) && (!realMesos || drill.realMesos),
+      ),
+    }))
+    .filter(({ drills }) => drills.length > 0);
+  if (clusters.length === 0)
+    throw new Error("none of the chosen drills needs the real Mesos; omit '--real-mesos'");
+  const refused = new Set(
+    clusters.filter(({ machines }) => virtual && machines.onlyContainers).map(({ part }) => part),
+  );
+  if (refused.size > 0)
+    throw new Error(
+      `'--virtual' must be used with parts that need no containers, got ${[...refused].join(", ")}; name other parts`,
+    );
+  return clusters;
+}
