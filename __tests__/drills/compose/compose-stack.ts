@@ -11,7 +11,7 @@ import { changeContext, useProgram } from "../edit-project";
 import { addressesByRole, bootHosts, type PlainHost } from "../hosts/boot-hosts";
 import { takeAddresses } from "../hosts/footprint";
 import { LabCluster } from "../lab-cluster";
-import type { RunOptions } from "../part";
+import type { RunOptions } from "../harness";
 import { request } from "../routes/request";
 import { writeApplications } from "./application-folders";
 import { APPLICATIONS, type Declared } from "./declared";

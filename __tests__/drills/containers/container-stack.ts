@@ -8,7 +8,7 @@ import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { changeContext, useProgram } from "../edit-project";
 import { requireText } from "../require-text";
 import { LabCluster } from "../lab-cluster";
-import type { RunOptions } from "../part";
+import type { RunOptions } from "../harness";
 import { request } from "../routes/request";
 import { sockShop, trySockShop } from "../sock-shop-command";
 import { PostgresSession } from "../volumes/postgres-session";

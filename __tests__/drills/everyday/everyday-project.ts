@@ -8,7 +8,7 @@ import type { SimulatedProject } from "../../../tools/simulation/project/simulat
 import { readCdktfJson } from "../../../tools/stacks/cdktf-json";
 import { changeContext } from "../edit-project";
 import { LabCluster } from "../lab-cluster";
-import type { Listed } from "../part";
+import type { Drill } from "../harness";
 import { requireText } from "../require-text";
 import { refusePasswords } from "../applications/application-stack";
 import { Browser } from "../applications/browser";
@@ -17,9 +17,7 @@ import type { Declared } from "./declared";
 import { HELLO_URL, publishHello } from "./hello";
 
 /** A piece of everyday work. It leaves the program as it was, and all services running. */
-export interface EverydayDrill extends Listed {
-  readonly play: (project: EverydayProject) => Promise<unknown>;
-}
+export type EverydayDrill = Drill<EverydayProject>;
 
 /** The surroundings of the project. */
 export interface Setting {
@@ -41,6 +39,7 @@ export class EverydayProject {
   public readonly folder: string;
   /** A client of the task `hello`. */
   public readonly hello = new Browser(HELLO_URL, (port) => this.master.connect(port));
+  private readonly running = new Set<(name: NodeJS.Signals) => void>();
 
   constructor(public readonly setting: Setting) {
     this.cluster = new LabCluster(setting.simulated.account);
@@ -84,12 +83,17 @@ export class EverydayProject {
     const signal = (name: NodeJS.Signals) => {
       if (child.exitCode === null && child.signalCode === null) process.kill(-Number(child.pid), name);
     };
-    process.on("SIGINT", signal);
+    this.running.add(signal);
     const ended = outputOf(child, (printed) => {
       print(`        ${printed}`);
       onLine?.(printed);
-    }).finally(() => process.off("SIGINT", signal));
+    }).finally(() => this.running.delete(signal));
     return { child, ended, signal };
+  }
+
+  /** Presses Ctrl-C for the lines that still run. */
+  public interrupt(): void {
+    for (const signal of this.running) signal("SIGINT");
   }
 
   /** Changes properties in the program, without a deploy. */

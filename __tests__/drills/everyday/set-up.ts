@@ -67,7 +67,6 @@ export async function firstDeploy(project: EverydayProject): Promise<void> {
   await takeAddresses(project.cluster.all.map((machine) => ({ machine })));
   await project.cluster.remember();
   await Promise.all([project.setting.blog.setUp(), project.setting.cms.setUp()]);
-  await project.check();
 }
 
 function boot(lab: Lab, number: number, address: string, roles: string) {

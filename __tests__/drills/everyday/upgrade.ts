@@ -18,6 +18,7 @@ export const UPGRADE: readonly EverydayDrill[] = [
     name: "everyday-upgrade",
     title: "upgrade lists the breaking changes, deploys, and restarts nothing",
     play: succeed,
+    lasting: true,
   },
 ];
 

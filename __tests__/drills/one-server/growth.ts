@@ -75,7 +75,6 @@ export async function addMasters(stack: ServerStack): Promise<void> {
 /** Cuts the power of the leading master. `hello` must keep answering, and the next leader must be able to start it. */
 export async function loseLeader(stack: ServerStack): Promise<void> {
   const { cluster } = stack;
-  if (cluster.masters.length === 1) await addMasters(stack);
   const { master } = await cluster.leading();
   const other = cluster.masters.find((one) => one !== master) as LabMachine;
   const certificate = await stack.certificateAt(other);

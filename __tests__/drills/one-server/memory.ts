@@ -18,7 +18,7 @@ const TASK_SCORES = `for id in $(find /sys/fs/cgroup/mesos -name cgroup.procs -e
 /**
  * Prints the memory of each of our programs.
  *
- * @throws Error if Mesos is the real one, and their sum is too large
+ * @throws Error if their sum is too large
  */
 export async function measureMemory({ server, print }: ServerStack): Promise<void> {
   const script = fs.readFileSync(path.join(__dirname, "processes.sh"), "utf8");
@@ -30,9 +30,8 @@ export async function measureMemory({ server, print }: ServerStack): Promise<voi
   const sum = sumOf("all", rows);
   for (const line of memoryTable([...rows, sum])) print(`        ${line}`);
   requireText("the measured programs", rows.map(({ name }) => name).join(), /mesos-master: /);
-  if (sum.mesosFiles === 0) print("not checked: the sum, because Mesos is simulated");
-  else if (sum.pss > MOST_MIB)
-    throw new Error(`our processes must take at most ${MOST_MIB} MiB, got ${Math.ceil(sum.pss)}`);
+  expect(sum.mesosFiles).toBeGreaterThan(0);
+  expect(sum.pss).toBeLessThanOrEqual(MOST_MIB);
 }
 
 /** @throws Error unless a job that asks for more than the host has is killed, while our units and all other tasks go on */

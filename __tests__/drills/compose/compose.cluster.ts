@@ -1,3 +1,4 @@
+// Unchanged Compose files with real programs must answer requests and keep their data.
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
@@ -6,40 +7,49 @@ import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { within } from "../../../tools/simulation/lab/within";
+import { freePort } from "../../support/free-port";
 import { reboot } from "../recovery/recoveries";
 import { runScript } from "../lab-cluster";
-import type { Listed } from "../part";
-import type { ComposeStack } from "./compose-stack";
+import { describeCluster, lab } from "../harness";
+import { buildImages } from "../images/image-layout";
+import { hubName, IMAGES } from "./images";
+import { ComposeStack } from "./compose-stack";
 
-/** Something after which all applications must answer, with all their notes. */
-export interface ComposeEvent extends Listed {
-  readonly play: (stack: ComposeStack) => Promise<unknown>;
-}
-
-export const EVENTS: readonly ComposeEvent[] = [
+describeCluster(
   {
-    name: "compose-connect",
-    title: "`connect` reaches a database, whose published port is closed on all machines",
-    play: connect,
+    name: "compose",
+    masters: 1,
+    agents: 2,
+    machines: lab({
+      prepare: async ({ source, print }) => ({ images: await buildImages(IMAGES, source, print, hubName) }),
+    }),
+    start: ComposeStack.start,
+    deploy: {
+      title: "four applications from three Compose files answer requests, each with its own data",
+      play: (stack) => stack.deploy(),
+    },
+    check: (stack) => stack.check(),
+    destroy: { title: "they are destroyed", play: (stack) => stack.destroy() },
   },
-  {
-    name: "compose-restart",
-    title: "the databases and the application behind the proxy are restarted",
-    play: restart,
+  (drill) => {
+    drill(
+      "compose-connect",
+      "`connect` reaches a database, whose published port is closed on all machines",
+      connect,
+    );
+    drill("compose-restart", "the databases and the application behind the proxy are restarted", restart);
+    drill(
+      "compose-renamed",
+      "a database is renamed, and never runs twice",
+      (stack) => changeBlog(stack, (text) => text.replace(/\bdb\b/g, "postgres"), ["blog-db", "blog-web"]),
+      { lasting: true },
+    );
+    drill("compose-removed", "a database is removed, and added again", removeAndAdd);
+    drill("compose-reboot", "the agent with the data reboots", (stack) =>
+      reboot([stack.agent]).then(() => stack.cluster.untilHealthy()),
+    );
   },
-  {
-    name: "compose-renamed",
-    title: "a database is renamed, and never runs twice",
-    play: (stack) =>
-      changeBlog(stack, (text) => text.replace(/\bdb\b/g, "postgres"), ["blog-db", "blog-web"]),
-  },
-  { name: "compose-removed", title: "a database is removed, and added again", play: removeAndAdd },
-  {
-    name: "compose-reboot",
-    title: "the agent with the data reboots",
-    play: (stack) => reboot([stack.agent]).then(() => stack.cluster.untilHealthy()),
-  },
-];
+);
 
 const POSTGRES_PORT = 5432;
 
@@ -87,14 +97,6 @@ async function connect({ cluster, project }: ComposeStack): Promise<void> {
   }
 }
 
-async function freePort(): Promise<number> {
-  const server = net.createServer().listen(0, "localhost");
-  await once(server, "listening");
-  const { port } = server.address() as net.AddressInfo;
-  await once(server.close(), "close");
-  return port;
-}
-
 async function restart({ cluster, project }: ComposeStack): Promise<void> {
   const names = ["blog-db", "notes-app", "notes-db", "queue-redis", "wiki-db"];
   const restartOne = async (name: string) => {
@@ -138,7 +140,5 @@ async function changeBlog(
 }
 
 function requireEnded(tasks: readonly { readonly name: string }[], wanted: readonly string[]): void {
-  const ended = tasks.map(({ name }) => name).sort();
-  if (ended.join() !== wanted.join())
-    throw new Error(`exactly ${JSON.stringify(wanted)} must end, got ${JSON.stringify(ended)}`);
+  expect(tasks.map(({ name }) => name).sort()).toEqual(wanted);
 }

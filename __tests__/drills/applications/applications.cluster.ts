@@ -1,38 +1,57 @@
+// Applications of other authors, from Compose files as their users write them, must keep what they store.
 import { within } from "../../../tools/simulation/lab/within";
 import { reboot } from "../recovery/recoveries";
 import { killContainer } from "../lab-cluster";
-import type { Listed } from "../part";
+import { describeCluster, lab } from "../harness";
+import { APPLICATIONS, prepareApplications } from "./application-lab";
+import { checkDump, writeDump } from "./dump";
+import { buildImages } from "./images/build-images";
+import type { Site } from "./site";
+import { WORDPRESS } from "./sites/wordpress";
 import { requireText } from "../require-text";
-import type { ApplicationStack } from "./application-stack";
+import { ApplicationStack } from "./application-stack";
 
-/** Something that happens to all applications at once. They must then have all their data, and store more. */
-export interface ApplicationEvent extends Listed {
-  readonly play: (stack: ApplicationStack) => Promise<unknown>;
-}
-
-export const EVENTS: readonly ApplicationEvent[] = [
-  { name: "applications-killed", title: "every service is killed", play: killAll },
+describeCluster(
   {
-    name: "applications-updated",
-    title: "an update uploads changed files, and keeps and lists those that tasks have changed",
-    play: update,
+    name: "applications",
+    masters: 1,
+    agents: 1,
+    machines: lab({ mesosDisk: true, prepare: prepareApplications }),
+    start: async (place, { print }) => {
+      const stack = await ApplicationStack.start(
+        place,
+        APPLICATIONS,
+        await buildImages(APPLICATIONS, print),
+        print,
+      );
+      return Object.assign(stack, {
+        dump: writeDump((stack.sites[APPLICATIONS.indexOf(WORDPRESS)] as Site).folder),
+      });
+    },
+    deploy: {
+      title: "six applications are deployed, load a dump of 500 MB, and store data",
+      play: (stack) => stack.deploy().then(() => stack.withEach((site) => site.setUp())),
+    },
+    check: (stack) => stack.use().then(() => checkDump(stack, stack.dump)),
+    destroy: { title: "they are destroyed", play: (stack) => stack.run(["destroy", "--auto-approve"]) },
   },
-  {
-    name: "applications-broken",
-    title: "an update with broken code, settings and commands fails, and the old versions can still restart",
-    play: failUpdate,
+  (drill) => {
+    drill("applications-killed", "every service is killed", killAll);
+    drill(
+      "applications-updated",
+      "an update uploads changed files, and keeps and lists those that tasks have changed",
+      update,
+      { lasting: true },
+    );
+    drill(
+      "applications-broken",
+      "an update with broken code, settings and commands fails, and the old versions can still restart",
+      failUpdate,
+    );
+    drill("applications-restored", "a restore brings back exactly the data of the backup", backUpAndRestore);
+    drill("applications-rebooted", "both machines reboot", ({ cluster }) => reboot(cluster.all));
   },
-  {
-    name: "applications-restored",
-    title: "a restore brings back exactly the data of the backup",
-    play: backUpAndRestore,
-  },
-  {
-    name: "applications-rebooted",
-    title: "both machines reboot",
-    play: ({ cluster }) => reboot(cluster.all),
-  },
-];
+);
 
 async function killAll({ cluster }: ApplicationStack): Promise<void> {
   const tasks = await cluster.tasks();
