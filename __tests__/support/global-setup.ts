@@ -7,10 +7,18 @@ export default function globalSetup(): void {
   process.env.CDKTF_MESOS_IMAGE_LOOKUP = "off";
   // Nor may a deploy request its URLs, even outside a rehearsal.
   process.env.CDKTF_MESOS_URL_CHECK = "off";
+  leaveCertificatesToNpm(process.env);
   usePrivatePrograms();
   try {
     provideTerraform();
   } catch (error) {
     process.stderr.write(`${(error as Error).message}\n`);
   }
+}
+
+/** Behind a proxy, Node may be given the system's whole bundle of certificates. Parsing it triples each start, and only npm needs it. */
+function leaveCertificatesToNpm(env: NodeJS.ProcessEnv): void {
+  if (env.NODE_EXTRA_CA_CERTS === undefined || env.NODE_EXTRA_CA_CERTS !== env.SSL_CERT_FILE) return;
+  env.npm_config_cafile ??= env.NODE_EXTRA_CA_CERTS;
+  delete env.NODE_EXTRA_CA_CERTS;
 }

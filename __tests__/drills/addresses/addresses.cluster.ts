@@ -2,6 +2,7 @@
 import { derivedAddress } from "../../../launcher/addresses/assignments";
 import type { LabCommandResult } from "../../../tools/simulation/lab";
 import { within } from "../../../tools/simulation/lab/within";
+import { hubName } from "../compose/images";
 import { describeCluster, lab } from "../harness";
 import { APP_IMAGES, taskNameOf } from "../images/app-images";
 import { buildImages, type BuiltImage } from "../images/image-layout";
