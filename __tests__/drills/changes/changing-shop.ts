@@ -12,6 +12,9 @@ import { sockShop, trySockShop } from "../sock-shop-command";
 /** Values of settings, as in the environment. */
 export type SettingTexts = Partial<Record<SettingName, string>>;
 
+/** A service that needs no other, and one that waits for its database, which has a volume. The part `hosts` has the whole shop. */
+export const SMALL_SHOP = ["payment", "user", "user-db"];
+
 /** How long the replicas of all services may take to start after a deploy, in seconds. */
 const STARTING_SEC = 150;
 
@@ -25,6 +28,7 @@ export class ChangingShop {
     private readonly print: (line: string) => void,
   ) {
     this.cluster = new LabCluster(project.account);
+    this.cluster.project = project;
   }
 
   /**

@@ -43,9 +43,7 @@ export async function unnoticed(
   const customers = new Customers(cluster, visited);
   await change().finally(() => customers.leave());
   const { answers, failures } = customers;
-  print(
-    `        customers got ${plural(answers, "answer")}, and ${plural(failures.length, "request")} failed`,
-  );
+  print(`customers got ${plural(answers, "answer")}, and ${plural(failures.length, "request")} failed`);
   if (answers === 0) throw new Error("customers must get answers");
   if (failures.length > 0) throw new Error(`no request may fail, got: ${failures.slice(0, 5).join("; ")}`);
 }

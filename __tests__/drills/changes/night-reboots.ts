@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
-import { bash, mustSucceed } from "../lab-cluster";
+import { bash, mustSucceed, runScript } from "../lab-cluster";
 import type { ChangingShop } from "./changing-shop";
 
 export const FLAG = "/run/reboot-required";
@@ -11,7 +11,12 @@ export const TURN = "/var/lib/cdktf-mesos/reboots/turn";
 /** How long one machine may take from the end of the turn before until its own reboot, in seconds. */
 export const TURN_SEC = 400;
 
-/** Three steps of the first master, in milliseconds. */
+/** Makes a machine look for orders every 5 seconds instead of 15. The rests of the first master shrink to a third too. */
+const HURRY = `set -e
+sed --in-place 's/-t "$TICK_SEC"/-t 5/' /opt/cdktf-mesos/bin/follow-reboots
+systemctl restart mesos-reboots`;
+
+/** Two steps of the first master while it waits for a lost machine, in milliseconds. */
 const STEPS_MS = 45_000;
 
 /** Marks all machines as needing a reboot, during their reboot hours. The first agent stays off for a while. */
@@ -19,6 +24,7 @@ export async function rebootAtNight(shop: ChangingShop): Promise<void> {
   const { cluster } = shop;
   const [first] = cluster.masters as [LabMachine];
   await shop.deploy({}, { rebootHours: hoursAroundNow() });
+  for (const machine of cluster.all) await runScript(machine, HURRY);
   const boots = new Map(cluster.all.map((machine) => [machine, machine.bootId]));
   const kept = () => [...boots].filter(([machine, boot]) => machine.bootId === boot).map(([one]) => one);
   for (const machine of cluster.all) await mustSucceed(machine, "touch", FLAG);
@@ -30,6 +36,8 @@ export async function rebootAtNight(shop: ChangingShop): Promise<void> {
   await untilStatusShows(shop, new RegExp(`^${lost.address} has not come back`));
   await sleep(STEPS_MS);
   if (kept().length !== boots.size - 1) throw new Error(`all machines must wait for ${lost.address}`);
+  if (!(await mustSucceed(first, "cat", TURN)).includes(` ${lost.address} `))
+    throw new Error(`${lost.address} must keep its turn`);
 
   await lost.switchOn();
   for (let left = boots.size - 1; left > 0; left--) {

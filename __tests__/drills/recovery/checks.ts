@@ -2,8 +2,16 @@ import { TASK_DOMAIN } from "../../../lib/mesos/workloads/task-definitions/task-
 import { SOCK_SHOP_SERVICES } from "../../../lib/sock-shop/services";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import type { MesosTaskState } from "../cluster-state";
-import type { Drill } from "./drill";
-import { bash, connectCommand, inContainer, mustSucceed, type PlacedTask, runScript } from "../lab-cluster";
+import type { Drill } from "../harness";
+import {
+  bash,
+  connectCommand,
+  inContainer,
+  type LabCluster,
+  mustSucceed,
+  type PlacedTask,
+  runScript,
+} from "../lab-cluster";
 import { listensAsDocumented } from "./listeners";
 import { refusesOthers } from "./access-rules";
 import { acceptsOnlyKeys, installsUpdates, hidesMetadata } from "./hardening";
@@ -20,7 +28,7 @@ for unit in weave zookeeper mesos-master mesos-dns mesos-agent; do
 done`;
 
 /** Checks of a running cluster. */
-export const CHECKS: readonly Drill[] = [
+export const CHECKS: readonly Drill<LabCluster>[] = [
   check(
     "traffic",
     "tasks of the shop reach those on other machines that they link to, by their names",
@@ -45,15 +53,11 @@ export const CHECKS: readonly Drill[] = [
         if (stdout !== "401") throw new Error(`${address}:${where} must answer 401, got ${stdout}`);
       }
   }),
-  checkOnAws("listeners", "each machine listens on exactly the ports in the docs", listensAsDocumented),
   check(
     "may-not",
     "only the launcher can run tasks, end them and remove agents, and an unknown agent is refused",
     (cluster) => cluster.whileTasksGoOn(() => refusesOthers(cluster)),
   ),
-  checkOnAws("logins", "SSH accepts only keys", acceptsOnlyKeys),
-  checkOnAws("metadata", "a machine reaches the metadata service, and its containers do not", hidesMetadata),
-  checkOnAws("updates", "security updates are installed automatically, without a reboot", installsUpdates),
   check(
     "boot-again",
     "the boot command runs again on every machine, and changes nothing",
@@ -69,12 +73,16 @@ export const CHECKS: readonly Drill[] = [
   ),
 ];
 
-function check(name: string, title: string, play: Drill["play"]): Drill {
-  return { name, title, masters: 1, short: true, play };
-}
+/** Checks of settings that only machines on AWS have. A host of your own keeps its logins, updates and ports. */
+export const AWS_CHECKS: readonly Drill<LabCluster>[] = [
+  check("listeners", "each machine listens on exactly the ports in the docs", listensAsDocumented),
+  check("logins", "SSH accepts only keys", acceptsOnlyKeys),
+  check("metadata", "a machine reaches the metadata service, and its containers do not", hidesMetadata),
+  check("updates", "security updates are installed automatically, without a reboot", installsUpdates),
+];
 
-function checkOnAws(name: string, title: string, play: Drill["play"]): Drill {
-  return { ...check(name, title, play), onlyOnAws: true };
+function check(name: string, title: string, play: Drill<LabCluster>["play"]): Drill<LabCluster> {
+  return { name, title, play };
 }
 
 function portOf({ health_check: check }: MesosTaskState): number | undefined {

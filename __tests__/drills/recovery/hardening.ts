@@ -77,7 +77,7 @@ export async function installsUpdates({ all }: LabCluster): Promise<void> {
       .filter((line) => !said.includes(line));
     if (missing.length > 0)
       throw new Error(`apt on ${machine.address} must have the settings ${missing.join(" ")}`);
-    await mustSucceed(machine, "systemctl", "is-active", ...TIMERS);
+    for (const timer of TIMERS) await mustSucceed(machine, "systemctl", "is-active", timer);
     // runs the program that installs updates, with its real list of allowed sources
     await mustSucceed(machine, "unattended-upgrade", "--dry-run");
   }

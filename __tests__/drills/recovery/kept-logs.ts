@@ -1,6 +1,6 @@
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
-import type { Drill } from "./drill";
+import type { Drill } from "../harness";
 import { inContainer, type LabCluster, mustSucceed, runScript } from "../lab-cluster";
 import { killTask, SERVICE } from "./recoveries";
 
@@ -13,11 +13,9 @@ const PRINT = 'echo "$1" >>/mnt/mesos/sandbox/stdout';
 const PRINT_MUCH = 'yes "$(printf %099d 0)" | head -c "$1" >>/mnt/mesos/sandbox/stdout';
 
 /** The output of a task can be searched after its end, and does not fill the disk. */
-export const KEPT_LOGS_DRILL: Drill = {
+export const KEPT_LOGS_DRILL: Drill<LabCluster> = {
   name: "kept-logs",
   title: "a task's output is kept after it ends, and a task with much output does not fill the disk",
-  masters: 1,
-  short: true,
   play,
 };
 
@@ -26,11 +24,11 @@ async function play(cluster: LabCluster): Promise<void> {
   const { machine, id, framework } = await cluster.taskOf(SERVICE);
   const word = `drill-${since}`;
   await writeLine(machine, id, word);
-  const found = () => search(machine, since, word);
+  const found = () => search(machine, id, since, word);
   await within(20, "the first line", found);
   await print(machine, id, PRINT_MUCH, String(MUCH));
   await writeLine(machine, id, `${word}-last`);
-  await within(180, "the last line", () => search(machine, since, `${word}-last`));
+  await within(180, "the last line", () => search(machine, id, since, `${word}-last`));
   await within(180, "the disk", () => isFreed(machine, framework));
   await mustSucceed(machine, "systemctl", "restart", "mesos-logs");
   await killTask(cluster);
@@ -49,10 +47,10 @@ async function print(machine: LabMachine, task: string, script: string, value: s
 }
 
 /** @throws Error unless exactly one line has this text */
-async function search(machine: LabMachine, since: number, text: string): Promise<void> {
+async function search(machine: LabMachine, task: string, since: number, text: string): Promise<void> {
   const until = String(Math.ceil(Date.now() / 1000) + 1);
   const lines = (await mustSucceed(machine, KEPT_LOGS, SERVICE, String(since), until)).split("\n");
-  const found = lines.filter((line) => line.endsWith(` ${SERVICE}-1 stdout | ${text}`));
+  const found = lines.filter((line) => line.endsWith(` ${task.replace(/-\d{14}$/, "")} stdout | ${text}`));
   if (found.length !== 1) throw new Error(`one line of ${lines.length} must be ${text}, got ${found.length}`);
 }
 

@@ -1,10 +1,11 @@
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
-import { type Drill, recovery } from "./drill";
+import type { Drill } from "../harness";
+import { recovery } from "./drill";
 import { changePasswords, mesosAnswers } from "./new-secrets";
-import { mustSucceed } from "../lab-cluster";
+import { type LabCluster, mustSucceed } from "../lab-cluster";
 
 /** Changes the cluster secret of a running cluster. */
-export const NEW_PASSWORDS: Drill = recovery(
+export const NEW_PASSWORDS: Drill<LabCluster> = recovery(
   "new-passwords",
   "all passwords of the cluster are changed: the old ones are refused, and the services start again",
   async (cluster) => {
@@ -12,5 +13,4 @@ export const NEW_PASSWORDS: Drill = recovery(
     await changePasswords(cluster);
     await mesosAnswers(cluster, "401", old);
   },
-  { short: false },
 );

@@ -1,6 +1,7 @@
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
-import { type Drill, recovery } from "./drill";
+import type { Drill } from "../harness";
+import { recovery } from "./drill";
 import { bash, connectToHost, type LabCluster, mustSucceed, runScript } from "../lab-cluster";
 
 /**
@@ -35,15 +36,13 @@ export const CUT = "iptables -I INPUT -i eth0 -j DROP && iptables -I OUTPUT -o e
 export const UNCUT = "iptables -D INPUT -i eth0 -j DROP && iptables -D OUTPUT -o eth0 -j DROP";
 
 /** Faults that only the lab plays, from which a cluster of any size recovers. */
-export const OF_ANY: readonly Drill[] = [
+export const OF_ANY: readonly Drill<LabCluster>[] = [
   // Those of Mesos itself are among the shared scenarios.
   ...PROCESSES.filter(([role, unit]) => unit !== `mesos-${role}`).map(([role, unit]) =>
     recovery(
       `${role}-${unit}-killed`,
       `the process of ${unit} is killed on ${role === "agent" ? "an agent" : "a master"}`,
       async (cluster) => killProcess(cluster[`${role}s`][0] as LabMachine, unit),
-      // part of the next one
-      { short: false },
     ),
   ),
   recovery(
@@ -57,32 +56,21 @@ export const OF_ANY: readonly Drill[] = [
     "weave-restarts",
     `Weave restarts ${WEAVE_RESTARTS} times, on an agent and a master in turn, and no task restarts`,
     restartWeave,
-    { short: false, tasksGoOn: true },
+    { tasksGoOn: true },
   ),
-  recovery(
-    "agent-loses-power",
-    "an agent loses power and boots again",
-    async ({ agents: [agent] }) => losePower([agent as LabMachine]),
-    { short: false },
+  recovery("agent-loses-power", "an agent loses power and boots again", async ({ agents: [agent] }) =>
+    losePower([agent as LabMachine]),
   ),
-  recovery(
-    "agent-reboots",
-    "an agent reboots",
-    async ({ agents: [agent] }) => reboot([agent as LabMachine]),
-    { short: false },
-  ),
-  recovery(
-    "master-loses-power",
-    "a master loses power and boots again",
-    async ({ masters: [master] }) => losePower([master as LabMachine]),
-    { short: false },
+  recovery("agent-reboots", "an agent reboots", async ({ agents: [agent] }) => reboot([agent as LabMachine])),
+  recovery("master-loses-power", "a master loses power and boots again", async ({ masters: [master] }) =>
+    losePower([master as LabMachine]),
   ),
   recovery("all-lose-power", "all machines lose power at once and boot again", ({ all }) => losePower(all)),
-  recovery("all-reboot", "all machines reboot at once", ({ all }) => reboot(all), { short: false }),
+  recovery("all-reboot", "all machines reboot at once", ({ all }) => reboot(all)),
 ];
 
 /** The same for faults from which only a cluster with several masters recovers. */
-export const OF_SEVERAL: readonly Drill[] = [
+export const OF_SEVERAL: readonly Drill<LabCluster>[] = [
   recovery(
     "launcher-reboots",
     "a master that has launched a task and no longer leads reboots, and the task goes on",
@@ -98,7 +86,7 @@ export const OF_SEVERAL: readonly Drill[] = [
         await cluster.untilHealthy();
       });
     },
-    { masters: 3, short: false },
+    { masters: 3 },
   ),
   recovery(
     "leader-cut-off",
@@ -114,7 +102,7 @@ export const OF_SEVERAL: readonly Drill[] = [
         await bash(master, UNCUT);
       }
     },
-    { masters: 3, short: false },
+    { masters: 3 },
   ),
   recovery(
     "zookeeper-stops",
@@ -186,10 +174,11 @@ export async function killLauncher(cluster: LabCluster): Promise<void> {
 
 /** Kills the process of a service's task, and waits for another in its place. */
 export async function killTask(cluster: LabCluster, service = SERVICE): Promise<void> {
-  const before = await cluster.taskOf(service);
-  await killMainProcess(before.machine, before.id);
+  const { machine, id } = await cluster.taskOf(service);
+  const before = new Set((await cluster.tasks()).map(({ framework }) => framework));
+  await killMainProcess(machine, id);
   await within(60, service, async () => {
-    if ((await cluster.taskOf(service)).framework === before.framework)
+    if (!(await cluster.tasks()).some(({ name, framework }) => name === service && !before.has(framework)))
       throw new Error("it has not started again");
   });
 }

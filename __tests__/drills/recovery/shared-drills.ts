@@ -3,14 +3,15 @@ import type { LabCluster } from "../lab-cluster";
 import { SCENARIOS } from "../scenarios";
 import type { Testbed } from "../scenarios/scenario";
 import { drainAgent } from "./agent-drained";
-import { type Drill, recovery } from "./drill";
+import type { Drill } from "../harness";
+import { recovery } from "./drill";
 import { updateWithout } from "./missed-update";
 import { follower, killLauncher, killProcess, killTask, reboot } from "./recoveries";
 
 /** The scenarios that rehearsals play too, as drills. */
-export const SHARED_DRILLS: readonly Drill[] = SCENARIOS.map(
-  ({ name, title, play, masters: [masters], short = false, tasksGoOn }) =>
-    recovery(name, title, (cluster) => play(testbed(cluster)), { masters, short, tasksGoOn }),
+export const SHARED_DRILLS: readonly Drill<LabCluster>[] = SCENARIOS.map(
+  ({ name, title, play, masters: [masters], tasksGoOn }) =>
+    recovery(name, title, (cluster) => play(testbed(cluster)), { masters, tasksGoOn }),
 );
 
 function testbed(cluster: LabCluster): Testbed<LabMachine> {

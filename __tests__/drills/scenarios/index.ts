@@ -6,7 +6,6 @@ export const SCENARIOS: readonly Scenario[] = [
     name: "launcher-killed",
     title: "the launcher is killed, and no task restarts",
     masters: [1],
-    short: true,
     tasksGoOn: true,
     play: (cluster) => cluster.killLauncher(),
   },
@@ -14,7 +13,6 @@ export const SCENARIOS: readonly Scenario[] = [
     name: "task-killed",
     title: "the process of a task is killed",
     masters: [1],
-    short: true,
     play: (cluster) => cluster.crashTask(),
   },
   {
@@ -48,7 +46,6 @@ export const SCENARIOS: readonly Scenario[] = [
     name: "leader-killed",
     title: "the process of the leading Mesos master is killed",
     masters: [3],
-    short: true,
     tasksGoOn: true,
     play: async (cluster) => cluster.killMesos(await cluster.leader(), "master"),
   },
@@ -56,7 +53,6 @@ export const SCENARIOS: readonly Scenario[] = [
     name: "leader-loses-power",
     title: "the leading master loses power; another takes over and all services are up; then it boots again",
     masters: [3],
-    short: true,
     tasksGoOn: true,
     play: async (cluster) => {
       const master = await cluster.leader();

@@ -33,8 +33,6 @@ export interface Scenario {
   readonly title: string;
   /** The numbers of masters with which it is rehearsed. The lab needs at least the first. */
   readonly masters: readonly [number, ...number[]];
-  /** Whether CI also plays it in the lab. */
-  readonly short?: true;
   /** Whether no task may restart until the cluster has recovered. */
   readonly tasksGoOn?: true;
   readonly play: <M>(cluster: Testbed<M>) => Promise<void>;

@@ -26,19 +26,6 @@ export interface LabRunOptions extends DisplayOptions {
   readonly keep: boolean;
   /** Prints a line for people to read. */
   readonly print: (line: string) => void;
-  /**
-   * Called once everything is up and healthy.
-   *
-   * @param seconds duration of the deploy and the boots
-   * @param interrupt a signal to stop; do nothing more after it
-   * @returns whether it succeeded
-   */
-  readonly whileUp?: (
-    lab: Lab,
-    seconds: number,
-    interrupt: Interrupt,
-    run: Pick<LabRun, "project" | "settings">,
-  ) => Promise<boolean>;
 }
 
 /** How long a node may take to boot. */
@@ -50,10 +37,10 @@ const LOOK_AGAIN_MS = 200;
 export class LabRun {
   private readonly started = Date.now();
   /** Environment variables with which it deploys. */
-  public readonly settings: Readonly<Record<string, string>>;
+  private readonly settings: Readonly<Record<string, string>>;
 
   constructor(
-    public readonly project: SimulatedProject<Lab>,
+    private readonly project: SimulatedProject<Lab>,
     private readonly options: LabRunOptions,
     private readonly interrupt: Interrupt,
   ) {
@@ -75,17 +62,10 @@ export class LabRun {
     // after a failure, the verdicts show how far each machine got
     const verdicts = await this.verdicts(deployed ? stretched(BOOT_TIMEOUT_MS) : 0);
     verdictLines(verdicts).forEach(print);
-    const booted = deployed && verdicts.every(({ verdict }) => verdict !== undefined && isHealthy(verdict));
-    const healthy = booted && (await this.whileUp());
+    const healthy = deployed && verdicts.every(({ verdict }) => verdict !== undefined && isHealthy(verdict));
     if (!healthy) await keepAllLogs(this.project.account, this.options.source, print);
     if (keep && !this.interrupt.happened) await this.stayUp();
     return (await this.change("destroy")) && healthy;
-  }
-
-  private async whileUp(): Promise<boolean> {
-    const { whileUp } = this.options;
-    if (whileUp === undefined || this.interrupt.happened) return true;
-    return whileUp(this.project.account, (Date.now() - this.started) / 1000, this.interrupt, this);
   }
 
   private async change(verb: "deploy" | "destroy"): Promise<boolean> {

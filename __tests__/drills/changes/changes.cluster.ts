@@ -1,22 +1,22 @@
-import type { Lab } from "../../../tools/simulation/lab";
-import type { LabMachine } from "../../../tools/simulation/lab/machine";
+// Machines are added, removed, replaced and rebooted while customers request a page. No request may fail.
+import { join } from "node:path";
+import { declareOnly } from "../../../development/package/declare-services";
+import type { Lab, LabMachine } from "../../../tools/simulation/lab";
+import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { within } from "../../../tools/simulation/lab/within";
+import { describeCluster, type Drill, lab as labMachines, type RunOptions } from "../harness";
 import { mustSucceed } from "../lab-cluster";
-import type { Listed } from "../part";
-import type { ChangingShop } from "./changing-shop";
+import { ChangingShop, SMALL_SHOP } from "./changing-shop";
+import { unnoticed } from "./customers";
+import { makeMachineImage, PACKAGE_HOSTS } from "./machine-image";
 import { rebootAtNight } from "./night-reboots";
 import { sendLogs } from "./sent-logs";
 import { whyMissing } from "./why-missing";
 
-/** A change of the machines that nobody must notice. */
-export interface Change extends Listed {
-  /**
-   * Makes the change, and waits until everything is healthy.
-   *
-   * @throws Error if it fails, or has not changed what it must
-   */
-  readonly play: (shop: ChangingShop, lab: Lab) => Promise<void>;
-}
+type ShopInLab = LabPlace & { readonly shop: ChangingShop };
+
+/** It runs twice, and its page needs no other service. */
+const VISITED = { service: "payment", port: 80, path: "/health" };
 
 const SPOT = { Spot: { agentType: "t3.large", agentCount: 1, spot: true } };
 
@@ -33,16 +33,16 @@ const LEAVING_SEC = 60;
 const JOINING_SEC = 180;
 
 /** The changes, in the order they are made. */
-export const CHANGES: readonly Change[] = [
+const CHANGES: readonly Drill<ShopInLab>[] = [
   {
     name: "logs-sent",
     title: "the output of tasks reaches CloudWatch exactly once, even if the sending unit restarts",
-    play: ({ cluster }, lab) => sendLogs(cluster, lab),
+    play: ({ shop, lab }) => sendLogs(shop.cluster, lab),
   },
   {
     name: "groups-added",
     title: "a spot instance is added, and a group that AWS manages, whose 2 machines join by themselves",
-    play: async (shop, lab) => {
+    play: async ({ shop, lab }) => {
       await shop.deploy({ ...SPOT, ...burst(2) });
       spotMachine(lab);
       await registered(shop, lab, 2);
@@ -52,7 +52,9 @@ export const CHANGES: readonly Change[] = [
     name: "machines-ended",
     title:
       "AWS ends the spot instance, which the next deploy replaces, and then a machine of the group: each leaves the cluster first",
-    play: async (shop, lab) => {
+    after: ["groups-added"],
+    lasting: true,
+    play: async ({ shop, lab }) => {
       const machine = spotMachine(lab);
       await lab.setCircumstances(machine.address, { metadata: NOTICE });
       await within(LEAVING_SEC, machine.address, async () => {
@@ -67,11 +69,18 @@ export const CHANGES: readonly Change[] = [
       await registered(shop, lab, 1);
     },
   },
-  { name: "groups-removed", title: "both groups are removed", play: (shop) => shop.deploy() },
+  {
+    name: "groups-removed",
+    title: "both groups are removed",
+    after: ["groups-added"],
+    lasting: true,
+    play: ({ shop }) => shop.deploy(),
+  },
   {
     name: "all-renewed",
     title: "all machines get another type or image, one after another (`sock-shop renew`)",
-    play: async (shop) => {
+    lasting: true,
+    play: async ({ shop }) => {
       const before = shop.cluster.all.map(({ id }) => id);
       await shop.renew({ agentType: "m7i.large", machineImage: "ami-0123456789abcdef0" });
       await shop.cluster.untilHealthy();
@@ -82,7 +91,7 @@ export const CHANGES: readonly Change[] = [
   {
     name: "rebooted-for-updates",
     title: "a master and an agent need a reboot for updates, and get it (`sock-shop renew`)",
-    play: async (shop) => {
+    play: async ({ shop }) => {
       const { masters, agents } = shop.cluster;
       const machines = [masters[0], agents[0]] as [LabMachine, LabMachine];
       for (const machine of machines) await mustSucceed(machine, "touch", "/run/reboot-required");
@@ -95,9 +104,56 @@ export const CHANGES: readonly Change[] = [
     name: "rebooted-at-night",
     title:
       "all machines need a reboot, and get it by themselves; while one does not come back, the others wait",
-    play: rebootAtNight,
+    lasting: true,
+    play: ({ shop }) => rebootAtNight(shop),
   },
 ];
+
+describeCluster(
+  {
+    name: "changes",
+    masters: 3,
+    agents: 3,
+    machines: labMachines(),
+    start,
+    deploy: {
+      title: "a booted master becomes an image, whose machines can install nothing and still run the shop",
+      play: deploy,
+    },
+    recover: ({ shop }) => shop.cluster.untilHealthy(),
+    destroy: { title: "both stacks are destroyed", play: ({ shop }) => shop.destroy() },
+  },
+  (drill) => drill.each(CHANGES.map(withCustomers)),
+);
+
+function withCustomers(change: Drill<ShopInLab>): Drill<ShopInLab> {
+  return {
+    ...change,
+    play: (place, report) => unnoticed(place.shop.cluster, VISITED, () => change.play(place, report), report),
+  };
+}
+
+async function start(place: LabPlace, { masters, agents, print }: RunOptions): Promise<ShopInLab> {
+  const project = await place.startProject();
+  declareOnly(project.project, SMALL_SHOP);
+  const settings = {
+    masterCount: String(masters),
+    agentCount: String(agents),
+    copies: "2",
+    taskLogDays: "1",
+    // otherwise it would depend on the time of day who reboots a machine
+    rebootHours: "off",
+  };
+  return { ...place, shop: new ChangingShop(project, settings, print) };
+}
+
+async function deploy({ shop, lab, standIns, directory }: ShopInLab): Promise<void> {
+  const image = { disk: join(directory, "image") };
+  await makeMachineImage(lab, standIns, image.disk);
+  lab.setForAll({ image, hostsGone: PACKAGE_HOSTS });
+  await shop.deploy();
+  lab.setForAll({ image });
+}
 
 /** Waits until so many machines of the group are agents, and no machine that is gone is one any more. */
 async function registered({ cluster }: ChangingShop, lab: Lab, count: number): Promise<void> {
