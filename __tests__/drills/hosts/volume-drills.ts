@@ -4,7 +4,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
 import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
-import { type Drill, recovery } from "../recovery/drill";
+import type { Drill } from "../harness";
+import { recovery } from "../recovery/drill";
 import { killProcess } from "../recovery/recoveries";
 import { bash, type LabCluster, mustSucceed } from "../lab-cluster";
 
@@ -17,19 +18,22 @@ const LINES = `${VOLUMES}/lines/data/lines`;
 /** How long the writer may take to start again, in seconds. */
 const START_SEC = 150;
 
+/** Restarts the task with volumes after a crash of its Mesos agent. */
+export const VOLUME_RESTART = recovery(
+  "volume-restart",
+  "the Mesos agent with volumes is killed and their task is restarted: the new replica writes only after the old one has ended",
+  (cluster) =>
+    withNewWriter(cluster, async (agent) => {
+      await killProcess(agent, "mesos-agent");
+      await cluster.untilHealthy();
+      const { master } = await cluster.leading();
+      await mustSucceed(master, "/opt/cdktf-mesos/launcher/bin/restart-copy", "writer-1");
+    }),
+);
+
 /** Faults of the agent with volumes, and of their task. */
-export const VOLUME_DRILLS: readonly Drill[] = [
-  recovery(
-    "volume-restart",
-    "the Mesos agent with volumes is killed and their task is restarted: the new replica writes only after the old one has ended",
-    (cluster) =>
-      withNewWriter(cluster, async (agent) => {
-        await killProcess(agent, "mesos-agent");
-        await cluster.untilHealthy();
-        const { master } = await cluster.leading();
-        await mustSucceed(master, "/opt/cdktf-mesos/launcher/bin/restart-copy", "writer-1");
-      }),
-  ),
+export const VOLUME_DRILLS: readonly Drill<LabCluster>[] = [
+  VOLUME_RESTART,
   recovery(
     "volume-agent-hangs",
     "the Mesos agent with volumes hangs for 2 minutes while their task writes: the new replica writes only after the old one has ended",
@@ -41,7 +45,6 @@ export const VOLUME_DRILLS: readonly Drill[] = [
         await sleep(120_000);
         await signal("SIGCONT");
       }),
-    { short: false },
   ),
 ];
 
