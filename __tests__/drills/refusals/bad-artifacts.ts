@@ -24,6 +24,7 @@ export async function expiredRepository({ standIns }: RefusalWorld): Promise<Nod
   const { host, origin } = new URL(route.url as string);
   const site = path.join(standIns.artifacts, host);
   const copy = path.join(site, "expired");
+  fs.rmSync(copy, { recursive: true, force: true });
   fs.cpSync(path.join(site, "repository"), copy, { recursive: true });
   const [codename = ""] = fs.readdirSync(copy).filter((name) => name !== KEY_FILE);
   const release = path.join(copy, codename, "dists", codename, "Release");
@@ -40,7 +41,7 @@ export async function mesosOf(
 ): Promise<NodeArtifacts> {
   const { host, origin } = new URL(standIns.routes.mesos[0]?.url as string);
   const directory = path.join(standIns.artifacts, host, name);
-  fs.mkdirSync(directory);
+  fs.mkdirSync(directory, { recursive: true });
   const file = await buildDeb(
     {
       name: "aventer-mesos",

@@ -1,6 +1,6 @@
 import type { Lab } from "../../../tools/simulation/lab/index";
 import type { StandInArtifacts } from "../../../tools/simulation/lab/stand-in-artifacts";
-import type { Listed } from "../part";
+import type { Drill } from "../harness";
 
 /** Lab, stand-ins and address range for a refusal. */
 export interface RefusalWorld {
@@ -11,13 +11,11 @@ export interface RefusalWorld {
 }
 
 /** A fault that keeps a machine from becoming a node, and the report that it must cause. */
-export interface Refusal extends Listed {
-  /** Whether it takes less than a minute on two cores, so that CI plays it. */
-  readonly short?: boolean;
+export interface Refusal extends Pick<Drill<never>, "name" | "title"> {
   /**
    * Boots machines with this fault.
    *
    * @throws Error when the cause is not reported, or when a machine looks ready or does not finish its boot
    */
-  play(world: RefusalWorld): Promise<void>;
+  readonly play: (world: RefusalWorld) => Promise<void>;
 }

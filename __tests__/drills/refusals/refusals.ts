@@ -5,7 +5,6 @@ import type { Route } from "../../../tools/simulation/lab/programs/package/stand
 import { aptSource, expiredRepository, foreignProgram, lacksLibrary, mesosOf } from "./bad-artifacts";
 import type { Refusal } from "./refusal";
 import { delayedBoot, refusedBoot } from "./refused-boot";
-import { REFUSED_CLUSTERS } from "./refused-clusters";
 
 const HOURS = 3600;
 
@@ -17,8 +16,8 @@ const AWAY_SEC = 60;
 
 const INSTALLED = "[[ -e /var/lib/cdktf-mesos/steps/install-node ]]";
 
-/** All faults that must keep a machine from becoming a node, and temporary ones that must not. */
-export const REFUSALS: readonly Refusal[] = [
+/** Faults that must keep a single machine from becoming a node, and temporary ones that must not. */
+export const REFUSED_MACHINES: readonly Refusal[] = [
   refusedBoot({
     name: "other-architecture",
     title: "an image for another processor (32-bit x86 in place of arm64)",
@@ -87,7 +86,6 @@ export const REFUSALS: readonly Refusal[] = [
       mesos: [ArtifactSource.download(`https://${ARTIFACTS}/weave`, { sha256: "0".repeat(64) })],
     }),
     check: "install-node",
-    short: true,
     says: [
       /^'artifacts\.mesos' must be what its sha256 says, got another file from https:\/\/artifacts\.lab\.internal\/weave;/,
       /wanted 0{64}, got [0-9a-f]{64}$/,
@@ -192,7 +190,6 @@ export const REFUSALS: readonly Refusal[] = [
     title: "a truncated table of artifacts (in the user-data)",
     file: ["/etc/cdktf-mesos/artifacts.json", (json) => json.slice(0, json.length / 2)],
     check: "install-node",
-    short: true,
     says: [/artifacts\.json must be JSON.*got: /, /terraform apply -replace/],
   }),
   refusedBoot({
@@ -224,7 +221,6 @@ export const REFUSALS: readonly Refusal[] = [
     check: "install-node",
     says: [/^mesos-master does not run: .*[Ee]xec format error/, /'artifacts\.mesos' must be built for this/],
   }),
-  ...REFUSED_CLUSTERS,
 ];
 
 /** Control groups of both versions. Machines have them only on a host that has them too. */

@@ -32,8 +32,6 @@ interface RefusedBootOptions extends BootOptions {
   readonly check: string;
   /** Regular expressions that must all match the check's message. */
   readonly says: readonly RegExp[];
-  /** @default - whether the check runs before anything is installed */
-  readonly short?: boolean;
 }
 
 /**
@@ -48,11 +46,10 @@ const SECRET = "of no real cluster";
 
 /** A boot that must fail with a verdict that names the cause. The machine must neither be ready nor look ready. */
 export function refusedBoot(options: RefusedBootOptions): Refusal {
-  const { name, title, check, says, short = check === "check-image" } = options;
+  const { name, title, check, says } = options;
   return {
     name,
     title,
-    short,
     play: (world) =>
       withMachine(options, world, async (machine) => {
         const verdict = await machine.booted(BOOT_SEC);
