@@ -4,6 +4,7 @@ import * as path from "node:path";
 import type { NodeRole } from "../../../lib/mesos/node/node-files";
 import type { Lab, LabCommandResult, LabMachine } from "../../../tools/simulation/lab";
 import { keepLogs } from "../../../tools/simulation/lab/machine-logs";
+import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { nodeSettings } from "../../../tools/simulation/rehearsal/mesos/node-settings";
 import { readSynthesized } from "../../../tools/stacks/stack-files";
 import { type UserDataFile, userDataFiles } from "../../../tools/stacks/user-data";
@@ -11,22 +12,6 @@ import { createInstance } from "../create-instance";
 import { secretLines } from "../secret-lines";
 import { fileArguments, RECEIVE_FILES } from "../receive-files";
 import { type InstanceTemplate, synthesizedMachines } from "../synthesized-user-data";
-
-/** Options of a cluster to boot. */
-export interface BootedClusterOptions {
-  readonly lab: Lab;
-  /** Folder of the cdktf project. */
-  readonly source: string;
-  /** Folder for the synthesized stacks. */
-  readonly directory: string;
-  /** Folder for the logs of machines that do not become nodes. */
-  readonly logs: string;
-  /** `context.artifacts` of cdktf.json. */
-  readonly artifacts: unknown;
-  readonly agents: number;
-  /** Accounts at registries for the agents, in the format of Docker's configuration. */
-  readonly registryAuth: unknown;
-}
 
 /** A machine of a cluster, with its role and the files it boots with. */
 export interface ClusterNode {
@@ -51,18 +36,21 @@ const PLACES = {
 const JOIN_SEC = 900;
 
 /**
- * Boots one master and some agents with the user-data of a synth, and gives them their secrets as `Join` does, without Terraform.
+ * Boots one master and two agents with the user-data of a synth, and gives them their secrets as `Join` does, without Terraform.
  *
+ * @param source folder of the cdktf project
  * @throws Error when a machine does not become a node; its logs are kept
  */
-export async function bootCluster(options: BootedClusterOptions): Promise<readonly ClusterNode[]> {
-  const { lab, logs } = options;
+export async function bootCluster(place: LabPlace, source: string): Promise<readonly ClusterNode[]> {
+  const { lab } = place;
   for (const { subnet, range } of Object.values(PLACES)) {
     await lab.hooks.created?.("aws_subnet", { id: subnet, cidr_block: range });
   }
-  const nodes = await Promise.all(synthesize(options).map((instance, index) => boot(lab, instance, index)));
+  const nodes = await Promise.all(
+    synthesize(place, source).map((instance, index) => boot(lab, instance, index)),
+  );
   const secret = randomBytes(32).toString("hex");
-  await Promise.all(nodes.map((node) => join(node, secrets(node.role, secret, options.registryAuth), logs)));
+  await Promise.all(nodes.map((node) => join(node, secrets(node.role, secret), source)));
   return nodes;
 }
 
@@ -72,16 +60,16 @@ export function bash({ machine }: ClusterNode, script: string, ...args: string[]
 }
 
 /** The stack's instances with their user-data, the master first. */
-function synthesize({ source, directory, artifacts, agents }: BootedClusterOptions): readonly Instance[] {
+function synthesize({ directory, standIns }: LabPlace, source: string): readonly Instance[] {
   const out = path.join(directory, "cdktf.out");
   execFileSync(process.execPath, ["--require", "tsx/cjs", "main.ts"], {
     cwd: source,
     env: {
       PATH: process.env.PATH,
       CDKTF_OUTDIR: out,
-      CDKTF_CONTEXT_JSON: JSON.stringify({ artifacts }),
+      CDKTF_CONTEXT_JSON: JSON.stringify({ artifacts: standIns.routes }),
       CDKTF_MESOS_MASTER_COUNT: "1",
-      CDKTF_MESOS_AGENT_COUNT: String(agents),
+      CDKTF_MESOS_AGENT_COUNT: "2",
     },
   });
   const stack = readSynthesized<InstanceTemplate>(path.join(out, "stacks/mesos/cdk.tf.json"));
@@ -104,8 +92,8 @@ async function boot(lab: Lab, { role, userData }: Instance, index: number): Prom
 }
 
 /** Lines with the secrets for a node. */
-function secrets(role: NodeRole, secret: string, registryAuth: unknown): string {
-  const auth = Buffer.from(JSON.stringify(registryAuth)).toString("base64");
+function secrets(role: NodeRole, secret: string): string {
+  const auth = Buffer.from(JSON.stringify({ auths: {} })).toString("base64");
   return [...secretLines(role, secret), ...(role === "agent" ? [`REGISTRY_AUTH_JSON="${auth}"`] : [])].join(
     "\n",
   );
@@ -115,9 +103,9 @@ function secrets(role: NodeRole, secret: string, registryAuth: unknown): string 
  * Gives a machine its secrets once it has booted, and waits until it is a node.
  *
  * @param handed lines with its secrets
- * @throws Error when it does not become one; its logs are kept
+ * @throws Error when it does not become one; its logs are kept below `source`
  */
-export async function join(node: ClusterNode, handed: string, logs: string): Promise<void> {
+export async function join(node: ClusterNode, handed: string, source: string): Promise<void> {
   const script = `
     set -e
     timeout ${JOIN_SEC} cloud-init status --wait >/dev/null || [ $? -ne 1 ]
@@ -129,6 +117,6 @@ export async function join(node: ClusterNode, handed: string, logs: string): Pro
     /opt/cdktf-mesos/bin/node-status --wait ${JOIN_SEC}`;
   const { code, stdout, stderr } = await bash(node, script, handed, ...fileArguments(node.role));
   if (code === 0) return;
-  await keepLogs(node.machine, path.join(logs, node.machine.id));
+  await keepLogs(node.machine, path.join(source, ".lab/logs/files", node.machine.id));
   throw new Error(`lab: machine ${node.machine.id} must become a node, got ${stdout}${stderr}`);
 }

@@ -16,12 +16,7 @@ export interface FileOutcome {
   readonly seconds: number;
 }
 
-/** Callbacks of a run through all files. */
-export interface FileWatcher {
-  readonly report: (outcome: FileOutcome) => void;
-  /** Whether to stop before the next file. */
-  readonly stopped: () => boolean;
-}
+type Report = (outcome: FileOutcome) => void;
 
 const SCRIPT = fs.readFileSync(path.join(__dirname, "break-file.sh"), "utf8");
 
@@ -39,12 +34,11 @@ interface Played {
  */
 export async function breakEachFile(
   { master, free, full }: ProbedNodes,
-  { report, stopped }: FileWatcher,
+  report: Report,
 ): Promise<readonly FileOutcome[]> {
   const breakAll = async (node: ClusterNode, cases: readonly FileCase[]) => {
     const played: Played[] = [];
     for (const [one, recovery] of inGroups(cases)) {
-      if (stopped()) break;
       const outcome = await breakFile(node, one, recovery);
       played.push({ node, one, outcome });
       report(outcome);
@@ -63,11 +57,11 @@ export async function breakEachFile(
   ]);
   const outcomes: FileOutcome[] = [];
   for (const { node, one, outcome } of [...first, ...rest.flat()])
-    outcomes.push(outcome.missed || stopped() ? outcome : await alone(node, one, report));
+    outcomes.push(outcome.missed ? outcome : await alone(node, one, report));
   return outcomes;
 }
 
-async function alone(node: ClusterNode, one: FileCase, report: FileWatcher["report"]): Promise<FileOutcome> {
+async function alone(node: ClusterNode, one: FileCase, report: Report): Promise<FileOutcome> {
   const outcome = await breakFile(node, one);
   report(outcome);
   return outcome;
