@@ -6,7 +6,7 @@ import type { SimulatedProject } from "../../../tools/simulation/project/simulat
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { changeContext, useProgram } from "../edit-project";
 import { LabCluster } from "../lab-cluster";
-import type { RunOptions } from "../part";
+import type { RunOptions } from "../harness";
 import { sockShop } from "../sock-shop-command";
 import { type Declared, servicesOf } from "./declared";
 import { type Probe, Probes } from "./probes";

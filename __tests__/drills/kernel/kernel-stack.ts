@@ -6,7 +6,7 @@ import type { SimulatedProject } from "../../../tools/simulation/project/simulat
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { useProgram } from "../edit-project";
 import { addressesByRole, bootHosts, type PlainHost } from "../hosts/boot-hosts";
-import { takeAddresses } from "../hosts/footprint";
+import { changedSince, type Footprints, footprints, takeAddresses } from "../hosts/footprint";
 import { LabCluster } from "../lab-cluster";
 import { request } from "../routes/request";
 import { ROUTE } from "./declared";
@@ -16,7 +16,8 @@ export class KernelStack {
   /** Boots a master and an agent, in one network because Weave's encrypted fast data path does not pass NAT. */
   public static async start({ lab, startProject }: LabPlace): Promise<KernelStack> {
     const hosts = await bootHosts(lab, { masters: 1, agents: 1 }, { clones: false, together: true });
-    return new KernelStack(await startProject({ context: { labKernel: addressesByRole(hosts) } }), hosts);
+    const project = await startProject({ context: { labKernel: addressesByRole(hosts) } });
+    return new KernelStack(project, hosts, await footprints(hosts));
   }
 
   public readonly cluster: LabCluster;
@@ -26,6 +27,7 @@ export class KernelStack {
   private constructor(
     public readonly project: SimulatedProject<Lab>,
     public readonly hosts: readonly PlainHost[],
+    private readonly before: Footprints,
   ) {
     this.cluster = new LabCluster(project.account, () => this.addRow());
     useProgram(project, "kernel");
@@ -47,8 +49,10 @@ export class KernelStack {
     await this.addRow();
   }
 
-  public destroy(): Promise<string> {
-    return cdktf(this.project, ["destroy", ...MESOS_STACK, SKIP_SYNTH]);
+  /** @throws Error if the destroy fails, or the hosts are not as they were before the deploy */
+  public async destroy(): Promise<void> {
+    await cdktf(this.project, ["destroy", ...MESOS_STACK, SKIP_SYNTH]);
+    await changedSince(this.hosts, this.before);
   }
 
   /**
