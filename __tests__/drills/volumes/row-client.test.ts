@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import * as net from "node:net";
-import { RowClient } from "../../drills/volumes/row-client";
+import { RowClient } from "./row-client";
 
 function message(type: string, body: string): Buffer {
   const header = Buffer.from(`${type}\0\0\0\0`);

@@ -1,4 +1,4 @@
-import { whyMissing } from "../../drills/changes/why-missing";
+import { whyMissing } from "./why-missing";
 import { Sandbox } from "../../rootfs/sandbox";
 
 describe("the report on a machine that is not an agent", () => {

@@ -1,4 +1,4 @@
-import { growths, parseUsage, together } from "../../drills/soak/usage";
+import { growths, parseUsage, together } from "./usage";
 
 const MASTER = "descriptors of mesos-master.service";
 

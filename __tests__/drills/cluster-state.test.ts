@@ -1,4 +1,4 @@
-import { differences, type MesosState, served } from "../../drills/cluster-state";
+import { differences, type MesosState, served } from "./cluster-state";
 
 type Task = MesosState["frameworks"][number]["tasks"][number];
 

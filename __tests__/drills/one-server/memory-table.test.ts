@@ -1,4 +1,4 @@
-import { memoryTable, ownProcesses, sumOf } from "../../drills/one-server/memory-table";
+import { memoryTable, ownProcesses, sumOf } from "./memory-table";
 
 it("counts our units and the helpers of tasks, with the whole of the files that they share", () => {
   const executor = ["mesos-executor", 6144, 1024, "10240 5120 /usr/lib/libmesos.so"];
