@@ -1,9 +1,13 @@
 import fc from "fast-check";
 import { parse, stringify } from "yaml";
+import { seedsOr } from "../support/seeds";
 import { inspect } from "./application";
 import { READINGS } from "./readings";
 
-it("any value at any place of a file gives findings, and no crash", () => {
+const SECONDS = Number(process.env.SEARCH_SECONDS ?? 0);
+const BUDGET = SECONDS > 0 ? { numRuns: Infinity, interruptAfterTimeLimit: 1000 * SECONDS } : { numRuns: 60 };
+
+it.each(seedsOr([20261229]))("seed %i: any value anywhere gives findings, and no crash", (seed) => {
   const cases = ["mounts", "sizes, times and lists", "ports"].map(
     (name) => READINGS[name]?.files["compose.yaml"] as string,
   );
@@ -28,6 +32,6 @@ it("any value at any place of a file gives findings, and no crash", () => {
         inspect(stringify(replaced(parse(file), [0, 0, ...choices], value))).findings.refused,
       ).toBeInstanceOf(Array);
     }),
-    { seed: 20261229, numRuns: 60 },
+    { seed, ...BUDGET },
   );
 });

@@ -4,6 +4,7 @@ import { DefaultsVersion } from "../../lib";
 import { FILE } from "../../lib/compose/reading/file-keys";
 import { SERVICE } from "../../lib/compose/reading/service-keys";
 import type { Shape } from "../../lib/compose/reading/shapes";
+import { seedsOr } from "../support/seeds";
 import { inspect } from "./application";
 
 /** A value for each place in a shape, with the text at that place. New keys are tried as soon as they have a shape. */
@@ -81,7 +82,7 @@ function filesWith(text: string): object[] {
 const word = fc.constantFrom("canary", "Canary7x", "CANARY", "canaryé", `canary${"z".repeat(120)}`);
 const value = fc.tuple(word, fc.constantFrom(...' :=/.,-_@"\n\\$'), word).map((parts) => parts.join(""));
 const TEMPLATES = ["$A", "x${A:?}y", "./$A:/$A", "one=$A", "${B:?$A}"];
-const VALUES = fc.sample(value, { seed: 20261231, numRuns: TEMPLATES.length });
+const VALUES = fc.sample(value, { seed: seedsOr([20261231])[0], numRuns: TEMPLATES.length });
 
 it.each<[string, string, DefaultsVersion]>([
   ["$A", "canary", DefaultsVersion.V10],

@@ -1,0 +1,95 @@
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { ALIASES } from "../../../development/ci/aliases";
+import { Clone } from "../../../development/ci/clone";
+import { readRecord } from "../../../development/ci/record";
+import { STAGES } from "../../../development/ci/stages";
+import { matching, TEST_FILE } from "../../../development/ci/test-files";
+import { searchOrder } from "../../../development/mutants/search-order";
+import { RELEASES } from "../../../development/package/extract-commit";
+
+const ROOT = join(__dirname, "../../..");
+const TESTS = new Clone(ROOT).testFiles();
+const STEPS = STAGES.flatMap(({ steps }) => steps);
+const NAMES = [...STAGES, ...STEPS].map(({ name }) => name);
+
+const git = (...args: string[]): string => execFileSync("git", args, { cwd: ROOT, encoding: "utf8" }).trim();
+
+describe("the table of stages", () => {
+  it("has each test file in exactly one step", () => {
+    const owned = STEPS.flatMap(({ files = [], repeats }) => (repeats ? [] : matching(files, TESTS)));
+
+    expect(TESTS).toContain("__tests__/development/ci/stages.test.ts");
+    expect(owned.sort()).toEqual([...TESTS].sort());
+  });
+
+  it("misses no tests in a file with another suffix", () => {
+    const declaration = "^(describe|it|test)[A-Za-z]*[(.]";
+    const files = [
+      ...git("grep", "--untracked", "-lE", declaration, "--", "__tests__/*.ts").split("\n"),
+      ...git("ls-files", ":(glob)__tests__/**/*.*.ts").split("\n"),
+    ];
+
+    expect([...new Set(files)].filter((file) => !TEST_FILE.test(file))).toEqual([]);
+  });
+
+  it("has no pattern, alias or covered path that matches nothing", () => {
+    const patterns = [
+      ...STEPS.flatMap(({ files = [] }) => files.map((pattern) => pattern.replace(/^!/, ""))),
+      ...Object.values(ALIASES)
+        .flat()
+        .filter((entry) => !NAMES.includes(entry)),
+    ];
+    const covered = STAGES.flatMap(({ covers = [] }) => covers);
+
+    expect([
+      ...new Set(patterns.filter((pattern) => matching([pattern], TESTS).length === 0)),
+      ...new Set(covered.filter((path) => !existsSync(join(ROOT, path)))),
+    ]).toEqual([]);
+  });
+
+  it("gives each name one meaning", () => {
+    const names = STAGES.flatMap(({ name, steps }) => [
+      ...new Set([name, ...steps.map((step) => step.name)]),
+    ]);
+
+    expect(
+      [...names, ...Object.keys(ALIASES)].filter((name, index, all) => all.indexOf(name) < index),
+    ).toEqual([]);
+  });
+
+  it("begins with the README's test command", () => {
+    expect(STEPS[0]?.commands).toEqual([expect.stringMatching(/^npm test /)]);
+  });
+
+  it("agrees with CONTRIBUTING.md and the record", () => {
+    const page = readFileSync(join(ROOT, "CONTRIBUTING.md"), "utf8");
+
+    expect(STAGES.map(({ name }) => name).filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
+    expect(NAMES).toEqual(expect.arrayContaining([...readRecord(ROOT).keys()]));
+  });
+});
+
+// The last of these commits is the last with a script for each stage.
+it.each([...RELEASES, "78392133"])("the stages and test scripts of %s keep their names", (commit) => {
+  const scriptsOf = (manifest: string): string[] => manifest.match(/(?<=")test:[a-z-]+(?=":)/g) ?? [];
+  const manifest = readFileSync(join(ROOT, "package.json"), "utf8");
+  const names = [
+    ...(git("ls-tree", "--name-only", commit, ".ci/stages/").match(/[^/\n]+$/gm) ?? []),
+    ...(manifest.match(/(?<=test-script\.ts )[^"]+/g) ?? []),
+  ];
+
+  expect(names.filter((name) => !NAMES.includes(name) && !(name in ALIASES))).toEqual([]);
+  expect(scriptsOf(manifest)).toEqual(
+    expect.arrayContaining(scriptsOf(git("show", `${commit}:package.json`))),
+  );
+});
+
+it("a search for mutants takes changed rules and tests first, and the rest from any start", () => {
+  const all = [..."abcde"].map((name) => ({ file: name, test: `${name}.test` }));
+
+  const order = searchOrder(all, ["launcher/b", "__tests__/launcher/e.test"], 3);
+
+  expect(order.map(({ file }) => file).join("")).toBe("ebdac");
+});

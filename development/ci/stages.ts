@@ -1,0 +1,327 @@
+/** The table of stages. They start in this order. */
+import { randomInt } from "node:crypto";
+import type { Stage, Step } from "./stage";
+
+const NEWEST_JQ = "bash .ci/with-newest-jq";
+const OFFLINE = "development/real-provider/bin/offline";
+
+/** The oldest Node and Terraform that are supported. The trial `cdktn` has the newest. */
+const OLDEST_VERSIONS =
+  "node=$(bash .ci/cached node 20.9.0) && terraform=$(bash tools/terraform/bin/private-terraform 1.10.5) && GUIDE_PROGRAMS=$terraform:$node";
+const DEBIAN_13 = `PATH=$(bash .ci/cached debian trixie):$PATH && haproxy -v | grep '^HAProxy version 3' && restic version &&`;
+
+/** Tests without a cluster that take too long for the gate. */
+const THOROUGH = [
+  "launcher/simulation/planted-faults.program.ts",
+  "released-commands.program.ts",
+  "tools/inspect/reach/contract.program.ts",
+  "tools/inspect/draw/many-agents.program.ts",
+];
+
+const LAB = ["tools/simulation/lab", "__tests__/drills/harness"];
+const MACHINES = ["lib/machine", "lib/weave", "lib/mesos/node", "lib/mesos/ssh"];
+const LAUNCHER = ["launcher", "lib/mesos/launcher", "lib/mesos/workloads", "tools/simulation/mesos"];
+const COMMANDS = ["tools/commands", "tools/cluster-client"];
+const REHEARSAL = [
+  "tools/simulation/rehearsal",
+  "tools/simulation/project",
+  "tools/simulation/terraform",
+  "tools/terraform",
+  "tools/deploy",
+];
+const SERVICES = [...LAB, ...MACHINES, ...LAUNCHER, ...COMMANDS, "agent", "lib/mesos/access"];
+
+/** Shell for a share of the budget of `search`, in seconds. */
+const budget = (percent: number): string => `$((CI_SEARCH_SECONDS * ${percent} / 100))`;
+
+const npm = (script: string): string => `npm run --silent ${script}`;
+
+/** The patterns for folders of `__tests__/drills`. */
+export const drillsIn = (...folders: string[]): string[] =>
+  folders.map((folder) => `drills/${folder}/**/*.cluster.ts`);
+
+/** Tests of clusters. These poll for as long as they exist, so more of them at once use more processor time. */
+function clusters(name: string, atOnce: number, files: readonly string[]): Step {
+  return { name, weight: Math.min(atOnce, 2), atOnce, files, prefix: NEWEST_JQ };
+}
+
+export const STAGES: readonly Stage[] = [
+  {
+    name: "test",
+    tier: "gate",
+    proves: "the README's test command: rules and constructs",
+    steps: [
+      {
+        name: "test",
+        weight: 2,
+        files: ["**/*.test.ts"],
+        commands: ['npm test -- --json --outputFile="$RESULTS"'],
+      },
+    ],
+  },
+  {
+    name: "static",
+    tier: "gate",
+    proves: "types, lint and format are right, and no file names a private path or registry",
+    steps: [
+      { name: "lint", weight: 1, commands: [npm("lint -- --max-warnings=0"), "bash .ci/checks/library"] },
+      { name: "types", weight: 1, commands: [npm("types")] },
+      { name: "format", weight: 1, commands: ["npx --no-install prettier --check ."] },
+      { name: "shell", weight: 1, commands: ["bash .ci/checks/shell"] },
+      { name: "committed", weight: 1, commands: ["bash .ci/checks/committed"] },
+    ],
+  },
+  {
+    name: "smoke",
+    tier: "gate",
+    proves: "booted hosts become a cluster, the package installs, and the last release is taken over",
+    steps: [
+      clusters("hosts", 1, drillsIn("hosts")),
+      {
+        name: "package",
+        weight: 0.5,
+        commands: [
+          npm("build"),
+          npm("api"),
+          npm("reference"),
+          `${NEWEST_JQ} ${npm("test:package packed new")}`,
+        ],
+      },
+      { ...clusters("takeover", 1, ["cycle/last-release.cluster.ts"]), weight: 0.5 },
+    ],
+  },
+  // last in the gate, because its many short files keep all cores busy to the end
+  {
+    name: "programs",
+    tier: "gate",
+    proves: "our commands work as processes, and the scripts of machines in a sandbox",
+    steps: [
+      {
+        name: "programs",
+        weight: 1,
+        atOnce: 4,
+        files: ["**/*.program.ts", "!tools/simulation/**/*", ...THOROUGH.map((file) => `!${file}`)],
+      },
+    ],
+  },
+  {
+    name: "kernel",
+    tier: "clusters",
+    proves: "on emulated machines: the firewall, Open vSwitch, the limits of tasks, and a power cut",
+    covers: [...LAB, ...MACHINES],
+    steps: [{ ...clusters("kernel", 1, drillsIn("kernel")), weight: Infinity }],
+  },
+  {
+    name: "aws",
+    tier: "clusters",
+    proves: "Terraform, the real AWS provider and checkov accept our stacks, and no secret leaks",
+    covers: [
+      ...REHEARSAL,
+      ...COMMANDS,
+      "lib",
+      "main.ts",
+      "tools/simulation/aws",
+      "development/real-provider",
+      ".ci/checkov",
+    ],
+    steps: [
+      clusters("terraform", 3, ["terraform/**/*.cluster.ts"]),
+      {
+        ...clusters("real-provider", 3, ["real-provider/*.cluster.ts", "!real-provider/default-stacks.*"]),
+        prefix: `${NEWEST_JQ} ${OFFLINE}`,
+      },
+      {
+        ...clusters("real-provider-defaults", 1, ["real-provider/default-stacks.cluster.ts"]),
+        prefix: `${NEWEST_JQ} ${OFFLINE}`,
+      },
+      { name: "checkov", weight: 1, commands: ["bash .ci/checks/checkov"] },
+    ],
+  },
+  {
+    name: "rehearsals",
+    tier: "clusters",
+    proves: "deploys, changes, interrupts, injected faults and takeovers, on simulated machines",
+    covers: [
+      "lib",
+      "launcher",
+      "agent",
+      "tools",
+      "examples",
+      "main.ts",
+      "package-lock.json",
+      "__tests__/support",
+    ],
+    steps: [
+      clusters("life-cycle", 3, [
+        "cycle/cycle.cluster.ts",
+        "cycle/interrupts.cluster.ts",
+        "cycle/takeover.cluster.ts",
+        "cycle/**/*.cluster.ts",
+        "!cycle/last-release.*",
+        "!cycle/guide.*",
+      ]),
+      { ...clusters("faults", 1, ["faults/*.cluster.ts"]), weight: 2 },
+    ],
+  },
+  {
+    name: "launcher",
+    tier: "clusters",
+    proves: "services stay up while processes and machines fail, and tests notice planted faults",
+    covers: [
+      ...LAUNCHER,
+      ...REHEARSAL,
+      ...COMMANDS,
+      "lib/network",
+      "lib/mesos/cluster",
+      "lib/compose",
+      "tools/inspect",
+      "__tests__/drills/scenarios",
+    ],
+    steps: [
+      clusters("stay-up", 4, ["**/stay-up/*.cluster.ts"]),
+      { name: "thorough", weight: 1, files: [...THOROUGH, "**/*.search.ts"] },
+      clusters("starts", 1, ["starts/*.cluster.ts"]),
+    ],
+  },
+  {
+    name: "packages",
+    tier: "clusters",
+    proves: "all packages install, and run the examples and released programs; the guide and npm start work",
+    covers: [
+      "lib",
+      "tools",
+      "examples",
+      "package.json",
+      "package-lock.json",
+      "development/package",
+      "development/first-run",
+      "docs/install.md",
+      "docs/deploy-to-mesos-using-cni.md",
+    ],
+    steps: [
+      {
+        name: "other-packages",
+        weight: 1,
+        commands: [
+          npm("build -- --python --source-code"),
+          npm("api -- --all"),
+          `${NEWEST_JQ} ${npm("test:package examples released compose cdktn")}`,
+          `${NEWEST_JQ} ${npm("test:package git")}`,
+          `${NEWEST_JQ} ${npm("test:package python")}`,
+        ],
+      },
+      { ...clusters("guide", 1, ["cycle/guide.cluster.ts"]), prefix: `${OLDEST_VERSIONS} ${NEWEST_JQ}` },
+      clusters("commands", 1, ["tools/**/*.cluster.ts", "!tools/simulation/**/*"]),
+      { name: "start", weight: 1, commands: [`${NEWEST_JQ} npm start`] },
+    ],
+  },
+  {
+    name: "simulators",
+    tier: "clusters",
+    proves: "the simulators and the lab behave as recorded, and Debian 13's HAProxy and restic work",
+    covers: [...MACHINES, ...LAUNCHER, "tools/simulation", "agent", "lib/mesos/access"],
+    steps: [
+      clusters("simulated-clusters", 3, ["tools/simulation/**/*.cluster.ts", "!tools/simulation/lab/**/*"]),
+      { name: "stand-ins", weight: 1, files: ["tools/simulation/lab/programs/**/*.cluster.ts"] },
+      { name: "booted-machines", weight: 1, files: ["tools/simulation/lab/*.cluster.ts"] },
+      { name: "simulated-machines", weight: 1, atOnce: 3, files: ["tools/simulation/**/*.program.ts"] },
+      {
+        name: "debian-13",
+        weight: 1,
+        atOnce: 3,
+        files: ["rootfs/router/*.program.ts", "rootfs/back-up-volume.program.ts"],
+        prefix: DEBIAN_13,
+        repeats: true,
+      },
+    ],
+  },
+  {
+    name: "workloads",
+    tier: "clusters",
+    proves: "volumes, backups, routes, jobs and images survive faults",
+    covers: SERVICES,
+    steps: [clusters("workloads", 3, drillsIn("volumes", "routes", "jobs", "images"))],
+  },
+  {
+    name: "setup",
+    tier: "clusters",
+    proves: "machines join behind firewalls and proxies, or report why not; damage is noticed",
+    covers: [...LAB, ...MACHINES, "lib/mesos/cluster", "lib/monitoring"],
+    steps: [clusters("setup", 3, drillsIn("firewalls", "access", "refusals", "files", "alerts"))],
+  },
+  {
+    name: "cloud",
+    tier: "clusters",
+    proves: "a cluster as on AWS recovers, changes its machines, and keeps tasks apart",
+    covers: [...SERVICES, "lib/mesos/cluster", "tools/deploy/machines", "__tests__/drills/scenarios"],
+    steps: [clusters("cloud", 2, drillsIn("changes", "recovery", "isolation"))],
+  },
+  {
+    name: "upgrades",
+    tier: "clusters",
+    proves: "booted clusters of earlier releases are taken over",
+    covers: [...LAB, ...MACHINES, ...LAUNCHER, "agent", "lib/legacy"],
+    // with Debian's jq
+    steps: [{ name: "upgrades", weight: 2, atOnce: 2, files: drillsIn("upgrades") }],
+  },
+  {
+    name: "applications",
+    tier: "clusters",
+    proves: "real programs from Compose files keep their data, and the everyday commands work on them",
+    covers: [...SERVICES, "lib/compose", "development/package"],
+    steps: [
+      clusters("applications", 3, drillsIn("applications", "everyday", "containers", "addresses", "compose")),
+    ],
+  },
+  {
+    name: "servers",
+    tier: "clusters",
+    proves: "single and rented servers are set up, grow, and run for long without leaks",
+    covers: [...SERVICES, "lib/mesos/cluster", "tools/new-project", "development/package"],
+    steps: [clusters("servers", 3, drillsIn("one-server", "soak", "rented", "saved-artifacts"))],
+  },
+  {
+    name: "real-mesos",
+    tier: "clusters",
+    proves: "the drills that no simulated Mesos can play",
+    covers: [...MACHINES, "launcher", "agent", "tools/simulation/lab", "__tests__/drills"],
+    obstacle: process.env.LAB_PROGRAMS
+      ? undefined
+      : "set LAB_PROGRAMS to a folder with the real programs; docs/contributing/lab.md#with-the-real-programs says how to get them",
+    steps: [
+      {
+        name: "real-mesos",
+        weight: 2,
+        hasRealMesos: true,
+        commands: [
+          npm(
+            'drills -- --real-mesos --programs "$LAB_PROGRAMS" ${LAB_SYSTEM:+--system "$LAB_SYSTEM"} --results "$RESULTS"',
+          ),
+        ],
+      },
+    ],
+  },
+  {
+    name: "search",
+    tier: "searches",
+    proves: "new seeds, mutants and random values find no fault",
+    covers: [
+      "launcher",
+      "tools/simulation/mesos",
+      "lib/compose",
+      "development/mutants",
+      "__tests__/launcher",
+    ],
+    steps: [
+      { name: "mutants", weight: 1, commands: [npm(`mutants -- --seconds ${budget(80)}`)] },
+      {
+        name: "random-values",
+        weight: 1,
+        files: ["**/*.search.ts"],
+        prefix: `SEEDS=${randomInt(2 ** 30)} SEARCH_SECONDS=${budget(10)}`,
+        repeats: true,
+      },
+      { name: "seeds", weight: 1, commands: [npm(`seeds -- --seconds ${budget(80)}`)] },
+    ],
+  },
+];
