@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { describeTerraform, type TerraformProject, terraformProject } from "../support/terraform";
+import { describeTerraform, runProgram, type TerraformProject, terraformProject } from "../support/terraform";
 import { setVariables, synthApp } from "./app-project";
 
 /** Kinds of keys ssh-keygen makes: its own form, PKCS#1 or SEC 1, and PKCS#8. */
@@ -170,14 +170,27 @@ describeTerraform("the variables", () => {
       expect(await plan("sock-shop", `private_key_file=${inHome(name)}`)).toMatchObject({ code: 0 });
     });
 
-    // root may read everything
-    (process.getuid?.() === 0 ? it.skip : it)("is refused when it cannot be read", async () => {
+    it("is refused when it cannot be read", async () => {
       writeFileSync(inHome("unreadable"), readFileSync(inHome("rsa")), { mode: 0 });
+      const stack = project.stack("sock-shop");
+      // runs `init` if this test is the first
+      await stack.run("version");
+      // Without its capabilities, root obeys the mode of a file too.
+      const dropped = process.getuid?.() === 0 ? ["--bounding-set=-all", "--inh-caps=-all"] : [];
+      const options = [
+        "-no-color",
+        "-input=false",
+        "-lock=false",
+        `-var=private_key_file=${inHome("unreadable")}`,
+      ];
 
-      expect(await plan("sock-shop", `private_key_file=${inHome("unreadable")}`)).toMatchObject({
-        code: 1,
-        output: expect.stringContaining(UNREADABLE),
+      const { code, output } = await runProgram("setpriv", [...dropped, "terraform", "plan", ...options], {
+        cwd: stack.directory,
+        env: stack.env,
       });
+
+      expect(output.replace(/\s+/g, " ")).toContain(UNREADABLE);
+      expect(code).toBe(1);
     });
 
     it.each(Object.keys(KINDS))("is accepted without a passphrase: %s", async (kind) => {
