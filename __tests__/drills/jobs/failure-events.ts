@@ -7,10 +7,10 @@ import { groupOf } from "../../../tools/simulation/lab/control-group-name";
 import { within } from "../../../tools/simulation/lab/within";
 import { launcherScript } from "../../../tools/cluster-client/launcher-directory";
 import { CUT, UNCUT } from "../recovery/recoveries";
+import type { Drill } from "../harness";
 import { LAUNCHER, mustSucceed, runScript } from "../lab-cluster";
 import { UNTIL_ENDED } from "./declared";
-import { expectSeconds, type JobEvent } from "./job-event";
-import { dailyAt, type JobStack, now, sleepUntil, STEP_SEC } from "./job-stack";
+import { dailyAt, expectSeconds, type JobStack, now, type Report, sleepUntil, STEP_SEC } from "./job-stack";
 import { isTimedOut } from "./run-events";
 import { dueOf, endRun, type SeenRun } from "./runs";
 
@@ -18,7 +18,7 @@ import { dueOf, endRun, type SeenRun } from "./runs";
 const SERIES_SEC = 30;
 
 /** Events that concern all jobs, so each is played alone. */
-export const FAILURE_EVENTS: readonly JobEvent[] = [
+export const FAILURE_EVENTS: readonly Drill<JobStack>[] = [
   {
     name: "job-processes",
     title: "a run goes on while the launcher is restarted and killed, and its Mesos agent is restarted",
@@ -49,7 +49,6 @@ export const FAILURE_EVENTS: readonly JobEvent[] = [
   {
     name: "job-agent-lost",
     title: "the leader and an agent lose power together before the time of a run",
-    onRequest: true,
     play: loseAgentAndLeader,
   },
 ];
@@ -64,96 +63,98 @@ async function restartProcesses(stack: JobStack): Promise<void> {
   ] as const) {
     await mustSucceed(machine, "systemctl", ...command);
     await sleep(8000);
-    await stack.goesOn("steady", run);
+    await stack.goesOn(run);
   }
   endRun(run);
-  await stack.exited("steady", 0);
+  await stack.exited(run.job, 0);
 }
 
-async function loseLeaders(stack: JobStack): Promise<string> {
+async function loseLeaders(stack: JobStack, report: Report): Promise<void> {
   const during = await stack.start("during", { workSec: UNTIL_ENDED });
   const due = Math.round(now()) + 25;
-  await Promise.all([
+  const [second, third] = await Promise.all([
     stack.install("after", { schedule: dailyAt(due - 10), workSec: UNTIL_ENDED }),
     stack.install("before", { schedule: dailyAt(due) }),
   ]);
   const first = await stack.leader();
   await within(STEP_SEC, "the start of a run", () => {
     // Until the launcher has taken its framework over, the run would end with the machine of its mesos-execute.
-    const record = fs.readFileSync(first.file(`${LAUNCHER}/jobs/after.runs`) as string, "utf8");
+    const record = fs.readFileSync(first.file(`${LAUNCHER}/jobs/${second}.runs`) as string, "utf8");
     if (!/\tTASK_(STARTING|RUNNING)\t/.test(record)) throw new Error("it has not reached its agent");
   });
   const lead = expectSeconds("the time from the loss to the third run", due - now(), 0, 10);
   await losePower(stack, first);
-  const after = await stack.begun("after");
-  const [before] = (await stack.exited("before", 0)) as [SeenRun];
+  const after = await stack.begun(second);
+  const [before] = (await stack.exited(third, 0)) as [SeenRun];
   await stack.untilHealthy();
   await losePower(stack, await stack.leader());
-  await Promise.all([stack.goesOn("during", during), stack.goesOn("after", after)]);
+  await Promise.all([stack.goesOn(during), stack.goesOn(after)]);
   endRun(during, 7);
   endRun(after);
-  await Promise.all([stack.exited("during", 7), stack.exited("after", 0)]);
+  await Promise.all([stack.exited(during.job, 7), stack.exited(second, 0)]);
   await within(STEP_SEC, "the frameworks of the runs", async () => {
     const { state } = await stack.cluster.leading();
     if (state.frameworks.length !== 1)
       throw new Error(`only the service may have one, got ${state.frameworks.length}`);
   });
-  return `the third was due ${lead} later, and began ${expectSeconds("its delay", before.began - due, 0, STEP_SEC)} late`;
+  report(
+    `the third was due ${lead} later, and began ${expectSeconds("its delay", before.began - due, 0, STEP_SEC)} late`,
+  );
 }
 
-async function loseAllMasters(stack: JobStack): Promise<string> {
+async function loseAllMasters(stack: JobStack, report: Report): Promise<void> {
   const { masters } = stack.cluster;
-  const { began } = await stack.start("unwatched", { workSec: UNTIL_ENDED, limitSec: 30 });
+  const { job, began } = await stack.start("unwatched", { workSec: UNTIL_ENDED, limitSec: 30 });
   const due = Math.round(began) + 30;
-  await stack.install("missed", { schedule: dailyAt(due) });
+  const missed = await stack.install("missed", { schedule: dailyAt(due) });
   await Promise.all(masters.map((master) => master.pullPlug()));
   expectSeconds("the time until the limit", due - now(), 1, 30);
   await sleepUntil(due + 10);
-  const [limited] = stack.count("unwatched", 1) as [SeenRun];
+  const [limited] = stack.count(job, 1) as [SeenRun];
   const worked = expectSeconds("its work", limited.seen - began, 20, 35);
   const back = now();
   await Promise.all(masters.map((master) => master.switchOn()));
-  const [run] = (await stack.exited("missed", 0)) as [SeenRun];
-  await stack.reported("unwatched", isTimedOut);
+  const [run] = (await stack.exited(missed, 0)) as [SeenRun];
+  await stack.reported(job, isTimedOut);
   const delay = expectSeconds("its delay", run.began - back, 0, STEP_SEC);
-  return `the one began ${delay} after they were switched on, the other was ended after ${worked} of 30`;
+  report(`the one began ${delay} after they were switched on, the other was ended after ${worked} of 30`);
 }
 
 async function loseRecords(stack: JobStack): Promise<void> {
-  await stack.install("forgotten", { schedule: dailyAt(now() + 10) });
-  const [run] = (await stack.exited("forgotten", 0)) as [SeenRun];
-  await stack.onMasters(`systemctl stop mesos-launcher && rm -f ${LAUNCHER}/jobs/forgotten.runs`);
+  const job = await stack.install("forgotten", { schedule: dailyAt(now() + 10) });
+  const [run] = (await stack.exited(job, 0)) as [SeenRun];
+  await stack.onMasters(`systemctl stop mesos-launcher && rm -f ${LAUNCHER}/jobs/${job}.runs`);
   await mustSucceed(await stack.leader(), "systemctl", "restart", "mesos-master");
   await stack.onMasters("systemctl start mesos-launcher");
   // Once this has run, the new leader has had its chance.
   await stack.start("later", {});
-  await stack.reported("forgotten", ({ next }) => next === dueOf(run) + 86_400);
-  await stack.exited("forgotten", 0);
+  await stack.reported(job, ({ next }) => next === dueOf(run) + 86_400);
+  await stack.exited(job, 0);
 }
 
-async function series(stack: JobStack): Promise<string> {
+async function series(stack: JobStack, report: Report): Promise<void> {
   const faults: ((leader: LabMachine) => Promise<unknown>)[] = [
     (leader) => mustSucceed(leader, "systemctl", "restart", "mesos-master"),
     (leader) => runScript(leader, HANG),
     (leader) => pause(stack, leader, 25),
     (leader) => losePower(stack, leader),
   ];
-  await stack.install("series", { schedule: `*:*:0/${SERIES_SEC}`, workSec: 5 });
+  const job = await stack.install("series", { schedule: `*:*:0/${SERIES_SEC}`, workSec: 5 });
   try {
-    await stack.begun("series");
+    await stack.begun(job);
     for (const fault of faults) {
       const leader = await stack.leader();
       // around the moment at which the leader starts a run
       await sleepUntil(Math.ceil(now() / SERIES_SEC) * SERIES_SEC + Math.random() * 2);
       await fault(leader);
-      await stack.begun("series", stack.runs("series").length + 1);
+      await stack.begun(job, stack.runs(job).length + 1);
     }
-    await stack.begun("series", stack.runs("series").length + 1);
+    await stack.begun(job, stack.runs(job).length + 1);
     await stack.untilHealthy();
   } finally {
-    await stack.onMasters(launcherScript("remove-job", "series"));
+    await stack.onMasters(launcherScript("remove-job", job));
   }
-  return checkSeries(stack.count("series", stack.runs("series").length));
+  report(checkSeries(stack.count(job, stack.runs(job).length)));
 }
 
 const HANG =
@@ -181,34 +182,37 @@ function checkSeries(runs: readonly SeenRun[]): string {
   return `due ${(last - first) / SERIES_SEC + 1} times, ${runs.length} runs, at most ${latest} late`;
 }
 
-async function cutOffAgent(stack: JobStack): Promise<string> {
+async function cutOffAgent(stack: JobStack, report: Report): Promise<void> {
   const limitSec = 140;
-  const { agent } = await stack.start("cut-off", { workSec: UNTIL_ENDED, tries: 2, limitSec });
-  await stack.reported("cut-off", ({ last }) => last?.state === "TASK_RUNNING");
+  const { job, agent } = await stack.start("cut-off", { workSec: UNTIL_ENDED, tries: 2, limitSec });
+  await stack.reported(job, ({ last }) => last?.state === "TASK_RUNNING");
   await runScript(agent, CUT);
   try {
-    endRun(await stack.begun("cut-off", 2, limitSec + STEP_SEC));
+    endRun(await stack.begun(job, 2, limitSec + STEP_SEC));
   } finally {
     await runScript(agent, UNCUT);
   }
-  const [first, second] = (await stack.exited("cut-off", 0, 2)) as [SeenRun, SeenRun];
+  const [first, second] = (await stack.exited(job, 0, 2)) as [SeenRun, SeenRun];
   const worked = expectSeconds("the first try", first.seen - first.began, limitSec - 10, limitSec + 5);
-  return `the first worked for ${worked} of ${limitSec}, the second began ${(second.began - first.seen).toFixed(0)} s later`;
+  report(
+    `the first worked for ${worked} of ${limitSec}, the second began ${(second.began - first.seen).toFixed(0)} s later`,
+  );
 }
 
-async function loseAgentAndLeader(stack: JobStack): Promise<string> {
+/** A new leader waits ten minutes for a missing agent, and Mesos accepts no shorter time. */
+async function loseAgentAndLeader(stack: JobStack, report: Report): Promise<void> {
   const [agent] = stack.cluster.agents as [LabMachine];
   const due = Math.round(now()) + 20;
-  await stack.install("patient", { schedule: dailyAt(due) });
+  const job = await stack.install("patient", { schedule: dailyAt(due) });
   try {
     await Promise.all([agent.pullPlug(), losePower(stack, await stack.leader())]);
-    await stack.reported("patient", ({ waits }) => waits?.includes("1 of the agents") === true);
-    await stack.begun("patient", 1, 600 + STEP_SEC);
+    await stack.reported(job, ({ waits }) => waits?.includes("1 of the agents") === true);
+    await stack.begun(job, 1, 600 + STEP_SEC);
   } finally {
     await agent.switchOn();
   }
-  const [run] = (await stack.exited("patient", 0)) as [SeenRun];
-  return `it began ${expectSeconds("its delay", run.began - due, 570, 600 + STEP_SEC)} late`;
+  const [run] = (await stack.exited(job, 0)) as [SeenRun];
+  report(`it began ${expectSeconds("its delay", run.began - due, 570, 600 + STEP_SEC)} late`);
 }
 
 /** Cuts the power of the leader, and switches it on again once another master leads, if there is one. */

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Lab, LabMachine } from "../../../tools/simulation/lab";
+import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { within } from "../../../tools/simulation/lab/within";
 import type { CommandRun } from "../../../tools/simulation/project/command-run";
 import { launcherScript } from "../../../tools/cluster-client/launcher-directory";
@@ -9,14 +10,19 @@ import type { JobState } from "../../../tools/cluster-client/jobs";
 import { plural } from "../../../tools/terminal/plural";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { changeContext, useProgram } from "../edit-project";
-import { addressesByRole, type PlainHost } from "../hosts/boot-hosts";
+import type { ClusterSize } from "../harness";
+import { addressesByRole, bootHosts, type PlainHost } from "../hosts/boot-hosts";
+import { changedSince, type Footprints, footprints } from "../hosts/footprint";
 import { LabCluster, LAUNCHER, mustSucceed, runScript } from "../lab-cluster";
 import { trySockShop } from "../sock-shop-command";
-import type { Declared } from "./declared";
-import { refuseRepeated, runsOn, type SeenRun } from "./runs";
+import { clockTime, type Declared } from "./declared";
+import { endRun, refuseRepeated, runsOn, type SeenRun } from "./runs";
 
 /** How long a step may take on a busy machine, in seconds. */
 export const STEP_SEC = 180;
+
+/** Adds a figure to the result of a drill. */
+export type Report = (figure: string) => void;
 
 /** Differences of a job from the deployed job `model`. */
 export interface JobVariant {
@@ -52,16 +58,24 @@ export function dailyAt(time: number): string {
 
 /** The stack of `main.ts` in a lab, and the runs of its jobs. */
 export class JobStack {
+  /** Boots plain hosts. Nothing is deployed yet. */
+  public static async boot({ lab, startProject }: LabPlace, size: ClusterSize): Promise<JobStack> {
+    const hosts = await bootHosts(lab, size);
+    return new JobStack(await startProject(), hosts, await footprints(hosts));
+  }
+
   public readonly cluster: LabCluster;
-  private declared: Declared;
+  public declared: Declared;
+  private readonly installed: string[] = [];
   /** The number of runs that each job must keep to the end. */
   private readonly counts = new Map<string, number>();
 
-  constructor(
+  private constructor(
     public readonly project: SimulatedProject<Lab>,
-    hosts: readonly PlainHost[],
+    public readonly hosts: readonly PlainHost[],
+    private readonly before: Footprints,
   ) {
-    this.declared = { ...addressesByRole(hosts), version: "1" };
+    this.declared = { ...addressesByRole(hosts), version: "1", backupAt: clockTime(now() + 20 * 3600) };
     this.cluster = new LabCluster(project.account);
     useProgram(project, "jobs");
   }
@@ -76,8 +90,19 @@ export class JobStack {
     );
   }
 
+  /** @throws Error unless the hosts are then as they were before the deploy */
   public async destroy(): Promise<void> {
     await cdktf(this.project, ["destroy", ...MESOS_STACK, SKIP_SYNTH]);
+    await changedSince(this.hosts, this.before);
+  }
+
+  /** Ends the runs that a failed drill has left, and forgets the counts. */
+  public async recover(): Promise<void> {
+    await this.untilHealthy();
+    for (const job of this.installed)
+      if (!this.counts.has(job)) await this.onMasters(launcherScript("remove-job", job));
+    for (const run of [...this.runs("migrate"), ...this.runs("old")]) endRun(run);
+    this.counts.clear();
   }
 
   /** Runs the command `sock-shop`. */
@@ -94,8 +119,12 @@ export class JobStack {
   /**
    * Installs a copy of the job `model` with the script that a deploy calls. That takes seconds, so it can be due at a chosen time, and its
    * definition may be one that synth refuses.
+   *
+   * @returns its name, which ends with a new number so that a drill can be played again
    */
-  public async install(name: string, job: JobVariant): Promise<void> {
+  public async install(prefix: string, job: JobVariant): Promise<string> {
+    const name = `${prefix}${this.installed.length}`;
+    this.installed.push(name);
     const { schedule = "", workSec = 1, code = 0, tries = 1, limitSec = 900, startSec = 600 } = job;
     const upload = `/run/${name}.json`;
     const generation = new Date().toISOString().replaceAll(/\D/g, "").slice(0, 14);
@@ -106,6 +135,7 @@ export class JobStack {
       ...["--argjson", "values", JSON.stringify({ WORK_SEC: String(workSec), CODE: String(code) })],
       ...[`${COPY} | ${job.change ?? "."}`, `${LAUNCHER}/jobs/model.json`],
     );
+    return name;
   }
 
   /** Asks all masters for a run, as `sock-shop run` does, without waiting for it. */
@@ -115,8 +145,8 @@ export class JobStack {
   }
 
   /** Installs a job, asks for a run, and waits until it has begun. */
-  public async start(name: string, job: JobVariant): Promise<SeenRun> {
-    await this.install(name, job);
+  public async start(prefix: string, job: JobVariant): Promise<SeenRun> {
+    const name = await this.install(prefix, job);
     await this.ask(name);
     return this.begun(name);
   }
@@ -154,10 +184,10 @@ export class JobStack {
   }
 
   /** Waits until a run has given a new sign of life. */
-  public async goesOn(name: string, { sandbox }: SeenRun): Promise<void> {
+  public async goesOn({ job, sandbox }: SeenRun): Promise<void> {
     const since = now();
-    await within(30, `the run of ${name}`, () => {
-      const { seen = 0 } = this.runs(name).find((run) => run.sandbox === sandbox) ?? {};
+    await within(30, `the run of ${job}`, () => {
+      const { seen = 0 } = this.runs(job).find((run) => run.sandbox === sandbox) ?? {};
       if (seen < since) throw new Error("it must go on, but has ended");
     });
   }
@@ -200,13 +230,9 @@ export class JobStack {
     return runs;
   }
 
-  /**
-   * Returns the number of all counted runs.
-   *
-   * @throws Error if a job has run again since it was counted, as after a later election
-   */
-  public countAgain(): number {
-    return [...this.counts].flatMap(([name, count]) => this.count(name, count)).length;
+  /** @throws Error if a job has run again since it was counted, as after a later election */
+  public countAgain(): void {
+    for (const [name, count] of this.counts) this.count(name, count);
   }
 }
 
@@ -217,4 +243,10 @@ export function expectOutput({ code, output }: CommandRun, wanted: number, ...te
   throw new Error(
     `wanted exit code ${wanted} and [${missing.join(", ")}], got ${code}:\n${output.slice(-4000)}`,
   );
+}
+
+/** @throws Error unless a number of seconds is in a range */
+export function expectSeconds(what: string, seconds: number, least: number, most: number): string {
+  if (seconds >= least && seconds <= most) return `${seconds.toFixed(0)} s`;
+  throw new Error(`${what} must be ${least} to ${most} s, got ${seconds.toFixed(1)}`);
 }

@@ -2,10 +2,10 @@ import "../../../lib/app/plain-packages";
 import { App, Fn } from "cdktf";
 import { MesosJob, MesosTask, TaskSecret } from "../../../lib";
 import { addHostCluster } from "../hosts/host-stack";
-import { type Declared, NIGHTLY, SECRET, UNTIL_ENDED } from "./declared";
+import { type Declared, SECRET, TIME_ZONE, UNTIL_ENDED } from "./declared";
 import { work } from "./work";
 
-/** One stack on hosts of your own: a service with its migration, a nightly job, a job that the events copy, and one that is removed. */
+/** One stack on hosts of your own: a service with its migration, a daily job, a job that the events copy, and one that is removed. */
 function main(): void {
   const app = new App();
   const declared = app.node.getContext("labJobs") as Declared;
@@ -22,7 +22,10 @@ function main(): void {
   });
   const volume = cluster.addVolume("backups", { host: declared.agents.at(-1), deleteOnRemoval: true });
   new MesosJob(cluster, "Backup", {
-    ...{ ...work(cluster, "1", 1), ...NIGHTLY, jobName: "backup" },
+    ...work(cluster, "1", 1),
+    jobName: "backup",
+    schedule: declared.backupAt,
+    timeZone: TIME_ZONE,
     volumes: [{ volume, path: "/data" }],
     secrets: { SECRET: TaskSecret.fromTerraform(Fn.lower(SECRET.toUpperCase())) },
   });

@@ -2,14 +2,14 @@ import { createHash } from "node:crypto";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { within } from "../../../tools/simulation/lab/within";
 import type { JobState } from "../../../tools/cluster-client/jobs";
+import type { Drill } from "../harness";
 import { LAUNCHER, mustSucceed } from "../lab-cluster";
-import { NIGHTLY, SECRET, UNTIL_ENDED } from "./declared";
-import { expectSeconds, type JobEvent } from "./job-event";
-import { dailyAt, expectOutput, type JobStack, now, STEP_SEC } from "./job-stack";
+import { clockTime, SECRET, UNTIL_ENDED } from "./declared";
+import { dailyAt, expectOutput, expectSeconds, type JobStack, now, type Report, STEP_SEC } from "./job-stack";
 import { dueOf, endRun, type SeenRun } from "./runs";
 
 /** Events in which no machine or process fails, so that all can be played at the same time. */
-export const RUN_EVENTS: readonly JobEvent[] = [
+export const RUN_EVENTS: readonly Drill<JobStack>[] = [
   { name: "job-on-time", title: "a daily job runs on time, and all masters record the run", play: onTime },
   { name: "job-by-hand", title: "`sock-shop run` during a scheduled run waits for its end", play: byHand },
   { name: "job-tries", title: "a command fails in all three tries", play: tries },
@@ -24,51 +24,48 @@ export const RUN_EVENTS: readonly JobEvent[] = [
   },
 ];
 
-async function onTime(stack: JobStack): Promise<string> {
+async function onTime(stack: JobStack, report: Report): Promise<void> {
   const due = Math.round(now()) + 60;
-  await stack.install("daily", { schedule: dailyAt(due) });
-  const [run] = (await stack.exited("daily", 0)) as [SeenRun];
+  const job = await stack.install("daily", { schedule: dailyAt(due) });
+  const [run] = (await stack.exited(job, 0)) as [SeenRun];
   for (const master of stack.cluster.masters)
-    await stack.reported("daily", ({ last, next }) => last?.exitCode === 0 && next === due + 86_400, {
+    await stack.reported(job, ({ last, next }) => last?.exitCode === 0 && next === due + 86_400, {
       master,
     });
-  return `it began ${expectSeconds("its delay", run.began - due, 0, 90)} after its time`;
+  report(`it began ${expectSeconds("its delay", run.began - due, 0, 90)} after its time`);
 }
 
-async function byHand(stack: JobStack): Promise<string> {
-  await stack.install("both", { schedule: dailyAt(now() + 10), workSec: UNTIL_ENDED });
-  const scheduled = await stack.begun("both");
-  const command = stack.sockShop("run", "both");
-  const asked = () => stack.onMasters(`pgrep --full '[w]ait-run both' || ! ${LAUNCHER}/bin/is-leading`);
+async function byHand(stack: JobStack, report: Report): Promise<void> {
+  const job = await stack.install("both", { schedule: dailyAt(now() + 10), workSec: UNTIL_ENDED });
+  const scheduled = await stack.begun(job);
+  const command = stack.sockShop("run", job);
+  const asked = () => stack.onMasters(`pgrep --full '[w]ait-run ${job}' || ! ${LAUNCHER}/bin/is-leading`);
   await within(STEP_SEC, "the request", asked);
-  await stack.reported(
-    "both",
-    ({ last, next }) => last?.ended === null && next !== null && next < now() + 60,
-  );
+  await stack.reported(job, ({ last, next }) => last?.ended === null && next !== null && next < now() + 60);
   endRun(scheduled);
-  endRun(await stack.begun("both", 2));
-  expectOutput(await command, 0, /must end first/, /both-1 stdout \| version 1 exits with 0/);
-  const [first, second] = stack.count("both", 2) as [SeenRun, SeenRun];
-  return `it began ${expectSeconds("the pause", second.began - first.seen, 0, 90)} later`;
+  endRun(await stack.begun(job, 2));
+  expectOutput(await command, 0, /must end first/, /both\d+-1 stdout \| version 1 exits with 0/);
+  const [first, second] = stack.count(job, 2) as [SeenRun, SeenRun];
+  report(`it began ${expectSeconds("the pause", second.began - first.seen, 0, 90)} later`);
 }
 
-async function tries(stack: JobStack): Promise<string> {
-  await stack.install("failing", { code: 3, tries: 3 });
-  const command = await stack.sockShop("run", "failing");
-  expectOutput(command, 1, /failing-3 stdout \| version 1 exits with 3/, /failing has failed/);
-  const [first, second, third] = (await stack.exited("failing", 3, 3)) as [SeenRun, SeenRun, SeenRun];
-  expectOutput(await stack.sockShop("status", "--jobs"), 1, /^failing +\S+ +failed +3 /m);
-  await expectMetric(stack, "failed", "failing", (value) => value === 1);
+async function tries(stack: JobStack, report: Report): Promise<void> {
+  const job = await stack.install("failing", { code: 3, tries: 3 });
+  const command = await stack.sockShop("run", job);
+  expectOutput(command, 1, /failing\d+-3 stdout \| version 1 exits with 3/, /failing\d+ has failed/);
+  const [first, second, third] = (await stack.exited(job, 3, 3)) as [SeenRun, SeenRun, SeenRun];
+  expectOutput(await stack.sockShop("status", "--jobs"), 1, new RegExp(`^${job} +\\S+ +failed +3 `, "m"));
+  await expectMetric(stack, "failed", job, (value) => value === 1);
   // Masters count in whole seconds.
   const short = expectSeconds("the first wait", second.began - first.seen, 9, 100);
-  return `waits of ${short} and ${expectSeconds("the second wait", third.began - second.seen, 19, 110)}`;
+  report(`waits of ${short} and ${expectSeconds("the second wait", third.began - second.seen, 19, 110)}`);
 }
 
-async function limit(stack: JobStack): Promise<string> {
-  await stack.start("hanging", { workSec: UNTIL_ENDED, limitSec: 10 });
-  await stack.reported("hanging", isTimedOut);
-  const [run] = stack.count("hanging", 1) as [SeenRun];
-  return `it worked for ${expectSeconds("its work", run.seen - run.began, 2, 15)}`;
+async function limit(stack: JobStack, report: Report): Promise<void> {
+  const { job } = await stack.start("hanging", { workSec: UNTIL_ENDED, limitSec: 10 });
+  await stack.reported(job, isTimedOut);
+  const [run] = stack.count(job, 1) as [SeenRun];
+  report(`it worked for ${expectSeconds("its work", run.seen - run.began, 2, 15)}`);
 }
 
 /** Whether the agent has ended the last run at its time limit, and no try is left. */
@@ -76,50 +73,50 @@ export function isTimedOut({ failed, last }: JobState): boolean {
   return failed && last?.message?.includes("REASON_MAX_COMPLETION_TIME_REACHED") === true;
 }
 
-async function noImage(stack: JobStack): Promise<string> {
+async function noImage(stack: JobStack, report: Report): Promise<void> {
   const change = '.container.mesos.image.docker.name = "registry.example/missing:1"';
-  await stack.install("no-image", { change });
-  await stack.ask("no-image");
-  const { last } = await stack.reported("no-image", ({ failed }) => failed, { seconds: 480 });
+  const job = await stack.install("no-image", { change });
+  await stack.ask(job);
+  const { last } = await stack.reported(job, ({ failed }) => failed, { seconds: 480 });
   const count = Number(last?.task.split("-").at(-2));
   if (count !== 6 || !last?.message?.includes("REASON_CONTAINER_LAUNCH_FAILED"))
     throw new Error(`the launch must fail in six tries, got ${JSON.stringify(last)}`);
-  stack.count("no-image", 0);
-  return `it has failed after ${count} tries`;
+  stack.count(job, 0);
+  report(`it has failed after ${count} tries`);
 }
 
 async function noRoom(stack: JobStack): Promise<void> {
   const change = '(.resources[] | select(.name == "cpus").scalar.value) = 50';
-  await stack.install("huge", { change, startSec: 60 });
-  const command = await stack.sockShop("run", "huge");
+  const job = await stack.install("huge", { change, startSec: 60 });
+  const command = await stack.sockShop("run", job);
   expectOutput(command, 1, /has not started within its 'startTimeoutSec': no agent has room/);
-  stack.count("huge", 0);
+  stack.count(job, 0);
 }
 
 async function refused(stack: JobStack): Promise<void> {
-  await stack.install("refused", { change: ".kill_policy.grace_period.nanoseconds = -1", tries: 3 });
-  await stack.ask("refused");
-  const { last } = await stack.reported("refused", ({ failed }) => failed);
-  if (last?.state !== "TASK_ERROR" || !last.task.startsWith("refused-1-") || !last.message?.includes("grace"))
+  const job = await stack.install("refused", {
+    change: ".kill_policy.grace_period.nanoseconds = -1",
+    tries: 3,
+  });
+  await stack.ask(job);
+  const { last } = await stack.reported(job, ({ failed }) => failed);
+  if (last?.state !== "TASK_ERROR" || !last.task.startsWith(`${job}-1-`) || !last.message?.includes("grace"))
     throw new Error(`the first try must end with the message of Mesos, got ${JSON.stringify(last)}`);
-  stack.count("refused", 0);
+  stack.count(job, 0);
 }
 
 async function backup(stack: JobStack): Promise<void> {
   const checksum = new RegExp(createHash("sha256").update(SECRET).digest("hex"));
-  expectOutput(await stack.sockShop("run", "backup"), 0, checksum, /has seen 1 runs/);
-  expectOutput(await stack.sockShop("run", "backup"), 0, checksum, /has seen 2 runs/);
-  expectOutput(
-    await stack.sockShop("logs", "backup", "--runs", "2"),
-    0,
-    /has seen 1 runs[^]*has seen 2 runs/,
-  );
-  const [, run] = stack.count("backup", 2) as [SeenRun, SeenRun];
+  const earlier = stack.runs("backup").length;
+  const lines = [1, 2].map((nth) => `has seen ${earlier + nth} runs`);
+  for (const line of lines)
+    expectOutput(await stack.sockShop("run", "backup"), 0, checksum, new RegExp(line));
+  expectOutput(await stack.sockShop("logs", "backup", "--runs", "2"), 0, new RegExp(lines.join("[^]*")));
+  const run = stack.count("backup", earlier + 2).at(-1) as SeenRun;
   const { output } = await stack.sockShop("status", "--jobs", "--json");
   const { last, next } = (JSON.parse(output) as JobState[]).find(({ job }) => job === "backup") ?? {};
-  const clock = new Intl.DateTimeFormat("de", { timeStyle: "short", timeZone: NIGHTLY.timeZone });
-  if (last?.task !== run.task || last.exitCode !== 0 || clock.format((next ?? 0) * 1000) !== NIGHTLY.schedule)
-    throw new Error(`the status must have ${run.task} and the next night, got ${output}`);
+  if (last?.task !== run.task || last.exitCode !== 0 || clockTime(next ?? 0) !== stack.declared.backupAt)
+    throw new Error(`the status must have ${run.task} and the next run, got ${output}`);
   await expectMetric(stack, "succeeded_timestamp_seconds", "backup", (value) => value >= dueOf(run));
 }
 

@@ -6,6 +6,8 @@ const SANDBOXES = "/var/lib/mesos/agent/slaves";
 
 /** A start of `work.sh`, as its sandbox shows it. Times are in seconds since 1970. */
 export interface SeenRun {
+  /** Name of its job or service. */
+  readonly job: string;
   readonly task: string;
   readonly agent: LabMachine;
   /** Path at which the host reaches its sandbox. */
@@ -60,8 +62,18 @@ function runIn(sandbox: string, task: string, agent: LabMachine): SeenRun[] {
   const [[began, version = ""] = [], [seen, mark] = []] = [lines[0], lines.at(-1)].map((line) =>
     line?.split(" "),
   );
+  const job = task.replace(/-\d+-\d+$/, "");
   return [
-    { task, agent, sandbox, version, began: Number(began), seen: Number(seen), isComplete: mark === "end" },
+    {
+      job,
+      task,
+      agent,
+      sandbox,
+      version,
+      began: Number(began),
+      seen: Number(seen),
+      isComplete: mark === "end",
+    },
   ];
 }
 
