@@ -11,18 +11,17 @@ import { DATABASE, KEEP, PASSWORD } from "./declared";
 import type { VolumeStack } from "./volume-stack";
 
 const PORT = 8000;
-const MINUTE_MS = 60_000;
 
 /** How long the next backup may take to appear while its agent runs. That includes the wait for the backup of the folder. */
-const NEXT_MS = 3 * MINUTE_MS;
+const NEXT_MS = 180_000;
 
 /**
- * Backs up the database every minute for ten minutes, to a repository on a master, and renews its machine meanwhile. Then restores
+ * Backs up the database every minute, to a repository on a master, and renews its machine meanwhile. Then restores
  * the last backup.
  *
  * @throws Error when backups stop, too many are kept, or the last one lacks a row
  */
-export async function backUpEveryMinute(stack: VolumeStack, renew: () => Promise<void>): Promise<void> {
+export async function backUpEveryMinute(stack: VolumeStack): Promise<void> {
   const master = stack.cluster.masters[0] as LabMachine;
   const server = readFileSync(join(__dirname, "restic-server.js"), "utf8");
   await mustSucceed(master, "systemd-run", "--unit=restic-server", "node", "--eval", server, String(PORT));
@@ -32,19 +31,15 @@ export async function backUpEveryMinute(stack: VolumeStack, renew: () => Promise
     await stack.cluster.whileTasksGoOn(() =>
       stack.deploy({ repository: `rest:http://${master.address}:${PORT}/` }),
     );
-    const end = Date.now() + 10 * MINUTE_MS;
     await repository.next();
     await repository.next();
-    await renew();
-    await repository.next();
-    let before: number;
-    do {
-      // Runs never overlap, so the next one copies the volume after this row.
-      before = stack.client.last;
-      await repository.next();
-    } while (Date.now() < end);
-    await restoreLast(stack, repository, before);
+    await stack.renew();
+    // Runs never overlap, so the last of the next backups begins after this row. By then, two old ones are due for deletion.
+    const before = stack.client.last;
+    for (let count = 0; count < KEEP; count++) await repository.next();
+    // A backup after the client's last row would make the restore change nothing.
     await stack.cluster.whileTasksGoOn(() => stack.deploy({ repository: undefined }));
+    await restoreLast(stack, repository, before);
     // A run may have been ended before it has deleted the oldest one.
     const { length } = await repository.backups();
     if (length !== KEEP && length !== KEEP + 1)
@@ -69,7 +64,6 @@ async function restoreLast(stack: VolumeStack, { address }: Repository, before: 
   stack.print(`the last backup ends with row ${newest} of ${client.last}`);
   client.forgetAfter(newest);
   client.start();
-  await client.check();
 }
 
 /** The backups of a volume, as this computer sees them. */

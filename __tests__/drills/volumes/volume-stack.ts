@@ -2,18 +2,41 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { settingEnvName } from "../../../lib/app/settings/schema";
 import type { Lab, LabMachine } from "../../../tools/simulation/lab";
+import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { stageProject } from "../../../tools/simulation/project/staged-project";
 import type { CloudObject } from "../../../tools/simulation/aws/provider";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { changeContext, useProgram } from "../edit-project";
-import { writtenLines } from "../hosts/volume-drills";
-import { LabCluster } from "../lab-cluster";
-import type { RunOptions } from "../part";
+import { type ClusterDefinition, lab, type RunOptions } from "../harness";
+import { VOLUMES, writtenLines } from "../hosts/volume-drills";
+import { buildImages } from "../images/image-layout";
+import { LabCluster, mustSucceed } from "../lab-cluster";
 import { sockShop } from "../sock-shop-command";
-import { type Declared, DISKS, PASSWORD, PASSWORD_VARIABLE, PORT } from "./declared";
+import { type Declared, DISKS, PASSWORD, PASSWORD_VARIABLE, PORT, POSTGRES } from "./declared";
 import { RowClient } from "./row-client";
+
+/** The part that both clusters of this folder have in common. */
+export const VOLUME_CLUSTER: Omit<ClusterDefinition<LabPlace, VolumeStack>, "name" | "masters"> = {
+  agents: 1,
+  machines: lab({
+    onlyContainers: true,
+    prepare: async ({ source, print }) => ({ images: await buildImages([POSTGRES], source, print) }),
+  }),
+  start: async ({ startProject, standIns, directory }, options) =>
+    new VolumeStack(await startProject(), { ...options, artifacts: standIns.routes, directory }),
+  deploy: {
+    title: "a cluster runs PostgreSQL on a disk, and a writer of numbered lines on another",
+    play: (stack) => stack.deploy(),
+  },
+  check: (stack) => stack.check(),
+  destroy: { title: "a destroy leaves only the snapshots that it lists", play: (stack) => stack.destroy() },
+  stop: (stack) => stack.client.stop(),
+};
+
+/** A file in the folder volume that its image does not have. */
+const MARK = `${VOLUMES}/filled/data/mark`;
 
 /** A copy of the volumes outside the cluster. */
 export interface Backup {
@@ -25,7 +48,7 @@ export interface Backup {
 }
 
 /** Options of a `VolumeStack`. */
-export interface VolumeStackOptions extends RunOptions {
+interface VolumeStackOptions extends RunOptions {
   /** The lab's folder. */
   readonly directory: string;
   /** `context.artifacts` of cdktf.json. */
@@ -38,7 +61,7 @@ export class VolumeStack {
   public readonly client = new RowClient(async () => this.agent.connect(PORT));
   /** The newest backup. */
   public backup?: Backup;
-  private declared: Declared = { version: "1" };
+  public declared: Declared = { version: "1" };
   private lines: readonly string[] = [];
   private readonly env: Record<string, string>;
 
@@ -89,11 +112,21 @@ export class VolumeStack {
     throw new Error(`the deploy must create no machine and print "${text}", got:\n${output}`);
   }
 
-  /** Declares another type for the agents, without a deploy. */
-  public async outdateAgents(): Promise<void> {
+  /** Renews the agents with another type, and checks that the folder volume has moved. */
+  public async renew(): Promise<void> {
+    await mustSucceed(this.agent, "touch", MARK);
     const name = settingEnvName("agentType");
     this.env[name] = this.env[name] === "m7i.large" ? "m6i.large" : "m7i.large";
     await cdktf(this.project, ["synth"], this.env);
+    await this.replaceAgent("renew");
+    await mustSucceed(this.agent, "test", "-e", MARK);
+  }
+
+  /** Runs `sock-shop`, which must replace the machine with the volumes. */
+  public async replaceAgent(...args: string[]): Promise<void> {
+    const { id } = this.agent;
+    await this.sockShop(...args);
+    if (this.agent.id === id) throw new Error(`${id} must be replaced`);
   }
 
   /**
@@ -111,28 +144,25 @@ export class VolumeStack {
   }
 
   /** Copies all volumes to a folder outside the project. */
-  public async backUp(): Promise<Backup> {
-    const folder = path.join(this.options.directory, "backup");
+  public async backUp(): Promise<void> {
+    const folder = path.join(this.options.directory, `backup-${this.client.last}`);
     const firstMoment = this.client.last;
     await this.sockShop("backup", "--to", folder);
     this.backup = { folder, firstMoment, lastMoment: this.client.last };
-    return this.backup;
   }
 
   /**
    * Waits until the cluster is healthy, and checks the data.
    *
-   * @returns all lines of the writer
    * @throws Error when an acknowledged row or a line is missing, or two replicas have written
    */
-  public async check(): Promise<readonly string[]> {
+  public async check(): Promise<void> {
     await this.cluster.untilHealthy();
     const rows = await this.client.check();
     const lines = await writtenLines(this.agent, this.lines);
     if (lines.length === this.lines.length) throw new Error("the writer must go on, got no new line");
     this.lines = lines;
     this.print(`all ${rows} acknowledged rows are there, and each of ${lines.length} lines once`);
-    return lines;
   }
 
   /**
@@ -157,6 +187,7 @@ export class VolumeStack {
   /** Deletes the project with its state, and the records in the user's home, and copies the project again. */
   public startAfresh(): void {
     const { source, artifacts } = this.options;
+    this.declared = { version: this.declared.version };
     stageProject(source, this.project.project, { artifacts, labVolumes: this.declared });
     useProgram(this.project, "volumes");
     // The folder itself is mounted in the sandbox of Terraform.
