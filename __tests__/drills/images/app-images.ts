@@ -32,6 +32,12 @@ const JAVA = ["openjdk-17-jre-headless"];
 const MARIADB = ["mariadb-server", "mariadb-client"];
 const SMALL = ["redis-server", "memcached", "nginx-light", "openssh-server", "git", "s6"];
 
+/** Name of the stack that `main.ts` here has. */
+export const IMAGES_STACK = "images";
+
+/** Variable with the names of its tasks. */
+export const IMAGES_VARIABLE = "LAB_IMAGES";
+
 /** Applications whose images need different things of the machine that runs them. */
 export const APP_IMAGES: readonly AppImage[] = [
   {
@@ -117,7 +123,7 @@ export const APP_IMAGES: readonly AppImage[] = [
   },
   {
     image: "node-app:1",
-    needs: "has a user of its own, and a heap that fits into the memory limit",
+    needs: "has a user of its own",
     packages: NODE,
     files: ["node"],
     settings: {
@@ -147,7 +153,7 @@ export const APP_IMAGES: readonly AppImage[] = [
   },
   {
     image: "java-app:1",
-    needs: "has a group too, and a heap that fits into the memory limit",
+    needs: "has a user and a group of its own",
     packages: JAVA,
     files: ["java"],
     settings: { User: "app:app", ...java(8080) },

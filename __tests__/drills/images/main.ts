@@ -9,8 +9,7 @@ import {
   readClusterOutput,
 } from "../../../lib/app/state/cluster-output";
 import { Variables } from "../../../lib/app/variables/variables";
-import { APP_IMAGES, type AppImage, taskNameOf } from "./app-images";
-import { IMAGES_STACK, IMAGES_VARIABLE } from "./deploy-images";
+import { APP_IMAGES, type AppImage, IMAGES_STACK, IMAGES_VARIABLE, taskNameOf } from "./app-images";
 import { pullName } from "./image-layout";
 
 /** How long an application may take to start on a busy host, in seconds. */
