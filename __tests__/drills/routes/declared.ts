@@ -23,6 +23,9 @@ export const NAMES = {
   redirected: "www.notes.example.com",
 } as const;
 
+/** URL of the application that the drills change. */
+export const NOTES = `https://${NAMES.notes}/`;
+
 /** The address that the agents share, to which all names point. */
 export const SHARED_ADDRESS = "192.168.1.100";
 

@@ -4,25 +4,17 @@ import { within } from "../../../tools/simulation/lab/within";
 import { plural } from "../../../tools/terminal/plural";
 import { drainAgent } from "../recovery/agent-drained";
 import { bash, mustSucceed, runScript } from "../lab-cluster";
-import type { Listed } from "../part";
+import type { Drill } from "../harness";
 import { CERTIFICATE_SEC } from "./authority";
-import { NAMES } from "./declared";
+import { NAMES, NOTES } from "./declared";
 import { request } from "./request";
 import type { RoutedStack } from "./routed-stack";
 
 /** Something that happens under load. */
-export interface RouteEvent extends Listed {
-  /**
-   * Minimum number of masters.
-   *
-   * @default 1
-   */
-  readonly masters?: number;
+export interface RouteEvent extends Drill<RoutedStack> {
   /** Returns the time until which requests that were sent may fail; by default none may. */
   readonly play: (stack: RoutedStack) => Promise<{ readonly mayFailUntil: number }> | Promise<void>;
 }
-
-const NOTES = `https://${NAMES.notes}/`;
 
 /** Kills the process of a replica of `notes`, if the machine has one. */
 const KILL = `for pid in $(pgrep --exact node); do
@@ -33,21 +25,29 @@ done; exit 1`;
 
 /** The events, in the order in which they are played. */
 export const ROUTE_EVENTS: readonly RouteEvent[] = [
-  { name: "route-update", title: "an update", play: (stack) => stack.deploy({ version: "2" }) },
+  {
+    name: "route-update",
+    title: "an update",
+    play: (stack) => stack.deploy({ version: nextVersion(stack), stopsFirst: false }),
+  },
   {
     name: "route-bad-update",
     title: "an update to a version that never becomes healthy",
     play: (stack) =>
-      stack.refusedDeploy({ version: "bad" }, /the previous version runs on all replicas again/),
+      stack.refusedDeploy(
+        { version: "bad", stopsFirst: false },
+        /the previous version runs on all replicas again/,
+      ),
   },
   {
     name: "route-stop-first",
     title: "an update that stops each old replica first, and changes the port",
-    play: (stack) => stack.deploy({ version: "3", port: 4000, stopsFirst: true }),
+    play: (stack) =>
+      stack.deploy({ version: nextVersion(stack), port: stack.declared.port + 1000, stopsFirst: true }),
   },
   {
     name: "route-copies",
-    title: "the service scales from three replicas to five, and then to two",
+    title: "the service scales to five replicas, and then to two",
     play: changeReplicas,
   },
   { name: "route-crash", title: "a replica crashes", play: crashReplica },
@@ -64,14 +64,18 @@ export const ROUTE_EVENTS: readonly RouteEvent[] = [
     play: reinstall,
   },
   { name: "route-reboot", title: "an agent is rebooted (`sock-shop renew`)", play: reboot },
-  { name: "route-renewed", title: "an agent is removed and set up again", play: renewAgent },
   {
     name: "route-leader",
     title: "the leading master loses power, and boots again",
     masters: 3,
     play: loseLeader,
   },
+  { name: "route-renewed", title: "an agent is removed and set up again", lasting: true, play: renewAgent },
 ];
+
+function nextVersion({ declared }: RoutedStack): string {
+  return String(Number(declared.version) + 1);
+}
 
 async function changeReplicas(stack: RoutedStack): Promise<void> {
   await stack.deploy({ replicas: 5 });
@@ -96,6 +100,7 @@ async function drain({ cluster }: RoutedStack): Promise<void> {
 }
 
 async function addRoutes(stack: RoutedStack): Promise<void> {
+  if (stack.declared.moreRoutes) await stack.deploy({ moreRoutes: false });
   await stack.cluster.whileTasksGoOn(() => stack.deploy({ moreRoutes: true }));
   await stack.expect(`https://${NAMES.second}/`, 200);
   await stack.expect(`https://${NAMES.redirected}/a`, 308, /^https:\/\/notes\.example\.com\/a$/);

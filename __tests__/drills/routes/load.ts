@@ -1,18 +1,10 @@
 import { keptConnection, request, type RequestOptions } from "./request";
 
 /** A request that has failed. */
-export interface Failure {
+interface Failure {
   /** When it was sent, in milliseconds since 1970. */
   readonly sentAt: number;
   readonly what: string;
-}
-
-/** Requests since the last count. */
-export interface Count {
-  readonly sent: number;
-  readonly failures: readonly Failure[];
-  /** Versions of the application that have answered, in the order of their first answers. */
-  readonly versions: readonly string[];
 }
 
 /** Clients for each of GET and POST, with and without a kept connection. */
@@ -20,9 +12,10 @@ const CLIENTS_OF_A_KIND = 2;
 
 /** Clients that send one request after another. */
 export class Load {
-  private sent = 0;
-  private failures: Failure[] = [];
-  private versions = new Set<string>();
+  public sent = 0;
+  public readonly failures: Failure[] = [];
+  /** Versions of the application that have answered. */
+  public readonly versions = new Set<string>();
   private isOver = false;
   private readonly clients: Promise<void>[];
 
@@ -38,13 +31,6 @@ export class Load {
         this.client({ ...options, body, agent: keeps ? keptConnection(url, options) : undefined }),
       ),
     );
-  }
-
-  /** Returns the requests that have ended since the last call. */
-  public count(): Count {
-    const count = { sent: this.sent, failures: this.failures, versions: [...this.versions] };
-    [this.sent, this.failures, this.versions] = [0, [], new Set()];
-    return count;
   }
 
   public async stop(): Promise<void> {

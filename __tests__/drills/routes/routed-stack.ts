@@ -5,25 +5,30 @@ import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { changeContext, useProgram } from "../edit-project";
+import type { RunOptions } from "../harness";
 import { addressesByRole, bootHosts, type PlainHost } from "../hosts/boot-hosts";
-import { takeAddresses } from "../hosts/footprint";
+import { type Footprints, takeAddresses } from "../hosts/footprint";
 import { LabCluster } from "../lab-cluster";
-import type { RunOptions } from "../part";
 import { sockShop } from "../sock-shop-command";
 import { startAuthority } from "./authority";
 import { Balancer } from "./balancer";
-import { type Declared, NAMES, SHARED_ADDRESS } from "./declared";
+import { type Declared, NAMES, NOTES, SHARED_ADDRESS } from "./declared";
 import { type Reply, request, type RequestOptions } from "./request";
 
 /** The stack of `main.ts` in a lab, behind a load balancer. */
 export class RoutedStack {
-  /** Boots plain hosts and an authority for certificates. Nothing is deployed yet. */
+  /**
+   * Boots plain hosts and an authority for certificates. Nothing is deployed yet.
+   *
+   * @param together whether the last agent is in the same network as the others
+   */
   public static async start(
     { lab, directory, startProject }: LabPlace,
     options: RunOptions,
+    together = false,
   ): Promise<RoutedStack> {
     const { print } = options;
-    const hosts = await bootHosts(lab, options);
+    const hosts = await bootHosts(lab, options, { together });
     const masters = hosts.filter(({ role }) => role === "master").map(({ machine }) => machine);
     const ca = await startAuthority(lab, masters, { directory, print });
     for (const name of Object.values(NAMES)) lab.addName(name, SHARED_ADDRESS);
@@ -33,6 +38,8 @@ export class RoutedStack {
   public readonly cluster: LabCluster;
   public readonly balancer: Balancer;
   public declared: Declared;
+  /** The hosts before the first deploy, if they are compared after the destroy. */
+  public before: Footprints = new Map();
 
   /** @param ca the root of the certificates, in PEM */
   private constructor(
@@ -70,6 +77,21 @@ export class RoutedStack {
     });
   }
 
+  /** Waits until exactly the declared replicas run, and the balancer uses all agents. */
+  public async untilServing(): Promise<void> {
+    await within(180, "the replicas", async () => {
+      const replicas = (await this.cluster.tasks()).filter(({ id }) => id.startsWith("notes-"));
+      const healthy = replicas.filter(({ statuses }) => statuses.at(-1)?.healthy === true);
+      if (replicas.length !== this.declared.replicas || healthy.length < replicas.length)
+        throw new Error(`${replicas.length} run, and ${healthy.length} are healthy`);
+    });
+    await this.cluster.remember();
+    await within(120, "the balancer", () => {
+      if (!this.balancer.usesAll) throw new Error("an agent fails its checks");
+    });
+    await this.expect(NOTES, 200, new RegExp(`^${this.declared.version} `));
+  }
+
   /**
    * Deploys it with these changes, and prints what the launchers report about routes.
    *
@@ -87,6 +109,7 @@ export class RoutedStack {
   public async refusedDeploy(changed: Partial<Declared>, text: RegExp): Promise<void> {
     changeContext(this.project, { labRoutes: { ...this.declared, ...changed } });
     const { code, output } = await this.project.cdktf(["deploy", ...MESOS_STACK]);
+    changeContext(this.project, { labRoutes: this.declared });
     if (code !== 0 && text.test(output)) return;
     throw new Error(`the deploy must fail with ${String(text)}, got:\n${output.slice(-6000)}`);
   }

@@ -1,30 +1,19 @@
+// A cluster with routes, certificates and a job is left running, while all that its machines use is counted.
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LabMachine } from "../../../tools/simulation/lab";
-import { within } from "../../../tools/simulation/lab/within";
-import type { Interrupt } from "../../../tools/terminal/interrupt";
-import { served } from "../cluster-state";
+import { describeCluster, lab, type RunOptions } from "../harness";
 import { mainProcess } from "../recovery/recoveries";
 import { runsOn } from "../jobs/runs";
 import { bash, LAUNCHER, runScript } from "../lab-cluster";
-import { type Part, playInLab, type Run, type RunOptions } from "../part";
-import { NAMES } from "../routes/declared";
+import { NOTES } from "../routes/declared";
 import { crashReplica } from "../routes/events";
 import { RoutedStack } from "../routes/routed-stack";
 import { repairLeak } from "./repaired-leak";
 import { growths, levels, parseUsage, together, type Usage } from "./usage";
 
-const LEVEL = {
-  name: "stays-level",
-  title: "descriptors, memory, processes, files and disk use do not grow",
-};
-
-/** A cluster with routes, certificates and a job that is left running, while all that its machines use is counted. */
-export const SOAK: Part = { drills: [LEVEL], play };
-
 const USAGE = fs.readFileSync(path.join(__dirname, "usage.sh"), "utf8");
-const NOTES = `https://${NAMES.notes}/`;
 
 /** How fast things happen. */
 interface Pace {
@@ -37,7 +26,9 @@ interface Pace {
 
 /** Eleven minutes, in which the job runs as often as one of every five minutes does in five hours. Samples catch it in each of its phases. */
 const FAST: Pace = {
-  ...{ samples: 60, sampleSec: 11, jobSec: 10 },
+  samples: 60,
+  sampleSec: 11,
+  jobSec: 10,
   periods: "VIEW_SEC=1 TICK_SEC=1 GAP_SEC=1 AGAIN_SEC=3 STEADY_SEC=5 LEAVING_SEC=30",
 };
 
@@ -51,40 +42,55 @@ const WATCHED = [
 /** A replica crashes after this many samples. */
 const CRASH_SAMPLES = 6;
 
-function play(options: RunOptions): Promise<Run> {
-  const { hours } = options;
-  const pace = hours === undefined ? FAST : { samples: 60 * hours, sampleSec: 60, jobSec: 60, periods: "" };
-  return playInLab(options, async (place) => {
-    const { interrupt, step, keepLogsOfFailure } = place;
-    const stack = await RoutedStack.start(place, options);
-    try {
-      if (await step("an application with HTTPS and a job run", () => begin(stack, pace))) {
-        await step(LEVEL.title, () => stayLevel(stack, pace, { ...options, interrupt }));
-        await step("the job has kept running, and the application answers", () => stillWorks(stack, pace));
-        await step("a deploy repairs masters that have run out of descriptors", () => repairLeak(stack));
-      }
-      await keepLogsOfFailure();
-      await step("a destroy succeeds", () => stack.destroy());
-    } finally {
-      stack.balancer.close();
-    }
-  });
+/** `--hours` has at most two digits. */
+const LONGEST_MINUTES = 100 * 60;
+
+interface Soak extends Pace, RunOptions {
+  readonly stack: RoutedStack;
 }
 
-async function begin(stack: RoutedStack, { jobSec, periods }: Pace): Promise<void> {
+describeCluster(
+  {
+    name: "soak",
+    masters: 3,
+    agents: 2,
+    machines: lab({ onlyContainers: true }),
+    start: async (place, options): Promise<Soak> => {
+      const { hours } = options;
+      const pace =
+        hours === undefined ? FAST : { samples: 60 * hours, sampleSec: 60, jobSec: 60, periods: "" };
+      return { ...options, ...pace, stack: await RoutedStack.start(place, options) };
+    },
+    deploy: { title: "an application with HTTPS and a job run", play: begin },
+    check: ({ stack }) => stack.untilServing(),
+    destroy: { title: "a destroy succeeds", play: ({ stack }) => stack.destroy() },
+    stop: ({ stack }) => stack.balancer.close(),
+  },
+  (drill) => {
+    drill(
+      "stays-level",
+      "descriptors, memory, processes, files and disk use do not grow, and the job keeps running",
+      stayLevel,
+      { limitMinutes: LONGEST_MINUTES },
+    );
+    drill(
+      "leak-repaired",
+      "a deploy repairs masters that have run out of descriptors",
+      ({ stack }) => repairLeak(stack),
+      { lasting: true },
+    );
+  },
+);
+
+async function begin({ stack, jobSec, periods }: Soak): Promise<void> {
   // Launchers read it when they start.
   for (const master of stack.cluster.masters)
     await runScript(master, `mkdir -p ${LAUNCHER}/etc && echo ${periods} >${LAUNCHER}/etc/periods`);
   await stack.deploy({ replicas: 2, jobSchedule: jobSec < 60 ? `*:*:0/${jobSec}` : "*:*" });
-  await stack.expect(NOTES, 200);
 }
 
 /** @throws Error with all that has grown */
-async function stayLevel(
-  stack: RoutedStack,
-  { samples, sampleSec }: Pace,
-  { source, print, interrupt }: RunOptions & { readonly interrupt: Interrupt },
-): Promise<void> {
+async function stayLevel({ stack, samples, sampleSec, jobSec, source, print }: Soak): Promise<void> {
   const { all, masters, agents } = stack.cluster;
   const seen = new Map<LabMachine, Usage[]>(all.map((machine) => [machine, []]));
   const file = path.join(source, ".lab/usage.json");
@@ -94,7 +100,7 @@ async function stayLevel(
       .join(", ");
   const first = await launchers();
   const began = Date.now();
-  for (let sample = 1; sample <= samples && !interrupt.happened; sample++) {
+  for (let sample = 1; sample <= samples; sample++) {
     await sleep(Math.max(0, began + sample * sampleSec * 1000 - Date.now()));
     for (const [machine, usages] of seen) usages.push(parseUsage((await bash(machine, USAGE)).stdout));
     fs.writeFileSync(file, JSON.stringify([...seen].map(([{ address }, usages]) => ({ address, usages }))));
@@ -118,17 +124,9 @@ async function stayLevel(
     ...masters.flatMap((master) => grownOn(master.address, [master])),
     ...grownOn("agents", agents),
   ];
-  if (grown.length > 0) throw new Error(grown.join("; "));
-}
-
-/** On a busy machine, a late run makes up for several. */
-async function stillWorks(stack: RoutedStack, { samples, sampleSec, jobSec }: Pace): Promise<void> {
+  expect(grown).toEqual([]);
+  // On a busy machine, a late run makes up for several.
   const due = (samples * sampleSec) / jobSec;
-  const runs = runsOn(stack.cluster.agents, "tick").filter(({ isComplete }) => isComplete);
+  const runs = runsOn(agents, "tick").filter((run) => run.isComplete && run.began > began / 1000);
   if (runs.length < due / 2) throw new Error(`the job must have run about ${due} times, got ${runs.length}`);
-  await within(180, "both replicas", async () => {
-    const { state } = await stack.cluster.leading();
-    if (served(state).notes !== 2) throw new Error("one is missing");
-  });
-  await stack.expect(NOTES, 200);
 }
