@@ -44,15 +44,9 @@ echo $$ >"/sys/fs/cgroup$group/cgroup.procs" || exit 99`;
 const ENTER = `
 exec nsenter --target "$pid" "$@"`;
 
-/**
- * Kills the processes below the executor of a task that have another root folder than the machine. A real executor has the task's id in
- * its variables, and a simulated one in its working folder.
- */
+/** Kills the processes below the executor of a task that have another root folder than the machine. */
 const KILL_CONTAINER = `
-pids=$({
-  grep -lzFx -- "MESOS_EXECUTOR_ID=$1" /proc/[0-9]*/environ
-  find /proc/[0-9]*/cwd -maxdepth 0 -lname "*/executors/$1/runs/*"
-} 2>/dev/null | cut -d / -f 3 | paste -s -d ,)
+pids=$(grep -lzFx -- "MESOS_EXECUTOR_ID=$1" /proc/[0-9]*/environ 2>/dev/null | cut -d / -f 3 | paste -s -d ,)
 while [ -n "$pids" ]; do
   for pid in \${pids//,/ }; do [ -e "/proc/$pid/root" ] && ! [ "/proc/$pid/root" -ef / ] && inside[pid]=$pid; done
   pids=$(pgrep --delimiter , --parent "$pids")

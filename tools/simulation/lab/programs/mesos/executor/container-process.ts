@@ -26,7 +26,8 @@ export class ContainerProcess implements TaskProcess {
     );
     const join = cgroup === undefined ? "" : `echo $$ >${cgroup}/cgroup.procs; `;
     this.child = spawn("bash", ["-c", `${join}exec "$@"`, "container", ...argv], {
-      env,
+      // A real executor has it too. Our scripts find a task by it, also if its program overwrites its own variables, as Redis does.
+      env: { ...env, MESOS_EXECUTOR_ID: settings.task.task_id.value },
       cwd: sandbox,
       detached: true,
       stdio: ["ignore", openLog(sandbox, "stdout"), openLog(sandbox, "stderr")],
