@@ -111,6 +111,7 @@ export const MESSAGES = {
   terminatedBy: (signal: string) => `Command terminated with signal ${signal}`,
   invalidId: (id: string) => `'${id}' contains invalid characters`,
   noResources: "Task uses no resources",
+  negativeGrace: "Task's 'kill_policy.grace_period' must be non-negative",
   launchFailed: (why: string) => `Failed to launch container: ${why}`,
   imageMissing: (image: string) =>
     `Failed to find archive for image '${image}' at '/srv/images/${image}.tar'`,

@@ -123,6 +123,14 @@ describe("validationProblem", () => {
   ])("for the task %j with resources %j is %p", (value, resources, problem) => {
     expect(validationProblem({ ...MINIMAL, task_id: { value }, resources })).toBe(problem);
   });
+
+  it.each([
+    [0, undefined],
+    [-1, "Task's 'kill_policy.grace_period' must be non-negative"],
+  ])("for a grace period of %d ns is %p", (nanoseconds, problem) => {
+    const policy = { grace_period: { nanoseconds } };
+    expect(validationProblem({ ...MINIMAL, resources: [CPU], kill_policy: policy })).toBe(problem);
+  });
 });
 
 describe("repositoryOf", () => {
