@@ -19,7 +19,7 @@ function main(): void {
     taskName: "hello",
     ports: [8080],
     routes: [{ port: 8080 }],
-    // A fixed address needs a mount too, so the task would not start with the release of `live-host.ts`.
+    // A fixed address needs a mount too, so the task would not start with the release of `live-host.cluster.ts`.
     fixedAddress: false,
   });
   if (hasNotes)

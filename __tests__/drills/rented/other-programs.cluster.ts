@@ -9,15 +9,15 @@ import { within } from "../../../tools/simulation/lab/within";
 import { publishHello } from "../everyday/hello";
 import { changedLines } from "../changed-lines";
 import { useProgram } from "../edit-project";
+import { describeStory, type RunOptions, type Steps } from "../harness";
 import type { PlainHost } from "../hosts/boot-hosts";
 import { changedSince, footprints } from "../hosts/footprint";
 import { mustSucceed, runScript } from "../lab-cluster";
 import { bootHost } from "../one-server/server-stack";
-import type { RunOptions } from "../part";
 import { requireText } from "../require-text";
-import type { Steps } from "../upgrades/steps";
 import { IMAGE } from "./declared";
 import { KEPT_DATA, writeNote } from "./notes";
+import { rentedLab } from "./rented-lab";
 import { DEPLOY, DESTROY, type Shell, shellOf } from "./shell";
 
 /** The folder `packages`, from that of the lab. */
@@ -35,8 +35,16 @@ const SSHD = "dpkg-query --show --showformat '${Version} ${db:Status-Status}' op
 /** How long the upgrade goes on after the deploy has reached the host, in milliseconds. */
 const HOLD_MS = 45_000;
 
+describeStory({
+  name: "rented-programs",
+  title:
+    "a host with uutils, sudo-rs, resolvconf and an upgrade under way runs a volume, and is left as it was",
+  machines: rentedLab(),
+  start: otherPrograms,
+});
+
 /** A host with uutils, sudo-rs and resolvconf, which is upgrading its sshd when the deploy begins. */
-export async function otherPrograms(place: LabPlace, { print }: RunOptions): Promise<Steps> {
+async function otherPrograms(place: LabPlace, { print }: RunOptions): Promise<Steps> {
   const server = await bootHost(place.lab, 1, "master-agent");
   const { host, machine } = server;
   await replacePrograms(machine, place, print);

@@ -9,21 +9,22 @@ import { forwardPort } from "../../../tools/simulation/project/forward-port";
 import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { readCdktfJson } from "../../../tools/stacks/cdktf-json";
 import { Browser } from "../applications/browser";
+import { buildImages } from "../applications/images/build-images";
 import { npmSetting } from "../everyday/upgrade";
 import { WORDPRESS } from "../applications/sites/wordpress";
+import { describeStory, type RunOptions, type Steps } from "../harness";
 import { reboot } from "../recovery/recoveries";
 import { changeContext } from "../edit-project";
 import { bootHost } from "../one-server/server-stack";
-import type { RunOptions } from "../part";
 import { requireText } from "../require-text";
-import type { Steps } from "../upgrades/steps";
 import { PASSWORD } from "../volumes/declared";
 import { Repository } from "../volumes/scheduled-backups";
 import { useAgentKey } from "./agent-key";
+import { rentedLab } from "./rented-lab";
 import { DEPLOY, DESTROY, type Shell, shellOf } from "./shell";
 
 /** Stages of the applications' Dockerfile, by the names in the README. */
-export const BLOG_IMAGES = {
+const BLOG_IMAGES = {
   "docker.io/library/wordpress:6": "wordpress",
   "docker.io/library/mariadb:11": "mariadb",
 };
@@ -44,8 +45,18 @@ const BACKUP = `new VolumeBackup(stack, "Backup", {
   password: TaskSecret.fromVariable(stack, "backup_password"),
 });`;
 
+describeStory({
+  name: "rented-blog",
+  title: "with a key in ssh-agent, the README's blog keeps a post through a reboot and a restore",
+  machines: rentedLab(async ({ print }) => {
+    const { layout } = await buildImages([{ images: BLOG_IMAGES }], print);
+    return { images: [layout], mesosDisk: true };
+  }),
+  start: readmeBlog,
+});
+
 /** Follows the README and the manual's page on backups, with a key that only ssh-agent holds. */
-export async function readmeBlog(place: LabPlace, { print }: RunOptions): Promise<Steps> {
+async function readmeBlog(place: LabPlace, { print }: RunOptions): Promise<Steps> {
   const { lab, standIns, startProject } = place;
   const { host, machine } = await bootHost(lab, 1, "master-agent");
   const project = await startProject({ context: { "cdktf-mesos:labArtifacts": standIns.routes } });

@@ -5,21 +5,28 @@ import { updateApp } from "../../../development/package/update-app";
 import { publishHello } from "../everyday/hello";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { changeContext, useProgram } from "../edit-project";
+import { describeStory, type RunOptions, type Steps } from "../harness";
 import { changedSince, footprints, takeAddresses } from "../hosts/footprint";
 import { LabCluster, runScript } from "../lab-cluster";
 import { bootHost } from "../one-server/server-stack";
-import type { RunOptions } from "../part";
 import { startEarlier } from "../upgrades/earlier-release";
-import type { Steps } from "../upgrades/steps";
 import { IMAGE } from "./declared";
 import { KEPT_DATA, writeNote } from "./notes";
+import { rentedLab } from "./rented-lab";
 import { DEPLOY, DESTROY, shellOf } from "./shell";
 
 /** The last release whose mounts fail on Debian 13, and which may list packages of a host's owner as its own. */
 const RELEASE = "ba7bb509";
 
+describeStory({
+  name: "rented-live",
+  title: "a deploy fixes the mounts and the list of packages on a host of an earlier release",
+  machines: rentedLab(),
+  start: liveHost,
+});
+
 /** A host of that release gets both fixes from a plain deploy. */
-export async function liveHost(place: LabPlace, { print }: RunOptions): Promise<Steps> {
+async function liveHost(place: LabPlace, { print }: RunOptions): Promise<Steps> {
   const server = await bootHost(place.lab, 1, "master-agent");
   const { host, machine } = server;
   await publishHello(place.standIns.artifacts, "hello", IMAGE);
