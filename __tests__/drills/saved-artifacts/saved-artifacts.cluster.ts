@@ -1,22 +1,22 @@
-import { strictEqual } from "node:assert";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { Lab, LabMachine } from "../../../tools/simulation/lab";
+import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { changeContext, useProgram } from "../edit-project";
+import { describeStory, lab, type RunOptions, type Steps } from "../harness";
 import { bootHosts, type PlainHost } from "../hosts/boot-hosts";
 import { changedSince, footprints } from "../hosts/footprint";
 import { LabCluster, runScript } from "../lab-cluster";
-import { allPassed } from "../outcome";
-import { type Part, type PartLab, playInLab, type RunOptions } from "../part";
 import { requireText } from "../require-text";
 
-/** Saves Mesos and Weave after their sources have vanished, and sets up a host and a machine on AWS from that folder. */
-export const SAVED_ARTIFACTS: Part = {
-  drills: [{ name: "saved-artifacts", title: "new machines get Mesos and Weave from a saved folder" }],
-  play: (options) => playInLab(options, (place) => play(place, options)),
-};
+describeStory({
+  name: "saved-artifacts",
+  title: "new machines get Mesos and Weave from a saved folder",
+  machines: lab({ system: "debian-13" }),
+  start,
+});
 
 type Project = SimulatedProject<Lab>;
 
@@ -28,7 +28,8 @@ done`;
 
 const DEPLOY = ["deploy", "--auto-approve"];
 
-async function play(place: PartLab, { source, print }: RunOptions): Promise<void> {
+/** Saves Mesos and Weave after their sources have vanished, and sets up a host and a machine on AWS from that folder. */
+async function start(place: LabPlace, { source, print }: RunOptions): Promise<Steps> {
   const hosts = await bootHosts(place.lab, { masters: 1, agents: 1 }, { together: true });
   const [first, second] = hosts as [PlainHost, PlainHost];
   const before = await footprints(hosts);
@@ -36,7 +37,7 @@ async function play(place: PartLab, { source, print }: RunOptions): Promise<void
   const declare = (...agents: string[]) =>
     changeContext(project, { labHosts: { masters: [first.host], agents } });
   let programs = "";
-  const steps: Record<string, () => Promise<unknown>> = {
+  return {
     "a host is set up from the sources, which then vanish": async () => {
       useProgram(project, "saved-artifacts");
       declare(first.host);
@@ -56,19 +57,15 @@ async function play(place: PartLab, { source, print }: RunOptions): Promise<void
     "a new host gets the same bytes": async () => {
       declare(first.host, second.host);
       await run(project, DEPLOY);
-      strictEqual(await runScript(second.machine, PROGRAMS), programs);
+      expect(await runScript(second.machine, PROGRAMS)).toBe(programs);
     },
     "a destroy leaves the hosts as they were": async () => {
       await run(project, ["destroy", "--auto-approve"]);
       await changedSince(hosts, before);
     },
     "a machine on AWS gets the same bytes": async () =>
-      strictEqual(await programsOnAws(project, source, hosts), programs),
+      expect(await programsOnAws(project, source, hosts)).toBe(programs),
   };
-  for (const [title, step] of Object.entries(steps))
-    if (allPassed(place.outcomes) && !place.interrupt.happened)
-      await place.step(title, async () => void (await step()));
-  await place.keepLogsOfFailure();
 }
 
 async function damageAndSave(project: Project): Promise<void> {
