@@ -4,9 +4,10 @@ import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
 import { changeContext } from "../edit-project";
+import type { RunOptions } from "../harness";
 import { bootHosts, type PlainHost } from "../hosts/boot-hosts";
+import { type Footprints, footprints } from "../hosts/footprint";
 import { LabCluster } from "../lab-cluster";
-import type { RunOptions } from "../part";
 import { startAuthority } from "../routes/authority";
 import { NAMES } from "../routes/declared";
 import { request } from "../routes/request";
@@ -47,11 +48,12 @@ export class Office {
     await publishNotesImage(place);
     const project = await place.startProject({ context: { monitoring: false } });
     declareSmallApp(project.project);
-    return new Office(project, proxy, master, agent, jump, ca);
+    return new Office(project, proxy, master, agent, jump, ca, await footprints([master, agent]));
   }
 
   public readonly cluster: LabCluster;
-  private hosts: HostSettings;
+  /** `hosts` in cdktf.json. */
+  public hosts: HostSettings;
 
   private constructor(
     public readonly project: SimulatedProject<Lab>,
@@ -60,6 +62,8 @@ export class Office {
     public readonly agent: OfficeHost,
     jump: OfficeHost,
     private readonly ca: string,
+    /** Master and agent before the deploy. */
+    public readonly plain: Footprints,
   ) {
     const lab = project.account;
     this.cluster = new LabCluster({

@@ -1,23 +1,20 @@
+// Hosts with logins of their own, behind a jump host and an HTTP proxy, which change their addresses.
 import { DOCKER_HUB } from "../../../tools/simulation/lab/real-programs/task-images";
 import { within } from "../../../tools/simulation/lab/within";
+import { describeCluster, type Drill, lab } from "../harness";
+import { changedSince, takeAddresses } from "../hosts/footprint";
 import { mustSucceed } from "../lab-cluster";
-import type { Listed } from "../part";
 import { AUTHORITY, NAMES } from "../routes/declared";
 import { weaveReport } from "../weave-report";
 import { setAddresses } from "./addresses";
-import type { Office, OfficeHost } from "./office";
+import { Office, type OfficeHost } from "./office";
 import { NOTES_IMAGE } from "./program";
 import { SERVICE } from "./small-app";
-
-/** Something that is checked or changed on the deployed cluster. */
-export interface AccessEvent extends Listed {
-  readonly play: (office: Office) => Promise<void>;
-}
 
 /** The address of a router that forwards a port to each host, from a range for examples. */
 const SHARED = "203.0.113.7";
 
-export const ACCESS_EVENTS: readonly AccessEvent[] = [
+const DRILLS: readonly Drill<Office>[] = [
   {
     name: "http-proxy",
     title:
@@ -28,7 +25,7 @@ export const ACCESS_EVENTS: readonly AccessEvent[] = [
       const outside = [AUTHORITY, NOTES_IMAGE.registry, "packages.lab.internal"];
       // A master may look whether the name of a route points to the cluster, and only a real Mesos pulls the shop's images.
       const asked = proxy.destinations().filter((host) => host !== NAMES.notes && host !== DOCKER_HUB);
-      if (asked.join() !== outside.join()) throw new Error(`the proxy was asked for ${asked.join(", ")}`);
+      expect(asked).toEqual(outside);
       const places = {
         "the variables of a task": variables,
         "a state": JSON.stringify(["mesos", "sock-shop"].map((stack) => project.state(stack))),
@@ -44,6 +41,7 @@ export const ACCESS_EVENTS: readonly AccessEvent[] = [
     name: "agent-moves",
     title:
       "the agent gets another address and name server: it keeps its Weave name, its volume and its tasks",
+    lasting: true,
     play: (office) =>
       asSameNode(office, office.agent, async () => {
         const { agent } = office;
@@ -58,6 +56,7 @@ export const ACCESS_EVENTS: readonly AccessEvent[] = [
   {
     name: "master-moves",
     title: "the master gets another address, and loses the old one after the deploy: all tasks go on",
+    lasting: true,
     play: (office) =>
       asSameNode(office, office.master, async () => {
         const { master } = office;
@@ -72,6 +71,7 @@ export const ACCESS_EVENTS: readonly AccessEvent[] = [
   {
     name: "shared-address",
     title: "without the jump host, both hosts are reached at one address, each at a port of its own",
+    lasting: true,
     play: (office) =>
       asSameNode(office, office.agent, async () => {
         shareAddress(office, 2301);
@@ -81,8 +81,39 @@ export const ACCESS_EVENTS: readonly AccessEvent[] = [
   },
 ];
 
+describeCluster(
+  {
+    name: "access",
+    masters: 1,
+    agents: 1,
+    machines: lab(),
+    start: Office.open,
+    deploy: {
+      title:
+        "both stacks are deployed through a jump host and a proxy, with a port, user and key for each machine",
+      play: async (office) => {
+        office.declare();
+        await office.cdktf("deploy");
+        await takeAddresses([office.master, office.agent]);
+        await office.cluster.remember();
+      },
+    },
+    recover: ({ cluster }) => cluster.untilHealthy(),
+    destroy: {
+      title: "a destroy finds hosts that have moved since the last deploy, and leaves them as they were",
+      play: async (office) => {
+        // Without the deploy of `shared-address`, it would still go through the jump host.
+        if (office.hosts.bastion === undefined) shareAddress(office, 2401);
+        await office.cdktf("destroy");
+        await changedSince([office.master, office.agent], office.plain);
+      },
+    },
+  },
+  (drill) => drill.each(DRILLS),
+);
+
 /** Makes the hosts reachable only at two ports of one address, and declares these in cdktf.json. */
-export function shareAddress(office: Office, firstPort: number): void {
+function shareAddress(office: Office, firstPort: number): void {
   const { master, agent, project } = office;
   const ports = new Map([master, agent].map((host, index) => [host, firstPort + index]));
   const target = ({ address, login }: OfficeHost) => ({ address, port: login.port });
