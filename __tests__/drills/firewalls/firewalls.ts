@@ -1,9 +1,12 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { Listed } from "../part";
 
 /** A firewall that the owner of a host has set up. Its scripts run as root. */
-export interface OwnersFirewall extends Listed {
+export interface OwnersFirewall {
+  /** The name of its drill. */
+  readonly name: string;
+  /** How the owner reloads it. */
+  readonly title: string;
   readonly packages: readonly string[];
   /** Closes the host except for SSH. It finds `rules` in `$1`. */
   readonly setUp: string;

@@ -1,22 +1,30 @@
+// Hosts with firewalls of their owner: one master, and an agent for each firewall.
 import { TASK_DOMAIN } from "../../../lib/mesos/workloads/task-definitions/task-domain";
 import type { Lab } from "../../../tools/simulation/lab";
+import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { within } from "../../../tools/simulation/lab/within";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { useProgram } from "../edit-project";
 import { changedLines } from "../changed-lines";
+import { describeCluster, lab, type RunOptions } from "../harness";
 import { addressesByRole, bootHosts, type PlainHost } from "../hosts/boot-hosts";
 import { takeAddresses } from "../hosts/footprint";
-import { bash, inNetworkOf, LabCluster, mustSucceed, runScript } from "../lab-cluster";
-import { chosen, type Part, playInLab, type Run, type RunOptions } from "../part";
+import { bash, connectToHost, inNetworkOf, LabCluster, mustSucceed, runScript } from "../lab-cluster";
 import { PUBLISHED_PORT, TASK } from "./declared";
 import { FIREWALLS, type OwnersFirewall, UFW } from "./firewalls";
 
-/** Hosts with firewalls of their owner: one master, and an agent for each firewall. */
-export const OWNERS_FIREWALLS: Part = { drills: FIREWALLS, play };
-
 type WalledHost = PlainHost & { readonly firewall: OwnersFirewall };
+
+interface Walls {
+  readonly project: SimulatedProject<Lab>;
+  readonly cluster: LabCluster;
+  /** The master is the first. */
+  readonly hosts: readonly WalledHost[];
+  /** The rules of each host after the printed commands. */
+  readonly ownersRules: string[];
+}
 
 const CHECK = "/opt/cdktf-mesos/bin/check-firewall";
 
@@ -35,47 +43,55 @@ addresses=$(node --eval 'const r = new dns.Resolver(); r.setServers([process.arg
 for address in $addresses; do curl --silent --show-error --max-time 5 "$address:$3"; done
 timeout 5 bash -c "</dev/tcp/$4/22"`;
 
-function play(options: RunOptions): Promise<Run> {
-  const { print } = options;
-  const firewalls = [UFW, ...chosen(FIREWALLS, options)];
-  return playInLab(options, async ({ lab, interrupt, startProject, step, keepLogsOfFailure }) => {
-    const plain = await bootHosts(lab, { masters: 1, agents: firewalls.length - 1 });
-    const hosts = plain.map((host, index) => ({ ...host, firewall: firewalls[index] as OwnersFirewall }));
-    const project = await startProject({ context: { labFirewalls: addressesByRole(hosts) } });
-    useProgram(project, "firewalls");
-    const cluster = new LabCluster(lab);
-    await Promise.all(hosts.map(close));
-    let rules: string[] = [];
-    const works =
-      (await step("the deploy stops, and names the rule on each host", () => refused(project, hosts))) &&
-      (await step("after the printed commands, nothing is blocked", async () => {
-        await Promise.all(hosts.map((host) => open(host, print)));
-        rules = await Promise.all(hosts.map(rulesOf));
-      })) &&
-      (await step("tasks reach each other and other networks, and the published port is open", async () => {
-        await cdktf(project, ["deploy", ...MESOS_STACK, SKIP_SYNTH]);
-        await takeAddresses(hosts);
-        await cluster.remember();
-        await untilConnected(cluster, hosts);
-        await Promise.all(hosts.map(({ machine }) => mustSucceed(machine, CHECK)));
-        await reachPublished(hosts);
-      }));
-    for (const firewall of works ? firewalls.slice(1) : []) {
-      if (interrupt.happened) break;
-      await step(`${firewall.title}: the node's rules are back, and tasks go on`, () =>
-        reload(firewall, cluster, hosts),
-      );
-    }
-    await keepLogsOfFailure();
-    await step("a destroy leaves the owner's rules", async () => {
-      await cdktf(project, ["destroy", ...MESOS_STACK, SKIP_SYNTH]);
-      // without the packages that came with the node, the rules could not be listed
-      await Promise.all(hosts.map((host) => install(host, ["iptables", "nftables"])));
-      const ends = await Promise.allSettled(hosts.map((host, at) => sameRules(host, rules[at] ?? "")));
-      const changed = ends.flatMap((end) => (end.status === "rejected" ? [String(end.reason)] : []));
-      if (changed.length > 0) throw new Error(changed.join("\n"));
-    });
-  });
+describeCluster(
+  {
+    name: "firewalls",
+    masters: 1,
+    agents: FIREWALLS.length,
+    machines: lab(),
+    start,
+    deploy: {
+      title: "the deploy stops and names the rule on each host, and succeeds after the printed commands",
+      play: deploy,
+    },
+    recover: untilConnected,
+    destroy: { title: "a destroy leaves the owner's rules", play: destroy },
+  },
+  (drill) => {
+    drill("firewalls-open", "no firewall blocks the cluster or its published port", reachPublished);
+    for (const { name, title } of FIREWALLS)
+      drill(name, `${title}: the node's rules are back, and tasks go on`, (walls) => reload(name, walls));
+  },
+);
+
+async function start(place: LabPlace, { only }: RunOptions): Promise<Walls> {
+  const needsAll = only === undefined || only.includes("firewalls-open");
+  const firewalls = [UFW, ...FIREWALLS.filter(({ name }) => needsAll || only.includes(name))];
+  const plain = await bootHosts(place.lab, { masters: 1, agents: firewalls.length - 1 });
+  const hosts = plain.map((host, index) => ({ ...host, firewall: firewalls[index] as OwnersFirewall }));
+  const project = await place.startProject({ context: { labFirewalls: addressesByRole(hosts) } });
+  useProgram(project, "firewalls");
+  await Promise.all(hosts.map(close));
+  return { project, hosts, cluster: new LabCluster(place.lab), ownersRules: [] };
+}
+
+async function deploy(walls: Walls): Promise<void> {
+  const { project, hosts, cluster, ownersRules } = walls;
+  await refused(project, hosts);
+  await Promise.all(hosts.map(open));
+  ownersRules.push(...(await Promise.all(hosts.map(rulesOf))));
+  await cdktf(project, ["deploy", ...MESOS_STACK, SKIP_SYNTH]);
+  await takeAddresses(hosts);
+  await cluster.remember();
+  await untilConnected(walls);
+}
+
+async function destroy({ project, hosts, ownersRules }: Walls): Promise<void> {
+  await cdktf(project, ["destroy", ...MESOS_STACK, SKIP_SYNTH]);
+  // without the packages that came with the node, the rules could not be listed
+  await Promise.all(hosts.map((host) => install(host, ["iptables", "nftables"])));
+  const ends = await Promise.allSettled(hosts.map((host, at) => sameRules(host, ownersRules[at] ?? "")));
+  expect(ends.filter(({ status }) => status === "rejected")).toEqual([]);
 }
 
 async function install({ machine }: WalledHost, packages: readonly string[]): Promise<void> {
@@ -100,9 +116,8 @@ async function refused(project: SimulatedProject<Lab>, hosts: readonly WalledHos
 }
 
 /** Runs the commands that the check prints, as the owner would. */
-async function open({ machine, firewall }: WalledHost, print: (line: string) => void): Promise<void> {
+async function open({ machine, firewall }: WalledHost): Promise<void> {
   const { stderr } = await machine.run([CHECK]);
-  print(stderr);
   const commands = stderr.split("\n").filter((line) => line.startsWith("  sudo "));
   await mustSucceed(machine, "bash", "-ec", [...commands, firewall.save ?? ""].join("\n"));
   const again = await machine.run([CHECK]);
@@ -118,10 +133,7 @@ async function sameRules(host: WalledHost, before: string): Promise<void> {
   if (lines.length > 0) throw new Error(`${host.host} (${host.firewall.name}):\n${lines.join("\n")}`);
 }
 
-async function untilConnected(
-  cluster: LabCluster,
-  [master, ...agents]: readonly WalledHost[],
-): Promise<void> {
+async function untilConnected({ cluster, hosts: [master, ...agents] }: Walls): Promise<void> {
   const args = [String(agents.length), `${TASK.name}.${TASK_DOMAIN}`, String(TASK.port), master?.host ?? ""];
   const tasks = await cluster.tasks();
   const empty = agents.find(({ machine }) => !tasks.some((task) => task.machine === machine));
@@ -134,39 +146,27 @@ async function untilConnected(
   }
 }
 
-/** The last agent is behind a router, where nobody reaches it. */
-async function reachPublished([master, ...agents]: readonly WalledHost[]): Promise<void> {
-  for (const { host, machine } of agents.slice(0, -1)) {
-    await mustSucceed(
-      machine,
-      "systemd-run",
-      `--socket-property=ListenStream=${PUBLISHED_PORT}`,
-      "sleep",
-      "5",
-    );
-    await mustSucceed(
-      (master as WalledHost).machine,
-      "timeout",
-      "20",
-      "bash",
-      "-c",
-      `</dev/tcp/${host}/${PUBLISHED_PORT}`,
+async function reachPublished({ hosts }: Walls): Promise<void> {
+  await Promise.all(hosts.map(({ machine }) => mustSucceed(machine, CHECK)));
+  const listen = `systemd-run --collect --unit=published --socket-property=ListenStream=${PUBLISHED_PORT} sleep infinity`;
+  // The last agent is behind a router, where nobody reaches it.
+  for (const { host, machine } of hosts.slice(1, -1)) {
+    await runScript(machine, listen);
+    await mustSucceed((hosts[0] as WalledHost).machine, ...connectToHost(host, PUBLISHED_PORT, 20)).finally(
+      () => runScript(machine, "systemctl stop 'published.*'"),
     );
   }
 }
 
-async function reload(
-  firewall: OwnersFirewall,
-  cluster: LabCluster,
-  hosts: readonly WalledHost[],
-): Promise<void> {
+async function reload(name: string, walls: Walls): Promise<void> {
+  const { cluster, hosts } = walls;
   await cluster.whileTasksGoOn(async () => {
-    for (const host of hosts.filter((one) => one.firewall === firewall)) {
+    for (const host of hosts.filter(({ firewall }) => firewall.name === name)) {
       const before = await rulesOf(host);
-      await runScript(host.machine, firewall.reload);
+      await runScript(host.machine, host.firewall.reload);
       await within(RESTORE_SEC, "the rules", () => sameRules(host, before));
     }
     await cluster.untilHealthy();
-    await untilConnected(cluster, hosts);
+    await untilConnected(walls);
   });
 }
