@@ -3,18 +3,14 @@ import { join } from "node:path";
 import type { Lab } from "../../../tools/simulation/lab";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import { declareOnly, sockShopCode } from "../../../development/package/declare-services";
 import { checkOutRelease } from "../../../development/package/extract-commit";
+import { updateApp } from "../../../development/package/update-app";
 import { useProgram } from "../edit-project";
 import type { UpgradeContext } from "./main";
 
-/** The last commit whose nodes run Weave in Docker. */
-export const LAST_WITH_DOCKER = "602a229d";
-
 /** A commit whose agents offer no level, and whose groups that AWS scales have a single secret. */
 export const BEFORE_LEVELS = "c4a5093d";
-
-/** The last release whose agents poll the masters, and run Mesos-DNS. */
-export const BEFORE_FEED = "77708a9c";
 
 /**
  * Makes the app of an earlier commit the project of a lab. Nothing is deployed yet.
@@ -32,10 +28,26 @@ export function startEarlier(
   return startProject({ source, context });
 }
 
+/** The same with only some services of the shop. `update` replaces the app by that of this work tree, with the same services. */
+export async function startEarlierShop(
+  place: LabPlace,
+  commit: string,
+  services: readonly string[],
+  context?: Record<string, unknown>,
+): Promise<{ project: SimulatedProject<Lab>; update: () => void }> {
+  const project = await startEarlier(place, commit, context);
+  declareOnly(project.project, services, sockShopCode(project.project));
+  const update = (): void => {
+    updateApp(project.project);
+    declareOnly(project.project, services);
+  };
+  return { project, update };
+}
+
 /** The files of the program in `main.ts`, which an earlier commit may not have. */
 const PROGRAM = ["__tests__/drills/upgrades/main.ts", "__tests__/drills/hosts/host-stack.ts"];
 
-/** The same with that program in place of the app. */
+/** Like {@link startEarlier}, with that program in place of the app. */
 export async function startEarlierProgram(
   place: LabPlace,
   commit: string,

@@ -1,23 +1,15 @@
 import type { Lab } from "../../../tools/simulation/lab";
 import { within } from "../../../tools/simulation/lab/within";
 import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import type { Drill } from "../harness";
 import { type LabCluster, mustSucceed } from "../lab-cluster";
-import type { LabOptions, LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { type Drill, DRILLS } from "../recovery";
-import type { Listed, RunOptions } from "../part";
+import { CHECKS } from "../recovery/checks";
 
-/** Steps that build on each other, by their titles. */
-export type Steps = Readonly<Record<string, () => Promise<unknown>>>;
-
-/** A drill that needs a lab of its own. */
-export interface Upgrade extends Listed {
-  /** Prepares the options that its lab must have. */
-  readonly prepare?: (options: RunOptions) => Promise<Partial<LabOptions>>;
-  readonly start: (place: LabPlace, options: RunOptions) => Promise<Steps>;
+/** Plays the drill `traffic`: names, and connections between containers of different machines. */
+export function tasksConnect(cluster: LabCluster): Promise<unknown> {
+  const traffic = CHECKS.find(({ name }) => name === "traffic") as Drill<LabCluster>;
+  return traffic.play(cluster, () => undefined);
 }
-
-/** Names, and connections between containers of different machines. */
-export const TRAFFIC = DRILLS.find(({ name }) => name === "traffic") as Drill;
 
 /** @throws Error with the output of the command, if it fails */
 export async function cdktfMesos(project: SimulatedProject<Lab>, ...args: string[]): Promise<string> {

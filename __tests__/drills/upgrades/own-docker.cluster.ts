@@ -3,12 +3,13 @@ import { within } from "../../../tools/simulation/lab/within";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import { declareOnly } from "../../../development/package/declare-services";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
+import { describeStory, lab, type Steps } from "../harness";
 import { reboot } from "../recovery/recoveries";
 import { bootHosts, hostsContext, type PlainHost } from "../hosts/boot-hosts";
 import { changedSince, type Footprints, footprints, takeAddresses } from "../hosts/footprint";
 import { LabCluster, mustSucceed } from "../lab-cluster";
 import { OwnersDocker } from "./owners-docker";
-import { type Steps, TRAFFIC } from "./steps";
+import { tasksConnect } from "./steps";
 
 const ENV = { CDKTF_MESOS_COPIES: "2", CDKTF_MESOS_SHOP_ROUTES: "false", CDKTF_MESOS_SHOP_VOLUMES: "false" };
 
@@ -18,20 +19,27 @@ const OF_RESTART = /interface veth[0-9a-f]{7}$| \/var\/lib\/containerd\//;
 /** How long the owner's container may take to run again, in seconds. */
 const START_SEC = 60;
 
+describeStory({
+  name: "own-docker",
+  title: "a host's own Docker is the same before a deploy, after it, and after a destroy",
+  machines: lab(),
+  start: ownDocker,
+});
+
 /** Deploys onto hosts of which one has a Docker of its owner. */
-export async function ownDocker({ lab, startProject }: LabPlace): Promise<Steps> {
-  const hosts = await bootHosts(lab, { masters: 1, agents: 2 });
+async function ownDocker(place: LabPlace): Promise<Steps> {
+  const hosts = await bootHosts(place.lab, { masters: 1, agents: 2 });
   const [master, host] = hosts as [PlainHost, PlainHost];
-  const project = await startProject({ context: { hosts: hostsContext(hosts) } });
+  const project = await place.startProject({ context: { hosts: hostsContext(hosts) } });
   // Protection lets only linked tasks reach each other.
   declareOnly(project.project, ["catalogue", "catalogue-db"]);
-  const cluster = new LabCluster(lab);
+  const cluster = new LabCluster(place.lab);
   let docker: OwnersDocker;
   let before: Footprints;
   const isBack = async () => {
     await cluster.untilHealthy();
     await within(START_SEC, "the owner's Docker", () => docker.isSameAfterBoot());
-    await TRAFFIC.play(cluster);
+    await tasksConnect(cluster);
   };
   return {
     "a deploy leaves a host's own Docker, its container and its firewall rules as they are": async () => {
@@ -41,7 +49,7 @@ export async function ownDocker({ lab, startProject }: LabPlace): Promise<Steps>
       await takeAddresses(hosts);
       await cluster.remember();
       await docker.isSame();
-      await TRAFFIC.play(cluster);
+      await tasksConnect(cluster);
     },
     "the owner restarts Docker, and no task notices": () =>
       cluster.whileTasksGoOn(async () => {

@@ -5,6 +5,7 @@ import type { CommandRun } from "../../../tools/simulation/project/command-run";
 import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { updateApp } from "../../../development/package/update-app";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
+import { describeStory, lab, type Steps } from "../harness";
 import { killTask } from "../recovery/recoveries";
 import { changeContext, useProgram } from "../edit-project";
 import { addressesByRole, bootHosts } from "../hosts/boot-hosts";
@@ -13,10 +14,17 @@ import { inContainer, LabCluster } from "../lab-cluster";
 import { BEFORE_LEVELS, startEarlierProgram } from "./earlier-release";
 import { keepingIdentities } from "./identities";
 import type { UpgradeContext } from "./main";
-import { cdktfMesos, routeAnswers, type Steps } from "./steps";
+import { cdktfMesos, routeAnswers } from "./steps";
+
+describeStory({
+  name: "new-properties",
+  title: "tasks keep running while their hosts are renewed for properties that old agents would ignore",
+  machines: lab(),
+  start: newProperties,
+});
 
 /** Upgrades hosts of your own whose agents have no level, and adds tasks that need one. */
-export async function newProperties(place: LabPlace): Promise<Steps> {
+async function newProperties(place: LabPlace): Promise<Steps> {
   const hosts = await bootHosts(place.lab, { masters: 1, agents: 2 });
   const labUpgrade: UpgradeContext = addressesByRole(hosts);
   const project = await startEarlierProgram(place, BEFORE_LEVELS, labUpgrade);
@@ -46,8 +54,7 @@ export async function newProperties(place: LabPlace): Promise<Steps> {
     "`renew` keeps the ids of the agents, and their tasks": async () => {
       const before = await agentIds(cluster);
       await keepingIdentities(cluster, () => cdktfMesos(project, "renew"));
-      const after = await agentIds(cluster);
-      if (after !== before) throw new Error(`the agents must keep the ids ${before}, got ${after}`);
+      expect(await agentIds(cluster)).toEqual(before);
       await routeAnswers(cluster);
     },
     "the new tasks get their file and their alias, also in an image that the old agent has pulled":
@@ -55,8 +62,7 @@ export async function newProperties(place: LabPlace): Promise<Steps> {
         await cluster.whileTasksGoOn(deploy);
         await logsHave(project, "reader", "hello, web answers", 2);
         const { machine, id } = await cluster.taskOf("pulled");
-        const { stdout, stderr } = await inContainer(machine, id, "cat", "/etc/greeting");
-        if (stdout !== "hello") throw new Error(`${id} must have its file, got: ${stdout}${stderr}`);
+        expect(await inContainer(machine, id, "cat", "/etc/greeting")).toMatchObject({ stdout: "hello" });
         await cluster.remember();
       },
     "the old tasks restart when they are killed, with their data and their logs": async () => {
@@ -83,12 +89,9 @@ function requireRefusal({ code, output }: CommandRun, { agents }: LabCluster): v
     throw new Error(`the deploy must fail and name ${missing.join(", ")}, got exit code ${code}:\n${output}`);
 }
 
-async function agentIds(cluster: LabCluster): Promise<string> {
+async function agentIds(cluster: LabCluster): Promise<string[]> {
   const { slaves } = (await cluster.leading()).state;
-  return slaves
-    .map(({ id }) => id)
-    .sort()
-    .join(", ");
+  return slaves.map(({ id }) => id).sort();
 }
 
 /** Waits until `logs` shows a text so many times. */

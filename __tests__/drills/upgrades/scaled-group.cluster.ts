@@ -5,21 +5,27 @@ import { within } from "../../../tools/simulation/lab/within";
 import { updateApp } from "../../../development/package/update-app";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { changeContext } from "../edit-project";
+import { describeStory, lab, type Steps } from "../harness";
 import { LabCluster } from "../lab-cluster";
 import { BEFORE_LEVELS, startEarlier } from "./earlier-release";
 import { keepingIdentities } from "./identities";
-import type { Steps } from "./steps";
 
 const ENV = { CDKTF_MESOS_MASTER_COUNT: "1", CDKTF_MESOS_AGENT_COUNT: "1" };
 
 /** How long a machine of a group may take from its start until it is an agent, in seconds. */
 const JOINING_SEC = 180;
 
+describeStory({
+  name: "scaled-group",
+  title: "a group that AWS scales keeps its machine, and those of the old and the new template join",
+  machines: lab(),
+  start: scaledGroup,
+});
+
 /** Upgrades a cluster with a group that AWS scales, whose files were in the same secret as its passwords. */
-export async function scaledGroup(place: LabPlace): Promise<Steps> {
-  const { lab } = place;
+async function scaledGroup(place: LabPlace): Promise<Steps> {
   const project = await startEarlier(place, BEFORE_LEVELS);
-  const cluster = new LabCluster(lab);
+  const cluster = new LabCluster(place.lab);
   const deploy = async (minCount: number) => {
     changeContext(project, { agentGroups: { Burst: { agentType: "t3.large", minCount, maxCount: 3 } } });
     await cdktf(project, ["deploy", ...MESOS_STACK], ENV);
@@ -42,7 +48,11 @@ export async function scaledGroup(place: LabPlace): Promise<Steps> {
     },
     "a machine of the old template joins, as if AWS had started it during the upgrade": async () => {
       const address = String(first.private_ip).replace(/\d+$/, (last) => String(Number(last) + 5));
-      await lab.hooks.created?.("aws_instance", { ...first, id: "i-0123456789abcdef0", private_ip: address });
+      await place.lab.hooks.created?.("aws_instance", {
+        ...first,
+        id: "i-0123456789abcdef0",
+        private_ip: address,
+      });
       await untilJoined(cluster, 4);
     },
   };
