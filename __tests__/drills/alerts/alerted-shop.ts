@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { TASK_DOMAIN } from "../../../lib/mesos/workloads/task-definitions/task-domain";
-import { ALERTS_TASK, PAGE_TASK, STANDBY_TASK } from "../../../lib/monitoring/names";
+import { PAGE_TASK, STANDBY_TASK } from "../../../lib/monitoring/names";
 import type { Lab, LabMachine } from "../../../tools/simulation/lab";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { WEB_ADDRESS } from "../../../tools/simulation/lab/vpc-services";
@@ -8,19 +8,17 @@ import { within } from "../../../tools/simulation/lab/within";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { plural } from "../../../tools/terminal/plural";
-import { declareOnly, declareServices } from "../../../development/package/declare-services";
-import { SOCK_SHOP_SERVICES } from "../../../lib/sock-shop/services";
+import { declareOnly } from "../../../development/package/declare-services";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
-import { changeContext } from "../edit-project";
+import type { ClusterDefinition, RunOptions } from "../harness";
 import { query } from "../hosts/monitoring-page";
 import { LabCluster, mustSucceed } from "../lab-cluster";
-import type { RunOptions } from "../part";
 import { sockShop } from "../sock-shop-command";
-import type { Steps } from "../upgrades/steps";
 import { Inbox } from "./messages";
+import { MONITORING_LAB } from "./monitoring-lab";
 
 /** A service and its database, which has a volume on the first agent, like Prometheus. */
-const [SERVICE, DATABASE] = ["carts", "carts-db"];
+export const [SERVICE, DATABASE] = ["carts", "carts-db"];
 
 const [MAIL_PORT, WEB_PORT] = [2525, 2580];
 
@@ -33,14 +31,32 @@ const MESSAGE_SEC = 240;
 /** How long a repair may take until it is reported: a boot, the two minutes that an alert goes on, and the next message. */
 const RESOLVED_SEC = 480;
 
+/** How long the message about the end of an alert may follow it, in seconds: Alertmanager sends once a minute. */
+const LAST_MESSAGE_SEC = 90;
+
 /** How long an incident lasts, in seconds: alerts for its consequences would wait 5 minutes at most. */
 const INCIDENT_SEC = 360;
 
-/** Deploys a shop with alerts on one master on AWS, and counts the messages for each event. */
-export async function alertedShop(
-  { lab, startProject }: LabPlace,
-  { agents, print }: RunOptions,
-): Promise<Steps> {
+/** A shop with alerts on one master on AWS. An incident takes ten minutes, so the drills are divided between two such clusters. */
+export const ALERTED_SHOP: Omit<ClusterDefinition<LabPlace, AlertedShop>, "name" | "agents"> = {
+  masters: 1,
+  machines: MONITORING_LAB,
+  start,
+  deploy: {
+    title: "the first deploy sends no message, and the heartbeat arrives",
+    play: async (shop) => {
+      await shop.unnoticed(() => shop.deploy());
+      await shop.heartbeat();
+    },
+  },
+  recover: (shop) => shop.recover(),
+  destroy: {
+    title: "the cluster is destroyed",
+    play: (shop) => shop.cdktf("destroy", ...BOTH_STACKS, SKIP_SYNTH),
+  },
+};
+
+async function start({ lab, startProject }: LabPlace, { agents, print }: RunOptions): Promise<AlertedShop> {
   // It ends with the lab.
   const inbox = await Inbox.open(
     (argv) => lab.network.start(argv, { stdio: ["ignore", "pipe", "inherit"] }),
@@ -56,69 +72,16 @@ export async function alertedShop(
   const alerts = { mail, webhook: true, heartbeat: true };
   const project = await startProject({ context: { agentCount: agents, alerts } });
   declareOnly(project.project, [SERVICE, DATABASE]);
-  return stepsOf(new AlertedShop(project, inbox, print), project);
-}
-
-function stepsOf(shop: AlertedShop, project: SimulatedProject<Lab>): Steps {
-  const { cluster } = shop;
-  const lose = (machine: LabMachine, summary: string) =>
-    shop.incident(
-      summary,
-      () => machine.pullPlug(),
-      () => machine.switchOn(),
-    );
-  const loseAgent = (agent: LabMachine) => lose(agent, `Agent ${agent.address} does not answer`);
-  return {
-    "the first deploy sends no message, and the heartbeat arrives": async () => {
-      await shop.unnoticed(() => shop.deploy());
-      await shop.heartbeat();
-    },
-    "a lost agent with a replica of Alertmanager is one message, and one when it is back": async () => {
-      const prometheus = await shop.agentsOf(PAGE_TASK);
-      await loseAgent(
-        (await shop.agentsOf(ALERTS_TASK)).find((one) => !prometheus.includes(one)) as LabMachine,
-      );
-    },
-    "so is a stopped database": () =>
-      shop.incident(
-        `${DATABASE} is down`,
-        () => shop.command("stop", DATABASE),
-        () => shop.command("start", DATABASE),
-      ),
-    "so is the only master": () => lose(cluster.masters[0] as LabMachine, "The only master is down"),
-    // Prometheus repeats the end of an alert for 15 minutes, which would add a message to an earlier loss of a second agent.
-    "so is the lost agent of Prometheus and of the database": async () =>
-      loseAgent((await shop.agentsOf(PAGE_TASK))[0] as LabMachine),
-    "a deploy that updates the service, its database and Prometheus, and adds a replica, sends none": () =>
-      shop.unnoticed(async () => {
-        const changed = (name: string) =>
-          [SERVICE, DATABASE].includes(name) ? { environment: { VERSION: "2" } } : { enabled: false };
-        declareServices(
-          project.project,
-          JSON.stringify(Object.fromEntries(SOCK_SHOP_SERVICES.map(({ name }) => [name, changed(name)]))),
-        );
-        changeContext(project, { copies: 2 });
-        await shop.deploy();
-      }),
-    "nor does `sock-shop renew`, which replaces all agents": () =>
-      shop.unnoticed(async () => {
-        const before = cluster.agents.map(({ id }) => id);
-        changeContext(project, { agentType: "m5.large" });
-        await shop.command("renew");
-        const kept = cluster.agents.filter(({ id }) => before.includes(id));
-        if (kept.length > 0) throw new Error(`all agents must be new, got ${kept.length} old ones`);
-      }),
-    "the cluster is destroyed": () => shop.cdktf("destroy", ...BOTH_STACKS, SKIP_SYNTH),
-  };
+  return new AlertedShop(project, inbox, print);
 }
 
 /** The app in a lab, and the messages that it sends. */
-class AlertedShop {
+export class AlertedShop {
   public readonly cluster: LabCluster;
   private readonly env: Record<string, string>;
 
   constructor(
-    private readonly project: SimulatedProject<Lab>,
+    public readonly project: SimulatedProject<Lab>,
     private readonly inbox: Inbox,
     private readonly print: (line: string) => void,
   ) {
@@ -189,7 +152,25 @@ class AlertedShop {
     await this.cluster.untilHealthy();
     await this.untilCalm();
     this.expect([false, true], summary);
-    // The next step counts any message that comes later.
+    // The next drill counts any message that comes later.
+    this.inbox.messages.length = 0;
+  }
+
+  /** An incident in which a machine loses its power. */
+  public lose(machine: LabMachine, summary = `Agent ${machine.address} does not answer`): Promise<void> {
+    return this.incident(
+      summary,
+      () => machine.pullPlug(),
+      () => machine.switchOn(),
+    );
+  }
+
+  /** Ends the incident of a failed drill, and drops its messages. */
+  public async recover(): Promise<void> {
+    await within(MESSAGE_SEC, "the database", () => this.command("start", DATABASE));
+    await this.cluster.untilHealthy();
+    await this.untilCalm();
+    await sleep(LAST_MESSAGE_SEC * 1000);
     this.inbox.messages.length = 0;
   }
 

@@ -1,27 +1,36 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { AGENT_TASK, PAGE_TASK } from "../../../lib/monitoring/names";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { within } from "../../../tools/simulation/lab/within";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
-import { declareOnly, sockShopCode } from "../../../development/package/declare-services";
 import { SECOND_RELEASE } from "../../../development/package/extract-commit";
-import { updateApp } from "../../../development/package/update-app";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
+import { describeStory, type Steps } from "../harness";
 import { query } from "../hosts/monitoring-page";
 import { LabCluster } from "../lab-cluster";
 import { sockShop } from "../sock-shop-command";
-import { startEarlier } from "../upgrades/earlier-release";
-import type { Steps } from "../upgrades/steps";
+import { startEarlierShop } from "../upgrades/earlier-release";
+import { MONITORING_LAB } from "./monitoring-lab";
 
 const SERVICES = ["carts", "carts-db"];
 
 /** How long Prometheus may take to find its first numbers, or to answer after a start, in seconds. */
 const SOON = 120;
 
+describeStory({
+  name: "history",
+  title: "the monitoring of an earlier release keeps its history",
+  machines: MONITORING_LAB,
+  start: keptHistory,
+});
+
 /** Takes over a cluster whose Prometheus has its data in its container. */
-export async function keptHistory(place: LabPlace): Promise<Steps> {
-  const project = await startEarlier(place, SECOND_RELEASE, { monitoring: true, agentCount: 2 });
-  declareOnly(project.project, SERVICES, sockShopCode(project.project));
+async function keptHistory(place: LabPlace): Promise<Steps> {
+  const { project, update } = await startEarlierShop(place, SECOND_RELEASE, SERVICES, {
+    monitoring: true,
+    agentCount: 2,
+  });
   const cluster = new LabCluster(project.account);
   const deploy = () => cdktf(project, ["deploy", ...BOTH_STACKS]);
   let then = 0;
@@ -40,18 +49,13 @@ export async function keptHistory(place: LabPlace): Promise<Steps> {
       await cluster.remember();
       // a time in which the first numbers will be
       then = Math.floor(Date.now() / 1000) + 60;
-      await within(SOON, "that time", () => {
-        if (Date.now() / 1000 < then + 10) throw new Error("it has not come");
-      });
+      await sleep(70_000);
       await hasHistory();
     },
     "a deploy of this version restarts only the tasks of the monitoring, and keeps its history": async () => {
-      updateApp(project.project);
-      declareOnly(project.project, SERVICES);
+      update();
       const ended = await cluster.endedBy(() => deploy().then(() => cluster.untilHealthy()));
-      const restarted = new Set(ended.map(({ name }) => name));
-      if ([...restarted].sort().join() !== [AGENT_TASK, PAGE_TASK].join())
-        throw new Error(`only ${AGENT_TASK} and ${PAGE_TASK} must restart, got ${[...restarted].join(", ")}`);
+      expect(new Set(ended.map(({ name }) => name))).toEqual(new Set([AGENT_TASK, PAGE_TASK]));
       await hasHistory();
     },
     "the next deploy restarts nothing": () => cluster.whileTasksGoOn(deploy),
