@@ -27,6 +27,8 @@ export class NodeCluster {
   private readonly folder = temporaryDirectory();
   private readonly clusters: Clusters;
   private readonly instances = new Map<string, Instance>();
+  /** The journal of each machine that has a disk, by its address. */
+  private readonly journals = new Map<string, string>();
   private mode?: NamespaceMode;
   private agents = 0;
 
@@ -45,6 +47,11 @@ export class NodeCluster {
   /** Addresses of the machines that run, masters and agents. */
   public get running(): string[] {
     return [...this.instances.keys()];
+  }
+
+  /** Addresses of the machines whose power is cut. */
+  public get switchedOff(): string[] {
+    return [...this.journals.keys()].filter((address) => !this.instances.has(address));
   }
 
   /** What the masters know. */
@@ -88,6 +95,7 @@ export class NodeCluster {
     const id = `i-${address}`;
     const instance = await Instance.launch({ directory, mode, clusters, publicKey: "", id, address, files });
     this.instances.set(address, instance);
+    this.journals.set(address, path.join(instance.machine.root, "../journal.log"));
   }
 
   /** Boots one more agent. Gives its address. */
@@ -108,6 +116,7 @@ export class NodeCluster {
   public async remove(address: string): Promise<void> {
     const instance = this.instance(address);
     this.instances.delete(address);
+    this.journals.delete(address);
     await instance.terminate();
   }
 
@@ -126,6 +135,11 @@ export class NodeCluster {
   /** Where a file of a machine lies here. */
   public onHost(address: string, file: string): string {
     return hostPath(this.instance(address).machine.root, file);
+  }
+
+  /** The file on the host with a machine's journal. It exists once something is logged. */
+  public journalOf(address: string): string {
+    return this.journals.get(address) as string;
   }
 
   /** Writes a file of a machine. */

@@ -1,18 +1,21 @@
-import { SCENARIOS } from "../drills/scenarios";
-import type { Scenario, Testbed } from "../drills/scenarios/scenario";
-import { eventually } from "../../tools/simulation/aws/account/eventually";
-import { play } from "./play";
+import { SCENARIOS } from "../scenarios";
+import type { Scenario, Testbed } from "../scenarios/scenario";
+import { eventually } from "../../../tools/simulation/aws/account/eventually";
+import type { Drill } from "../harness";
 import { service } from "./service";
 import type { StayUpCluster } from "./stay-up-cluster";
 
 const WEB = service("web");
 
-describe.each([1, 3])("with a master count of %i, a service stays up when", (count) => {
-  it.each(SCENARIOS.filter(({ masters }) => masters.includes(count)).map((one) => [one.title, one] as const))(
-    "%s",
-    (event, scenario) => play({ event, play: (cluster) => rehearse(scenario, cluster) }, count),
-  );
-});
+/** The scenarios that the lab plays too, as drills for a cluster with so many masters. */
+export function scenariosFor(count: number): Drill<StayUpCluster>[] {
+  return SCENARIOS.filter(({ masters }) => masters.includes(count)).map((scenario) => ({
+    name: scenario.name,
+    title: scenario.title,
+    masters: scenario.masters[0],
+    play: (cluster) => rehearse(scenario, cluster),
+  }));
+}
 
 async function rehearse(scenario: Scenario, cluster: StayUpCluster): Promise<void> {
   await cluster.mustDeploy(WEB);

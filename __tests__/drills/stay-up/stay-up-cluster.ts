@@ -1,20 +1,29 @@
 import * as fs from "node:fs";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { eventually } from "../../tools/simulation/aws/account/eventually";
+import { extractCommit } from "../../../development/package/extract-commit";
+import { eventually } from "../../../tools/simulation/aws/account/eventually";
 import {
   type ClusterState,
   knownAgents,
   liveTasks,
   type Task,
-} from "../../tools/simulation/mesos/cluster-state";
-import { type Fault, type Faults, planFaults } from "../../tools/simulation/rehearsal/mesos/faults";
-import { NodeCluster } from "../tools/simulation/rehearsal/node-cluster";
-import { installLauncher, LAUNCHER } from "../tools/simulation/rehearsal/shipped-launcher";
+} from "../../../tools/simulation/mesos/cluster-state";
+import { type Fault, type Faults, planFaults } from "../../../tools/simulation/rehearsal/mesos/faults";
+import type { NodeCluster } from "../../tools/simulation/rehearsal/node-cluster";
+import { installLauncher, LAUNCHER } from "../../tools/simulation/rehearsal/shipped-launcher";
+import { temporaryDirectory } from "../../tools/simulation/rehearsal/support";
+import type { RehearsalPlace } from "../harness/rehearsal";
 import { copyOf } from "./copy";
 import { differences } from "./declared-state";
 import { heldOn, journals } from "./held";
 import { LiveCopies } from "./live-copies";
 import { definitions, END_PIPE, hashOf, type Service } from "./service";
+
+/** The number of agents with which each drill begins. */
+export const AGENTS = 3;
+
+const SCRIPTS = "lib/mesos/launcher";
 
 const MAIN_PID = "systemctl show --property=MainPID --value mesos-launcher.service";
 
@@ -42,7 +51,6 @@ const PERIODS = {
   AGAIN_SEC: 2,
   PULL_SEC: 600,
 };
-const FAIL_OVER = { electionSec: 1, reregisterSec: 2, reregisterTimeoutSec: 15 };
 
 /** How long a cluster may take to be as declared once nothing happens to it any more, and how long it then must stay so. */
 const CONVERGE_MS = 180_000;
@@ -63,8 +71,8 @@ export interface Changes {
   readonly periods?: Partial<typeof PERIODS>;
   /** How long after an election agents register again, in seconds. */
   readonly reregisterSec?: number;
-  /** Folder of the launcher with which the cluster begins, if it is not that of this clone. */
-  readonly launcher?: string;
+  /** The release whose launcher the cluster begins with; by default, it has that of this clone. */
+  readonly release?: string;
 }
 
 /** How a script that Terraform runs ended. */
@@ -78,50 +86,70 @@ export interface Outcome {
 
 /** A cluster with the shipped launcher on every master, and what is declared on it. */
 export class StayUpCluster {
-  /** @param changes of the launchers' periods, and of the time in which agents register again with a new leader */
-  public static async boot(masters: number, changes: Changes = {}): Promise<StayUpCluster> {
-    const cluster = new StayUpCluster(masters, changes);
+  /** Installs the launcher on all masters. */
+  public static async start({ nodes, watchers }: RehearsalPlace, changes: Changes): Promise<StayUpCluster> {
+    const cluster = new StayUpCluster(nodes, changes);
+    watchers.push((state) => cluster.look(state));
+    const { release } = changes;
+    const { directory, remove } = temporaryDirectory();
     try {
-      await cluster.nodes.boot();
-      await Promise.all(cluster.nodes.masters.map((address) => cluster.install(address, changes.launcher)));
+      if (release) extractCommit(join(__dirname, "../../.."), release, [SCRIPTS], directory);
+      await Promise.all(
+        nodes.masters.map((address) => cluster.install(address, release && join(directory, SCRIPTS))),
+      );
       return cluster;
-    } catch (error) {
-      await cluster.close();
-      throw error;
+    } finally {
+      remove();
     }
   }
 
-  public readonly nodes: NodeCluster;
   /** How many deploys wait for their service. */
   public waiting = 0;
   /** Sees the cluster after every event. */
   public watcher?: (state: ClusterState) => void;
-  private readonly copies = new LiveCopies();
+  private copies = new LiveCopies();
   private readonly declared = new Map<string, Service>();
   private readonly informed = new Map<string, readonly string[]>();
   /** All that was ever declared, by the hash of its first copy. */
   private readonly versions = new Map<string, Service>();
-  /** The name of every task that was ever launched, by its framework. */
+  /** The name of every task since the last reset, by its framework. */
   private readonly launched = new Map<string, string>();
   /** How many deploys of a service there are at this moment. */
   private readonly underWay = new Map<string, number>();
   private faults: Faults = {};
   private lastGeneration = 0;
+  private names = 0;
   private whenOffered?: () => void;
 
   private constructor(
-    masters: number,
+    public readonly nodes: NodeCluster,
     private readonly changes: Changes,
-  ) {
-    const { reregisterSec = FAIL_OVER.reregisterSec } = changes;
-    this.nodes = new NodeCluster({
-      masters,
-      agents: 3,
-      resources: "cpus:2;mem:4096;ports:[80-80,31000-32000]",
-      messageDelaySec: 0.02,
-      patience: { agentTimeoutSec: 3, failOver: { ...FAIL_OVER, reregisterSec } },
-      watch: (state) => this.look(state),
-    });
+  ) {}
+
+  /** Removes all services and faults, and restores the number of agents. */
+  public async reset(): Promise<void> {
+    const { nodes } = this;
+    this.watcher = this.whenOffered = undefined;
+    this.plan({});
+    for (const name of [...this.declared.keys()])
+      expect(await this.remove(name)).toMatchObject({ succeeded: true });
+    const agents = () => nodes.running.filter((address) => !nodes.masters.includes(address));
+    for (const spare of agents().slice(AGENTS)) await this.drain(spare).then(() => nodes.remove(spare));
+    while (agents().length < AGENTS) await nodes.addAgent();
+    await eventually(
+      () => nodes.state.agents.length === AGENTS && this.differences().length === 0,
+      CONVERGE_MS,
+    );
+    expect([nodes.state.agents.length, this.differences()]).toEqual([AGENTS, []]);
+    this.livedOnce();
+    this.copies = new LiveCopies();
+    this.versions.clear();
+    this.launched.clear();
+  }
+
+  /** A name that no service of this cluster has had. Events and the count of attempts outlive a service. */
+  public unusedName(): string {
+    return `web${++this.names}`;
   }
 
   /** Moments at which a copy lived twice without leave. */
@@ -331,7 +359,7 @@ export class StayUpCluster {
     return liveTasks(this.nodes.state).filter(({ info }) => info.name === name);
   }
 
-  /** How many tasks of a service have ever been launched. */
+  /** How many tasks of a service were launched since the last reset. */
   public launchesOf(name: string): number {
     return [...this.launched.values()].filter((other) => other === name).length;
   }
@@ -460,10 +488,6 @@ export class StayUpCluster {
     const copies = left.flatMap((difference) => /[a-z][a-z0-9]*-\d+(?!\d)/.exec(difference) ?? []);
     const what = left.join("; ") || "it is as declared, but does not stay so";
     return `${what}\n${journals(this.nodes, copies)}`;
-  }
-
-  public close(): Promise<void> {
-    return this.nodes.close();
   }
 
   private look(state: ClusterState): void {

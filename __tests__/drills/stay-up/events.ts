@@ -1,5 +1,7 @@
-import { eventually } from "../../tools/simulation/aws/account/eventually";
-import { LAUNCHER } from "../tools/simulation/rehearsal/shipped-launcher";
+import { eventually } from "../../../tools/simulation/aws/account/eventually";
+import type { Fault } from "../../../tools/simulation/rehearsal/mesos/faults";
+import { LAUNCHER } from "../../tools/simulation/rehearsal/shipped-launcher";
+import type { Drill } from "../harness";
 import { copyOf } from "./copy";
 import { isWell } from "./declared-state";
 import { alive } from "./live-copies";
@@ -7,16 +9,15 @@ import { type Service, service } from "./service";
 import type { Changes, StayUpCluster } from "./stay-up-cluster";
 
 /** Something that happens to a cluster, and what must come of it at once. That all is as declared in the end is not said. */
-export interface Row {
-  readonly event: string;
+export interface Row extends Drill<StayUpCluster> {
   /**
    * Whether several masters play a part of their own in it. The others are played on one only.
    *
    * @default false
    */
   readonly ofMasters?: boolean;
+  /** With these, it gets a cluster of its own. */
   readonly changes?: Changes;
-  play(cluster: StayUpCluster): Promise<void>;
 }
 
 /** Long enough for what fails to be tried once or more. */
@@ -32,56 +33,63 @@ async function loseAllMasters(cluster: StayUpCluster): Promise<void> {
   await cluster.converges();
 }
 
-/** The events of a service's life, apart from the scenarios that the drills play too. */
+/** Deploys a service whose first attempts fail. */
+async function deployDespite(cluster: StayUpCluster, fault: Fault, attempts: number): Promise<void> {
+  const name = cluster.unusedName();
+  cluster.planFor(name, fault);
+  await cluster.mustDeploy(service(name));
+  expect(cluster.launchesOf(name)).toBeGreaterThanOrEqual(attempts);
+}
+
+/** The events of a service's life, apart from the scenarios that the lab plays too. */
 export const SERVICE_EVENTS: readonly Row[] = [
   {
-    event: "exit 0",
+    name: "task-exits",
+    title: "exit 0",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       await cluster.replaced("web", (task) => cluster.end(task, 0));
     },
   },
   {
-    event: "the pull fails twice",
-    play: async (cluster) => {
-      cluster.plan({ web: "pull-fails-twice" });
-      await cluster.mustDeploy(WEB);
-    },
+    name: "pull-fails-twice",
+    title: "the pull fails twice",
+    play: (cluster) => deployDespite(cluster, "pull-fails-twice", 3),
   },
   {
-    event: "pull of a shared layer",
-    play: async (cluster) => {
-      cluster.plan({ web: "layer-shared" });
-      await cluster.mustDeploy(WEB);
-    },
+    name: "layer-shared",
+    title: "pull of a shared layer",
+    play: (cluster) => deployDespite(cluster, "layer-shared", 2),
   },
   {
-    event: "the pull never succeeds",
+    name: "pull-never-succeeds",
+    title: "the pull never succeeds",
     play: async (cluster) => {
-      cluster.plan({ web: "image-missing" });
-      const { succeeded, output } = await cluster.deploy(WEB, FAILING_SEC);
+      const name = cluster.unusedName();
+      cluster.planFor(name, "image-missing");
+      const { succeeded, output } = await cluster.deploy(service(name), FAILING_SEC);
       expect(output).toContain("404 Not Found");
       expect(succeeded).toBe(false);
       cluster.plan({});
     },
   },
   {
-    event: "staging for ever",
+    name: "start-stalls",
+    title: "staging for ever",
     changes: { periods: { PULL_SEC: 3 } },
-    play: async (cluster) => {
-      cluster.plan({ web: "first-start-stalls" });
-      await cluster.mustDeploy(WEB);
-    },
+    play: (cluster) => deployDespite(cluster, "first-start-stalls", 2),
   },
   {
-    event: "unhealthy",
+    name: "task-unhealthy",
+    title: "unhealthy",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       await cluster.replaced("web", () => cluster.makeUnhealthy("web"));
     },
   },
   {
-    event: "agent lost and back",
+    name: "agent-lost-and-back",
+    title: "agent lost and back",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       const agent = await cluster.agentOf("web");
@@ -90,7 +98,8 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "agent cut off and back",
+    name: "agent-cut-off-and-back",
+    title: "agent cut off and back",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       const agent = cluster.nodes.instance(await cluster.agentOf("web"));
@@ -99,7 +108,8 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "too little room and then enough",
+    name: "too-little-room",
+    title: "too little room and then enough",
     play: async (cluster) => {
       for (const name of ["one", "two", "three"]) await cluster.mustDeploy(service(name, { cpus: 1.5 }));
       const { succeeded, output } = await cluster.deploy(service("web", { cpus: 1 }), FAILING_SEC);
@@ -109,7 +119,8 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "launcher killed, and a task crashes meanwhile",
+    name: "launcher-misses-crash",
+    title: "launcher killed, and a task crashes meanwhile",
     ofMasters: true,
     play: async (cluster) => {
       await Promise.all([WEB, service("crashed")].map((each) => cluster.mustDeploy(each)));
@@ -126,7 +137,8 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "launcher killed while a task starts",
+    name: "launcher-killed-at-start",
+    title: "launcher killed while a task starts",
     play: async (cluster) => {
       const killed = new Promise((done) => cluster.onNextOffer(() => done(cluster.killLauncher())));
       await Promise.all([cluster.mustDeploy(WEB), killed]);
@@ -136,7 +148,8 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   ...[false, true].map((stopFirst): Row => ({
-    event: `launcher killed during an update that ${stopFirst ? "stops" : "starts"} first`,
+    name: `launcher-killed-in-${stopFirst ? "stop" : "start"}-first`,
+    title: `launcher killed during an update that ${stopFirst ? "stops" : "starts"} first`,
     ofMasters: !stopFirst,
     play: async (cluster) => {
       const web = { ...WEB, replicas: 3, stopFirst };
@@ -148,7 +161,8 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   })),
   {
-    event: "launcher killed during a drain",
+    name: "launcher-killed-in-drain",
+    title: "launcher killed during a drain",
     ofMasters: true,
     play: async (cluster) => {
       await cluster.mustDeploy({ ...WEB, replicas: 4 });
@@ -169,7 +183,8 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "all masters restarted",
+    name: "masters-restarted",
+    title: "all masters restarted",
     ofMasters: true,
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
@@ -182,7 +197,8 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "all masters without power at once",
+    name: "masters-lose-power",
+    title: "all masters without power at once",
     ofMasters: true,
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
@@ -190,7 +206,8 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "all masters without power at once, and what happens to their tasks afterwards",
+    name: "tasks-after-power-loss",
+    title: "all masters without power at once, and what happens to their tasks afterwards",
     ofMasters: true,
     play: async (cluster) => {
       const crashed = service("crashed", { replicas: 2 });
@@ -220,7 +237,8 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "teardown by hand",
+    name: "teardown-by-hand",
+    title: "teardown by hand",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       const { framework } = await cluster.task("web");
@@ -228,7 +246,8 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "stopped, through the loss of the leader, and started",
+    name: "stopped-leader-lost",
+    title: "stopped, through the loss of the leader, and started",
     ofMasters: true,
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
@@ -244,7 +263,8 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "stopped, and started by a deploy of the same, then of another version",
+    name: "stopped-then-deployed",
+    title: "stopped, and started by a deploy of the same, then of another version",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       for (const version of ["1", "2"]) {
@@ -254,7 +274,8 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "stopped while a bad update goes on, and started",
+    name: "stopped-in-bad-update",
+    title: "stopped while a bad update goes on, and started",
     ofMasters: true,
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
@@ -269,7 +290,8 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "stopped, and removed",
+    name: "stopped-then-removed",
+    title: "stopped, and removed",
     ofMasters: true,
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
@@ -278,19 +300,22 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "restarted",
+    name: "restarted-by-hand",
+    title: "restarted",
     play: async (cluster) => {
-      await cluster.mustDeploy(WEB);
-      await cluster.replaced("web", () => cluster.onMasters("restart-copy web-1"));
+      const name = cluster.unusedName();
+      await cluster.mustDeploy(service(name));
+      await cluster.replaced(name, () => cluster.onMasters(`restart-copy ${name}-1`));
       const events = await cluster.nodes.mustRun(
         cluster.nodes.leader as string,
-        `${LAUNCHER}/bin/events web`,
+        `${LAUNCHER}/bin/events ${name}`,
       );
       expect(events).toContain("it was restarted by hand");
     },
   },
   {
-    event: "two services with one name",
+    name: "one-name-twice",
+    title: "two services with one name",
     ofMasters: true,
     play: async (cluster) => {
       const other = { ...WEB, version: "of somebody else" };
@@ -299,21 +324,24 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "a good update",
+    name: "update-starts-first",
+    title: "a good update",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       await cluster.replaced("web", () => cluster.mustDeploy({ ...WEB, version: "2" }));
     },
   },
   {
-    event: "a good update that stops first",
+    name: "update-stops-first",
+    title: "a good update that stops first",
     play: async (cluster) => {
       await cluster.mustDeploy({ ...WEB, stopFirst: true });
       await cluster.replaced("web", () => cluster.mustDeploy({ ...WEB, stopFirst: true, version: "2" }));
     },
   },
   ...(["fails", "image-missing"] as const).map((fault): Row => ({
-    event: `update bad: ${fault}`,
+    name: `update-${fault}`,
+    title: `update bad: ${fault}`,
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       const { framework } = await cluster.task("web");
@@ -325,7 +353,8 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   })),
   {
-    event: "update bad: never healthy, and back to the old version",
+    name: "update-unhealthy",
+    title: "update bad: never healthy, and back to the old version",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       await cluster.kept("web", async () => {
@@ -340,28 +369,32 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "the same definition is deployed again",
+    name: "same-definition",
+    title: "the same definition is deployed again",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       await cluster.kept("web", () => cluster.mustDeploy(WEB));
     },
   },
   {
-    event: "scale up",
+    name: "scale-up",
+    title: "scale up",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       await cluster.kept("web", () => cluster.mustDeploy({ ...WEB, replicas: 3 }));
     },
   },
   {
-    event: "scale down",
+    name: "scale-down",
+    title: "scale down",
     play: async (cluster) => {
       await cluster.mustDeploy({ ...WEB, replicas: 3 });
       await cluster.kept("web", () => cluster.mustDeploy(WEB));
     },
   },
   {
-    event: "remove",
+    name: "service-removed",
+    title: "remove",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       await cluster.mustDeploy(service("other"));
@@ -369,7 +402,8 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "a half-deployed service is destroyed",
+    name: "half-deployed-removed",
+    title: "a half-deployed service is destroyed",
     play: async (cluster) => {
       cluster.plan({ web: "image-missing" });
       expect((await cluster.deploy(WEB, FAILING_SEC)).succeeded).toBe(false);
@@ -377,9 +411,10 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "a service that was never deployed is destroyed",
+    name: "never-deployed-removed",
+    title: "a service that was never deployed is destroyed",
     play: async (cluster) => {
-      expect((await cluster.remove("web")).succeeded).toBe(true);
+      expect((await cluster.remove(cluster.unusedName())).succeeded).toBe(true);
     },
   },
 ];

@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { NodeCluster } from "../tools/simulation/rehearsal/node-cluster";
-import { LAUNCHER } from "../tools/simulation/rehearsal/shipped-launcher";
+import type { NodeCluster } from "../../tools/simulation/rehearsal/node-cluster";
+import { LAUNCHER } from "../../tools/simulation/rehearsal/shipped-launcher";
 import { definitionOf } from "./copy";
 import type { Held, Installed } from "./declared-state";
 
@@ -66,7 +66,7 @@ function namesIn(nodes: NodeCluster, master: string, directory: string): string[
 }
 
 function journal(nodes: NodeCluster, address: string, about: readonly string[]): string {
-  const file = path.join(nodes.onHost(address, "/"), "..", "journal.log");
+  const file = nodes.journalOf(address);
   const lines = fs.existsSync(file) ? fs.readFileSync(file, "utf8").trimEnd().split("\n") : [];
   const told = lines.filter((line) => about.some((what) => line.includes(what)));
   return told.slice(-JOURNAL_LINES).join("\n");

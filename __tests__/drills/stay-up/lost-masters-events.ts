@@ -1,4 +1,4 @@
-import { eventually } from "../../tools/simulation/aws/account/eventually";
+import { eventually } from "../../../tools/simulation/aws/account/eventually";
 import type { Row } from "./events";
 import { service } from "./service";
 import type { StayUpCluster } from "./stay-up-cluster";
@@ -11,7 +11,8 @@ const leader = ({ nodes }: StayUpCluster) => nodes.leader as string;
 /** The events in which a master is lost while others go on. */
 export const LOST_MASTERS_EVENTS: readonly Row[] = [
   {
-    event: "an update, after another master has taken the lead and the task over",
+    name: "update-under-new-leader",
+    title: "an update, after another master has taken the lead and the task over",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       await cluster.kept("web", () => leadElsewhere(cluster));
@@ -19,7 +20,8 @@ export const LOST_MASTERS_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "a master is replaced and gets its files on the next deploy",
+    name: "master-gets-files",
+    title: "a master is replaced and gets its files on the next deploy",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       const address = leader(cluster);
@@ -33,7 +35,8 @@ export const LOST_MASTERS_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "an update is lost in a fail-over",
+    name: "update-lost-in-failover",
+    title: "an update is lost in a fail-over",
     play: async (cluster) => {
       await cluster.mustDeploy(service("other"));
       await leadElsewhere(cluster);
@@ -46,7 +49,9 @@ export const LOST_MASTERS_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "a service is removed while the master that started it is without power",
+    name: "removed-without-master",
+    title: "a service is removed while the master that started it is without power",
+    lasting: true,
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       await cluster.nodes.cutPower(leader(cluster));

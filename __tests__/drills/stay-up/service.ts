@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { taskFromFlags, type TaskInfo } from "../../tools/simulation/mesos/task-info";
+import { taskFromFlags, type TaskInfo } from "../../../tools/simulation/mesos/task-info";
 
 /** A service as it is declared. */
 export interface Service {

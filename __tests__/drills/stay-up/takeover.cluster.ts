@@ -1,13 +1,12 @@
-import { join } from "node:path";
-import { extractCommit, THIRD_RELEASE } from "../../development/package/extract-commit";
-import { eventually } from "../../tools/simulation/aws/account/eventually";
-import { taskFromFlags } from "../../tools/simulation/mesos/task-info";
-import { LAUNCHER } from "../tools/simulation/rehearsal/shipped-launcher";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { THIRD_RELEASE } from "../../../development/package/extract-commit";
+import { eventually } from "../../../tools/simulation/aws/account/eventually";
+import { taskFromFlags } from "../../../tools/simulation/mesos/task-info";
+import { LAUNCHER } from "../../tools/simulation/rehearsal/shipped-launcher";
+import { describeCluster } from "../harness";
+import { stayUp } from "./definition";
 import { END_PIPE, service } from "./service";
-import { StayUpCluster, uploadOf } from "./stay-up-cluster";
+import { type StayUpCluster, uploadOf } from "./stay-up-cluster";
 
-const SCRIPTS = "lib/mesos/launcher";
 const WAIT_MS = 90_000;
 
 const JOB = {
@@ -31,20 +30,19 @@ const INTERRUPT = `exec 8>/run/cdktf-mesos/offers.lock && flock 8
     fi
   done`;
 
-const released = temporaryDirectory();
-let cluster: StayUpCluster;
+describeCluster(
+  { ...stayUp("stay-up-takeover", 3, { release: THIRD_RELEASE }), check: undefined },
+  (drill) => {
+    drill(
+      "takeover-interrupted",
+      `takes over from ${THIRD_RELEASE} after an interruption: a task and a run continue, and a stopped service stays so`,
+      takeOver,
+      { lasting: true },
+    );
+  },
+);
 
-beforeAll(async () => {
-  extractCommit(join(__dirname, "../.."), THIRD_RELEASE, [SCRIPTS], released.directory);
-  cluster = await StayUpCluster.boot(3, { launcher: join(released.directory, SCRIPTS) });
-});
-
-afterAll(async () => {
-  await cluster.close();
-  released.remove();
-});
-
-it(`takes over from ${THIRD_RELEASE} after an interruption: a task and a run continue, and a stopped service stays so`, async () => {
+async function takeOver(cluster: StayUpCluster): Promise<void> {
   const { nodes } = cluster;
   const leader = nodes.leader as string;
   await Promise.all(["web", "resting"].map((name) => cluster.mustDeploy(service(name))));
@@ -69,4 +67,4 @@ it(`takes over from ${THIRD_RELEASE} after an interruption: a task and a run con
 
   await cluster.onMasters("resume-service resting");
   await cluster.task("resting");
-});
+}

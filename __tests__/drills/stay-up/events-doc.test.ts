@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { SCENARIOS } from "../drills/scenarios";
+import { SCENARIOS } from "../scenarios";
 import { SERVICE_EVENTS } from "./events";
 import { LOST_MASTERS_EVENTS } from "./lost-masters-events";
 
-const DOC = readFileSync(join(__dirname, "../../docs/reference/services.md"), "utf8");
+const DOC = readFileSync(join(__dirname, "../../../docs/reference/services.md"), "utf8");
 
 const SHARED = SCENARIOS.map(({ name }) => name);
 
@@ -79,7 +79,7 @@ describe("docs/reference/services.md", () => {
       ...Object.keys(TOLD),
       ...AFTER_ITS_LOSS,
     ]);
-    expect(SERVICE_EVENTS.map(({ event }) => event)).toEqual(
+    expect(SERVICE_EVENTS.map(({ title }) => title)).toEqual(
       Object.values(TOLD)
         .flat()
         .filter((event) => !SHARED.includes(event)),
@@ -87,7 +87,7 @@ describe("docs/reference/services.md", () => {
   });
 
   it("lists the losses of masters, each of which is tested", () => {
-    const events = LOST_MASTERS_EVENTS.map(({ event }) => event);
+    const events = LOST_MASTERS_EVENTS.map(({ title }) => title);
 
     expect(SHARED).toEqual(expect.arrayContaining(["missed-update", "follower-missed-update"]));
     expect(events).toContain("a master is replaced and gets its files on the next deploy");
