@@ -35,7 +35,7 @@ async function play(way: Move["way"], failing = "", options: MoveOptions = {}): 
       home: {},
       signal: new AbortController().signal,
       state: () => [],
-      clusterAfter: () => cluster,
+      clusterAfter: () => ({ volumes: [{ ...from, host: "new" }] }),
       clusterNow: () => ({ volumes: [{ ...from, host: "new" }] }),
     },
     ...{ ask: step("ask"), deployOthers: step("others") },
@@ -74,6 +74,13 @@ describe("move-volume", () => {
     ["snapshot", "last", "ask early stop last start FAILS"],
   ] as const)("by %s, with a failure in '%s', takes the steps: %s", async (way, failing, steps) => {
     expect(await play(way, failing)).toBe(steps);
+  });
+
+  it("copies from the old agent to the new one", async () => {
+    await play("copy");
+
+    const [, source, target] = jest.mocked(FolderCopy).mock.lastCall ?? [];
+    expect([source?.[1], target?.[1]]).toEqual(["old", "new"]);
   });
 
   it("gives the new agent the result and the time of the last backup", async () => {
