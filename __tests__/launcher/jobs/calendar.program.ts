@@ -1,8 +1,12 @@
-import { spawnSync } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { createInterface } from "node:readline";
 import fc from "fast-check";
 import { checkSchedule, localText, nextTime } from "../../../launcher/jobs/calendar";
 import { nodeProcesses } from "../../../launcher/system/node-processes";
+import type { Processes } from "../../../launcher/system/ports";
 import { calendarFault } from "../../../lib/mesos/workloads/jobs/calendar-event";
+import { shellWord } from "../../../tools/terminal/shell-word";
 
 const YEAR = 2027;
 
@@ -20,6 +24,33 @@ const ZONES: readonly [string, Record<string, string>][] = [
 
 const seconds = (time: string) => Date.parse(`${time}Z`) / 1000;
 
+const shell = spawn("sh", { stdio: ["pipe", "pipe", "inherit"] });
+const lines = createInterface({ input: shell.stdout })[Symbol.asyncIterator]();
+afterAll(() => Promise.all([once(shell, "close"), shell.stdin.end()]));
+
+async function runInShell(command: string): ReturnType<Processes["run"]> {
+  shell.stdin.write(`${command}; echo "exit $?"\n`);
+  for (let stdout = ""; ;) {
+    const line = (await lines.next()).value as string;
+    if (line.startsWith("exit ")) return { code: Number(line.slice(5)), stdout, stderr: "" };
+    stdout += `${line}\n`;
+  }
+}
+
+const results = new Map<string, ReturnType<Processes["run"]>>();
+
+/** Runs each command only once, and from a shell, because thousands of forks of Jest's large process take minutes. */
+const cheapProcesses: Processes = {
+  ...nodeProcesses,
+  run(program, args, { environment = {} } = {}) {
+    const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
+    const command = [...variables, program, ...args.map(shellWord)].join(" ");
+    const result = results.get(command) ?? runInShell(command);
+    results.set(command, result);
+    return result;
+  },
+};
+
 it.each(ZONES)("a schedule at 02:30 has one run on each day of a year in %s", async (timeZone, moved) => {
   const clock = new Intl.DateTimeFormat("sv", { timeZone, dateStyle: "short", timeStyle: "short" });
   const days = Array.from({ length: 365 }, (_, day) =>
@@ -29,7 +60,7 @@ it.each(ZONES)("a schedule at 02:30 has one run on each day of a year in %s", as
   const times: string[] = [];
   while (times.length < days.length) {
     // each run begins a few seconds late
-    time = (await nextTime(nodeProcesses, "02:30", timeZone, time + 3)) ?? 0;
+    time = (await nextTime(cheapProcesses, "02:30", timeZone, time + 3)) ?? 0;
     times.push(clock.format(time * 1000));
   }
 
@@ -95,10 +126,10 @@ it("the synth refuses exactly the calendar events that systemd refuses", () => {
     ...[field(23), fc.constant(":"), field(59), optional(":", field(59))],
   );
   const events = fc.sample(event, { seed: 20261228, numRuns: 1500 });
-  const isTaken = (schedule: string) =>
-    spawnSync("systemd-analyze", ["calendar", "--", schedule]).status === 0;
+  const { stderr } = spawnSync("systemd-analyze", ["calendar", "--", ...events], { encoding: "utf8" });
+  const refused = new Set([...stderr.matchAll(/^Failed to [^']*'(.*)': /gm)].map(([, schedule]) => schedule));
 
   const taken = events.filter((schedule) => calendarFault(schedule) === undefined);
-  expect(events.filter((schedule) => isTaken(schedule) !== taken.includes(schedule))).toEqual([]);
+  expect(events.filter((schedule) => refused.has(schedule) === taken.includes(schedule))).toEqual([]);
   expect(taken.length).toBeGreaterThan(300);
 });
