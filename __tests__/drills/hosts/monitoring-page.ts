@@ -29,7 +29,7 @@ const SOON = 60;
 export async function checkMonitoringPage(
   project: SimulatedProject<Lab>,
   cluster: LabCluster,
-  { programs, print }: LabOptions,
+  { programs }: LabOptions,
 ): Promise<void> {
   const [agent] = cluster.agents;
   if (agent === undefined) throw new Error("there is no agent");
@@ -38,13 +38,10 @@ export async function checkMonitoringPage(
     const [orders = 0] = await query(agent, SOCK_SHOP_CHARTS[0]?.query ?? "");
     if (!(orders > 0)) throw new Error(`there must be orders, got ${orders} a minute`);
   });
-  // The simulated Mesos reads the usage of tasks from /proc, and the real one from these controllers.
+  // The simulated Mesos reads the usage of tasks from /proc, and the real one from these controllers. The drill `task-usage`
+  // always has them.
   const controllers = await mustSucceed(agent, "cat", "/sys/fs/cgroup/cgroup.controllers");
   const isMeasured = programs === undefined || /\bcpu\b.*\bmemory\b/.test(controllers);
-  if (!isMeasured)
-    print(
-      "not checked: the CPU and memory use of tasks, because this host has no controllers for them in cgroup v2",
-    );
   await within(3 * SOON, "all machines on the page", () => checkMachineSeries(agent, cluster, isMeasured));
   const alerts = () => query(agent, `ALERTS{alertname="CopiesMissing", who="${STOPPED}"}`);
   await within(SOON, "no alert", async () => expectCount(await alerts(), 0));

@@ -1,6 +1,7 @@
+import { METRICS_PORT } from "../../../lib/mesos/node/ports";
 import { within } from "../../../tools/simulation/lab/within";
 import { requireText } from "../require-text";
-import { bash, inContainer, inGroupOf, runScript } from "../lab-cluster";
+import { bash, inContainer, inGroupOf, mustSucceed, runScript } from "../lab-cluster";
 import { sockShop } from "../sock-shop-command";
 import { SMALL_MIB } from "./declared";
 import type { KernelStack } from "./kernel-stack";
@@ -37,4 +38,29 @@ export async function checkProcesses({ cluster, agent }: KernelStack): Promise<v
   throw new Error(
     `a task must be limited to a quarter of the machine's processes, and all to three quarters, got ${JSON.stringify(stdout)}`,
   );
+}
+
+const OOM_SCORE = 'cat "/proc/$(systemctl show --value --property=MainPID "$1")/oom_score_adj"';
+
+/** Runs the step that an agent takes if it is a master too, because neither machine here has both roles. */
+const PROTECT_MASTER = `source <(sed -n '/^protect_master()/,/^}/p' /opt/cdktf-mesos/bin/prepare-agent)
+CGROUP=/sys/fs/cgroup NODE_ROLE=master protect_master`;
+
+/** Our units have lower OOM scores than tasks, all tasks have a common limit, and the system has reserved memory. */
+export async function checkSystemMemory({ master, agent }: KernelStack): Promise<void> {
+  for (const unit of ["mesos-master", "zookeeper", "weave", "mesos-launcher", "ssh"])
+    requireText(`the OOM score of ${unit}`, await runScript(master, OOM_SCORE, unit), /^-\d+\n$/);
+  await runScript(agent, PROTECT_MASTER);
+  const sizes = await runScript(agent, "cat /sys/fs/cgroup/{mesos/memory.max,system.slice/memory.low}");
+  requireText("the limit of all tasks, and the protection of the system", sizes, /^(?:[1-9]\d+\n){2}$/);
+}
+
+/** The agent's metrics have the processor time and the memory that a task uses. */
+export function checkUsage({ agent }: KernelStack): Promise<void> {
+  const url = `http://${agent.address}:${METRICS_PORT}/agent`;
+  return within(20, url, async () => {
+    const page = await mustSucceed(agent, "curl", "--silent", "--show-error", "--max-time", "60", url);
+    for (const name of ["cpu_seconds_total", "memory_bytes"])
+      requireText("the metrics", page, new RegExp(`^mesos_task_${name}\\{.*task="web".*\\} [0.]*[1-9]`, "m"));
+  });
 }

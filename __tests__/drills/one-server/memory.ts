@@ -1,8 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
-import { bash, runScript } from "../lab-cluster";
+import { runScript } from "../lab-cluster";
 import { requireText } from "../require-text";
 import { memoryTable, ownProcesses, sumOf } from "./memory-table";
 import type { ServerStack } from "./server-stack";
@@ -12,7 +11,6 @@ const MOST_MIB = 600;
 
 const PROTECTED = "mesos-master zookeeper weave mesos-launcher ssh";
 const MAIN_IDS = `systemctl show --property=Id,MainPID ${PROTECTED} mesos-agent mesos-network mesos-router`;
-const UNIT_SCORES = `for id in $(systemctl show --value --property=MainPID ${PROTECTED}); do cat /proc/$id/oom_score_adj; done`;
 const TASK_SCORES = `for id in $(find /sys/fs/cgroup/mesos -name cgroup.procs -exec cat {} +); do cat /proc/$id/oom_score_adj || true; done`;
 
 /**
@@ -37,7 +35,7 @@ export async function measureMemory({ server, print }: ServerStack): Promise<voi
 /** @throws Error unless a job that asks for more than the host has is killed, while our units and all other tasks go on */
 export async function fillMemory(stack: ServerStack): Promise<void> {
   const { machine } = stack.server;
-  await checkProtection(machine, stack.print);
+  requireText("the OOM scores of tasks", await runScript(machine, TASK_SCORES), /^(?:\d+\n)+$/);
   const before = await runScript(machine, MAIN_IDS);
   await stack.cluster.whileTasksGoOn(async () => {
     const { output } = await stack.project.cdktfMesos(["run", "greedy"]);
@@ -45,16 +43,4 @@ export async function fillMemory(stack: ServerStack): Promise<void> {
     await stack.cluster.untilHealthy();
   });
   requireText("the processes of our units", await runScript(machine, MAIN_IDS), before);
-}
-
-async function checkProtection(machine: LabMachine, print: (line: string) => void): Promise<void> {
-  requireText("the OOM scores of tasks", await runScript(machine, TASK_SCORES), /^(?:\d+\n)+$/);
-  if ((await bash(machine, "choom --adjust -1 true")).code === 0)
-    requireText("the OOM scores of our units", await runScript(machine, UNIT_SCORES), /^(?:-\d+\n)+$/);
-  else print("not checked: the OOM scores of our units, because this host does not allow lowering one");
-  if ((await bash(machine, "grep -qw memory /sys/fs/cgroup/cgroup.controllers")).code === 0) {
-    const sizes = await runScript(machine, "cat /sys/fs/cgroup/{mesos/memory.max,system.slice/memory.low}");
-    requireText("the limit of all tasks, and the protection of the system", sizes, /^(?:[1-9]\d+\n){2}$/);
-  } else
-    print("not checked: the limit of all tasks, because this host has no memory controller in cgroup v2");
 }
