@@ -49,8 +49,7 @@ export async function buildImages(
   nameOf = pullName,
 ): Promise<[string]> {
   prepareHost(print);
-  const directory = path.join(source, ".lab/images");
-  fs.rmSync(directory, { recursive: true, force: true });
+  const directory = ownFolder(path.join(source, ".lab/images"));
   const layout = new ImageLayout(directory);
   const entries = [];
   for (const image of images) {
@@ -62,6 +61,16 @@ export async function buildImages(
   fs.writeFileSync(path.join(directory, "index.json"), JSON.stringify(index));
   fs.writeFileSync(path.join(directory, "oci-layout"), '{"imageLayoutVersion":"1.0.0"}');
   return [directory];
+}
+
+/** An unused path for this process, because a stage prepares several labs at once. Deletes the folders of processes that have ended. */
+function ownFolder(parent: string): string {
+  const own = String(process.pid);
+  fs.mkdirSync(parent, { recursive: true });
+  for (const name of fs.readdirSync(parent))
+    if (name === own || !fs.existsSync(`/proc/${name}`))
+      fs.rmSync(path.join(parent, name), { recursive: true, force: true });
+  return path.join(parent, own);
 }
 
 /** A reference to a blob, by its digest. */
