@@ -74,8 +74,8 @@ export function isTimedOut({ failed, last }: JobState): boolean {
 }
 
 async function noImage(stack: JobStack, report: Report): Promise<void> {
-  // The lab has Docker Hub. For an image of a registry that it lacks, the simulated Mesos would run a placeholder.
-  const change = '.container.mesos.image.docker.name = "example/missing:1"';
+  // With an unknown name, the simulated Mesos would run a placeholder instead of asking the registry.
+  const change = '.container.mesos.image.docker.name |= "registry.example/" + .';
   const job = await stack.install("no-image", { change });
   await stack.ask(job);
   const { last } = await stack.reported(job, ({ failed }) => failed, { seconds: 480 });
