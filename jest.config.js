@@ -36,7 +36,7 @@ module.exports = {
     {
       ...COMMON,
       displayName: "cluster",
-      testMatch: ["**/*.cluster.ts", "**/*.lab.ts"],
+      testMatch: ["**/*.cluster.ts"],
       testPathIgnorePatterns: [`${DRILLS}/`, `${STAND_INS}/`],
     },
     {

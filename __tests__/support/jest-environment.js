@@ -18,7 +18,6 @@ const LIMITS = [
   { files: /^__tests__\/(starts|tools\/simulation\/lab\/programs)\//, minutes: 5 },
   { files: /^__tests__\/tools\/simulation\/lab\//, minutes: 15 },
   { files: /^__tests__\/faults\//, minutes: 20, atOnce: 3 },
-  { files: /^__tests__\/stay-up\//, minutes: 20 },
   { files: REAL_PROVIDER, minutes: 25 },
 ];
 const REHEARSAL_MINUTES = 40;

@@ -175,10 +175,11 @@ export const STAGES: readonly Stage[] = [
       "lib/mesos/cluster",
       "lib/compose",
       "tools/inspect",
+      "__tests__/drills/harness",
       "__tests__/drills/scenarios",
     ],
     steps: [
-      clusters("stay-up", 4, ["**/stay-up/*.cluster.ts"]),
+      clusters("stay-up", 4, drillsIn("stay-up")),
       { name: "thorough", weight: 1, files: [...THOROUGH, "**/*.search.ts"] },
       clusters("starts", 1, ["starts/*.cluster.ts"]),
     ],
@@ -262,7 +263,14 @@ export const STAGES: readonly Stage[] = [
     proves: "booted clusters of earlier releases are taken over",
     covers: [...LAB, ...MACHINES, ...LAUNCHER, "agent", "lib/legacy"],
     // with Debian's jq
-    steps: [{ name: "upgrades", weight: 2, atOnce: 2, files: drillsIn("upgrades") }],
+    steps: [
+      {
+        name: "upgrades",
+        weight: 2,
+        atOnce: 3,
+        files: ["drills/upgrades/takeover*.cluster.ts", ...drillsIn("upgrades")],
+      },
+    ],
   },
   {
     name: "applications",

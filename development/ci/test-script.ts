@@ -10,6 +10,7 @@ import { STAGES } from "./stages";
 function renamed(argument: string): string {
   if (argument.startsWith("-")) return argument;
   return argument
+    .replace("__tests__/stay-up", "drills/stay-up")
     .replace(/\.(?:slow|thorough|machine|cycle|real|stay-up|starts|faults)(?:\\?\.ts)?$/, ".[a-z]+.ts")
     .replace(/^(?:.*\/lab(?=\/))?(.*?)\\?\.lab(?:\\?\.ts)?$/, "$1[./]");
 }
