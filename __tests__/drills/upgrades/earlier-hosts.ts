@@ -60,11 +60,11 @@ export async function earlierHosts(
     },
     "`sock-shop renew` changes the others in place: names, ranges and tasks stay, and only the unused Docker goes":
       async () => {
-        await keepingIdentities(cluster, () => sockShop(project, ["renew"], { env }));
+        await keepingIdentities(cluster, () => sockShop(project, ["renew", SKIP_SYNTH], { env }));
         await tasksConnect(cluster);
         await dockerIsOn(cluster, cluster.agents);
         await dockersAreSame();
-        expect(await sockShop(project, ["renew", "--dry-run"], { env })).toBe("nothing to do");
+        expect(await sockShop(project, ["renew", "--dry-run", SKIP_SYNTH], { env })).toBe("nothing to do");
       },
     "a destroy leaves the master as it was, and the Docker of the agents": async () => {
       await cdktf(project, ["destroy", ...BOTH_STACKS, SKIP_SYNTH], env);
