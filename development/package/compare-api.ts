@@ -1,6 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { readJson } from "../../tools/new-project/json-file";
 import { DOCUMENTS, stageLibrary } from "../../tools/new-project/stage";
+import { cacheFolder } from "../../tools/system/programs";
 import { command } from "./command";
 import { checkOutRelease, FIRST_RELEASE, RELEASES } from "./extract-commit";
 import { compileLibrary } from "./compile-library";
@@ -16,7 +18,7 @@ function compareApi(release: string): void {
   try {
     checkOutRelease(source, release, DOCUMENTS);
     stageLibrary(source, released);
-    compileLibrary(released);
+    addAssembly(release, released);
     command(
       REPOSITORY,
       process.execPath,
@@ -30,6 +32,18 @@ function compareApi(release: string): void {
     rmSync(source, { recursive: true });
   }
   process.stdout.write(`the public API still has everything from release ${release}\n`);
+}
+
+/** Gives a staged release its `.jsii`. Releases never change, so each is compiled once for a version of jsii. */
+function addAssembly(release: string, stage: string): void {
+  const { version } = readJson<{ version: string }>(require.resolve("jsii/package.json"));
+  const cached = join(cacheFolder(), "assemblies", `${release}-${version}.jsii`);
+  const assembly = join(stage, ".jsii");
+  if (existsSync(cached)) return cpSync(cached, assembly);
+  compileLibrary(stage);
+  // Another run must not see half a file.
+  cpSync(assembly, `${cached}.${process.pid}`);
+  renameSync(`${cached}.${process.pid}`, cached);
 }
 
 // The first release is the quickest to compile.
