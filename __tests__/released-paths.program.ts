@@ -43,8 +43,13 @@ interface Exported {
   readonly types: string[];
 }
 
+/** By text, because most files are the same in several releases. */
+const parsed = new Map<string, ts.SourceFile>();
+
 function exportsOf(file: string): Exported {
-  const source = ts.createSourceFile(file, readFileSync(file, "utf8"), ts.ScriptTarget.ES2022, true);
+  const text = readFileSync(file, "utf8");
+  const source = parsed.get(text) ?? ts.createSourceFile(file, text, ts.ScriptTarget.ES2022);
+  parsed.set(text, source);
   const found: Exported = { values: [], types: [] };
   for (const statement of source.statements) {
     if (ts.isExportDeclaration(statement) && statement.exportClause === undefined) {

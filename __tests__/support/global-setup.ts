@@ -1,3 +1,4 @@
+import { leaveCertificatesToNpm } from "../../development/package/certificates";
 import { usePrivatePrograms } from "../../tools/system/programs";
 import { provideTerraform } from "../../tools/terraform/provide-terraform";
 
@@ -14,11 +15,4 @@ export default function globalSetup(): void {
   } catch (error) {
     process.stderr.write(`${(error as Error).message}\n`);
   }
-}
-
-/** Behind a proxy, Node may be given the system's whole bundle of certificates. Parsing it triples each start, and only npm needs it. */
-function leaveCertificatesToNpm(env: NodeJS.ProcessEnv): void {
-  if (env.NODE_EXTRA_CA_CERTS === undefined || env.NODE_EXTRA_CA_CERTS !== env.SSL_CERT_FILE) return;
-  env.npm_config_cafile ??= env.NODE_EXTRA_CA_CERTS;
-  delete env.NODE_EXTRA_CA_CERTS;
 }

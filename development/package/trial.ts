@@ -1,3 +1,4 @@
+import { leaveCertificatesToNpm } from "./certificates";
 import { inEmptyProject, installPackages } from "./project";
 import { tryCdktn } from "./try-cdktn";
 import { tryCompose } from "./try-compose";
@@ -45,6 +46,7 @@ function runTrials(names: readonly string[]): void {
 
 // No trial may ask a real registry.
 process.env.CDKTF_MESOS_IMAGE_LOOKUP = "off";
+leaveCertificatesToNpm(process.env);
 try {
   runTrials(process.argv.slice(2));
 } catch (error) {
