@@ -1,7 +1,7 @@
 import type { Aliases } from "./stage";
 import { drillsIn } from "./stages";
 
-const CYCLE = ["terraform", "life-cycle", "guide", "commands", "simulated-clusters"];
+const CYCLE = ["terraform", "life-cycle", "earlier-releases", "guide", "commands", "simulated-clusters"];
 
 /** The earlier names of stages, except those that are now names of steps, and the scripts `npm run test:…` that select files. */
 export const ALIASES: Aliases = {

@@ -12,6 +12,7 @@ const DEBIAN_13 = `PATH=$(bash .ci/cached debian trixie):$PATH && haproxy -v | g
 
 /** Tests without a cluster that take too long for the gate. */
 const THOROUGH = [
+  "hostile/many-inputs.program.ts",
   "launcher/simulation/planted-faults.program.ts",
   "released-commands.program.ts",
   "tools/inspect/reach/contract.program.ts",
@@ -140,7 +141,7 @@ export const STAGES: readonly Stage[] = [
   {
     name: "rehearsals",
     tier: "clusters",
-    proves: "deploys, changes, interrupts, injected faults and takeovers, on simulated machines",
+    proves: "deploys, changes, interrupts and injected faults, on simulated machines",
     covers: [
       "lib",
       "launcher",
@@ -155,9 +156,10 @@ export const STAGES: readonly Stage[] = [
       clusters("life-cycle", 3, [
         "cycle/cycle.cluster.ts",
         "cycle/interrupts.cluster.ts",
-        "cycle/takeover.cluster.ts",
+        "cycle/own-hosts.cluster.ts",
         "cycle/**/*.cluster.ts",
         "!cycle/last-release.*",
+        "!cycle/*takeover.*",
         "!cycle/guide.*",
       ]),
       { ...clusters("faults", 1, ["faults/*.cluster.ts"]), weight: 2 },
@@ -166,20 +168,33 @@ export const STAGES: readonly Stage[] = [
   {
     name: "launcher",
     tier: "clusters",
-    proves: "services stay up while processes and machines fail, and tests notice planted faults",
+    proves:
+      "services stay up through failures and takeovers of earlier releases, and tests notice planted faults",
     covers: [
       ...LAUNCHER,
       ...REHEARSAL,
       ...COMMANDS,
-      "lib/network",
-      "lib/mesos/cluster",
-      "lib/compose",
+      "lib",
+      "agent",
+      "main.ts",
       "tools/inspect",
       "__tests__/drills/harness",
       "__tests__/drills/scenarios",
     ],
     steps: [
-      clusters("stay-up", 4, drillsIn("stay-up")),
+      {
+        ...clusters("earlier-releases", 2, ["cycle/takeover.cluster.ts", "cycle/*takeover.cluster.ts"]),
+        weight: 1,
+      },
+      // These mostly wait.
+      {
+        ...clusters("stay-up", 3, [
+          "drills/stay-up/events.cluster.ts",
+          "drills/stay-up/three-masters.cluster.ts",
+          ...drillsIn("stay-up"),
+        ]),
+        weight: 1,
+      },
       { name: "thorough", weight: 1, files: [...THOROUGH, "**/*.search.ts"] },
       clusters("starts", 1, ["starts/*.cluster.ts"]),
     ],

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 
-import { NUMBERS, TEXTS } from "../hostile/cases";
-import { CANARY, checkNumbers, checkTexts } from "../hostile/check-inputs";
-import { runByBash } from "../hostile/run-by-bash";
+import { NUMBERS, TEXTS } from "./cases";
+import { CANARY, checkNumbers, checkTexts } from "./check-inputs";
+import { runByBash } from "./run-by-bash";
 
 /** For each way of a text; of those that may hold anything, most arrive. */
 const TEXTS_EACH = 13;
