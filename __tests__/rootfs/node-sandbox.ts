@@ -1,5 +1,4 @@
 import {
-  cpSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -8,7 +7,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 
 import { type Run, Sandbox, shipped } from "./sandbox";
 
@@ -34,6 +33,16 @@ const OF_ROLE = {
   agent: { MESOS_RESOURCES: "cpus:2;mem:6144", NODE_ADDRESS: "10.0.1.7" },
 };
 
+interface ShippedFile {
+  readonly name: string;
+  /** Its text, split where the path of the sandbox goes. */
+  readonly parts: readonly string[];
+  readonly mode: number;
+}
+
+/** The files of each kind of machine are read once, because hundreds of tests need them. */
+const known: Record<string, readonly ShippedFile[]> = {};
+
 /** A machine with the files of its role, in a directory; what its scripts call are stubs. */
 export class NodeSandbox extends Sandbox {
   constructor(
@@ -41,14 +50,11 @@ export class NodeSandbox extends Sandbox {
     place: "cloud" | "host" = "cloud",
   ) {
     super();
-    for (const part of ["common", role, place])
-      cpSync(shipped(`machine/rootfs/${part}`), this.directory, { recursive: true });
-    const signature = "lib/aws-signature.sh";
-    if (place === "cloud") cpSync(shipped(`mesos/launcher/${signature}`), this.path(SCRIPTS, signature));
-    else
-      for (const script of ["bin/correct-inventory", "bin/spare-docker"])
-        cpSync(shipped(`mesos/ssh/local-scripts/${script}`), this.path(SCRIPTS, script));
-    for (const script of this.scripts()) this.move(script);
+    const files = (known[`${role} ${place}`] ??= shippedFiles(role, place));
+    for (const folder of new Set(files.map(({ name }) => dirname(name))))
+      mkdirSync(this.path(folder), { recursive: true });
+    for (const { name, parts, mode } of files)
+      writeFileSync(this.path(name), parts.join(`${this.directory}/`), { mode });
     // three tries, and no time between them
     const library = this.path(SCRIPTS, "lib/node.sh");
     const tries = 'wait_until() { local left=3; shift; until "$@"; do ((--left)) || return 1; done; }';
@@ -126,19 +132,26 @@ export class NodeSandbox extends Sandbox {
   mode(path: string): string {
     return (statSync(this.path(path)).mode & 0o7777).toString(8);
   }
+}
 
-  private scripts(): string[] {
-    return ["bin", "lib"].flatMap((name) =>
-      readdirSync(this.path(SCRIPTS, name))
-        .filter((script) => !script.endsWith(".cfg"))
-        .map((script) => this.path(SCRIPTS, name, script)),
-    );
-  }
-
-  private move(script: string): void {
-    const text = readFileSync(script, "utf8");
-    writeFileSync(script, text.replace(MACHINE_PATH, `${this.directory}/`));
-  }
+function shippedFiles(role: string, place: string): ShippedFile[] {
+  const sources = new Map<string, string>();
+  for (const folder of ["common", role, place].map((part) => shipped(`machine/rootfs/${part}`)))
+    for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" }))
+      sources.set(name, join(folder, name));
+  const add = (folder: string, script: string) =>
+    sources.set(join(SCRIPTS, script), shipped(join(folder, script)));
+  if (place === "cloud") add("mesos/launcher", "lib/aws-signature.sh");
+  else
+    for (const script of ["bin/correct-inventory", "bin/spare-docker"])
+      add("mesos/ssh/local-scripts", script);
+  return [...sources]
+    .filter(([, source]) => statSync(source).isFile())
+    .map(([name, source]) => {
+      const text = readFileSync(source, "utf8");
+      const isScript = [`${SCRIPTS}/bin`, `${SCRIPTS}/lib`].includes(dirname(name)) && !name.endsWith(".cfg");
+      return { name, parts: isScript ? text.split(MACHINE_PATH) : [text], mode: statSync(source).mode };
+    });
 }
 
 function env(values: Record<string, string | undefined>): string {
