@@ -27,6 +27,7 @@ const FORMER_NAMES: Readonly<Record<string, string>> = {
 const HELP = `
 Parts, each a folder of Jest tests in __tests__/drills:
   recovery   deploys both stacks with cdktf, injects failures, and checks that the cluster recovers
+  stay-up    breaks tasks, agents, masters and launchers in a rehearsal, whose machines start within seconds
   refusals   boots machines under faults that must stop them from joining, and checks that they report the cause
   files      deletes or changes each of our files on a machine, and checks that this is reported
   changes    adds, removes, replaces and reboots machines, while customers use a service with two replicas

@@ -14,14 +14,18 @@ const CLUSTERS = readCatalog(partNames());
 const DRILLS = CLUSTERS.flatMap(({ drills }) => drills);
 
 describe("the drills", () => {
-  it("are each played by a stage, on a cluster with enough masters", () => {
+  it("are each played by a stage, on a cluster with enough machines", () => {
     const played = CLUSTERS.flatMap((cluster) =>
       cluster.drills.filter(
-        ({ playedElsewhere, masters = 1 }) => !playedElsewhere && masters <= cluster.masters,
+        ({ playedElsewhere, masters = 1, agents = 1 }) =>
+          !playedElsewhere && masters <= cluster.masters && agents <= cluster.agents,
       ),
     );
+    const wanted = DRILLS.map(({ name, playedElsewhere }) =>
+      typeof playedElsewhere === "string" ? playedElsewhere : name,
+    );
 
-    expect(namesOf(DRILLS).filter((name) => !namesOf(played).includes(name))).toEqual([]);
+    expect(wanted.filter((name) => !namesOf(played).includes(name))).toEqual([]);
   });
 
   it("have plain names, which are unique in their cluster, as is the cluster's own", () => {

@@ -74,7 +74,8 @@ function declareTests<Place, Subject>(
     request ? (only?.includes(drill.name) ?? true) : !drill.playedElsewhere,
   );
   const declareDrill = (drill: Drill<Subject>): void => {
-    const isSkipped = (drill.masters ?? 1) > masters || (drill.realMesos && !hasRealMesos);
+    const isSkipped =
+      (drill.masters ?? 1) > masters || (drill.agents ?? 1) > agents || (drill.realMesos && !hasRealMesos);
     const declare = isSkipped ? test.skip : drill.lane === undefined ? test : test.concurrent;
     declare(
       `${drill.name}: ${drill.title}${drill.realMesos ? " [real Mesos]" : ""}`,

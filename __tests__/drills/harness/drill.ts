@@ -59,6 +59,8 @@ export interface Drill<Subject> extends Step<Subject> {
    * @default 1
    */
   readonly masters?: number;
+  /** The same for agents. */
+  readonly agents?: number;
   /** Names of earlier drills that it builds on. They are played first, unless they have passed on this cluster. */
   readonly after?: readonly string[];
   /** Whether it changes the cluster for good. To play it again, or a drill before it, another cluster starts. */
@@ -69,8 +71,8 @@ export interface Drill<Subject> extends Step<Subject> {
   readonly lane?: string;
   /** Whether it proves nothing with the simulated Mesos. It is then skipped, and the stage `real-mesos` plays it. */
   readonly realMesos?: boolean;
-  /** Whether only `npm run drills` plays it here, because a stage plays it on another cluster. */
-  readonly playedElsewhere?: boolean;
+  /** Whether only `npm run drills` plays it here, because a stage plays it on another cluster. A text is its name there. */
+  readonly playedElsewhere?: boolean | string;
 }
 
 /** A cluster that drills share. `Subject` is the object through which they use it. */

@@ -16,7 +16,7 @@ export interface Outcome {
 /** A cluster as its file declares it. */
 export interface DeclaredCluster extends Pick<
   ClusterDefinition<unknown, never>,
-  "name" | "masters" | "machines"
+  "name" | "masters" | "agents" | "machines"
 > {
   readonly drills: readonly Drill<never>[];
 }
