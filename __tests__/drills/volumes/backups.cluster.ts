@@ -24,8 +24,11 @@ describeCluster({ ...VOLUME_CLUSTER, name: "backups", masters: 1 }, (drill) => {
 async function startAfresh(stack: VolumeStack): Promise<void> {
   await stack.destroy();
   stack.startAfresh();
-  await stack.refusedDeploy("'useKeptData'");
-  await stack.deploy({ useKeptData: true });
+  try {
+    await stack.refusedDeploy("'useKeptData'");
+  } finally {
+    await stack.deploy({ useKeptData: true });
+  }
 }
 
 async function restore(stack: VolumeStack): Promise<void> {

@@ -109,7 +109,7 @@ export class VolumeStack {
   public async refusedDeploy(text: string): Promise<void> {
     const { code, output } = await this.project.cdktf(["deploy", ...MESOS_STACK], { env: this.env });
     if (code !== 0 && output.includes(text) && this.cluster.all.length === 0) return;
-    throw new Error(`the deploy must create no machine and print "${text}", got:\n${output}`);
+    throw new Error(`the deploy must create no machine and print "${text}", got:\n${output.slice(-4000)}`);
   }
 
   /** Renews the agents with another type, and checks that the folder volume has moved. */
@@ -175,6 +175,7 @@ export class VolumeStack {
     const earlier = cloud.objects("aws_ebs_snapshot").map(({ id }) => id);
     const output = await cdktf(this.project, ["destroy", ...MESOS_STACK, SKIP_SYNTH], this.env);
     await this.client.stop();
+    expect(output.slice(-2000)).toContain("Destroy complete!");
     requireDisks("the end of the destroy must list", listedAsKept(output));
     const left = cloud
       .types()
@@ -201,11 +202,11 @@ function requireDisks(rule: string, names: readonly string[]): void {
   throw new Error(`${rule} ${DISKS.join(" and ")}, got ${JSON.stringify(names)}`);
 }
 
-/** Names of the volumes that a destroy lists after it has deleted the last machine and disk. */
+/** Names of the volumes that a destroy lists after it has deleted the last machine and disk. Its plan has the same text, twice. */
 function listedAsKept(output: string): string[] {
   const end = output.split(/aws_(?:instance|ebs_volume)\..*Destruction complete/).at(-1) ?? "";
-  return [...end.matchAll(/The data of the volume (\S+) is kept as a snapshot/g)].map(([, name]) =>
-    String(name),
+  return [...end.matchAll(/\(local-exec\): The data of the volume (\S+) is kept as a snapshot/g)].map(
+    ([, name]) => String(name),
   );
 }
 

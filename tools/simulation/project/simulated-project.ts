@@ -171,7 +171,8 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
   /** Runs the project's own `cdktf`. */
   public cdktf(args: readonly string[], options: RunOptions = {}): Promise<CommandRun> {
     this.sandbox.together = args.slice(1).filter((arg) => !arg.startsWith("-"));
-    const command = ["--require", LATE_MODULES, cdktfCli(this.project).program, ...args];
+    const preloads = ["--require", LATE_MODULES, "--require", path.join(__dirname, "whole-output.js")];
+    const command = [...preloads, cdktfCli(this.project).program, ...args];
     return this.run(process.execPath, command, this.project, options);
   }
 
