@@ -197,7 +197,7 @@ export default tseslint.config(
   ...Object.keys(LAYERS).flatMap(layers),
   ...launcher,
   {
-    files: ["{lib,launcher,agent,tools,development}/**/*.{ts,js,mjs}"],
+    files: ["{lib,launcher,agent,tools,development,__tests__/drills}/**/*.{ts,js,mjs}"],
     plugins: { local: { rules: { "no-import-cycle": noImportCycle } } },
     rules: { "local/no-import-cycle": "error" },
   },

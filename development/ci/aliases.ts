@@ -58,3 +58,11 @@ export const ALIASES: Aliases = {
   "test:stay-up": ["stay-up"],
   "test:thorough": ["thorough", "tools/simulation/aws/account/key-pair.program.ts"],
 };
+
+/** Parts of earlier paths, for the arguments of those scripts. */
+export const MOVED_TESTS: readonly (readonly [earlier: RegExp, now: string])[] = [
+  [/__tests__\/stay-up/, "drills/stay-up"],
+  [/\bnode-files/, "(node-|files/)files"],
+  [/\blive-hosts/, "hosts-of-77708a9c"],
+  [/^(?:.*\/)?hostile-inputs/, "hostile/[a-z]+-inputs"],
+];

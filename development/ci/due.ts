@@ -5,6 +5,8 @@ import type { Rows } from "./record";
 import { type Stage, STAGE_SECONDS } from "./stage";
 import { matching, TEST_FILE } from "./test-files";
 
+const DRILLS = "__tests__/drills";
+
 /**
  * The stages that a release still needs, each with the reason. A stage must have passed on the commit that set the version or on a later
  * one, and nothing that it covers may have changed since.
@@ -32,7 +34,10 @@ export function dueStages(stages: readonly Stage[], rows: Rows, clone: Clone): M
 function coveredBy({ tier, covers = [], steps }: Stage, tests: readonly string[]): (file: string) => boolean {
   if (tier === "gate") return () => true;
   const own = steps.flatMap(({ files = [] }) => matching(files, tests));
-  const withHelpers = own.map(dirname).filter((folder) => folder !== "__tests__");
+  // Drills use each other's helpers.
+  const withHelpers = own
+    .map((file) => (file.startsWith(`${DRILLS}/`) ? DRILLS : dirname(file)))
+    .filter((folder) => folder !== "__tests__");
   const isIn = (file: string) => (path: string) => `${file}/`.startsWith(`${path}/`);
   return (file) =>
     covers.some(isIn(file)) || (TEST_FILE.test(file) ? own.includes(file) : withHelpers.some(isIn(file)));
@@ -47,8 +52,10 @@ export interface Waiting {
   readonly seconds: number;
 }
 
-/** The stages outside the gate, beginning with the one that has waited longest for a pass. */
+/** The stages outside the gate, beginning with the one that has waited longest for a run. */
 export function longestWaiting(stages: readonly Stage[], rows: Rows): Waiting[] {
+  // A stage that keeps failing must not starve the others.
+  const lastRun = ({ stage }: Waiting): string => rows.get(stage.name)?.date ?? "";
   return stages
     .filter(({ tier }) => tier !== "gate")
     .map((stage) => {
@@ -57,5 +64,5 @@ export function longestWaiting(stages: readonly Stage[], rows: Rows): Waiting[] 
         ? { stage, since: row.date, seconds: row.elapsed }
         : { stage, since: "", seconds: STAGE_SECONDS };
     })
-    .sort((a, b) => a.since.localeCompare(b.since));
+    .sort((a, b) => lastRun(a).localeCompare(lastRun(b)));
 }

@@ -19,7 +19,7 @@ const THOROUGH = [
   "tools/inspect/draw/many-agents.program.ts",
 ];
 
-const LAB = ["tools/simulation/lab", "__tests__/drills/harness"];
+const LAB = ["tools/simulation/lab", "tools/simulation/project"];
 const MACHINES = ["lib/machine", "lib/weave", "lib/mesos/node", "lib/mesos/ssh"];
 const LAUNCHER = ["launcher", "lib/mesos/launcher", "lib/mesos/workloads", "tools/simulation/mesos"];
 const COMMANDS = ["tools/commands", "tools/cluster-client"];
@@ -30,7 +30,16 @@ const REHEARSAL = [
   "tools/terraform",
   "tools/deploy",
 ];
-const SERVICES = [...LAB, ...MACHINES, ...LAUNCHER, ...COMMANDS, "agent", "lib/mesos/access"];
+const SERVICES = [
+  ...LAB,
+  ...MACHINES,
+  ...LAUNCHER,
+  ...COMMANDS,
+  "agent",
+  "lib/mesos/access",
+  "lib/mesos/cluster",
+  "tools/deploy",
+];
 
 /** Shell for a share of the budget of `search`, in seconds. */
 const budget = (percent: number): string => `$((CI_SEARCH_SECONDS * ${percent} / 100))`;
@@ -124,6 +133,7 @@ export const STAGES: readonly Stage[] = [
       "tools/simulation/aws",
       "development/real-provider",
       ".ci/checkov",
+      ".ci/checks/checkov",
     ],
     steps: [
       clusters("terraform", 3, ["terraform/**/*.cluster.ts"]),
@@ -179,7 +189,6 @@ export const STAGES: readonly Stage[] = [
       "main.ts",
       "tools/inspect",
       "__tests__/drills/harness",
-      "__tests__/drills/scenarios",
     ],
     steps: [
       {
@@ -269,14 +278,14 @@ export const STAGES: readonly Stage[] = [
     name: "cloud",
     tier: "clusters",
     proves: "a cluster as on AWS recovers, changes its machines, and keeps tasks apart",
-    covers: [...SERVICES, "lib/mesos/cluster", "tools/deploy/machines", "__tests__/drills/scenarios"],
+    covers: SERVICES,
     steps: [clusters("cloud", 2, drillsIn("changes", "recovery", "isolation"))],
   },
   {
     name: "upgrades",
     tier: "clusters",
     proves: "booted clusters of earlier releases are taken over",
-    covers: [...LAB, ...MACHINES, ...LAUNCHER, "agent", "lib/legacy"],
+    covers: [...SERVICES, "lib/legacy"],
     // with Debian's jq
     steps: [
       {
@@ -300,7 +309,7 @@ export const STAGES: readonly Stage[] = [
     name: "servers",
     tier: "clusters",
     proves: "single and rented servers are set up, grow, and run for long without leaks",
-    covers: [...SERVICES, "lib/mesos/cluster", "tools/new-project", "development/package"],
+    covers: [...SERVICES, "tools/new-project", "development/package"],
     steps: [clusters("servers", 3, drillsIn("one-server", "soak", "rented", "saved-artifacts"))],
   },
   {

@@ -1,6 +1,6 @@
 /** Runs a script `npm run test:…`: Jest with the files of its alias, and with the arguments that follow. */
 import { spawn } from "node:child_process";
-import { ALIASES } from "./aliases";
+import { ALIASES, MOVED_TESTS } from "./aliases";
 import { Clone } from "./clone";
 import { JEST } from "./run-step";
 import { select } from "./select";
@@ -9,8 +9,7 @@ import { STAGES } from "./stages";
 /** Turns a pattern with an earlier suffix, such as `shop.cycle.ts`, into one for today's file, or for the folder of a drill. */
 function renamed(argument: string): string {
   if (argument.startsWith("-")) return argument;
-  return argument
-    .replace("__tests__/stay-up", "drills/stay-up")
+  return MOVED_TESTS.reduce((pattern, [earlier, now]) => pattern.replace(earlier, now), argument)
     .replace(/\.(?:slow|thorough|machine|cycle|real|stay-up|starts|faults)(?:\\?\.ts)?$/, ".[a-z]+.ts")
     .replace(/^(?:.*\/lab(?=\/))?(.*?)\\?\.lab(?:\\?\.ts)?$/, "$1[./]");
 }

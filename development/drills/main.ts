@@ -10,12 +10,15 @@ import { type ListedCluster, partNames, readCatalog } from "./catalog";
 import { withFigures } from "./figures";
 import { isKept, keepCluster, playOnKept } from "./kept-cluster";
 import { runJest } from "./run-jest";
-import { type Choice, chooseDrills } from "./selection";
+import { type Choice, chooseDrills, worthStarting } from "./selection";
 
 const PAGE = join(__dirname, "../../docs/contributing/lab.md");
 
 /** Parts and drills that had other names, which still work. */
-const FORMER_NAMES: Readonly<Record<string, string>> = {
+const FORMER_NAMES: Readonly<Record<string, string | readonly string[]>> = {
+  messages: ["database", "agent", "master", "prometheus", "update", "renewal"].map(
+    (one) => `messages-${one}`,
+  ),
   drills: "recovery",
   artifacts: "saved-artifacts",
   "group-added": "groups-added",
@@ -105,11 +108,13 @@ async function main(named: readonly string[], options: Options): Promise<void> {
   if (options.list) return list(clusters);
   const hasRealMesos =
     options.programs !== undefined && (await readProgramFolder(options.programs)).mesos !== undefined;
-  if (options.realMesos && !hasRealMesos)
-    throw new Error(
-      "'--real-mesos' needs '--programs' with a package of Mesos; see docs/contributing/lab.md",
-    );
-  if (options.keep) return keepCluster(clusters[0] as ListedCluster, { ...options, hasRealMesos });
+  if (options.keep) {
+    const cluster =
+      clusters.find(({ name }) => name === "recovery") ??
+      clusters.find(({ name, part }) => name === part) ??
+      clusters[0];
+    return keepCluster(cluster as ListedCluster, { ...options, hasRealMesos });
+  }
   const only = options.realMesos
     ? clusters.flatMap(({ drills }) => drills.map(({ name }) => name))
     : options.only;
@@ -121,8 +126,9 @@ async function main(named: readonly string[], options: Options): Promise<void> {
     if (mayUseKept && (await isKept(cluster))) results.push(await playOnKept(cluster, only));
     else others.push(cluster);
   }
+  const request = { ...options, only, hasRealMesos };
   if (others.length > 0)
-    results.push(await runJest(others, { ...options, only, hasRealMesos }, options.results));
+    results.push(await runJest(worthStarting(others, request), request, options.results));
   if (options.write) writeFileSync(PAGE, withFigures(readFileSync(PAGE, "utf8"), session.outcomes, options));
   process.exitCode = results.every(Boolean) ? 0 : 1;
 }
@@ -133,11 +139,11 @@ function list(clusters: readonly ListedCluster[]): void {
 }
 
 function addName(name: string, names: readonly string[] = []): string[] {
-  return [...new Set([...names, FORMER_NAMES[name] ?? name])];
+  return [...new Set([...names, FORMER_NAMES[name] ?? name].flat())];
 }
 
 function addPart(name: string, names?: readonly string[]): string[] {
-  if (partNames().includes(FORMER_NAMES[name] ?? name)) return addName(name, names);
+  if (addName(name).every((part) => partNames().includes(part))) return addName(name, names);
   throw new InvalidArgumentError(`The parts are ${partNames().join(", ")}.`);
 }
 

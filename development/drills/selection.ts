@@ -1,3 +1,5 @@
+import { unmetNeed } from "../../__tests__/drills/harness/drill";
+import type { Request } from "../../__tests__/drills/harness/session";
 import type { ListedCluster } from "./catalog";
 
 /** The options of `npm run drills` that choose drills, or limit that choice. */
@@ -44,4 +46,20 @@ export function chooseDrills(
       `'--virtual' must be used with parts that need no containers, got ${[...refused].join(", ")}; name other parts`,
     );
   return clusters;
+}
+
+/**
+ * Leaves out the clusters on which every chosen drill would be skipped.
+ *
+ * @throws Error if none is left
+ */
+export function worthStarting(
+  clusters: readonly ListedCluster[],
+  request: Omit<Request, "clusters">,
+): ListedCluster[] {
+  const needsOf = (cluster: ListedCluster) =>
+    cluster.drills.map((drill) => unmetNeed(drill, { ...cluster, ...request }, request.hasRealMesos));
+  const left = clusters.filter((cluster) => needsOf(cluster).includes(undefined));
+  if (left.length > 0) return left;
+  throw new Error(`the chosen drills need ${[...new Set(clusters.flatMap(needsOf))].join(" or ")}`);
 }

@@ -263,6 +263,8 @@ describe("the record", () => {
 
     expect((await run("--oldest 14")).begun).toEqual(["http", "tls"]);
     expect((await run("--oldest 9")).begun).toEqual(["disks"]);
+    record("routes", 9, { result: "failed" });
+    expect((await run("--oldest 45")).begun).toEqual(["disks"]);
   });
 
   it("merges the rows of two clones, and the newer one counts", () => {

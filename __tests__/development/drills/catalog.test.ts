@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { partNames, readCatalog } from "../../../development/drills/catalog";
 import { RECORDED_DRILLS } from "../../../development/drills/figures";
-import { chooseDrills } from "../../../development/drills/selection";
+import { chooseDrills, worthStarting } from "../../../development/drills/selection";
 import { FILE_CASES, NOT_TAKEN } from "../../drills/files/file-cases";
 import { PLAYED_CASES } from "../../drills/files/played-cases";
 
@@ -55,8 +55,10 @@ describe("the drills", () => {
     [{ only: ["route-update"], write: true }, /whole parts/],
     [{ only: ["route-update"], realMesos: true }, /omit '--real-mesos'/],
     [{ only: ["disks-crash"], virtual: true }, /need no containers, got volumes/],
+    [{ only: ["server-memory"] }, /need '--programs'/],
+    [{ only: ["leader-killed"], masters: 1 }, /need 3 masters$/],
   ])("cannot be chosen by %j", (choice, message) => {
-    expect(() => chooseDrills(CLUSTERS, choice)).toThrow(message);
+    expect(() => worthStarting(chooseDrills(CLUSTERS, choice), choice)).toThrow(message);
   });
 });
 

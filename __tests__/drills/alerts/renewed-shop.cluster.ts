@@ -5,7 +5,7 @@ import { describeCluster } from "../harness";
 import { ALERTED_SHOP, type AlertedShop, DATABASE } from "./alerted-shop";
 
 describeCluster({ ...ALERTED_SHOP, name: "alerts-renewed", agents: 2 }, (drill) => {
-  drill("messages", "a stopped database sends one message, and one when it is back", (shop) =>
+  drill("messages-database", "a stopped database sends one message, and one when it is back", (shop) =>
     shop.incident(
       `${DATABASE} is down`,
       () => shop.command("stop", DATABASE),

@@ -88,8 +88,7 @@ async function update(stack: ApplicationStack): Promise<void> {
 
 async function failUpdate(stack: ApplicationStack): Promise<void> {
   for (const site of stack.sites) site.setMistake(true);
-  const output = await stack.deploy(1);
-  for (const site of stack.sites) site.setMistake(false);
+  const output = await stack.deploy(1).finally(() => stack.sites.forEach((site) => site.setMistake(false)));
   for (const task of stack.sites.flatMap((site) => site.tasks([site.application.mistake.service])))
     requireText("the failures of the deploy", output, new RegExp(`^${task}: `, "m"));
   await stack.use();

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { ClusterDefinition, Drill } from "./drill";
+import { type ClusterDefinition, type Drill, unmetNeed } from "./drill";
 import { closeOnInterrupt, type Outcome, print, session } from "./session";
 import { SharedCluster } from "./shared-cluster";
 
@@ -74,8 +74,7 @@ function declareTests<Place, Subject>(
     request ? (only?.includes(drill.name) ?? true) : !drill.playedElsewhere,
   );
   const declareDrill = (drill: Drill<Subject>): void => {
-    const isSkipped =
-      (drill.masters ?? 1) > masters || (drill.agents ?? 1) > agents || (drill.realMesos && !hasRealMesos);
+    const isSkipped = unmetNeed(drill, { masters, agents }, hasRealMesos) !== undefined;
     const declare = isSkipped ? test.skip : drill.lane === undefined ? test : test.concurrent;
     declare(
       `${drill.name}: ${drill.title}${drill.realMesos ? " [real Mesos]" : ""}`,

@@ -11,7 +11,7 @@ export interface RunOptions
   extends ClusterSize, Pick<LabOptions, "source" | "print" | "system" | "virtual" | "programs"> {
   /** Names of the drills to play; by default all. */
   readonly only?: readonly string[];
-  /** Length of the soak, which then has the shipped periods; by default it takes ten minutes with shorter ones. */
+  /** Length of the soak, which then has the shipped periods; by default it takes eleven minutes with shorter ones. */
   readonly hours?: number;
 }
 
@@ -98,4 +98,15 @@ export interface ClusterDefinition<Place, Subject> extends ClusterSize {
   readonly stop?: (subject: Subject) => unknown;
   /** Whether `--keep` leaves the deploy to you, or to the first drill. */
   readonly keptEmpty?: boolean;
+}
+
+/** What a drill lacks on a cluster, such as "3 masters"; undefined if it can be played. */
+export function unmetNeed(
+  { masters = 1, agents = 1, realMesos }: Drill<never>,
+  size: ClusterSize,
+  hasRealMesos = false,
+): string | undefined {
+  if (masters > size.masters) return `${masters} masters`;
+  if (agents > size.agents) return `${agents} agents`;
+  return realMesos && !hasRealMesos ? "'--programs' with the real Mesos" : undefined;
 }

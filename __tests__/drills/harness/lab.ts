@@ -9,7 +9,7 @@ import { stretched } from "../../../tools/simulation/lab/within";
 import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import type { Machines, OpenMachines, RunOptions } from "./drill";
 
-/** What a cluster needs of its lab. `--system` overrides `system`. */
+/** Options of a cluster's lab. `--system` overrides `system`. */
 export interface LabNeeds extends Pick<LabOptions, "system" | "virtual" | "mesosDisk"> {
   /** Whether it needs EBS disks, or reads the files of machines from the host. */
   readonly onlyContainers?: boolean;

@@ -21,7 +21,7 @@ export interface DeclaredCluster extends Pick<
   readonly drills: readonly Drill<never>[];
 }
 
-/** What `npm run drills` wants from a run of Jest. */
+/** Options that `npm run drills` passes to Jest. */
 export interface Request extends Partial<Omit<RunOptions, "source" | "print">> {
   /** Names of the clusters to use. */
   readonly clusters: readonly string[];

@@ -166,6 +166,13 @@ describe("drills on a shared cluster", () => {
     expect(outcomes.map(({ title }) => title)).toEqual(["deploy", "a: 0 of 9 failed"]);
   });
 
+  it("leave logs if they are interrupted", async () => {
+    const cluster = clusterOf([]);
+    await play([drill("a", { play: () => cluster.close() })], cluster);
+
+    expect(log.join(" ")).toBe("boot deploy logs stop close");
+  });
+
   it("start nothing once the cluster is closed, even during its boot", async () => {
     const cluster = clusterOf([]);
     const results = play([drill("a")], cluster);

@@ -1,9 +1,13 @@
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { stretchTimeLimits } from "../../../tools/simulation/lab/within";
 import type { ClusterDefinition, Drill, OpenMachines, RunOptions, Step } from "./drill";
 import type { Outcome } from "./session";
 
 const LIMIT_MINUTES = 25;
+
+/** The longest wait before a cluster is closed. An interrupted stage is killed after a minute. */
+const PATIENCE_MS = 15_000;
 
 /** One boot of a cluster. On a kept cluster, it outlives the run of Jest. */
 interface Booted<Place, Subject> {
@@ -23,6 +27,7 @@ export class SharedCluster<Place, Subject> {
   /** A set-up that has failed is not tried again for each drill. */
   private setUpFailure?: string;
   private readonly failed = new Set<string>();
+  private readonly running = new Set<string>();
   private readonly lanes = new Map<string, Promise<unknown>>();
   private lanesReady?: Promise<void>;
   private isClosed = false;
@@ -45,7 +50,11 @@ export class SharedCluster<Place, Subject> {
       await this.replace("has not recovered");
     try {
       const booted = this.boot();
-      await booted.subject;
+      await booted.machines;
+      await withLimit(booted, LIMIT_MINUTES, () => booted.subject).catch(async (error: unknown) => {
+        if (!this.isClosed) await this.saveLogs(booted, "start");
+        throw error;
+      });
       if (isEmpty || booted.state !== "empty") return;
       if (this.definition.deploy) await this.run("deploy", this.definition.deploy, true);
       booted.state = "healthy";
@@ -84,7 +93,14 @@ export class SharedCluster<Place, Subject> {
   /** @throws Error if anything is left behind */
   public async close(): Promise<void> {
     this.isClosed = true;
-    if (this.booted !== undefined) await shutDown(this.booted);
+    const {
+      booted,
+      running: [interrupted],
+    } = this;
+    if (booted === undefined) return;
+    if (interrupted !== undefined)
+      await Promise.race([this.saveLogs(booted, interrupted), sleep(PATIENCE_MS, undefined, { ref: false })]);
+    await shutDown(booted);
   }
 
   private async prepareFor(drill: Drill<Subject>): Promise<void> {
@@ -129,6 +145,7 @@ export class SharedCluster<Place, Subject> {
         seconds: (Date.now() - began) / 1000,
         failure,
       });
+    this.running.add(name);
     try {
       await withLimit(booted, step.limitMinutes ?? LIMIT_MINUTES, async () => {
         await step.play(subject, (figure) => void words.push(figure));
@@ -143,6 +160,8 @@ export class SharedCluster<Place, Subject> {
         await this.saveLogs(booted, name);
       }
       throw error;
+    } finally {
+      this.running.delete(name);
     }
   }
 
@@ -194,8 +213,12 @@ export class SharedCluster<Place, Subject> {
 
 function shutDown(booted: Booted<unknown, unknown>): Promise<void> {
   const close = async (): Promise<void> => {
-    // Machines that are still being created would be left behind.
-    const [machines] = await Promise.allSettled([booted.machines, booted.subject]);
+    const [machines] = await Promise.allSettled([booted.machines]);
+    // Machines that are just being created could be left behind.
+    await Promise.race([
+      booted.subject.catch(() => undefined),
+      sleep(PATIENCE_MS, undefined, { ref: false }),
+    ]);
     try {
       await booted.stop?.();
     } finally {
@@ -208,7 +231,7 @@ function shutDown(booted: Booted<unknown, unknown>): Promise<void> {
 async function withLimit(
   booted: Booted<unknown, unknown>,
   minutes: number,
-  act: () => Promise<void>,
+  act: () => Promise<unknown>,
 ): Promise<void> {
   const { slowdown } = await booted.machines;
   // A run on a kept cluster has loaded that module again.

@@ -8,7 +8,7 @@ import { alive } from "./live-copies";
 import { type Service, service } from "./service";
 import type { Changes, StayUpCluster } from "./stay-up-cluster";
 
-/** Something that happens to a cluster, and what must come of it at once. That all is as declared in the end is not said. */
+/** Something that happens to a cluster, and its immediate result. The cluster's check verifies the final state. */
 export interface Row extends Drill<StayUpCluster> {
   /**
    * Whether several masters play a part of their own in it. The others are played on one only.
