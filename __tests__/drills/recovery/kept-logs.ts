@@ -12,6 +12,10 @@ const MUCH = 60_000_000;
 const PRINT = 'echo "$1" >>/mnt/mesos/sandbox/stdout';
 const PRINT_MUCH = 'yes "$(printf %099d 0)" | head -c "$1" >>/mnt/mesos/sandbox/stdout';
 
+/** Looks only at the end of the journal, because a search through all of it takes many seconds. */
+const HAS_ARRIVED =
+  'journalctl --namespace=mesos-tasks --lines=2000 --output=cat | grep --fixed-strings -- "$1"';
+
 /** The output of a task can be searched after its end, and does not fill the disk. */
 export const KEPT_LOGS_DRILL: Drill<LabCluster> = {
   name: "kept-logs",
@@ -24,15 +28,14 @@ async function play(cluster: LabCluster): Promise<void> {
   const { machine, id, framework } = await cluster.taskOf(SERVICE);
   const word = `drill-${since}`;
   await writeLine(machine, id, word);
-  const found = () => search(machine, id, since, word);
-  await within(20, "the first line", found);
+  await within(20, "the first line", () => search(machine, id, since, [word]));
   await print(machine, id, PRINT_MUCH, String(MUCH));
   await writeLine(machine, id, `${word}-last`);
-  await within(180, "the last line", () => search(machine, id, since, `${word}-last`));
+  await within(180, "the last line", () => runScript(machine, HAS_ARRIVED, `${word}-last`));
   await within(180, "the disk", () => isFreed(machine, framework));
   await mustSucceed(machine, "systemctl", "restart", "mesos-logs");
   await killTask(cluster);
-  await found();
+  await search(machine, id, since, [word, `${word}-last`]);
   await cluster.untilHealthy();
 }
 
@@ -46,12 +49,20 @@ async function print(machine: LabMachine, task: string, script: string, value: s
   if (code !== 0) throw new Error(`${task} must write to its output, got exit code ${code}: ${stderr}`);
 }
 
-/** @throws Error unless exactly one line has this text */
-async function search(machine: LabMachine, task: string, since: number, text: string): Promise<void> {
+/** @throws Error unless exactly one line has each of these texts */
+async function search(
+  machine: LabMachine,
+  task: string,
+  since: number,
+  texts: readonly string[],
+): Promise<void> {
   const until = String(Math.ceil(Date.now() / 1000) + 1);
   const lines = (await mustSucceed(machine, KEPT_LOGS, SERVICE, String(since), until)).split("\n");
-  const found = lines.filter((line) => line.endsWith(` ${task.replace(/-\d{14}$/, "")} stdout | ${text}`));
-  if (found.length !== 1) throw new Error(`one line of ${lines.length} must be ${text}, got ${found.length}`);
+  for (const text of texts) {
+    const found = lines.filter((line) => line.endsWith(` ${task.replace(/-\d{14}$/, "")} stdout | ${text}`));
+    if (found.length !== 1)
+      throw new Error(`one line of ${lines.length} must be ${text}, got ${found.length}`);
+  }
 }
 
 async function isFreed(machine: LabMachine, framework: string): Promise<void> {

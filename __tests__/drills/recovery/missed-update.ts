@@ -7,14 +7,18 @@ const SERVICE = "payment";
 /** How long the new version may take to start, and the old one to stop, in seconds. */
 const UPDATE_SEC = 120;
 
-/** Prints a launcher's definition of each replica of the service, changed as if another version were deployed. */
+/**
+ * Prints a launcher's definition of each replica of the service, changed as if another version were deployed. With another number of
+ * `spread`, it can start beside the old one.
+ */
 const OTHER_VERSION = `
 set -euo pipefail
 cd "$1/tasks"
 for wanted in "$2"-*.wanted; do
   read -r task _ <"$wanted"
-  jq --compact-output --arg copy "\${wanted%.wanted}" '.task_id.value = $copy
-    | .labels.labels |= map(select(.key != "cdktf-mesos:definition")) + [{key: "drill", value: (now | tostring)}]' "$task.json"
+  jq --compact-output --arg version "$3" --arg copy "\${wanted%.wanted}" '.task_id.value = $copy
+    | (.resources[] | select(.name == "spread").ranges.range[][]) |= (. + 1) % 1000000
+    | .labels.labels |= map(select(.key != "cdktf-mesos:definition")) + [{key: "drill", value: $version}]' "$task.json"
 done`;
 
 /** Installs a definition on a master, as a deploy does. */
@@ -34,8 +38,8 @@ export async function updateWithout(
   bringBack: () => Promise<void>,
 ): Promise<void> {
   const others = cluster.masters.filter((other) => other !== master);
-  const version = await runScript(others[0] as LabMachine, OTHER_VERSION, LAUNCHER, SERVICE);
   const generation = new Date().toISOString().replace(/\D/g, "").slice(0, 14);
+  const version = await runScript(others[0] as LabMachine, OTHER_VERSION, LAUNCHER, SERVICE, generation);
   const update = (machine: LabMachine) => runScript(machine, INSTALL, LAUNCHER, SERVICE, version, generation);
   await cluster.untilServing();
   await Promise.all(others.map(update));
