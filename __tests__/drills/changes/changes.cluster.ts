@@ -42,6 +42,7 @@ const CHANGES: readonly Drill<ShopInLab>[] = [
   {
     name: "groups-added",
     title: "a spot instance is added, and a group that AWS manages, whose 2 machines join by themselves",
+    lasting: true,
     play: async ({ shop, lab }) => {
       await shop.deploy({ ...SPOT, ...burst(2) });
       spotMachine(lab);

@@ -13,7 +13,7 @@ import { onItsCluster } from "../recovery/drill";
 import { bootHosts, hostsContext, type PlainHost } from "./boot-hosts";
 import { changedSince, type Footprints, footprints, takeAddresses } from "./footprint";
 import { checkMonitoringPage } from "./monitoring-page";
-import { declareWriter, deleteKept, VOLUME_RESTART, writtenLines } from "./volume-drills";
+import { declareWriter, deleteKept, VOLUME_AGENT_HANGS, VOLUME_RESTART, writtenLines } from "./volume-drills";
 
 /** The drills of `recovery` for which the gate has time. */
 const IN_GATE = [
@@ -69,8 +69,10 @@ describeCluster(
       ...one,
       playedElsewhere: !IN_GATE.includes(one.name),
     }));
-    drill.each([VOLUME_RESTART, ...shared].map(onItsCluster));
+    const hang = { ...VOLUME_AGENT_HANGS, playedElsewhere: "disks-agent-hangs" };
+    drill.each([VOLUME_RESTART, hang, ...shared].map(onItsCluster));
     drill("host-leaves", "an agent that leaves the list is as it was, and the shop goes on", removeAgent, {
+      agents: ENOUGH_AGENTS,
       lasting: true,
     });
     drill(
@@ -79,6 +81,7 @@ describeCluster(
       replaceMaster,
       {
         after: ["host-leaves"],
+        agents: ENOUGH_AGENTS,
         lasting: true,
       },
     );
@@ -117,8 +120,6 @@ async function rememberLines(shop: HostedShop): Promise<void> {
 
 /** The same deploy also updates the task with volumes. */
 async function removeAgent({ project, cluster, hosts, holder, leaver, before }: HostedShop): Promise<void> {
-  if (cluster.agents.length < ENOUGH_AGENTS)
-    throw new Error(`this drill needs ${ENOUGH_AGENTS} agents, got ${cluster.agents.length}`);
   const others = hosts.filter((host) => host !== leaver);
   changeContext(project, { hosts: hostsContext(others), labWriter: { host: holder.host, version: "2" } });
   await cdktf(project, ["deploy", ...BOTH_STACKS], cluster.deployEnv);

@@ -4,7 +4,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
 import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
-import type { Drill } from "../harness";
 import { recovery } from "../recovery/drill";
 import { killProcess } from "../recovery/recoveries";
 import { bash, type LabCluster, mustSucceed } from "../lab-cluster";
@@ -31,22 +30,19 @@ export const VOLUME_RESTART = recovery(
     }),
 );
 
-/** Faults of the agent with volumes, and of their task. */
-export const VOLUME_DRILLS: readonly Drill<LabCluster>[] = [
-  VOLUME_RESTART,
-  recovery(
-    "volume-agent-hangs",
-    "the Mesos agent with volumes hangs for 2 minutes while their task writes: the new replica writes only after the old one has ended",
-    (cluster) =>
-      withNewWriter(cluster, async (agent) => {
-        const signal = (name: string) =>
-          mustSucceed(agent, "systemctl", "kill", `--signal=${name}`, "--kill-whom=main", "mesos-agent");
-        await signal("SIGSTOP");
-        await sleep(120_000);
-        await signal("SIGCONT");
-      }),
-  ),
-];
+/** Mesos gives the agent up, while the task with volumes still writes. */
+export const VOLUME_AGENT_HANGS = recovery(
+  "volume-agent-hangs",
+  "the Mesos agent with volumes hangs for 2 minutes while their task writes: the new replica writes only after the old one has ended",
+  (cluster) =>
+    withNewWriter(cluster, async (agent) => {
+      const signal = (name: string) =>
+        mustSucceed(agent, "systemctl", "kill", `--signal=${name}`, "--kill-whom=main", "mesos-agent");
+      await signal("SIGSTOP");
+      await sleep(120_000);
+      await signal("SIGCONT");
+    }),
+);
 
 /** Adds the writer of `volume-program.ts` to the app in a project's copy. */
 export function declareWriter({ project }: Pick<SimulatedProject, "project">): void {

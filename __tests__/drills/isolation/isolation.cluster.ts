@@ -5,17 +5,16 @@ import { checkBefore, checkRefusals, reuseAddress, update } from "./changes";
 import { loseAgent, loseLeader, restartAgent, silenceMasters } from "./failures";
 import { IsolationStack } from "./isolation-stack";
 
+/** The drills need these machines, whatever `--masters` and `--agents` say. */
+const SIZE = { masters: 3, agents: 3 };
+
 describeCluster(
   {
     name: "isolation",
-    masters: 3,
-    agents: 3,
+    ...SIZE,
     machines: lab({ onlyContainers: true }),
-    start: async ({ startProject }, options) => {
-      if (options.masters < 3 || options.agents < 3)
-        throw new Error("isolation needs 3 masters and 3 agents");
-      return new IsolationStack(await startProject(), options);
-    },
+    start: async ({ startProject }, options) =>
+      new IsolationStack(await startProject(), { ...options, ...SIZE }),
     deploy: {
       title: "a cluster runs tasks with every kind of protection",
       play: (stack) => stack.deploy({ version: 1 }),

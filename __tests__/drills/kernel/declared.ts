@@ -12,5 +12,8 @@ export const WEB_PORT = 3000;
 /** The port that the task `host` has on its agent. */
 export const HOST_PORT = 31080;
 
+/** The memory up to which the task `host` may grow, which is more than it reserves. */
+export const HOST_LIMIT_MIB = 512;
+
 /** Memory of the task `small`. */
 export const SMALL_MIB = 64;

@@ -7,7 +7,13 @@ import { onItsCluster, recovery } from "../recovery/drill";
 import { killProcess } from "../recovery/recoveries";
 import { LATEST_POSTGRES } from "./declared";
 import { KernelStack } from "./kernel-stack";
-import { checkMemory, checkProcesses, checkSystemMemory, checkUsage } from "./limit-checks";
+import {
+  checkMemory,
+  checkProcesses,
+  checkSystemMemory,
+  checkUsage,
+  checkVisibleLimit,
+} from "./limit-checks";
 import { checkBridges, checkFastPath, checkHostPort, checkIsolation, checkVxlanPort } from "./network-checks";
 import { removeBehindAgent, restartDatabase } from "./task-checks";
 
@@ -49,6 +55,7 @@ describeCluster(
     drill("links", "tasks find each other by name, and reach only their links", checkIsolation);
     drill("process-limit", "the number of a task's processes is limited", checkProcesses);
     drill("memory-limit", "a task cannot exceed its memory, also with swap", checkMemory);
+    drill("visible-limit", "a task sees its `memoryLimitMiB` in its control group", checkVisibleLimit);
     drill("system-memory", "tasks cannot take the memory of the system and our units", checkSystemMemory);
     drill("task-usage", "the agent reports the processor time and memory of a task", checkUsage);
     drill("latest", "a task with the tag `latest` restarts without its registry", restartDatabase);

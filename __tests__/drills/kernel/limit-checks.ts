@@ -3,7 +3,7 @@ import { within } from "../../../tools/simulation/lab/within";
 import { requireText } from "../require-text";
 import { bash, inContainer, inGroupOf, mustSucceed, runScript } from "../lab-cluster";
 import { sockShop } from "../sock-shop-command";
-import { SMALL_MIB } from "./declared";
+import { HOST_LIMIT_MIB, SMALL_MIB } from "./declared";
 import type { KernelStack } from "./kernel-stack";
 
 const SWAP_ON = "fallocate --length 1G /swap && chmod 600 /swap && mkswap --quiet /swap && swapon /swap";
@@ -23,6 +23,13 @@ export async function checkMemory({ cluster, agent, project }: KernelStack): Pro
   }
   await cluster.untilServing();
   requireText("`events`", await sockShop(project, ["events"]), new RegExp(`small.*\\b${SMALL_MIB} MiB`));
+}
+
+/** A task that may grow sees its limit, by which Java and Node size themselves. Mesos adds 32 MiB for the executor. */
+export async function checkVisibleLimit({ project }: KernelStack): Promise<void> {
+  const output = await sockShop(project, ["exec", "host", "--", "cat", "/sys/fs/cgroup/memory.max"]);
+  const seenMiB = Number(/^\d+$/m.exec(output)?.[0]) / 2 ** 20;
+  expect(Math.abs(seenMiB - HOST_LIMIT_MIB)).toBeLessThanOrEqual(32);
 }
 
 /** Prints the processes of the caller's container and its limit, the limit of all tasks, and that of the machine. */

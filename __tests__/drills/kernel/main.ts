@@ -6,7 +6,7 @@ import { DefaultsVersion, HealthCheck, MesosTask, RouteCertificate } from "../..
 import { addHostCluster, type HostAddresses } from "../hosts/host-stack";
 import { pullName } from "../images/image-layout";
 import { databaseTask, NODE_IMAGE, notesTask } from "../routes/notes-tasks";
-import { HOST_PORT, LATEST_POSTGRES, ROUTE, SMALL_MIB, WEB_PORT } from "./declared";
+import { HOST_LIMIT_MIB, HOST_PORT, LATEST_POSTGRES, ROUTE, SMALL_MIB, WEB_PORT } from "./declared";
 
 /** Each check starts a process, which takes an emulated processor seconds. */
 const CHECKS = { graceSec: 900, intervalSec: 30, timeoutSec: 25 };
@@ -35,7 +35,11 @@ function main(): void {
     routes: [{ host: ROUTE, port: WEB_PORT, certificate: RouteCertificate.none() }],
     healthCheck: HealthCheck.http(WEB_PORT, "/health", CHECKS),
   });
-  new MesosTask(cluster, "Host", { ...server("host", HOST_PORT), hostPorts: [HOST_PORT] });
+  new MesosTask(cluster, "Host", {
+    ...server("host", HOST_PORT),
+    hostPorts: [HOST_PORT],
+    memoryLimitMiB: HOST_LIMIT_MIB,
+  });
   new MesosTask(cluster, "Small", {
     ...{ cluster, taskName: "small", image: NODE_IMAGE, ...PATIENT, memoryMiB: SMALL_MIB },
     command: ["/bin/bash", "-c", fs.readFileSync(path.join(__dirname, "grow.sh"), "utf8")],

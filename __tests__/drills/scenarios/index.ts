@@ -1,6 +1,6 @@
 import type { Scenario, Testbed } from "./scenario";
 
-/** The scenarios that both the drills and the tests in `__tests__/stay-up` play. */
+/** The scenarios that both the drills and the tests in `__tests__/drills/stay-up` play. */
 export const SCENARIOS: readonly Scenario[] = [
   {
     name: "launcher-killed",

@@ -1,18 +1,16 @@
 // The data on EBS disks must survive failures and changes, while a client inserts rows into PostgreSQL.
-import { describeCluster, type Drill } from "../harness";
-import { VOLUME_DRILLS, withNewWriter } from "../hosts/volume-drills";
-import { type LabCluster, runScript } from "../lab-cluster";
+import { describeCluster } from "../harness";
+import { VOLUME_AGENT_HANGS, withNewWriter } from "../hosts/volume-drills";
+import { runScript } from "../lab-cluster";
 import { killTask, reboot } from "../recovery/recoveries";
 import { PORT } from "./declared";
 import { VOLUME_CLUSTER, type VolumeStack } from "./volume-stack";
-
-const HANG = VOLUME_DRILLS.find(({ name }) => name === "volume-agent-hangs") as Drill<LabCluster>;
 
 describeCluster({ ...VOLUME_CLUSTER, name: "volumes", masters: 3 }, (drill) => {
   drill("disks-crash", "the processes of PostgreSQL and of the writer are killed", crash);
   drill("disks-update", "both tasks are updated", update);
   drill("disks-agent-hangs", "their Mesos agent hangs for 2 minutes", ({ cluster }, report) =>
-    HANG.play(cluster, report),
+    VOLUME_AGENT_HANGS.play(cluster, report),
   );
   drill("disks-leader-lost", "the leading master loses power, and both tasks go on", loseLeader, {
     masters: 3,
