@@ -96,13 +96,13 @@ export class JobStack {
     await changedSince(this.hosts, this.before);
   }
 
-  /** Ends the runs that a failed drill has left, and forgets the counts. */
+  /** Ends the runs that a failed drill has left, and forgets the counts that it has changed. */
   public async recover(): Promise<void> {
     await this.untilHealthy();
     for (const job of this.installed)
       if (!this.counts.has(job)) await this.onMasters(launcherScript("remove-job", job));
     for (const run of [...this.runs("migrate"), ...this.runs("old")]) endRun(run);
-    this.counts.clear();
+    for (const [name, count] of this.counts) if (this.runs(name).length !== count) this.counts.delete(name);
   }
 
   /** Runs the command `sock-shop`. */

@@ -38,7 +38,8 @@ export async function backUpEveryMinute(stack: VolumeStack): Promise<void> {
     const before = stack.client.last;
     for (let count = 0; count < KEEP; count++) await repository.next();
     // A backup after the client's last row would make the restore change nothing.
-    await stack.cluster.whileTasksGoOn(() => stack.deploy({ repository: undefined }));
+    const ended = await stack.cluster.endedBy(() => stack.deploy({ repository: undefined }));
+    expect(ended.map(({ id }) => id).filter((id) => !id.startsWith("backup-"))).toEqual([]);
     await restoreLast(stack, repository, before);
     // A run may have been ended before it has deleted the oldest one.
     const { length } = await repository.backups();
