@@ -27,12 +27,13 @@ const ASK = `curl -sf --max-time 10 -w '\\n%{http_code}' --config /etc/cdktf-mes
 /**
  * Sets `pid` to a process of the task whose id is the first argument, and drops that argument.
  *
- * Some servers overwrite their variables with a title, such as Redis. Then only the executor above them still has the task's id.
+ * Some servers overwrite their variables with a title, such as Redis. Then only the executor above them still has the task's id. Of its
+ * children, `task-keeper` is the server's parent.
  */
 const FIND_TASK = `
 pid=$(grep -lzFx -- "MESOS_EXECUTOR_ID=$1" /proc/[0-9]*/environ 2>/dev/null | sort -t / -k 3n | tail -n 1 | cut -d / -f 3)
 [ -n "$pid" ] || { echo "no process of $1" >&2; exit 99; }
-while child=$(pgrep --parent "$pid" | head -n 1) && [ -n "$child" ]; do pid=$child; done
+while child=$({ pgrep --parent "$pid" --exact task-keeper || pgrep --parent "$pid"; } | head -n 1) && [ -n "$child" ]; do pid=$child; done
 shift`;
 
 /** Joins the control group of that process. */

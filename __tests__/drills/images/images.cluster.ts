@@ -112,7 +112,7 @@ async function checkWork(
     const [, heapMiB] = /"heapMiB":(\d+)/.exec(stdout) ?? [];
     if (heapMiB === undefined) return;
     const limit = (await run("cat /sys/fs/cgroup/memory.max")).stdout;
-    // On any host, `checkVisibleLimit` of the part `kernel` proves that a task sees its limit.
+    // On any host, the drill `visible-limit` proves that a task sees its limit.
     if (limit === "")
       return report("its heap is not checked, because this host has no memory controller in cgroup v2");
     if (!(Number(heapMiB) * 2 ** 20 <= Number(limit)))
