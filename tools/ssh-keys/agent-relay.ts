@@ -15,6 +15,9 @@ const [FAILURE, REQUEST_IDENTITIES, IDENTITIES_ANSWER, SIGN_REQUEST] = [5, 11, 1
 /** No message is longer. */
 const MOST_BYTES = 256 * 1024;
 
+/** The folders with the sockets of this process. */
+const folders: string[] = [];
+
 /**
  * Starts the agent in this process, which it does not keep alive.
  *
@@ -23,11 +26,16 @@ const MOST_BYTES = 256 * 1024;
 export async function startRelay(keys: readonly HeldKey[]): Promise<string> {
   // Not in TMPDIR: the path of a socket has at most 104 bytes.
   const folder = fs.mkdtempSync("/tmp/cdktf-mesos-agent-");
-  process.once("exit", () => fs.rmSync(folder, { recursive: true, force: true }));
+  if (folders.length === 0) process.once("exit", removeFolders);
+  folders.push(folder);
   const socket = `${folder}/socket`;
   const server = createServer((client) => void serve(client.unref(), keys).catch(() => client.destroy()));
   await once(server.listen(socket).unref(), "listening");
   return socket;
+}
+
+function removeFolders(): void {
+  for (const folder of folders) fs.rmSync(folder, { recursive: true, force: true });
 }
 
 async function serve(client: Socket, keys: readonly HeldKey[]): Promise<void> {

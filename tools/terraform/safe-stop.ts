@@ -7,6 +7,18 @@ import { progress } from "../terminal/print";
 /** Ctrl-C, `kill`, and a terminal that is closed. */
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
+let watchesTerminals = false;
+
+/** At its exit, Node 20 restores the modes of each terminal, and dumps core if one was closed meanwhile. */
+function closeLostTerminalsAtExit(): void {
+  if (watchesTerminals) return;
+  watchesTerminals = true;
+  const terminals = [0, 1, 2].filter((descriptor) => isatty(descriptor));
+  process.once("exit", () => {
+    for (const descriptor of terminals) if (!isatty(descriptor)) closeSync(descriptor);
+  });
+}
+
 /** Keeps this process alive after a signal, so that Terraform can write its state. */
 export class SafeStop {
   /** Prints a message for the user. A display of progress replaces it while it draws. */
@@ -25,11 +37,7 @@ export class SafeStop {
   constructor() {
     for (const name of SIGNALS) process.on(name, this.listener);
     if (process.env.npm_lifecycle_event === "npx") this.followParent();
-    // At its exit, Node 20 restores the modes of each terminal, and dumps core if one was closed meanwhile.
-    const terminals = [0, 1, 2].filter((descriptor) => isatty(descriptor));
-    process.once("exit", () => {
-      for (const descriptor of terminals) if (!isatty(descriptor)) closeSync(descriptor);
-    });
+    closeLostTerminalsAtExit();
   }
 
   /** Aborts at the first signal. */
