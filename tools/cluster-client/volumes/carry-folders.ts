@@ -5,6 +5,7 @@ import { pipeline } from "node:stream/promises";
 import { COMMAND } from "../../terminal/command-name";
 import { progress } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
+import { relieve, reuse } from "../machines/relieve";
 import { askReplicas, isStopped } from "../replicas";
 import { outputOf } from "../ssh/stream";
 import { type DeployedVolume, foldersOnAws } from "./deployed-volumes";
@@ -119,6 +120,13 @@ function refuseLoss(lost: readonly DeployedVolume[]): void {
 
 async function save(cluster: DeployedCluster, volumes: readonly DeployedVolume[]): Promise<void> {
   if (volumes.length === 0) return;
+  // Once a database is stopped, successors of its clients cannot become healthy, and the drain would wait minutes for them.
+  for (const [host, agent] of new Map(volumes.map((one) => [one.host, one.agent]))) {
+    progress(`moving tasks away from ${agent}`);
+    await relieve(cluster, host);
+    // The copy may take long, or fail.
+    await reuse(cluster, host);
+  }
   for (const volume of volumes) {
     fs.mkdirSync(path.dirname(partFile(volume)), { recursive: true, mode: 0o700 });
     // The next run sees by this file that the service was stopped here.

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { launcherScript } from "../../cluster-client/launcher-directory";
-import { agentsFirst, nodeNames, PRIVATE_ADDRESS } from "../../cluster-client/nodes";
+import { relieve } from "../../cluster-client/machines/relieve";
+import { agentsFirst, nodeNames } from "../../cluster-client/nodes";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
 import { COMMAND } from "../../terminal/command-name";
 import { shellWord } from "../../terminal/shell-word";
@@ -55,8 +55,7 @@ export async function reboot(cluster: DeployedCluster, { host, name }: WaitingMa
   const ask = async (command: string) => (await onEach(cluster, [host], command))[0] as RemoteRun;
   const before = await ask(BOOT_ID);
   if (before.status !== 0) throw new Error(`${name} cannot be reached: ${before.stderr}`);
-  if (cluster.agents.includes(host))
-    await relieve(cluster, (await ask(PRIVATE_ADDRESS)).stdout.trim() || host);
+  if (cluster.agents.includes(host)) await relieve(cluster, host);
   const command = statusAfterReboot(before.stdout.trim());
   for (const deadline = Date.now() + REBOOT_SEC * 1000; ;) {
     const answer = await ask(command);
@@ -68,18 +67,6 @@ export async function reboot(cluster: DeployedCluster, { host, name }: WaitingMa
       );
     }
     await sleep(POLL_MS);
-  }
-}
-
-/**
- * Starts an agent's tasks elsewhere before it reboots. If no master can do that, they move once the agent has left.
- *
- * @param agent its address in Mesos, which need not be the one for SSH
- */
-async function relieve(cluster: DeployedCluster, agent: string): Promise<void> {
-  for (const master of cluster.masters) {
-    const [run] = await onEach(cluster, [master], launcherScript("relieve-agent", shellWord(agent)));
-    if (run?.status === 0) return;
   }
 }
 
