@@ -1,5 +1,6 @@
 import { availableParallelism, loadavg, totalmem } from "node:os";
-import type { Outcome, Request } from "../../__tests__/drills/harness/session";
+import type { Outcome } from "../../__tests__/drills/harness/drill";
+import type { Request } from "../../__tests__/drills/harness/session";
 
 /** Drills whose figures the manual has, because its promises rest on them, by their parts. */
 export const RECORDED_DRILLS: Readonly<Record<string, readonly string[]>> = {

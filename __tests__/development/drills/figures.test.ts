@@ -1,5 +1,5 @@
 import { withFigures } from "../../../development/drills/figures";
-import type { Outcome } from "../../drills/harness/session";
+import type { Outcome } from "../../drills/harness/drill";
 
 describe("the figures for the manual", () => {
   const passed = (name: string, title: string): Outcome => ({

@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { type ClusterDefinition, type Drill, unmetNeed } from "./drill";
-import { closeOnInterrupt, type Outcome, print, session } from "./session";
+import { type ClusterDefinition, type Drill, type Outcome, unmetNeed } from "./drill";
+import { closeOnInterrupt, print, session } from "./session";
 import { SharedCluster } from "./shared-cluster";
 
 const REPOSITORY = join(__dirname, "../../..");

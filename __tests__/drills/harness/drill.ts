@@ -100,7 +100,18 @@ export interface ClusterDefinition<Place, Subject> extends ClusterSize {
   readonly keptEmpty?: boolean;
 }
 
-/** What a drill lacks on a cluster, such as "3 masters"; undefined if it can be played. */
+/** The result of a drill, a deploy or a destroy. */
+export interface Outcome {
+  readonly cluster: string;
+  readonly name: string;
+  /** Its title, followed by the figures that it has reported. */
+  readonly title: string;
+  readonly seconds: number;
+  /** The message of its error; undefined if it has passed. */
+  readonly failure?: string;
+}
+
+/** The thing that a drill lacks on a cluster, such as "3 masters"; undefined if it can be played. */
 export function unmetNeed(
   { masters = 1, agents = 1, realMesos }: Drill<never>,
   size: ClusterSize,

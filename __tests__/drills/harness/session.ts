@@ -1,17 +1,6 @@
 import { runInThisContext } from "node:vm";
-import type { ClusterDefinition, Drill, RunOptions } from "./drill";
+import type { ClusterDefinition, Drill, Outcome, RunOptions } from "./drill";
 import type { SharedCluster } from "./shared-cluster";
-
-/** The result of a drill, a deploy or a destroy. */
-export interface Outcome {
-  readonly cluster: string;
-  readonly name: string;
-  /** Its title, followed by the figures that it has reported. */
-  readonly title: string;
-  readonly seconds: number;
-  /** The message of its error; undefined if it has passed. */
-  readonly failure?: string;
-}
 
 /** A cluster as its file declares it. */
 export interface DeclaredCluster extends Pick<

@@ -1,5 +1,4 @@
-import type { Drill, Machines } from "./drill";
-import type { Outcome } from "./session";
+import type { Drill, Machines, Outcome } from "./drill";
 import { SharedCluster } from "./shared-cluster";
 
 interface Subject {

@@ -1,8 +1,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { stretchTimeLimits } from "../../../tools/simulation/lab/within";
-import type { ClusterDefinition, Drill, OpenMachines, RunOptions, Step } from "./drill";
-import type { Outcome } from "./session";
+import type { ClusterDefinition, Drill, OpenMachines, Outcome, RunOptions, Step } from "./drill";
 
 const LIMIT_MINUTES = 25;
 
