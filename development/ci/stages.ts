@@ -272,7 +272,8 @@ export const STAGES: readonly Stage[] = [
     tier: "clusters",
     proves: "machines join behind firewalls and proxies, or report why not; damage is noticed",
     covers: [...LAB, ...MACHINES, "lib/mesos/cluster", "lib/monitoring"],
-    steps: [clusters("setup", 3, drillsIn("firewalls", "access", "refusals", "files", "alerts"))],
+    // The clusters of `alerts` take longest, and mostly wait.
+    steps: [clusters("setup", 4, drillsIn("alerts", "refusals", "firewalls", "access", "files"))],
   },
   {
     name: "cloud",
