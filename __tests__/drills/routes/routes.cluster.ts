@@ -52,7 +52,7 @@ async function takePort(stack: RoutedStack): Promise<void> {
   const listen = ["systemd-run", "--unit=other", "systemd-socket-activate", "--listen=443", "true"];
   await mustSucceed(stack.agent, ...listen);
   try {
-    await stack.refusedDeploy({}, /systemd-socket-\S* \(process \d+\) listens on \S*:443/);
+    await stack.refusedDeploy({}, /needs port tcp\/443, which is in use by systemd-socket-/);
     for (const { host, machine } of stack.hosts) {
       const { code } = await bash(
         machine,
