@@ -59,6 +59,19 @@ export const ALIASES: Aliases = {
   "test:thorough": ["thorough", "tools/simulation/aws/account/key-pair.program.ts"],
 };
 
+/** The earlier names of parts and drills, for `npm run drills`. */
+export const FORMER_DRILLS: Readonly<Record<string, string | readonly string[]>> = {
+  messages: ["database", "agent", "master", "prometheus", "update", "renewal"].map(
+    (one) => `messages-${one}`,
+  ),
+  drills: "recovery",
+  artifacts: "saved-artifacts",
+  "group-added": "groups-added",
+  "spot-interrupted": "machines-ended",
+  "aws-scales": "machines-ended",
+  "group-removed": "groups-removed",
+};
+
 /** Parts of earlier paths, for the arguments of those scripts. */
 export const MOVED_TESTS: readonly (readonly [earlier: RegExp, now: string])[] = [
   [/__tests__\/stay-up/, "drills/stay-up"],

@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from "node:util";
 
 /** In the name of a test that no simulated Mesos can pass. */
-const REAL_MESOS = "[real Mesos]";
+export const REAL_MESOS = "[real Mesos]";
 
 export interface Outcome {
   readonly passed: number;

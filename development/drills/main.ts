@@ -6,6 +6,7 @@ import { programsOption, systemOption, virtualOption } from "../../tools/command
 import { readProgramFolder } from "../../tools/simulation/lab/real-programs/program-folder";
 import { ignoreClosedOutput } from "../../tools/terminal/closed-output";
 import { textTable } from "../../tools/terminal/text-table";
+import { FORMER_DRILLS } from "../ci/aliases";
 import { type ListedCluster, partNames, readCatalog } from "./catalog";
 import { withFigures } from "./figures";
 import { isKept, keepCluster, playOnKept } from "./kept-cluster";
@@ -13,19 +14,6 @@ import { runJest } from "./run-jest";
 import { type Choice, chooseDrills, worthStarting } from "./selection";
 
 const PAGE = join(__dirname, "../../docs/contributing/lab.md");
-
-/** Parts and drills that had other names, which still work. */
-const FORMER_NAMES: Readonly<Record<string, string | readonly string[]>> = {
-  messages: ["database", "agent", "master", "prometheus", "update", "renewal"].map(
-    (one) => `messages-${one}`,
-  ),
-  drills: "recovery",
-  artifacts: "saved-artifacts",
-  "group-added": "groups-added",
-  "spot-interrupted": "machines-ended",
-  "aws-scales": "machines-ended",
-  "group-removed": "groups-removed",
-};
 
 const HELP = `
 Parts, each a folder of Jest tests in __tests__/drills:
@@ -104,7 +92,9 @@ function command(): Command {
 
 async function main(named: readonly string[], options: Options): Promise<void> {
   const defaultParts = options.keep && options.only === undefined ? ["recovery"] : partNames();
-  const clusters = chooseDrills(readCatalog(named.length > 0 ? named : defaultParts), options);
+  const parts = named.length > 0 ? named : defaultParts;
+  const otherParts = partNames().filter((part) => !parts.includes(part));
+  const clusters = chooseDrills(readCatalog(parts), options, () => readCatalog(otherParts));
   if (options.list) return list(clusters);
   const hasRealMesos =
     options.programs !== undefined && (await readProgramFolder(options.programs)).mesos !== undefined;
@@ -139,7 +129,7 @@ function list(clusters: readonly ListedCluster[]): void {
 }
 
 function addName(name: string, names: readonly string[] = []): string[] {
-  return [...new Set([...names, FORMER_NAMES[name] ?? name].flat())];
+  return [...new Set([...names, FORMER_DRILLS[name] ?? name].flat())];
 }
 
 function addPart(name: string, names?: readonly string[]): string[] {

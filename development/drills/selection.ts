@@ -13,15 +13,17 @@ export interface Choice {
 /**
  * The clusters that have a chosen drill, each with only those drills.
  *
+ * @param readOthers loads the parts that were not chosen. `--only` may name their drills too, which has no effect
  * @throws Error if a name is unknown, nothing is chosen, or the options do not go together
  */
 export function chooseDrills(
   all: readonly ListedCluster[],
   { only, realMesos, virtual, write }: Choice,
+  readOthers: () => readonly ListedCluster[] = () => [],
 ): ListedCluster[] {
-  const unknown = only?.find(
-    (wanted) => !all.some(({ drills }) => drills.some(({ name }) => name === wanted)),
-  );
+  const missing = missingFrom(all, only ?? []);
+  const [unknown] =
+    missing.length === 0 || missing.length === only?.length ? missing : missingFrom(readOthers(), missing);
   if (unknown !== undefined)
     throw new Error(
       `'--only' must name drills of the chosen parts, got ${JSON.stringify(unknown)}; '--list' lists them`,
@@ -46,6 +48,10 @@ export function chooseDrills(
       `'--virtual' must be used with parts that need no containers, got ${[...refused].join(", ")}; name other parts`,
     );
   return clusters;
+}
+
+function missingFrom(clusters: readonly ListedCluster[], names: readonly string[]): string[] {
+  return names.filter((wanted) => !clusters.some(({ drills }) => drills.some(({ name }) => name === wanted)));
 }
 
 /**

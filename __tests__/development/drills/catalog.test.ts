@@ -50,6 +50,15 @@ describe("the drills", () => {
     ).toMatchObject([{ drills: [{ name: "server-memory" }] }]);
   });
 
+  it("of other parts may be named too, unless nothing would be played", () => {
+    const routes = CLUSTERS.filter(({ part }) => part === "routes");
+    const choose = (...only: string[]) => chooseDrills(routes, { only }, () => CLUSTERS);
+
+    expect(choose("route-update", "disks-crash")).toMatchObject([{ drills: [{ name: "route-update" }] }]);
+    expect(() => choose("route-update", "disks-crsh")).toThrow('"disks-crsh"');
+    expect(() => choose("disks-crash")).toThrow('of the chosen parts, got "disks-crash"');
+  });
+
   it.each([
     [{ only: ["route-updat"] }, /must name drills.*"route-updat"/],
     [{ only: ["route-update"], write: true }, /whole parts/],

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { REAL_MESOS } from "../../../development/ci/outcome";
 import { type ClusterDefinition, type Drill, type Outcome, unmetNeed } from "./drill";
 import { closeOnInterrupt, print, session } from "./session";
 import { SharedCluster } from "./shared-cluster";
@@ -76,42 +77,28 @@ function declareTests<Place, Subject>(
   const declareDrill = (drill: Drill<Subject>): void => {
     const isSkipped = unmetNeed(drill, { masters, agents }, hasRealMesos) !== undefined;
     const declare = isSkipped ? test.skip : drill.lane === undefined ? test : test.concurrent;
-    declare(
-      `${drill.name}: ${drill.title}${drill.realMesos ? " [real Mesos]" : ""}`,
-      untilInterrupt(() => cluster.play(drill)),
-      NO_LIMIT_MS,
-    );
+    const mark = drill.realMesos ? ` ${REAL_MESOS}` : "";
+    declareStep(`${drill.name}: ${drill.title}${mark}`, () => cluster.play(drill), declare);
   };
 
   beforeAll(() => {
     closeOnInterrupt();
     clusters.set(name, cluster);
   });
-  if (keep && chosen.length === 0)
-    test(
-      "starts",
-      untilInterrupt(() => cluster.setUp(keptEmpty)),
-      NO_LIMIT_MS,
-    );
+  if (keep && chosen.length === 0) declareStep("starts", () => cluster.setUp(keptEmpty));
   chosen.filter(({ beforeDeploy }) => beforeDeploy).forEach(declareDrill);
-  if (deploy && !keep)
-    test(
-      `deploy: ${deploy.title}`,
-      untilInterrupt(() => cluster.setUp()),
-      NO_LIMIT_MS,
-    );
+  if (deploy && !keep) declareStep(`deploy: ${deploy.title}`, () => cluster.setUp());
   chosen.filter(({ beforeDeploy }) => !beforeDeploy).forEach(declareDrill);
-  if (destroy && !keep)
-    test(
-      `destroy: ${destroy.title}`,
-      untilInterrupt(() => cluster.destroy(destroy)),
-      NO_LIMIT_MS,
-    );
+  if (destroy && !keep) declareStep(`destroy: ${destroy.title}`, () => cluster.destroy(destroy));
   if (!keep)
     afterAll(
       untilInterrupt(() => cluster.close().finally(() => clusters.delete(name))),
       NO_LIMIT_MS,
     );
+}
+
+function declareStep(title: string, act: () => Promise<void>, declare: jest.It = test): void {
+  declare(title, untilInterrupt(act), NO_LIMIT_MS);
 }
 
 /** After an interrupt, Jest waits here for the end of the process, instead of reporting failures and starting more clusters. */

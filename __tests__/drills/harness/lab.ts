@@ -1,8 +1,6 @@
-import { rmSync } from "node:fs";
-import { join } from "node:path";
-import type { Lab, LabMachine } from "../../../tools/simulation/lab";
+import type { Lab } from "../../../tools/simulation/lab";
 import { howToReach } from "../../../tools/simulation/lab/keep-instructions";
-import { keepLogs } from "../../../tools/simulation/lab/machine-logs";
+import { keepAllLogs } from "../../../tools/simulation/lab/machine-logs";
 import { openRoutes } from "../../../tools/simulation/lab/open-routes";
 import { inLab, type LabOptions, type LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { stretched } from "../../../tools/simulation/lab/within";
@@ -29,11 +27,10 @@ export function lab({ onlyContainers, prepare, settings, ...needs }: LabNeeds = 
       place: { ...place, startProject: async (wanted) => (project = await place.startProject(wanted)) },
       slowdown: stretched(1),
       switchOn: async () =>
-        void (await Promise.all(machinesOf(place.lab).map(([, machine]) => machine.switchOn()))),
-      saveLogs: async (folder) => {
-        rmSync(folder, { recursive: true, force: true });
-        for (const [name, machine] of machinesOf(place.lab)) await keepLogs(machine, join(folder, name));
-      },
+        void (await Promise.all(
+          place.lab.machines().map(async ({ id }) => place.lab.machine(id)?.switchOn()),
+        )),
+      saveLogs: (folder) => keepAllLogs(place.lab, folder),
       howToReach: async () => {
         if (project === undefined) return [];
         routes ??= await openRoutes(place.lab);
@@ -70,12 +67,5 @@ function openLab(options: LabOptions): Promise<Pick<OpenMachines<LabPlace>, "pla
         }),
     );
     ended.catch(failed);
-  });
-}
-
-function machinesOf(running: Lab): [name: string, machine: LabMachine][] {
-  return running.machines().flatMap(({ id, name }) => {
-    const machine = running.machine(id);
-    return machine === undefined ? [] : [[name, machine]];
   });
 }

@@ -1,3 +1,5 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type DisplayOptions, printFailure, runNarrated } from "../project/narrated-run";
 import { stacksToDestroy } from "../project/stacks-to-destroy";
@@ -63,9 +65,15 @@ export class LabRun {
     const verdicts = await this.verdicts(deployed ? stretched(BOOT_TIMEOUT_MS) : 0);
     verdictLines(verdicts).forEach(print);
     const healthy = deployed && verdicts.every(({ verdict }) => verdict !== undefined && isHealthy(verdict));
-    if (!healthy) await keepAllLogs(this.project.account, this.options.source, print);
+    if (!healthy) await this.keepLogs();
     if (keep && !this.interrupt.happened) await this.stayUp();
     return (await this.change("destroy")) && healthy;
+  }
+
+  private async keepLogs(): Promise<void> {
+    const logs = join(this.options.source, ".lab/logs");
+    await keepAllLogs(this.project.account, logs);
+    if (existsSync(logs)) this.options.print(`the logs of all machines are in ${logs}`);
   }
 
   private async change(verb: "deploy" | "destroy"): Promise<boolean> {

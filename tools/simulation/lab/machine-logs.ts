@@ -24,13 +24,11 @@ export async function keepLogs(machine: LabMachine, folder: string): Promise<voi
   }
 }
 
-/** Copies the logs of all machines to `.lab/logs` in a project's folder, and prints where they are. */
-export async function keepAllLogs(lab: Lab, source: string, print: (line: string) => void): Promise<void> {
-  const logs = path.join(source, ".lab/logs");
+/** Replaces the contents of a folder with the logs of all machines. */
+export async function keepAllLogs(lab: Lab, logs: string): Promise<void> {
   fs.rmSync(logs, { recursive: true, force: true });
   for (const { id, name } of lab.machines()) {
     const machine = lab.machine(id);
     if (machine !== undefined) await keepLogs(machine, path.join(logs, name));
   }
-  if (fs.existsSync(logs)) print(`the logs of all machines are in ${logs}`);
 }
