@@ -3,6 +3,7 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { cacheDirectory } from "../../../../../../tools/simulation/lab/cache";
+import { installPackages } from "../../../../../../tools/simulation/lab/host";
 import { buildStandIns } from "../../../../../../tools/simulation/lab/programs/package/stand-ins";
 
 /** Packages of Debian's without which none of these tests can run, by a file of each. */
@@ -21,7 +22,8 @@ export function programsFolder(): string {
 
 /** Before all tests: makes the packages and unpacks them, once. */
 export default async function prepare(): Promise<void> {
-  install(Object.keys(PACKAGES).filter((name) => !fs.existsSync(PACKAGES[name] ?? "")));
+  const missing = Object.keys(PACKAGES).filter((name) => !fs.existsSync(PACKAGES[name] ?? ""));
+  installPackages(missing, (line) => process.stderr.write(`${line}\n`));
   const directory = fs.mkdtempSync(path.join(os.tmpdir(), "stand-in-site-"));
   process.env.STAND_IN_SITE = directory;
   const site = path.join(directory, "site");
@@ -45,11 +47,4 @@ function unpackWeave(site: string, programs: string): void {
   const target = path.join(programs, "usr/lib/weave");
   fs.mkdirSync(target, { recursive: true });
   execFileSync("tar", ["--extract", "--file", path.join(blobs, layer?.name ?? ""), "--directory", target]);
-}
-
-function install(packages: readonly string[]): void {
-  if (packages.length === 0) return;
-  const env = { ...process.env, DEBIAN_FRONTEND: "noninteractive" };
-  const options = ["--yes", "--quiet", "--no-install-recommends", "-o", "DPkg::Lock::Timeout=300"];
-  execFileSync("apt-get", ["install", ...options, ...packages], { env, stdio: "inherit" });
 }
