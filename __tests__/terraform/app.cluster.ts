@@ -121,8 +121,7 @@ describeTerraform("the demo shop, with keys of an account and a secret", () => {
     const secrets = [CLUSTER_SECRET, secretOfKey()];
     const canaries = [ACCESS_KEY, SECRET_KEY, ...secrets, ...secrets.flatMap((secret) => passwords(secret))];
     for (const folder of [directory, project.directory]) {
-      for (const canary of canaries)
-        expect(filesWith(folder, canary).filter((file) => !LOGIN.test(file))).toEqual([]);
+      expect(filesWith(folder, ...canaries).filter((file) => !LOGIN.test(file))).toEqual([]);
     }
     for (const canary of canaries) expect(printed).not.toContain(canary);
   }

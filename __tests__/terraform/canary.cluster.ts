@@ -235,10 +235,8 @@ describeTerraform("a deploy with traceable secrets", () => {
 
   /** Where secrets are found: machine and path, and who may read it there; on one machine, where it is named. */
   function found(machine = "", canaries = CANARIES): string[] {
-    const files = [directory, project.directory].flatMap((folder) =>
-      canaries.flatMap((canary) => filesWith(folder, canary)),
-    );
-    return [...new Set(files)]
+    const files = [directory, project.directory].flatMap((folder) => filesWith(folder, ...canaries));
+    return files
       .map(placeOf)
       .sort()
       .filter((place) => place.startsWith(machine));
