@@ -54,9 +54,12 @@ function writeBuilderSettings(folder: string): string {
   const file = path.join(folder, "storage.conf");
   const [graph, run] = ["storage", "run"].map((name) => JSON.stringify(path.join(folder, name)));
   fs.mkdirSync(folder, { recursive: true });
+  // The buildah of another lab may be reading the file.
+  const partial = `${file}.${process.pid}`;
   fs.writeFileSync(
-    file,
+    partial,
     `[storage]\ndriver = "overlay"\ngraphroot = ${graph}\nrunroot = ${run}\n[storage.options.overlay]\nskip_mount_home = "true"\n`,
   );
+  fs.renameSync(partial, file);
   return file;
 }
