@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Lab } from "../../../tools/simulation/lab";
 import { cacheDirectory } from "../../../tools/simulation/lab/cache";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
@@ -34,6 +35,9 @@ const RESTIC_PORT = 8000;
 
 /** How long the blog may take to answer, also after a reboot, in seconds. */
 const ANSWER_SEC = 300;
+
+/** Two minutes until the first backup is due, and two for its run, in seconds. */
+const BACKUP_SEC = 240;
 
 const BACKUP = `new VolumeBackup(stack, "Backup", {
   volume: blog.volume!,
@@ -133,12 +137,16 @@ async function restoreScheduled({ network }: Lab, type: Shell, browser: Browser)
   try {
     const repository = new Repository(`rest:${forwarder.url}/`, VOLUME);
     await type(DEPLOY);
-    await repository.next();
-    const [backup] = await repository.backups();
+    const backup = await within(BACKUP_SEC, "the first backup", async () => {
+      await sleep(10_000);
+      const [first] = await repository.backups();
+      if (first === undefined) throw new Error("the repository is empty");
+      return first;
+    });
     await requirePosts(browser, "entry1");
     await WORDPRESS.store(browser, "entry2");
     await requirePosts(browser, "entry2,entry1");
-    await type(`cdktf-mesos restore ${VOLUME} ${backup?.short_id} --from ${repository.address}`);
+    await type(`cdktf-mesos restore ${VOLUME} ${backup.short_id} --from ${repository.address}`);
     await requirePosts(browser, "entry1");
   } finally {
     forwarder.close();
