@@ -105,6 +105,8 @@ async function checkFirewall({ cluster }: LiveHosts): Promise<void> {
 
 /** Rules, aliases and routes must follow a restart on old agents, on renewed ones, and with fixed addresses. */
 async function changeToFeed({ project, cluster, labUpgrade, deploy }: LiveHosts): Promise<void> {
+  // A router that restarts would take the lab's link for a real switch.
+  for (const machine of cluster.all) await runScript(machine, REMOVE_SWITCH);
   await followRestart(cluster, "10.");
   await keepingIdentities(cluster, () => cdktfMesos(project, "renew"));
   await followRestart(cluster, "10.");
