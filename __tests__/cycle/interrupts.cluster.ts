@@ -18,6 +18,7 @@ import { printable } from "../../tools/terminal/printable";
 import { onTerminal } from "../support/on-terminal";
 
 const SOURCE = join(__dirname, "../..");
+const WHOLE_OUTPUT = join(SOURCE, "tools/simulation/project/whole-output.js");
 const STACKS = ["mesos", "sock-shop"];
 
 type Verb = "deploy" | "destroy";
@@ -25,7 +26,7 @@ type Verb = "deploy" | "destroy";
 /** Arguments of Node for each command, with which it prints Terraform's lines. */
 const COMMANDS = {
   cdktf: (verb: Verb) => [
-    ...["--require", LATE_MODULES, cdktfCli(SOURCE).program, verb, ...STACKS],
+    ...["--require", LATE_MODULES, "--require", WHOLE_OUTPUT, cdktfCli(SOURCE).program, verb, ...STACKS],
     ...["--auto-approve", "--skip-provider-lock", "--terraform-parallelism=40"],
   ],
   "cdktf-mesos": (verb: Verb) => [
