@@ -6,6 +6,7 @@ import { aws } from "../../cluster-client/aws-cli";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { holdReboots } from "../../cluster-client/machines/night-reboots";
 import { hostOf, nodeNames } from "../../cluster-client/nodes";
+import { isHealthy, isStopped } from "../../cluster-client/replicas";
 import { becomesHealthy } from "../../cluster-client/service-control";
 import { machineLogin } from "../../cluster-client/ssh/login";
 import { onEach } from "../../cluster-client/ssh/run";
@@ -17,7 +18,7 @@ import type { StateResource } from "../../terraform/plan";
 import { refuseRemovedMachines } from "../../terraform/removed-machines";
 import type { PlannedStack } from "../../terraform/stack-runner";
 import { announcement, type Change, conclusion } from "./messages";
-import { askWorkloads, startWorkloads, stopMesos, stopWorkloads } from "./pause";
+import { askWorkloads, installedReplicas, startWorkloads, stopMesos, stopWorkloads } from "./pause";
 import {
   changesMore,
   joinsWithout,
@@ -60,11 +61,27 @@ export async function changePasswords(options: ChangeOptions): Promise<void> {
   conclusion(change).forEach(print);
   if (process.exitCode) return;
   progress("waiting until the services are healthy");
-  const unhealthy: string[] = [];
-  for (const service of change.services)
-    if (!(await becomesHealthy(cluster, service))) unhealthy.push(service);
+  const unhealthy = await awaitServices(cluster, change.services);
   if (unhealthy.length > 0) warn(`not healthy: ${unhealthy.join(", ")}; see: npx ${COMMAND} status`);
   else print("done");
+}
+
+/** Returns the services that do not become healthy. The first master may have missed a deploy, so the others must agree. */
+async function awaitServices(cluster: DeployedCluster, services: readonly string[]): Promise<string[]> {
+  const unhealthy: string[] = [];
+  for (const service of services) if (!(await becomesHealthy(cluster, service))) unhealthy.push(service);
+  for (const master of cluster.masters.slice(1)) {
+    const alone = { ...cluster, masters: [master] };
+    const lacking = installedReplicas(alone).filter((one) => !isHealthy(one) && !isStopped(one));
+    for (const service of new Set(lacking.map((one) => one.service)))
+      if (!unhealthy.includes(service) && !(await becomesHealthy(alone, service))) {
+        warn(
+          `${service} does not run as ${master} wants it; if a master has missed a deploy, run: npx ${COMMAND} deploy --repair`,
+        );
+        unhealthy.push(service);
+      }
+  }
+  return unhealthy;
 }
 
 /** Checks the machines, asks, and plans. The cluster stays as it is. */

@@ -55,12 +55,21 @@ export function workloadsAmong(
 
 /** Asks the masters. A cluster without tasks has no launcher, and an old launcher has no `list-declarations`. */
 export async function askWorkloads(cluster: DeployedCluster): Promise<Workloads> {
-  const scripts = onMaster(cluster, `sudo ls ${LAUNCHER_DIRECTORY}/bin || true`).stdout.split("\n");
+  const scripts = scriptsOf(cluster);
   const declarations = scripts.includes("list-declarations")
     ? (JSON.parse(onMaster(cluster, launcherScript("list-declarations")).stdout) as Declaration[])
     : [];
   const noted = (await onMasters(cluster, "noted")).flatMap((lines) => lines.split("\n"));
-  return workloadsAmong(scripts.includes("status") ? declaredReplicas(cluster) : [], declarations, noted);
+  return workloadsAmong(installedReplicas(cluster, scripts), declarations, noted);
+}
+
+/** The replicas that the first master declares, or none if it has no launcher. */
+export function installedReplicas(cluster: DeployedCluster, scripts = scriptsOf(cluster)): ReplicaStatus[] {
+  return scripts.includes("status") ? declaredReplicas(cluster) : [];
+}
+
+function scriptsOf(cluster: DeployedCluster): string[] {
+  return onMaster(cluster, `sudo ls ${LAUNCHER_DIRECTORY}/bin || true`).stdout.split("\n");
 }
 
 /** Stops the tasks cleanly, while the old passwords still work. */

@@ -9,6 +9,7 @@ import * as pause from "../../../../tools/commands/change-passwords/pause";
 import { saveNewSecret } from "../../../../tools/commands/change-passwords/secrets-file";
 import { confirm } from "../../../../tools/deploy/apply";
 import { inSteps, type Steps } from "../../../../tools/deploy/steps";
+import { warn } from "../../../../tools/terminal/print";
 
 jest.mock("../../../../tools/cluster-client/aws-cli");
 jest.mock("../../../../tools/cluster-client/service-control");
@@ -40,8 +41,14 @@ const STATE = [
   },
 ];
 
-/** Returns the steps in their order, and the error. `failing` is a step or a host, and `others` are more changes in the plan. */
-async function play(options: ChangeOptions, { failing = "", planned = "new", others = [] as object[] } = {}) {
+/**
+ * Returns the steps in their order, and the error. `failing` is a step or a host, and `others` are more changes in the plan.
+ * Only the master `lacking` knows of a replica that is down.
+ */
+async function play(
+  options: ChangeOptions,
+  { failing = "", planned = "new", others = [] as object[], lacking = "" } = {},
+) {
   const done: string[] = [];
   const note = <T>(name: string, result?: T) => {
     done.push(name);
@@ -75,7 +82,19 @@ async function play(options: ChangeOptions, { failing = "", planned = "new", oth
   jest.mocked(pause.stopMesos).mockImplementation(async ({ masters }) => note(`mesos:${masters.join()}`));
   jest.mocked(pause.startWorkloads).mockImplementation(step("start"));
   jest.mocked(aws).mockImplementation((region) => note(`refresh:${region}`));
-  jest.mocked(becomesHealthy).mockImplementation(async () => note("wait", true));
+  jest.mocked(becomesHealthy).mockImplementation(async ({ masters }) => note("wait", masters[0] !== lacking));
+  const down = {
+    task: "web-2",
+    service: "web",
+    image: null,
+    unit: "active",
+    restarts: 0,
+    state: "",
+    mesos: [],
+  };
+  jest
+    .mocked(pause.installedReplicas)
+    .mockImplementation(({ masters }) => [masters[0] === lacking ? down : { ...down, unit: "inactive" }]);
   await changePasswords(options).catch(({ message }: Error) => done.push(`error: ${message}`));
   return done.join(" ");
 }
@@ -88,6 +107,11 @@ describe("change-passwords", () => {
       "ask save plan:m1,m2,m3,record stop mesos:m1,m2,m3 apply refresh:eu-west-1 start wait",
     );
     expect(await play({}, { failing: "ask" })).toBe("ask error: failed");
+  });
+
+  it("waits for a replica that the first master does not know, and reports it", async () => {
+    expect(await play({}, { lacking: "m3" })).toMatch(/ start wait wait$/);
+    expect(warn).toHaveBeenLastCalledWith(expect.stringContaining("not healthy: web;"));
   });
 
   it("leaves the file and the record alone with --keep-secret", async () => {
