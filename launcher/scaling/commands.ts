@@ -1,6 +1,6 @@
 import { linkAsset } from "../commands/assets";
 import { changing, type Command, type Context, Failure, requireName } from "../commands/command";
-import { isJob, pausedFile, requireUndamaged } from "../commands/services/service-files";
+import { isJob, pausedFile, requireCurrent, requireUndamaged } from "../commands/services/service-files";
 import { COMPLETIONS_ASSET, sharedFile } from "../completions/shared-file";
 import { readDefinition, readService, replicaCount, type Service } from "../model/declared";
 import { secondsOf } from "../model/ids";
@@ -23,6 +23,7 @@ export const checkScale: Command = {
     const requests = args.map((word): Request => {
       const [name, replicas] = word.split("=");
       const service = deployed(context, requireName(name));
+      requireCurrent(context, service.wanted, view);
       const definition = readDefinition(context, service.wanted[0]?.id ?? "");
       const use = definition
         ? readVolumeUse(context, service.name, definition, Number(replicas))

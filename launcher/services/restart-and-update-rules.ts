@@ -1,6 +1,7 @@
 /** Decides what happens next to the replicas of a service. Every launcher decides by these rules, and only the leading one acts on tasks. */
 import { damageText } from "../model/damage";
 import { hasCompleted, type Installed, inUse, type Service, type Wanted } from "../model/declared";
+import { isLaterThan, laterTask } from "../model/missed-update";
 import type { Periods } from "../model/periods";
 import { groupBy, isSteady, type Leader, type Task } from "../model/view";
 import { areAllDone, awaitedReplicas, stagesOf } from "./turn";
@@ -84,15 +85,22 @@ function planReplicas(service: Service, tasks: readonly Task[], at: Circumstance
   const plan: Plan = { decisions: new Map(), endings: [], retired: [], isChanging: false, isUpdated: false };
   if (service.isPaused) return { ...plan, endings: at.leads ? stoppedOf(service, tasks) : [] };
   const replicas = replicasOf(service, tasks);
+  // These take no part in an update of this host.
+  const overtaken = new Set(
+    replicas
+      .filter(({ wanted, live }) => laterTask(wanted, live, at.now, at.periods.STABLE_SEC))
+      .map(({ wanted }) => wanted.replica),
+  );
   plan.isChanging = replicas.some(
     ({ wanted, earlier, live }) =>
       earlier.length > 0 ||
       live.length > 1 ||
-      live.some(({ hash, isMoving }) => hash !== wanted.hash || isMoving),
+      live.some(({ hash, isMoving }) => (hash !== wanted.hash && !overtaken.has(wanted.replica)) || isMoving),
   );
   let awaited = new Map<string, string>();
   if (at.leader !== undefined && (plan.isChanging || service.hasPrevious)) {
     const stages = stagesOf(service, tasks, at.now, at.periods.STABLE_SEC);
+    for (const replica of overtaken) stages.delete(replica);
     awaited = awaitedReplicas(stages);
     plan.isUpdated = service.hasPrevious && areAllDone(stages);
   }
@@ -159,9 +167,8 @@ function replicasOf(service: Service, tasks: readonly Task[]): Replica[] {
 function planReplica(replica: Replica, at: Circumstances, plan: Plan): void {
   const { wanted, definition, earlier, live, awaited } = replica;
   const steady = live.filter((task) => !task.isMoving && isSteady(task, at.now, at.periods.STABLE_SEC));
-  // This host has missed the deploy of such a task.
-  const isLater = (task: Task): boolean => task.hash !== wanted.hash && task.generation > wanted.declaredAt;
-  const later = steady.find(isLater);
+  const isLater = (task: Task): boolean => isLaterThan(wanted, task);
+  const later = laterTask(wanted, live, at.now, at.periods.STABLE_SEC);
   const serving = hasCompleted(definition) ? definition : steady.find(({ hash }) => hash === wanted.hash);
   // Replicas only seem to be missing until all agents are back.
   const makesWay = definition.stopsFirst && at.isSettled && awaited === undefined;
@@ -185,8 +192,13 @@ function planReplica(replica: Replica, at: Circumstances, plan: Plan): void {
   }
 
   if (later !== undefined) {
+    // While this host leads, no other one would restart the replica. But an old version could damage the data of a later one.
+    const mayReturn = !definition.hasVolumes && later.volumes === undefined;
     // Without a definition, this host would no longer end the remaining tasks.
-    if (!at.leads || live.every(isLater)) plan.retired.push(definition, ...earlier);
+    if (mayReturn || (at.leads && !live.every(isLater)))
+      plan.decisions.set(definition, `standby ${later.id} runs a later version`);
+    else plan.retired.push(definition);
+    plan.retired.push(...earlier);
     return;
   }
   plan.decisions.set(definition, decide(definition, replica, at));
@@ -221,13 +233,16 @@ function decide(
   const others = live.filter(({ hash }) => hash !== definition.hash);
   const replaces = ({ hash, generation }: Task): boolean =>
     isWanted ? generation > wanted.declaredAt : hash === wanted.hash || generation > definition.generation;
-  // This definition is removed in a few seconds, unless that task fails.
+  // That task takes the place of this definition in a few seconds, unless it fails.
   const justUp = others.find((task) => task.isHealthy && replaces(task));
   if (justUp !== undefined) return `wait ${justUp.id} has just come up`;
   if (isWanted && awaited !== undefined) return `wait ${awaited} must be updated first`;
   // Such a service never has two tasks of one replica.
   const [other] = definition.stopsFirst || replica.definition.stopsFirst ? others : [];
   if (other !== undefined) return `wait ${other.id} must end first`;
+  // One failed check must not bring an old version back.
+  const later = others.find((task) => isLaterThan(wanted, task));
+  if (later !== undefined) return `standby ${later.id} runs a later version`;
   // They may still run the replica.
   if (!isSettled)
     return `wait ${leader.lacking} ${leader.lacking === 1 ? "agent has" : "agents have"} not come back to the new leader`;

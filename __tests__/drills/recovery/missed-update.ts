@@ -28,10 +28,10 @@ file=$(mktemp)
 printf %s "$3" >"$file"
 "$1/bin/install-service" "$2" "$file" "$4"`;
 
-/** Lists the definitions of the service that a launcher has. */
-const DEFINITIONS = 'find "$1/tasks" -name "$2-[0-9]*.json"';
+/** Prints a launcher's decision on each of its definitions of the service. */
+const DECISIONS = `"$1/bin/status" | jq --raw-output --arg name "$2" '.[] | select(.service == $name).decision'`;
 
-/** Gives the other masters another version of a service while one is off, and checks that this one drops the old version once it is back. */
+/** Gives the other masters another version of a service while one is off, and checks that this one leaves the new version alone once it is back. */
 export async function updateWithout(
   cluster: LabCluster,
   master: LabMachine,
@@ -48,7 +48,7 @@ export async function updateWithout(
   }
   await bringBack();
   await cluster.untilHealthy();
-  await givesUp(master);
+  await standsBy(master);
   const replicas = version
     .trim()
     .split("\n")
@@ -58,10 +58,11 @@ export async function updateWithout(
   await update(master);
 }
 
-async function givesUp(master: LabMachine): Promise<void> {
+async function standsBy(master: LabMachine): Promise<void> {
   await within(UPDATE_SEC, `${SERVICE} on ${master.address}`, async () => {
-    const left = await runScript(master, DEFINITIONS, LAUNCHER, SERVICE);
-    if (left !== "") throw new Error(`its old version is still installed: ${left.trim()}`);
+    const decisions = (await runScript(master, DECISIONS, LAUNCHER, SERVICE)).trim().split("\n");
+    if (!decisions.every((one) => one.endsWith("runs a later version")))
+      throw new Error(`it must stand by for the new version, got: ${decisions.join("; ")}`);
   });
 }
 

@@ -76,14 +76,14 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: "missed-update",
     title:
-      "the leading master loses power and misses an update of a service; when it is back, it drops the old version",
+      "the leading master loses power and misses an update of a service; when it is back, it leaves the new version alone",
     masters: [3],
     play: async (cluster) => missUpdate(cluster, await cluster.leader()),
   },
   {
     name: "follower-missed-update",
     title:
-      "a master that does not lead misses an update of a service; when it is back, it drops the old version",
+      "a master that does not lead misses an update of a service; when it is back, it leaves the new version alone",
     masters: [3],
     play: async (cluster) => missUpdate(cluster, await cluster.follower()),
   },

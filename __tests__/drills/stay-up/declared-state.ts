@@ -39,7 +39,7 @@ export function differences(services: readonly Service[], state: ClusterState, h
     ...state.recovered.map(({ agent }) => `agent ${agent.id} is not back`),
     ...state.frameworks.flatMap((framework) => strange(framework, hashes)),
     ...[...hashes.keys()].flatMap((copy) => missing(copy, state)),
-    ...held.installed.flatMap((one) => wrongDefinition(one, hashes)),
+    ...held.installed.flatMap((one) => wrongDefinition(one, hashes, held)),
     ...services.flatMap((each) => missingDefinitions(each, held)),
     ...held.files.filter((file) => !isOfCopy(file, hashes)).map((file) => `${file} is left`),
   ];
@@ -68,10 +68,16 @@ function missing(copy: string, { frameworks }: ClusterState): string[] {
   return [...sick, ...(tasks.length > 1 ? [`${copy} runs ${tasks.length} times`] : [])];
 }
 
-function wrongDefinition({ master, task, hash }: Installed, hashes: ReadonlyMap<string, string>): string[] {
+function wrongDefinition(
+  { master, task, hash }: Installed,
+  hashes: ReadonlyMap<string, string>,
+  { informed }: Held,
+): string[] {
   const declared = hashes.get(task.replace(/-\d{14}$/, ""));
   if (declared === undefined) return [`definition of ${task} is left on ${master}`];
-  return hash === declared ? [] : [`${task} has another definition on ${master}`];
+  // A master that the last deploy has not reached keeps its version.
+  const hasMissed = informed.get(task.replace(/-\d+-\d{14}$/, ""))?.includes(master) === false;
+  return hash === declared || hasMissed ? [] : [`${task} has another definition on ${master}`];
 }
 
 function missingDefinitions(declared: Service, { informed, installed }: Held): string[] {

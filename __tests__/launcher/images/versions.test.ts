@@ -76,6 +76,18 @@ it.each([
   });
 });
 
+it("lets a master that has missed a change of the image repeat only that one", async () => {
+  await deploy(1);
+  await setImage("web", 2, day(2));
+  const hash = master.read("web-1.wanted").split(" ")[1];
+  master = new Master();
+  await deploy(1);
+  master.runs({ id: `web-1-${day(2)}`, hash });
+
+  expect((await setImage("web", 3, day(3))).stderr).toContain("has missed an update of it; deploy again");
+  expect(await setImage("web", 2, day(3))).toEqual(SILENT);
+});
+
 it("sets the image of a job, which keeps its hash", async () => {
   declareJob(1);
 

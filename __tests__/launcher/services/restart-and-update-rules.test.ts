@@ -48,6 +48,7 @@ interface Setting extends Partial<Circumstances> {
   readonly replicas?: number;
   /** The only version that stops first, after a deploy has changed the strategy. */
   readonly onlyStopping?: Version;
+  readonly withVolume?: Version;
   /** More files in the folder of tasks. One without a text is removed. */
   readonly files?: Readonly<Record<string, string | undefined>>;
 }
@@ -97,7 +98,12 @@ const LEADER = viewOf(masterState(), NOW).leader as Leader;
 
 function wholePlan(runs: Run[], setting: Setting = {}): Plan {
   const usual = { leader: LEADER, leads: true, isSettled: true, now: NOW, periods: DEFAULT_PERIODS };
-  return planService(serviceOf(setting), tasksOf(runs), { ...usual, ...setting });
+  const service = serviceOf(setting);
+  const installed = service.installed.map((one) => ({ ...one, hasVolumes: one.hash === setting.withVolume }));
+  const tasks = tasksOf(runs).map((one) =>
+    one.hash === setting.withVolume ? { ...one, volumes: ["volume-db"] } : one,
+  );
+  return planService({ ...service, installed }, tasks, { ...usual, ...setting });
 }
 
 function plan(runs: Run[], setting: Setting = {}) {
@@ -170,11 +176,13 @@ describe("the wanted definition of a replica", () => {
     ["it starts beside a later version", [["mine", "starts"], ["new", "starts"]], {}, "go", []],
     ["another version of the same second serves", [["new", "serves"]], { declaredAt: GENERATIONS.new }, "start", []],
     ["a later version serves on an agent that is about to go", [["mine", "serves"], ["new", "moves"]], {}, "go", []],
-    ["a later version starts", [["new", "starts"]], {}, "start", []],
+    ["a later version starts", [["new", "starts"]], {}, `standby ${NEW} runs a later version`, []],
+    ["a later version has failed a check", [["new", "unhealthy"]], {}, `standby ${NEW} runs a later version`, []],
+    ["a later version needs a successor", [["new", "moves"]], {}, `wait ${NEW} has just come up`, []],
     ["a later version starts, and must be alone", [["new", "starts"]], STOP, `wait ${NEW} must end first`, []],
     ["both run, and must be alone", [["mine", "serves"], ["new", "starts"]], STOP, "go", ["F0"]],
     ["a later version has just come up", [["new", "up"]], {}, `wait ${NEW} has just come up`, []],
-    ["a later version serves beside it", [["mine", "serves"], ["new", "serves"]], {}, undefined, ["F0"]],
+    ["a later version serves beside it", [["mine", "serves"], ["new", "serves"]], {}, `standby ${NEW} runs a later version`, ["F0"]],
     ["this host went back to it after that version", [["new", "serves"]], WENT_BACK, "start", []],
     ["it serves again beside that version", [["new", "serves"], ["mine", "serves"]], WENT_BACK, "go", ["F0"]],
     ["its agent is about to go", [["mine", "moves"]], {}, "start", []],
@@ -188,14 +196,30 @@ describe("the wanted definition of a replica", () => {
     expect([planned.decisions[MINE], planned.ended]).toEqual([decision, ended]);
   });
 
-  it("retires when a later deploy, which this host has missed, serves; on the leader only once nothing else runs", () => {
+  it("stays when a later deploy serves, which this host has missed, and its own update is over", () => {
     // prettier-ignore
     const both: Run[] = [["mine", "serves"], ["new", "serves"]];
 
-    expect(plan([["new", "serves"]]).retired).toEqual([MINE]);
-    expect(plan(both, FOLLOWS).retired).toEqual([MINE]);
+    expect(wholePlan([["new", "serves"]], UPDATING)).toMatchObject({
+      retired: [],
+      isChanging: false,
+      isUpdated: true,
+    });
+    expect(plan(both, FOLLOWS).retired).toEqual([]);
     expect(plan(both).retired).toEqual([]);
   });
+
+  it.each<Version>(["mine", "new"])(
+    "retires instead if %s has a volume; on the leader only once nothing else runs",
+    (withVolume) => {
+      // prettier-ignore
+      const both: Run[] = [["mine", "serves"], ["new", "serves"]];
+
+      expect(plan([["new", "serves"]], { withVolume }).retired).toEqual([MINE]);
+      expect(plan(both, { ...FOLLOWS, withVolume }).retired).toEqual([MINE]);
+      expect(plan(both, { withVolume }).retired).toEqual([]);
+    },
+  );
 });
 
 describe("a service with a damaged file", () => {
@@ -265,8 +289,8 @@ describe("an earlier definition", () => {
     );
   });
 
-  it("retires with the wanted one when a later deploy serves", () => {
-    expect(plan([["new", "serves"]], { earlier: "old" }).retired).toEqual([MINE, OLD]);
+  it("retires when a later deploy serves", () => {
+    expect(plan([["new", "serves"]], { earlier: "old" }).retired).toEqual([OLD]);
   });
 
   it("retires if this host went back from it in the same second", () => {

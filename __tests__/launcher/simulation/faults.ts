@@ -269,3 +269,19 @@ export function scale(scene: Scene): Promise<void> {
   const { name } = random.pick(scene.workload.services);
   return alone(scene, name, () => scene.operator.scale(name, random.pick([0, 1, 2, 3, 4])));
 }
+
+/** Has the leading master miss a change, and then lead again. */
+export async function leadAfterMissing(
+  { world, cluster, masters }: Pick<Scene, "world" | "cluster" | "masters">,
+  change: () => Promise<unknown>,
+): Promise<void> {
+  const master = masters.find(({ machine }) => machine === cluster.elected?.machine) as LauncherMachine;
+  world.note("FAULT", `${master.machine.name} misses a change`);
+  master.losePower();
+  await change();
+  master.boot();
+  do {
+    cluster.elected?.process.kill();
+    await world.sleep(30);
+  } while (cluster.elected?.machine !== master.machine);
+}

@@ -5,6 +5,7 @@ import {
   finishTask,
   HARMFUL,
   HARMLESS,
+  leadAfterMissing,
   removeUnheard,
   rename,
   scale,
@@ -28,6 +29,8 @@ const SHARING_SEEDS = 4;
 const COMPLETING_SEEDS = 5;
 /** One in so many of all seeds also scales services by hand. */
 const SCALING_SEEDS = 3;
+/** One in so many ends with an update that a master misses. */
+const MISSING_SEEDS = 7;
 
 export interface Result {
   readonly seed: number;
@@ -81,6 +84,21 @@ async function story(world: World, seed: number): Promise<void> {
   await recovery(scene, judge, STEADY_SEC);
   cancel();
   if (mayComplete(scene)) await stayCompleted(scene, judge);
+  else if (seed % MISSING_SEEDS === 0 && masters.length > 1) await missUpdate(scene, judge);
+}
+
+/** Tasks without volumes must also come back if no further deploy repairs the leader. */
+async function missUpdate(scene: Scene, judge: Judge): Promise<void> {
+  const specs = [...judge.services.values()].filter(({ volume }) => volume === undefined);
+  judge.expectsCalm = false;
+  await leadAfterMissing(scene, async () => {
+    for (const spec of specs) await scene.operator.install({ ...spec, version: "good-100000" });
+    await recovery(scene, judge, STEADY_SEC);
+  });
+  await recovery(scene, judge, STEADY_SEC);
+  for (const { executors } of scene.cluster.agents) for (const one of [...executors.values()]) one.crash();
+  for (const spec of specs) judge.declare(spec);
+  await recovery(scene, judge, STEADY_SEC);
 }
 
 const mayComplete = ({ workload }: Scene): boolean => workload.services.some((spec) => spec.mayComplete);

@@ -1,4 +1,5 @@
 /** Single sequences of faults, on the model of Mesos that the seeds use. */
+import { leadAfterMissing } from "./faults";
 import type { Agent } from "./mesos/agent";
 import { Story } from "./story";
 import { type ServiceSpec, SHARED } from "./workload";
@@ -134,3 +135,32 @@ it("keeps a task whose only master restarts before the launcher has taken it ove
     expect(judge.tasks.map(({ serves }) => serves)).toEqual([true]);
     expect(judge.lacks(cluster)).toBeUndefined();
   }));
+
+it.each<[string, ServiceSpec, string[]]>([
+  ["restarts a replica", { ...WEB, update: "START_FIRST", isChecked: true }, ["cache-1:good-0"]],
+  ["keeps its old version off a volume", { ...WEB, volume: "volume-db" }, []],
+])(
+  "a leader that has missed an update %s, and the next leader starts the new version",
+  (_, spec, restarted) =>
+    Story.play(async (story) => {
+      const { operator, world, cluster, judge } = story;
+      await operator.deploy(spec, false);
+      await leadAfterMissing(story, () => operator.deploy({ ...spec, version: "good-1" }, false, 200));
+      const executors = [...story.agentOf("cache-1").executors.values()];
+      judge.expectsCalm = true;
+      if (spec.isChecked) for (const executor of executors) executor.falter(8);
+      await world.sleep(30);
+      expect((await story.master.run("restart-copy", ["cache-1"])).code).toBe(1);
+      expect((await story.master.run("check-scale", ["cache=1"])).code).toBe(1);
+      expect(story.running).toEqual(["cache-1:good-1"]);
+
+      judge.expectsCalm = false;
+      for (const executor of executors) executor.crash();
+      await world.sleep(60);
+      expect(story.running).toEqual(restarted);
+
+      story.master.losePower();
+      await world.sleep(120);
+      expect(judge.lacks(cluster)).toBeUndefined();
+    }, 3),
+);

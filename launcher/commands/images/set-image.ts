@@ -1,13 +1,13 @@
 import { isFolderImage } from "../../pins/format";
 import { readDefinition, readService } from "../../model/declared";
-import { parseJson, type TaskInfo } from "../../model/definition";
+import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
 import { currentOf } from "../../pins/current";
 import { noteImage } from "../../pins/history";
 import { withImage } from "../../pins/other-image";
 import { isDigest, pinFile, tagOf } from "../../pins/pins";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { switchTo } from "../services/roll-back";
-import { isJob, requireUndamaged } from "../services/service-files";
+import { isJob, requireCurrent, requireUndamaged } from "../services/service-files";
 import { isChangedAfter } from "../services/wanted";
 
 /**
@@ -52,6 +52,11 @@ async function setOfService(
   const definitions = service.wanted.map(({ id }) =>
     withImage(name, readDefinition(context, id), image, true),
   );
+  // A master that has only missed this same command catches up.
+  const hashes = new Set(definitions.map((one) => labelOf(one, "definition")));
+  const view = await context.launcher.view(0, name);
+  const tasks = view.tasks.filter(({ hash }) => !hashes.has(hash));
+  requireCurrent(context, service.wanted, { ...view, tasks });
   leaveDigest(context, name, image);
   await switchTo(context, service, definitions, generation);
 }

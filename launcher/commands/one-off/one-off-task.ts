@@ -12,6 +12,7 @@ import { forAgent, withMounts } from "../../services/volume-mounts";
 import { volumesObstacle } from "../../services/volumes";
 import { type Command, Failure, requireName } from "../command";
 import { amendmentText, parseAmendment } from "../services/amendments";
+import { requireCurrent } from "../services/service-files";
 import { oneOffDefinition, withoutImageVolumes } from "./definition";
 import { placeOf, requireRoom } from "./placement";
 
@@ -37,6 +38,7 @@ export const oneOffTask: Command = {
     const view = await context.launcher.view(0);
     if (view.leader === undefined)
       throw new Failure("no leading Mesos master answers; see: npx cdktf-mesos status");
+    requireCurrent(context, service.wanted, view);
 
     const own = withoutImageVolumes(pinned(context, name, installed, view));
     const use = readVolumeUse(context, name, own);

@@ -10,6 +10,7 @@ import { type Command, type Context, Failure, requireName } from "../command";
 import { endFrameworks } from "../ending";
 import { awaitRoutes } from "../routes/await-routes";
 import { readPrevious } from "../services/previous";
+import { requireCurrent } from "../services/service-files";
 import { keepsCrashing } from "./crash-loop";
 import { NOT_RUNNING, progressOf, Stability } from "./progress";
 import { lastEnd, refusalOfImage, reportOn } from "./report";
@@ -84,6 +85,7 @@ class Wait {
     let mostRunning = 0;
     // An older view may show tasks that have been stopped since.
     let view = await launcher.view(0, name);
+    requireCurrent(context, this.all, view);
     for (let isFirst = true; ; isFirst = false) {
       const scale = readScale(context, name);
       const wanted = (this.wanted = this.all.slice(0, scale?.replicas));

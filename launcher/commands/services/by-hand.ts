@@ -6,7 +6,7 @@ import { writeScale } from "../../model/scale";
 import { choiceOf } from "../../scaling/choices";
 import { changing, type Command, Failure, requireName } from "../command";
 import { awaitGone, endIfLeading, stillRuns } from "../ending";
-import { isJob, pausedFile, requireUndamaged } from "./service-files";
+import { isJob, pausedFile, requireCurrent, requireUndamaged } from "./service-files";
 import { mayStillRun } from "./stop-service";
 import { startTasks } from "./wanted";
 
@@ -75,6 +75,7 @@ export const restartReplica: Command = {
       requireUndamaged(service);
       const own = service.installed.filter((one) => one.replica === replica);
       if (own.length === 0) throw unknown(replica);
+      requireCurrent(context, service.wanted, await context.launcher.view(0, name));
       const why = "it was restarted by hand";
       const view = await endIfLeading(context, name, (task) => task.replica === replica, why);
       if (leads(context, view)) for (const { id } of own) revokeCompletion(context, id);

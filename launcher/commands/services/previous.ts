@@ -7,6 +7,7 @@
 import { isDamaged } from "../../model/damage";
 import { hasCompleted, inUse, readDefinition, type Service } from "../../model/declared";
 import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
+import { laterTask } from "../../model/missed-update";
 import { isSteady, type Task, type View } from "../../model/view";
 import { areAllDone, stagesOf } from "../../services/turn";
 import type { Host } from "../../system/ports";
@@ -29,12 +30,15 @@ export function keepPrevious(host: Host, service: Service, view: View, next: Tas
   const mayServe = hasNewFiles || view.leader?.lacking !== 0 || [...stages.values()].includes("done");
   const hasPrevious = service.hasPrevious && !isDamaged(host, previousFile(host, service.name));
   if (!(hasPrevious ? areAllDone(stages) : mayServe)) return;
-  // This master has missed a deploy and given up a replica. To return to what it has left would remove that replica.
-  const isGivenUp = (task: Task): boolean =>
+  // This master has missed a deploy, so the others know better what has served.
+  if (service.wanted.some((one) => laterTask(one, view.tasks, host.clock.now(), host.periods.STABLE_SEC)))
+    return;
+  // It may also lack a replica of that deploy. To return to what it has would remove that replica.
+  const isUnknown = (task: Task): boolean =>
     !stages.has(task.replica) &&
     isSteady(task, host.clock.now(), stableSec) &&
     service.wanted.every(({ declaredAt }) => task.generation > declaredAt);
-  if (view.tasks.some(isGivenUp)) return;
+  if (view.tasks.some(isUnknown)) return;
   // The same goes for a replica whose `.wanted` file is damaged.
   if (service.damaged.length > 0 && inUse(service).installed.some(({ replica }) => !stages.has(replica)))
     return;

@@ -1,6 +1,8 @@
 /** The paths of the files that model/declared.ts describes. */
 import { damageText } from "../../model/damage";
-import type { Service } from "../../model/declared";
+import type { Service, Wanted } from "../../model/declared";
+import { laterTask } from "../../model/missed-update";
+import type { View } from "../../model/view";
 import type { Host } from "../../system/ports";
 import { Failure } from "../command";
 
@@ -22,4 +24,11 @@ export function isJob({ files, paths }: Host, name: string): boolean {
 /** For commands that end tasks, which might then not start again. */
 export function requireUndamaged({ damaged: [path] }: Service): void {
   if (path !== undefined) throw new Failure(damageText(path));
+}
+
+/** For commands that would start or await an old version on a master that has missed an update. */
+export function requireCurrent({ clock, periods }: Host, wanted: readonly Wanted[], { tasks }: View): void {
+  const old = wanted.find((one) => laterTask(one, tasks, clock.now(), periods.STABLE_SEC));
+  if (old !== undefined)
+    throw new Failure(`${old.service}: this master has missed an update of it; deploy again`);
 }

@@ -1,0 +1,25 @@
+/** Recognizes the tasks of an update that this host has missed. */
+import type { Wanted } from "./declared";
+import { isSteady, type Task } from "./view";
+
+/** Whether a task of a replica has a later version than the wanted one. */
+export function isLaterThan(wanted: Wanted, { hash, generation }: Task): boolean {
+  return hash !== wanted.hash && generation > wanted.declaredAt;
+}
+
+/** The healthy task that runs a replica in a later version, if there is one. */
+export function laterTask(
+  wanted: Wanted,
+  tasks: readonly Task[],
+  now: number,
+  stableSec: number,
+): Task | undefined {
+  return tasks.find(
+    (task) =>
+      task.replica === wanted.replica &&
+      isLaterThan(wanted, task) &&
+      !task.isFill &&
+      !task.isMoving &&
+      isSteady(task, now, stableSec),
+  );
+}
