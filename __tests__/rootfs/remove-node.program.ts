@@ -1,4 +1,4 @@
-import { readlinkSync, symlinkSync } from "node:fs";
+import { mkdirSync, readdirSync, readlinkSync, symlinkSync } from "node:fs";
 import { NodeSandbox } from "./node-sandbox";
 
 /** Files that come with a node. */
@@ -78,6 +78,19 @@ describe("remove-node", () => {
       stderr: "remove-node: this host is as it was before\n",
     });
     expect(left().sort()).toEqual(["etc/group", "etc/passwd", ...OF_OWNER].sort());
+  });
+
+  it("removes the links of a launcher that was never uninstalled", async () => {
+    const made = ["assets/first", "assets", "", "assets/second"].map((name) =>
+      sandbox.path("usr/webui", name),
+    );
+    sandbox.write("usr/webui/own", "");
+    mkdirSync(sandbox.path("usr/webui/assets"));
+    for (const name of ["first", "second"]) symlinkSync("gone", sandbox.path("usr/webui/assets", name));
+    sandbox.write("opt/cdktf-mesos/launcher/etc/assets", `${made.join("\n")}\n`);
+
+    expect((await sandbox.node("remove-node")).code).toBe(0);
+    expect(readdirSync(sandbox.path("usr/webui"))).toEqual(["own"]);
   });
 
   it("waits for dpkg's lock, and fails if that is never free", async () => {
