@@ -43,6 +43,16 @@ describe("set-up-router on an agent with the router of an earlier release", () =
     ]);
   });
 
+  it.each(["check", "install"])("refuses to %s while another program has port 443", async (verb) => {
+    box.command("ss", `echo 'LISTEN 0 511 *:443 *:* users:(("nginx",pid=9999999,fd=3))'`);
+
+    expect(await box.run(box.path("upload/bin/set-up-router"), [verb])).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("nginx (process 9999999) listens on *:443"),
+    });
+    expect([installed(), box.calls("systemctl")]).toEqual([EARLIER, []]);
+  });
+
   it("changes nothing if it cannot get Node", async () => {
     box.write("upload/node-js.sh", "find_node() { false; }; install_node() { false; }");
 
