@@ -13,12 +13,12 @@ import {
   type RehearsedProject,
   startRehearsedProject,
 } from "../../tools/simulation/rehearsal/rehearsed-project";
-import { cdktfCli, LATE_MODULES } from "../../tools/stacks/cdktf-cli";
+import { CDKTF_PRELOADS } from "../../tools/simulation/project/simulated-project";
+import { cdktfCli } from "../../tools/stacks/cdktf-cli";
 import { printable } from "../../tools/terminal/printable";
 import { onTerminal } from "../support/on-terminal";
 
 const SOURCE = join(__dirname, "../..");
-const WHOLE_OUTPUT = join(SOURCE, "tools/simulation/project/whole-output.js");
 const STACKS = ["mesos", "sock-shop"];
 
 type Verb = "deploy" | "destroy";
@@ -26,7 +26,7 @@ type Verb = "deploy" | "destroy";
 /** Arguments of Node for each command, with which it prints Terraform's lines. */
 const COMMANDS = {
   cdktf: (verb: Verb) => [
-    ...["--require", LATE_MODULES, "--require", WHOLE_OUTPUT, cdktfCli(SOURCE).program, verb, ...STACKS],
+    ...[...CDKTF_PRELOADS, cdktfCli(SOURCE).program, verb, ...STACKS],
     ...["--auto-approve", "--skip-provider-lock", "--terraform-parallelism=40"],
   ],
   "cdktf-mesos": (verb: Verb) => [

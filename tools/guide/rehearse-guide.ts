@@ -6,7 +6,7 @@ import { requirePrograms } from "../simulation/rehearsal/needed-programs";
 import { type RehearsedProject, startRehearsedProject } from "../simulation/rehearsal/rehearsed-project";
 import { makeRehearsalDirectory } from "../simulation/rehearsal/run-directory";
 import { openFront } from "../simulation/rehearsal/front";
-import { LATE_MODULES } from "../stacks/cdktf-cli";
+import { CDKTF_PRELOADS } from "../simulation/project/simulated-project";
 import { urlEnvironment } from "../terminal/cluster-url";
 import { guideEnvironment } from "./guide-environment";
 import type { GuideReport } from "./guide-report";
@@ -85,7 +85,7 @@ async function play(
     ...project.variables(),
     ...{ SHOP_URL: shop.url, ...urlEnvironment(shop.url) },
     // the guide calls cdktf by itself
-    NODE_OPTIONS: `--require ${JSON.stringify(LATE_MODULES)}`,
+    NODE_OPTIONS: CDKTF_PRELOADS.map((word) => JSON.stringify(word)).join(" "),
   };
   const all = { ...process.env, ...presets };
   const env = guideEnvironment(all, guide.requiredVariables, [...others, ...Object.keys(presets)]);

@@ -23,6 +23,14 @@ import { type CommandRun, outputOf } from "./command-run";
 import { FolderImages, type FolderImagesOptions } from "./folder-images/folder-images";
 import { stageProject } from "./staged-project";
 
+/** Arguments of Node for the CLI of cdktf in a simulation. */
+export const CDKTF_PRELOADS = [
+  "--require",
+  LATE_MODULES,
+  "--require",
+  path.join(__dirname, "whole-output.js"),
+];
+
 /** Options for a project in a simulated account. */
 export interface SimulatedProjectOptions {
   /** Folder of the cdktf project. */
@@ -171,8 +179,7 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
   /** Runs the project's own `cdktf`. */
   public cdktf(args: readonly string[], options: RunOptions = {}): Promise<CommandRun> {
     this.sandbox.together = args.slice(1).filter((arg) => !arg.startsWith("-"));
-    const preloads = ["--require", LATE_MODULES, "--require", path.join(__dirname, "whole-output.js")];
-    const command = [...preloads, cdktfCli(this.project).program, ...args];
+    const command = [...CDKTF_PRELOADS, cdktfCli(this.project).program, ...args];
     return this.run(process.execPath, command, this.project, options);
   }
 
