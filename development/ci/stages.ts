@@ -19,6 +19,12 @@ const THOROUGH = [
   "tools/inspect/draw/many-agents.program.ts",
 ];
 
+/** One cluster on AWS and one of hosts keep Debian's jq, which is slow to start. */
+const WITH_DEBIAN_JQ = [
+  "drills/upgrades/takeover.cluster.ts",
+  "drills/upgrades/hosts-of-77708a9c.cluster.ts",
+];
+
 const LAB = ["tools/simulation/lab", "tools/simulation/project"];
 const MACHINES = ["lib/machine", "lib/weave", "lib/mesos/node", "lib/mesos/ssh"];
 const LAUNCHER = ["launcher", "lib/mesos/launcher", "lib/mesos/workloads", "tools/simulation/mesos"];
@@ -265,7 +271,8 @@ export const STAGES: readonly Stage[] = [
     tier: "clusters",
     proves: "volumes, backups, routes, jobs and images survive faults",
     covers: SERVICES,
-    steps: [clusters("workloads", 3, drillsIn("volumes", "routes", "jobs", "images"))],
+    // The clusters of `jobs` mostly wait.
+    steps: [clusters("workloads", 4, drillsIn("routes", "jobs", "volumes", "images"))],
   },
   {
     name: "setup",
@@ -287,13 +294,15 @@ export const STAGES: readonly Stage[] = [
     tier: "clusters",
     proves: "booted clusters of earlier releases are taken over",
     covers: [...SERVICES, "lib/legacy"],
-    // with Debian's jq
     steps: [
+      { name: "debian-jq", weight: 0.5, files: WITH_DEBIAN_JQ },
       {
-        name: "upgrades",
-        weight: 2,
-        atOnce: 3,
-        files: ["drills/upgrades/takeover*.cluster.ts", ...drillsIn("upgrades")],
+        ...clusters("newest-jq", 2, [
+          "drills/upgrades/*-of-*.cluster.ts",
+          ...drillsIn("upgrades"),
+          ...WITH_DEBIAN_JQ.map((file) => `!${file}`),
+        ]),
+        weight: 1.5,
       },
     ],
   },
@@ -303,7 +312,7 @@ export const STAGES: readonly Stage[] = [
     proves: "real programs from Compose files keep their data, and the everyday commands work on them",
     covers: [...SERVICES, "lib/compose", "development/package"],
     steps: [
-      clusters("applications", 3, drillsIn("applications", "everyday", "containers", "addresses", "compose")),
+      clusters("applications", 3, drillsIn("everyday", "applications", "containers", "addresses", "compose")),
     ],
   },
   {

@@ -46,11 +46,6 @@ export const FAILURE_EVENTS: readonly Drill<JobStack>[] = [
     play: series,
   },
   { name: "job-agent-cut-off", title: "an agent is cut off during a run with two tries", play: cutOffAgent },
-  {
-    name: "job-agent-lost",
-    title: "the leader and an agent lose power together before the time of a run",
-    play: loseAgentAndLeader,
-  },
 ];
 
 async function restartProcesses(stack: JobStack): Promise<void> {
@@ -200,7 +195,7 @@ async function cutOffAgent(stack: JobStack, report: Report): Promise<void> {
 }
 
 /** A new leader waits ten minutes for a missing agent, and Mesos accepts no shorter time. */
-async function loseAgentAndLeader(stack: JobStack, report: Report): Promise<void> {
+export async function loseAgentAndLeader(stack: JobStack, report: Report): Promise<void> {
   const [agent] = stack.cluster.agents as [LabMachine];
   const due = Math.round(now()) + 20;
   const job = await stack.install("patient", { schedule: dailyAt(due) });
