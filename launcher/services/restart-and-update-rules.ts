@@ -192,8 +192,9 @@ function planReplica(replica: Replica, at: Circumstances, plan: Plan): void {
   }
 
   if (later !== undefined) {
-    // While this host leads, no other one would restart the replica. But an old version could damage the data of a later one.
-    const mayReturn = !definition.hasVolumes && later.volumes === undefined;
+    // While this host leads, no other one would restart the replica. But an old version could damage the data of a later one,
+    // or repeat work that the later one has completed.
+    const mayReturn = !definition.hasVolumes && later.volumes === undefined && !definition.mayComplete;
     // Without a definition, this host would no longer end the remaining tasks.
     if (mayReturn || (at.leads && !live.every(isLater)))
       plan.decisions.set(definition, `standby ${later.id} runs a later version`);

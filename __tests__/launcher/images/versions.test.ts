@@ -84,7 +84,9 @@ it("lets a master that has missed a change of the image repeat only that one", a
   await deploy(1);
   master.runs({ id: `web-1-${day(2)}`, hash });
 
-  expect((await setImage("web", 3, day(3))).stderr).toContain("has missed an update of it; deploy again");
+  expect((await setImage("web", 3, day(3))).stderr).toContain(
+    "has missed an update of it; repeat the deploy",
+  );
   expect(await setImage("web", 2, day(3))).toEqual(SILENT);
 });
 

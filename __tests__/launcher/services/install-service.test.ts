@@ -326,6 +326,17 @@ describe("an update", () => {
     expect(await previous(SECOND)).toBe(before);
   });
 
+  it.each([
+    ["cannot be undone if a task of a missed deploy", V2, false],
+    ["can be undone if its own task", V3, true],
+  ])("%s is unhealthy", async (_, version, isKept) => {
+    master.runs({ id: NEW, hash: sha256(version), healthy: false });
+    master.lackAgent();
+    await master.deploy(THIRD, V3);
+
+    expect(await previous(THIRD)).toBe(isKept ? before : "");
+  });
+
   it("that fails twice can be undone only by the last deploy, to the version that served", async () => {
     await master.deploy(SECOND, V2);
     await master.deploy(THIRD, V3);

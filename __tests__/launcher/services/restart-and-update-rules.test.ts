@@ -209,6 +209,10 @@ describe("the wanted definition of a replica", () => {
     expect(plan(both).retired).toEqual([]);
   });
 
+  it("retires instead if it may complete", () => {
+    expect(plan([["new", "serves"]], { mayComplete: true }).retired).toEqual([MINE]);
+  });
+
   it.each<Version>(["mine", "new"])(
     "retires instead if %s has a volume; on the leader only once nothing else runs",
     (withVolume) => {

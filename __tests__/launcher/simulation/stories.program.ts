@@ -150,6 +150,7 @@ it.each<[string, ServiceSpec, string[]]>([
       judge.expectsCalm = true;
       if (spec.isChecked) for (const executor of executors) executor.falter(8);
       await world.sleep(30);
+      expect((await story.master.run("resume-service", ["cache"])).code).toBe(1);
       expect((await story.master.run("restart-copy", ["cache-1"])).code).toBe(1);
       expect((await story.master.run("check-scale", ["cache=1"])).code).toBe(1);
       expect(story.running).toEqual(["cache-1:good-1"]);

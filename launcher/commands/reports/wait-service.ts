@@ -85,7 +85,6 @@ class Wait {
     let mostRunning = 0;
     // An older view may show tasks that have been stopped since.
     let view = await launcher.view(0, name);
-    requireCurrent(context, this.all, view);
     for (let isFirst = true; ; isFirst = false) {
       const scale = readScale(context, name);
       const wanted = (this.wanted = this.all.slice(0, scale?.replicas));
@@ -108,6 +107,7 @@ class Wait {
       if (verdict === "done" && !isFirst && completed.size < wanted.length)
         context.log(`${name} has been TASK_RUNNING for ${this.stableSec} s`);
       if (verdict === "done") return;
+      if (lacking.length > 0) requireCurrent(context, readService(context, name).wanted, view);
       // The launcher ends spare replicas itself.
       await this.endSurplus(
         progress.surplus.filter(({ number }) => !scale || number > Math.max(scale.replicas, this.all.length)),

@@ -53,6 +53,8 @@ export const resumeService: Command = {
       const { scale } = service;
       const tasks = service.installed.map(({ id }) => id);
       if (tasks.length === 0) throw unknown(name);
+      // A restart begins here, and must be refused before any master ends a task.
+      if (!service.isPaused) requireCurrent(context, service.wanted, await context.launcher.view(0, name));
       if (scale?.replicas === 0)
         writeScale(context, name, {
           ...scale,

@@ -75,7 +75,8 @@ async function install(
   );
   if (isUpdate(service, wishes)) {
     const current = options.autoscaling ? service : inUse(service);
-    keepPrevious(context, current, await context.launcher.view(0, name), first);
+    const hashes = new Set(wishes.map(({ hash }) => hash));
+    keepPrevious(context, current, await context.launcher.view(0, name), first, hashes);
     const [served] = readPrevious(context, name);
     if (served !== undefined) await noteVersion(context, served, served.task_id.value.slice(-14));
   }

@@ -5,16 +5,26 @@
  * replicas serve as wanted, so it outlasts several updates that fail or are interrupted. The launcher's process removes it.
  */
 import { isDamaged } from "../../model/damage";
-import { hasCompleted, inUse, readDefinition, type Service } from "../../model/declared";
+import { hasCompleted, inUse, readDefinition, type Service, type Wanted } from "../../model/declared";
 import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
-import { laterTask } from "../../model/missed-update";
+import { isLaterThan, laterTask } from "../../model/missed-update";
 import { isSteady, type Task, type View } from "../../model/view";
 import { areAllDone, stagesOf } from "../../services/turn";
 import type { Host } from "../../system/ports";
 import { definitionFile, previousFile } from "./service-files";
 
-/** Keeps the wanted version before the next one is installed, unless none of its replicas served when the deploy began. */
-export function keepPrevious(host: Host, service: Service, view: View, next: TaskInfo | undefined): void {
+/**
+ * Keeps the wanted version before the next one is installed, unless none of its replicas served when the deploy began.
+ *
+ * @param hashes those of the next version's replicas
+ */
+export function keepPrevious(
+  host: Host,
+  service: Service,
+  view: View,
+  next: TaskInfo | undefined,
+  hashes: ReadonlySet<string>,
+): void {
   // A return to a version that has completed would run it again.
   if (service.installed.length > 0 && service.installed.every(hasCompleted))
     return host.files.remove(previousFile(host, service.name));
@@ -27,12 +37,16 @@ export function keepPrevious(host: Host, service: Service, view: View, next: Tas
     service.wanted
       .slice(0, 1)
       .some(({ id }) => labelOf(readDefinition(host, id), "uploads") !== labelOf(next, "uploads"));
-  const mayServe = hasNewFiles || view.leader?.lacking !== 0 || [...stages.values()].includes("done");
+  const serves = [...stages.values()].includes("done");
+  const mayServe = serves || hasNewFiles || view.leader?.lacking !== 0;
   const hasPrevious = service.hasPrevious && !isDamaged(host, previousFile(host, service.name));
   if (!(hasPrevious ? areAllDone(stages) : mayServe)) return;
-  // This master has missed a deploy, so the others know better what has served.
-  if (service.wanted.some((one) => laterTask(one, view.tasks, host.clock.now(), host.periods.STABLE_SEC)))
-    return;
+  // This master has missed a deploy, so the others know better what has served. This deploy may have reached the leader first.
+  const others = view.tasks.filter((task) => task.isLive && !hashes.has(task.hash));
+  const isMissed = (one: Wanted): boolean =>
+    laterTask(one, view.tasks, host.clock.now(), host.periods.STABLE_SEC) !== undefined ||
+    (!serves && others.some((task) => task.replica === one.replica && isLaterThan(one, task)));
+  if (service.wanted.some(isMissed)) return;
   // It may also lack a replica of that deploy. To return to what it has would remove that replica.
   const isUnknown = (task: Task): boolean =>
     !stages.has(task.replica) &&

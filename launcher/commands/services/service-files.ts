@@ -30,5 +30,7 @@ export function requireUndamaged({ damaged: [path] }: Service): void {
 export function requireCurrent({ clock, periods }: Host, wanted: readonly Wanted[], { tasks }: View): void {
   const old = wanted.find((one) => laterTask(one, tasks, clock.now(), periods.STABLE_SEC));
   if (old !== undefined)
-    throw new Failure(`${old.service}: this master has missed an update of it; deploy again`);
+    throw new Failure(
+      `${old.service}: this master has missed an update of it; repeat the deploy, or the rollback with --to`,
+    );
 }
