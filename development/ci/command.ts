@@ -69,10 +69,10 @@ function namesFor(request: Request, setup: Setup, clone: Clone): readonly string
 function oldestWithin(minutes: number, { root, stages, print }: Setup): string[] {
   const names: string[] = [];
   let left = 60 * minutes;
-  for (const { stage, seconds } of longestWaiting(stages, readRecord(root))) {
+  for (const { stage, since, seconds } of longestWaiting(stages, readRecord(root))) {
     if (stage.obstacle !== undefined || seconds > left) {
       print(
-        `${stage.name} is left out: ${stage.obstacle ?? `it may need ${Math.ceil(seconds / 60)} minutes`}`,
+        `${stage.name} is left out: ${stage.obstacle ?? `${since ? "it took" : "without a passing row, it counts as"} ${Math.ceil(seconds / 60)} minutes`}`,
       );
     } else {
       names.push(stage.name);
@@ -98,15 +98,14 @@ function isRecorded({ record, release }: Request, [changed]: readonly string[], 
 function recorder({ root, stages, print }: Setup, clone: Clone, commit: string): Observer {
   const names = stages.map(({ name }) => name);
   return ({ name, isWhole }) => {
+    if (!isWhole) {
+      print(`${name} will not be recorded, because only a part of it runs`);
+      return () => undefined;
+    }
     const before = clone.changedSince(commit);
     return ({ passed, skipped, failures, processor }, elapsed) => {
       const [changed] = [...before, ...clone.changedSince(commit)];
-      if (!isWhole || changed !== undefined) {
-        print(
-          `${name} is not recorded, because ${isWhole ? `${changed} has changed` : "only a part of it ran"}`,
-        );
-        return;
-      }
+      if (changed !== undefined) return print(`${name} is not recorded, because ${changed} has changed`);
       writeRow(root, names, {
         stage: name,
         commit,
@@ -133,7 +132,7 @@ function checkClean(before: readonly string[], after: readonly string[]): Partia
 function printStatus({ root, stages, print }: Setup, clone: Clone): boolean {
   const rows = readRecord(root);
   const due = dueStages(stages, rows, clone);
-  print(`${HEADING} due, because`);
+  print(`times are in seconds\n${HEADING} due, because`);
   for (const { name } of stages)
     print(`${lineOf(rows.get(name) ?? { stage: name })} ${due.get(name) ?? ""}`.trimEnd());
   print(

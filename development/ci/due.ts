@@ -21,7 +21,10 @@ export function dueStages(stages: readonly Stage[], rows: Rows, clone: Clone): M
     if (!clone.isAncestor(row.commit, "HEAD")) return "its commit is no ancestor of HEAD";
     if (!clone.isAncestor(version, row.commit)) return `it ran before ${version.slice(0, 8)} set the version`;
     const [first, ...more] = clone.changedSince(row.commit).filter(coveredBy(stage, tests));
-    return first && `${first} ${more.length > 0 ? `and ${more.length} more have` : "has"} changed`;
+    return (
+      first &&
+      (more.length > 0 ? `${more.length + 1} files have changed, such as ${first}` : `${first} has changed`)
+    );
   };
   const due = new Map<string, string>();
   for (const stage of stages) {

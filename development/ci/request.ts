@@ -16,27 +16,28 @@ export interface Request {
   readonly oldest?: number;
 }
 
+const FLAG = { type: "boolean" } as const;
+const OPTIONS = {
+  help: FLAG,
+  status: FLAG,
+  record: FLAG,
+  release: FLAG,
+  afresh: FLAG,
+  oldest: { type: "string" },
+} as const;
+
 /** @throws Error if an option is unknown, or does not go with another */
 export function parseRequest(args: readonly string[]): Request {
-  const flag = { type: "boolean" } as const;
-  const { values, positionals } = parseArgs({
-    args: [...args],
-    allowPositionals: true,
-    options: {
-      help: flag,
-      status: flag,
-      record: flag,
-      release: flag,
-      afresh: flag,
-      oldest: { type: "string" },
-    },
-  });
+  const unknown = args.find((word) => /^--./.test(word) && !(word.slice(2).replace(/=.*/, "") in OPTIONS));
+  if (unknown !== undefined) throw new Error(`there is no option ${unknown}; see .ci/run --help`);
+  const { values, positionals } = parseArgs({ args: [...args], allowPositionals: true, options: OPTIONS });
   const names = positionals.flatMap((name) => name.split("+"));
   // With names, --release changes nothing.
   const release = values.release && names.length === 0;
   const oldest = values.oldest === undefined ? undefined : positiveNumber("--oldest", values.oldest);
   if ([names.length > 0, release, oldest, values.status].filter(Boolean).length > 1)
     throw new Error("give only one of --status, --oldest, --release and names of stages");
+  if (values.status && values.record) throw new Error("--status runs nothing, so omit --record");
   if (values.afresh && !release) throw new Error("--afresh needs --release, without names of stages");
   return { ...values, names, release, oldest };
 }
@@ -50,6 +51,7 @@ export function helpFor(stages: readonly Stage[]): string {
   return `usage: .ci/run [--record] [NAME… | --oldest MINUTES | --release [--afresh] | --status]
 
 Without arguments, it runs the gate. The logs and Jest's results are in ${LAST_RUN}.
+The last line also counts the check clean, which fails if the run has changed the work tree.
 
   NAME…             run these stages or steps; earlier names work too
   --record          write the row of each whole stage to ${RECORD}; needs a clean tree

@@ -23,7 +23,7 @@ export function select(
   const unknown = wanted.find((name) => !known.includes(name) && matching([name], tests).length === 0);
   if (unknown !== undefined)
     throw new Error(
-      `there is no stage ${JSON.stringify(unknown)}, only ${stages.map(({ name }) => name).join(", ")}; see .ci/run --help`,
+      `there is no stage ${JSON.stringify(unknown)}, only ${stages.map(({ name }) => name).join(", ")}; .ci/run --help also lists their steps`,
     );
   const wantedFiles = matching(wanted, tests);
 

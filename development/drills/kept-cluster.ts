@@ -19,18 +19,17 @@ type Answer = { readonly stream: "stdout" | "stderr"; readonly text: string } | 
 export async function keepCluster(cluster: ListedCluster, request: Omit<Request, "clusters">): Promise<void> {
   if (await isKept(cluster))
     throw new Error(`the cluster ${cluster.name} is kept already; press Ctrl-C in its terminal to remove it`);
-  const play = (only?: readonly string[]): Promise<boolean> =>
-    runJest([cluster], { ...request, only, keep: true });
-  let queue = play([]).then(async (passed) => {
-    const instructions = await session.clusters.get(cluster.name)?.howToReach();
-    if (instructions === undefined) throw new Error(`the cluster ${cluster.name} has not started`);
+  let printed = "";
+  const play = async (only?: readonly string[]): Promise<boolean> => {
+    const passed = await runJest([cluster], { ...request, only, keep: true });
+    // A drill may have rebooted machines, or replaced the cluster.
+    const instructions = await instructionsFor(cluster);
+    if (instructions !== printed) print(instructions);
+    printed = instructions;
+    return passed;
+  };
+  let queue = play([]).then((passed) => {
     process.exitCode = passed ? 0 : 1;
-    [
-      "",
-      ...instructions,
-      "",
-      `To play a drill on it: sudo npm run drills -- ${cluster.part} --only NAME`,
-    ].forEach(print);
   });
   const file = socketOf(cluster);
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
@@ -46,6 +45,18 @@ export async function keepCluster(cluster: ListedCluster, request: Omit<Request,
     });
   }).listen(file);
   await Promise.all([queue, once(server, "close")]);
+}
+
+async function instructionsFor({ name, part }: ListedCluster): Promise<string> {
+  const logins = await session.clusters.get(name)?.howToReach();
+  if (logins === undefined) throw new Error(`the cluster ${name} has not started`);
+  return [
+    "",
+    ...logins,
+    "",
+    `To play a drill on ${name}: sudo npm run drills -- ${part} --only NAME`,
+    "To remove the cluster, press Ctrl-C in the terminal that keeps it.",
+  ].join("\n");
 }
 
 /** Whether a `--keep` in this clone has the cluster. */
@@ -65,7 +76,9 @@ export async function isKept(cluster: ListedCluster): Promise<boolean> {
  * @throws Error if the cluster is removed meanwhile
  */
 export async function playOnKept(cluster: ListedCluster, only?: readonly string[]): Promise<boolean> {
-  process.stdout.write(`playing on the kept cluster ${cluster.name}, as soon as it is free\n`);
+  process.stdout.write(
+    `playing on the kept cluster ${cluster.name}, as soon as it is free; Ctrl-C here does not stop drills that have begun\n`,
+  );
   const socket = connect(socketOf(cluster));
   socket.write(`${JSON.stringify({ only })}\n`);
   for await (const line of createInterface({ input: socket })) {

@@ -11,7 +11,7 @@ import { type ListedCluster, partNames, readCatalog } from "./catalog";
 import { withFigures } from "./figures";
 import { isKept, keepCluster, playOnKept } from "./kept-cluster";
 import { runJest } from "./run-jest";
-import { type Choice, chooseDrills, worthStarting } from "./selection";
+import { type Choice, chooseDrills, stillNeeded, worthStarting } from "./selection";
 
 const PAGE = join(__dirname, "../../docs/contributing/lab.md");
 
@@ -109,13 +109,12 @@ async function main(named: readonly string[], options: Options): Promise<void> {
     ? clusters.flatMap(({ drills }) => drills.map(({ name }) => name))
     : options.only;
   const results: boolean[] = [];
-  const others: ListedCluster[] = [];
+  const kept: ListedCluster[] = [];
   // Any other option asks for a cluster that may differ from the kept one.
   const mayUseKept = Object.keys(options).every((name) => name === "only");
-  for (const cluster of clusters) {
-    if (mayUseKept && (await isKept(cluster))) results.push(await playOnKept(cluster, only));
-    else others.push(cluster);
-  }
+  for (const cluster of clusters) if (mayUseKept && (await isKept(cluster))) kept.push(cluster);
+  for (const cluster of kept) results.push(await playOnKept(cluster, only));
+  const others = stillNeeded(clusters, kept, only);
   const request = { ...options, only, hasRealMesos };
   if (others.length > 0)
     results.push(await runJest(worthStarting(others, request), request, options.results));
@@ -124,7 +123,13 @@ async function main(named: readonly string[], options: Options): Promise<void> {
 }
 
 function list(clusters: readonly ListedCluster[]): void {
-  const rows = clusters.flatMap(({ part, drills }) => drills.map(({ name, title }) => [part, name, title]));
+  const rows = clusters.flatMap(({ part, drills, name: cluster }) =>
+    drills.map(({ name, title }) => [
+      part,
+      name,
+      [part, name].includes(cluster) ? title : `${title} (on ${cluster})`,
+    ]),
+  );
   process.stdout.write(`${textTable(["part", "drill", "description"], rows).join("\n")}\n`);
 }
 

@@ -54,6 +54,18 @@ function missingFrom(clusters: readonly ListedCluster[], names: readonly string[
   return names.filter((wanted) => !clusters.some(({ drills }) => drills.some(({ name }) => name === wanted)));
 }
 
+/** The clusters to start beside the kept ones. None starts only to repeat a drill that `--only` names. */
+export function stillNeeded(
+  chosen: readonly ListedCluster[],
+  kept: readonly ListedCluster[],
+  only?: readonly string[],
+): ListedCluster[] {
+  const left = only && missingFrom(kept, only);
+  return chosen.filter(
+    (cluster) => !kept.includes(cluster) && cluster.drills.some(({ name }) => left?.includes(name) ?? true),
+  );
+}
+
 /**
  * Leaves out the clusters on which every chosen drill would be skipped.
  *

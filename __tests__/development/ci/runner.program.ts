@@ -182,6 +182,8 @@ describe("a run", () => {
     ["--oldest soon", '--oldest must be a positive number, got "soon"'],
     ["--oldest 5", "no stage fits into 5 minutes"],
     ["--status unit", "give only one of"],
+    ["--stauts", "there is no option --stauts"],
+    ["--status --record", "omit --record"],
     ["--afresh", "--afresh needs --release"],
   ])("refuses %s", (args, message) => expect(run(args)).rejects.toThrow(message));
 

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { partNames, readCatalog } from "../../../development/drills/catalog";
 import { RECORDED_DRILLS } from "../../../development/drills/figures";
-import { chooseDrills, worthStarting } from "../../../development/drills/selection";
+import { chooseDrills, stillNeeded, worthStarting } from "../../../development/drills/selection";
 import { FILE_CASES, NOT_TAKEN } from "../../drills/files/file-cases";
 import { PLAYED_CASES } from "../../drills/files/played-cases";
 
@@ -48,6 +48,22 @@ describe("the drills", () => {
     expect(
       chooseDrills(CLUSTERS, { realMesos: true, only: ["route-update", "server-memory"] }),
     ).toMatchObject([{ drills: [{ name: "server-memory" }] }]);
+  });
+
+  it("start no second cluster if the kept one has them all", () => {
+    const besideKept = (...only: string[]): string[] => {
+      const chosen = chooseDrills(CLUSTERS, { only });
+      return namesOf(
+        stillNeeded(
+          chosen,
+          chosen.filter(({ name }) => name === "stay-up"),
+          only,
+        ),
+      );
+    };
+
+    expect(besideKept("one-name-twice")).toEqual([]);
+    expect(besideKept("one-name-twice", "route-update")).toEqual(["routes"]);
   });
 
   it("of other parts may be named too, unless nothing would be played", () => {

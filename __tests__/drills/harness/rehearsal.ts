@@ -1,4 +1,4 @@
-import { cpSync, existsSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterState } from "../../../tools/simulation/mesos/cluster-state";
 import { NodeCluster, type NodeClusterOptions } from "../../tools/simulation/rehearsal/node-cluster";
@@ -31,9 +31,11 @@ export function rehearsal(needs: Omit<NodeClusterOptions, "masters" | "watch">):
         void (await Promise.all(nodes.switchedOff.map((address) => nodes.powerOn(address)))),
       saveLogs: async (folder) => {
         rmSync(folder, { recursive: true, force: true });
-        for (const address of [...nodes.running, ...nodes.switchedOff])
-          if (existsSync(nodes.journalOf(address)))
-            cpSync(nodes.journalOf(address), join(folder, `${address}.log`));
+        mkdirSync(folder, { recursive: true });
+        for (const address of [...nodes.running, ...nodes.switchedOff]) {
+          const journal = nodes.journalOf(address);
+          writeFileSync(join(folder, `${address}.log`), existsSync(journal) ? readFileSync(journal) : "");
+        }
       },
       howToReach: async () => [
         "A shell on each machine, until it reboots:",

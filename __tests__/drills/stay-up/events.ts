@@ -45,7 +45,7 @@ async function deployDespite(cluster: StayUpCluster, fault: Fault, attempts: num
 export const SERVICE_EVENTS: readonly Row[] = [
   {
     name: "task-exits",
-    title: "exit 0",
+    title: "a task exits with 0",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       await cluster.replaced("web", (task) => cluster.end(task, 0));
@@ -58,7 +58,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
   },
   {
     name: "layer-shared",
-    title: "pull of a shared layer",
+    title: "the pull of a shared layer fails",
     play: (cluster) => deployDespite(cluster, "layer-shared", 2),
   },
   {
@@ -75,13 +75,13 @@ export const SERVICE_EVENTS: readonly Row[] = [
   },
   {
     name: "start-stalls",
-    title: "staging for ever",
+    title: "a task never leaves staging",
     changes: { periods: { PULL_SEC: 3 } },
     play: (cluster) => deployDespite(cluster, "first-start-stalls", 2),
   },
   {
     name: "task-unhealthy",
-    title: "unhealthy",
+    title: "a task becomes unhealthy",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       await cluster.replaced("web", () => cluster.makeUnhealthy("web"));
@@ -301,7 +301,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
   },
   {
     name: "restarted-by-hand",
-    title: "restarted",
+    title: "a service is restarted by hand",
     play: async (cluster) => {
       const name = cluster.unusedName();
       await cluster.mustDeploy(service(name));
@@ -341,7 +341,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
   },
   ...(["fails", "image-missing"] as const).map((fault): Row => ({
     name: `update-${fault}`,
-    title: `update bad: ${fault}`,
+    title: `an update to a version with the fault ${fault}`,
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       const { framework } = await cluster.task("web");
@@ -354,7 +354,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
   })),
   {
     name: "update-unhealthy",
-    title: "update bad: never healthy, and back to the old version",
+    title: "an update never becomes healthy, and is rolled back",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       await cluster.kept("web", async () => {
@@ -394,7 +394,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
   },
   {
     name: "service-removed",
-    title: "remove",
+    title: "a service is removed",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       await cluster.mustDeploy(service("other"));
