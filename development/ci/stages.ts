@@ -271,8 +271,13 @@ export const STAGES: readonly Stage[] = [
     tier: "clusters",
     proves: "volumes, backups, routes, jobs and images survive faults",
     covers: SERVICES,
-    // The clusters of `jobs` mostly wait.
-    steps: [clusters("workloads", 4, drillsIn("routes", "jobs", "volumes", "images"))],
+    // The longest come first. Those of `jobs` mostly wait.
+    steps: [
+      clusters("workloads", 4, [
+        "drills/jobs/jobs.cluster.ts",
+        ...drillsIn("routes", "volumes", "jobs", "images"),
+      ]),
+    ],
   },
   {
     name: "setup",
