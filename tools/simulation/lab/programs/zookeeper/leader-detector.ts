@@ -28,7 +28,7 @@ export function detectLeader(
     zoo
       .makePath()
       .then(() => zoo.watch("", (names) => void changed(names).catch(failed)))
-      .catch(failed);
+      .catch(zoo.unlessLost(failed));
   });
   zoo.once("lost", () => {
     if (node !== undefined) detected(undefined);

@@ -65,13 +65,21 @@ export class Zoo extends EventEmitter<ZooEvents> {
     return this.url.path;
   }
 
+  /** Wraps a handler of errors. Those of a lost session do not count, because the next session starts over. */
+  public unlessLost(fail: (error: Error) => void): (error: Error) => void {
+    return (error) => {
+      if (!this.closed) fail(error);
+    };
+  }
+
   /** Creates the group's own node and the path below it, where they are missing. */
   public async makePath(below = ""): Promise<void> {
     const parts = `${this.path}${below}`.split("/").slice(1);
     for (let depth = 1; depth <= parts.length; depth++) {
       const path = `/${parts.slice(0, depth).join("/")}`;
       const exists = promisify<string, unknown>(this.client.exists.bind(this.client));
-      if (!(await exists(path))) await this.create(path, Buffer.alloc(0), zookeeper.CreateMode.PERSISTENT);
+      if (!(await this.repeating(() => exists(path))))
+        await this.create(path, Buffer.alloc(0), zookeeper.CreateMode.PERSISTENT);
     }
   }
 
@@ -101,20 +109,10 @@ export class Zoo extends EventEmitter<ZooEvents> {
     );
   }
 
-  /**
-   * The content of a node. If the connection breaks but the session goes on, it asks again, as Mesos does: no watch would report the
-   * node a second time.
-   */
+  /** The content of a node. */
   public async read(name: string): Promise<string> {
     const getData = promisify<string, Buffer>((path, done) => this.client.getData(path, done));
-    for (;;) {
-      try {
-        return String(await getData(`${this.path}/${name}`));
-      } catch (error) {
-        if (this.closed || codeOf(error as Error) !== zookeeper.Exception.CONNECTION_LOSS) throw error;
-      }
-      await sleep(RETRY_MS);
-    }
+    return String(await this.repeating(() => getData(`${this.path}/${name}`)));
   }
 
   /** Replaces the content of a node. */
@@ -131,6 +129,18 @@ export class Zoo extends EventEmitter<ZooEvents> {
     clearTimeout(this.timer);
     clearInterval(this.pulse);
     this.client.close();
+  }
+
+  /** If the connection breaks but the session goes on, this asks again, as Mesos does. */
+  private async repeating<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
+    for (;;) {
+      try {
+        return await ask();
+      } catch (error) {
+        if (this.closed || codeOf(error as Error) !== zookeeper.Exception.CONNECTION_LOSS) throw error;
+      }
+      await sleep(RETRY_MS);
+    }
   }
 
   /** Closes the connection to a server that no longer answers, because the client would wait for it forever. */

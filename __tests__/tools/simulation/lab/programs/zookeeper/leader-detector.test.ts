@@ -12,12 +12,12 @@ jest.mock("../../../../../../tools/simulation/lab/programs/zookeeper/delay-line"
 
 type Done = (error: unknown, answer?: unknown) => void;
 
-/** The first leader that is detected, if reading its node fails once with this code. */
-function detectedAfter(code: number): Promise<unknown> {
+/** The first leader that is detected, if a request fails once with this code. */
+function detectedAfter(code: number, request: "exists" | "getData" = "getData"): Promise<unknown> {
   const errors = [Object.assign(Object.create(zookeeper.Exception.prototype) as object, { code })];
   const client = Object.assign(new EventEmitter(), {
     connect: () => void Promise.resolve().then(() => client.emit("connected")),
-    exists: (_path: string, done: Done) => done(undefined, {}),
+    exists: (_path: string, done: Done) => done(request === "exists" && errors.pop(), {}),
     getChildren: (_path: string, _watch: unknown, done: Done) =>
       done(undefined, [`${MASTER_NODE}0000000001`]),
     getData: (_path: string, done: Done) => done(errors.pop(), '{"hostname":"10.0.0.4"}'),
@@ -35,6 +35,12 @@ describe("the detector of the leading master", () => {
 
   it("finds the leader although the connection breaks while it reads its address", async () => {
     expect(await detectedAfter(zookeeper.Exception.CONNECTION_LOSS)).toEqual({ hostname: "10.0.0.4" });
+  });
+
+  it("finds the leader although the connection breaks just after the session has begun", async () => {
+    expect(await detectedAfter(zookeeper.Exception.CONNECTION_LOSS, "exists")).toEqual({
+      hostname: "10.0.0.4",
+    });
   });
 
   it("finds none if the leader's node is gone", async () => {

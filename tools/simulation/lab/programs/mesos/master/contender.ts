@@ -42,7 +42,7 @@ export class Contender {
 
   private contend(): Zoo {
     const zoo = new Zoo(this.options.url, this.options.sessionSec);
-    zoo.once("session", () => void this.join(zoo).catch(this.options.fail));
+    zoo.once("session", () => void this.join(zoo).catch(zoo.unlessLost(this.options.fail)));
     zoo.once("lost", () => this.lost());
     return zoo;
   }
