@@ -1,6 +1,6 @@
 /** Recognizes the tasks of an update that this host has missed. */
 import type { Wanted } from "./declared";
-import { isSteady, type Task } from "./view";
+import { groupBy, isSteady, type Task } from "./view";
 
 /** Whether a task of a replica has a later version than the wanted one. */
 export function isLaterThan(wanted: Wanted, { hash, generation }: Task): boolean {
@@ -22,4 +22,15 @@ export function laterTask(
       !task.isMoving &&
       isSteady(task, now, stableSec),
   );
+}
+
+/** The first replica that has such a task. */
+export function firstOvertaken(
+  wanted: readonly Wanted[],
+  tasks: readonly Task[],
+  now: number,
+  stableSec: number,
+): Wanted | undefined {
+  const byReplica = groupBy(tasks, ({ replica }) => replica);
+  return wanted.find((one) => laterTask(one, byReplica.get(one.replica) ?? [], now, stableSec));
 }

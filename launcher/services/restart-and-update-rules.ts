@@ -69,9 +69,7 @@ function withSpares(plan: Plan, service: Service, tasks: readonly Task[], at: Ci
   if (scale === undefined) return plan;
   const spares = replicasOf(service, tasks).filter(({ wanted }) => wanted.number > scale.replicas);
   // A later task shows that this host has missed a deploy.
-  const surplus = spares.flatMap(({ wanted, live }) =>
-    live.filter(({ hash, generation }) => hash === wanted.hash || generation <= wanted.declaredAt),
-  );
+  const surplus = spares.flatMap(({ wanted, live }) => live.filter((task) => !isLaterThan(wanted, task)));
   const endings = plan.endings.filter(({ task }) => !surplus.includes(task));
   if (at.mayLackScales) {
     for (const [definition, decision] of plan.decisions)

@@ -56,7 +56,7 @@ async function setOfService(
   const hashes = new Set(definitions.map((one) => labelOf(one, "definition")));
   const view = await context.launcher.view(0, name);
   const tasks = view.tasks.filter(({ hash }) => !hashes.has(hash));
-  requireCurrent(context, service.wanted, { ...view, tasks });
+  requireCurrent(context, service.wanted, { tasks });
   leaveDigest(context, name, image);
   await switchTo(context, service, definitions, generation);
 }

@@ -1,6 +1,7 @@
 import { readCompletion } from "../../model/completion";
 import { readDefinition, readService, type Wanted } from "../../model/declared";
 import { labelOf } from "../../model/definition";
+import { firstOvertaken } from "../../model/missed-update";
 import { readRecord, type TaskRecord } from "../../model/record";
 import { readScale } from "../../model/scale";
 import type { Task, View } from "../../model/view";
@@ -107,7 +108,9 @@ class Wait {
       if (verdict === "done" && !isFirst && completed.size < wanted.length)
         context.log(`${name} has been TASK_RUNNING for ${this.stableSec} s`);
       if (verdict === "done") return;
-      if (lacking.length > 0) requireCurrent(context, readService(context, name).wanted, view);
+      // The later version may have reached this master since the wait began.
+      if (firstOvertaken(lacking, view.tasks, clock.now(), context.periods.STABLE_SEC))
+        requireCurrent(context, readService(context, name).wanted, view);
       // The launcher ends spare replicas itself.
       await this.endSurplus(
         progress.surplus.filter(({ number }) => !scale || number > Math.max(scale.replicas, this.all.length)),

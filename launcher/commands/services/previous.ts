@@ -7,8 +7,8 @@
 import { isDamaged } from "../../model/damage";
 import { hasCompleted, inUse, readDefinition, type Service, type Wanted } from "../../model/declared";
 import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
-import { isLaterThan, laterTask } from "../../model/missed-update";
-import { isSteady, type Task, type View } from "../../model/view";
+import { firstOvertaken, isLaterThan } from "../../model/missed-update";
+import { groupBy, isSteady, type Task, type View } from "../../model/view";
 import { areAllDone, stagesOf } from "../../services/turn";
 import type { Host } from "../../system/ports";
 import { definitionFile, previousFile } from "./service-files";
@@ -41,12 +41,18 @@ export function keepPrevious(
   const mayServe = serves || hasNewFiles || view.leader?.lacking !== 0;
   const hasPrevious = service.hasPrevious && !isDamaged(host, previousFile(host, service.name));
   if (!(hasPrevious ? areAllDone(stages) : mayServe)) return;
-  // This master has missed a deploy, so the others know better what has served. This deploy may have reached the leader first.
-  const others = view.tasks.filter((task) => task.isLive && !hashes.has(task.hash));
-  const isMissed = (one: Wanted): boolean =>
-    laterTask(one, view.tasks, host.clock.now(), host.periods.STABLE_SEC) !== undefined ||
-    (!serves && others.some((task) => task.replica === one.replica && isLaterThan(one, task)));
-  if (service.wanted.some(isMissed)) return;
+  // This master has missed a deploy, so the others know better what has served.
+  if (firstOvertaken(service.wanted, view.tasks, host.clock.now(), host.periods.STABLE_SEC)) return;
+  // This deploy may have reached the leader first, so its own tasks are no sign of that.
+  const others = groupBy(
+    view.tasks.filter((task) => task.isLive && !hashes.has(task.hash)),
+    ({ replica }) => replica,
+  );
+  if (
+    !serves &&
+    service.wanted.some((one) => others.get(one.replica)?.some((task) => isLaterThan(one, task)))
+  )
+    return;
   // It may also lack a replica of that deploy. To return to what it has would remove that replica.
   const isUnknown = (task: Task): boolean =>
     !stages.has(task.replica) &&

@@ -1,7 +1,7 @@
 /** The paths of the files that model/declared.ts describes. */
 import { damageText } from "../../model/damage";
 import type { Service, Wanted } from "../../model/declared";
-import { laterTask } from "../../model/missed-update";
+import { firstOvertaken } from "../../model/missed-update";
 import type { View } from "../../model/view";
 import type { Host } from "../../system/ports";
 import { Failure } from "../command";
@@ -27,8 +27,12 @@ export function requireUndamaged({ damaged: [path] }: Service): void {
 }
 
 /** For commands that would start or await an old version on a master that has missed an update. */
-export function requireCurrent({ clock, periods }: Host, wanted: readonly Wanted[], { tasks }: View): void {
-  const old = wanted.find((one) => laterTask(one, tasks, clock.now(), periods.STABLE_SEC));
+export function requireCurrent(
+  { clock, periods }: Host,
+  wanted: readonly Wanted[],
+  { tasks }: Pick<View, "tasks">,
+): void {
+  const old = firstOvertaken(wanted, tasks, clock.now(), periods.STABLE_SEC);
   if (old !== undefined)
     throw new Failure(
       `${old.service}: this master has missed an update of it; repeat the deploy, or the rollback with --to`,
