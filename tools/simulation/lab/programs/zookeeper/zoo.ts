@@ -104,9 +104,8 @@ export class Zoo extends EventEmitter<ZooEvents> {
 
   /** The names below a path now. */
   public names(below: string): Promise<readonly string[]> {
-    return promisify<string, string[]>((path, done) => this.client.getChildren(path, done))(
-      `${this.path}${below}`,
-    );
+    const getChildren = promisify<string, string[]>((path, done) => this.client.getChildren(path, done));
+    return this.repeating(() => getChildren(`${this.path}${below}`));
   }
 
   /** The content of a node. */
@@ -117,10 +116,10 @@ export class Zoo extends EventEmitter<ZooEvents> {
 
   /** Replaces the content of a node. */
   public async write(name: string, data: string): Promise<void> {
-    await promisify<string, Buffer, unknown>((path, bytes, done) => this.client.setData(path, bytes, done))(
-      `${this.path}/${name}`,
-      Buffer.from(data),
+    const setData = promisify<string, unknown>((path, done) =>
+      this.client.setData(path, Buffer.from(data), done),
     );
+    await this.repeating(() => setData(`${this.path}/${name}`));
   }
 
   /** Ends the session, which deletes the nodes created by `join`. */
@@ -154,10 +153,12 @@ export class Zoo extends EventEmitter<ZooEvents> {
   }
 
   private create(path: string, data: Buffer, mode: number): Promise<string> {
-    return new Promise((resolve, reject) => {
-      this.client.create(path, data, this.acl, mode, (error, made) =>
-        error && !isThere(error) ? reject(new Error(explain(path, error))) : resolve(made ?? path),
-      );
+    const create = promisify<string>((done) => this.client.create(path, data, this.acl, mode, done));
+    // A second request for a sequential node might create two.
+    const created = mode === zookeeper.CreateMode.PERSISTENT ? this.repeating(create) : create();
+    return created.catch((error: Error) => {
+      if (isThere(error)) return path;
+      throw new Error(explain(path, error));
     });
   }
 
