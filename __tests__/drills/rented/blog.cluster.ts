@@ -1,6 +1,5 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Lab } from "../../../tools/simulation/lab";
 import { cacheDirectory } from "../../../tools/simulation/lab/cache";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
@@ -137,16 +136,12 @@ async function restoreScheduled({ network }: Lab, type: Shell, browser: Browser)
   try {
     const repository = new Repository(`rest:${forwarder.url}/`, VOLUME);
     await type(DEPLOY);
-    const backup = await within(BACKUP_SEC, "the first backup", async () => {
-      await sleep(10_000);
-      const [first] = await repository.backups();
-      if (first === undefined) throw new Error("the repository is empty");
-      return first;
-    });
+    await repository.next(BACKUP_SEC);
+    const [backup] = await repository.backups();
     await requirePosts(browser, "entry1");
     await WORDPRESS.store(browser, "entry2");
     await requirePosts(browser, "entry2,entry1");
-    await type(`cdktf-mesos restore ${VOLUME} ${backup.short_id} --from ${repository.address}`);
+    await type(`cdktf-mesos restore ${VOLUME} ${backup?.short_id} --from ${repository.address}`);
     await requirePosts(browser, "entry1");
   } finally {
     forwarder.close();

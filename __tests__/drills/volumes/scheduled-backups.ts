@@ -13,7 +13,7 @@ import type { VolumeStack } from "./volume-stack";
 const PORT = 8000;
 
 /** How long the next backup may take to appear while its agent runs. That includes the wait for the backup of the folder. */
-const NEXT_MS = 180_000;
+const NEXT_SEC = 180;
 
 /**
  * Backs up the database every minute, to a repository on a master, and renews its machine meanwhile. Then restores
@@ -86,9 +86,9 @@ export class Repository {
   }
 
   /** Waits for one that was not seen yet. */
-  public async next(): Promise<void> {
+  public async next(seconds = NEXT_SEC): Promise<void> {
     const { size } = this.seen;
-    const deadline = Date.now() + NEXT_MS;
+    const deadline = Date.now() + seconds * 1000;
     while (this.seen.size === size) {
       if (Date.now() > deadline) throw new Error(`another backup must be stored, got none after ${size}`);
       await sleep(10_000);
