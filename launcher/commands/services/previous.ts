@@ -5,7 +5,7 @@
  * replicas serve as wanted, so it outlasts several updates that fail or are interrupted. The launcher's process removes it.
  */
 import { isDamaged } from "../../model/damage";
-import { hasCompleted, inUse, readDefinition, type Service, type Wanted } from "../../model/declared";
+import { hasCompleted, inUse, readDefinition, type Service } from "../../model/declared";
 import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
 import { firstOvertaken, isLaterThan } from "../../model/missed-update";
 import { groupBy, isSteady, type Task, type View } from "../../model/view";
