@@ -109,7 +109,7 @@ class Wait {
         context.log(`${name} has been TASK_RUNNING for ${this.stableSec} s`);
       if (verdict === "done") return;
       // The later version may have reached this master since the wait began.
-      if (firstOvertaken(lacking, view.tasks, clock.now(), context.periods.STABLE_SEC))
+      if (lacking.length > 0 && firstOvertaken(this.all, view.tasks, clock.now(), context.periods.STABLE_SEC))
         requireCurrent(context, readService(context, name).wanted, view);
       // The launcher ends spare replicas itself.
       await this.endSurplus(
