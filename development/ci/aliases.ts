@@ -48,6 +48,7 @@ export const ALIASES: Aliases = {
     "cloud",
     "upgrades",
     "applications",
+    "everyday",
     "servers",
   ],
   "test:machines": ["programs", "simulated-machines"],

@@ -314,11 +314,16 @@ export const STAGES: readonly Stage[] = [
   {
     name: "applications",
     tier: "clusters",
-    proves: "real programs from Compose files keep their data, and the everyday commands work on them",
+    proves: "real programs from Compose files keep their data",
+    covers: [...SERVICES, "lib/compose"],
+    steps: [clusters("applications", 3, drillsIn("applications", "containers", "compose", "addresses"))],
+  },
+  {
+    name: "everyday",
+    tier: "clusters",
+    proves: "the everyday commands work on real programs, in a project that has installed the package",
     covers: [...SERVICES, "lib/compose", "development/package"],
-    steps: [
-      clusters("applications", 3, drillsIn("everyday", "applications", "containers", "addresses", "compose")),
-    ],
+    steps: [clusters("everyday", 1, drillsIn("everyday"))],
   },
   {
     name: "servers",
