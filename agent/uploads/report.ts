@@ -11,6 +11,7 @@ const REASONS: Readonly<Record<Reason, string>> = {
   created: "differs from the one that the volume already has",
   deleted: "was changed here, but a task has deleted it",
   removed: "was removed here, but a task has changed it",
+  adopted: "was removed here, but no deploy has put it into the volume",
   "no-folder": "is in a folder that a task has deleted or replaced",
   missing: "is missing here, but may be data that this computer never had",
   database: "belongs to a database, which a deploy never changes",
@@ -53,7 +54,7 @@ export function conflictLines(
       ? [...named, `and ${paths.length - MOST_NAMED} more such conflicts`]
       : named;
   });
-  if ([...conflicts.values()].every((reason) => reason === "database")) return lines;
+  if ([...conflicts.values()].every((reason) => reason === "database" || reason === "adopted")) return lines;
   return [
     ...lines,
     "to use your version, run after the deploy: npx cdktf-mesos upload --overwrite PATH",

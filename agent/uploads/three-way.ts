@@ -43,7 +43,15 @@ export interface Step {
 
 /** Why a change of this computer is not carried out. `report.ts` has a sentence for each. */
 export type Reason =
-  "changed" | "created" | "deleted" | "removed" | "no-folder" | "missing" | "database" | "related";
+  | "changed"
+  | "created"
+  | "deleted"
+  | "removed"
+  | "adopted"
+  | "no-folder"
+  | "missing"
+  | "database"
+  | "related";
 
 /** The result of the comparison. */
 export interface Merge {
@@ -113,7 +121,7 @@ class Comparison implements Merge {
 
   public opaqueConflicts(): string[] {
     return [...this.conflicts]
-      .filter(([, reason]) => ["changed", "created", "deleted", "removed"].includes(reason))
+      .filter(([, reason]) => ["changed", "created", "deleted", "removed", "adopted"].includes(reason))
       .map(([path]) => path)
       .filter((path) => (this.entries.get(path) ?? this.uploaded.get(path))?.isOpaque);
   }
@@ -134,6 +142,11 @@ class Comparison implements Merge {
       if (content !== "folder") this.conflicts.set(path, "missing");
       return;
     }
+    if (there !== undefined && old.isAdopted === true && !wins) {
+      // This computer only had a copy. The original is the task's again, so it is reported once.
+      this.record.delete(path);
+      return this.refuse(path, "adopted");
+    }
     if (there !== undefined && !this.isInDatabase(path)) {
       if (!wins && there !== plain(content)) return this.refuse(path, "removed");
       if (!wins && this.isSuspect(old)) return this.refuse(path, "related");
@@ -153,10 +166,13 @@ class Comparison implements Merge {
 
   private put(entry: UploadEntry): void {
     const { path, content } = entry;
-    const old = this.record.get(path)?.content;
+    const { content: old, isAdopted: wasAdopted } = this.record.get(path) ?? {};
+    const isAdopted =
+      plain(old) === plain(content) ? wasAdopted : content !== "folder" && this.look(path) === plain(content);
+    const recorded = isAdopted ? { ...entry, isAdopted } : entry;
     if (old === content && !this.wins(path)) {
       // Git may track it by now.
-      if (entry.origin === undefined) this.record.set(path, entry);
+      if (entry.origin === undefined) this.record.set(path, recorded);
       return;
     }
     const isNewMode = old !== content && plain(old) === plain(content);
@@ -168,7 +184,7 @@ class Comparison implements Merge {
       this.add(path, entry);
     }
     this.conflicts.delete(path);
-    this.record.set(path, entry);
+    this.record.set(path, recorded);
   }
 
   private objection(entry: UploadEntry, old: Content | undefined): Reason | undefined {

@@ -101,6 +101,32 @@ describe("the three-way rule", () => {
     expect(agent.tree).toEqual(treeOf(result));
   });
 
+  describe("with a local copy of a task's file", () => {
+    const [without, withCopy] = [treeOf({ a: "1" }), treeOf({ a: "1", "media/b": "t" })];
+    let agent: Agent;
+    beforeEach(() => {
+      agent = new Agent();
+      agent.upload(without);
+      agent.task({ "media/b": "t" });
+      agent.upload(withCopy);
+      agent.upload(withCopy);
+    });
+
+    it("keeps the original when the copy is removed, and reports that once", () => {
+      expect([...agent.upload(without).conflicts]).toEqual([["app/media/b", "adopted"]]);
+      expect([...agent.upload(without, { overwrite: ["app"] }).conflicts]).toEqual([]);
+      expect(agent.tree).toEqual(withCopy);
+    });
+
+    it("uploads an edit of the copy, which is then a file like any other", () => {
+      const edited = treeOf({ a: "1", "media/b": "2" });
+      for (const tree of [edited, without]) {
+        agent.upload(tree);
+        expect(agent.tree).toEqual(tree);
+      }
+    });
+  });
+
   it.each(seedsOr([1, 2, 3]))(
     "loses no write of a task, and drops no change in silence, with seed %i",
     (seed) => {

@@ -16,6 +16,8 @@ export interface UploadEntry {
   readonly isPrivate?: boolean;
   /** The computer that has it, if git does not track it. The sender adds this. */
   readonly origin?: string;
+  /** Whether the volume had this content before a deploy brought it. Only the agent's record has this. */
+  readonly isAdopted?: boolean;
 }
 
 /** The file `manifest.json`. It has fast hashes, so it stays out of the configuration and the state. */
