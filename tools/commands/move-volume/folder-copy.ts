@@ -64,8 +64,14 @@ export class FolderCopy {
     await this.run(this.target, "discard").catch(({ message }: Error) => progress(message));
   }
 
-  /** Lines on how to delete the old data. */
-  public get leftover(): string {
+  /** A line for a move that has stopped after the switch. The next run may copy the old data again. */
+  public keepAdvice(): string {
+    const { name, agent, folder, id } = this.volume;
+    return `the old data of ${name} is in ${folder}.moved-${id} on ${agent}; keep it until the move has finished`;
+  }
+
+  /** Lines on how to delete the old data, once the move has finished. */
+  public deleteAdvice(): string {
     const { name, agent, host, folder, id } = this.volume;
     return `the old data of ${name} is kept on ${agent}; to delete it, run:\n  npx ${COMMAND} ssh ${host} -- sudo rm -r ${folder}.moved-${id}`;
   }

@@ -138,7 +138,11 @@ async function carry(steps: Steps, moves: readonly Move[]): Promise<void> {
       .catch(({ message }: Error) => progress(`that has failed too, so run move-volume again: ${message}`));
     throw error;
   }
-  await steps.apply(planned).finally(() => copies.forEach(({ leftover }) => print(leftover)));
+  await steps.apply(planned).catch((error: unknown) => {
+    for (const copy of copies) progress(copy.keepAdvice());
+    throw error;
+  });
+  for (const copy of copies) print(copy.deleteAdvice());
   await noteBackups(await steps.clusterNow(), states);
 }
 

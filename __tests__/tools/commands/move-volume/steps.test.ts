@@ -6,6 +6,7 @@ import { FolderCopy } from "../../../../tools/commands/move-volume/folder-copy";
 import { type MoveOptions, moveVolumes } from "../../../../tools/commands/move-volume/move-volumes";
 import { type Move, movesOf } from "../../../../tools/commands/move-volume/rules";
 import { inSteps, type Steps } from "../../../../tools/deploy/steps";
+import { print, progress } from "../../../../tools/terminal/print";
 
 jest.mock("../../../../tools/cluster-client/ssh/run");
 jest.mock("../../../../tools/cluster-client/volumes/snapshots");
@@ -74,6 +75,21 @@ describe("move-volume", () => {
     ["snapshot", "last", "ask early stop last start FAILS"],
   ] as const)("by %s, with a failure in '%s', takes the steps: %s", async (way, failing, steps) => {
     expect(await play(way, failing)).toBe(steps);
+  });
+
+  it.each([
+    ["", "delete it", "keep it"],
+    ["apply", "keep it", "delete it"],
+  ])("with a failure in '%s', says of the old folder: %s", async (failing, right, wrong) => {
+    const lines: string[] = [];
+    for (const say of [print, progress]) jest.mocked(say).mockImplementation((line) => void lines.push(line));
+    jest.mocked(FolderCopy.prototype.keepAdvice).mockReturnValue("keep it");
+    jest.mocked(FolderCopy.prototype.deleteAdvice).mockReturnValue("delete it");
+
+    await play("copy", failing);
+
+    expect(lines).toContain(right);
+    expect(lines).not.toContain(wrong);
   });
 
   it("copies from the old agent to the new one", async () => {
