@@ -1,4 +1,6 @@
+import { symlinkSync } from "node:fs";
 import { inspect } from "../application";
+import { writeProject } from "../projects";
 import { closed, file, outcome, refusal, routesOf, SOCKET, USER } from "./proxied";
 
 const HOST = "a.example.com";
@@ -75,9 +77,26 @@ describe("nginx-proxy", () => {
     ["vhost.d/default", "auth_request /auth;", "auth_request"],
     [`vhost.d/${HOST}`, "location /admin { deny all; }", "location"],
     ["htpasswd/.gitkeep", "", "not on this computer"],
+    ["htpasswd/README.md", `A line looks like this:\n${USER}`, "not on this computer"],
+    ["htpasswd/notes", "Usage: htpasswd -c HOST USER\nSee https://example.com", "not on this computer"],
     [`certs/${HOST}.ca.crt`, "", "client certificates"],
   ])("never drops the guard in %s", (path, text, reason) => {
     expect(withFile(path, text)).toMatchObject(refusal(reason));
+  });
+
+  const guarded = { routes: [`http://${HOST}: web, port 3000, with a login`] };
+
+  it.each([
+    ["users", guarded],
+    ["/etc/nginx/htpasswd/users", guarded],
+    ["/run/secrets/users", refusal("points to no mounted file")],
+    [HOST, refusal("points to no mounted file")],
+  ])("never drops a login that is a link to %s", (target, expected) => {
+    const yaml = file({ proxy: proxy("htpasswd"), web: web() });
+    const folder = writeProject({ "compose.yaml": yaml, "htpasswd/users": USER });
+    symlinkSync(target, `${folder}/htpasswd/${HOST}`);
+
+    expect(outcome(yaml, {}, { files: [folder] })).toMatchObject(expected);
   });
 
   it("is left out with docker-gen and acme-companion", () => {

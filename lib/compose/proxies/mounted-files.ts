@@ -30,6 +30,9 @@ interface Source {
 const UNSEEN = "the proxy's settings in it may have a login, but cannot be read";
 const FIX = "put them beside the Compose file, or give the services behind the proxy the property routes";
 
+/** Links in a row; more are taken for a loop. */
+const MOST_LINKS = 8;
+
 /** Reads the files of a proxy, by their paths in its container. */
 export class MountedFiles {
   public readonly budget = new Budget();
@@ -78,18 +81,28 @@ export class MountedFiles {
       throw new Refusal(origin, `${UNSEEN}; ${FIX}`);
   }
 
-  /** @throws Refusal if the file is mounted, but cannot be read */
-  public read(path: string): MountedFile | undefined {
+  /**
+   * @param links the number of links that have led to this path
+   * @throws Refusal if the file is mounted, but cannot be read
+   */
+  public read(path: string, links = 0): MountedFile | undefined {
     // A volume starts with the image's files, and several copies may fill one folder.
     for (const mount of this.sources.filter(({ target }) => isBelow(path, target))) {
       if (mount.text !== undefined) return { path, text: String(mount.text.value), tree: mount.text };
       const file = mount.source && join(mount.source, path.slice(mount.target.length));
+      // Docker follows the link that it mounts. A link within a mount names a path in the container.
+      const link = file && mount.target !== path ? linkAt(file) : undefined;
+      const linked =
+        link && links < MOST_LINKS && this.read(posix.resolve(posix.dirname(path), link), links + 1);
+      if (linked) return { ...linked, path };
       if (file && statsOf(file)?.isFile())
         return {
           path,
           text: this.attempt(mount.origin, () => this.budget.read(file)),
           tree: { at: { file, line: 0 }, value: null },
         };
+      if (file && link && !statsOf(file))
+        throw new Refusal(mount.origin, `${UNSEEN}, as a link in it points to no mounted file; ${FIX}`);
       if (mount.target === path) throw new Refusal(mount.origin, `${UNSEEN}; ${FIX}`);
     }
     return undefined;
@@ -131,6 +144,14 @@ export class MountedFiles {
         throw error;
       throw new Refusal(origin, `${UNSEEN}, as a file is private, too large or no text; ${FIX}`);
     }
+  }
+}
+
+function linkAt(file: string): string | undefined {
+  try {
+    return fs.readlinkSync(file);
+  } catch {
+    return undefined;
   }
 }
 

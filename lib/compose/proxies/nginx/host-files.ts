@@ -18,7 +18,7 @@ export class HostFiles {
     const { files, report, proxy } = around;
     const logins = files.below(`${ROOT}/htpasswd`);
     const mount = files.originOf(`${ROOT}/htpasswd`);
-    if (mount !== undefined && logins.length === 0)
+    if (mount !== undefined && !logins.some(hasUsers))
       throw new Refusal(
         mount,
         `the logins in ${ROOT}/htpasswd are not on this computer; put them beside the Compose file, remove the mount, or ${OWN_LOGIN}`,
@@ -88,4 +88,9 @@ export class HostFiles {
       );
     return files.reduce((answer, file) => withDirectives(answer, file, ignore), guarded);
   }
+}
+
+/** A folder whose logins git ignores often has only a note on how to create them. */
+function hasUsers({ path, text }: MountedFile): boolean {
+  return !/\/readme(?:\.(?:md|txt|rst))?$/i.test(path) && /^[^#:\n]+:(?!\/\/)\S/m.test(text);
 }
