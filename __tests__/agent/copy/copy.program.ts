@@ -158,6 +158,25 @@ describe("a copy", () => {
     sh(line);
     await refuses(() => push("site", "/"), message);
   });
+
+  it("mixes two folders of LevelDB in neither direction, except with --force", async () => {
+    sh("touch site/MANIFEST-000002 volume/data/site/MANIFEST-000007");
+    await refuses(() => push("site", "/"), "would mix");
+    await refuses(() => pull("site", "."), "would mix");
+    await pull("site", ".", { flags: { force: true } });
+    expect(sh("cat site/a")).toBe("old\n");
+  });
+
+  it("takes SQLite only with its write-ahead log, unless that is empty", async () => {
+    sh("echo 1 | tee {,volume/data/}site/x.db{,-wal}");
+    await refuses(() => push("site/x.db", "/"), "may lack its newest changes");
+    await refuses(() => pull("site/x.db", "back"), "may lack its newest changes");
+    await pull("site", "back");
+    await pull("site/x.db", "back/forced", { flags: { force: true } });
+    sh(": >volume/data/site/x.db-wal");
+    await pull("site/x.db", "back");
+    expect(sh("cd back; echo * site/*")).toBe("forced site x.db site/a site/x.db site/x.db-wal\n");
+  });
 });
 
 (process.getuid?.() === 0 ? describe : describe.skip)("a copy into a container without programs", () => {

@@ -8,7 +8,32 @@ import {
 import { parentOf } from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
 import { nameOf } from "../paths";
 import type { AgentSite } from "./agent-sites";
-import { closing } from "./tree";
+import type { Site } from "./site";
+import { closing, unless } from "./tree";
+
+/** The endings of the logs in which SQLite and DuckDB keep changes that are committed, but not yet in the main file. */
+const WRITE_AHEAD = ["-wal", ".wal"];
+
+/** @throws Error if a file is a database whose newest changes are in another file */
+export function requireWhole(site: Site, path: string): void {
+  const { tree, shown } = site;
+  if (tree.type(path) !== "file") return;
+  const log = WRITE_AHEAD.map((end) => path + end).find(
+    (one) => unless(["ENAMETOOLONG"], () => tree.stats(one))?.size,
+  );
+  if (log !== undefined)
+    throw new Error(
+      `${shown(path)} may lack its newest changes, which are in ${shown(log)}; copy their folder, or add --force`,
+    );
+}
+
+/** @throws Error if a path marks a database, and its folder has one already. The marks of two may differ, as LevelDB numbers them. */
+export function requireUnmixed({ tree, shown }: Site, path: string): void {
+  if (marksDatabase(nameOf(path)) && tree.names(parentOf(path)).some(marksDatabase))
+    throw new Error(
+      `the copy would mix its database with the one in ${shown(parentOf(path))}; empty that folder first, or add --force`,
+    );
+}
 
 /** Notices when a copy touches a database. */
 export class DatabaseGuard {
@@ -31,16 +56,13 @@ export class DatabaseGuard {
 
   /** @throws Error if writing this path could damage a database */
   public allow(path: string): void {
-    const [database, { tree, shown }] = [this.databaseOf(path), this.site];
+    const [database, { tree }] = [this.databaseOf(path), this.site];
     if (database === undefined) return;
     this.touched.add(database);
     this.requireStopped(database);
-    if (marksDatabase(nameOf(path)) && tree.type(path) !== undefined)
-      throw new Error(
-        `the copy would mix its database with the one in ${shown(database)}; empty that folder first, or add --force`,
-      );
+    requireUnmixed(this.site, path);
     if (mainFileOf(path) === database) this.journals.set(path, true);
-    for (const journal of path === database ? ["-wal", "-journal", ".wal"].map((end) => path + end) : [])
+    for (const journal of path === database ? [...WRITE_AHEAD, "-journal"].map((end) => path + end) : [])
       if (!this.journals.has(journal) && tree.stats(journal)?.size) this.journals.set(journal, false);
   }
 

@@ -6,6 +6,7 @@ import { IDLE_MS, Input } from "../../uploads/system/input";
 import type { Entry, Flags, Pieces, Ready, Request, Source, Warn } from "../messages";
 import { bytesOf, moved, quoted, resolved } from "../paths";
 import { DAMAGED, readTar, writeTar } from "../tar";
+import { requireUnmixed } from "./database-guard";
 import { readSource } from "./read-source";
 import type { Site } from "./site";
 import { Staging } from "./staging";
@@ -52,8 +53,9 @@ export async function copyFromAgent(remote: Remote, to: string | Writable, conte
     const source = await session.wire.receive<Source>();
     const pieces = paced(session.wire.pieces(), (piece) => context.see(piece, source));
     if (typeof to === "string") {
-      staging = new Staging(localSite(), bytesOf(to), source, context.flags);
-      await staging.write(pieces);
+      const site = localSite();
+      staging = new Staging(site, bytesOf(to), source, context.flags);
+      await staging.write(pieces, context.flags.force ? undefined : (_, path) => requireUnmixed(site, path));
       context.committing();
       staging.commit();
     } else {

@@ -1,6 +1,7 @@
 import * as fs from "fs";
 import type { Entry, Flags, Pieces, Source, Warn } from "../messages";
 import { joined, meansFolder, quoted, sourceName } from "../paths";
+import { requireWhole } from "./database-guard";
 import type { Site } from "./site";
 import { STAGE } from "./staging";
 import { failure, typeOf, unlessMissing } from "./tree";
@@ -11,7 +12,7 @@ const CHUNK = 1 << 18;
 export function readSource(
   site: Site,
   typed: string,
-  { followLink }: Flags,
+  { followLink, force }: Flags,
   warn: Warn,
 ): { source: Source; root: string; pieces: Pieces } {
   const root = site.resolve(typed, followLink === true || meansFolder(typed));
@@ -20,6 +21,7 @@ export function readSource(
   if (type !== "folder" && meansFolder(typed)) throw new Error(`${quoted(typed)} is not a folder`);
   const reason = whySkipped(site, root, type);
   if (reason !== undefined) throw new Error(`cannot copy ${quoted(typed)}: it is ${reason}`);
+  if (force !== true) requireWhole(site, root);
   let bytes = 0;
   for (const { size } of entriesOf(site, root, "", () => undefined)) bytes += size;
   const source = { kind: type === "folder" ? type : "file", name: sourceName(typed), bytes } as const;

@@ -38,7 +38,7 @@ export const command: Command = new Command("cp")
   .option("-a, --archive", "keep the source's user and group ids")
   .option("-L, --follow-link", "if the source is a link, copy what it points to")
   .option("--volume", "mean the volume, if a service has the same name")
-  .option("--force", "write among a database's files, even while it runs")
+  .option("--force", "copy even if that may damage a database")
   .option("-q, --quiet", "print only warnings and errors")
   .addHelpText("after", HELP)
   .action(copy);
