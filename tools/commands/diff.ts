@@ -31,6 +31,7 @@ names the stacks that have left the program, but are still deployed. Each of sta
   outputsChange  true or false
   warnings       texts, for example if the masters lose their majority
   notes          texts about what the plan cannot show, for example if the masters do not answer
+  openings       only if the firewall of a live cluster changes: texts that say who can connect afterwards
   pulls          only with --pull: { name, cluster, from, to } for each digest that changes; from is null if it is unknown
   pending        only if you name services: the other services and jobs, whose changes are left out
 An item is { name, cluster, action, detail, addresses }. Its detail is for people, and may change between releases.

@@ -10,6 +10,7 @@ import { imageItems } from "./images";
 import { jobItems } from "./jobs";
 import { machinesOf, majorityWarnings } from "./machines";
 import { movedMountWarnings } from "./moved-mounts";
+import { openingLines } from "./openings";
 import { routeItems } from "./routes";
 import { serviceChanges } from "./services";
 import type { Summary } from "./summary";
@@ -61,6 +62,7 @@ export function summarize(
     uploads,
     data: [...storedData(changes, volumes), ...containerData(services, machines)],
   };
+  const openings = openingLines(changes, clusters);
   const listed = new Set(Object.values(items).flatMap((list) => list.flatMap(({ addresses }) => addresses)));
   return {
     ...items,
@@ -80,6 +82,7 @@ export function summarize(
     notes: [...answers]
       .flatMap(([cluster, answer]) => (answer === undefined ? unanswered(cluster) : []))
       .concat(notes, known),
+    ...(openings.length > 0 && { openings }),
     ...(pulls && { pulls }),
     ...(pending && { pending }),
   };

@@ -21,6 +21,8 @@ export interface Summary {
   readonly warnings: readonly string[];
   /** Limits of this summary. */
   readonly notes: readonly string[];
+  /** Only if the firewall of a live cluster changes: lines that say who can connect afterwards. */
+  readonly openings?: readonly string[];
   /** Only with `--pull`. */
   readonly pulls?: readonly Pull[];
   /** Only if services are named: the others, whose changes the plan leaves out, or else the number of such resources. */

@@ -42,6 +42,7 @@ export function summaryLines(stack: string, summary: Summary): string[] {
   );
   const lines = [
     ...textTable(["Machines", "", "", ""], rows).slice(1),
+    ...titled("Open", summary.openings ?? []),
     ...titled("Other", otherLines(others, outputsChange)),
     ...titled("Cost", cost === null ? [] : costLines(cost)),
   ];
