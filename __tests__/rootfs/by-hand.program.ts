@@ -86,6 +86,13 @@ function sockShop(log: string, ...args: string[]) {
 }
 
 describe("sock-shop run IMAGE", () => {
+  it("runs no image for a typo of a service", () => {
+    const run = sockShop("", "run", "wbe", "env");
+
+    expect(run).toMatchObject({ status: 2, stderr: expect.stringContaining("did you mean web?") });
+    expect(() => run.read("task.json")).toThrow("ENOENT");
+  });
+
   it("prints both outputs, exits as the command does, and keeps values out of arguments", () => {
     const log = ended("TASK_FAILED", "message: 'Command exited with status 7'");
 

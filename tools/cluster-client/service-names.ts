@@ -26,6 +26,23 @@ export function fullName(typed: string, known: readonly (Named | string)[]): str
   return names[0];
 }
 
+/** The full name that a word misses by one typo, also in its short form. */
+export function mistypedName(typed: string, known: readonly (Named | string)[]): string | undefined {
+  return serviceNames([], known).find((name) =>
+    name.split("-").some((_, index, words) => isTypo(typed, words.slice(index).join("-"))),
+  );
+}
+
+/** Whether one character is wrong, missing or extra, or two neighbours are swapped. */
+function isTypo(typed: string, name: string): boolean {
+  if (typed === name) return false;
+  let same = 0;
+  while (typed[same] === name[same]) same++;
+  const [rest, meant] = [typed.slice(same), name.slice(same)];
+  const swapped = rest.replace(/^(.)(.)/, "$2$1");
+  return [rest.slice(1), swapped].includes(meant) || [rest, rest.slice(1)].includes(meant.slice(1));
+}
+
 /**
  * Like `fullName`, for a service that must exist.
  *

@@ -1,4 +1,4 @@
-import { fullName, serviceNames } from "../../../tools/cluster-client/service-names";
+import { fullName, mistypedName, serviceNames } from "../../../tools/cluster-client/service-names";
 
 const of = (application: string, ...names: string[]) =>
   names.map((name) => ({ service: `${application}-${name}`, application }));
@@ -17,6 +17,14 @@ describe("a name on the command line", () => {
     ["queue", "queue"],
     ["migrate", "blog-migrate"],
   ])("%s means %s", (typed, name) => expect(fullName(typed, KNOWN)).toBe(name));
+
+  it.each(["wbe", "we", "webb", "wen", "blgo-web"])("%s is a typo of blog-web", (typed) =>
+    expect(mistypedName(typed, of("blog", "web", "db"))).toBe("blog-web"),
+  );
+
+  it.each(["alpine", "php", "wget", "bew"])("%s is no typo", (typed) =>
+    expect(mistypedName(typed, KNOWN)).toBeUndefined(),
+  );
 
   it.each(["cache", "eb", "", "web:1", "web; reboot"])("%j matches no service", (typed) => {
     expect(fullName(typed, KNOWN)).toBeUndefined();

@@ -1,7 +1,7 @@
 import { cluster } from "../../cluster-client/chosen-cluster";
 import { jobNames } from "../../cluster-client/jobs";
 import { declaredReplicas } from "../../cluster-client/replicas";
-import { fullName, serviceName } from "../../cluster-client/service-names";
+import { fullName, mistypedName, serviceName } from "../../cluster-client/service-names";
 import {
   ContainerCommand,
   type ContainerOptions,
@@ -29,7 +29,8 @@ entrypoint fails on them, skip it with --entrypoint "".
 A job runs as it was deployed, and goes on after Ctrl-C.
 
 Any other name is an image, if it has ":" or "/" or a command follows. That
-command replaces the entrypoint, gets no input, and must print text.
+command replaces the entrypoint, gets no input, and must print text. If the name
+is one typo away from that of a service or a job, the image needs its tag.
 
 Examples:
   $ npx ${COMMAND} run web python manage.py migrate
@@ -100,6 +101,11 @@ async function run(name: string, words: string[], options: RunOptions): Promise<
   const found = fullName(name, [...replicas, ...jobs]);
   if (found !== undefined && jobs.includes(found)) return job(deployed, found, words);
   if (found === undefined && words.length > 0) {
+    const meant = mistypedName(name, [...replicas, ...jobs]);
+    if (meant !== undefined)
+      throw new Error(
+        `no service is named ${name}; did you mean ${meant}? If you mean an image, add its tag`,
+      );
     warn(`no service is named ${name}, so this runs the image ${name}:latest`);
     return image(name, words);
   }
