@@ -90,6 +90,60 @@ describe("task-log", () => {
     });
   });
 
+  const followed = async () => (await log("web", "1", "follow")).stdout.replace(/^.* \| /gm, "");
+
+  it("follows a run to its last words, also one that begins and ends between two looks", async () => {
+    const files = {
+      "F0/stderr": "long ago\n",
+      "F1/stderr": "up\n",
+      "F2/stderr": "crash 2\n",
+      "F3/stderr": "up again\n",
+    };
+    serveFiles(host, files);
+    knows({ tasks: [run("F1")] });
+    host.clock.after(1.5, () => {
+      files["F1/stderr"] += "crash 1";
+      knows({ tasks: [run("F3", 40)], completed_tasks: [run("F0", 5), run("F2", 30)] });
+    });
+
+    expect(await followed()).toBe("up\ncrash 1\ncrash 2\nup again\n");
+  });
+
+  it("repeats nothing while two versions run, or when the new one ends", async () => {
+    const next = run("F2", 20, "web-1-20270101000000");
+    const files = { "F1/stdout": "old\nfirst\n", "F2/stdout": "new\n" };
+    serveFiles(host, files);
+    knows({ tasks: [run("F1")] });
+    host.clock.after(0.5, () => knows({ tasks: [run("F1"), next] }));
+    host.clock.after(1.5, () => (files["F1/stdout"] += "second\n"));
+    host.clock.after(2.5, () => knows({ tasks: [run("F1")], completed_tasks: [next] }));
+
+    expect(await followed()).toBe("first\nnew\nsecond\n");
+  });
+
+  it("begins with the last lines if an agent answers late", async () => {
+    serveFiles(host, {});
+    knows({ tasks: [run("F1")] });
+    host.clock.after(1.5, () => serveFiles(host, { "F1/stdout": "old\nlast\n" }));
+
+    expect(await followed()).toBe("last\n");
+  });
+
+  it.each([
+    ["has never stopped", "20260101000000", "web-1 stdout (failed update) | crash\n"],
+    ["was rolled back to", "20260202000001", "web-1 stdout (failed update) | crash\n"],
+    ["is of a later deploy", "20260303000000", ""],
+  ])("adds a failed update until the next one: the version that runs %s", async (_, generation, failed) => {
+    const crash = attempt("F2", [{ state: "TASK_FAILED", timestamp: 20 }], {
+      id: "web-1-20260202000000",
+      hash: "h2",
+    });
+    serveFiles(host, { "F1/stdout": "up\n", "F2/stdout": "crash\n" });
+    knows({ tasks: [run("F1", 10, `web-1-${generation}`)], completed_tasks: [crash] });
+
+    expect((await log("web", "5")).stdout).toBe(`${failed}web-1 stdout | up\n`);
+  });
+
   it("prints nothing if Mesos knows no task of it, and fails if no leading master answers", async () => {
     expect(await log("web", "5")).toEqual({ code: 0, stdout: "", stderr: "" });
 

@@ -1,11 +1,11 @@
 import { parseTaskId } from "../../model/ids";
 import type { Context } from "../command";
-import { ownLines, PART_BYTES, type Run, SandboxFile, type Stream, STREAMS } from "./sandbox";
+import { keyOf, ownLines, PART_BYTES, type Run, SandboxFile, type Stream, STREAMS } from "./sandbox";
 
 /** One output of a run, and how far it has been printed. */
 interface Followed {
   readonly label: string;
-  readonly run: Run;
+  readonly key: string;
   readonly file: SandboxFile;
   offset: number;
   /** The beginning of a line that has no end yet. */
@@ -21,12 +21,13 @@ export class TaskOutput {
   /**
    * Prints what is new in both outputs of a run, or their last lines if that number is given.
    *
+   * @param remark ends the label
    * @returns whether its agent has served either output
    */
-  public async print(run: Run, lines?: number): Promise<boolean> {
+  public async print(run: Run, lines?: number, remark = ""): Promise<boolean> {
     let isServed = false;
     for (const stream of STREAMS) {
-      const output = await this.follow(run, stream);
+      const output = await this.follow(run, stream, remark);
       const size = await output?.file.size();
       if (output === undefined || size === undefined) continue;
       await this.printStream(output, size, lines);
@@ -35,23 +36,26 @@ export class TaskOutput {
     return isServed;
   }
 
-  /** Prints the last lines that have no end. */
-  public flush(): void {
-    for (const output of this.followed.values()) if (output.unfinished !== "") this.printText(output, "\n");
+  /** Prints the last lines that have no end, of one run or of all. */
+  public flush(run?: Run): void {
+    for (const output of this.followed.values())
+      if (output.unfinished !== "" && (run === undefined || keyOf(run) === output.key))
+        this.printText(output, "\n");
   }
 
-  private async follow(run: Run, stream: Stream): Promise<Followed | undefined> {
+  private async follow(run: Run, stream: Stream, remark: string): Promise<Followed | undefined> {
     const { launcher, mesos, periods } = this.context;
     const id = parseTaskId(run.task);
-    const label = `${id?.replica ?? run.task} ${stream}`;
-    const known = this.followed.get(label);
-    if (known?.run.task === run.task && known.run.framework === run.framework) return known;
+    const label = `${id?.replica ?? run.task} ${stream}${remark}`;
+    const key = keyOf(run);
+    const known = this.followed.get(`${key} ${stream}`);
+    if (known !== undefined) return known;
     const { agents } = await launcher.view(periods.VIEW_SEC, id?.service);
     const agent = agents.find((one) => one.id === run.agent);
     if (agent === undefined) return undefined;
     const file = new SandboxFile(mesos, agent.endpoint, run, stream);
-    const output = { label, run, file, offset: 0, unfinished: "" };
-    this.followed.set(label, output);
+    const output = { label, key, file, offset: 0, unfinished: "" };
+    this.followed.set(`${key} ${stream}`, output);
     return output;
   }
 

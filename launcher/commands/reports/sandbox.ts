@@ -9,6 +9,9 @@ export interface Run {
   readonly agent: string;
 }
 
+/** A task keeps its id when it restarts, but gets a new framework. */
+export const keyOf = ({ task, framework }: Run): string => `${task} ${framework}`;
+
 export const STREAMS = ["stdout", "stderr"] as const;
 export type Stream = (typeof STREAMS)[number];
 

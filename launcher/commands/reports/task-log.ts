@@ -3,9 +3,9 @@ import { readService, type Service } from "../../model/declared";
 import { parseTaskId } from "../../model/ids";
 import type { GetTasks } from "../../model/mesos-json";
 import { groupBy } from "../../model/view";
-import { type Command, Failure, requireName } from "../command";
+import { type Command, type Context, Failure, requireName } from "../command";
 import { TaskOutput } from "./output";
-import type { Run } from "./sandbox";
+import { keyOf, type Run } from "./sandbox";
 
 /** Prints the last lines that the replicas of services wrote. With `follow`, also prints new ones until its standard input ends. */
 export const taskLog: Command = {
@@ -13,35 +13,95 @@ export const taskLog: Command = {
   accepts: ([, lines = "", follow = "follow"]) => /^\d+$/.test(lines) && follow === "follow",
   async run(context, [given = "", lines, follow]) {
     const services = given.split(",").map((name) => readService(context, requireName(name)));
-    const runsIn = (answer: GetTasks) => {
-      const attempts = groupBy(attemptsIn(answer), ({ task }) => parseTaskId(task)?.service ?? "");
-      return services.flatMap((service) => lastRuns(attempts.get(service.name) ?? [], service));
-    };
-    const output = new TaskOutput(context);
-    let known = await context.mesos.tasks();
+    const known = await context.mesos.tasks();
     if (known === undefined)
       throw new Failure(`no leading master answers, so it is unknown where ${given} runs`);
-    for (const run of runsIn(known))
-      if (!(await output.print(run, Number(lines))))
-        context.log(`the agent of ${run.task} does not answer, or has no output of it`);
-    while (follow !== undefined && (await context.pause(1))) {
-      // While the leader changes, the replicas that were known last are followed.
-      known = (await context.mesos.tasks()) ?? known;
-      for (const run of runsIn(known)) await output.print(run);
+    const attempts = attemptsOf(services, known);
+    const output = new TaskOutput(context);
+    const unserved = new Map<string, number>();
+    for (const { run, remark } of services.flatMap((service) => lastRuns(attempts, service))) {
+      if (await output.print(run, Number(lines), remark)) continue;
+      context.log(`the agent of ${run.task} does not answer, or has no output of it`);
+      if (run.state === "TASK_RUNNING" || run.isCurrent !== true) unserved.set(keyOf(run), Number(lines));
     }
+    if (follow !== undefined) await followRuns(context, services, output, attempts, unserved);
     output.flush();
   },
 };
 
-/** The last run of each replica. One that has not ended is preferred. */
-function lastRuns(attempts: readonly Attempt[], { installed }: Service): Run[] {
-  const last = new Map<number, Run & Partial<Attempt>>();
-  // The leader soon forgets the run of a replica that has completed.
-  for (const { number, completion } of installed) if (completion?.holds) last.set(number, completion);
-  for (const attempt of attempts) {
-    const id = parseTaskId(attempt.task);
-    if (id === undefined || id.isFill) continue;
-    if (attempt.isCurrent || last.get(id.number)?.isCurrent !== true) last.set(id.number, attempt);
+/**
+ * Prints new output until the input ends, also that of runs that have ended since the last look.
+ *
+ * @param first the runs that were known at the beginning
+ * @param unserved the number of last lines that are still to be printed, for those whose agents did not answer then
+ */
+async function followRuns(
+  context: Context,
+  services: readonly Service[],
+  output: TaskOutput,
+  first: readonly Attempt[],
+  unserved: Map<string, number>,
+): Promise<void> {
+  const seen = new Set(first.map(keyOf));
+  // A new leader may learn of runs that had ended long before.
+  const since = first[first.length - 1]?.changedAt ?? 0;
+  let running = first.filter(({ isCurrent }) => isCurrent);
+  while (await context.pause(1)) {
+    const known = await context.mesos.tasks();
+    // While the leader changes, the runs that were known last are followed.
+    const attempts = known === undefined ? running : attemptsOf(services, known);
+    const due = attempts.filter((run) => run.isCurrent || (!seen.has(keyOf(run)) && run.changedAt > since));
+    const keys = new Set(due.map(keyOf));
+    for (const run of [...running.filter((one) => !keys.has(keyOf(one))), ...due]) {
+      const key = keyOf(run);
+      seen.add(key);
+      if (await output.print(run, unserved.get(key))) unserved.delete(key);
+      if (!run.isCurrent || !keys.has(key)) output.flush(run);
+    }
+    running = due.filter(({ isCurrent }) => isCurrent);
   }
-  return [...last].sort(([a], [b]) => a - b).map(([, attempt]) => attempt);
+}
+
+/** The runs of the replicas of these services, the oldest first. */
+function attemptsOf(services: readonly Service[], known: GetTasks): Attempt[] {
+  const names = new Set(services.map(({ name }) => name));
+  return attemptsIn(known).filter(({ task }) => {
+    const id = parseTaskId(task);
+    return id !== undefined && !id.isFill && names.has(id.service);
+  });
+}
+
+/** Of a run that has completed, only the ids may be known. */
+type KnownRun = Run & Partial<Attempt>;
+
+/** For each replica, the runs that have not ended or else the last one, and the last run of a failed update. */
+function lastRuns(
+  attempts: readonly Attempt[],
+  { name, installed }: Service,
+): { run: KnownRun; remark?: string }[] {
+  // The leader soon forgets the run of a replica that has completed.
+  const completed = installed.flatMap(({ completion }) => (completion?.holds ? completion : []));
+  const own: KnownRun[] = [
+    ...completed,
+    ...attempts.filter(({ task }) => parseTaskId(task)?.service === name),
+  ];
+  return [...groupBy(own, ({ task }) => String(parseTaskId(task)?.number))]
+    .sort(([a], [b]) => Number(a) - Number(b))
+    .flatMap(([, runs]) => {
+      const current = runs.filter(({ isCurrent }) => isCurrent);
+      if (current.length === 0) return runs.slice(-1).map((run) => ({ run }));
+      const failed = runs.filter((run) => current.every((one) => isUndoneFor(one, run))).slice(-1);
+      return [
+        ...failed.map((run) => ({ run, remark: " (failed update)" })),
+        ...current.map((run) => ({ run })),
+      ];
+    });
+}
+
+/** Whether a run belongs to an update that has not replaced the one that runs. `roll-back` takes the generation after the update's. */
+function isUndoneFor(current: KnownRun, run: KnownRun): boolean {
+  const generationOf = ({ task }: Run): number => parseTaskId(task)?.generation ?? 0;
+  return (
+    run.isCurrent === false && run.hash !== current.hash && generationOf(run) >= generationOf(current) - 1
+  );
 }

@@ -78,6 +78,8 @@ async function logs(cluster: DeployedCluster, typed: readonly string[], options:
   const hasPeriod = (options.since ?? options.until) !== undefined;
   const lines = options.tail ?? options.lines ?? (hasPeriod ? Infinity : DEFAULT_LINES);
   const readsKept = hasPeriod || options.timestamps || lines === Infinity;
+  if (!hasPeriod && (options.tail ?? options.lines) === undefined && process.stderr.isTTY)
+    warn(`showing the last ${DEFAULT_LINES} lines of each log; for more, add --tail 100 or --since 1h`);
   if (readsKept) await printKept(cluster, typed, lines, options);
   if (!readsKept || options.follow) await printLast(cluster, typed, readsKept ? 0 : lines, options);
 }
