@@ -11,7 +11,7 @@ const REASONS: Readonly<Record<Reason, string>> = {
   created: "differs from the one that the volume already has",
   deleted: "was changed here, but a task has deleted it",
   removed: "was removed here, but a task has changed it",
-  adopted: "was removed here, but no deploy has put it into the volume",
+  adopted: "was removed here, but was only a copy of the cluster's file",
   "no-folder": "is in a folder that a task has deleted or replaced",
   missing: "is missing here, but may be data that this computer never had",
   database: "belongs to a database, which a deploy never changes",
@@ -54,10 +54,14 @@ export function conflictLines(
       ? [...named, `and ${paths.length - MOST_NAMED} more such conflicts`]
       : named;
   });
-  if ([...conflicts.values()].every((reason) => reason === "database" || reason === "adopted")) return lines;
+  const reasons = [...conflicts.values()];
+  const folder = `${JSON.stringify(`${upload.folder}/data/${upload.root}`)} on the agent`;
+  if (reasons.includes("adopted"))
+    lines.push(`if you no longer need such an original, delete it in ${folder}`);
+  if (reasons.every((reason) => reason === "database" || reason === "adopted")) return lines;
   return [
     ...lines,
     "to use your version, run after the deploy: npx cdktf-mesos upload --overwrite PATH",
-    `to keep the cluster's, undo your change, or copy it here from ${JSON.stringify(`${upload.folder}/data/${upload.root}`)} on the agent`,
+    `to keep the cluster's, undo your change, or copy it here from ${folder}`,
   ];
 }

@@ -121,7 +121,7 @@ class Comparison implements Merge {
 
   public opaqueConflicts(): string[] {
     return [...this.conflicts]
-      .filter(([, reason]) => ["changed", "created", "deleted", "removed", "adopted"].includes(reason))
+      .filter(([, reason]) => ["changed", "created", "deleted", "removed"].includes(reason))
       .map(([path]) => path)
       .filter((path) => (this.entries.get(path) ?? this.uploaded.get(path))?.isOpaque);
   }
@@ -142,7 +142,7 @@ class Comparison implements Merge {
       if (content !== "folder") this.conflicts.set(path, "missing");
       return;
     }
-    if (there !== undefined && old.isAdopted === true && !wins) {
+    if (there === plain(content) && old.isAdopted === true && !wins) {
       // This computer only had a copy. The original is the task's again, so it is reported once.
       this.record.delete(path);
       return this.refuse(path, "adopted");

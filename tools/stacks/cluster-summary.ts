@@ -47,6 +47,8 @@ export interface ClusterSummary {
   readonly closedPorts?: readonly number[];
   /** Its `router.cidrs`. Absent behind a `LoadBalancer`, which has its own. */
   readonly routerCidrs?: unknown;
+  /** Set for hosts with `firewall: false`. */
+  readonly lacksFirewall?: boolean;
   /** Ports of the agents that are open to networks, if no security group lists them. */
   readonly open?: readonly { readonly port: number; readonly cidrs: unknown }[];
 }

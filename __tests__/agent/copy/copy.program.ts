@@ -167,6 +167,13 @@ describe("a copy", () => {
     expect(sh("cat site/a")).toBe("old\n");
   });
 
+  it("downloads no SQLite file beside the log of an earlier download", async () => {
+    sh("echo 1 | tee {,volume/data/}site/x.db{,-wal}");
+    await pull("site", ".");
+    sh("rm volume/data/site/x.db-wal");
+    await refuses(() => pull("site", "."), "old journal");
+  });
+
   it("takes SQLite only with its write-ahead log, unless that is empty", async () => {
     sh("echo 1 | tee {,volume/data/}site/x.db{,-wal}");
     await refuses(() => push("site/x.db", "/"), "may lack its newest changes");

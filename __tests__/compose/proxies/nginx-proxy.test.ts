@@ -78,6 +78,7 @@ describe("nginx-proxy", () => {
     [`vhost.d/${HOST}`, "location /admin { deny all; }", "location"],
     ["htpasswd/.gitkeep", "", "not on this computer"],
     ["htpasswd/README.md", `A line looks like this:\n${USER}`, "not on this computer"],
+    [`htpasswd/${HOST}.sample`, USER, "not on this computer"],
     ["htpasswd/notes", "Usage: htpasswd -c HOST USER\nSee https://example.com", "not on this computer"],
     [`certs/${HOST}.ca.crt`, "", "client certificates"],
   ])("never drops the guard in %s", (path, text, reason) => {

@@ -121,6 +121,18 @@ describe("task-log", () => {
     expect(await followed()).toBe("first\nnew\nsecond\n");
   });
 
+  it("asks again for the end of a run if its agent misses a request", async () => {
+    serveFiles(host, { "F1/stdout": "up\n" });
+    knows({ tasks: [run("F1")] });
+    host.clock.after(0.5, () => {
+      serveFiles(host, {});
+      knows({ completed_tasks: [run("F1", 20)] });
+    });
+    host.clock.after(1.5, () => serveFiles(host, { "F1/stdout": "up\ncrash\n" }));
+
+    expect(await followed()).toBe("up\ncrash\n");
+  });
+
   it("begins with the last lines if an agent answers late", async () => {
     serveFiles(host, {});
     knows({ tasks: [run("F1")] });

@@ -8,43 +8,19 @@ import {
 import { parentOf } from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
 import { nameOf } from "../paths";
 import type { AgentSite } from "./agent-sites";
-import type { Site } from "./site";
-import { closing, unless } from "./tree";
-
-/** The endings of the logs in which SQLite and DuckDB keep changes that are committed, but not yet in the main file. */
-const WRITE_AHEAD = ["-wal", ".wal"];
-
-/** @throws Error if a file is a database whose newest changes are in another file */
-export function requireWhole(site: Site, path: string): void {
-  const { tree, shown } = site;
-  if (tree.type(path) !== "file") return;
-  const log = WRITE_AHEAD.map((end) => path + end).find(
-    (one) => unless(["ENAMETOOLONG"], () => tree.stats(one))?.size,
-  );
-  if (log !== undefined)
-    throw new Error(
-      `${shown(path)} may lack its newest changes, which are in ${shown(log)}; copy their folder, or add --force`,
-    );
-}
-
-/** @throws Error if a path marks a database, and its folder has one already. The marks of two may differ, as LevelDB numbers them. */
-export function requireUnmixed({ tree, shown }: Site, path: string): void {
-  if (marksDatabase(nameOf(path)) && tree.names(parentOf(path)).some(marksDatabase))
-    throw new Error(
-      `the copy would mix its database with the one in ${shown(parentOf(path))}; empty that folder first, or add --force`,
-    );
-}
+import { MixGuard } from "./database-parts";
+import { closing } from "./tree";
 
 /** Notices when a copy touches a database. */
 export class DatabaseGuard {
   /** For each folder seen, the database in which it lies. */
   private readonly folders = new Map<string, string | undefined>();
   private readonly touched = new Set<string>();
-  /** The journals of replaced files, and whether the copy replaces them too. */
-  private readonly journals = new Map<string, boolean>();
+  private readonly mixes: MixGuard;
   private isInUse: (path: string) => boolean;
 
   constructor(private readonly site: AgentSite) {
+    this.mixes = new MixGuard(site);
     this.isInUse = site.inUse();
   }
 
@@ -56,25 +32,18 @@ export class DatabaseGuard {
 
   /** @throws Error if writing this path could damage a database */
   public allow(path: string): void {
-    const [database, { tree }] = [this.databaseOf(path), this.site];
+    const database = this.databaseOf(path);
     if (database === undefined) return;
     this.touched.add(database);
     this.requireStopped(database);
-    requireUnmixed(this.site, path);
-    if (mainFileOf(path) === database) this.journals.set(path, true);
-    for (const journal of path === database ? [...WRITE_AHEAD, "-journal"].map((end) => path + end) : [])
-      if (!this.journals.has(journal) && tree.stats(journal)?.size) this.journals.set(journal, false);
+    this.mixes.allow(path);
   }
 
   /** @throws Error if a database has started meanwhile, or would apply its old journal to a new file */
   public confirm(): void {
     this.isInUse = this.site.inUse();
     for (const database of this.touched) this.requireStopped(database);
-    for (const [journal, isReplaced] of this.journals)
-      if (!isReplaced)
-        throw new Error(
-          `the old journal ${this.site.shown(journal)} could damage the new database; remove it first, or add --force`,
-        );
+    this.mixes.confirm();
   }
 
   private requireStopped(database: string): void {

@@ -6,7 +6,7 @@ import { IDLE_MS, Input } from "../../uploads/system/input";
 import type { Entry, Flags, Pieces, Ready, Request, Source, Warn } from "../messages";
 import { bytesOf, moved, quoted, resolved } from "../paths";
 import { DAMAGED, readTar, writeTar } from "../tar";
-import { requireUnmixed } from "./database-guard";
+import { MixGuard } from "./database-parts";
 import { readSource } from "./read-source";
 import type { Site } from "./site";
 import { Staging } from "./staging";
@@ -55,7 +55,9 @@ export async function copyFromAgent(remote: Remote, to: string | Writable, conte
     if (typeof to === "string") {
       const site = localSite();
       staging = new Staging(site, bytesOf(to), source, context.flags);
-      await staging.write(pieces, context.flags.force ? undefined : (_, path) => requireUnmixed(site, path));
+      const mixes = context.flags.force ? undefined : new MixGuard(site);
+      await staging.write(pieces, (_, path) => mixes?.allow(path));
+      mixes?.confirm();
       context.committing();
       staging.commit();
     } else {

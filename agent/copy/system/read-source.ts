@@ -1,7 +1,7 @@
 import * as fs from "fs";
 import type { Entry, Flags, Pieces, Source, Warn } from "../messages";
 import { joined, meansFolder, quoted, sourceName } from "../paths";
-import { requireWhole } from "./database-guard";
+import { requireWhole } from "./database-parts";
 import type { Site } from "./site";
 import { STAGE } from "./staging";
 import { failure, typeOf, unlessMissing } from "./tree";

@@ -7,6 +7,9 @@ import { type Command, type Context, Failure, requireName } from "../command";
 import { TaskOutput } from "./output";
 import { keyOf, type Run } from "./sandbox";
 
+/** Number of times that an agent is asked for the rest of a run that has ended. */
+const MOST_TRIES = 3;
+
 /** Prints the last lines that the replicas of services wrote. With `follow`, also prints new ones until its standard input ends. */
 export const taskLog: Command = {
   usage: "NAME[,NAME…] LINES [follow]",
@@ -45,6 +48,8 @@ async function followRuns(
   const seen = new Set(first.map(keyOf));
   // A new leader may learn of runs that had ended long before.
   const since = first[first.length - 1]?.changedAt ?? 0;
+  const unread: Attempt[] = [];
+  const lastTries = new Map<string, number>();
   let running = first.filter(({ isCurrent }) => isCurrent);
   while (await context.pause(1)) {
     const known = await context.mesos.tasks();
@@ -52,11 +57,17 @@ async function followRuns(
     const attempts = known === undefined ? running : attemptsOf(services, known);
     const due = attempts.filter((run) => run.isCurrent || (!seen.has(keyOf(run)) && run.changedAt > since));
     const keys = new Set(due.map(keyOf));
-    for (const run of [...running.filter((one) => !keys.has(keyOf(one))), ...due]) {
+    const ended = [...unread.splice(0), ...running].filter((one) => !keys.has(keyOf(one)));
+    for (const run of [...ended, ...due]) {
       const key = keyOf(run);
       seen.add(key);
-      if (await output.print(run, unserved.get(key))) unserved.delete(key);
-      if (!run.isCurrent || !keys.has(key)) output.flush(run);
+      const isServed = await output.print(run, unserved.get(key));
+      if (isServed) unserved.delete(key);
+      if (run.isCurrent && keys.has(key)) continue;
+      const tries = (lastTries.get(key) ?? 0) + 1;
+      lastTries.set(key, tries);
+      if (isServed || tries >= MOST_TRIES) output.flush(run);
+      else unread.push(run);
     }
     running = due.filter(({ isCurrent }) => isCurrent);
   }

@@ -102,7 +102,10 @@ export class MountedFiles {
           tree: { at: { file, line: 0 }, value: null },
         };
       if (file && link && !statsOf(file))
-        throw new Refusal(mount.origin, `${UNSEEN}, as a link in it points to no mounted file; ${FIX}`);
+        throw new Refusal(
+          mount.origin,
+          `${UNSEEN}, as the link ${JSON.stringify(path)} points to no mounted file; ${FIX}`,
+        );
       if (mount.target === path) throw new Refusal(mount.origin, `${UNSEEN}; ${FIX}`);
     }
     return undefined;

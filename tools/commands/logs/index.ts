@@ -78,8 +78,6 @@ async function logs(cluster: DeployedCluster, typed: readonly string[], options:
   const hasPeriod = (options.since ?? options.until) !== undefined;
   const lines = options.tail ?? options.lines ?? (hasPeriod ? Infinity : DEFAULT_LINES);
   const readsKept = hasPeriod || options.timestamps || lines === Infinity;
-  if (!hasPeriod && (options.tail ?? options.lines) === undefined && process.stderr.isTTY)
-    warn(`showing the last ${DEFAULT_LINES} lines of each log; for more, add --tail 100 or --since 1h`);
   if (readsKept) await printKept(cluster, typed, lines, options);
   if (!readsKept || options.follow) await printLast(cluster, typed, readsKept ? 0 : lines, options);
 }
@@ -102,6 +100,7 @@ async function printKept(
     names = orAll(full, replicas);
     if (names.join() !== typed.join()) lines = await read(names);
   }
+  mentionLimit(count);
   if (lines.length === 0)
     warn(`${names.join(", ")} wrote nothing from ${localTime(since)} to ${localTime(until)}`);
   else if (count > 0) print(lastOfEach(lines, count).join("\n"));
@@ -127,6 +126,7 @@ async function printLast(
     );
   if (follow && names.length > 1 && services.length < names.length)
     throw new Error("--follow takes either services or one job");
+  mentionLimit(lines);
   for (const job of names.filter((name) => jobs.includes(name))) {
     const command = launcherScript("job-log", job, String(lines), String(runs ?? 1));
     await printLog({ ...cluster, masters: [master] }, command, follow);
@@ -155,6 +155,12 @@ async function printLast(
   );
   if (process.exitCode && services.length > 1)
     warn("if the masters have an earlier release, deploy first, or follow one service");
+}
+
+/** Docker prints all lines by default, so people may not expect a limit. */
+function mentionLimit(lines: number): void {
+  if (lines === DEFAULT_LINES && process.stderr.isTTY)
+    warn(`showing the last ${DEFAULT_LINES} lines of each log; for more, add --tail 100 or --since 1h`);
 }
 
 function orAll(names: readonly string[], replicas: readonly ReplicaStatus[]): string[] {

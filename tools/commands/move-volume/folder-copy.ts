@@ -67,7 +67,7 @@ export class FolderCopy {
   /** A line for a move that has stopped after the switch. The next run may copy the old data again. */
   public keepAdvice(): string {
     const { name, agent, folder, id } = this.volume;
-    return `the old data of ${name} is in ${folder}.moved-${id} on ${agent}; keep it until the move has finished`;
+    return `the old data of ${name} is in ${folder}.moved-${id} on ${agent}; keep it until move-volume has succeeded`;
   }
 
   /** Lines on how to delete the old data, once the move has finished. */

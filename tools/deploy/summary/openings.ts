@@ -40,13 +40,17 @@ function openingOf(rule: Values): Opening | undefined {
 }
 
 /** The state has only a hash of the old rules, so this lists all that the new ones open. */
-function onHosts(changes: readonly Change[], { name, open = [] }: ClusterSummary): string[] {
+function onHosts(changes: readonly Change[], { name, open = [], lacksFirewall }: ClusterSummary): string[] {
   const hasNewRules = changes.some((change) => {
     if (change.cluster !== name || !HOST_FIREWALL.test(change.address)) return false;
     const [old, now] = triggersOf(change);
     return change.action === "replace" && old.rules !== now.rules;
   });
   if (!hasNewRules) return [];
+  if (lacksFirewall)
+    return [
+      `${name} has no firewall afterwards; EVERYONE can connect to the ports that your own leaves open`,
+    ];
   const openings = open.flatMap(({ port, cidrs }) =>
     [cidrs]
       .flat()

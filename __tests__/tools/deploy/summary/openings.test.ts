@@ -7,17 +7,20 @@ const OFFICE = "203.0.113.0/24";
 
 describe("on your own hosts", () => {
   /** `planOf` evaluates no functions, so the networks stand in for the hash of the rules. */
-  function openTo(...cidrs: string[]): Template {
+  function openTo(cidr: string, firewall = true): Template {
     const hosts = [{ host: "192.0.2.1" }];
     const props = {
       clusterName: "demo",
       ssh: { privateKeyFile: "/keys/own" },
       masters: hosts,
       agents: hosts,
-      router: { cidrs },
+      router: { cidrs: [cidr] },
+      firewall,
     };
     const text = JSON.stringify(synthesized((stack) => new HostCluster(stack, "Cluster", props)));
-    return JSON.parse(text.replace(/"rules":"\$\{sha256[^"]*"/g, `"rules":"${cidrs.join()}"`)) as Template;
+    return JSON.parse(
+      text.replace(/"rules":"\$\{sha256[^"]*"/g, `"rules":"${cidr} ${firewall}"`),
+    ) as Template;
   }
   const office = openTo(OFFICE);
 
@@ -25,6 +28,10 @@ describe("on your own hosts", () => {
     expect(textOf(planOf(office, openTo("0.0.0.0/0")))).toContain(
       "Open      the firewall of demo changes; afterwards EVERYONE (0.0.0.0/0) can connect to tcp 80, tcp 443",
     );
+  });
+
+  it("it says if the firewall is turned off", () => {
+    expect(textOf(planOf(office, openTo(OFFICE, false)))).toContain("demo has no firewall afterwards");
   });
 
   it("it says nothing at a first deploy, at a destroy, or if the rules stay", () => {

@@ -7,18 +7,25 @@ import { networksFrom, usersFrom } from "../values";
 import { withDirectives } from "./directives";
 
 const ROOT = "/etc/nginx";
+const PLACEHOLDER = /(?:^|\.)(?:readme|md|markdown|txt|rst|example|sample|dist|template)$/;
 const INTERNAL = ["127.0.0.0/8", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"];
 
 /** The mounted files of an nginx-proxy. */
 export class HostFiles {
   private readonly byName: ReadonlyMap<string, MountedFile>;
 
-  /** @throws Refusal if logins may be in a file that cannot be read */
-  constructor(private readonly around: Surroundings) {
+  /**
+   * @param served the virtual hosts
+   * @throws Refusal if logins may be in a file that cannot be read
+   */
+  constructor(
+    private readonly around: Surroundings,
+    served: ReadonlySet<string>,
+  ) {
     const { files, report, proxy } = around;
     const logins = files.below(`${ROOT}/htpasswd`);
     const mount = files.originOf(`${ROOT}/htpasswd`);
-    if (mount !== undefined && !logins.some(hasUsers))
+    if (mount !== undefined && !logins.some((file) => isLogin(file, served)))
       throw new Refusal(
         mount,
         `the logins in ${ROOT}/htpasswd are not on this computer; put them beside the Compose file, remove the mount, or ${OWN_LOGIN}`,
@@ -90,7 +97,8 @@ export class HostFiles {
   }
 }
 
-/** A folder whose logins git ignores often has only a note on how to create them. */
-function hasUsers({ path, text }: MountedFile): boolean {
-  return !/\/readme(?:\.(?:md|txt|rst))?$/i.test(path) && /^[^#:\n]+:(?!\/\/)\S/m.test(text);
+/** A folder whose logins git ignores often has only a note or a sample. */
+function isLogin({ path, text }: MountedFile, hosts: ReadonlySet<string>): boolean {
+  const name = path.replace(/^.*\/|_[0-9a-f]{40}$/g, "").toLowerCase();
+  return hosts.has(name) || (!PLACEHOLDER.test(name) && /^[^#:\s]+:(?!\/\/)\S/m.test(text));
 }

@@ -66,7 +66,7 @@ export function readNginxProxy(around: Surroundings): ReadProxy {
   const nginx: Nginx = {
     around,
     common: proxy ? variablesOf(proxy) : new Settings(),
-    files: new HostFiles(around),
+    files: new HostFiles(around, new Set(locations.map(({ host }) => host))),
     hasCertificate: (host) => ordered.has(host) || mounted.some((name) => `.${host}`.endsWith(`.${name}`)),
   };
   const [email] = ["letsencrypt_email", "default_email"].flatMap((key) =>

@@ -196,6 +196,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     return new Launcher(this, "Launcher", {
       clusterName: this.clusterName,
       openPorts: this.#open,
+      lacksFirewall: props.firewall === false,
       hosts: this.masters,
       ssh: this.#plan.ssh,
       masterUrl: this.masterUrl,

@@ -25,6 +25,8 @@ export interface ClusterSummary {
   readonly closedPorts?: readonly number[];
   /** Its `router.cidrs`. Absent behind a `LoadBalancer`, which has its own. */
   readonly routerCidrs?: readonly string[];
+  /** Set for hosts with `firewall: false`. */
+  readonly lacksFirewall?: boolean;
   /** Ports of the agents that are open to networks, if no security group in the stack lists them. */
   readonly open?: readonly { readonly port: number; readonly cidrs: readonly string[] }[];
 }

@@ -114,6 +114,8 @@ export interface LauncherProps {
   readonly agentRoleArns?: (agentGroup?: string) => readonly string[];
   /** The routers, unless the cluster is imported. */
   readonly routers?: Routers;
+  /** Set for hosts with `firewall: false`. */
+  readonly lacksFirewall?: boolean;
   /** Ports of the agents that are open to networks, if no security group in the stack lists them. */
   readonly openPorts?: readonly OpenPort[];
   /** Data for the output, which only a cluster that creates its machines has. */
@@ -222,6 +224,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     return {
       ...clusterSummary(clusterName, hosts.length, agents, this.tasks.specs),
       routerCidrs: routers?.balancer?.proxies === undefined ? routers?.options?.cidrs : undefined,
+      ...(this.props.lacksFirewall && { lacksFirewall: true }),
       open: openPorts?.map(({ port, cidrs }) => ({ port, cidrs })),
       ...(this.defaultsVersion < NEWEST_DEFAULTS && {
         olderDefaults: { used: this.defaultsVersion, newest: NEWEST_DEFAULTS },
