@@ -1,6 +1,7 @@
 // Firewall, limits and data must hold on Debian's own kernel. There are always two virtual machines.
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { describeCluster, lab } from "../harness";
+import { session } from "../harness/session";
 import { buildImages } from "../images/image-layout";
 import { DRILLS } from "../recovery";
 import { onItsCluster, recovery } from "../recovery/drill";
@@ -17,6 +18,14 @@ import {
 import { checkBridges, checkFastPath, checkHostPort, checkIsolation, checkVxlanPort } from "./network-checks";
 import { removeBehindAgent, restartDatabase } from "./task-checks";
 
+/**
+ * Emulated, `latest` and `agent-reboots` take eight minutes, for which the stage has no room. The parts `containers` and `recovery` play
+ * the same functions in their stages, so here only `npm run drills` does.
+ */
+const IS_STAGE = (session.request ?? session.catalog) === undefined;
+
+const COMMON_FAULTS = ["weave-restarts", "all-lose-power", ...(IS_STAGE ? [] : ["agent-reboots"])];
+
 /** After each of these, the database must have all its rows. */
 const FAULTS = [
   // Tasks may restart here: Mesos gives executors 2 seconds to reconnect, which an emulated processor can miss.
@@ -25,7 +34,7 @@ const FAULTS = [
     "the process of mesos-agent is killed on an agent",
     ({ agents: [agent] }) => killProcess(agent as LabMachine, "mesos-agent"),
   ),
-  ...DRILLS.filter(({ name }) => ["weave-restarts", "agent-reboots", "all-lose-power"].includes(name)),
+  ...DRILLS.filter(({ name }) => COMMON_FAULTS.includes(name)),
 ];
 
 describeCluster(
@@ -58,7 +67,8 @@ describeCluster(
     drill("visible-limit", "a task sees its `memoryLimitMiB` in its control group", checkVisibleLimit);
     drill("system-memory", "tasks cannot take the memory of the system and our units", checkSystemMemory);
     drill("task-usage", "the agent reports the processor time and memory of a task", checkUsage);
-    drill("latest", "a task with the tag `latest` restarts without its registry", restartDatabase);
+    if (!IS_STAGE)
+      drill("latest", "a task with the tag `latest` restarts without its registry", restartDatabase);
     drill.each(FAULTS.map(onItsCluster));
     drill(
       "network-restored",
