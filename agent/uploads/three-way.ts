@@ -167,24 +167,23 @@ class Comparison implements Merge {
   private put(entry: UploadEntry): void {
     const { path, content } = entry;
     const { content: old, isAdopted: wasAdopted } = this.record.get(path) ?? {};
-    const isAdopted =
-      plain(old) === plain(content) ? wasAdopted : content !== "folder" && this.look(path) === plain(content);
-    const recorded = isAdopted ? { ...entry, isAdopted } : entry;
+    const record = (isAdopted?: boolean): void =>
+      void this.record.set(path, isAdopted ? { ...entry, isAdopted } : entry);
     if (old === content && !this.wins(path)) {
       // Git may track it by now.
-      if (entry.origin === undefined) this.record.set(path, recorded);
+      if (entry.origin === undefined) record(wasAdopted);
       return;
     }
     const isNewMode = old !== content && plain(old) === plain(content);
-    if (this.look(path) !== plain(content) || isNewMode) {
+    const there = this.look(path);
+    if (there !== plain(content) || isNewMode) {
       const reason = this.objection(entry, old);
       if (reason !== undefined) return this.refuse(path, reason);
-      const there = this.look(path);
       if (there !== undefined && [content, there].includes("folder")) this.add(path, undefined);
       this.add(path, entry);
     }
     this.conflicts.delete(path);
-    this.record.set(path, recorded);
+    record(plain(old) === plain(content) ? wasAdopted : content !== "folder" && there === plain(content));
   }
 
   private objection(entry: UploadEntry, old: Content | undefined): Reason | undefined {

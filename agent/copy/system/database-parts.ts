@@ -10,8 +10,7 @@ const WRITE_AHEAD = ["-wal", ".wal"];
 
 /** @throws Error if a file is a database whose newest changes are in another file */
 export function requireWhole(site: Site, path: string): void {
-  const { tree, shown } = site;
-  if (tree.type(path) !== "file") return;
+  const { shown } = site;
   const [log] = filesBeside(site, path, WRITE_AHEAD);
   if (log !== undefined)
     throw new Error(

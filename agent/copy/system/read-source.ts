@@ -21,7 +21,7 @@ export function readSource(
   if (type !== "folder" && meansFolder(typed)) throw new Error(`${quoted(typed)} is not a folder`);
   const reason = whySkipped(site, root, type);
   if (reason !== undefined) throw new Error(`cannot copy ${quoted(typed)}: it is ${reason}`);
-  if (force !== true) requireWhole(site, root);
+  if (type === "file" && force !== true) requireWhole(site, root);
   let bytes = 0;
   for (const { size } of entriesOf(site, root, "", () => undefined)) bytes += size;
   const source = { kind: type === "folder" ? type : "file", name: sourceName(typed), bytes } as const;

@@ -20,9 +20,11 @@ export const taskLog: Command = {
     if (known === undefined)
       throw new Failure(`no leading master answers, so it is unknown where ${given} runs`);
     const attempts = attemptsOf(services, known);
+    const byService = groupBy(attempts, ({ task }) => parseTaskId(task)?.service ?? "");
+    const runs = services.flatMap((service) => lastRuns(byService.get(service.name) ?? [], service));
     const output = new TaskOutput(context);
     const unserved = new Map<string, number>();
-    for (const { run, remark } of services.flatMap((service) => lastRuns(attempts, service))) {
+    for (const { run, remark } of runs) {
       if (await output.print(run, Number(lines), remark)) continue;
       context.log(`the agent of ${run.task} does not answer, or has no output of it`);
       if (run.state === "TASK_RUNNING" || run.isCurrent !== true) unserved.set(keyOf(run), Number(lines));
@@ -88,14 +90,11 @@ type KnownRun = Run & Partial<Attempt>;
 /** For each replica, the runs that have not ended or else the last one, and the last run of a failed update. */
 function lastRuns(
   attempts: readonly Attempt[],
-  { name, installed }: Service,
+  { installed }: Service,
 ): { run: KnownRun; remark?: string }[] {
   // The leader soon forgets the run of a replica that has completed.
   const completed = installed.flatMap(({ completion }) => (completion?.holds ? completion : []));
-  const own: KnownRun[] = [
-    ...completed,
-    ...attempts.filter(({ task }) => parseTaskId(task)?.service === name),
-  ];
+  const own: KnownRun[] = [...completed, ...attempts];
   return [...groupBy(own, ({ task }) => String(parseTaskId(task)?.number))]
     .sort(([a], [b]) => Number(a) - Number(b))
     .flatMap(([, runs]) => {

@@ -66,14 +66,19 @@ export class FolderCopy {
 
   /** A line for a move that has stopped after the switch. The next run may copy the old data again. */
   public keepAdvice(): string {
-    const { name, agent, folder, id } = this.volume;
-    return `the old data of ${name} is in ${folder}.moved-${id} on ${agent}; keep it until move-volume has succeeded`;
+    const { name, agent } = this.volume;
+    return `the old data of ${name} is in ${this.retired} on ${agent}; keep it until move-volume has succeeded`;
   }
 
   /** Lines on how to delete the old data, once the move has finished. */
   public deleteAdvice(): string {
-    const { name, agent, host, folder, id } = this.volume;
-    return `the old data of ${name} is kept on ${agent}; to delete it, run:\n  npx ${COMMAND} ssh ${host} -- sudo rm -r ${folder}.moved-${id}`;
+    const { name, agent, host } = this.volume;
+    return `the old data of ${name} is kept on ${agent}; to delete it, run:\n  npx ${COMMAND} ssh ${host} -- sudo rm -r ${this.retired}`;
+  }
+
+  /** The path to which `move-folder` renames the old folder. */
+  private get retired(): string {
+    return `${this.volume.folder}.moved-${this.volume.id}`;
   }
 
   private async *counted(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
