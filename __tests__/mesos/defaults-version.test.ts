@@ -60,9 +60,9 @@ describe("defaultsVersion", () => {
 
   it("must be a version of this release", () => {
     const refusal =
-      /'defaultsVersion' must be a version of this release, from 1 to 10, got 11; for a newer one, update cdktf-mesos/;
+      /'defaultsVersion' must be a version of this release, from 1 to 11, got 12; for a newer one, update cdktf-mesos/;
 
-    expect(() => given(importedCluster, { defaultsVersion: 11 as DefaultsVersion })).toThrow(refusal);
-    expect(() => given(importedCluster, {}, { defaultsVersion: 11 as DefaultsVersion })).toThrow(refusal);
+    expect(() => given(importedCluster, { defaultsVersion: 12 as DefaultsVersion })).toThrow(refusal);
+    expect(() => given(importedCluster, {}, { defaultsVersion: 12 as DefaultsVersion })).toThrow(refusal);
   });
 });

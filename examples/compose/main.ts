@@ -9,7 +9,7 @@ new AwsProvider(stack, "Aws", { region: "eu-west-1" });
 
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "blog",
-  defaultsVersion: DefaultsVersion.V10,
+  defaultsVersion: DefaultsVersion.V11,
   network: new Network(stack, "Network", { networkName: "blog" }),
   keyName: "my-key-pair",
   ssh: { privateKeyFile: "~/.ssh/id_ed25519" },

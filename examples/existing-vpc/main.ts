@@ -8,7 +8,7 @@ new AwsProvider(stack, "Aws", { region: "eu-west-1" });
 
 new MesosCluster(stack, "Mesos", {
   clusterName: "payments",
-  defaultsVersion: DefaultsVersion.V10,
+  defaultsVersion: DefaultsVersion.V11,
   network: Network.fromAttributes(stack, "Network", {
     vpcId: "vpc-0123456789abcdef0",
     vpcCidr: "172.31.0.0/16",

@@ -8,7 +8,7 @@ new AwsProvider(stack, "Aws", { region: "eu-west-1" });
 
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "minimal",
-  defaultsVersion: DefaultsVersion.V10,
+  defaultsVersion: DefaultsVersion.V11,
   agentCount: 1,
   agentType: "t3.small",
   keyName: "my-key-pair",

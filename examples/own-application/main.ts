@@ -18,7 +18,7 @@ const password = TaskSecret.fromVariable(stack, "database_password");
 
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "notes",
-  defaultsVersion: DefaultsVersion.V10,
+  defaultsVersion: DefaultsVersion.V11,
   network: new Network(stack, "Network", { networkName: "notes" }),
   keyName: "my-key-pair",
   ssh: { privateKeyFile: "~/.ssh/id_ed25519" },

@@ -6,7 +6,7 @@ const stack = new TerraformStack(app, "own-hosts");
 
 const cluster = new HostCluster(stack, "Mesos", {
   clusterName: "metal",
-  defaultsVersion: DefaultsVersion.V10,
+  defaultsVersion: DefaultsVersion.V11,
   masters: [{ host: "192.168.1.11" }],
   agents: [{ host: "192.168.1.12" }, { host: "192.168.1.13" }],
   ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" },

@@ -43,7 +43,7 @@ const bastion = new Instance(stack, "Bastion", {
 
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "payments",
-  defaultsVersion: DefaultsVersion.V10,
+  defaultsVersion: DefaultsVersion.V11,
   network,
   masterCount: 3,
   keyName: KEY_NAME,

@@ -10,7 +10,7 @@ cluster = MesosCluster(
     stack,
     "Mesos",
     cluster_name="payments",
-    defaults_version=DefaultsVersion.V10,
+    defaults_version=DefaultsVersion.V11,
     network=Network(stack, "Network", network_name="payments"),
     key_name="my-key-pair",
     ssh={"private_key_file": "~/.ssh/id_ed25519"},

@@ -8,7 +8,7 @@ const machines = new TerraformStack(app, "machines");
 new AwsProvider(machines, "Aws", { region: "eu-west-1" });
 const mesos = new MesosCluster(machines, "Mesos", {
   clusterName: "payments",
-  defaultsVersion: DefaultsVersion.V10,
+  defaultsVersion: DefaultsVersion.V11,
   network: new Network(machines, "Network", { networkName: "payments" }),
   agentCount: 2,
   keyName: "my-key-pair",

@@ -14,7 +14,7 @@ function main(): void {
     router: { cidrs: ["0.0.0.0/0"] },
     // the machines of a lab share the processors and the memory of its host
     agentResources: { cpus: 8, memoryMiB: 8192 },
-    defaultsVersion: DefaultsVersion.V10,
+    defaultsVersion: DefaultsVersion.V11,
   });
   for (const { name, front, port } of APPLICATIONS) {
     new ComposeApplication(TerraformStack.of(cluster), name, {

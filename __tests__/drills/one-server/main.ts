@@ -28,7 +28,7 @@ function main(): void {
   const cluster = addHostCluster(app, declared, {
     clusterName: "one",
     router: { cidrs: ["0.0.0.0/0"], acmeServer: `https://${AUTHORITY}:${AUTHORITY_PORT}/dir` },
-    defaultsVersion: DefaultsVersion.V10,
+    defaultsVersion: DefaultsVersion.V11,
     rebootHours: declared.rebootHours,
   });
   new ComposeApplication(TerraformStack.of(cluster), "blog", {

@@ -10,7 +10,7 @@ new NullProvider(stack, "Null");
 
 const cluster = new HostCluster(stack, "Mesos", {
   clusterName: "sites",
-  defaultsVersion: DefaultsVersion.V10,
+  defaultsVersion: DefaultsVersion.V11,
   // The machines of a lab share the processors and the memory of its host.
   agentResources: { cpus: 8, memoryMiB: 8192 },
   ...declared.cluster,

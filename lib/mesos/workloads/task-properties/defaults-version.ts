@@ -33,6 +33,11 @@ export enum DefaultsVersion {
    * secret, and follows `restart` and the labels for proxies. Only its services restart. Agents of earlier releases must be renewed first.
    */
   V10 = 10,
+  /**
+   * As `V10`, and a `ComposeApplication` is updated as a whole: if one service fails, the others return with it. This version may change
+   * until 0.5.0 is released.
+   */
+  V11 = 11,
 }
 
 /** Defaults that differ between versions. */
@@ -61,10 +66,11 @@ export const TASK_DEFAULTS: Readonly<Record<DefaultsVersion, TaskDefaults>> = {
   [DefaultsVersion.V8]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
   [DefaultsVersion.V9]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
   [DefaultsVersion.V10]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
+  [DefaultsVersion.V11]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
 };
 
 /** The version for new clusters. */
-export const NEWEST_DEFAULTS = DefaultsVersion.V10;
+export const NEWEST_DEFAULTS = DefaultsVersion.V11;
 
 /** @throws ValidationError when this release does not know the version */
 export function validateDefaultsVersion(scope: IConstruct, version: DefaultsVersion): void {

@@ -15,7 +15,7 @@ const cluster = new MesosCluster(stack, "Mesos", {
   keyName: "my-key-pair", ssh: { privateKeyFile: "~/.ssh/id_ed25519" }, adminCidrs: myAddresses,
   router: { cidrs: ["0.0.0.0/0"] },
   mastersRunTasks: true, masterType: "t3.small", agentCount: 0, // one machine; to grow, raise it and choose an agentType
-  clusterName: "my-app", defaultsVersion: DefaultsVersion.V10,
+  clusterName: "my-app", defaultsVersion: DefaultsVersion.V11,
 });
 
 const password = TaskSecret.fromVariable(stack, "database_password"); // the values are in secrets.auto.tfvars

@@ -19,7 +19,7 @@ const cluster = new MesosCluster(stack, "Mesos", {
   mastersRunTasks: true,
   masterType: "t3.small",
   agentCount: 0, // one machine; to grow, raise it and choose an agentType
-  defaultsVersion: DefaultsVersion.V10,
+  defaultsVersion: DefaultsVersion.V11,
 });
 
 new ComposeApplication(stack, "Application", { cluster });

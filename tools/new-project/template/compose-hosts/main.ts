@@ -11,7 +11,7 @@ const cluster = new HostCluster(stack, "Mesos", {
   ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" },
   router: { cidrs: ["203.0.113.7/32"] },
   clusterName: "my-app",
-  defaultsVersion: DefaultsVersion.V10,
+  defaultsVersion: DefaultsVersion.V11,
 });
 
 new ComposeApplication(stack, "Application", { cluster });
