@@ -16,6 +16,10 @@ export interface ImageVersion {
   readonly tag: string;
   /** When it was deployed, in UTC like `20261226120000`. Absent for that of the last deploy, after a rollback. */
   readonly generation?: string;
+  /** Set if a service has failed with it. */
+  readonly hasFailed?: boolean;
+  /** Set if only its tag differs from a version in use. */
+  readonly isSame?: boolean;
 }
 
 /** An image from a folder. */
@@ -44,7 +48,8 @@ export async function askImages(cluster: DeployedCluster): Promise<FolderImage[]
 
 /** Reads what the launchers' `list-images` prints. Where masters differ, the newest fact counts. */
 export function readImages(text: string): FolderImage[] {
-  const facts = text.split("\n").map((line) => line.split(" "));
+  const lines = text.split("\n");
+  const facts = lines.map((line) => line.split(" "));
   const users = new Map<string, ImageUser>();
   const generations = new Map<string, string | undefined>();
   const byTime = facts.sort(([, , one = ""], [, , other = ""]) => one.localeCompare(other));
@@ -58,6 +63,8 @@ export function readImages(text: string): FolderImage[] {
     image,
     tag: image.slice(-16),
     generation,
+    ...(lines.includes(`failed:${image}`) && { hasFailed: true }),
+    ...(lines.includes(`same:${image}`) && { isSame: true }),
   }));
   versions.sort(({ generation: one = "9" }, { generation: other = "9" }) => other.localeCompare(one));
   return [...new Set([...users.values()].map(repositoryOf))].sort().map((repository) => ({
@@ -72,15 +79,15 @@ function repositoryOf({ image }: { readonly image: string }): string {
 }
 
 /**
- * The version whose tag begins with a text; without one, the version before the one that the services run.
+ * The version whose tag begins with a text; without one, the last good version before the newest one that a service runs.
  *
  * @throws Error that lists the versions
  */
-export function chooseVersion({ name, versions, users }: FolderImage, tag?: string): ImageVersion {
-  const running = (users.find(({ isJob }) => !isJob) ?? users[0])?.image;
+export function chooseVersion(image: FolderImage, tag?: string): ImageVersion {
+  const { name, versions } = image;
   const [found, ...others] =
     tag === undefined
-      ? versions.slice(versions.findIndex(({ image }) => image === running) + 1).slice(0, 1)
+      ? versionsToReturnTo(image).slice(0, 1)
       : versions.filter(
           (version) =>
             version.tag.startsWith(tag) || version.image.includes(`@sha256:${tag.replace("sha256:", "")}`),
@@ -92,4 +99,16 @@ export function chooseVersion({ name, versions, users }: FolderImage, tag?: stri
       ? `${name} has no version before the one that runs; ${kept}`
       : `--to must be the beginning of one version of ${name}, got ${JSON.stringify(tag)}; ${kept}`,
   );
+}
+
+/** The best one first. */
+function versionsToReturnTo({ versions, users }: FolderImage): ImageVersion[] {
+  const services = users.filter(({ isJob }) => !isJob);
+  const isRunning = ({ image }: ImageVersion): boolean =>
+    (services.length > 0 ? services : users).some((user) => user.image === image);
+  const isGood = ({ hasFailed, isSame }: ImageVersion): boolean => !hasFailed && !isSame;
+  const running = versions.filter(isRunning);
+  // A service that has returned by itself may have restarted, so that its old version has the later date.
+  const returned = running.every(isGood) ? [] : running.filter(isGood);
+  return [...returned, ...versions.slice(versions.findIndex(isRunning) + 1).filter(isGood)];
 }

@@ -1,6 +1,6 @@
 import { noteJobVersion } from "../../../launcher/commands/images/versions";
 import { sha256 } from "../../../lib/private/hash";
-import { readImages } from "../../../tools/cluster-client/image-versions";
+import { chooseVersion, readImages } from "../../../tools/cluster-client/image-versions";
 import { FIRST, Master, SECOND, SILENT, uploaded } from "../services/master";
 
 const imageOf = (version: number): string => `cdktf-mesos.local/web:${`${version}`.repeat(16)}`;
@@ -44,6 +44,15 @@ it("lists versions in the order in which they ran, even if a fast clock has date
   const [folder] = readImages((await list()).join("\n"));
 
   expect(folder?.versions.map(({ image }) => image)).toEqual([3, 2, 1].map(imageOf));
+});
+
+it("goes back past a version for which the builder made the same image", async () => {
+  for (const [index, manifest] of ["old", "new", "new"].entries()) {
+    master.files.put(`${master.paths.root}/images/manifests/${imageOf(index + 1).split("/")[1]}`, manifest);
+    await deploy(index + 1);
+  }
+
+  expect(readImages((await list()).join("\n")).map((one) => chooseVersion(one).image)).toEqual([imageOf(1)]);
 });
 
 it("sets the image of a stopped service, which stays stopped", async () => {

@@ -39,3 +39,12 @@ it("lists the choices for an unknown name", () => {
   );
   expect(() => target(EARLIER)).toThrow("no service or job has an image from TaskImage.fromFolder");
 });
+
+it.each([
+  ["was not updated", "20260102000000", ""],
+  ["has failed and restarted", "20260103000001", `failed:${C}\n`],
+])("returns a worker to the version of a service that %s", (_, generation, failed) => {
+  const users = `service ${B} ${generation} web ${B}\nservice ${C} 20260103000000 worker ${C}\n`;
+
+  expect(target(EARLIER + users + failed)).toBe(B);
+});

@@ -2,13 +2,14 @@
  * The earlier versions of images from folders, to which users can roll back.
  *
  * `etc/versions` has a line `GENERATION IMAGE` for each, the newest first. A version gets there when another one replaces it, and only
- * if it has served: a bad one never pushes a good one out.
+ * if it has served and no service has failed with it: a bad one never pushes a good one out.
  */
 import { isFolderImage } from "../../pins/format";
 import { imageOf, labelOf, parseJson, type TaskInfo } from "../../model/definition";
 import { generationAt } from "../../model/ids";
 import type { Host } from "../../system/ports";
 import { holding } from "../command";
+import { hasFailed, isUnproven } from "./failed-versions";
 
 const KEPT = 3;
 
@@ -62,7 +63,9 @@ function newest(versions: Version[]): Version[] {
 /** Notes the image of a definition that has served, if a deploy has declared it, and not `set-image`. */
 export async function noteVersion(host: Host, definition: TaskInfo, generation: string): Promise<void> {
   const image = imageOf(definition) ?? "";
-  if (isFolderImage(image) && labelOf(definition, "declared") === undefined)
+  if (!isFolderImage(image) || labelOf(definition, "declared") !== undefined) return;
+  // In this order, because another service's installation may turn the first into the second meanwhile.
+  if (!isUnproven(host, image) && !hasFailed(host, image))
     await addVersions(host, [{ generation: laterThanEarlier(host, { generation, image }), image }]);
 }
 
