@@ -80,7 +80,7 @@ describe("MesosTask", () => {
               DEFINITIONS: expect.stringMatching(/^\{"name":"web",/),
               ONLY_DEFINITIONS: "yes",
               DEPLOY_OPTIONS: expect.stringMatching(
-                /^--owner=\$\{terraform_data\.\w+_Teardown_Launcher_\w+\.id\}\/\w+ --unamended$/,
+                /^--owner=\$\{terraform_data\.\w+_Teardown_Launcher_\w+\.id\}\/\w+ --limit=600 --unamended$/,
               ),
             },
           },

@@ -127,6 +127,31 @@ describe("start-service", () => {
       expect(ran("previous-version")[0]).toBe("previous-version web 20250101000005");
     });
 
+    it("waits for a repeated update that it starts after, and says what runs after a failure", async () => {
+      Object.assign(env, { MESOS_APPLICATION: "shop today web=1 api=2", MESOS_AWAITED: "api" });
+      const scripts = {
+        "begin-update": "echo repeated api 60; echo repeated worker 70",
+        "fail-update": "echo returns worker 70; echo stays db it writes",
+        "wait-service": '[ "$1" != web ]',
+      };
+      for (const [name, text] of Object.entries(scripts))
+        sandbox.write(`launcher/bin/${name}`, `#!/bin/sh\necho ${name} "$@" >>"$HOME/ran"\n${text}\n`, 0o755);
+      const { code, stderr } = await run();
+
+      expect(code).toBe(1);
+      expect([...new Set(ran("").filter((line) => /^(begin|fail|wait)-/.test(line)))]).toEqual([
+        "begin-update web shop today web=1 api=2",
+        "wait-service api 60",
+        "wait-service web 600",
+        "fail-update web shop",
+        "wait-service worker 70",
+      ]);
+      expect(stderr).toContain(
+        "web: worker runs its previous version again, until the next deploy\n" +
+          "web: db keeps its new version, because it writes\nweb: fix the new version",
+      );
+    });
+
     it("gives the launcher of an earlier release only the time of the plan", async () => {
       expect(await run()).toMatchObject({ code: 0, stderr: "" });
       expect(ran("install-service")).toEqual(installed("20261221120000"));

@@ -15,6 +15,12 @@ export interface DeployOptions {
   readonly pulls?: readonly string[];
   /** `--autoscaling=POLICY`: the service scales by load. */
   readonly autoscaling?: LoadPolicy;
+  /** `--limit=SECONDS`: the service's `startTimeoutSec`, after which the masters undo an update whose deploy is gone. */
+  readonly limitSec?: number;
+  /** `--gives-up`: a version that keeps crashing fails early, even while the old one serves. */
+  readonly givesUp?: boolean;
+  /** `--application=NAME`: the service is updated together with the others of that application. */
+  readonly application?: string;
 }
 
 export function deployOptions(words: readonly string[]): DeployOptions {
@@ -25,6 +31,9 @@ export function deployOptions(words: readonly string[]): DeployOptions {
     isUnamended: words.includes("--unamended"),
     autoscaling: parseLoadPolicy(valueOf("autoscaling")),
     clock: Number(valueOf("clock")) || undefined,
+    limitSec: Number(valueOf("limit")) || undefined,
+    givesUp: words.includes("--gives-up"),
+    application: valueOf("application"),
     pin: valueOf("pin"),
     pulls: valueOf("pull")?.split(","),
   };

@@ -1,3 +1,4 @@
+import { UPDATE_COMMANDS } from "../updates/commands";
 import { AGENT_COMMANDS } from "./agents";
 import type { Commands } from "./command";
 import { declareAliases } from "./declare-aliases";
@@ -12,6 +13,7 @@ import { SERVICE_COMMANDS } from "./services";
 /** All entry points by their names in `bin`. Never remove one: stored destroy steps and older commands call them. */
 export const COMMANDS: Commands = {
   ...SERVICE_COMMANDS,
+  ...UPDATE_COMMANDS,
   ...JOB_COMMANDS,
   ...REPORT_COMMANDS,
   ...ROUTE_COMMANDS,

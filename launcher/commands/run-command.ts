@@ -37,16 +37,20 @@ export function runHosted(host: Host, launcher: LauncherClient, commands: Comman
       };
     const printError = printTo(2);
     const context: Context = {
-      ...host,
-      launcher,
+      ...ownContext(host, launcher),
       log: (line) => printError(`${name}: ${line}\n`),
       printError,
       print: printTo(1),
       input: async () => input,
-      pause: unavailable,
     };
     send(`x${await runCommand(name, command, context, args)}`);
   };
+}
+
+/** For the code of commands that the launcher's process runs by itself. */
+export function ownContext(host: Host, launcher: LauncherClient): Context {
+  const print = (text: string): void => host.log(text.trimEnd());
+  return { ...host, launcher, print, printError: print, input: unavailable, pause: unavailable };
 }
 
 function unavailable(): never {

@@ -1,5 +1,6 @@
 import { addressesPart } from "../addresses/publisher";
 import type { LauncherClient } from "../commands/command";
+import { ownContext } from "../commands/run-command";
 import { Completions } from "../completions/keeper";
 import { damagePart } from "../events/damage";
 import { eventsPart } from "../events/recorder";
@@ -15,6 +16,7 @@ import { Autoscaler } from "../scaling/autoscaler";
 import { Scales } from "../scaling/keeper";
 import { ServiceRunner } from "../services/service-runner";
 import type { Host } from "../system/ports";
+import { UpdateWatch } from "../updates/watch";
 import { LauncherProcess } from "./process";
 
 /** If the leader takes longer to answer, it is asked again before a command gets the view. */
@@ -28,7 +30,10 @@ export function startLauncher(host: Host): LauncherClient {
   const scales = new Scales(launcher);
   const completions = new Completions(launcher, () => scales.sharedText());
   const services = new ServiceRunner(launcher, feed.departures, completions, scales);
+  const client = clientOf(launcher, services);
   launcher.start([
+    // Before the services, which would take the leader's rollback for a missed update.
+    new UpdateWatch(launcher, ownContext(host, client)),
     pinsPart(launcher),
     addressesPart(launcher, network),
     scales,
@@ -44,6 +49,10 @@ export function startLauncher(host: Host): LauncherClient {
     damagePart(launcher),
     eventsPart(launcher),
   ]);
+  return client;
+}
+
+function clientOf(launcher: LauncherProcess, services: ServiceRunner): LauncherClient {
   return {
     async view(maxAgeSec, service) {
       const { watcher } = launcher;

@@ -6,6 +6,7 @@
  * - `REPLICA.wanted`: the task that should run the replica, the hash of its definition, and the generation that declared it.
  * - `NAME.paused`: the service was stopped by hand, at this time. Earlier releases left it empty.
  * - `NAME.previous`: the definitions to which a failed update returns, one a line.
+ * - `NAME.update`: how the masters undo its last update by themselves; see updates/records.ts.
  * - `NAME.amendment` and `NAME.routes`: the settings that can change without a restart.
  * - `NAME.scale`: how many of its replicas run, if not all do; see scale.ts.
  * - `NAME.sharers`: the services and jobs with which earlier versions share volumes; see sharers.ts.

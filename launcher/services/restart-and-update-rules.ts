@@ -17,6 +17,8 @@ export interface Circumstances {
   readonly mayLackCompletions?: boolean;
   /** The same for the numbers of replicas. */
   readonly mayLackScales?: boolean;
+  /** The services with a replica that waits for room or for its volumes. */
+  readonly blocked?: ReadonlySet<string>;
   readonly now: number;
   readonly periods: Periods;
 }
@@ -108,7 +110,9 @@ function planReplicas(service: Service, tasks: readonly Task[], at: Circumstance
       at,
       plan,
     );
-  if (at.leads)
+  // They serve until the update has succeeded, unless they may be in its way.
+  const keepsSurplus = service.hasPrevious && !at.blocked?.has(service.name);
+  if (at.leads && !keepsSurplus)
     for (const task of surplusOf(service, tasks)) plan.endings.push({ task, why: "it is no longer wanted" });
   return plan;
 }

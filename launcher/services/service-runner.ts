@@ -120,6 +120,9 @@ export class ServiceRunner implements Part {
       isSettled: isSettled(view, now, periods),
       mayLackCompletions: !this.completions.isCurrent,
       mayLackScales: !this.scales.isCurrent,
+      blocked: new Set(
+        [...this.slots.values()].filter((slot) => slot.isBlocked).map((slot) => slot.definition.service),
+      ),
       now,
       periods,
     };

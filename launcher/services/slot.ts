@@ -36,6 +36,12 @@ export class Slot {
     return restOf(this.recorder.record, clock.now(), periods);
   }
 
+  /** Whether only a lack of room, or another user of its volumes, keeps it from starting. */
+  public get isBlocked(): boolean {
+    const { output } = this.recorder.record;
+    return this.mayStart && (this.obstacle !== undefined || output[output.length - 1] === NO_ROOM);
+  }
+
   /**
    * Applies the decision of a step.
    *

@@ -4,8 +4,10 @@ import { ValidationError } from "../errors";
 import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import { MesosJob } from "../mesos/workloads/jobs/mesos-job";
 import type { MesosJobProps } from "../mesos/workloads/jobs/mesos-job-props";
+import { ApplicationUpdate } from "../mesos/workloads/deployment/application-update";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
 import { MesosTask } from "../mesos/workloads/mesos-task";
+import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
 import { TASK_RULES, type TaskRule } from "../mesos/workloads/task-properties/task-rules";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
@@ -25,8 +27,7 @@ export interface Declaration {
   readonly services: ReadonlyMap<string, MesosTask | MesosJob>;
 }
 
-/** Size of the disk on AWS. */
-export /** The keys of a service from which a property may come. */
+/** The keys of a service from which a property may come. */
 const ORIGINS: Readonly<Record<string, readonly string[]>> = {
   image: ["build", "image"],
   command: ["entrypoint"],
@@ -62,6 +63,7 @@ export function declareApplication(
   if (volume !== undefined)
     for (const planned of plan.services)
       attempt(planned.service, () => declareUploads(scope, planned, volume));
+  updateAsWhole(scope, props, plan);
   const secretFiles = new SecretFiles(scope, "Secret files");
   const services = plan.services.flatMap((planned) => {
     const { service, isJob } = planned;
@@ -89,6 +91,15 @@ export function declareApplication(
     return declared === undefined ? [] : [[service.name, declared] as const];
   });
   return { volume, services: new Map(services) };
+}
+
+function updateAsWhole(scope: Construct, props: ComposeApplicationProps, plan: ApplicationPlan): void {
+  const launcher = Launcher.of(props.cluster);
+  if ((props.defaultsVersion ?? launcher.defaultsVersion) < DefaultsVersion.V11) return;
+  const patient = plan.services.flatMap(({ service }) =>
+    service.options.startTimeoutSec === undefined ? [] : service.taskName,
+  );
+  new ApplicationUpdate(scope, launcher, plan.applicationName, new Set(patient));
 }
 
 function validateRouter(scope: Construct, cluster: IMesosCluster, { services }: ApplicationPlan): void {

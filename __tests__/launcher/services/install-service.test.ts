@@ -287,7 +287,7 @@ describe("an update", () => {
       [],
     ],
     ["does not run", () => master.runs(), false, false, []],
-    ["was stopped by hand", () => (master.runs(), master.put("web.paused", "")), false, false, []],
+    ["was stopped by hand", () => (master.runs(), master.put("web.paused", "")), false, true, []],
     ["may run on an agent that the leader lacks", () => (master.runs(), master.lackAgent()), true, true, []],
     ["may run, as no leader answers", () => (master.state = undefined), true, true, []],
   ])("when the old task %s", async (_, arrange, stays, isPrevious, ended) => {

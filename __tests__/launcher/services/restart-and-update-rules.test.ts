@@ -320,6 +320,7 @@ describe("a task ends", () => {
     ["if a later version must be alone", [["mine", "serves"], ["new", "starts"]], STOP, `${NEW} runs, and must be alone`],
     ["if it must stop first", [["old", "serves"]], STOP, `${MINE} replaces it`],
     ["if a deploy has removed its replica", [["old", "serves", SECOND]], {}, "it is no longer wanted"],
+    ["not before the update that removes its replica has succeeded", [["old", "serves", SECOND]], { files: { "web.previous": "{}" } }, undefined],
     ["if it has outlasted a stop", [["mine", "serves"]], STOPPED, "the service was stopped"],
     ["not again if its removed replica has ended", [["old", "ended", SECOND]], {}, undefined],
     ["not by a host that does not lead", [["old", "serves", SECOND], ["mine", "serves"]], FOLLOWS, undefined],

@@ -1,6 +1,6 @@
-/** How long a deploy waits for a version that keeps crashing, in simulated time. */
+/** What happens to a service whose new version keeps crashing, in simulated time. */
 import { Story } from "./story";
-import type { ServiceSpec } from "./workload";
+import { type ServiceSpec, SHARED } from "./workload";
 
 const GOOD: ServiceSpec = {
   name: "cache",
@@ -37,3 +37,99 @@ it("a crashing service without a previous version gets its whole time limit", ()
   Story.play(async (story) => {
     expect(await deployCrashing(story, GOOD, 600)).toBeGreaterThanOrEqual(600);
   }));
+
+const WEB: ServiceSpec = { ...GOOD, name: "web", update: "START_FIRST" };
+
+it("a deploy that gives up early does so while the old version still serves", () =>
+  Story.play(async (story) => {
+    const { operator, world } = story;
+    await operator.deploy(WEB, false);
+    const start = world.time;
+    await operator.deploy({ ...WEB, version: "crashing-1" }, false, 600, ["--gives-up"]);
+
+    expect(world.time - start).toBeLessThan(120);
+    expect(story.running).toEqual(["web-1:good-0"]);
+  }));
+
+it.each([
+  ["crashing-1", 600],
+  ["unhealthy-1", 100],
+])("the masters undo %s by themselves if the deploy is interrupted, and all agree", (version, limitSec) =>
+  Story.play(async (story) => {
+    const db = { ...GOOD, name: "db", volume: "volume-db" };
+    await story.operator.deploy(db, false);
+    await story.operator.deploy({ ...db, version }, true, limitSec);
+    await story.world.sleep(220);
+
+    expect(story.running).toEqual(["db-1:good-0"]);
+    for (const master of story.masters)
+      expect((await master.run("list-declarations", [])).stdout).toContain("db:good-0");
+  }, 3),
+);
+
+describe("an update that lowers replicas", () => {
+  it("keeps all of them if it fails, and ends the surplus once it has succeeded", () =>
+    Story.play(async (story) => {
+      await story.operator.deploy({ ...WEB, replicas: 3 }, false);
+      const first = [...story.judge.tasks];
+      await deployCrashing(story, WEB, 45);
+      await story.world.sleep(20);
+      expect(first.map((task) => task.hasProcesses)).toEqual([true, true, true]);
+      expect(story.running).toHaveLength(3);
+
+      await story.operator.deploy({ ...WEB, version: "good-2" }, false);
+      await story.world.sleep(20);
+      expect(story.running).toEqual(["web-1:good-2"]);
+    }, 3));
+
+  it.each([
+    ["their room", { replicas: 32 }, {}],
+    [
+      "their volume for itself",
+      { replicas: 2, volume: SHARED, isConcurrent: true },
+      { volume: SHARED, update: GOOD.update },
+    ],
+  ])("ends the surplus first if it needs %s", (_, before, after) =>
+    Story.play(async (story) => {
+      await story.operator.deploy({ ...WEB, ...before }, false);
+      expect(story.running).toHaveLength(before.replicas);
+      story.judge.allowFewer("web", 0);
+      await story.operator.deploy({ ...WEB, ...after, version: "good-1" }, false);
+      await story.world.sleep(20);
+
+      expect(story.running).toEqual(["web-1:good-1"]);
+    }),
+  );
+});
+
+describe("a service that is stopped by hand", () => {
+  it("runs its old version after a deploy that fails", () =>
+    Story.play(async (story) => {
+      await story.operator.deploy(GOOD, false);
+      await story.master.run("pause-service", ["cache"]);
+      await deployCrashing(story, GOOD, 45);
+      await story.world.sleep(20);
+
+      expect(story.running).toEqual(["cache-1:good-0"]);
+    }));
+
+  it.each([
+    ["good-1", "good-1"],
+    ["crashing-1", "good-0"],
+  ])("ends the deploy of %s at once, and runs %s after a start", (version, result) =>
+    Story.play(async (story) => {
+      const { operator, world, master } = story;
+      await operator.deploy(GOOD, false);
+      const start = world.time;
+      await Promise.all([
+        operator.deploy({ ...GOOD, version }, false, 600),
+        world.sleep(4).then(() => master.run("pause-service", ["cache"])),
+      ]);
+      expect(world.time - start).toBeLessThan(30);
+      await master.run("resume-service", ["cache"]);
+      await world.sleep(200);
+
+      expect(story.running).toEqual([`cache-1:${result}`]);
+    }),
+  );
+});

@@ -17,9 +17,11 @@ export interface Outcome {
   /** 255 if the machine was not reached, or the command was killed. */
   readonly code: number;
   readonly stdout: string;
+  /** The lines that it has logged. */
+  readonly stderr: string;
 }
 
-export const UNREACHED: Outcome = { code: 255, stdout: "" };
+export const UNREACHED: Outcome = { code: 255, stdout: "", stderr: "" };
 
 /** A master with the real launcher: its process, which systemd keeps running, and its commands. */
 export class LauncherMachine {
@@ -66,11 +68,15 @@ export class LauncherMachine {
     const process = (this.command = new HostProcess(this.cluster, machine, this.disk, name));
     const { host } = process;
     let outcome = UNREACHED;
-    let stdout = "";
+    let [stdout, stderr] = ["", ""];
     const context: Context = {
       ...host,
       launcher: this.socketOf(process),
       print: (text) => (stdout += text),
+      log(line) {
+        stderr += `${line}\n`;
+        host.log(line);
+      },
       printError: () => undefined,
       input: async () => input,
       pause: (seconds) => host.clock.sleep(seconds).then(() => true),
@@ -79,7 +85,7 @@ export class LauncherMachine {
     process.after(machine.world.random.between(0.05, 0.2), async () => {
       const code = await runCommand(name, command, context, args);
       host.log(`exits with ${code}`);
-      outcome = { code, stdout };
+      outcome = { code, stdout, stderr };
       process.kill();
     });
     return new Promise((done) => process.atExit.add(() => done(outcome)));

@@ -30,25 +30,32 @@ export class Operator {
     spec: ServiceSpec,
     isInterrupted: boolean,
     limitSec = START_TIMEOUT_SEC,
+    options: readonly string[] = [],
   ): Promise<void> {
-    const { name } = spec;
     const generation = this.nextGeneration();
-    await this.install(spec, generation);
+    await this.install(spec, generation, [`--limit=${limitSec}`, ...options]);
     if (isInterrupted) return;
-    const { code } = await this.onLeader("wait-service", [name, String(limitSec)]);
-    if (code !== 1) return;
+    const { code } = await this.onLeader("wait-service", [spec.name, String(limitSec)]);
+    if (code === 1) await this.rollBack(spec.name, generation);
+  }
+
+  public async rollBack(name: string, generation: string): Promise<void> {
     const versions = await this.onAll((master) => master.run("previous-version", [name, generation]));
     const previous = versions.find(({ stdout }) => stdout !== "")?.stdout;
     if (previous !== undefined)
       await this.onAll((master) => master.run("roll-back", [name, generation], previous));
   }
 
-  public install(spec: ServiceSpec, generation = this.nextGeneration()): Promise<Outcome[]> {
+  public install(
+    spec: ServiceSpec,
+    generation = this.nextGeneration(),
+    more: readonly string[] = [],
+  ): Promise<Outcome[]> {
     this.world.note("operator", `deploys ${spec.replicas} of ${spec.name}:${spec.version} as ${generation}`);
     this.judge.declare(spec);
     this.removed.delete(spec.name);
     const options = spec.autoscaling === undefined ? [] : [`--autoscaling=${spec.autoscaling}`];
-    return this.upload("install-service", spec.name, serviceUpload(spec), generation, ...options);
+    return this.upload("install-service", spec.name, serviceUpload(spec), generation, ...options, ...more);
   }
 
   /** Does what the command `scale` does, apart from its wait. */
@@ -127,7 +134,7 @@ export class Operator {
   }
 
   /** Two seconds apart, as a roll-back takes the generation after that of its deploy. */
-  private nextGeneration(): string {
+  public nextGeneration(): string {
     this.lastDeploy = Math.max(this.lastDeploy + 2, Math.floor(EPOCH + this.world.time));
     return String(generationAt(this.lastDeploy));
   }
@@ -140,7 +147,7 @@ export class Operator {
     });
   }
 
-  private onAll(call: (master: LauncherMachine) => Promise<Outcome>): Promise<Outcome[]> {
+  public onAll(call: (master: LauncherMachine) => Promise<Outcome>): Promise<Outcome[]> {
     const { random } = this.world;
     const calls = this.masters.map(async (master) => {
       await this.world.sleep(random.period(0.1, 3));

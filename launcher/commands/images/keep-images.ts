@@ -87,7 +87,7 @@ function filesIn({ files }: Context, folder: string): string[] {
 
 function definitionFiles(context: Context): string[] {
   const all = [context.paths.tasks, context.paths.jobs].flatMap((folder) => filesIn(context, folder));
-  return all.filter((one) => /\.(json|previous)$/.test(one));
+  return all.filter((one) => /\.(json|previous|update)$/.test(one));
 }
 
 /** The images that definitions name, those of the last deploys, and their earlier versions. After `set-image`, a definition names two. */

@@ -1,5 +1,10 @@
-/** Decides when an update is given up before its time limit, because a replica is down and its new version keeps failing. */
+/** Decides when an update is given up before its time limit, because its new version keeps failing. */
+import type { Wanted } from "../../model/declared";
+import { labelOf } from "../../model/definition";
 import type { TaskRecord } from "../../model/record";
+import type { Task } from "../../model/view";
+import type { Host } from "../../system/ports";
+import { readPrevious } from "../services/previous";
 
 /** Failed starts in a row. With the pauses between them, they take about 70 seconds. */
 const CRASHES = 4;
@@ -25,4 +30,28 @@ export function keepsCrashing(
     OWN_END.test(state) &&
     history.filter((line) => OWN_END.test(line)).length >= CRASHES
   );
+}
+
+interface Patience {
+  readonly waitedSec: number;
+  readonly limitSec: number;
+  /** Whether it is enough that the new version crashes. If not, the replica must be down because of that. */
+  readonly givesUp?: boolean;
+}
+
+/** Whether it is better to return to the previous version now. */
+export function isHopeless(
+  host: Host,
+  want: Wanted,
+  record: TaskRecord,
+  tasks: readonly Task[],
+  { waitedSec, limitSec, givesUp = false }: Patience,
+): boolean {
+  if (!keepsCrashing(record, waitedSec, limitSec)) return false;
+  const live = tasks.filter(({ replica, isLive }) => isLive && replica === want.replica);
+  if (live.some(({ hash }) => !givesUp || hash === want.hash)) return false;
+  const previous = readPrevious(host, want.service);
+  if (previous.length === 0 || previous.some((one) => labelOf(one, "definition") === want.hash)) return false;
+  // A replica that this deploy adds has served nobody yet.
+  return givesUp || want.number <= previous.length;
 }

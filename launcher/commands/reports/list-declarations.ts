@@ -6,6 +6,7 @@ import { generationAt } from "../../model/ids";
 import { readPolicy } from "../../protection/policies";
 import { routesFile } from "../../routes/service-routes";
 import type { Host } from "../../system/ports";
+import { readUpdate } from "../../updates/records";
 import type { Command } from "../command";
 import { readClaims } from "../owners";
 
@@ -41,6 +42,7 @@ function ofService(host: Host, { name, wanted, installed, isPaused, scale }: Ser
     scale,
     hash: first.hash,
     isUpdating: installed.some(({ id }) => !ids.has(id)),
+    isUndone: readUpdate(host, name)?.undone && true,
     address: readFixedAddress(host, name),
     routes: routesOf(host, name),
   };

@@ -1,18 +1,17 @@
 import { readCompletion } from "../../model/completion";
 import { readDefinition, readService, type Wanted } from "../../model/declared";
-import { labelOf } from "../../model/definition";
 import { firstOvertaken } from "../../model/missed-update";
 import { readRecord, type TaskRecord } from "../../model/record";
 import { readScale } from "../../model/scale";
 import type { Task, View } from "../../model/view";
 import { droppedOf, targetOf } from "../../protection/refusals";
 import { routesFile } from "../../routes/service-routes";
+import { AwaitedUpdate } from "../../updates/awaited";
 import { type Command, type Context, Failure, requireName } from "../command";
 import { endFrameworks } from "../ending";
 import { awaitRoutes } from "../routes/await-routes";
-import { readPrevious } from "../services/previous";
-import { requireCurrent } from "../services/service-files";
-import { keepsCrashing } from "./crash-loop";
+import { previousFile, requireCurrent } from "../services/service-files";
+import { isHopeless } from "./crash-loop";
 import { NOT_RUNNING, progressOf, Stability } from "./progress";
 import { lastEnd, refusalOfImage, reportOn } from "./report";
 
@@ -40,10 +39,13 @@ export const waitService: Command = {
   isHosted: (host, [name = ""]) => !host.files.exists(routesFile(host, name)),
   async run(context, args) {
     const name = requireName(args[0]);
-    const { wanted: all, scale } = readService(context, name);
+    const service = readService(context, name);
+    const { wanted: all, scale } = service;
     const wanted = all.slice(0, scale?.replicas);
     if (all.length === 0) throw new Failure(`${name}: this master has no definition of it; deploy again`);
-    await new Wait(context, name, all, Number(args[1])).untilStarted();
+    const update = new AwaitedUpdate(context, service);
+    await new Wait(context, name, all, Number(args[1]), update).untilStarted();
+    await update.confirm();
     if (wanted.length === 0 || !context.files.exists(routesFile(context, name))) return;
     if (completedAmong(context, wanted).size < wanted.length) await awaitRoutes(context, name);
     else context.log(`warning: ${name} has completed, so nothing serves its routes or published ports`);
@@ -72,6 +74,7 @@ class Wait {
     private readonly name: string,
     private readonly all: readonly Wanted[],
     private readonly timeoutSec: number,
+    private readonly update: AwaitedUpdate,
   ) {
     const { CHECKED_SEC, STABLE_SEC } = context.periods;
     const haveChecks = all.every(({ id }) => readDefinition(context, id)?.health_check !== undefined);
@@ -87,6 +90,7 @@ class Wait {
     // An older view may show tasks that have been stopped since.
     let view = await launcher.view(0, name);
     for (let isFirst = true; ; isFirst = false) {
+      this.update.requireOngoing();
       const scale = readScale(context, name);
       const wanted = (this.wanted = this.all.slice(0, scale?.replicas));
       const completed = completedAmong(context, wanted);
@@ -118,7 +122,7 @@ class Wait {
       const records = new Map(lacking.map((want) => [want, readRecord(context, want.id)]));
       await this.failIfRefused(view, records);
       if (verdict === "late") return this.failLate(view, lacks);
-      await this.failIfDown(view, records, deadline);
+      await this.failIfCrashing(view, records, deadline);
       await this.tellRepeatedEnd(view, records, deadline);
       const pause = progress.isNear ? NEAR_SEC : FAR_SEC;
       await clock.sleep(Math.max(0.01, Math.min(pause, stability.secondsLeft(clock.elapsed()))));
@@ -155,6 +159,8 @@ class Wait {
       .map((task) => task.framework);
     // A damaged file may hide that a replica is wanted.
     if (frameworks.length === 0 || readService(this.context, this.name).damaged.length > 0) return;
+    // They serve until the update has succeeded.
+    if (this.context.files.exists(previousFile(this.context, this.name))) return;
     await endFrameworks(this.context, this.name, frameworks);
   }
 
@@ -170,19 +176,17 @@ class Wait {
     }
   }
 
-  /** Fails early if a replica has no task at all because of this update, so that the deploy can return to the previous version. */
-  private async failIfDown(view: View, records: Records, deadline: number): Promise<void> {
+  /** Fails early if the new version keeps crashing, so that the deploy can return to the previous version. */
+  private async failIfCrashing(view: View, records: Records, deadline: number): Promise<void> {
     const { context, timeoutSec } = this;
     if (view.leader === undefined) return;
     const waitedSec = context.clock.elapsed() - (deadline - timeoutSec);
     for (const [want, record] of records) {
-      if (!keepsCrashing(record, waitedSec, timeoutSec)) continue;
-      if (view.tasks.some(({ replica, isLive }) => isLive && replica === want.replica)) continue;
-      const previous = readPrevious(context, this.name);
-      if (previous.length === 0 || previous.some((one) => labelOf(one, "definition") === want.hash)) return;
-      // A replica that this deploy adds has served nobody yet.
-      if (want.number > previous.length) continue;
-      const why = `${want.replica} is down, and its new version has failed ${record.failures} times in a row`;
+      const patience = { waitedSec, limitSec: timeoutSec, givesUp: this.update.givesUp };
+      if (!isHopeless(context, want, record, view.tasks, patience)) continue;
+      const serves = view.tasks.some(({ replica, isLive }) => isLive && replica === want.replica);
+      const state = serves ? "still runs its old version" : "is down";
+      const why = `${want.replica} ${state}, and its new version has failed ${record.failures} times in a row`;
       return this.fail(view, want, `${why}${this.droppedText()}`);
     }
   }

@@ -8,6 +8,7 @@ import { chosenPin, installPin, pulledImage } from "../../pins/installation";
 import { hashWithImage, withImage } from "../../pins/other-image";
 import { installRoutes, prepareRoutes } from "../../routes/service-routes";
 import { installPolicy, versionsInUse } from "../../scaling/installation";
+import { noteUpdate, requireNoFailure } from "../../updates/service";
 import { giveUpJob } from "../change-of-kind";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { type DeployOptions, deployOptions, withoutOptions } from "../deploy-options";
@@ -64,6 +65,7 @@ async function install(
   const first = parseJson<TaskInfo>(upload.definition.split("\n", 1)[0]);
   const pin = chosenPin(context, name, first && amended(first, amendment), options);
   const wishes = await wishesOf(context, service, upload, { amendment, image: pulledImage(pin) }, generation);
+  if (isUpdate(service, wishes)) requireNoFailure(context, name, options.application);
   const routes = await prepareRoutes(context, name, upload);
   installFiles(context, name, first, upload);
   takeOver(context, name, "service", options.owner);
@@ -80,6 +82,7 @@ async function install(
     const [served] = readPrevious(context, name);
     if (served !== undefined) await noteVersion(context, served, served.task_id.value.slice(-14));
   }
+  noteUpdate(context, service, generation, wishes[0]?.hash, options);
   installPin(context, name, pin);
   // In this order, no spare replica starts in between.
   if (options.autoscaling) await installPolicy(context, service, options.autoscaling, wishes.length);

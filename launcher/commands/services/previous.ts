@@ -14,7 +14,8 @@ import type { Host } from "../../system/ports";
 import { definitionFile, previousFile } from "./service-files";
 
 /**
- * Keeps the wanted version before the next one is installed, unless none of its replicas served when the deploy began.
+ * Keeps the wanted version before the next one is installed, unless none of its replicas served when the deploy began. One that was
+ * stopped by hand is taken to work.
  *
  * @param hashes those of the next version's replicas
  */
@@ -32,13 +33,11 @@ export function keepPrevious(
   const stableSec = Math.min(host.periods.CHECKED_SEC, host.periods.STABLE_SEC);
   const stages = stagesOf(inUse(service), view.tasks, host.clock.now(), stableSec);
   // New files reach the running tasks first, and may have broken them by now.
-  const hasNewFiles =
-    !service.isPaused &&
-    service.wanted
-      .slice(0, 1)
-      .some(({ id }) => labelOf(readDefinition(host, id), "uploads") !== labelOf(next, "uploads"));
+  const hasNewFiles = service.wanted
+    .slice(0, 1)
+    .some(({ id }) => labelOf(readDefinition(host, id), "uploads") !== labelOf(next, "uploads"));
   const serves = [...stages.values()].includes("done");
-  const mayServe = serves || hasNewFiles || view.leader?.lacking !== 0;
+  const mayServe = serves || service.isPaused || hasNewFiles || view.leader?.lacking !== 0;
   const hasPrevious = service.hasPrevious && !isDamaged(host, previousFile(host, service.name));
   if (!(hasPrevious ? areAllDone(stages) : mayServe)) return;
   // This master has missed a deploy, so the others know better what has served.

@@ -26,6 +26,8 @@ export const previousVersion: Command = {
     await changing(context, name, async () => {
       const service = readService(context, name);
       if (isChangedAfter(service, Number(generation))) return;
+      // It was stopped during the update, which `start` continues.
+      if (service.isPaused) return;
       // Another master may have all of it.
       if (isDamaged(context, previousFile(context, name))) return;
       // The deploy itself may have returned to that version.
@@ -64,18 +66,19 @@ export const rollBack: Command = {
   },
 };
 
-/** Makes complete definitions the wanted ones, with no version to return to. A service that was stopped by hand stays stopped. */
+/** Makes complete definitions the wanted ones, by default with no version to return to. A service that was stopped by hand stays stopped. */
 export async function switchTo(
   context: Context,
   service: Service,
   definitions: readonly (TaskInfo | undefined)[],
   generation: number,
+  { keepsPrevious = false } = {},
 ): Promise<void> {
   const { name } = service;
   const wishes = wishesOf(service, definitions, generation);
   if (!wishes.some(({ replica }) => replica === `${name}-1`))
     throw new Failure(`${name}: no version was given`);
-  context.files.remove(previousFile(context, name));
+  if (!keepsPrevious) context.files.remove(previousFile(context, name));
   // It does not log the tasks that it stops: most have never run, and each master would list them all.
   await installWanted(context, service, wishes, generation);
   const tasks = wishes.map(({ task }) => task);

@@ -8,6 +8,7 @@ import { groupBy } from "../../model/view";
 import { amendmentFile } from "../../protection/policies";
 import { installRoutes } from "../../routes/service-routes";
 import type { Host } from "../../system/ports";
+import { updateFile } from "../../updates/records";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { awaitAllGone, stillRuns } from "../ending";
 import { removeJob } from "../jobs/remove-job";
@@ -101,7 +102,7 @@ export function mayStillRun(name: string): string {
 async function forget(context: Context, name: string): Promise<void> {
   for (const replica of wantedReplicas(context, name)) context.files.remove(wantedFile(context, replica));
   await installRoutes(context, name);
-  for (const fileOf of [amendmentFile, formerSharersFile, previousFile, pausedFile, scaleFile])
+  for (const fileOf of [amendmentFile, formerSharersFile, previousFile, pausedFile, scaleFile, updateFile])
     context.files.remove(fileOf(context, name));
   pruneArchives(context, name);
   writeClaims(context, name, []);

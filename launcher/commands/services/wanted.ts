@@ -2,9 +2,10 @@
 import { type Installed, leads, readDefinition, readService, type Service } from "../../model/declared";
 import { pruneArchives } from "../../model/task-files";
 import { isSettled, type Task, type View } from "../../model/view";
+import { heldDefinitions } from "../../updates/records";
 import type { Context } from "../command";
 import { readPrevious } from "./previous";
-import { definitionFile, pausedFile, wantedFile, wantedReplicas } from "./service-files";
+import { definitionFile, pausedFile, previousFile, wantedFile, wantedReplicas } from "./service-files";
 import { stopTasks } from "./stop-task";
 
 /** The task that is to run a replica. */
@@ -63,15 +64,24 @@ export async function installWanted(
   // Also without a definition: a command may have been killed before it ended the task, or the leader changed during a deploy.
   const isSurplus = (task: Task): boolean => !wanted.has(task.replica) && task.generation <= generation;
   const mayServe = servingIn(view);
+  // The launcher ends these once the update has succeeded.
+  const isUpdating = files.exists(previousFile(context, before.name));
+  const lingers = (task: Task): boolean => isUpdating && isSurplus(task) && task.isHealthy;
   // A task that has become healthy since that view stays until the update comes to it.
   const ends = (task: Task, isRun: boolean): boolean =>
     isSurplus(task) ||
     (isRun && !isWished(task) && (before.isPaused || !mayServe(task) || !wanted.has(task.replica)));
   if (stopped.length > 0 || view.tasks.some(isSurplus))
-    await stopTasks(context, readService(context, before.name), stopped, ends);
+    await stopTasks(
+      context,
+      readService(context, before.name),
+      stopped,
+      (task, isRun) => !lingers(task) && ends(task, isRun),
+    );
   pruneArchives(context, before.name, () => [
     ...readService(context, before.name).installed.map(({ id }) => readDefinition(context, id)),
     ...readPrevious(context, before.name),
+    ...heldDefinitions(context, before.name),
   ]);
   return stopped;
 }

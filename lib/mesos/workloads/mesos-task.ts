@@ -1,6 +1,7 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Construct } from "constructs";
 import { warnOfUnknownProperties } from "../../private/unknown-properties";
+import { ApplicationUpdate } from "./deployment/application-update";
 import {
   definitionTriggers,
   generationTrigger,
@@ -18,6 +19,7 @@ import { definitionHash, definitionTokens } from "./task-definitions/task-defini
 import { TASK_DOMAIN } from "./task-definitions/task-domain";
 import { replicaNames, taskInfo } from "./task-definitions/task-info";
 import { routeSecrets, routeUpload } from "./task-definitions/route-upload";
+import { DefaultsVersion } from "./task-properties/defaults-version";
 import { warnOfLittleMemory } from "./task-properties/image-memory";
 import { awaitedBy, linkTo, type TaskLink, type TaskLinkOptions } from "./task-properties/task-link";
 import type { MesosTaskProps } from "./task-properties/mesos-task-props";
@@ -72,12 +74,13 @@ export class MesosTask extends Construct {
       },
       lifecycle: KEEP_GENERATION,
       dependsOn: [...launcher.addService(this, spec), ...needsOf(this, launcher, spec)],
-      provisioners: installation(this, spec, rendered),
+      provisioners: installation(this, props, spec, rendered),
     });
     useUploads(spec, [resource], launcher);
     launcher.agentCheck.add(spec, info, resource);
     launcher.policies.add(this, spec, resource);
     launcher.followed.add(info, resource);
+    ApplicationUpdate.of(this)?.addService(spec.taskName, resource);
     launcher.startOrder.add(spec.taskName, resource, awaitedBy(spec));
     launcher.folderImages?.order(spec.image, resource, "services");
   }
@@ -103,7 +106,7 @@ export class MesosTask extends Construct {
     const triggers = definitionTriggers(rendered.definitions, definitionTokens(rendered.info));
     resource.triggers = { ...resource.triggersInput, ...triggers };
     Launcher.of(props.cluster).followed.add(rendered.info, resource);
-    resource.provisioners = installation(this, spec, rendered);
+    resource.provisioners = installation(this, props, spec, rendered);
   }
 }
 
@@ -138,22 +141,32 @@ function render(scope: Construct, spec: CompleteTask): Rendered {
 
 function installation(
   scope: Construct,
+  props: MesosTaskProps,
   spec: CompleteTask,
   { definitions, routes }: Rendered,
 ): ReturnType<typeof installOnLaunchers> {
   const { cluster, taskName, startTimeoutSec, archive } = spec;
   const secrets = secretsText({ ...spec.secrets, ...routeSecrets(spec) });
+  const whole = ApplicationUpdate.of(scope);
   const uploads = {
     secrets,
     routes,
     archive,
     json: definitions,
     policy: spec.autoscaling && loadPolicyOf(spec.autoscaling),
+    options: ` --limit=${startTimeoutSec}${whole?.optionsOf(taskName) ?? (givesUp(props) ? " --gives-up" : "")}`,
+    environment: whole?.environmentOf(spec),
   };
   return installOnLaunchers(scope, Launcher.of(cluster), taskName, uploads, [
     "start-service",
     `${taskName} \${self.triggers.generation} ${startTimeoutSec}`,
   ]);
+}
+
+/** Whether a version that keeps crashing fails early, even while the old one serves. */
+function givesUp({ cluster, defaultsVersion, startTimeoutSec }: MesosTaskProps): boolean {
+  const version = defaultsVersion ?? Launcher.of(cluster).defaultsVersion;
+  return version >= DefaultsVersion.V11 && startTimeoutSec === undefined;
 }
 
 /** A task with volumes stops while their host of your own is set up again, so that deploy waits until it runs again. */

@@ -202,7 +202,9 @@ function refuseOtherChanges(plan: Plan, except: readonly string[]): void {
 function taskResources(template: Template): string[] {
   return allResourcesOf(template)
     .filter(({ args }) =>
-      /\/bin\/(?:start-service|deploy-job|upload-files)\b/.test(JSON.stringify(args.provisioner ?? [])),
+      /\/bin\/(?:start-service|deploy-job|end-update|upload-files)\b/.test(
+        JSON.stringify(args.provisioner ?? []),
+      ),
     )
     .map(({ address }) => address);
 }

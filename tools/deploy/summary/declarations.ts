@@ -31,6 +31,8 @@ export interface Declaration {
   readonly hash?: string;
   /** Whether replicas may still run another version. */
   readonly isUpdating?: boolean;
+  /** Whether it has returned with a service of its application that failed. The next deploy updates it again. */
+  readonly isUndone?: boolean;
   /** Present if it has a fixed address. */
   readonly address?: object;
   readonly routes?: Routes;

@@ -2,7 +2,7 @@ import type { Pin } from "../../cluster-client/pins";
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import type { PlannedStack } from "../../terraform/stack-runner";
 import { accessItems } from "./access";
-import { changesOf } from "./changes";
+import { changesOf, scriptCall } from "./changes";
 import { costOf, loadPlannedCosts } from "./cost";
 import { containerData, storedData } from "./data";
 import type { Answers } from "./declarations";
@@ -64,6 +64,8 @@ export function summarize(
   };
   const openings = openingLines(changes, clusters);
   const listed = new Set(Object.values(items).flatMap((list) => list.flatMap(({ addresses }) => addresses)));
+  // It only follows the services and jobs of its application.
+  for (const one of changes) if (scriptCall(one, "end-update")) listed.add(one.address);
   return {
     ...items,
     conflicts,

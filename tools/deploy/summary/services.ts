@@ -55,7 +55,7 @@ export function serviceChanges(tasks: Tasks, surroundings: Surroundings): Servic
   const staying = tasks.services.filter(({ resource }) => resource.after !== undefined);
   const effects: Effects = new Map(
     staying.map((service) => {
-      const own = isInstalled(service) ? effectOf(service, tasks, images) : undefined;
+      const own = isInstalled(service) ? effectOf(service, tasks, images) : repetition(service, tasks);
       return [service, withOutage(own, outageOf(service, surroundings))];
     }),
   );
@@ -134,6 +134,14 @@ function effectOf(service: Task, tasks: Tasks, images: ReadonlyMap<string, strin
   if (!declaration?.isPaused) return effect;
   const reasons = changesIn(effect);
   return { action: "start", reasons, outcome: "it was stopped by hand, and this deploy starts it again" };
+}
+
+/** The masters repeat an update that they have undone, although its resource stays. */
+function repetition(service: Task, tasks: Tasks): Effect | undefined {
+  const declaration = tasks.declaredOn(service.resource.cluster)?.get(service.name);
+  if (!declaration?.isUndone || declaration.isPaused) return undefined;
+  const comparison = withMasters(service, declaration, tasks);
+  return update(service, comparison, ["the last deploy rolled it back"], declaration);
 }
 
 /** Terraform stops the services that go before it starts any. */

@@ -210,6 +210,14 @@ test("a plan says that it starts a service that was stopped by hand, or that the
   ]);
 });
 
+test("a plan names a service whose update the masters repeat, although its resource stays", async () => {
+  const [master, next] = [await TestMaster.with(WEB), web({ image: "nginx:2" })];
+  master.files.put(`${master.paths.tasks}/web.update`, '{"undone":[]}');
+  expect(await services(next, next, {}, master)).toEqual([
+    "restart web: the last deploy rolled it back, image from nginx:1.27 to nginx:2; rolling",
+  ]);
+});
+
 test("a job's changes are named, and a removed job is no service", async () => {
   const changed = await planned(job(), job({ image: "job:2", schedule: "03:00", timeZone: "UTC" }));
   expect(itemsOf(changed, "jobs")).toEqual([

@@ -69,6 +69,9 @@ export interface Uploads {
   readonly json: string;
   /** Its `autoscaling`, which goes in an option and not in a file. */
   readonly policy?: LoadPolicy;
+  /** More options, each after a space, and more variables for the script. */
+  readonly options?: string;
+  readonly environment?: Readonly<Record<string, string>>;
 }
 
 /** Linux allows 128 KiB in a variable of the environment, and macOS little more in all together. */
@@ -85,7 +88,7 @@ export function installOnLaunchers(
   scope: Construct,
   launcher: Launcher,
   name: string,
-  { secrets, routes, archive, json, policy }: Uploads,
+  { secrets, routes, archive, json, policy, options = "", environment }: Uploads,
   [script, args]: readonly [script: string, args: string],
 ): (FileProvisioner | LocalExecProvisioner)[] {
   const byScript = !Token.isUnresolved(json) && json.length <= LARGEST_VARIABLE;
@@ -101,10 +104,10 @@ export function installOnLaunchers(
   const own = {
     DEFINITIONS: byScript ? json : "",
     ONLY_DEFINITIONS: isAll ? "yes" : "",
-    DEPLOY_OPTIONS: `${launcher.ownerOption}${unamended}${policy ? ` --autoscaling=${loadPolicyText(policy)}` : ""}`,
+    DEPLOY_OPTIONS: `${launcher.ownerOption}${options}${unamended}${policy ? ` --autoscaling=${loadPolicyText(policy)}` : ""}`,
     SSH_TIMEOUT_SEC: `${launcher.ssh.connectTimeoutSec}`,
   };
-  return [...uploads, { ...run, environment: { ...run.environment, ...own } }];
+  return [...uploads, { ...run, environment: { ...run.environment, ...own, ...environment } }];
 }
 
 /**

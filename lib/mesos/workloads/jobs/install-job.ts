@@ -1,6 +1,7 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import type { ITerraformDependable } from "cdktf";
 import type { Construct } from "constructs";
+import { ApplicationUpdate } from "../deployment/application-update";
 import {
   definitionTriggers,
   generationTrigger,
@@ -52,13 +53,15 @@ export function installJob(
       `install ${name} \${self.triggers.generation}`,
     ]),
   });
+  const whole = ApplicationUpdate.of(scope);
+  const script = withLaunchers(scope, launcher, "deploy-job", `run ${name}`);
   const run = runOnDeploy
     ? new NullResource(scope, "Run", {
         triggers: { version: version.id },
         dependsOn: [installed],
         provisioners: [
           checkHostKeys(scope, launcher.ssh, launcher.hosts),
-          withLaunchers(scope, launcher, "deploy-job", `run ${name}`),
+          { ...script, environment: { ...script.environment, ...whole?.environmentOf(task) } },
         ],
       })
     : installed;
@@ -66,6 +69,7 @@ export function installJob(
   launcher.agentCheck.add(task, info, installed);
   launcher.policies.add(scope, task, installed);
   launcher.followed.add(info, version);
+  if (runOnDeploy) whole?.addStep(run);
   launcher.startOrder.add(name, installed, awaitedBy(task), run);
   if (!runOnDeploy) launcher.folderImages?.order(task.image, installed, "jobs");
 }

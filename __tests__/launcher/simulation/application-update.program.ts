@@ -1,0 +1,185 @@
+/** An application is updated as a whole, in simulated time. */
+import { Story } from "./story";
+import { type ServiceSpec, SHARED } from "./workload";
+
+const OPTIONS = ["--limit=45", "--application=shop"];
+
+const KINDS: Readonly<Record<string, Partial<ServiceSpec>>> = {
+  db: { update: "STOP_FIRST", volume: "volume-db" },
+  media: { replicas: 2, volume: SHARED, isConcurrent: true },
+};
+
+/** One run of Terraform. It calls the masters as `start-service` does, and keeps what they say. */
+class Deploy {
+  public readonly said = new Set<string>();
+  private readonly id: string;
+
+  constructor(
+    private readonly story: Story,
+    private readonly versions: Readonly<Record<string, string>>,
+  ) {
+    this.id = `${story.world.time}`;
+  }
+
+  public begin(name: string): Promise<void> {
+    const words = Object.entries(this.versions).map((pair) => pair.join("="));
+    return this.onAll("begin-update", name, "shop", this.id, ...words);
+  }
+
+  public async onAll(command: string, ...args: string[]): Promise<void> {
+    for (const { stdout, stderr } of await this.story.operator.onAll((one) => one.run(command, args)))
+      for (const line of `${stdout}${stderr}`.split("\n")) this.said.add(line);
+  }
+
+  /** Returns the generation, unless the masters refuse the service. */
+  public async install(name: string): Promise<string | undefined> {
+    const { operator } = this.story;
+    await this.begin(name);
+    const version = this.versions[name] ?? "";
+    const spec: ServiceSpec = {
+      name,
+      version,
+      replicas: 1,
+      update: "START_FIRST",
+      isChecked: true,
+      ...KINDS[name],
+    };
+    const generation = operator.nextGeneration();
+    return (await operator.install(spec, generation, OPTIONS))[0]?.code === 0 ? generation : undefined;
+  }
+
+  /** Runs the resources of these services, one after another. */
+  public async start(...names: string[]): Promise<this> {
+    for (const name of names) {
+      const generation = await this.install(name);
+      if (generation && (await this.story.master.run("wait-service", [name, "45"])).code === 0) continue;
+      await this.onAll("fail-update", name, "shop");
+      if (generation) await this.story.operator.rollBack(name, generation);
+    }
+    await this.story.world.sleep(30);
+    return this;
+  }
+}
+
+const deployAll = (story: Story, versions: Record<string, string>): Promise<Deploy> =>
+  new Deploy(story, versions).start(...Object.keys(versions));
+
+const OLD = { worker: "good-0", web: "good-0" };
+const BROKEN = { worker: "good-1", web: "crashing-1" };
+const AS_BEFORE = ["web-1:good-0", "worker-1:good-0"];
+
+it.each([1, 3])("the worker returns with web, and the next deploy updates it again (%d masters)", (masters) =>
+  Story.play(async (story) => {
+    await deployAll(story, OLD);
+    expect((await deployAll(story, BROKEN)).said).toContain("returns worker 45");
+    expect(story.running).toEqual(AS_BEFORE);
+
+    await new Deploy(story, BROKEN).start("web");
+    expect(story.running).toEqual(AS_BEFORE);
+
+    const fixed = await new Deploy(story, { ...BROKEN, web: "good-2" }).start("web");
+    expect(fixed.said).toContain("repeated worker 45");
+    expect(story.running).toEqual(["web-1:good-2", "worker-1:good-1"]);
+  }, masters),
+);
+
+it("a deploy of the old code starts no task after that", () =>
+  Story.play(async (story) => {
+    await deployAll(story, OLD);
+    await deployAll(story, BROKEN);
+    const { length } = story.judge.tasks;
+    await new Deploy(story, OLD).start("web", "worker");
+
+    expect(story.judge.tasks).toHaveLength(length);
+  }));
+
+it("a service or a job whose turn comes after the failure is left as it was", () =>
+  Story.play(async (story) => {
+    await deployAll(story, OLD);
+    await story.operator.installJob({ name: "migrate", tries: 1, isScheduled: false });
+    const deploy = await new Deploy(story, BROKEN).start("web", "worker");
+    await deploy.begin("migrate");
+
+    expect(story.running).toEqual(AS_BEFORE);
+    expect([...deploy.said].join()).toContain("migrate: left as it was, because web has failed");
+  }));
+
+it("the wait for a service that is still starting ends with the failure", () =>
+  Story.play(async (story) => {
+    await deployAll(story, OLD);
+    const deploy = new Deploy(story, { ...BROKEN, worker: "unhealthy-1" });
+    await deploy.install("worker");
+    const [{ stderr }] = await Promise.all([
+      story.master.run("wait-service", ["worker", "600"]),
+      deploy.start("web"),
+    ]);
+
+    expect(stderr).toContain("worker: it returns to its previous version, because web has failed");
+  }));
+
+it("all masters undo it if the deploy is interrupted", () =>
+  Story.play(async (story) => {
+    await deployAll(story, OLD);
+    await (await new Deploy(story, BROKEN).start("worker")).install("web");
+    await story.world.sleep(140);
+    expect(story.running).toEqual(AS_BEFORE);
+    for (const master of story.masters)
+      expect((await master.run("list-declarations", [])).stdout).toContain("worker:good-0");
+
+    await new Deploy(story, { ...BROKEN, web: "good-2" }).start("web");
+    expect(story.running).toEqual(["web-1:good-2", "worker-1:good-1"]);
+  }, 3));
+
+describe("a service keeps its new version", () => {
+  it("if an earlier deploy has brought it", () =>
+    Story.play(async (story) => {
+      await deployAll(story, OLD);
+      await new Deploy(story, BROKEN).start("worker");
+      await new Deploy(story, BROKEN).start("web");
+
+      expect(story.running).toEqual(["web-1:good-0", "worker-1:good-1"]);
+    }));
+
+  it("after a migration", () =>
+    Story.play(async (story) => {
+      await deployAll(story, OLD);
+      await story.operator.installJob({ name: "migrate", tries: 1, isScheduled: false });
+      const deploy = new Deploy(story, BROKEN);
+      await deploy.begin("migrate");
+      await deploy.start("worker", "web");
+
+      expect(deploy.said).toContain("stays worker the job migrate may have migrated its data");
+      expect(story.running).toEqual(["web-1:good-0", "worker-1:good-1"]);
+    }));
+
+  it("if the old one may need a service that is gone", () =>
+    Story.play(async (story) => {
+      await deployAll(story, { ...OLD, cache: "good-0" });
+      await story.operator.remove("cache");
+      await deployAll(story, BROKEN);
+
+      expect(story.running).toEqual(["web-1:good-0", "worker-1:good-1"]);
+    }));
+
+  it("if it writes to a volume", () =>
+    Story.play(async (story) => {
+      await deployAll(story, { db: "good-0", ...OLD });
+      const { said } = await deployAll(story, { db: "good-1", ...BROKEN });
+
+      expect(said).toContain("stays db that may have written to its volume");
+      expect(story.running).toEqual(["db-1:good-1", ...AS_BEFORE]);
+    }));
+
+  it("if it fails after one replica was healthy on a volume", () =>
+    Story.play(async (story) => {
+      await deployAll(story, { worker: "good-0", media: "good-0" });
+      const deploy = await new Deploy(story, { worker: "good-1", media: "good-1" }).start("worker");
+      const generation = await deploy.install("media");
+      while (story.running.includes("media-1:good-0")) await story.world.sleep(0.2);
+      expect((await story.master.run("previous-version", ["media", generation ?? ""])).stdout).toBe("");
+      await deploy.onAll("fail-update", "media", "shop");
+
+      expect(deploy.said).toContain("stays media that was healthy on a writable volume");
+      expect(deploy.said).toContain("stays worker media does");
+    }));
+});

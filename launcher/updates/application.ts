@@ -1,0 +1,119 @@
+/** Updates the services of an application as a whole. Each master does the same with its own files. */
+import { changing, type Context, holding } from "../commands/command";
+import { isJob } from "../commands/services/service-files";
+import { readService, type Service } from "../model/declared";
+import { labelOf } from "../model/definition";
+import type { Host } from "../system/ports";
+import {
+  type ApplicationUpdate,
+  readApplication,
+  readUpdate,
+  type ServiceUpdate,
+  writeApplication,
+  writeUpdate,
+} from "./records";
+import {
+  currentUpdate,
+  repeatUpdate,
+  requireNoFailure,
+  undoUpdate,
+  wantedDefinitions,
+  writesToVolume,
+} from "./service";
+
+/** The fate of a service after a failure. */
+export interface Outcome {
+  readonly name: string;
+  readonly limitSec: number;
+  /** Why it keeps its new version; undefined if it returns. */
+  readonly obstacle?: string;
+}
+
+const changingApplication = <T>(host: Host, name: string, change: () => Promise<T>): Promise<T> =>
+  holding(host, `${name}.application`, change);
+
+/**
+ * Begins a deploy unless it has begun, and repeats the updates that an earlier one has undone.
+ *
+ * @param next the service that is about to be installed, or the job that is about to run
+ * @throws Failure if that is a job, and the deploy has been undone
+ */
+export function beginDeploy(
+  context: Context,
+  application: string,
+  { deploy, versions }: Pick<ApplicationUpdate, "deploy" | "versions">,
+  next: string,
+): Promise<void> {
+  return changingApplication(context, application, async () => {
+    const names = Object.keys(versions);
+    let whole = readApplication(context, application);
+    if (whole?.deploy !== deploy) {
+      const removed = Object.keys(whole?.versions ?? {}).filter(
+        (name) => !names.includes(name) && name !== whole?.failed,
+      );
+      for (const [name, version] of Object.entries(versions))
+        if (name !== next) await changing(context, name, () => repeatUpdate(context, name, version, deploy));
+      whole = { deploy, versions, removed, jobs: [] };
+      writeApplication(context, application, whole);
+    }
+    if (names.includes(next) || !isJob(context, next)) return;
+    requireNoFailure(context, next, application);
+    writeApplication(context, application, { ...whole, jobs: [...whole.jobs, next] });
+  });
+}
+
+/** Has the other services that this deploy has updated return, as far as that is safe. It leaves the failed one to the caller. */
+export function undoDeploy(context: Context, application: string, failed: string): Promise<Outcome[]> {
+  return changingApplication(context, application, async () => {
+    const whole = readApplication(context, application);
+    if (whole === undefined) return [];
+    const own = await changing(context, failed, async () => giveUp(context, failed, whole));
+    if (whole.failed !== undefined && whole.failed !== failed) return own;
+    const common = own.length > 0 ? `${failed} does` : commonObstacle(whole, failed);
+    if (common === undefined) writeApplication(context, application, { ...whole, failed });
+    // An update that the masters have repeated has no other step that would undo it.
+    const isLeft = own.length > 0 || !readUpdate(context, failed)?.isRepeated;
+    const others = Object.keys(whole.versions).filter((name) => name !== failed || !isLeft);
+    const returns = others.map((name) =>
+      changing(context, name, async (): Promise<Outcome[]> => {
+        const service = readService(context, name);
+        const update = currentUpdate(context, service);
+        if (update?.deploy !== whole.deploy || !update.hasServed) return [];
+        let obstacle = name === failed ? undefined : (common ?? ownObstacle(context, service, update));
+        if (obstacle === undefined && !(await undoUpdate(context, service, `${failed} has failed`)))
+          obstacle = "its files are damaged on a master";
+        return [{ name, limitSec: update.limitSec, obstacle }];
+      }),
+    );
+    return [...own, ...(await Promise.all(returns)).flat()];
+  });
+}
+
+/** Terraform repeats the update of a service that has failed, so the masters must not. The result is empty unless it cannot return. */
+function giveUp(host: Host, name: string, { deploy }: ApplicationUpdate): Outcome[] {
+  const [service, update] = [readService(host, name), readUpdate(host, name)];
+  if (update?.deploy !== deploy) return [];
+  if (update.undone !== undefined && !update.isRepeated)
+    writeUpdate(host, name, { ...update, undone: undefined });
+  if (currentUpdate(host, service) === undefined) return [];
+  const stays = (obstacle: string): Outcome[] => [{ name, limitSec: update.limitSec, obstacle }];
+  if (service.isPaused) return stays("it was stopped by hand");
+  if (!update.wasHealthy) return [];
+  const writes = writesToVolume(wantedDefinitions(host, service)[0]);
+  return stays(writes ? "that was healthy on a writable volume" : "that was healthy");
+}
+
+function commonObstacle({ jobs, removed }: ApplicationUpdate, failed: string): string | undefined {
+  const job = jobs.find((name) => name !== failed);
+  if (job !== undefined) return `the job ${job} may have migrated its data`;
+  return removed.length === 0 ? undefined : `the previous one may need ${removed[0]}, which is removed`;
+}
+
+/** One that is still starting on a volume may be converting its data, so that goes on too. */
+function ownObstacle(host: Host, service: Service, { before }: ServiceUpdate): string | undefined {
+  const [definition] = wantedDefinitions(host, service);
+  const doubt = service.hasPrevious ? "; it still returns if it fails itself" : "";
+  if (writesToVolume(definition)) return `that may have written to its volume${doubt}`;
+  const hasNewFiles = labelOf(before[0], "uploads") !== labelOf(definition, "uploads");
+  return hasNewFiles ? `its files have been uploaded${doubt}` : undefined;
+}

@@ -1,0 +1,49 @@
+/** The commands with which a deploy updates an application as a whole. `applications.sh` calls each on all masters. */
+import { changing, type Command, type Commands, requireName } from "../commands/command";
+import { beginDeploy, undoDeploy } from "./application";
+import { readApplication, readUpdate, updateFile } from "./records";
+
+/** Runs before each service and job, and with `.` at the end. Prints `repeated NAME TIMEOUT_SEC` for each update that the masters have repeated. */
+const beginUpdate: Command = {
+  usage: "SERVICE|JOB|. APPLICATION DEPLOY [SERVICE=VERSION]...",
+  accepts: (args) => args.length >= 3,
+  isHosted: () => true,
+  async run(context, [next = "", application, deploy = "", ...words]) {
+    const pairs = words.map((word) => word.split("="));
+    const versions = Object.fromEntries(pairs.map(([name, version = ""]) => [requireName(name), version]));
+    await beginDeploy(context, requireName(application), { deploy, versions }, next);
+    for (const [name, version] of Object.entries(versions)) {
+      const update = readUpdate(context, name);
+      if (update?.isRepeated && update.version === version && update.cause === undefined)
+        context.print(`repeated ${name} ${update.limitSec}\n`);
+    }
+  },
+};
+
+/** Prints `returns NAME TIMEOUT_SEC` or `stays NAME REASON` for each service that this deploy has updated. */
+const failUpdate: Command = {
+  usage: "SERVICE|JOB APPLICATION",
+  accepts: (args) => args.length === 2,
+  async run(context, [failed, application]) {
+    const outcomes = await undoDeploy(context, requireName(application), requireName(failed));
+    for (const { name, limitSec, obstacle } of outcomes)
+      context.print(obstacle === undefined ? `returns ${name} ${limitSec}\n` : `stays ${name} ${obstacle}\n`);
+  },
+};
+
+/** Forgets the previous versions, with their secrets. */
+const endUpdate: Command = {
+  usage: "APPLICATION",
+  accepts: (args) => args.length === 1,
+  isHosted: () => true,
+  async run(context, [application]) {
+    for (const name of Object.keys(readApplication(context, requireName(application))?.versions ?? {}))
+      await changing(context, name, async () => context.files.remove(updateFile(context, name)));
+  },
+};
+
+export const UPDATE_COMMANDS: Commands = {
+  "begin-update": beginUpdate,
+  "end-update": endUpdate,
+  "fail-update": failUpdate,
+};

@@ -1,0 +1,74 @@
+/** The files with which masters undo an update: `tasks/NAME.update` for a service, and `updates/NAME` for an application. */
+import { parseJson, type TaskInfo } from "../model/definition";
+import type { Host } from "../system/ports";
+
+type Store = Pick<Host, "files" | "paths">;
+
+/** The last update of a service. Its definitions contain secrets. */
+export interface ServiceUpdate {
+  readonly generation: number;
+  /** The definitions that it has replaced. In an application, they stay until all services are updated. */
+  readonly before: readonly TaskInfo[];
+  /** Whether this master has seen those serve. If not, it returns to them only after the leader, which the deploy may have reached first. */
+  readonly hasServed: boolean;
+  /** The service's `startTimeoutSec`. */
+  readonly limitSec: number;
+  /** Whether a version that keeps crashing fails early, even while the old one serves. */
+  readonly givesUp?: boolean;
+  /** Whether a deploy has seen it succeed. The masters then never undo it by themselves. */
+  readonly isConfirmed?: boolean;
+  /** Why it was undone, unless its own deploy did that. */
+  readonly cause?: string;
+  /** Only the services of an application that is updated as a whole have this and the rest. */
+  readonly application?: string;
+  readonly deploy?: string;
+  /** As in `ApplicationUpdate.versions`. */
+  readonly version?: string;
+  /** Whether the new version has proved itself, or has been healthy on a writable volume. Its own failure no longer undoes it then. */
+  readonly wasHealthy?: boolean;
+  /** Its own definitions, once it is undone. Terraform's state has them as deployed, so the masters install them again in the next deploy. */
+  readonly undone?: readonly TaskInfo[];
+  /** Whether they have done so. No resource of the service waits for it then. */
+  readonly isRepeated?: boolean;
+}
+
+/** The last deploy of an application. */
+export interface ApplicationUpdate {
+  /** A word that tells one run of Terraform from the next. */
+  readonly deploy: string;
+  /** For each service, a word that changes with its declaration. */
+  readonly versions: Readonly<Record<string, string>>;
+  /** The services of the deploy before that it no longer has. */
+  readonly removed: readonly string[];
+  /** The jobs that it has started. */
+  readonly jobs: readonly string[];
+  /** The service or job because of which it was undone. */
+  readonly failed?: string;
+}
+
+export const updateFile = ({ paths }: Store, name: string): string => `${paths.tasks}/${name}.update`;
+
+/** Undefined if the file is missing or damaged. */
+export function readUpdate(host: Store, name: string): ServiceUpdate | undefined {
+  return parseJson<ServiceUpdate>(host.files.read(updateFile(host, name)));
+}
+
+/** The caller holds the lock of the service. */
+export function writeUpdate(host: Store, name: string, update: ServiceUpdate): void {
+  host.files.write(updateFile(host, name), `${JSON.stringify(update)}\n`);
+}
+
+/** The definitions whose files must stay, because they may be installed again. */
+export function heldDefinitions(host: Store, name: string): TaskInfo[] {
+  const { before = [], undone = [] } = readUpdate(host, name) ?? {};
+  return [...before, ...undone];
+}
+
+export function readApplication({ files, paths }: Store, name: string): ApplicationUpdate | undefined {
+  return parseJson<ApplicationUpdate>(files.read(`${paths.root}/updates/${name}`));
+}
+
+export function writeApplication({ files, paths }: Store, name: string, update: ApplicationUpdate): void {
+  files.makeFolder(`${paths.root}/updates`, 0o700);
+  files.write(`${paths.root}/updates/${name}`, `${JSON.stringify(update)}\n`);
+}

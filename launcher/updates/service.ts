@@ -1,0 +1,100 @@
+/** Records, undoes and repeats the update of one service on this master. The caller holds the lock of the service. */
+import { type Context, Failure } from "../commands/command";
+import type { DeployOptions } from "../commands/deploy-options";
+import { keepPrevious, readPrevious } from "../commands/services/previous";
+import { switchTo } from "../commands/services/roll-back";
+import { previousFile } from "../commands/services/service-files";
+import { isDamaged } from "../model/damage";
+import { readDefinition, readService, type Service } from "../model/declared";
+import { labelOf, type TaskInfo } from "../model/definition";
+import type { Host } from "../system/ports";
+import { readApplication, readUpdate, type ServiceUpdate, updateFile, writeUpdate } from "./records";
+
+/** Terraform goes on with other services after one has failed. These must not get the version that the rest have just left. */
+export function requireNoFailure(host: Host, name: string, application: string | undefined): void {
+  const failed = application && readApplication(host, application)?.failed;
+  if (failed) throw new Failure(`${name}: left as it was, because ${failed} has failed`);
+}
+
+/**
+ * Call it after `keepPrevious`, and before the new definitions are written.
+ *
+ * @param hash that of the first new one
+ */
+export function noteUpdate(
+  host: Host,
+  service: Service,
+  generation: number,
+  hash: string | undefined,
+  { limitSec, givesUp, application }: DeployOptions,
+): void {
+  const { name } = service;
+  const replaced = versionBefore(host, service, hash);
+  if (limitSec === undefined || replaced.before.length === 0)
+    return host.files.remove(updateFile(host, name));
+  const whole = application === undefined ? undefined : readApplication(host, application);
+  writeUpdate(host, name, {
+    ...replaced,
+    generation,
+    limitSec,
+    givesUp,
+    ...(whole && { application, deploy: whole.deploy, version: whole.versions[name] }),
+  });
+}
+
+/** It has no definitions if the service is new or unchanged, or if the deploy itself returns to its previous version. */
+function versionBefore(host: Host, service: Service, hash = ""): Pick<ServiceUpdate, "before" | "hasServed"> {
+  const previous = isDamaged(host, previousFile(host, service.name)) ? [] : readPrevious(host, service.name);
+  const before = previous.length > 0 ? previous : wantedDefinitions(host, service);
+  if (labelOf(before[0], "definition") === hash) return { before: [], hasServed: false };
+  return { before, hasServed: previous.length > 0 };
+}
+
+/** The record of the update that has brought the wanted version, unless something else has changed the service since. */
+export function currentUpdate(host: Host, { name, wanted }: Service): ServiceUpdate | undefined {
+  const update = readUpdate(host, name);
+  return update?.generation === wanted[0]?.declaredAt ? update : undefined;
+}
+
+export function wantedDefinitions(host: Host, { wanted }: Service): TaskInfo[] {
+  return wanted.flatMap(({ id }) => readDefinition(host, id) ?? []);
+}
+
+export function writesToVolume(definition: TaskInfo | undefined): boolean {
+  return definition?.container.volumes?.some(({ mode }) => mode !== "RO") ?? false;
+}
+
+/** Returns to the version before an update, with the generation that `roll-back` takes. The result is false if that is not possible. */
+export async function undoUpdate(context: Context, service: Service, cause: string): Promise<boolean> {
+  const update = currentUpdate(context, service);
+  if (!update?.before.length || service.damaged.length > 0) return false;
+  const undone = update.application === undefined ? undefined : wantedDefinitions(context, service);
+  writeUpdate(context, service.name, { ...update, cause, undone });
+  await switchTo(context, service, update.before, update.generation + 1);
+  return true;
+}
+
+/** Installs an update again that was undone, if the service is still declared so. */
+export async function repeatUpdate(
+  context: Context,
+  name: string,
+  version: string,
+  deploy: string,
+): Promise<void> {
+  const [service, update] = [readService(context, name), readUpdate(context, name)];
+  const [first] = service.wanted;
+  if (update?.undone === undefined || first === undefined) return;
+  if (update.version !== version || update.deploy === deploy) return;
+  const { undone } = update;
+  const hashes = undone.map((one) => labelOf(one, "definition") ?? "");
+  // All masters take the same, and `next-generation` leaves it out.
+  const generation = first.declaredAt + 1;
+  if (first.hash !== hashes[0])
+    keepPrevious(context, service, await context.launcher.view(0, name), undone[0], new Set(hashes));
+  const replaced = versionBefore(context, service, hashes[0]);
+  await switchTo(context, service, undone, generation, { keepsPrevious: true });
+  const { limitSec, givesUp, application } = update;
+  const repeated = { generation, limitSec, givesUp, application, deploy, version, isRepeated: true };
+  writeUpdate(context, name, { ...replaced, ...repeated });
+  await context.launcher.reload(name);
+}

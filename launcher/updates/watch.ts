@@ -1,0 +1,155 @@
+import { changing, type Context } from "../commands/command";
+import { isHopeless } from "../commands/reports/crash-loop";
+import { previousFile } from "../commands/services/service-files";
+import type { Launcher, Part } from "../daemon/part";
+import { inUse, readDefinition, readService, type Service } from "../model/declared";
+import { labelOf } from "../model/definition";
+import { readRecord } from "../model/record";
+import { groupBy, isSettled, isSteady, type Task } from "../model/view";
+import { undoDeploy } from "./application";
+import { readApplication, type ServiceUpdate, updateFile, writeUpdate } from "./records";
+import { currentUpdate, undoUpdate, writesToVolume } from "./service";
+
+/** Seconds for which a failure is left to the deploy, which also reports it and undoes its uploads. */
+const GRACE_SEC = 45;
+
+/** The clock of an update, by `Clock.elapsed`. It begins again with each further replica that is healthy. */
+interface Progress {
+  readonly healthy: number;
+  readonly since: number;
+  failedAt?: number;
+}
+
+/** The parts of a `ServiceUpdate` that the rules need. The rest, with its secrets, stays on disk. */
+interface Watched extends Pick<ServiceUpdate, "generation" | "limitSec" | "givesUp"> {
+  /** The hashes of the replaced definitions. */
+  readonly replaced: ReadonlySet<string | undefined>;
+  /** Whether one healthy replica rules out a return, because the old version might damage what that has written. */
+  readonly guardsData: boolean;
+  wasHealthy?: boolean;
+  progress?: Progress;
+  isBusy?: boolean;
+}
+
+/** Undoes a failed update whose deploy is gone. The leader decides, and the others follow when they see its tasks. */
+export class UpdateWatch implements Part {
+  private readonly watched = new Map<string, Watched>();
+
+  constructor(
+    private readonly launcher: Launcher,
+    private readonly context: Context,
+  ) {}
+
+  public reload(changed?: string): void {
+    const { host, services } = this.launcher;
+    for (const name of changed === undefined ? services.keys() : [changed]) {
+      const service = services.get(name);
+      const update = service && currentUpdate(host, service);
+      if (update === undefined) this.watched.delete(name);
+      else if (this.watched.get(name)?.generation !== update.generation) {
+        const { generation, limitSec, givesUp, wasHealthy } = update;
+        const replaced = new Set(update.before.map((one) => labelOf(one, "definition")));
+        const definition = readDefinition(host, service?.wanted[0]?.id ?? "");
+        const guardsData = update.application !== undefined && writesToVolume(definition);
+        this.watched.set(name, { generation, limitSec, givesUp, wasHealthy, replaced, guardsData });
+      }
+    }
+  }
+
+  public step(): undefined {
+    if (this.watched.size === 0) return;
+    const { host, view, services } = this.launcher;
+    const live = view.tasks.filter(({ isLive, isFill }) => isLive && !isFill);
+    const tasksOf = groupBy(live, ({ service }) => service);
+    for (const [name, watched] of this.watched) {
+      const service = services.get(name);
+      const work = watched.isBusy
+        ? undefined
+        : service && this.act(service, watched, tasksOf.get(name) ?? []);
+      if (work === undefined) continue;
+      watched.isBusy = true;
+      void work
+        .catch((error: Error) => host.log(`unexpected error: ${error.stack}`))
+        .then(() => host.clock.sleep(host.periods.UPDATE_TICK_SEC))
+        .then(() => (watched.isBusy = false));
+    }
+  }
+
+  private act(service: Service, watched: Watched, tasks: readonly Task[]): Promise<unknown> | undefined {
+    const { host, view, leads } = this.launcher;
+    const now = host.clock.now();
+    if (
+      tasks.some(
+        ({ generation, hash }) => generation === watched.generation + 1 && watched.replaced.has(hash),
+      )
+    )
+      return this.change(service, (current) => undoUpdate(this.context, current, "the leading master does"));
+    if (watched.wasHealthy) return undefined;
+    const hashes = new Set(service.wanted.map(({ hash }) => hash));
+    const updated = tasks.filter(({ hash, isHealthy }) => isHealthy && hashes.has(hash));
+    const healthy = updated.filter((task) => isSteady(task, now, host.periods.STABLE_SEC)).length;
+    if (healthy >= (watched.guardsData ? 1 : inUse(service).wanted.length))
+      return this.accept(service, watched);
+    if (!leads || !service.hasPrevious || inUse(service).isPaused || !isSettled(view, now, host.periods))
+      return (watched.progress = undefined);
+    if (watched.progress === undefined || healthy > watched.progress.healthy)
+      watched.progress = { healthy, since: host.clock.elapsed() };
+    const isFailed = this.hasFailed(inUse(service), watched, watched.progress, tasks);
+    return isFailed && updated.length === healthy ? this.giveUp(service) : undefined;
+  }
+
+  /** By the rules of `wait-service`, and `GRACE_SEC` later. */
+  private hasFailed(service: Service, update: Watched, progress: Progress, tasks: readonly Task[]): boolean {
+    const { host } = this.launcher;
+    const now = host.clock.elapsed();
+    const waitedSec = now - progress.since;
+    const running = new Set(tasks.map(({ replica, hash }) => `${replica} ${hash}`));
+    const cannotStart = service.wanted.some((want) => {
+      if (running.has(`${want.replica} ${want.hash}`)) return false;
+      const record = readRecord(host, want.id);
+      return record.refusal !== undefined || isHopeless(host, want, record, tasks, { ...update, waitedSec });
+    });
+    if (cannotStart || waitedSec >= update.limitSec) progress.failedAt ??= now;
+    return now - (progress.failedAt ?? now) >= GRACE_SEC;
+  }
+
+  private async giveUp(service: Service): Promise<void> {
+    const [{ context }, { name }] = [this, service];
+    const cause = "its new version does not start";
+    const undone = await this.change(service, async (current, update) =>
+      update.hasServed && !update.isConfirmed && (await undoUpdate(context, current, cause))
+        ? update
+        : undefined,
+    );
+    if (undone === undefined) return;
+    const reason = `${cause}, so the masters return to the previous one`;
+    context.log(`${name}: ${reason}`);
+    this.launcher.note({ time: context.clock.now(), kind: "failed", service: name, task: name, reason });
+    const { application, deploy } = undone;
+    if (application !== undefined && readApplication(context, application)?.deploy === deploy)
+      await undoDeploy(context, application, name);
+  }
+
+  private async accept(service: Service, watched: Watched): Promise<void> {
+    const [{ context }, { name }] = [this, service];
+    await this.change(service, async (_, update) => {
+      if (watched.guardsData) context.files.remove(previousFile(context, name));
+      if (update.application === undefined) context.files.remove(updateFile(context, name));
+      else writeUpdate(context, name, { ...update, wasHealthy: true });
+    });
+    watched.wasHealthy = true;
+    this.launcher.reload(name);
+  }
+
+  /** Does nothing if a command has changed the service since the rules saw it. */
+  private change<T>(
+    { name, wanted }: Service,
+    change: (current: Service, update: ServiceUpdate) => Promise<T>,
+  ): Promise<T | undefined> {
+    return changing(this.context, name, async () => {
+      const current = readService(this.context, name);
+      const update = currentUpdate(this.context, current);
+      return update && update.generation === wanted[0]?.declaredAt ? change(current, update) : undefined;
+    });
+  }
+}

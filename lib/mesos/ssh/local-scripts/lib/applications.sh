@@ -1,0 +1,61 @@
+# shellcheck shell=bash
+# Updates the services of an application as a whole; launcher/updates has the rules. Sourced; holds functions.
+#
+# MESOS_APPLICATION has the application's name, a word for this deploy, and SERVICE=VERSION for each service. It is empty for other tasks.
+
+# shellcheck source=masters.sh
+source "${BASH_SOURCE[0]%/*}/masters.sh"
+
+# Runs a command on all masters, and adds their answers to a file. Another stack may have installed a launcher that lacks it.
+tell_masters() { # COMMAND ARGUMENTS FILE
+  ask_everywhere "if [ -x $root/$1 ]; then sudo $root/$1 $2; fi" "$3"
+}
+
+# Has the masters repeat the updates that an earlier deploy has undone, and waits for some of them.
+begin_update() { # NAME AWAITED_SERVICES
+  local word service timeout
+  if [[ -z ${MESOS_APPLICATION:-} ]]; then return; fi
+  tell_masters begin-update "$1 $MESOS_APPLICATION" "$scratch/repeated"
+  while read -r word service timeout <&3; do
+    if [[ $word != repeated || " $2 " != *" $service "* ]]; then continue; fi
+    echo "$service was rolled back by the last deploy, and gets its new version again" >&2
+    if ! await_quietly "$service" "$timeout"; then
+      fail_update "$service"
+      report_update "$service"
+      return 1
+    fi
+  done 3< <(sort -u "$scratch/repeated")
+}
+
+# Has the other services that this deploy has updated return. It does not wait for them.
+fail_update() { # NAME
+  if [[ -z ${MESOS_APPLICATION:-} ]]; then return; fi
+  DEFINITIONS='' tell_masters fail-update "$1 ${MESOS_APPLICATION%% *}" "$scratch/outcomes" \
+    || echo "$1: a master may still want the new version of the other services; deploy a good version soon" >&2
+}
+
+# Waits for those services, and says what runs.
+report_update() { # NAME
+  local word service rest
+  if [[ ! -s $scratch/outcomes ]]; then return; fi
+  while read -r word service rest <&3; do
+    if [[ $word == stays ]]; then
+      echo "$1: $service keeps its new version, because $rest" >&2
+    elif await_quietly "$service" "$rest"; then
+      echo "$1: $service runs its previous version again, until the next deploy" >&2
+    else
+      echo "$1: $service does not start in its previous version; the masters keep trying it" >&2
+    fi
+  done 3< <(sort -u "$scratch/outcomes")
+  if grep -q '^stays ' "$scratch/outcomes"; then
+    echo "$1: fix the new version and deploy again; deploy the old one only if it works with the data as it is now" >&2
+  fi
+}
+
+# The leading master waits, because only it sees why a task does not start.
+await_quietly() { # NAME TIMEOUT_SEC
+  if ((${#masters[@]} > 1)); then install_everywhere true || true; fi
+  ask_any "sudo $root/wait-service $1 $2" "${masters[@]}" 2>"$scratch/awaited" && return
+  cat "$scratch/awaited" >&2
+  return 1
+}

@@ -1,0 +1,75 @@
+import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
+import { Lazy, TerraformLocal } from "cdktf";
+import { Construct } from "constructs";
+import { awaitedBy } from "../task-properties/task-link";
+import type { TaskSpec } from "../task-properties/task-rules";
+import { type LauncherAccess, withLaunchers } from "./launcher-access";
+
+const ID = "Whole update";
+
+/**
+ * Updates the services and jobs in its scope as a whole: if one fails, the others return. Their resources have succeeded by then, so
+ * Terraform would not run them again. The masters therefore keep what they have undone, and repeat it at the first step of the next
+ * deploy. There always is such a step, because a deploy that fails does not create this construct's resource.
+ */
+export class ApplicationUpdate extends Construct {
+  /** The one that a task or a job belongs to, if any. */
+  public static of(task: Construct): ApplicationUpdate | undefined {
+    const found = task.node.scope?.node.tryFindChild(ID);
+    return found instanceof ApplicationUpdate ? found : undefined;
+  }
+
+  private readonly services = new Map<string, NullResource>();
+  private readonly steps: NullResource[] = [];
+  /** The value of `MESOS_APPLICATION`; see `applications.sh`. */
+  private readonly words: string;
+
+  /** @param patient the services whose `startTimeoutSec` the user has set */
+  constructor(
+    scope: Construct,
+    private readonly launcher: LauncherAccess,
+    private readonly name: string,
+    private readonly patient: ReadonlySet<string>,
+  ) {
+    super(scope, ID);
+    const versions = Lazy.stringValue({ produce: () => this.versions() });
+    this.words = `${name} \${plantimestamp()} ${new TerraformLocal(this, "Versions", versions).asString}`;
+  }
+
+  /** The options of `install-service` for one of its services. */
+  public optionsOf(taskName: string): string {
+    return ` --application=${this.name}${this.patient.has(taskName) ? "" : " --gives-up"}`;
+  }
+
+  /** The variables for the script that starts a service or runs a job. */
+  public environmentOf(spec: TaskSpec): Record<string, string> {
+    return { MESOS_APPLICATION: this.words, MESOS_AWAITED: awaitedBy(spec).join(" ") };
+  }
+
+  /** Registers the resource that starts a service. */
+  public addService(taskName: string, resource: NullResource): void {
+    this.services.set(taskName, resource);
+    this.addStep(resource);
+  }
+
+  /** Registers a resource that may fail the update, such as the run of a job. */
+  public addStep(resource: NullResource): void {
+    if (this.steps.push(resource) > 1) return;
+    const run = withLaunchers(this, this.launcher, "end-update", "");
+    const own = {
+      MESOS_APPLICATION: this.words,
+      ONLY_DEFINITIONS: "yes",
+      SSH_TIMEOUT_SEC: `${this.launcher.ssh.connectTimeoutSec}`,
+    };
+    new NullResource(this, "Resource", {
+      triggers: { updated: Lazy.stringValue({ produce: () => this.steps.map(({ id }) => id).join(" ") }) },
+      provisioners: [{ ...run, environment: { ...run.environment, ...own } }],
+    });
+  }
+
+  private versions(): string {
+    return [...this.services]
+      .map(([name, { triggersInput }]) => `${name}=${triggersInput?.definition?.slice(0, 16)}`)
+      .join(" ");
+  }
+}
