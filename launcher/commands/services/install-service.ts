@@ -12,6 +12,7 @@ import { noteUpdate, requireNoFailure } from "../../updates/service";
 import { giveUpJob } from "../change-of-kind";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { type DeployOptions, deployOptions, withoutOptions } from "../deploy-options";
+import { noteOutcome } from "../images/failed-versions";
 import { noteVersion } from "../images/versions";
 import { takeOver } from "../owners";
 import { claimUpload, installFiles, pipedUpload, sha256, type Upload, withSecrets } from "../upload";
@@ -80,6 +81,7 @@ async function install(
     const hashes = new Set(wishes.map(({ hash }) => hash));
     keepPrevious(context, current, await context.launcher.view(0, name), first, hashes);
     const [served] = readPrevious(context, name);
+    await noteOutcome(context, service, served, first);
     if (served !== undefined) await noteVersion(context, served, served.task_id.value.slice(-14));
   }
   noteUpdate(context, service, generation, wishes[0]?.hash, options);

@@ -4,6 +4,7 @@ import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
 import { parseTaskId } from "../../model/ids";
 import { readArchive, storeArchive } from "../../model/task-files";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
+import { noteOutcome } from "../images/failed-versions";
 import { readPrevious } from "./previous";
 import { previousFile } from "./service-files";
 import { installWanted, isChangedAfter, startTasks, taskFinder, type Wish } from "./wanted";
@@ -60,6 +61,7 @@ export const rollBack: Command = {
       const definitions = lines.filter((line) => line !== archive).map((line) => parseJson<TaskInfo>(line));
       if (!storeArchive(context, name, definitions[0], archive?.slice(ARCHIVE.length)))
         throw new Failure(`${name}: the files of the previous version are missing; deploy a good one`);
+      await noteOutcome(context, service, definitions[0]);
       await switchTo(context, service, definitions, generation);
       if (service.isPaused) throw new Failure("", NOT_STARTED);
     });
