@@ -1,6 +1,7 @@
 /** Records, undoes and repeats the update of one service on this master. The caller holds the lock of the service. */
 import { type Context, Failure } from "../commands/command";
 import type { DeployOptions } from "../commands/deploy-options";
+import { noteOutcome } from "../commands/images/failed-versions";
 import { keepPrevious, readPrevious } from "../commands/services/previous";
 import { switchTo } from "../commands/services/roll-back";
 import { previousFile } from "../commands/services/service-files";
@@ -70,6 +71,7 @@ export async function undoUpdate(context: Context, service: Service, cause: stri
   if (!update?.before.length || service.damaged.length > 0) return false;
   const undone = update.application === undefined ? undefined : wantedDefinitions(context, service);
   writeUpdate(context, service.name, { ...update, cause, undone });
+  if (!update.wasHealthy) await noteOutcome(context, service, update.before[0]);
   await switchTo(context, service, update.before, update.generation + 1);
   return true;
 }
@@ -92,6 +94,7 @@ export async function repeatUpdate(
   if (first.hash !== hashes[0])
     keepPrevious(context, service, await context.launcher.view(0, name), undone[0], new Set(hashes));
   const replaced = versionBefore(context, service, hashes[0]);
+  await noteOutcome(context, service, undefined, undone[0]);
   await switchTo(context, service, undone, generation, { keepsPrevious: true });
   const { limitSec, givesUp, application } = update;
   const repeated = { generation, limitSec, givesUp, application, deploy, version, isRepeated: true };
