@@ -12,9 +12,12 @@ const DEBIAN_13 = `PATH=$(bash .ci/cached debian trixie):$PATH && haproxy -v | g
 
 /** Tests without a cluster that take too long for the gate. */
 const THOROUGH = [
+  "agent/feed/histories.program.ts",
   "hostile/many-inputs.program.ts",
   "launcher/simulation/planted-faults.program.ts",
   "released-commands.program.ts",
+  "tools/deploy/edits/edits.program.ts",
+  "tools/deploy/move-states.program.ts",
   "tools/inspect/reach/contract.program.ts",
   "tools/inspect/draw/many-agents.program.ts",
 ];
@@ -90,20 +93,19 @@ export const STAGES: readonly Stage[] = [
   {
     name: "smoke",
     tier: "gate",
-    proves: "booted hosts become a cluster, the package installs, and the last release is taken over",
+    proves: "booted hosts become a cluster, and the package installs and keeps its API",
     steps: [
       clusters("hosts", 1, drillsIn("hosts")),
       {
         name: "package",
-        weight: 0.5,
+        weight: 1,
         commands: [
           npm("build"),
           npm("api"),
           npm("reference"),
-          `${NEWEST_JQ} ${npm("test:package packed new")}`,
+          `${NEWEST_JQ} ${npm("test:package packed")}`,
         ],
       },
-      { ...clusters("takeover", 1, ["cycle/last-release.cluster.ts"]), weight: 0.5 },
     ],
   },
   // last in the gate, because its many short files keep all cores busy to the end
@@ -201,6 +203,7 @@ export const STAGES: readonly Stage[] = [
         ...clusters("earlier-releases", 2, ["cycle/takeover.cluster.ts", "cycle/*takeover.cluster.ts"]),
         weight: 1,
       },
+      clusters("takeover", 1, ["cycle/last-release.cluster.ts"]),
       // These mostly wait.
       {
         ...clusters("stay-up", 3, [
@@ -236,7 +239,7 @@ export const STAGES: readonly Stage[] = [
         commands: [
           npm("build -- --python --source-code"),
           npm("api -- --all"),
-          `${NEWEST_JQ} ${npm("test:package examples released compose cdktn")}`,
+          `${NEWEST_JQ} ${npm("test:package new examples released compose cdktn")}`,
           `${NEWEST_JQ} ${npm("test:package git")}`,
           `${NEWEST_JQ} ${npm("test:package python")}`,
         ],
