@@ -128,7 +128,11 @@ describe("start-service", () => {
     });
 
     it("waits for a repeated update that it starts after, and says what runs after a failure", async () => {
-      Object.assign(env, { MESOS_APPLICATION: "shop today web=1 api=2", MESOS_AWAITED: "api" });
+      Object.assign(env, {
+        MESOS_APPLICATION: "shop today web=1 api=2",
+        MESOS_AWAITED: "api",
+        SSH_TIMEOUT_SEC: "0",
+      });
       const scripts = {
         "begin-update": "echo repeated api 60; echo repeated worker 70",
         "fail-update": "echo returns worker 70; echo stays db it writes",

@@ -1,7 +1,7 @@
 /** Updates the services of an application as a whole. Each master does the same with its own files. */
-import { changing, type Context, holding } from "../commands/command";
+import { changing, type Context, Failure, holding } from "../commands/command";
 import { isJob } from "../commands/services/service-files";
-import { readService, type Service } from "../model/declared";
+import { hasCompleted, readService, type Service } from "../model/declared";
 import { labelOf } from "../model/definition";
 import type { Host } from "../system/ports";
 import {
@@ -9,6 +9,7 @@ import {
   readApplication,
   readUpdate,
   type ServiceUpdate,
+  updateFile,
   writeApplication,
   writeUpdate,
 } from "./records";
@@ -48,17 +49,38 @@ export function beginDeploy(
     const names = Object.keys(versions);
     let whole = readApplication(context, application);
     if (whole?.deploy !== deploy) {
-      const removed = Object.keys(whole?.versions ?? {}).filter(
+      const removed = [...(whole?.removed ?? []), ...Object.keys(whole?.versions ?? {})].filter(
         (name) => !names.includes(name) && name !== whole?.failed,
       );
       for (const [name, version] of Object.entries(versions))
         if (name !== next) await changing(context, name, () => repeatUpdate(context, name, version, deploy));
-      whole = { deploy, versions, removed, jobs: [] };
+      const jobs = whole?.jobs.filter((name) => name !== whole?.failed) ?? [];
+      whole = { deploy, versions, removed, jobs };
       writeApplication(context, application, whole);
     }
     if (names.includes(next) || !isJob(context, next)) return;
     requireNoFailure(context, next, application);
-    writeApplication(context, application, { ...whole, jobs: [...whole.jobs, next] });
+    writeApplication(context, application, { ...whole, jobs: [...new Set([...whole.jobs, next])] });
+  });
+}
+
+/**
+ * Forgets the previous versions, with their secrets.
+ *
+ * @throws Failure if the masters have undone an update while no step was waiting for it
+ */
+export function endDeploy(host: Host, application: string): Promise<void> {
+  return changingApplication(host, application, async () => {
+    const whole = readApplication(host, application);
+    if (whole === undefined) return;
+    const names = Object.keys(whole.versions);
+    for (const name of names) {
+      const { undone, cause } = readUpdate(host, name) ?? {};
+      if (undone) throw new Failure(`${name} was rolled back, because ${cause}; fix that, and deploy again`);
+    }
+    for (const name of names)
+      await changing(host, name, async () => host.files.remove(updateFile(host, name)));
+    writeApplication(host, application, { ...whole, jobs: [], removed: [] });
   });
 }
 
@@ -69,7 +91,7 @@ export function undoDeploy(context: Context, application: string, failed: string
     if (whole === undefined) return [];
     const own = await changing(context, failed, async () => giveUp(context, failed, whole));
     if (whole.failed !== undefined && whole.failed !== failed) return own;
-    const common = own.length > 0 ? `${failed} does` : commonObstacle(whole, failed);
+    const common = own.length > 0 ? `${failed} cannot roll back` : commonObstacle(context, whole, failed);
     if (common === undefined) writeApplication(context, application, { ...whole, failed });
     // An update that the masters have repeated has no other step that would undo it.
     const isLeft = own.length > 0 || !readUpdate(context, failed)?.isRepeated;
@@ -100,12 +122,17 @@ function giveUp(host: Host, name: string, { deploy }: ApplicationUpdate): Outcom
   if (service.isPaused) return stays("it was stopped by hand");
   if (!update.wasHealthy) return [];
   const writes = writesToVolume(wantedDefinitions(host, service)[0]);
-  return stays(writes ? "that was healthy on a writable volume" : "that was healthy");
+  return stays(writes ? "that version was healthy on a writable volume" : "that version was healthy");
 }
 
-function commonObstacle({ jobs, removed }: ApplicationUpdate, failed: string): string | undefined {
-  const job = jobs.find((name) => name !== failed);
-  if (job !== undefined) return `the job ${job} may have migrated its data`;
+function commonObstacle(host: Host, whole: ApplicationUpdate, failed: string): string | undefined {
+  const { jobs, removed, versions, deploy } = whole;
+  const completed = Object.keys(versions).filter(
+    (name) =>
+      readUpdate(host, name)?.deploy === deploy && readService(host, name).installed.some(hasCompleted),
+  );
+  const job = [...jobs, ...completed].find((name) => name !== failed);
+  if (job !== undefined) return `${job} may have migrated its data`;
   return removed.length === 0 ? undefined : `the previous one may need ${removed[0]}, which is removed`;
 }
 
@@ -113,7 +140,7 @@ function commonObstacle({ jobs, removed }: ApplicationUpdate, failed: string): s
 function ownObstacle(host: Host, service: Service, { before }: ServiceUpdate): string | undefined {
   const [definition] = wantedDefinitions(host, service);
   const doubt = service.hasPrevious ? "; it still returns if it fails itself" : "";
-  if (writesToVolume(definition)) return `that may have written to its volume${doubt}`;
+  if (writesToVolume(definition)) return `that version may have written to its volume${doubt}`;
   const hasNewFiles = labelOf(before[0], "uploads") !== labelOf(definition, "uploads");
-  return hasNewFiles ? `its files have been uploaded${doubt}` : undefined;
+  return hasNewFiles ? `it mounts uploaded files${doubt}` : undefined;
 }

@@ -1,7 +1,8 @@
 /** The commands with which a deploy updates an application as a whole. `applications.sh` calls each on all masters. */
-import { changing, type Command, type Commands, requireName } from "../commands/command";
-import { beginDeploy, undoDeploy } from "./application";
-import { readApplication, readUpdate, updateFile } from "./records";
+import { type Command, type Commands, requireName } from "../commands/command";
+import { pausedFile } from "../commands/services/service-files";
+import { beginDeploy, endDeploy, undoDeploy } from "./application";
+import { readUpdate } from "./records";
 
 /** Runs before each service and job, and with `.` at the end. Prints `repeated NAME TIMEOUT_SEC` for each update that the masters have repeated. */
 const beginUpdate: Command = {
@@ -13,6 +14,7 @@ const beginUpdate: Command = {
     const versions = Object.fromEntries(pairs.map(([name, version = ""]) => [requireName(name), version]));
     await beginDeploy(context, requireName(application), { deploy, versions }, next);
     for (const [name, version] of Object.entries(versions)) {
+      if (context.files.exists(pausedFile(context, name))) continue;
       const update = readUpdate(context, name);
       if (update?.isRepeated && update.version === version && update.cause === undefined)
         context.print(`repeated ${name} ${update.limitSec}\n`);
@@ -31,15 +33,11 @@ const failUpdate: Command = {
   },
 };
 
-/** Forgets the previous versions, with their secrets. */
 const endUpdate: Command = {
   usage: "APPLICATION",
   accepts: (args) => args.length === 1,
   isHosted: () => true,
-  async run(context, [application]) {
-    for (const name of Object.keys(readApplication(context, requireName(application))?.versions ?? {}))
-      await changing(context, name, async () => context.files.remove(updateFile(context, name)));
-  },
+  run: (context, [application]) => endDeploy(context, requireName(application)),
 };
 
 export const UPDATE_COMMANDS: Commands = {

@@ -38,9 +38,9 @@ export interface ApplicationUpdate {
   readonly deploy: string;
   /** For each service, a word that changes with its declaration. */
   readonly versions: Readonly<Record<string, string>>;
-  /** The services of the deploy before that it no longer has. */
+  /** The services that have been removed since the last deploy that succeeded. */
   readonly removed: readonly string[];
-  /** The jobs that it has started. */
+  /** The jobs that deploys have started since then. */
   readonly jobs: readonly string[];
   /** The service or job because of which it was undone. */
   readonly failed?: string;

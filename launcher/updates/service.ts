@@ -2,6 +2,7 @@
 import { type Context, Failure } from "../commands/command";
 import type { DeployOptions } from "../commands/deploy-options";
 import { noteOutcome } from "../commands/images/failed-versions";
+import { amended, amendmentText, parseAmendment } from "../commands/services/amendments";
 import { keepPrevious, readPrevious } from "../commands/services/previous";
 import { switchTo } from "../commands/services/roll-back";
 import { previousFile } from "../commands/services/service-files";
@@ -87,7 +88,8 @@ export async function repeatUpdate(
   const [first] = service.wanted;
   if (update?.undone === undefined || first === undefined) return;
   if (update.version !== version || update.deploy === deploy) return;
-  const { undone } = update;
+  const amendment = parseAmendment(name, amendmentText(context, name));
+  const undone = update.undone.map((one) => amended(one, amendment));
   const hashes = undone.map((one) => labelOf(one, "definition") ?? "");
   // All masters take the same, and `next-generation` leaves it out.
   const generation = first.declaredAt + 1;

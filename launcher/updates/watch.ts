@@ -83,7 +83,9 @@ export class UpdateWatch implements Part {
         ({ generation, hash }) => generation === watched.generation + 1 && watched.replaced.has(hash),
       )
     )
-      return this.change(service, (current) => undoUpdate(this.context, current, "the leading master does"));
+      return this.change(service, (current) =>
+        undoUpdate(this.context, current, "the leading master has rolled it back"),
+      );
     if (watched.wasHealthy) return undefined;
     const hashes = new Set(service.wanted.map(({ hash }) => hash));
     const updated = tasks.filter(({ hash, isHealthy }) => isHealthy && hashes.has(hash));

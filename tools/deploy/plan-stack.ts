@@ -7,10 +7,10 @@ import { planPart } from "./part";
 import { withAwaited } from "./part/stack-part";
 import { findPulls } from "./pull";
 import type { Session } from "./session";
-import type { DeployPlan } from "./summary";
+import { askMasters, type DeployPlan } from "./summary";
 import { uploadsAmendments } from "./summary/amendments";
-import { changesOf } from "./summary/changes";
-import { tasksOf } from "./summary/tasks";
+import { changesOf, isTainted, scriptCall } from "./summary/changes";
+import { isInstalled, type Task, tasksOf } from "./summary/tasks";
 import { resourcesOf, UnfinishedMoves } from "./unfinished-moves";
 
 /** Options of `deploy` and `diff` that add to a plan. */
@@ -59,6 +59,7 @@ export class StackPlanner {
     const awaited = included.slice(named.length).filter(({ run }) => run !== undefined);
     const pulled = this.options.pull ? await findPulls(session, planned, named, awaited) : [];
     const added = [...(await this.moves.toReplace(planned)), ...pulled.flatMap((one) => one.replaced)];
+    if (changes.some(isTainted)) added.push(...(await undoneAmong(named, planned, names !== undefined)));
     const replaced = [...new Set([...this.repaired(runner), ...added])];
     let last: DeployPlan = planned;
     if (names !== undefined)
@@ -75,6 +76,22 @@ export class StackPlanner {
   private repaired({ template }: StackRunner): string[] {
     return this.options.repair ? repairedResources(template) : [];
   }
+}
+
+/** The resources of services that have returned with a failed one, if this deploy may lack the step that repeats their updates. */
+async function undoneAmong(
+  tasks: readonly Task[],
+  planned: PlannedStack,
+  isPart: boolean,
+): Promise<string[]> {
+  const isRepeated = ({ resource }: Task): boolean =>
+    !isPart && scriptCall(resource, "start-service")?.environment.MESOS_APPLICATION !== undefined;
+  const resting = tasks.filter((one) => !isInstalled(one) && !isRepeated(one));
+  if (resting.length === 0) return [];
+  const answers = await askMasters(planned);
+  return resting.flatMap(({ name, resource }) =>
+    answers.get(resource.cluster)?.get(name)?.isUndone ? resource.address : [],
+  );
 }
 
 /** The resources that a new value of `repair` would replace. To replace them by name leaves nothing for the next deploy to undo. */

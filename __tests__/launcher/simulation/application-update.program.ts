@@ -93,6 +93,19 @@ it("a deploy of the old code starts no task after that", () =>
     expect(story.judge.tasks).toHaveLength(length);
   }));
 
+it("a deploy cannot end well while an update is undone, and waits for no stopped service", () =>
+  Story.play(async (story) => {
+    await deployAll(story, OLD);
+    await deployAll(story, BROKEN);
+    expect((await story.master.run("end-update", ["shop"])).stderr).toContain("worker was rolled back");
+
+    story.judge.allowFewer("worker", 0);
+    await story.master.run("pause-service", ["worker"]);
+    const fixed = await new Deploy(story, { ...BROKEN, web: "good-2" }).start("web");
+    expect(fixed.said).not.toContain("repeated worker 45");
+    expect((await story.master.run("end-update", ["shop"])).code).toBe(0);
+  }));
+
 it("a service or a job whose turn comes after the failure is left as it was", () =>
   Story.play(async (story) => {
     await deployAll(story, OLD);
@@ -140,15 +153,14 @@ describe("a service keeps its new version", () => {
       expect(story.running).toEqual(["web-1:good-0", "worker-1:good-1"]);
     }));
 
-  it("after a migration", () =>
+  it("after a migration, also that of an interrupted deploy", () =>
     Story.play(async (story) => {
       await deployAll(story, OLD);
       await story.operator.installJob({ name: "migrate", tries: 1, isScheduled: false });
-      const deploy = new Deploy(story, BROKEN);
-      await deploy.begin("migrate");
-      await deploy.start("worker", "web");
+      await new Deploy(story, BROKEN).begin("migrate");
+      const deploy = await deployAll(story, BROKEN);
 
-      expect(deploy.said).toContain("stays worker the job migrate may have migrated its data");
+      expect(deploy.said).toContain("stays worker migrate may have migrated its data");
       expect(story.running).toEqual(["web-1:good-0", "worker-1:good-1"]);
     }));
 
@@ -166,7 +178,7 @@ describe("a service keeps its new version", () => {
       await deployAll(story, { db: "good-0", ...OLD });
       const { said } = await deployAll(story, { db: "good-1", ...BROKEN });
 
-      expect(said).toContain("stays db that may have written to its volume");
+      expect(said).toContain("stays db that version may have written to its volume");
       expect(story.running).toEqual(["db-1:good-1", ...AS_BEFORE]);
     }));
 
@@ -179,7 +191,7 @@ describe("a service keeps its new version", () => {
       expect((await story.master.run("previous-version", ["media", generation ?? ""])).stdout).toBe("");
       await deploy.onAll("fail-update", "media", "shop");
 
-      expect(deploy.said).toContain("stays media that was healthy on a writable volume");
-      expect(deploy.said).toContain("stays worker media does");
+      expect(deploy.said).toContain("stays media that version was healthy on a writable volume");
+      expect(deploy.said).toContain("stays worker media cannot roll back");
     }));
 });

@@ -4,6 +4,7 @@ import { Construct } from "constructs";
 import { awaitedBy } from "../task-properties/task-link";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { type LauncherAccess, withLaunchers } from "./launcher-access";
+import type { TaskPolicies } from "./task-policies";
 
 const ID = "Whole update";
 
@@ -21,19 +22,22 @@ export class ApplicationUpdate extends Construct {
 
   private readonly services = new Map<string, NullResource>();
   private readonly steps: NullResource[] = [];
-  /** The value of `MESOS_APPLICATION`; see `applications.sh`. */
-  private readonly words: string;
+  /** The variables that `applications.sh` reads. */
+  private readonly environment: Readonly<Record<string, string>>;
 
   /** @param patient the services whose `startTimeoutSec` the user has set */
   constructor(
     scope: Construct,
-    private readonly launcher: LauncherAccess,
+    private readonly launcher: LauncherAccess & { readonly policies: TaskPolicies },
     private readonly name: string,
     private readonly patient: ReadonlySet<string>,
   ) {
     super(scope, ID);
     const versions = Lazy.stringValue({ produce: () => this.versions() });
-    this.words = `${name} \${plantimestamp()} ${new TerraformLocal(this, "Versions", versions).asString}`;
+    this.environment = {
+      MESOS_APPLICATION: `${name} \${plantimestamp()} ${new TerraformLocal(this, "Versions", versions).asString}`,
+      SSH_TIMEOUT_SEC: `${launcher.ssh.connectTimeoutSec}`,
+    };
   }
 
   /** The options of `install-service` for one of its services. */
@@ -43,7 +47,7 @@ export class ApplicationUpdate extends Construct {
 
   /** The variables for the script that starts a service or runs a job. */
   public environmentOf(spec: TaskSpec): Record<string, string> {
-    return { MESOS_APPLICATION: this.words, MESOS_AWAITED: awaitedBy(spec).join(" ") };
+    return { ...this.environment, MESOS_AWAITED: awaitedBy(spec).join(" ") };
   }
 
   /** Registers the resource that starts a service. */
@@ -56,15 +60,12 @@ export class ApplicationUpdate extends Construct {
   public addStep(resource: NullResource): void {
     if (this.steps.push(resource) > 1) return;
     const run = withLaunchers(this, this.launcher, "end-update", "");
-    const own = {
-      MESOS_APPLICATION: this.words,
-      ONLY_DEFINITIONS: "yes",
-      SSH_TIMEOUT_SEC: `${this.launcher.ssh.connectTimeoutSec}`,
-    };
-    new NullResource(this, "Resource", {
+    const own = { ...this.environment, ONLY_DEFINITIONS: "yes" };
+    const last = new NullResource(this, "Resource", {
       triggers: { updated: Lazy.stringValue({ produce: () => this.steps.map(({ id }) => id).join(" ") }) },
       provisioners: [{ ...run, environment: { ...run.environment, ...own } }],
     });
+    this.launcher.policies.keepLinksUntil(last);
   }
 
   private versions(): string {

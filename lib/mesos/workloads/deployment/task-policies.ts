@@ -44,13 +44,18 @@ export class TaskPolicies {
     const { taskName, protection, links, networks = [] } = spec;
     this.specs.set(taskName, spec);
     this.scopes.set(taskName, scope);
-    this.installs.push(resource);
     if (
       protection !== Protection.OFF ||
       networks.length > 0 ||
       links.some(({ inOtherStack }) => inOtherStack)
     )
       this.lastStep ??= this.createLastStep();
+    this.keepLinksUntil(resource);
+  }
+
+  /** Keeps the links that a deploy removes open until a resource exists, because earlier versions may run until then. */
+  public keepLinksUntil(resource: ITerraformDependable): void {
+    this.installs.push(resource);
     if (this.lastStep === undefined) return;
     this.lastStep.dependsOn = [
       ...(this.lastStep.dependsOn ?? []),

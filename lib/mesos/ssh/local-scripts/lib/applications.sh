@@ -8,7 +8,8 @@ source "${BASH_SOURCE[0]%/*}/masters.sh"
 
 # Runs a command on all masters, and adds their answers to a file. Another stack may have installed a launcher that lacks it.
 tell_masters() { # COMMAND ARGUMENTS FILE
-  ask_everywhere "if [ -x $root/$1 ]; then sudo $root/$1 $2; fi" "$3"
+  # With definitions, this waits for a master that is rebooting.
+  DEFINITIONS=- ask_everywhere "if [ -x $root/$1 ]; then sudo $root/$1 $2; fi" "$3"
 }
 
 # Has the masters repeat the updates that an earlier deploy has undone, and waits for some of them.
@@ -19,18 +20,14 @@ begin_update() { # NAME AWAITED_SERVICES
   while read -r word service timeout <&3; do
     if [[ $word != repeated || " $2 " != *" $service "* ]]; then continue; fi
     echo "$service was rolled back by the last deploy, and gets its new version again" >&2
-    if ! await_quietly "$service" "$timeout"; then
-      fail_update "$service"
-      report_update "$service"
-      return 1
-    fi
+    await_quietly "$service" "$timeout" || give_up "$service" $?
   done 3< <(sort -u "$scratch/repeated")
 }
 
 # Has the other services that this deploy has updated return. It does not wait for them.
 fail_update() { # NAME
   if [[ -z ${MESOS_APPLICATION:-} ]]; then return; fi
-  DEFINITIONS='' tell_masters fail-update "$1 ${MESOS_APPLICATION%% *}" "$scratch/outcomes" \
+  SSH_TIMEOUT_SEC=0 tell_masters fail-update "$1 ${MESOS_APPLICATION%% *}" "$scratch/outcomes" \
     || echo "$1: a master may still want the new version of the other services; deploy a good version soon" >&2
 }
 
@@ -52,10 +49,17 @@ report_update() { # NAME
   fi
 }
 
+# Exits after a step that has failed. A lost connection is no reason for a rollback.
+give_up() { # NAME STATUS
+  if (($2 == 1)); then fail_update "$1" && report_update "$1"; fi
+  exit "$2"
+}
+
 # The leading master waits, because only it sees why a task does not start.
 await_quietly() { # NAME TIMEOUT_SEC
+  local status=0
   if ((${#masters[@]} > 1)); then install_everywhere true || true; fi
-  ask_any "sudo $root/wait-service $1 $2" "${masters[@]}" 2>"$scratch/awaited" && return
-  cat "$scratch/awaited" >&2
-  return 1
+  ask_any "sudo $root/wait-service $1 $2" "${masters[@]}" 2>"$scratch/awaited" || status=$?
+  if ((status != 0)); then cat "$scratch/awaited" >&2; fi
+  return "$status"
 }
