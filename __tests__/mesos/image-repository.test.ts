@@ -60,7 +60,7 @@ describe("ImageStore.ECR", () => {
       expect(Object.values(blockOf(stack, user).triggers)).toContain(triggers.image);
     }
     for (const user of [/^Web_/, /^Job_(?!Version)/]) {
-      expect(String(blockOf(stack, user).depends_on)).toMatch(/Images_web.*ImageRights/);
+      expect(String(blockOf(stack, user).depends_on)).toMatch(/ImageRights.*Images_web/);
     }
   });
 

@@ -48,7 +48,8 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   const folder = originalProject(scope) ?? resolve();
   const absolute = (file: string) => resolve(folder, file);
   validateFiles(scope, { files, envFiles }, absolute);
-  const guesses = (props.defaultsVersion ?? props.cluster._launcher.defaultsVersion) < DefaultsVersion.V10;
+  const version = props.defaultsVersion ?? props.cluster._launcher.defaultsVersion;
+  const guesses = version < DefaultsVersion.V10;
   // eslint-disable-next-line no-restricted-properties -- for the logins of Docker, and for proxies
   const catalog = new ImageCatalog(scope, resolve(), process.env);
   const found = new Findings();
@@ -64,6 +65,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     services: options,
     project: folder,
     guesses,
+    buildsSeeComposeFiles: version < DefaultsVersion.V11,
     catalog,
     ...fromCluster(props),
   };

@@ -6,7 +6,7 @@ const AGENT_CHECK = /^null_resource\..*Launcher_AgentCheck_\w+$/;
 const STOPS_SERVICE = /^terraform_data\..*Launcher_Teardown_Services_\w+\[/;
 
 /** Addresses of the checks that a plan runs. */
-function pendingChecks({ resource_changes: changes = [] }: Plan): string[] {
+export function pendingChecks({ resource_changes: changes = [] }: Plan): string[] {
   return changes
     .filter(({ address, change }) => AGENT_CHECK.test(address) && change.actions.includes("create"))
     .map(({ address }) => address);

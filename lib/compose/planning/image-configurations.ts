@@ -1,12 +1,8 @@
 /** The configuration of each service's image, also of one that is yet to be built. */
-import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
 import { type DockerfileImage, readDockerfile } from "../../mesos/workloads/images/dockerfile";
-import { statsOf } from "../../private/file-stats";
-import { decodeText } from "../../private/text-file";
 import type { ImageCatalog } from "../image-lookup/image-catalog";
 import { configurationOf, type ImageConfiguration, unread } from "../image-lookup/image-configuration";
-import type { ServiceImages } from "./images";
+import { dockerfileText, type ServiceImages } from "./images";
 import type { ComposeService } from "./service";
 
 /** Gives the configuration of a service's image. */
@@ -51,15 +47,11 @@ function built(
 }
 
 /** The check of the image reports a Dockerfile that cannot be read. */
-function dockerfileOf({ keys }: ComposeService): DockerfileImage | undefined {
-  const { context = "", dockerfile, dockerfile_inline: inline, target, args = {} } = keys.build ?? {};
-  const files = (dockerfile ? [dockerfile] : ["Dockerfile", "Containerfile"]).map((name) =>
-    resolve(context, name),
-  );
+function dockerfileOf(service: ComposeService): DockerfileImage | undefined {
+  const { target, args = {} } = service.keys.build ?? {};
   const given = Object.entries(args).flatMap(([name, value]) => (value === null ? [] : [[name, value]]));
   try {
-    const text = inline ?? decodeText(readFileSync(files.find((file) => statsOf(file)?.isFile()) ?? ""));
-    return readDockerfile(text, { target, buildArgs: Object.fromEntries(given) });
+    return readDockerfile(dockerfileText(service), { target, buildArgs: Object.fromEntries(given) });
   } catch {
     return undefined;
   }

@@ -1,6 +1,10 @@
-import { relative } from "node:path";
+import { readFileSync } from "node:fs";
+import { relative, resolve } from "node:path";
 import { TaskImage } from "../../mesos/workloads/images/task-image";
+import { statsOf } from "../../private/file-stats";
+import { decodeText } from "../../private/text-file";
 import { find, membersOf } from "../reading/tree";
+import { unnamedIn } from "./compose-files";
 import { hasPassword, isSecretName } from "./passwords";
 import type { ComposeService } from "./service";
 
@@ -8,10 +12,14 @@ import type { ComposeService } from "./service";
 export class ServiceImages {
   private readonly built = new Map<string, string>();
 
-  /** @param project folder of the cdktf project */
+  /**
+   * @param project folder of the cdktf project
+   * @param composeFiles paths that a build gets only if its Dockerfile names them
+   */
   constructor(
     private readonly services: readonly ComposeService[],
     private readonly project: string,
+    private readonly composeFiles: readonly string[],
   ) {}
 
   /** The service that builds the image of this one: itself, or one that gives its result this name. */
@@ -47,8 +55,10 @@ export class ServiceImages {
       value === null ? [] : [[name, value] as const],
     );
     // The project's packages and its output are no part of an application that lies around it.
-    const inside = relative(context, this.project);
-    const exclude = inside === "" || inside.startsWith("..") ? [] : [inside.replace(/[\\*?[]/g, "\\$&")];
+    const exclude = [this.project, ...unnamedIn(dockerfileText(service), this.composeFiles)]
+      .map((path) => relative(context, path))
+      .filter((path) => path !== "" && !path.startsWith(".."))
+      .map((path) => path.replace(/[\\*?[]/g, "\\$&"));
     const options = {
       dockerfile,
       dockerfileText: dockerfile_inline,
@@ -60,6 +70,19 @@ export class ServiceImages {
     if (!this.built.has(key))
       this.built.set(key, TaskImage.fromFolder(context, { ...options, name: service.taskName }));
     return this.built.get(key);
+  }
+}
+
+/** The Dockerfile of a service with `build`. It is empty if it cannot be read, which the check of the image reports. */
+export function dockerfileText({ keys }: ComposeService): string {
+  const { context = "", dockerfile, dockerfile_inline: inline } = keys.build ?? {};
+  const files = (dockerfile ? [dockerfile] : ["Dockerfile", "Containerfile"]).map((name) =>
+    resolve(context, name),
+  );
+  try {
+    return inline ?? decodeText(readFileSync(files.find((file) => statsOf(file)?.isFile()) ?? ""));
+  } catch {
+    return "";
   }
 }
 

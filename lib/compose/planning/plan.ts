@@ -8,6 +8,7 @@ import type { Project } from "../reading/model";
 import type { ReadProject } from "../reading/project";
 import { find, membersOf, own, plain, type Tree } from "../reading/tree";
 import { chosen, reportFates } from "./choice";
+import { composeFilesOf } from "./compose-files";
 import { grantedFiles, type PlannedFile } from "./contents";
 import type { ImageCatalog } from "../image-lookup/image-catalog";
 import { imageConfigurations } from "./image-configurations";
@@ -50,6 +51,8 @@ export interface PlanOptions {
   readonly isProtected: boolean;
   /** Whether it has a version before `V10`, which guess from names. */
   readonly guesses: boolean;
+  /** Whether its Compose files count as a part of its images, as before `V11`. */
+  readonly buildsSeeComposeFiles: boolean;
   readonly catalog: ImageCatalog;
   readonly volume: VolumeSource;
 }
@@ -74,7 +77,8 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
   const { services, skipped, proxies } = divided(read, tree, options, findings);
   const order = new ServiceOrder(services, skipped, read.inactive);
   const secretsFor = secretsOf(services);
-  const images = new ServiceImages(services, options.project);
+  const leftOut = options.buildsSeeComposeFiles ? [] : composeFilesOf(read);
+  const images = new ServiceImages(services, options.project, leftOut);
   const configurations = imageConfigurations(services, images, options.catalog);
   const mounts = new ServiceMounts(services, project, read.folder, {
     ...options,

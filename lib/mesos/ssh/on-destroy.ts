@@ -51,32 +51,35 @@ export function onDestroy(scope: Construct, id: string, props: OnDestroyProps): 
       root: props.root,
     },
     dependsOn: [...(props.dependsOn ?? [])],
-    provisioners: props.forget
-      ? undefined
-      : [
-          ...before,
-          {
-            type: "local-exec",
-            when: "destroy",
-            command: localCommand(scope, props),
-            environment: {
-              ...props.environment,
-              SSH_HOSTS: "${self.output.hosts}",
-              SSH_USER: "${self.output.user}",
-              SSH_PORT: "${self.output.port}",
-              SSH_KEY_FILE: "${self.output.key_file}",
-              ...declaredKey(scope, ssh.privateKeyFile),
-              ...declaredHosts(ssh),
-              SSH_BASTION: "${self.output.bastion}",
-              SSH_BASTION_PORT: "${self.output.bastion_port}",
-              LAUNCHER_ROOT: "${self.output.root}",
-            },
-          },
-        ],
+    provisioners: props.forget ? undefined : [...before, destroyStep(scope, props)],
   });
 }
 
-function localCommand(scope: Construct, { command, sharesLogins }: OnDestroyProps): string {
+type StepProps = Pick<OnDestroyProps, "ssh" | "command" | "sharesLogins" | "environment">;
+
+/** A provisioner for such a resource, which logs in with its input. */
+export function destroyStep(scope: Construct, props: StepProps): LocalExecProvisioner {
+  const { ssh } = props;
+  return {
+    type: "local-exec",
+    when: "destroy",
+    command: localCommand(scope, props),
+    environment: {
+      ...props.environment,
+      SSH_HOSTS: "${self.output.hosts}",
+      SSH_USER: "${self.output.user}",
+      SSH_PORT: "${self.output.port}",
+      SSH_KEY_FILE: "${self.output.key_file}",
+      ...declaredKey(scope, ssh.privateKeyFile),
+      ...declaredHosts(ssh),
+      SSH_BASTION: "${self.output.bastion}",
+      SSH_BASTION_PORT: "${self.output.bastion_port}",
+      LAUNCHER_ROOT: "${self.output.root}",
+    },
+  };
+}
+
+function localCommand(scope: Construct, { command, sharesLogins }: StepProps): string {
   const [script = "", ...args] = command.split(" ");
   return [(sharesLogins ? sharingScript : localScript)(scope, script), ...args].join(" ");
 }

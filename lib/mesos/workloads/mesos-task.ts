@@ -77,7 +77,8 @@ export class MesosTask extends Construct {
       provisioners: installation(this, props, spec, rendered),
     });
     useUploads(spec, [resource], launcher);
-    launcher.agentCheck.add(spec, info, resource);
+    launcher.agentCheck.add(spec, info);
+    launcher.prepareFor(spec, resource);
     launcher.policies.add(this, spec, resource);
     launcher.followed.add(info, resource);
     ApplicationUpdate.of(this)?.addService(spec.taskName, resource);

@@ -1,13 +1,14 @@
 /**
  * The part of a stack that a deploy of some services applies.
  *
- * Terraform's `-target` alone would take too much: the services that these start after, the links of all, and the end of each service that
- * has left the code. So the plan is made from a copy of the stack without those.
+ * Terraform's `-target` alone would take too much: the services that these start after, the images and links of all, and the end of each
+ * service that has left the code. So the plan is made from a copy of the stack without those.
  */
 import { createHash } from "node:crypto";
 import { allResourcesOf, type Block, blocksOf, listOf, type Template } from "../../stacks/template";
 import { uploadsAmendments } from "../summary/amendments";
-import { type Change, isTainted } from "../summary/changes";
+import { type Change, isTainted, scriptCall } from "../summary/changes";
+import { isImage } from "../summary/images";
 import { labelOf } from "../summary/settings";
 import { changedTriggers, type Job, stoppedBy, type Tasks } from "../summary/tasks";
 import { blockOf, dependenciesOf, withDependents, withNeeds } from "./dependencies";
@@ -68,9 +69,11 @@ export function stackPart(
   const blocks = new Map(
     allResourcesOf(template).map(({ address, args }) => [address, args as Record<string, unknown>]),
   );
+  const unneeded = new Set([...others, ...otherImages(changes, included)]);
+  const uploads = changes.filter((one) => scriptCall(one, "upload-files")?.args[0] === "upload");
   for (const [address, block] of blocks)
-    if (own.has(address))
-      block.depends_on &&= listOf(block.depends_on).filter((one) => !others.has(String(one)));
+    if (own.has(address) || uploads.some((one) => one.address === address))
+      block.depends_on &&= listOf(block.depends_on).filter((one) => !unneeded.has(String(one)));
   for (const change of changes) {
     const [block, stopped] = [blocks.get(blockOf(change.address)), stoppedBy(change)];
     if (block === undefined || change.action === undefined) continue;
@@ -108,6 +111,17 @@ export function stackPart(
       Object.assign(output, { depends_on: [...listOf(output.depends_on), ...launchers] });
   // With the unchanged resources, because Terraform only writes an output if all that it reads is a target.
   return { template, needed, targets: [...blocks.keys()].filter((address) => !held.has(address)) };
+}
+
+/** The resources of the images that these tasks do not run. The name of a repository in Amazon ECR may not be known yet, so the tag decides. */
+function otherImages(changes: readonly Change[], included: readonly Job[]): string[] {
+  const blocks = JSON.stringify(included.map(({ resource }) => resource.block));
+  return changes
+    .filter(
+      (one) =>
+        isImage(one) && !blocks.includes(String((one.block?.triggers as Block).image).replace(/.*:/, ":")),
+    )
+    .map(({ address }) => address);
 }
 
 /**

@@ -7,11 +7,16 @@ export function imageItems(changes: readonly Change[]): Summary["images"] {
   return changes.flatMap((change) => {
     const { action, address, cluster } = change;
     if (action !== "create" && action !== "replace") return [];
-    if (scriptCall(change, "(?:deploy|push)-image") === undefined) return [];
+    if (!isImage(change)) return [];
     const item = { name: change.name.split("/").at(-2) ?? change.name, cluster, addresses: [address] };
     const changed = changedTriggers(change);
     if (action === "create" || changed.includes("image") || isTainted(change))
       return { ...item, action: "build", detail: "" };
     return { ...item, action: "check", detail: `${whyChecked(changed)}; built only if it is missing` };
   });
+}
+
+/** Whether a resource of the code builds an image. */
+export function isImage(change: Change): boolean {
+  return scriptCall(change, "(?:deploy|push)-image") !== undefined;
 }

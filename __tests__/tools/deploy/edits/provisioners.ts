@@ -7,7 +7,14 @@ import type { Provision } from "./deployed-stack";
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Scripts that change neither tasks nor data. */
-const CHECKS = ["check-host-keys", "check-private-key", "cluster-secret", "check-agents", "keep-majority"];
+const CHECKS = [
+  "check-host-keys",
+  "check-private-key",
+  "cluster-secret",
+  "check-agents",
+  "keep-majority",
+  "try-builds",
+];
 
 /** Destinations of uploads are relative to this folder. */
 const HOME = "/home/admin";

@@ -1,7 +1,8 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import { dependable, type ITerraformDependable, Lazy } from "cdktf";
+import { type ITerraformDependable, Lazy } from "cdktf";
 import type { Construct } from "constructs";
 import { type LauncherAccess, withLaunchers } from "./launcher-access";
+import { Preparations, waitFor } from "./preparations";
 import { groupResource } from "../placement/groups";
 import { levelResource } from "../placement/level";
 import { checkHostKeys } from "../../ssh/host-keys";
@@ -14,13 +15,13 @@ import type { TaskSpec } from "../task-properties/task-rules";
 const NAMED_TASKS = 3;
 
 /**
- * Stops a deploy before it installs any service or job, if one of them has a property that an agent which may run it would ignore. A
- * cluster without such properties gets no resource for this.
+ * Stops a deploy before it uploads files or installs any service or job, if a task has a property that an agent which may run it would
+ * ignore. A cluster without such properties gets no resource for this.
  */
 export class AgentCheck {
+  /** Holds resources back until the check has passed. */
+  public readonly passed = new Preparations();
   private readonly uses = new Map<string, Omit<AgentRequirement, "tasks"> & { readonly tasks: string[] }>();
-  /** The resources of tasks that do not wait for the check yet, because there is none. */
-  private readonly unchecked: NullResource[] = [];
   private check?: NullResource;
 
   /** @param ready gives the resources that exist once the agents have joined and the masters have the launcher */
@@ -29,8 +30,8 @@ export class AgentCheck {
     private readonly ready: () => ITerraformDependable[],
   ) {}
 
-  /** @param resource the one that installs the task */
-  public add(spec: TaskSpec, info: TaskInfo, resource: NullResource): void {
+  /** Registers the needs of a task. */
+  public add(spec: TaskSpec, info: TaskInfo): void {
     const places = spec.volumes.map(({ volume }) => volume._place);
     const groups = spec.agentGroup === undefined ? [] : [groupResource(spec.agentGroup)];
     const where = [...new Set([...groups, ...places.map((place) => place.resource)])];
@@ -42,8 +43,7 @@ export class AgentCheck {
       // Only then does the agent of a new volume offer it.
       for (const { offered } of places) if (offered !== undefined) waitFor(this.check, offered);
     }
-    this.unchecked.push(resource);
-    if (this.check !== undefined) for (const one of this.unchecked.splice(0)) waitFor(one, this.check);
+    if (this.check !== undefined) this.passed.add(this.check);
   }
 
   private createCheck(): NullResource {
@@ -83,8 +83,4 @@ export class AgentCheck {
         : tasks;
     return JSON.stringify([...this.uses.values()].map((use) => ({ ...use, tasks: named(use.tasks) })));
   }
-}
-
-function waitFor(resource: NullResource, earlier: ITerraformDependable): void {
-  resource.dependsOn = [...new Set([...(resource.dependsOn ?? []), dependable(earlier)])];
 }

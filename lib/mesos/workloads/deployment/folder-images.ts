@@ -19,6 +19,8 @@ export interface DeployedImage {
   readonly image: string;
   readonly resource: ITerraformDependable;
   readonly plan: ImagePlan;
+  /** The folder for its build, relative to that of the stack. */
+  readonly files: string;
   readonly users: ImageUsers;
 }
 
@@ -101,6 +103,11 @@ export class FolderImages extends Construct {
     for (const job of jobs) job.dependsOn = [...(job.dependsOn ?? []), ...services.map(dependable)];
   }
 
+  /** A word `NAME:TAG=FILES` for each image. */
+  public get builds(): string {
+    return [...this.byName.values()].map(({ plan, files }) => `${plan.name}:${plan.tag}=${files}`).join(" ");
+  }
+
   private find(image: string): DeployedImage | undefined {
     return [...this.byName.values()].find((one) => one.image === image);
   }
@@ -121,7 +128,7 @@ export class FolderImages extends Construct {
         { ...run, environment: { ...run.environment, ...environment } },
       ],
     });
-    return { image, resource, plan, users: { services: [], jobs: [] } };
+    return { image, resource, plan, files: files.path, users: { services: [], jobs: [] } };
   }
 
   private storeFor(scope: Construct, { name, store }: ImagePlan): Store {

@@ -37,10 +37,9 @@ export function definitionTriggers(definitions: string, tokens: string[]): Recor
   };
 }
 
-/** The resources that a task needs before it can start: its image, the rights to that and to its secrets, and its volumes. */
+/** The resources that a task needs before it can start: the rights to its image and to its secrets, and its volumes. */
 export function needsOf(scope: Construct, launcher: Launcher, spec: CompleteTask): ITerraformDependable[] {
   return [
-    ...(launcher.folderImages?.resourcesOf(spec.image) ?? []),
     ...launcher.allowImage(spec),
     ...launcher.declareAliases(scope, spec),
     ...secretRights(scope, launcher, spec),

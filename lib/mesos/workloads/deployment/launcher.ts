@@ -24,6 +24,7 @@ import { ImageFolder } from "../images/task-image";
 import { launcherFolder } from "./launcher-folder";
 import { nodeJsArguments } from "../../node/node-artifacts";
 import type { OpenPort } from "../../node/ports";
+import { Preparations } from "./preparations";
 import { warnOfNoProtection } from "./protection-warning";
 import { DeclaredRoutes } from "./declared-routes";
 import type { Routers } from "../../access/routes/routers";
@@ -165,6 +166,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   private readonly tasks: DeclaredTasks;
   private readonly routes: DeclaredRoutes;
   private readonly teardown: Teardown;
+  private readonly builds = new Map<string | undefined, Preparations>();
   private applications?: Applications;
   private imageRights?: ImageRights;
   private files?: NullResource[];
@@ -264,8 +266,29 @@ export class Launcher extends Construct implements ClusterLauncher {
   public imageName(task: Construct, image: string): string {
     const folder = ImageFolder.of(image);
     if (folder === undefined) return image;
-    this.folderImages ??= new FolderImages(this, "Images");
+    this.folderImages ??= this.createImages();
     return this.folderImages.add(task, folder);
+  }
+
+  private createImages(): FolderImages {
+    const images = new FolderImages(this, "Images");
+    this.teardown.requireBuilds(() => images.builds);
+    return images;
+  }
+
+  /**
+   * Has a resource that changes a task or its files wait for the check of the agents, and for all images of the task's application. The
+   * tasks without an application count as one.
+   */
+  public prepareFor(
+    { application, image }: Pick<TaskSpec, "application" | "image">,
+    resource: NullResource,
+  ): void {
+    const builds = this.builds.get(application) ?? new Preparations();
+    this.builds.set(application, builds);
+    for (const build of this.folderImages?.resourcesOf(image) ?? []) builds.add(build);
+    builds.hold(resource);
+    this.agentCheck.passed.hold(resource);
   }
 
   /**

@@ -3,7 +3,7 @@ import { Construct } from "constructs";
 import type { TerraformData } from "../../../private/terraform-data";
 import type { AgentMember } from "../placement/agent-pool";
 import type { MesosHost } from "../../ssh/mesos-host";
-import { onDestroy, type OnDestroyProps } from "../../ssh/on-destroy";
+import { destroyStep, onDestroy, type OnDestroyProps } from "../../ssh/on-destroy";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { registerTasks } from "./moved-tasks";
 
@@ -79,6 +79,21 @@ export class Teardown extends Construct {
   public addJob(job: string): void {
     this.add(job);
     this.jobs.add(job);
+  }
+
+  /**
+   * Lets a deploy remove a service only if its images can be built.
+   *
+   * @param images gives the variable `IMAGES` of the script `try-builds`
+   */
+  public requireBuilds(images: () => string): void {
+    const step = destroyStep(this, {
+      ssh: this.props.ssh,
+      command: 'try-builds "${self.output.service}"',
+      sharesLogins: true,
+      environment: { IMAGES: Lazy.stringValue({ produce: images }) },
+    });
+    this.services.provisioners &&= [step, ...this.services.provisioners];
   }
 
   /**

@@ -66,7 +66,8 @@ export function installJob(
       })
     : installed;
   useUploads(task, [installed, run], launcher);
-  launcher.agentCheck.add(task, info, installed);
+  launcher.agentCheck.add(task, info);
+  launcher.prepareFor(task, installed);
   launcher.policies.add(scope, task, installed);
   launcher.followed.add(info, version);
   if (runOnDeploy) whole?.addStep(run);

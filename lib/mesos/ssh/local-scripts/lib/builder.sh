@@ -70,7 +70,7 @@ builder_build() {
     if ((${#build_variables[@]} > 0)); then export "${build_variables[@]}"; fi
     exec "$builder" build "${arguments[@]}" "$files/context"
   ) </dev/null >&2 && return
-  echo "${image##*/}: the build has failed, see above; nothing that runs has changed" >&2
+  echo "${image##*/}: the build has failed, see above" >&2
   return 1
 }
 

@@ -1,5 +1,5 @@
 /** Connects services and jobs to the uploads that they mount. */
-import { dependable, type ITerraformDependable, type TerraformResource } from "cdktf";
+import { dependable, type TerraformResource } from "cdktf";
 import type { IVolume } from "../volume";
 import { versionOf } from "./upload-entries";
 import { liesIn } from "./upload-format";
@@ -12,6 +12,7 @@ const UPLOADS_LABEL = "cdktf-mesos:uploads";
 interface Mounting {
   readonly taskName: string;
   readonly image: string;
+  readonly application?: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly volumes: readonly { readonly volume: IVolume; readonly subPath?: string }[];
 }
@@ -19,7 +20,7 @@ interface Mounting {
 /** The part of a `Launcher` that uploads need. */
 interface Cluster {
   readonly repair: string;
-  readonly folderImages?: { resourcesOf(image: string): ITerraformDependable[] };
+  prepareFor(task: Mounting, resource: VolumeUpload["uploaded"]): void;
 }
 
 function uploadsOf({ volumes }: Mounting): { upload: VolumeUpload; subPaths: string[] }[] {
@@ -57,13 +58,13 @@ export function withUploads<Task extends Mounting>(task: Task): Task {
 export function useUploads(
   task: Mounting,
   [installed, updated = installed]: readonly [installed: TerraformResource, updated?: TerraformResource],
-  { repair, folderImages }: Cluster,
+  cluster: Cluster,
 ): void {
   const uploads = uploadsOf(task);
   if (uploads[0] === undefined) return;
-  const builds = folderImages?.resourcesOf(task.image) ?? [];
   for (const { upload, subPaths } of uploads) {
-    upload.addUser({ repair, builds, taskName: task.taskName, subPaths, updated });
+    cluster.prepareFor(task, upload.uploaded);
+    upload.addUser({ repair: cluster.repair, taskName: task.taskName, subPaths, updated });
     installed.dependsOn = [...(installed.dependsOn ?? []), dependable(upload.uploaded)];
   }
   // All volumes of a task are on one agent.

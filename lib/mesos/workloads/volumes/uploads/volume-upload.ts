@@ -50,8 +50,6 @@ export interface UploadUser {
   readonly subPaths: readonly string[];
   /** Exists once its update has succeeded. */
   readonly updated: ITerraformDependable;
-  /** The builds of its image. If one fails, the old version keeps its files. */
-  readonly builds: readonly ITerraformDependable[];
   /** The cluster's `repair`. */
   readonly repair: string;
 }
@@ -137,9 +135,8 @@ export class VolumeUpload extends Construct {
 
   /** Registers a service or a job. */
   public addUser(user: UploadUser): void {
-    const { uploaded, settled } = this;
+    const { settled } = this;
     this.users.push(user);
-    uploaded.dependsOn = [...(uploaded.dependsOn ?? []), ...user.builds.map(dependable)];
     settled.dependsOn = [...(settled.dependsOn ?? []), dependable(user.updated)];
   }
 

@@ -1,0 +1,48 @@
+import { DefaultsVersion } from "../../lib";
+import { withNeeds, dependenciesOf } from "../../tools/deploy/part/dependencies";
+import { declare } from "./application";
+import type { Files } from "./projects";
+
+const Dockerfile = "FROM scratch\n# for compose.yaml\nCOPY . .\n";
+
+describe("the image of build: .", () => {
+  const FILES: Record<string, string> = {
+    "compose.yaml": "include: [more/db.yml]\nservices: {web: {build: .}}",
+    "more/db.yml": "services: {db: {image: 'app:1'}}",
+    "compose.dev.yaml": "",
+    "settings.yaml": "",
+  };
+
+  it.each([
+    ["compose.yaml", "stays", 11, ""],
+    ["more/db.yml", "stays", 11, ""],
+    ["compose.dev.yaml", "stays", 11, ""],
+    ["settings.yaml", "changes", 11, ""],
+    ["compose.yaml", "changes", 11, "COPY compose.yaml /"],
+    ["compose.yaml", "changes", 10, ""],
+  ])("after an edit of %s %s with V%d %s", (file, result, defaultsVersion, line) => {
+    const image = (edits: Files) =>
+      declare("", { ...FILES, Dockerfile: Dockerfile + line, ...edits }, { defaultsVersion }).spec("web")
+        .image;
+
+    expect(image({ [file]: `${FILES[file]}\n# edited` }) === image({}) ? "stays" : "changes").toBe(result);
+  });
+});
+
+it("changes no service, job or file of an application before all builds and the check of the agents", () => {
+  const yaml = `services:
+    db: {image: "app:1", volumes: ["./seed:/seed"]}
+    migrate: {image: "app:1"}
+    web: {build: web, depends_on: {migrate: {condition: service_completed_successfully}}}
+    worker: {build: worker}`;
+  const files = { "web/Dockerfile": Dockerfile, "worker/Dockerfile": Dockerfile, "seed/a": "1" };
+  const { stack } = declare(yaml, files, { defaultsVersion: DefaultsVersion.V10 });
+  const dependencies = dependenciesOf(stack.toTerraform());
+  const matching = (pattern: RegExp) => [...dependencies.keys()].filter((one) => pattern.test(one));
+  const steps = matching(/_Images_|_AgentCheck_/);
+  const changes = matching(/\.Blog_(?:db|migrate|web|worker|Upload[0-9a-f]+)_[0-9A-F]+$/);
+
+  expect([steps.length, changes.length]).toEqual([3, 5]);
+  for (const one of changes)
+    expect([...withNeeds(dependencies, [one])]).toEqual(expect.arrayContaining(steps));
+});
