@@ -41,6 +41,7 @@ export async function applyPreparedFirst(
       .map(({ address }) => address)
       .filter((address) => needed.has(blockOf(address)) === isNeeded);
   await applyPart(await runner.plan(false, signal, targets, requested(true)));
+  progress(`${confirmed.name}: continuing with the rest of the plan`);
   const { plan, lines } = await runner.plan(false, signal, [], requested(false));
   await applyPart({ ...confirmed, plan, lines });
 }
