@@ -8,15 +8,18 @@ import { shipped } from "./sandbox";
 const STEPS = `set -euo pipefail
 umask 022
 for name in in-root volume-mounts mounts task-user; do source "$AGENT/opt/cdktf-mesos/lib/$name.sh"; done
-root=$PWD/image data=$PWD/volume-1/data D=volume-1/data/d
+root=$PWD/image data=$PWD/volume-1/data D=volume-1/data/d M=/m
 info='{"environment":{"variables":[{"name":"PUID","value":""}]}}'
 declare -A settings=()
 put() { mkdir -p "$(dirname "$1")"; echo "\${2:-x}" >"$1"; }
 upload() { for name; do put "$D/$name"; done; chgrp -R 65500 $D; }
 fill() { bash -c "$(sed "s,=/opt/,=$AGENT/opt/," "$FILL")" fill-volumes wrapper "$1" "$2" "$(printf '%s\\n' "\${@:3}")"; }
 line() { printf '%s\\t%s\\t%s\\t%s' "\${3:-RW}" "$data" "/\${2:-d}" "$1"; }
-start() { uid=$1; grant_mounts "$(with_image_owners "$root" "$(line "\${@:2}")")" "$uid" $(later_users); }
+start() { uid=$1; grant_reading "$(line "\${@:2}")"; grant_mounts "$(with_image_owners "$root" "$(line "\${@:2}")")" "$uid" $(later_users); }
 as() { (cd $D; setpriv --reuid="$1" --regid="$1" --clear-groups sh -ec "$2" 2>/dev/null) && echo yes || echo no; }
+build() { rm -rf image$M; for name in "\${@:2}"; do put image$M/$name $1; touch -d @$1 image$M/$name; done; }
+deploy() { build "$@"; fill $M d follow \${NAME:-web}:000000000000000$1 \${SKIP:-}; }
+files() { (cd $D; grep -R . | LC_ALL=C sort); }
 modes() { (cd $D; stat -c %u:%a "$@"); }
 put image/etc/passwd $'root:x:0:0\\nwww-data:x:33:33\\nnobody:x:65534:1\\npostgres:x:999:999'
 mkdir -p "$data"`;
@@ -77,6 +80,62 @@ describe("a folder that follows the image", () => {
       mkdir outside $D; ln -s $PWD/outside $D/out; fill /m d follow web:1 . src; ls $D; ls outside`;
     expect(run(script)).toBe("lib out server");
   });
+
+  it("brings back nothing that the task has deleted, until the folder is empty", () => {
+    const script = `all='a edited setup/b token'; deploy 1 $all; rm -r $D/{setup,token}; put $D/edited t; deploy 2 $all
+      rm $D/edited; deploy 3 a; deploy 4 $all setup/c; files; rm $D/a; deploy 4 $all; files`;
+    expect(run(script)).toBe("a:4 a:4 edited:4 setup/b:4 token:4");
+  });
+
+  it("tells the task's deletions from those of another image", () => {
+    const script = `SKIP=.; deploy 1 l/{a,b,c}; NAME=job deploy 1 l/{a,b,c,d}; rm $D/l/a
+      deploy 2 l/{a,b}; NAME=job deploy 2 l/{a,b,c,d}; files`;
+    expect(run(script)).toBe("l/b:2 l/c:2 l/d:2");
+  });
+
+  it("finishes an update that has failed halfway", () => {
+    const script = `mount -t tmpfs -o size=64k tmpfs $data; deploy 1 a b gone; rm $D/gone
+      build 2 a b gone; truncate -s 1M image/m/a; fill /m d follow web:2 2>/dev/null || echo failed
+      deploy 3 a b gone; files`;
+    expect(run(script)).toBe("failed a:3 b:3");
+  });
+
+  it("replaces a database only while the task has touched none of its files", () => {
+    const script = `deploy 1 {used,idle}/{MANIFEST-000001,t/1.ldb} a.db b.db{,-wal} c.db
+      put $D/used/2.log t; put $D/a.db t; put $D/b.db t; put $D/c.db-journal t
+      for n in 2 3; do deploy $n {used,idle}/{MANIFEST-000002,t/3.ldb} {a,b}.db{,-wal} c.db; done; files`;
+    expect(run(script)).toBe(
+      "a.db:t b.db-wal:1 b.db:t c.db-journal:t c.db:1 idle/MANIFEST-000002:3 idle/t/3.ldb:3 " +
+        "used/2.log:t used/MANIFEST-000001:1 used/t/1.ldb:1",
+    );
+  });
+
+  describe("and was filled without a record", () => {
+    const FILLED = "build 1 p/a p/old; fill $M d own; put $D/own t";
+
+    it("follows if it has all files of the image", () => {
+      expect(run(`${FILLED}; deploy 1 p/a p/old; deploy 2 p/a p/new; files`)).toBe("own:t p/a:2 p/new:2");
+    });
+
+    it("otherwise stays as it is, until it is emptied", () => {
+      const script = `${FILLED}; deploy 2 p/a p/new 2>/dev/null; deploy 3 p/a p/new 2>&1; files
+        rm -r $D/*; deploy 3 p/a p/new; files`;
+      expect(run(script)).toMatch(
+        /^\/m has files of unknown origin.* own:t p\/a:1 p\/old:1 p\/a:3 p\/new:3$/,
+      );
+    });
+
+    it("gets new packages as a whole, and keeps the old ones in the volume", () => {
+      const script = `M=/app/node_modules; ${FILLED}; deploy 2 p/a p/new; files; cat $data/.image-files/*/{own,p/old}`;
+      expect(run(script)).toBe("p/a:2 p/new:2 t 1");
+    });
+
+    it("decides for each folder of mounted code", () => {
+      const script = `SKIP=.; build 1 {node_modules,var}/{a,old}; fill /m d own
+        deploy 2 {node_modules,var,dist}/{a,new} 2>/dev/null; files`;
+      expect(run(script)).toBe("dist/a:2 dist/new:2 node_modules/a:2 node_modules/new:2 var/a:1 var/old:1");
+    });
+  });
 });
 
 // Other users need root.
@@ -103,6 +162,29 @@ describe("a folder that follows the image", () => {
     const script = `upload a; start 5 /app; as 5 'mkdir b; touch b/c'; start 6 /app
       as 6 'echo >>a; echo >>b/c; mkdir e; touch e/f'; as 5 'echo >>e/f; rm -r e'`;
     expect(run(script)).toBe("yes yes yes");
+  });
+
+  describe("with mode 640", () => {
+    const UPLOADED = `upload a/b; chmod -R o= $D; printf '%s\\0' /d /d/a /d/a/b >$data/.group-only`;
+
+    it("keep it, and each task can read them, also after a chown", () => {
+      const script = `${UPLOADED}; start 5 /app d RO; chown -R 7:7 $D; start 0 /etc/app d RO; modes a a/b
+        for user in 5 33 4321; do as $user 'test -r a/b'; done; as 5 'echo >>a/b'`;
+      expect(run(script)).toBe("7:750 7:640 yes yes no no");
+    });
+
+    it("are writable for each task that mounts them so", () => {
+      const script = `${UPLOADED}; start 5 /app; modes a/b; start 6 /app; start 0 /app
+        for user in 5 6 33 4321; do as $user "echo >>a/b; mkdir a/$user"; done`;
+      expect(run(script)).toBe("5:640 yes yes yes no");
+    });
+
+    it("stay readable for a running task after an upload, unlike a task's own", () => {
+      const script = `${UPLOADED}; start 5 /app d RO; rm $D/a/b; umask 027; put $D/a/b; put $D/own
+        ln -s own $D/link; printf '/d/link\\0' >>$data/.group-only
+        $AGENT/opt/cdktf-mesos/images/bin/grant-access --read $data; as 5 'test -r a/b'; as 5 'test -r own'`;
+      expect(run(script)).toBe("yes no");
+    });
   });
 
   it("keep the modes that strict programs want", () => {

@@ -7,9 +7,10 @@ export const UPLOADED_GROUP = 65500;
 /** An owner and a mode. */
 export type Access = Readonly<Record<"uid" | "gid" | "mode", number>>;
 
-/** A new entry belongs to the owner of its folder. It stays private if it is so on this computer, as programs demand of keys. */
-export function accessOfNew({ content, isPrivate }: UploadEntry, { uid, gid }: Access): Access {
-  const mode = (content.startsWith("file:") ? 0o644 : 0o755) & (isPrivate ? 0o700 : 0o777);
+/** A new entry belongs to the owner of its folder. It stays closed to others, or to its group too, if it is so on this computer. */
+export function accessOfNew({ content, isPrivate, isGroupOnly }: UploadEntry, { uid, gid }: Access): Access {
+  const mode =
+    (content.startsWith("file:") ? 0o644 : 0o755) & (isPrivate ? 0o700 : isGroupOnly ? 0o750 : 0o777);
   return { uid, gid: uid === 0 && gid === 0 ? UPLOADED_GROUP : gid, mode };
 }
 

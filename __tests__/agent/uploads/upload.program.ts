@@ -5,6 +5,7 @@ import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { loaderArguments, type Part } from "../../../agent/uploads/request";
+import { GroupOnly } from "../../../agent/uploads/system/group-only";
 import { bundledLibrary } from "../../../lib/machine/programs";
 import { cachedDigests } from "../../../lib/mesos/workloads/volumes/uploads/digest-cache";
 import { listSource } from "../../../lib/mesos/workloads/volumes/uploads/source-files";
@@ -106,6 +107,30 @@ describe("an upload", () => {
     expect(read(DATA)).toEqual({ ...odd, run: "1", key: "22", both: "task", link: "-> ../nowhere" });
     expect(fs.statSync(at(DATA, "key")).mode & 0o777).toBe(0o640);
     expect(read(`${/volume\/replaced\/\S+/.exec(said)?.[0]}/folders/app`)).toEqual({ key: "1", old: "1" });
+  });
+
+  it("keeps a file closed to others, and lists it for the agent", () => {
+    write("app", { "conf/db": "1" });
+    execFileSync("chmod", ["-R", "g+rX,o=", at("app/conf")]);
+    upload({});
+
+    expect(["conf", "conf/db"].map((name) => fs.statSync(at(DATA, name)).mode & 0o777)).toEqual([
+      0o750, 0o640,
+    ]);
+    expect(read("volume/data")[".group-only"]).toBe("/folders/app/conf\0/folders/app/conf/db\0");
+  });
+
+  it("does so only on an agent that can let its tasks read that file", () => {
+    const current = join(
+      __dirname,
+      "../../../lib/machine/rootfs/agent/opt/cdktf-mesos/images/bin/grant-access",
+    );
+    write("bin", { earlier: "#!/usr/bin/perl" });
+    const keepsMode = (program: string) =>
+      new GroupOnly(at("volume"), program).admit({ path: "a", content: "folder", isGroupOnly: true })
+        .isGroupOnly;
+
+    expect([current, at("bin/earlier")].map(keepsMode)).toEqual([true, false]);
   });
 
   it("follows no link of a task, and reads no pipe", () => {

@@ -114,6 +114,7 @@ class Receiver {
       const canUndo = store.version() !== undefined && settled !== request.version;
       const progress = { settled, earlier: canUndo ? this.earlier(merged, uploaded, kept) : [] };
       const missed = store.commit(merged, { version: request.version, progress, kept }, tree);
+      tree.groupOnly.grant();
       const changes = changesText(merged.steps.filter(({ path }) => !missed.has(path)));
       const old = fs.existsSync(kept)
         ? `; the agent keeps the old files for ${KEEP_DAYS} days in ${kept}`
@@ -150,6 +151,7 @@ class Receiver {
         { version: "", progress: { settled, undoneIn: request.run, undoneTo }, kept: undoneTo },
         tree,
       );
+      tree.groupOnly.grant();
       const but =
         merged.conflicts.size === 0 ? "" : `, except for ${merged.conflicts.size} that a task has changed`;
       this.say(`the previous files are back until the next deploy${but}`);

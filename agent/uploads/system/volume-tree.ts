@@ -8,6 +8,7 @@ import {
 } from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
 import { type Access, accessOfNew, accessOfReplaced } from "../modes";
 import { plain, type Remote, type Step } from "../three-way";
+import { GroupOnly } from "./group-only";
 
 const { O_DIRECTORY, O_NOFOLLOW } = fs.constants;
 
@@ -36,6 +37,7 @@ export class VolumeTree implements Remote {
   constructor(
     private readonly data: string,
     private readonly largest = Infinity,
+    public readonly groupOnly = new GroupOnly(data),
   ) {}
 
   public look(path: string): Content | undefined {
@@ -56,8 +58,8 @@ export class VolumeTree implements Remote {
       const target = `${folder}/${basename(path)}`;
       // Reading a large file takes time. The second look is quick, unless a task has written meanwhile.
       if (this.contentOf(target) !== from || this.contentOf(target) !== from) return false;
-      if (to?.content === "folder") makeFolder(target, to);
-      else if (to !== undefined) putFile(target, to, from !== undefined, files);
+      if (to?.content === "folder") makeFolder(target, this.groupOnly.admit(to));
+      else if (to !== undefined) putFile(target, this.groupOnly.admit(to), from !== undefined, files);
       else if (from === "folder") fs.rmdirSync(target);
       else fs.renameSync(target, withFolder(files.kept));
       return true;

@@ -1,7 +1,7 @@
 /** Recognizes databases by their files. These are valid only together, so those of two computers must never be mixed. */
 import { lineage, parentOf } from "./upload-format";
 
-/** Names that only the data folder of each program has. */
+/** Names that only the data folder of each program has. The agent's `follow-image` has the same list. */
 const MARKERS = {
   PostgreSQL: /^PG_VERSION$/,
   "MySQL and MariaDB": /^(?:ibdata1|aria_log_control)$/,

@@ -19,6 +19,8 @@ export interface SourceEntry {
   readonly size: number;
   /** Whether only its owner can read it. */
   readonly isPrivate: boolean;
+  /** Whether only its owner and its group can read it. */
+  readonly isGroupOnly: boolean;
   readonly inode: number;
   /** Time of its last change in milliseconds, which no program can set. */
   readonly changedAt: number;
@@ -69,8 +71,9 @@ function examine(source: string, path: string): { entry: SourceEntry; names: str
     if (kind === undefined) return "is a socket, a pipe or a device";
     if (stats.isFile()) fs.accessSync(file, fs.constants.R_OK);
     const [size, isPrivate] = [stats.isFile() ? stats.size : 0, (stats.mode & 0o077) === 0];
+    const isGroupOnly = !isPrivate && (stats.mode & 0o004) === 0;
     return {
-      entry: { path, kind, size, isPrivate, inode: stats.ino, changedAt: stats.ctimeMs },
+      entry: { path, kind, size, isPrivate, isGroupOnly, inode: stats.ino, changedAt: stats.ctimeMs },
       names: kind === "folder" ? fs.readdirSync(file).sort() : [],
     };
   } catch (error) {

@@ -26,7 +26,7 @@ export function uploadEntries(
   const isEmpty = files.entries.slice(1).every(({ path }) => PLACEHOLDER.test(path));
   const entries = files.entries
     .slice(0, isEmpty ? 1 : undefined)
-    .map(({ path, kind, isPrivate }): UploadEntry => {
+    .map(({ path, kind, isPrivate, isGroupOnly }): UploadEntry => {
       const digest = digests.get(path);
       const detail = kind === "link" ? readlinkSync(join(source, path)) : digest?.sum;
       return {
@@ -35,6 +35,7 @@ export function uploadEntries(
         database: databaseOf(inVolume(path)),
         ...(isWritable && kind === "file" && isOpaque(path, digest?.nature) && { isOpaque: true }),
         ...(isPrivate && { isPrivate }),
+        ...(isGroupOnly && { isGroupOnly }),
       };
     });
   return {

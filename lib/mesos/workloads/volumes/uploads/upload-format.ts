@@ -14,6 +14,8 @@ export interface UploadEntry {
   readonly isOpaque?: boolean;
   /** Whether only its owner can read it. */
   readonly isPrivate?: boolean;
+  /** Whether only its owner and its group can read it. */
+  readonly isGroupOnly?: boolean;
   /** The computer that has it, if git does not track it. The sender adds this. */
   readonly origin?: string;
   /** Whether the volume had this content before a deploy brought it. Only the agent's record has this. */

@@ -42,17 +42,36 @@ grant_mounts() ( # LINES UID [USER…]
   local owner mode data sub_path path kind source
   while IFS=$'\t' read -r owner mode data sub_path path; do
     open_source "$data" "$sub_path" "$path"
+    # The lock of its other form, so that neither loses the entries of the other.
+    if [[ -f $data/.group-only && ! -L $data/.group-only ]]; then exec 9<"$data/.group-only" && flock 9; fi
     "${BASH_SOURCE[0]%/*}/../images/bin/grant-access" "$source" "$mode" "$path" "$2" ${3:+"$owner" "$3"} "${@:3}"
   done <<<"$1"
 )
 
-# Prints the users that a task of root may become: those in variables like PUID, the image's from the newest on, and the usual 1000.
+# Lets a task read the uploaded files with mode 640 in the volumes of MOUNTS. Call it before grant_mounts.
+# shellcheck disable=SC2046,SC2154 # numbers; of task-user.sh
+grant_reading() { # MOUNTS
+  local data last=''
+  while IFS=$'\t' read -r _ data _; do
+    [[ $data != "$last" && -e $data/.group-only ]] || continue
+    last=$data
+    "${BASH_SOURCE[0]%/*}/../images/bin/grant-access" --read "$data" "$uid" $( ((uid > 0)) || possible_users)
+  done <<<"$1"
+}
+
+# Prints the users that get write access in the place of root.
 # shellcheck disable=SC2154 # of launch-info.sh and task-user.sh
 later_users() {
   # Root without the right to pass over permissions needs access itself.
   [[ $uid == 0 && ${settings[DROPPED_CAPABILITIES]:-} != *DAC_OVERRIDE* ]] || return 0
   # Filebeat, for example, is run as root in place of its image's user, and then wants files that only root can change.
   [[ ${settings[IMAGE_USER]:-0} =~ ^(0|root)(:|$) ]] || return 0
+  possible_users
+}
+
+# Prints the users that a task of root may become: those in variables like PUID, the image's from the newest on, and the usual 1000.
+# shellcheck disable=SC2154 # of launch-info.sh
+possible_users() {
   {
     jq --raw-output '.environment.variables[] | select(.name | test("(UID|USER_ID)$")).value' <<<"$info"
     awk -F : '$3 != 65534 { print $3 }' "$(file_of passwd)" 2>/dev/null </dev/null | tac || true
