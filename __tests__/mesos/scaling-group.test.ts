@@ -65,7 +65,7 @@ describe("a group that AWS scales", () => {
         "Burst",
         [
           "secretsmanager:GetSecretValue",
-          ...["Secret", "Files1", "Files2"].map((id): unknown =>
+          ...["Secret", "Files1", "Files2", "Files3"].map((id): unknown =>
             expect.stringMatching(`^\\$\\{aws_secretsmanager_secret\\.\\w+_${id}_\\w+\\.arn\\}$`),
           ),
         ],
@@ -78,7 +78,7 @@ describe("a group that AWS scales", () => {
   });
 
   // If it needs another one, correct docs/reference/costs.md.
-  it("has its files in two more secrets, which machines can read before they look for it", () => {
+  it("has its files in three more secrets, which machines can read before they look for it", () => {
     const { aws_secretsmanager_secret: secrets, aws_secretsmanager_secret_version: versions } =
       configurationOf(stack).resource;
     const version = (id: string) => Object.entries<Block>(versions).find(([key]) => key.includes(id))?.[1];
@@ -87,14 +87,15 @@ describe("a group that AWS scales", () => {
       Object.values<Block>(secrets)
         .map((secret) => secret.name)
         .sort(),
-    ).toEqual(["demo/agent-burst", "demo/agent-burst/files-1", "demo/agent-burst/files-2"]);
-    expect(version("FilesValue1")?.secret_string_wo + version("FilesValue2")?.secret_string_wo).toBe(
+    ).toEqual(["demo/agent-burst", ...[1, 2, 3].map((part) => `demo/agent-burst/files-${part}`)]);
+    expect([1, 2, 3].map((part) => String(version(`FilesValue${part}`)?.secret_string_wo)).join("")).toBe(
       leanAgentArchive(),
     );
     expect(version("SecretValue")?.depends_on).toEqual([
       expect.stringContaining("_Rights_"),
       expect.stringContaining("_FilesValue1_"),
       expect.stringContaining("_FilesValue2_"),
+      expect.stringContaining("_FilesValue3_"),
     ]);
   });
 

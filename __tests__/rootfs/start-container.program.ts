@@ -171,7 +171,7 @@ describe("the mesos-containerizer of an agent", () => {
   });
 
   it("leaves tasks of earlier releases, and all that is no task, to Mesos", async () => {
-    expect((await start(undefined, "app")).stdout).toMatch(/^as Mesos\nlaunch\n--launch_info=/);
+    expect((await start(undefined, "app")).stdout).toBe("as Mesos\nlaunch\n");
     const script = sandbox.path(PROGRAM);
     expect((await sandbox.run(script, ["network-cni-setup", "--pid=7"])).stdout).toBe(
       "as Mesos\nnetwork-cni-setup\n--pid=7\n",

@@ -240,6 +240,7 @@ const AGENT: readonly FileCase[] = [
   unit(`${OPT}/lib/task-limits.sh`, "mesos-agent"),
   unit(`${OPT}/bin/run-mesos`, "mesos-agent"),
   { file: `${OPT}/images/bin/mesos-containerizer`, check: TASK, words: "TASK_FAILED" },
+  { file: `${OPT}/lib/task-secrets.sh`, check: TASK, words: "TASK_FAILED" },
   ...["agent-credential.json", "http-credentials.json"].map((name) =>
     unit(`${SECRETS}/${name}`, "mesos-agent"),
   ),
@@ -456,6 +457,7 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
         "lib/task-process.sh",
         "images/bin/supervise-task",
         "images/bin/check-task",
+        "images/bin/task-command",
         "lib/image-volumes.sh",
         "images/bin/follow-image",
         "images/bin/grant-access",

@@ -16,3 +16,6 @@ export const HELLO_URL = "http://hello.example.com/";
 
 /** Tasks that only wait, with the most access that a task can have. */
 export const PROBES = ["open", "trusted", "on-host"] as const;
+
+/** The password of the blog's database. It is a secret of `hello` too. */
+export const PASSWORD = "canary-of-wordpress";

@@ -1,6 +1,6 @@
 import "../../../lib/app/plain-packages";
 import * as path from "node:path";
-import { App, TerraformStack } from "cdktf";
+import { App, Fn, TerraformStack } from "cdktf";
 import {
   ClusterAccess,
   ComposeApplication,
@@ -11,10 +11,11 @@ import {
   Protection,
   RouteCertificate,
   TaskImage,
+  TaskSecret,
 } from "../../../lib";
 import { addHostCluster } from "../hosts/host-stack";
 import { AUTHORITY, AUTHORITY_PORT } from "../routes/declared";
-import { type Declared, HELLO_URL, PROBES } from "./declared";
+import { type Declared, HELLO_URL, PASSWORD, PROBES } from "./declared";
 
 /** Prints the master's files and processes that root in a task can see. */
 const LOOK = `all=/proc/*; ls -d /etc/cdktf-mesos /run/cdktf-mesos $all/root/etc/cdktf-mesos $all/cwd/../../../../../../../../../../../../etc/cdktf-mesos 2>/dev/null
@@ -46,8 +47,9 @@ function addSmallTasks(cluster: HostCluster, image: string, { spread }: Declared
     command: ["/bin/busybox", "sh", "-c", script],
   });
   new MesosTask(cluster, "Hello", {
-    ...running("exec httpd -f -p 8080 -h /site"),
+    ...running("test $PASSWORD && exec httpd -f -p 8080 -h /site"),
     ...{ taskName: "hello", replicas: 2, spread, ports: [8080], drainSec: 0 },
+    secrets: { PASSWORD: TaskSecret.fromTerraform(Fn.lower(PASSWORD.toUpperCase())) },
     routes: [{ host: new URL(HELLO_URL).host, certificate: RouteCertificate.none() }],
   });
   const access = {

@@ -8,6 +8,7 @@ import { checkClosedMaster } from "./closed-master";
 import { addMasters, loseLeader, moveVolume } from "./growth";
 import { fillMemory, measureMemory } from "./memory";
 import { rebootForUpdates, renew } from "./reboots";
+import { checkHiddenSecrets } from "./secrets";
 import { ServerStack } from "./server-stack";
 
 describeCluster(
@@ -31,6 +32,9 @@ describeCluster(
   (drill) => {
     drill("server-commands", "status, ssh and logs find the host", useCommands);
     drill("server-memory", "our processes take at most 600 MiB", measureMemory, { realMesos: true });
+    drill("server-secrets", "no other account can read the secrets of tasks", checkHiddenSecrets, {
+      realMesos: true,
+    });
     drill("server-filled", "a task fills the memory, and only it is killed", fillMemory);
     drill("server-closed", "no task reaches the master's ports or sees its files", checkClosedMaster);
     drill("server-restored", "a restore brings back exactly the posts of the backup", backUpAndRestore);
