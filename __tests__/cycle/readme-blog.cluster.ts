@@ -34,7 +34,9 @@ async function checkFromOutside(kept: KeptProject): Promise<void> {
   expect(await (await fetch(kept.url)).text()).toContain("This is the task blog-web");
 
   expect(await run("stop web")).toMatchObject({ code: 0 });
-  expect(await run(again)).toMatchObject({ code: 0, output: warning });
+  const stopped = await run(again);
+  expect(stopped).toMatchObject({ code: 0, output: warning });
+  expect(stopped.output).toContain("blog-web is stopped; to start it");
   expect(await run(`${again} --skip-url-check`)).toMatchObject(quiet);
   expect(await run("open --check")).toMatchObject({ code: 1, output: warning });
 }

@@ -8,6 +8,7 @@ import { readChoice } from "./chosen-services";
 import { moveStates } from "./move-states";
 import { type PlanOptions, StackPlanner } from "./plan-stack";
 import { Results } from "./progress/results";
+import { checkServices, type DeployedStack } from "./service-check";
 import { inSession } from "./session";
 import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 import type { DeployPlan } from "./summary";
@@ -49,6 +50,7 @@ export async function deploy(names: readonly string[], options: DeployOptions): 
       results.changed(runner.name);
       moves.changed();
     };
+    const deployed: DeployedStack[] = [];
     try {
       for (const runner of runners) {
         let planned = await (early.take(runner) ?? planner.first(runner));
@@ -58,11 +60,14 @@ export async function deploy(names: readonly string[], options: DeployOptions): 
           await deployPlan(runner, await runner.plan(false, signal, checks));
           planned = await planner.first(runner);
         }
-        await deployPlan(runner, await planner.completed(runner, planned));
+        const completed = await planner.completed(runner, planned);
+        await deployPlan(runner, completed);
+        deployed.push({ ...completed, only: choice.services.get(runner.name) });
       }
     } finally {
       await early.drop();
     }
+    await checkServices({ ...session, names, options }, deployed);
     await results.print();
     if (!options.skipUrlCheck) await results.check([...choice.services.values()].flat());
     moves.warn();

@@ -1,7 +1,8 @@
-import { spawnSync } from "node:child_process";
+import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { BEGINS } from "../../support/login-shells";
+import { onTerminal } from "../../support/on-terminal";
 import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const PROGRAM = join(__dirname, "../../../tools/bin/cdktf-mesos.js");
@@ -52,6 +53,11 @@ beforeAll(() => {
   );
 });
 
+function start(program: string, args: readonly string[]): SpawnSyncReturns<string> {
+  const env = { ...process.env, HOME: directory, PATH: `${directory}:${process.env.PATH}` };
+  return spawnSync(program, args, { cwd: directory, env, encoding: "utf8" });
+}
+
 /** Runs a command. `calls` gives the arguments with which it has run a script of the launcher. */
 function run(...args: string[]): {
   status: number | null;
@@ -60,8 +66,7 @@ function run(...args: string[]): {
   calls: (script: string) => string[];
 } {
   writeFileSync(join(directory, "calls"), "");
-  const env = { ...process.env, HOME: directory, PATH: `${directory}:${process.env.PATH}` };
-  const result = spawnSync(process.execPath, [PROGRAM, ...args], { cwd: directory, env, encoding: "utf8" });
+  const result = start(process.execPath, [PROGRAM, ...args]);
   const recorded = readFileSync(join(directory, "calls"), "utf8");
   return {
     ...result,
@@ -94,6 +99,14 @@ describe("logs", () => {
     expect(run("logs", "--tail", "5").calls("task-log")).toEqual(
       ["cache", "db", "mail", "web"].map((name) => `blog-${name} 5`),
     );
+  });
+
+  it("says on a terminal that it shows only 10 lines, unless you choose a number", () => {
+    const logs = (...args: string[]) =>
+      start(...onTerminal(process.execPath, PROGRAM, "logs", ...args)).stdout;
+
+    expect(logs("web")).toContain("showing the last 10 lines of each log; for more, add --tail");
+    expect(logs("web", "--tail", "5")).not.toContain("showing");
   });
 
   it("follows several services over one connection, and still takes --lines", () => {

@@ -19,10 +19,10 @@ import { scriptCause, scriptOutputs } from "./script-cause";
 const DETAILED = 5;
 
 /** The last line of a refusal that names a command to run instead of the deploy. */
-const INSTEAD = /^\s*(npx cdktf-mesos (?:move-volume|add-masters))$/;
+const INSTEAD = /^\s*(npx cdktf-mesos (?:move-volume|add-masters|move-data --with-edits))$/;
 
 /** The command line that has failed, and its project. */
-interface Invocation {
+export interface Invocation {
   readonly project: string;
   /** The names of stacks on the command line. */
   readonly names: readonly string[];
@@ -33,17 +33,21 @@ interface Invocation {
   };
 }
 
-/** Replaces a failure of Terraform with an error that explains it. Any other error stays as it is. */
-export function explained(error: unknown, { project, names, options }: Invocation): unknown {
-  if (!(error instanceof TerraformFailure)) return error;
-  const again = [
+/** The current command with these names and options, for the user to run. */
+export function commandLine(names: readonly string[], options: Invocation["options"]): string {
+  return [
     ...["npx", COMMAND, program.args[0] ?? "deploy", ...names.map(shellWord)],
     ...(["pull", "repair"] as const).flatMap((flag) => (options[flag] ? `--${flag}` : [])),
     // a value may be a secret
     ...(options.var ?? []).map((text) => `--var ${text.split("=")[0]}=…`),
     ...(options.varFile ?? []).map((file) => `--var-file ${shellWord(file)}`),
-  ];
-  const text = explain(error, failedCommand(project, error, again.join(" ")));
+  ].join(" ");
+}
+
+/** Replaces a failure of Terraform with an error that explains it. Any other error stays as it is. */
+export function explained(error: unknown, { project, names, options }: Invocation): unknown {
+  if (!(error instanceof TerraformFailure)) return error;
+  const text = explain(error, failedCommand(project, error, commandLine(names, options)));
   // the progress has shown the errors of an apply
   const own = options.verbose && error.command !== "apply" ? `${error.message}\n\n` : "";
   return new Error(`${own}${text}`, { cause: error });

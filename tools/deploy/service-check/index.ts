@@ -1,0 +1,123 @@
+/** Checks the services and jobs that a deploy has left alone. Terraform's state knows only that they were installed once. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { clusterOf } from "../../cluster-client/deployed-cluster";
+import { withKeyAgents } from "../../cluster-client/ssh/key-agent";
+import { clusterSummaries } from "../../stacks/cluster-summary";
+import { hasStack, readStack, stackFolder } from "../../stacks/stack-files";
+import { COMMAND } from "../../terminal/command-name";
+import { progress } from "../../terminal/print";
+import { printable } from "../../terminal/printable";
+import { shellWord } from "../../terminal/shell-word";
+import type { PlannedStack } from "../../terraform/stack-runner";
+import { deployedClusters } from "../deployed-clusters";
+import { commandLine, type Invocation } from "../failure";
+import type { Session } from "../session";
+import { changesOf, scriptCall } from "../summary/changes";
+import { imageOf } from "../summary/settings";
+import { isInstalled, type Task, tasksOf } from "../summary/tasks";
+import { resourcesOf } from "../unfinished-moves";
+import { askWhatRuns } from "./ask-masters";
+import type { Expected } from "./findings";
+import { settle } from "./settle";
+import { type Advice, type Verdict, verdictOf } from "./verdict";
+
+/** A stack with the plan that was applied. */
+export interface DeployedStack extends Pick<PlannedStack, "name" | "folder" | "template" | "plan"> {
+  /** The services and jobs that the command line names; absent if it means all. */
+  readonly only?: readonly string[];
+}
+
+type Context = Pick<Session, "project" | "all" | "stop"> & Invocation;
+
+/**
+ * Names the services and jobs that the user has stopped or rolled back.
+ *
+ * @throws Error with the commands to run next, if another one does not run as declared, or no master manages it
+ */
+export async function checkServices(context: Context, stacks: readonly DeployedStack[]): Promise<void> {
+  const verdicts: Verdict[] = [];
+  for (const stack of stacks) verdicts.push(...(await checkStack(context, stack)));
+  const all = (part: keyof Verdict) => verdicts.flatMap((verdict) => verdict[part]);
+  const text = (lines: string[]) =>
+    [...new Set(lines)].flatMap((line) => line.split("\n").map(printable)).join("\n");
+  if (all("notes").length > 0) progress(`\n${text(all("notes"))}`);
+  if (all("problems").length === 0) return;
+  // a deploy that several causes need comes after all of their fixes
+  const next = all("next").filter((line, index, lines) => lines.lastIndexOf(line) === index);
+  throw new Error(
+    [
+      "Terraform has nothing left to change, but the check of the cluster has failed",
+      text(all("problems")),
+      text(["Next:", ...next.map((line) => `  ${line}`)]),
+    ].join("\n\n"),
+  );
+}
+
+async function checkStack(context: Context, stack: DeployedStack): Promise<Verdict[]> {
+  const { signal } = context.stop;
+  const unchanged = unchangedIn(stack);
+  if (unchanged.length === 0) return [];
+  const outputs = await deployedClusters({ folder: stack.folder }, signal);
+  const verdicts: Verdict[] = [];
+  for (const output of outputs) {
+    const expected = unchanged.filter(({ cluster }) => cluster === output.name);
+    // Resources know their cluster only by its name.
+    if (expected.length === 0 || outputs.filter(({ name }) => name === output.name).length > 1) continue;
+    const cluster = await withKeyAgents(clusterOf(output, stack.folder));
+    const outcome = await settle(expected, {
+      ask: () => askWhatRuns(cluster),
+      now: () => performance.now() / 1000,
+      sleep: (seconds) => sleep(seconds * 1000, undefined, { signal }),
+      report: (awaited) => progress(`${stack.name}: waiting for ${awaited}`),
+    });
+    // Ctrl-C also ends ssh
+    signal.throwIfAborted();
+    verdicts.push(verdictOf(outcome, adviceFor(context, stack.name, output.name)));
+  }
+  return verdicts;
+}
+
+/** The services and jobs that a deploy is about, without those that it has installed and waited for. */
+export function unchangedIn({
+  template,
+  plan = {},
+  only,
+}: Omit<DeployedStack, "name" | "folder">): (Expected & { cluster?: string })[] {
+  const resources = resourcesOf(template);
+  const installed = new Set(
+    changesOf(plan, template).flatMap((resource) => (isInstalled({ resource }) ? resource.address : [])),
+  );
+  // With `forget`, no resource contacts the masters at its end, and they may be gone.
+  const managed = new Set(
+    resources.filter((one) => scriptCall(one, "on-masters")).map(({ cluster }) => cluster),
+  );
+  const expected = ({ name, resource, definition }: Task) => {
+    const { address, cluster, block } = resource;
+    // An override of `count` may have left it out.
+    if (installed.has(address) || !managed.has(cluster) || block?.count !== undefined) return [];
+    const start = scriptCall(resource, "start-service");
+    return {
+      name,
+      cluster,
+      isJob: start === undefined,
+      builtImage: /^cdktf-mesos\.local\/.*:[0-9a-f]{16}$/.exec(imageOf(definition.info))?.[0],
+      startTimeoutSec: Number(start?.args[2]) || undefined,
+    };
+  };
+  const { services, jobs } = tasksOf(resources, [], new Map());
+  return [...services, ...jobs].filter(({ name }) => only?.includes(name) ?? true).flatMap(expected);
+}
+
+function adviceFor({ project, all, names, options }: Context, stack: string, cluster = ""): Advice {
+  const folders = all.map(({ name }) => stackFolder(project, name)).filter(hasStack);
+  const clusters = folders.flatMap((folder) => clusterSummaries(readStack(folder))).map(([, one]) => one);
+  const hasSeveral = clusters.some(({ name }) => name !== cluster);
+  const unique = (service: string) =>
+    hasSeveral || all.some(({ name }) => name === service) ? `${stack}/${service}` : service;
+  return {
+    command: (words) => `npx ${COMMAND}${hasSeveral ? ` --cluster ${shellWord(cluster)}` : ""} ${words}`,
+    deploy: (flag, services) =>
+      commandLine(services?.map(unique) ?? names, flag ? { ...options, [flag]: true } : options),
+    ownsMachines: clusters.some(({ name, isImported }) => name === cluster && !isImported),
+  };
+}
