@@ -49,7 +49,7 @@ const LAYERS = {
   ],
   "lib/mesos/access": ["firewall", "routes", "balancers"],
   "lib/mesos/cluster": ["live-cluster-rules", "common", "imported", "aws", "hosts"],
-  "lib/compose": ["reading", "image-lookup", "planning", "."],
+  "lib/compose": ["reading", "image-lookup", "planning", "live-rules", "."],
   "lib/app": ["settings", "variables", "state", "live-cluster-rules", "."],
   tools: [
     "system",

@@ -60,6 +60,14 @@ export const COMPOSE_TEXTS: Record<string, Case<string>> = {
         volumeHost,
       }),
   },
+  "ComposeApplicationProps.dataFolders": {
+    like: ["volumes/old7"],
+    put: (stack, folder) => void application(stack, { dataFolders: { "volumes/new": folder } }),
+  },
+  "ComposeApplicationProps.abandonedData": {
+    like: ["blog-data/volumes/old7"],
+    put: (stack, name) => void application(stack, { abandonedData: [name] }),
+  },
   "ComposeApplicationProps.profiles": {
     like: ["other7"],
     put: (stack, name) => void application(stack, { profiles: [name] }),

@@ -6,6 +6,7 @@ import { validateKnown, validateKnownList } from "../private/known-at-synth";
 import { validateDefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import { validateProtection } from "../mesos/workloads/task-properties/protection-checks";
 import { TASK_RULES } from "../mesos/workloads/task-properties/task-rules";
+import { validateSubPath } from "../mesos/workloads/task-properties/task-volume";
 import {
   type PropertyKind,
   type PropertyKinds,
@@ -25,6 +26,8 @@ const PROPS: PropertyKinds<ComposeApplicationProps> = {
   services: "object",
   volume: "object",
   volumeHost: "text",
+  dataFolders: "object",
+  abandonedData: "texts",
   envFiles: "texts",
   profiles: "texts",
   protection: "number",
@@ -112,10 +115,12 @@ export function validateProps(scope: Construct, props: ComposeApplicationProps):
   if (props.protection !== undefined) validateProtection(scope, "protection", props.protection);
   if (props.defaultsVersion !== undefined) validateDefaultsVersion(scope, props.defaultsVersion);
   validateKnown(scope, "applicationName", props.applicationName);
-  for (const property of ["files", "envFiles", "profiles"] as const) {
+  for (const property of ["files", "envFiles", "profiles", "abandonedData"] as const) {
     validateKnownList(scope, property, props[property]);
     for (const text of props[property] ?? []) validateKnown(scope, property, text);
   }
+  for (const folder of Object.entries(props.dataFolders ?? {}).flat())
+    validateSubPath(scope, "dataFolders", folder, "copy the entry that the refused deploy has printed");
   if (props.files?.length === 0)
     throw new ValidationError(scope, `'files' must name a file, got []; write ["compose.yaml"]`);
   for (const [service, options] of Object.entries(props.services ?? {})) {

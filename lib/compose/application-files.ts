@@ -1,10 +1,12 @@
 /** Reads the files of an application with the variables of the user's shell, by the rules of its version. */
 import { statsOf } from "../private/file-stats";
 import { reportReadingRisks } from "./guesses/reading-risks";
+import { isSecretName } from "./planning/passwords";
 import { Fatal, Findings } from "./reading/findings";
 import { filesIn, locate } from "./reading/location";
 import { type ProjectSource, type ReadProject, readProject } from "./reading/project";
 import { type Environment, processVariables, setterOf, shellVariables } from "./reading/shell";
+import type { VariableUse } from "./reading/used-variables";
 
 type Source = Omit<ProjectSource, "shell">;
 
@@ -46,6 +48,17 @@ export function isProjectFolder(folder: string, envFiles: Source["envFiles"]): b
     if (error instanceof Fatal) return true;
     throw error;
   }
+}
+
+/** The variables of an application. One that the shell sets in place of a default counts as empty, unless it is named like a password. */
+export function variablesIn({ variables }: Findings): Map<string, VariableUse> {
+  const shell = shellVariables(ownEnvironment());
+  return new Map(
+    [...variables.all].map(([name, use]): [string, VariableUse] => {
+      const isForOneDeploy = use.isOptional && shell(name) !== undefined && !isSecretName(name);
+      return [name, isForOneDeploy ? { ...use, state: "empty" } : use];
+    }),
+  );
 }
 
 function ownEnvironment(): Environment {

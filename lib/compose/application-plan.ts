@@ -9,15 +9,17 @@ import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-ver
 import { Protection } from "../mesos/workloads/task-properties/protection-options";
 import { defaultFixedAddress, defaultProtection } from "../mesos/workloads/task-properties/task-rules";
 import { applicationNameOf, validateFiles, validateNames, validateProps } from "./application-checks";
-import { readApplication } from "./application-files";
+import { readApplication, variablesIn } from "./application-files";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount } from "./planning/compose-service-options";
 import { ImageCatalog } from "./image-lookup/image-catalog";
 import { isLeftOut } from "./planning/choice";
+import { withDataFolders } from "./planning/data-folders";
 import { type PlannedService, type PlanOptions, planServices } from "./planning/plan";
 import { reportMissingAddress } from "./planning/resources";
 import { type Finding, Findings } from "./reading/findings";
 import { find, membersOf } from "./reading/tree";
+import type { VariableUse } from "./reading/used-variables";
 
 /** The plan for an application, made from its files and its properties. */
 export interface ApplicationPlan {
@@ -29,6 +31,8 @@ export interface ApplicationPlan {
   readonly keepsData: boolean;
   /** Has the results of its lookups of images, which only a synth saves. */
   readonly catalog: ImageCatalog;
+  /** The variables that its files ask for. */
+  readonly variables: ReadonlyMap<string, VariableUse>;
   /** All findings so far, except those about skipped services and ignored keys. */
   findings(): Finding[];
   /** Takes the values of `.env` and the shell out of a text that is no finding. */
@@ -69,7 +73,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     catalog,
     ...fromCluster(props),
   };
-  const services = read === undefined ? [] : planServices(read, settings, found);
+  const services = withDataFolders(read ? planServices(read, settings, found) : [], props.dataFolders);
   if (!defaultFixedAddress({ cluster: props.cluster }))
     for (const { service, isJob } of services) if (!isJob) reportMissingAddress(service);
   return {
@@ -77,13 +81,15 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     folder,
     services,
     catalog,
-    keepsData:
-      services.some(({ imageVolumes }) => imageVolumes) ||
-      membersOf(find(read?.tree, "volumes")).size > 0 ||
-      services.some(({ mounts }) => mounts.some(({ kind }) => kind === ComposeMount.VOLUME)),
+    keepsData: services.some(hasData) || membersOf(find(read?.tree, "volumes")).size > 0,
+    variables: variablesIn(found),
     hide,
     findings: () => found.all.filter((one) => !isLeftOut(one, options)),
   };
+}
+
+function hasData({ imageVolumes, mounts }: PlannedService): boolean {
+  return imageVolumes !== undefined || mounts.some(({ kind }) => kind === ComposeMount.VOLUME);
 }
 
 function fromCluster({

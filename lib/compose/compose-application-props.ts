@@ -44,6 +44,21 @@ export interface ComposeApplicationProps {
    */
   readonly volumeHost?: string;
   /**
+   * Lets mounts keep their data after you have renamed a volume, a service or a mounted folder, as in `{ "volumes/new": "volumes/old" }`.
+   * Each key is the folder that a mount would get in the volume, and its value is the folder to use instead. A deploy that needs an
+   * entry stops, and prints it. Nothing is copied, so the entry must stay.
+   *
+   * @default - each folder is named after its volume, its service or its path
+   */
+  readonly dataFolders?: Record<string, string>;
+  /**
+   * Data without which services may start, as a refused deploy names it. A folder such as `blog-data/volumes/old` stays in its volume,
+   * and a path of a container such as `blog-db:/data` is deleted. Remove the entries after the deploy.
+   *
+   * @default - a deploy stops if a service would no longer find its data
+   */
+  readonly abandonedData?: string[];
+  /**
    * Files with the variables for `${NAME}`. Later ones override earlier ones, and the shell overrides all.
    *
    * @default - `.env` beside the first Compose file, if there is one

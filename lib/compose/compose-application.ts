@@ -1,6 +1,7 @@
 import { Annotations } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
+import { Launcher } from "../mesos/workloads/deployment/launcher";
 import { MesosJob } from "../mesos/workloads/jobs/mesos-job";
 import { MesosTask } from "../mesos/workloads/mesos-task";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
@@ -8,6 +9,9 @@ import { counted } from "../private/counted";
 import { type ApplicationPlan, applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { type Declaration, declareApplication } from "./declaration";
+import { DataRecord } from "./live-rules/data-record";
+import { keepVariables } from "./live-rules/kept-variables";
+import { serviceData } from "./live-rules/service-data";
 import { findingLines, type Level } from "./reading/findings";
 
 /**
@@ -31,6 +35,7 @@ export class ComposeApplication extends Construct {
     const { volume, services } = declareApplication(this, props, plan);
     hideValues(this, plan);
     report(this, plan);
+    keepLiveData(this, props, plan, volume);
     plan.catalog.save();
     this.applicationName = plan.applicationName;
     this.volume = volume;
@@ -64,6 +69,18 @@ export class ComposeApplication extends Construct {
       `'service' must name a ${word} of the application, got ${JSON.stringify(service)}; there are ${names.join(", ") || "none"}`,
     );
   }
+}
+
+function keepLiveData(
+  scope: Construct,
+  { cluster, abandonedData: abandoned }: ComposeApplicationProps,
+  { services, variables }: ApplicationPlan,
+  volume: IVolume | undefined,
+): void {
+  const launcher = Launcher.of(cluster);
+  keepVariables(launcher, scope, variables);
+  for (const planned of services)
+    DataRecord.of(launcher).services.push({ ...serviceData(planned, volume, variables), abandoned });
 }
 
 /** The warnings of tasks quote their properties, and the manifest keeps them. */

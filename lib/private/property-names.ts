@@ -11,7 +11,7 @@ export const PROPERTY_NAMES = {
   AptPackage: "packageName version url keyUrl keyFingerprint",
   ClusterHost: "address host name instanceId port user privateKeyFile",
   ClusterReferenceOptions: "ssh:SshAccess directory repair defaultsVersion protection fixedAddresses forget",
-  ComposeApplicationProps: "cluster files applicationName services:ComposeServiceOptions* volume volumeHost envFiles profiles protection defaultsVersion",
+  ComposeApplicationProps: "cluster files applicationName services:ComposeServiceOptions* volume volumeHost dataFolders abandonedData envFiles profiles protection defaultsVersion",
   ComposeServiceOptions: "skip ignoreKeys job mounts plainVariables restartWhenUnhealthy allowConcurrentWriters keepImageVolumes image command args user environment secrets secretsVersion cpus memoryMiB volumes:TaskVolume* links:TaskLink* protection clusterAccess agentGroup startTimeoutSec routes:TaskRoute* publishedPorts:PublishedPort* healthCheck replicas autoscaling:TaskAutoscaling fixedAddress spread updateStrategy schedule timeZone timeLimitSec workingDirectory stopSignal files tmpfs:TaskTmpfs* sharedMemoryMiB readOnlyRoot memoryLimitMiB ulimits:TaskUlimit* capabilities",
   ContainerOptions: "cluster image shellCommand command args user environment secrets secretsVersion cpus memoryMiB volumes:TaskVolume* labels links:TaskLink* killGraceSec defaultsVersion agentGroup startAfterJobs startAfterTasks restartWith workingDirectory stopSignal files tmpfs:TaskTmpfs* sharedMemoryMiB readOnlyRoot memoryLimitMiB ulimits:TaskUlimit* capabilities application aliases localHostName extraHosts protection networks clusterAccess",
   CostReportProps: "region monthlyBudget failSynth",

@@ -3,6 +3,7 @@ import { clusterSummaries } from "../stacks/cluster-summary";
 import type { Block, Template } from "../stacks/template";
 import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 import type { Choice } from "./chosen-services";
+import { refuseLostData } from "./kept-data";
 import { planPart } from "./part";
 import { withAwaited } from "./part/stack-part";
 import { findPulls } from "./pull";
@@ -38,9 +39,15 @@ export class StackPlanner {
     return this.choice.services.has(name);
   }
 
-  /** The plan of the whole stack, for which no machine is asked. */
-  public first(runner: StackRunner, signal = this.session.stop.signal): Promise<PlannedStack> {
-    return runner.plan(false, signal, [], this.isPart(runner) ? [] : this.repaired(runner));
+  /**
+   * The plan of the whole stack, from its state alone.
+   *
+   * @throws Error if a service would lose its data
+   */
+  public async first(runner: StackRunner, signal = this.session.stop.signal): Promise<PlannedStack> {
+    const planned = await runner.plan(false, signal, [], this.isPart(runner) ? [] : this.repaired(runner));
+    await refuseLostData(planned);
+    return planned;
   }
 
   /** The plan to apply. It is the first one, unless the masters or the registries add to it, or only some services are named. */

@@ -8,6 +8,7 @@ import { COMMAND } from "../terminal/command-name";
 import { print } from "../terminal/print";
 import { existingResources, type Plan, type StateResource } from "../terraform/plan";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
+import { refuseLostData } from "./kept-data";
 import { inSession, type Session } from "./session";
 import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 
@@ -77,6 +78,7 @@ export class Steps {
    * @throws Error unless the user answers yes
    */
   public async ask(planned: PlannedStack, lines: readonly string[], question: string): Promise<void> {
+    await refuseLostData(planned);
     await showPlan(planned, this.options);
     if (lines.length > 0) ["", ...lines].forEach(print);
     if (planned.plan !== undefined) await confirm(question, this.options, this.signal);

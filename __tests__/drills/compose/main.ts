@@ -21,6 +21,8 @@ function main(): void {
       cluster,
       files: [path.join(declared.folder, name)],
       services: { [front]: { routes: [{ path: `/${name}`, port }] } },
+      // `compose-renamed` needs this, because a lab cannot look up whether an image has a VOLUME.
+      ...(name === "blog" && { dataFolders: { "services/postgres": "services/db" } }),
     });
   }
   app.synth();

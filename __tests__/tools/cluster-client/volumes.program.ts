@@ -362,6 +362,23 @@ describe("the script volume-data", () => {
     expect(fs.statSync(join(folder, "data")).mode & 0o777).toBe(0o750);
   });
 
+  it("switches one folder, keeps its old data and the other folders, and follows no link", async () => {
+    const switchTo = (text: string, subPath: string) => {
+      box.write("volumes/a/incoming/rows", text);
+      return run("switch", folder, subPath);
+    };
+    fs.symlinkSync(box.path("opt"), join(folder, "data/link"));
+
+    expect(await switchTo("first", "services/db/data")).toEqual({ code: 0, stdout: "", stderr: "" });
+    const { stdout } = await switchTo("second", "services/db/data");
+
+    expect(fs.readFileSync(`${stdout.trim()}/data/rows`, "utf8")).toBe("first");
+    expect(box.read("volumes/a/data/services/db/data/rows")).toBe("second");
+    expect(box.read("volumes/a/data/rows")).toBe("old");
+    expect((await switchTo("third", "link/db/data")).stderr).toContain("is behind a symbolic link");
+    expect(fs.readdirSync(box.path("opt"))).toEqual(["cdktf-mesos"]);
+  });
+
   it("refuses a link in the path of a container", async () => {
     fs.symlinkSync(folder, box.path("link"));
     const { code, stderr } = await run("pack-container", "self", box.path("link/data"));

@@ -1,31 +1,11 @@
-import { readFileSync } from "node:fs";
-import { isAbsolute, join, resolve } from "node:path";
+import { isAbsolute, join } from "node:path";
+import { dataFolder, WORKSPACES } from "../../private/local-state";
 import { terraformLiteral } from "../../private/terraform-literal";
 import type { Environment } from "./aws-credentials";
 
-/** Folder with the local states of workspaces, except the one of the workspace `default`. */
-export const WORKSPACES = "terraform.tfstate.d";
+export { selectedWorkspace, WORKSPACES } from "../../private/local-state";
 
 const DEFAULT = "default";
-
-/** Folder of Terraform's own data, relative to a stack's folder or absolute. */
-function dataFolder(env: Environment): string {
-  return env.TF_DATA_DIR || ".terraform";
-}
-
-/** The Terraform workspace that is selected for the stack in a folder; undefined for the workspace `default`. */
-export function selectedWorkspace(folder: string, env: Environment): string | undefined {
-  const name = env.TF_WORKSPACE || readText(resolve(folder, dataFolder(env), "environment")).trim();
-  return name === "" || name === DEFAULT ? undefined : name;
-}
-
-function readText(file: string): string {
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    return "";
-  }
-}
 
 /**
  * Terraform expression, in its own language, for the workspace with the local state of another stack: the same one if the stack has

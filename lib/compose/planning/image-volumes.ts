@@ -15,6 +15,8 @@ import { reportUndeclaredData } from "./undeclared-data";
 export interface PlannedImageVolumes {
   /** In the application's volume. Anonymous volumes are there too, so data stays if the file begins or ceases to list its path. */
   readonly folder: string;
+  /** The folder that it would have without `dataFolders`. */
+  readonly key?: string;
   /** The paths that are known at synth. */
   readonly paths: readonly string[];
   /** Paths at which the agent must add no volume. */
@@ -28,6 +30,8 @@ export interface MountedService {
   readonly properties: Properties;
   readonly mounts: readonly PlannedMount[];
   readonly imageVolumes?: PlannedImageVolumes;
+  /** The known paths of its image's `VOLUME`, and whether it may have others. */
+  readonly image?: { readonly paths: readonly string[]; readonly isUnread: boolean };
 }
 
 /** The application's volume: the user's, one that the cluster can add, or none. */
@@ -64,8 +68,10 @@ export function withImageVolumes<Planned extends MountedService>(
     );
     const mounted = { ...planned, mounts: [...planned.mounts, ...borrowed] };
     const imageVolumes = planOwn(mounted, configurations, source, lenders.has(planned.service.name));
+    const { volumes, unread } = configurations(planned.service);
+    const image = { paths: volumes.filter((path) => !OF_KERNEL.test(path)), isUnread: unread !== undefined };
     done.set(planned, {
-      result: { ...mounted, imageVolumes },
+      result: { ...mounted, imageVolumes, image },
       lent: [...borrowed, ...knownMounts(imageVolumes)],
     });
     return plan(planned);
@@ -193,7 +199,7 @@ function leftOut({ service, mounts }: MountedService): string[] {
 }
 
 /** The paths for which the file or the user has chosen. */
-function takenPaths(planned: MountedService): Set<string> {
+export function takenPaths(planned: MountedService): Set<string> {
   const { service, properties, mounts } = planned;
   const { volumes = [], files = {}, tmpfs = properties.tmpfs ?? [] } = service.options;
   return new Set([

@@ -22,6 +22,8 @@ export interface PlannedMount extends Pick<Verdict, "traits" | "upload" | "uncon
   readonly path: string;
   /** Of a volume, its folder in the application's volume; of files, their path on this computer. */
   readonly source: string;
+  /** Of a volume, the folder that it would have without `dataFolders`. */
+  readonly key?: string;
   readonly isReadOnly: boolean;
 }
 
@@ -223,7 +225,7 @@ function anonymous(
   report(
     follows
       ? { level: "decided", text: `${kept}; a new image replaces the files that the task has not changed` }
-      : { level: "warning", text: `${kept}; name the volume, or it starts empty after a renaming` },
+      : { level: "warning", text: `${kept}; name the volume, or a renamed service needs 'dataFolders'` },
   );
   return posix.join("services", service.name, path);
 }

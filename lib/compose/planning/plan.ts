@@ -12,7 +12,12 @@ import { composeFilesOf } from "./compose-files";
 import { grantedFiles, type PlannedFile } from "./contents";
 import type { ImageCatalog } from "../image-lookup/image-catalog";
 import { imageConfigurations } from "./image-configurations";
-import { type PlannedImageVolumes, type VolumeSource, withImageVolumes } from "./image-volumes";
+import {
+  type MountedService,
+  type PlannedImageVolumes,
+  type VolumeSource,
+  withImageVolumes,
+} from "./image-volumes";
 import { ServiceImages } from "./images";
 import { reportLocalUrls } from "./local-urls";
 import { loadSecOf } from "./load-time";
@@ -36,6 +41,7 @@ export interface PlannedService extends ServiceRoutes {
   readonly literals: ReadonlySet<string>;
   readonly mounts: readonly PlannedMount[];
   readonly imageVolumes?: PlannedImageVolumes;
+  readonly image?: MountedService["image"];
   readonly files: readonly PlannedFile[];
 }
 

@@ -11,7 +11,7 @@ import { merged } from "./merge";
 import { NAME_VARIABLE, withName } from "./project-name";
 import { SERVICE } from "./service-keys";
 import { derived, entriesOf, find, isList, isMapping, membersOf, plain, type Tree, withMember } from "./tree";
-import { interpolated, type Lookup, type Reading } from "./variables";
+import { interpolated, type Reading } from "./variables";
 import { readYaml } from "./yaml-file";
 
 /** The context in which the files of a project are read. */
@@ -107,23 +107,26 @@ function longForm(document: Tree, reading: FileReading): Tree {
  *
  * @param written the document before it got its long form
  */
-function withPassedValues(document: Tree, written: Tree, { lookup, guesses }: FileReading): Tree {
+function withPassedValues(document: Tree, written: Tree, reading: FileReading): Tree {
   const withValue = (content: Tree): Tree => {
-    const name = find(content, "environment")?.value;
+    const { value: name, variables } = find(content, "environment") ?? {};
     if (typeof name !== "string") return content;
-    return withMember(content, "value", completed({ at: content.at, value: null }, name, lookup));
+    return withMember(content, "value", completed({ at: content.at, value: null, variables }, name, reading));
   };
   const whole = mapMembers(mapMembers(document, "secrets", withValue), "configs", withValue);
   return mapServices(whole, (service, name) =>
-    !guesses && isList(find(written, "services", name, "environment")?.value)
-      ? mapMembers(service, "environment", (tree, variable) => completed(tree, variable, lookup))
+    !reading.guesses && isList(find(written, "services", name, "environment")?.value)
+      ? mapMembers(service, "environment", (tree, variable) => completed(tree, variable, reading))
       : service,
   );
 }
 
 /** Gives a variable without a value that of `.env` or the shell. */
-export function completed(tree: Tree, name: string, lookup: Lookup): Tree {
-  const value = tree.value === null ? lookup(name) : undefined;
+export function completed(tree: Tree, name: string, { lookup, findings }: Reading): Tree {
+  if (tree.value !== null) return tree;
+  const value = lookup(name);
+  // Otherwise the name is itself the value of a variable.
+  if (!tree.variables?.length) findings.variables.add(name, value, true);
   return value === undefined ? tree : { at: tree.at, tag: tree.tag, value, variables: [name] };
 }
 

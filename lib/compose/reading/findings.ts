@@ -1,6 +1,7 @@
 import { isAbsolute, relative } from "node:path";
 import { HiddenValues } from "./hidden-values";
 import type { Path, Place } from "./tree";
+import { UsedVariables } from "./used-variables";
 
 /**
  * - `refused`: the file cannot run like this.
@@ -44,6 +45,8 @@ export class Findings {
   public readonly all: Finding[] = [];
   /** No finding shows these, so its text may quote any value of the file. */
   public readonly hidden = new HiddenValues();
+  /** Only the last deploy shows whether a missing one is a mistake. */
+  public readonly variables = new UsedVariables();
 
   public get hasRefusals(): boolean {
     return this.all.some(({ level }) => level === "refused");

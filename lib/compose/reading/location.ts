@@ -47,6 +47,7 @@ export function locate(source: ProjectSource, findings: Findings): { files: stri
   const reading = withEnvFiles({ findings, budget: new Budget(), lookup, folder: start }, envFiles);
   const usual = { files: source.files.flatMap(expanded), reading };
   const list = reading.lookup("COMPOSE_FILE");
+  if (isFolder(first)) findings.variables.add("COMPOSE_FILE", list, true);
   if (!list) return usual;
   const listed = pathsIn(list, reading.lookup("COMPOSE_PATH_SEPARATOR") || delimiter, start);
   const warn = (text: string) => findings.add("warning", { file: first, line: 0 }, [], text);

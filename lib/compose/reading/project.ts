@@ -69,6 +69,7 @@ function read(source: ProjectSource, findings: Findings): ReadProject {
       whole.at,
     );
   const active = source.profiles ?? (lookup("COMPOSE_PROFILES") ?? "").split(",").map((one) => one.trim());
+  if (!source.profiles) findings.variables.add("COMPOSE_PROFILES", lookup("COMPOSE_PROFILES"), true);
   const tree = mapServices(whole, (service, name) =>
     isActive(service, active) ? withVariables(service, name, reading) : undefined,
   );
@@ -93,16 +94,18 @@ function isActive(service: Tree, active: readonly string[]): boolean {
 
 /** Puts the variables of `env_file` into `environment`, and gives variables without a value that of `.env` or the shell. */
 function withVariables(service: Tree, name: string, reading: FileReading): Tree {
-  const own = allCompleted(find(service, "environment"), reading.lookup);
+  const own = allCompleted(find(service, "environment"), reading);
   const fromFiles = new Map<string, Tree>();
   const lookup: Lookup = (one) =>
     reading.lookup(one) ?? ((own.get(one) ?? fromFiles.get(one))?.value as string | null) ?? undefined;
   entriesOf(find(service, "env_file")).forEach((entry, index) => {
     const { path, required = true, format } = plain(entry) as Required<Service>["env_file"][number];
-    if (!required && statsOf(path) === undefined) return;
+    const use = (value?: string) => reading.findings.variables.add(`env_file ${index + 1} of ${name}`, value);
+    if (!required && statsOf(path) === undefined) return use();
     const found = reading.findings.attempt(entry.at, ["services", name, "env_file", index], () =>
       (format === "raw" ? readRawEnvFile : readEnvFile)(path, { ...reading, lookup }),
     );
+    use(found?.size ? path : "");
     reading.budget.spend(entry.at, "values", found?.size ?? 0);
     for (const [variable, value] of withoutWrappedLines(found ?? [], reading)) fromFiles.set(variable, value);
   });
@@ -110,10 +113,10 @@ function withVariables(service: Tree, name: string, reading: FileReading): Tree 
   const whole = withMember(service, "environment", { at, value: new Map([...fromFiles, ...own]) });
   const build = find(service, "build");
   if (build === undefined) return whole;
-  const args = { at: build.at, value: allCompleted(find(build, "args"), reading.lookup) };
+  const args = { at: build.at, value: allCompleted(find(build, "args"), reading) };
   return withMember(whole, "build", withMember(build, "args", args));
 }
 
-function allCompleted(variables: Tree | undefined, lookup: Lookup): Map<string, Tree> {
-  return new Map([...membersOf(variables)].map(([name, tree]) => [name, completed(tree, name, lookup)]));
+function allCompleted(variables: Tree | undefined, reading: FileReading): Map<string, Tree> {
+  return new Map([...membersOf(variables)].map(([name, tree]) => [name, completed(tree, name, reading)]));
 }

@@ -62,6 +62,7 @@ function keyOf(path: Path, template: string): Path {
  */
 export class Template {
   private position = 0;
+  private uses = 0;
   private readonly variables = new Set<string>();
 
   /** @param key the variable whose value this is, in a file such as `.env`. Messages then name only that, as `$` may be in a password */
@@ -89,7 +90,7 @@ export class Template {
       if (part === "}" && depth > 0 && braces === 0) return text;
       if (part === "{" || part === "}") braces += part === "{" ? 1 : -1;
       if (part === "${") text += this.braced(depth + 1, isUsed);
-      else if (/^\$\w/.test(part)) text += isUsed ? this.valueOf(part.slice(1)) : "";
+      else if (/^\$\w/.test(part)) text += isUsed ? this.valueOf(this.use(part.slice(1))) : "";
       else text += part === "$$" ? "$" : part;
     }
     if (depth > 0) throw this.wrongSyntax("a ${ has no }");
@@ -100,6 +101,7 @@ export class Template {
     const [name, operator] = [this.take(/[A-Za-z_]\w*/y), this.take(/:?[-+?]|\}/y)];
     if (name === undefined || operator === undefined || depth > DEEPEST)
       throw this.wrongSyntax("a variable must look like ${NAME} or ${NAME:-default}");
+    if (isUsed) this.use(name, operator !== "}");
     if (operator === "}") return isUsed ? this.valueOf(name) : "";
     const value = this.reading.lookup(name);
     const isSet = operator.startsWith(":") ? Boolean(value) : value !== undefined;
@@ -119,6 +121,14 @@ export class Template {
       `the variable ${name} needs a value${reason && ` (${reason})`}; set it in .env`,
       this.at,
     );
+  }
+
+  /** Notes that the text depends on a variable, and returns its name. */
+  private use(name: string, isOptional = false): string {
+    const { lookup, findings } = this.reading;
+    const shown = this.key === undefined ? name : `variable ${++this.uses} in the value of ${this.key}`;
+    findings.variables.add(shown, lookup(name), isOptional);
+    return name;
   }
 
   private valueOf(name: string): string {

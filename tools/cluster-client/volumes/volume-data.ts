@@ -32,9 +32,13 @@ export async function unpack(
   }
 }
 
-/** Switches a volume to the unpacked data, and prints how to delete the old data. No task may be using the volume. */
-export async function switchData(cluster: DeployedCluster, volume: DeployedVolume): Promise<void> {
-  const old = await volumeData(cluster, volume.host, "switch", volume.folder);
+/** Switches a volume, or a folder in it, to the unpacked data, and prints how to delete the old data. No task may be using it. */
+export async function switchData(
+  cluster: DeployedCluster,
+  volume: DeployedVolume,
+  subPath?: string,
+): Promise<void> {
+  const old = await volumeData(cluster, volume.host, "switch", volume.folder, ...(subPath ? [subPath] : []));
   if (old === "") return;
   const until =
     volume.machine !== undefined && volume.disk === undefined ? ` until ${volume.agent} is replaced` : "";

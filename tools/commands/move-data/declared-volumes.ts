@@ -1,4 +1,5 @@
 import type { DeployedProject } from "../../cluster-client/deployed-cluster";
+import { contains } from "../../deploy/data-losses";
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import { readStack, stackFolder, stackNames } from "../../stacks/stack-files";
 import { resourcesOf, type Template } from "../../stacks/template";
@@ -7,8 +8,12 @@ import { resourcesOf, type Template } from "../../stacks/template";
 export interface DeclaredTask {
   readonly name: string;
   readonly stack: string;
+  /** Whether its volumes are folders that a Compose application has chosen. */
+  readonly isOfCompose?: boolean;
   readonly volumes: readonly { readonly name: string; readonly path: string; readonly subPath?: string }[];
 }
+
+type Mounted = Omit<DeclaredTask["volumes"][number], "path">;
 
 /** The tasks with volumes on the cluster. */
 export function declaredTasks({ folder, stack: home }: DeployedProject): DeclaredTask[] {
@@ -24,16 +29,23 @@ export function declaredTasks({ folder, stack: home }: DeployedProject): Declare
 }
 
 /**
- * Refuses a copy that would replace other data: it takes the place of the whole volume.
+ * Refuses a copy that would replace other data: it takes the place of the whole volume, or of the folder of a Compose service.
  *
  * @param users the live services and jobs
  */
 export function refuseShared(
   moved: readonly DeclaredTask[],
-  users: readonly { readonly volumes?: readonly { readonly name: string }[] }[],
+  users: readonly { readonly volumes?: readonly Mounted[] }[],
 ): void {
   const mounts = [...moved, ...users].flatMap(({ volumes = [] }) => volumes.map(({ name }) => name));
   for (const task of moved) {
+    if (task.isOfCompose) {
+      refuseUsed(
+        task,
+        [...moved, ...users].filter((one) => one !== task).flatMap(({ volumes = [] }) => volumes),
+      );
+      continue;
+    }
     const shared = task.volumes.find(
       ({ name, subPath }) => subPath !== undefined || mounts.indexOf(name) < mounts.lastIndexOf(name),
     );
@@ -43,6 +55,15 @@ export function refuseShared(
         "move each folder into a volume of its own, and add other mounts afterwards",
     );
   }
+}
+
+function refuseUsed({ name, volumes }: DeclaredTask, others: readonly Mounted[]): void {
+  const folderOf = ({ name: volume, subPath: folder = "" }: Mounted) => ({ volume, folder });
+  const used = volumes.find((own) => others.some((other) => contains(folderOf(own), folderOf(other))));
+  if (used === undefined) return;
+  throw new Error(
+    `the data of ${name} at ${used.path} would replace that of another mount; give this path a named volume of its own`,
+  );
 }
 
 /** Addresses of the resources that exist once the agents offer their volumes. */

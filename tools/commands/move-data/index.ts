@@ -2,12 +2,8 @@ import { Command } from "commander";
 import { synthesizedProject } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
 import { skipSynthOption, withEditsOption } from "../../command-line/synth-option";
-import {
-  ALREADY_CHECKED,
-  applyKeepingMachines,
-  type ApplyOptions,
-  checkPlan,
-} from "../../deploy/machines/machine-stack";
+import { applyKeepingMachines, type ApplyOptions, checkPlan } from "../../deploy/machines/machine-stack";
+import { dataRecords } from "../../deploy/kept-data";
 import type { EditOptions } from "../../deploy/machines/other-edits";
 import { hostOf } from "../../cluster-client/nodes";
 import { askJobs } from "../../cluster-client/jobs";
@@ -15,13 +11,14 @@ import { askReplicas, type ReplicaStatus } from "../../cluster-client/replicas";
 import { outputOf, type Stream } from "../../cluster-client/ssh/stream";
 import type { SynthOptions } from "../../stacks/current-stacks";
 import { withAcceptedEdits } from "../../stacks/unasked-edits";
-import { StackRunner } from "../../terraform/stack-runner";
+import { type PlanScope, StackRunner } from "../../terraform/stack-runner";
 import { volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
 import { startVolumeData, switchData, unpack } from "../../cluster-client/volumes/volume-data";
 import { pause } from "../../cluster-client/volumes/volume-users";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { STATELESS_IMAGES, switchOnVolumes } from "../../sock-shop/shop-data";
 import { print, progress } from "../../terminal/print";
+import { composeTasks, isOfApplication } from "./compose-tasks";
 import { type DeclaredTask, declaredTasks, offersIn, refuseShared } from "./declared-volumes";
 import { makingRoom } from "./make-room";
 
@@ -55,22 +52,23 @@ export const command: Command = new Command("move-data")
 async function moveData(project: DeployedProject, { withEdits }: EditOptions): Promise<void> {
   const replicas = askReplicas(await project.cluster());
   switchOnVolumes(project, declaredTasks(project));
-  const tasks = declaredTasks(project).filter(({ name }) =>
-    replicas.some(({ service, volumes }) => service === name && volumes === undefined),
-  );
+  const tasks = await tasksToMove(project, replicas, { withEdits });
   if (tasks.length === 0) {
     print("nothing to do: no live task lacks the volumes that the synthesized stacks declare");
     return;
   }
   refuseShared(tasks, [...replicas, ...(await askJobs(await project.cluster())).jobs]);
-  const edits = { withEdits, intended: tasks.map(({ name }) => name) };
+  const edits = { withEdits, movesData: true, intended: tasks.map(({ name }) => name) };
+  // A new record of Compose services has nothing to compare, so Terraform does not refuse the plan.
+  const scopeOf = ({ template }: StackRunner) => ({ replaced: dataRecords(template) });
   const runners = [...new Set(tasks.map(({ stack }) => stack))].map((stack) =>
     StackRunner.open(project.folder, stack),
   );
   try {
     await createVolumes(project, edits);
     // Their plans need the volumes. No task has been stopped yet.
-    for (const runner of runners) await runner.withPlan({}, (planned) => checkPlan(planned, edits));
+    for (const runner of runners)
+      await runner.withPlan(scopeOf(runner), (planned) => checkPlan(planned, edits));
     const cluster = await project.cluster();
     for (const task of tasks) await moveTask(cluster, task);
   } catch (error) {
@@ -79,9 +77,30 @@ async function moveData(project: DeployedProject, { withEdits }: EditOptions): P
     );
     throw error;
   }
+  // To refuse edits now would leave the services down.
+  const checked = { edits: { withEdits: true, movesData: true } };
   for (const runner of runners)
-    await makingRoom(await project.cluster(), deploy(runner, ALREADY_CHECKED), STATELESS_IMAGES);
+    await makingRoom(await project.cluster(), deploy(runner, checked, scopeOf(runner)), STATELESS_IMAGES);
   print(`done; these have volumes now: ${tasks.map(({ name }) => name).join(", ")}`);
+}
+
+async function tasksToMove(
+  project: DeployedProject,
+  replicas: readonly ReplicaStatus[],
+  edits: EditOptions,
+): Promise<DeclaredTask[]> {
+  const declared = declaredTasks(project);
+  const lacking = declared.filter(({ name }) =>
+    replicas.some(({ service, volumes }) => service === name && volumes === undefined),
+  );
+  const composed = await composeTasks(project, declared, () => createVolumes(project, edits));
+  if (composed.length === 0) return lacking;
+  // The other services of an application get folders too, for the files that a deploy uploads.
+  const others = lacking.filter(
+    ({ name, stack, volumes }) =>
+      volumes.every(({ subPath }) => subPath === undefined) || !isOfApplication(project, stack, name),
+  );
+  return [...others, ...composed.filter(({ name }) => !others.some((one) => one.name === name))];
 }
 
 /** Deploys the stack of the cluster, but none of its services. */
@@ -90,32 +109,31 @@ async function createVolumes(project: DeployedProject, edits: EditOptions): Prom
   const offers = offersIn(runner.template);
   if (offers.length === 0)
     throw new Error(`the stack ${project.stack} has no volumes; name the one that has with --stack`);
-  await deploy(runner, { edits }, runner.hasServices ? offers : []);
+  await deploy(runner, { edits }, { targets: runner.hasServices ? offers : [] });
 }
 
-async function deploy(
-  runner: StackRunner,
-  options: ApplyOptions,
-  targets: readonly string[] = [],
-): Promise<void> {
+async function deploy(runner: StackRunner, options: ApplyOptions, scope: PlanScope): Promise<void> {
   progress(`deploying ${runner.name}`);
-  await applyKeepingMachines(runner, { targets }, options);
+  await applyKeepingMachines(runner, scope, options);
 }
 
 /** Copies the data of a task while it is frozen, and stops its service. */
-async function moveTask(cluster: DeployedCluster, { name, volumes }: DeclaredTask): Promise<void> {
-  const running = runningTask(askReplicas(cluster), name);
+async function moveTask(
+  cluster: DeployedCluster,
+  { name, volumes, isOfCompose }: DeclaredTask,
+): Promise<void> {
+  const running = runningTask(askReplicas(cluster), name, isOfCompose);
   if (running === undefined) return;
   const host = await hostOf(cluster, running.agent);
   const hold = startVolumeData(cluster, host, "hold", running.task);
   const alive = setInterval(() => hold.input.write("\n"), ALIVE_MS);
   try {
     const pid = await firstLine(hold);
-    for (const { name: volumeName, path } of volumes) {
+    for (const { name: volumeName, path, subPath } of volumes) {
       const volume = volumeNamed(cluster, volumeName);
       progress(`copying ${path} of ${name} to the volume ${volumeName}`);
       await unpack(cluster, volume, outputOf(startVolumeData(cluster, host, "pack-container", pid, path)));
-      await switchData(cluster, volume);
+      await switchData(cluster, volume, subPath);
     }
     // rejects if the task has resumed meanwhile
     await Promise.race([hold.ended, Promise.resolve()]);
@@ -132,9 +150,10 @@ async function moveTask(cluster: DeployedCluster, { name, volumes }: DeclaredTas
 export function runningTask(
   all: readonly ReplicaStatus[],
   service: string,
+  mayHaveVolumes = false,
 ): { readonly task: string; readonly agent: string } | undefined {
   const replicas = all.filter((replica) => replica.service === service);
-  if (replicas.some(({ volumes }) => volumes !== undefined)) return undefined;
+  if (!mayHaveVolumes && replicas.some(({ volumes }) => volumes !== undefined)) return undefined;
   const tasks = replicas.flatMap(({ task, mesos }) => mesos.map((one) => ({ task, ...one })));
   if (tasks.length <= 1) return tasks[0];
   throw new Error(

@@ -22,6 +22,7 @@ import {
 } from "../../cluster-client/machines/outdated";
 import { type OutdatedGroup, outdatedGroups } from "../../cluster-client/machines/scaling-groups";
 import { print } from "../../terminal/print";
+import { refuseLostData } from "../kept-data";
 import { askAgents, askMasters, summarize } from "../summary";
 import { editedServices } from "./edited-services";
 import { type EditOptions, effectLines, refuseEdits } from "./other-edits";
@@ -151,6 +152,7 @@ export async function checkPlan(
   except: readonly string[] = [],
 ): Promise<void> {
   refuseOtherChanges(planned.plan ?? {}, except);
+  if (!edits.movesData) await refuseLostData(planned);
   refuseEdits(planned, await askMasters(planned), edits);
 }
 
@@ -166,6 +168,7 @@ export async function applyKeepingMachines(
 ): Promise<void> {
   await runner.withPlan(scope, async (planned) => {
     refuseOtherChanges(planned.plan ?? {}, except);
+    if (!edits?.movesData) await refuseLostData(planned);
     const edited = keepsServices ? editedServices(planned) : [];
     if (edited.length > 0)
       throw new Error(

@@ -18,6 +18,8 @@ export interface EditOptions {
   readonly withEdits?: boolean;
   /** Services that the command is meant to change. */
   readonly intended?: readonly string[];
+  /** Whether the command carries over the data that Compose services would lose. */
+  readonly movesData?: boolean;
 }
 
 const STEP = /^(?:null_resource|terraform_data)$/;

@@ -107,14 +107,20 @@ export function validateMountPath(
     throw refuse(`not contain ${JSON.stringify(other)} or be in it, as that is mounted too`);
 }
 
-function validateSubPath(scope: Construct, property: string, subPath: string): void {
+/** @throws ValidationError unless it is a folder within a volume */
+export function validateSubPath(
+  scope: Construct,
+  property: string,
+  subPath: string,
+  fix = "leave it out for the whole volume",
+): void {
   validateKind(scope, property, subPath, { kind: "text", isRequired: true });
   validateKnown(scope, property, subPath);
   if (isPlainPath(`/${subPath}`)) return;
   throw new ValidationError(
     scope,
     `'${property}' must be a folder like "uploads/images", of at most 254 characters, without "..", "." or a slash at either end, ` +
-      `got ${JSON.stringify(subPath)}; leave it out for the whole volume`,
+      `got ${JSON.stringify(subPath)}; ${fix}`,
   );
 }
 

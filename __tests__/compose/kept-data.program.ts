@@ -1,0 +1,116 @@
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+import { NullProvider } from "@cdktf/provider-null/lib/provider";
+import { LocalBackend, TerraformResource, TerraformStack } from "cdktf";
+import { ComposeApplication, type ComposeApplicationProps, DefaultsVersion, HostCluster } from "../../lib";
+import { dataRecords, lostData, refuseLostData } from "../../tools/deploy/kept-data";
+import type { Declaration } from "../../tools/deploy/summary/declarations";
+import { readStack } from "../../tools/stacks/stack-files";
+import type { PlannedStack } from "../../tools/terraform/stack-runner";
+import {
+  describeTerraform,
+  type StackFolder,
+  type TerraformProject,
+  terraformProject,
+} from "../support/terraform";
+import { withKnownImages } from "./known-images";
+import { type Files, writeProject } from "./projects";
+
+const ENV = { ".env": "PASSWORD=hunter2\n" };
+const NAMED = "rows:/srv/data";
+const ADVICE = '  dataFolders: { "volumes/rows": "services/db/srv/data" }\n';
+const KEPT = { dataFolders: { "volumes/rows": "services/db/srv/data" } };
+
+describeTerraform("a live Compose application", () => {
+  let project: TerraformProject;
+
+  beforeAll(async () => {
+    project = await terraformProject();
+    execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", join(project.directory, "key")]);
+    expect(await declare("", ENV).apply()).toMatchObject({ code: 0 });
+  });
+  afterAll(() => project.close());
+
+  /** Its host is only a record, so it has no provisioners. */
+  function declare(mount: string, files: Files, props: Partial<ComposeApplicationProps> = {}): StackFolder {
+    const environment = { DB_PASSWORD: "$PASSWORD", OTHER: `$NEVER_SET${mount.length}` };
+    const db = { image: "with-volume:1", environment, volumes: mount ? [mount] : [] };
+    const yaml = JSON.stringify({ services: { db }, volumes: { rows: {} } });
+    const folder = writeProject({ "compose.yaml": yaml, ...files });
+    project.synth((app) => {
+      const stack = new TerraformStack(app, "one");
+      new NullProvider(stack, "Null");
+      const hosts = [{ host: "127.0.0.11" }];
+      const cluster = new HostCluster(stack, "Cluster", {
+        clusterName: "home",
+        masters: hosts,
+        agents: hosts,
+        ssh: { privateKeyFile: join(project.directory, "key") },
+        defaultsVersion: DefaultsVersion.V10,
+      });
+      withKnownImages(() => new ComposeApplication(stack, "Blog", { cluster, files: [folder], ...props }));
+      new LocalBackend(stack, { path: "../../../one.tfstate" });
+      for (const one of stack.node.findAll())
+        if (one instanceof TerraformResource) one.addOverride("provisioner", undefined);
+    });
+    return project.stack("one");
+  }
+
+  it("is refused by Terraform without its .env or its data, before anything changes", async () => {
+    const { code, output } = await declare(NAMED, {}).apply();
+
+    expect(output).toContain("missing now:\n  PASSWORD\nRestore .env");
+    expect(output).toContain(ADVICE);
+    expect(output).not.toMatch(/(?:Destroying|Creating|Modifying)\.\.\./);
+    expect(code).toBe(1);
+  });
+
+  it("can still be destroyed", async () => {
+    expect(await project.stack("one").plan("-destroy")).toMatchObject({ code: 0 });
+  });
+
+  describe("in a plan that Terraform accepts, as with a remote state", () => {
+    let planned: PlannedStack;
+
+    beforeAll(async () => {
+      const stack = declare(NAMED, ENV);
+      const template = readStack(stack.directory);
+      const plan = await stack.planJson(...dataRecords(template).map((address) => `-replace=${address}`));
+      planned = { name: "one", folder: stack.directory, template, plan, lines: [] };
+    });
+
+    it("is refused by our commands", async () => {
+      await expect(refuseLostData(planned)).rejects.toThrow(ADVICE);
+      expect(JSON.stringify(planned)).not.toContain("hunter2");
+    });
+
+    it("is compared with the masters' definitions if an earlier release has deployed it", async () => {
+      const earlier = structuredClone(planned);
+      for (const { address, change } of earlier.plan?.resource_changes ?? [])
+        if (dataRecords(planned.template).includes(address)) Object.assign(change, { before: null });
+      const lostWith = (definition: object) =>
+        lostData(earlier, () =>
+          Promise.resolve(new Map([["home", new Map([["blog-db", { definition } as Declaration]])]])),
+        );
+      const store = {
+        container_path: "/.image-volumes",
+        host_path: "/v/blog-data/data",
+        sub_path: "services/db",
+      };
+      const variables = [{ name: "OTHER", type: "SECRET" }];
+
+      expect(await lostWith({ container: { volumes: [store] } })).toMatchObject([
+        { entry: ["volumes/rows", "services/db/srv/data"] },
+      ]);
+      expect(await lostWith({})).toMatchObject([{ from: undefined, to: { folder: "volumes/rows" } }]);
+      await expect(lostWith({ command: { environment: { variables } } })).rejects.toThrow(
+        "missing now:\n  OTHER\n",
+      );
+    });
+  });
+
+  it("is deployed as advised, and needs no .env after an empty value", async () => {
+    expect(await declare(NAMED, { ".env": "PASSWORD=\n" }, KEPT).apply()).toMatchObject({ code: 0 });
+    expect(await declare(NAMED, {}, KEPT).plan()).toMatchObject({ code: 0 });
+  });
+});

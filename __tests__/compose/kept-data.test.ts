@@ -1,0 +1,185 @@
+import { type ComposeApplicationProps, ComposeMount, DefaultsVersion, UpdateStrategy } from "../../lib";
+import { variablesIn, readApplication } from "../../lib/compose/application-files";
+import { dataLosses, lossText, type ServiceData } from "../../lib/compose/live-rules/data-losses";
+import { DataRecord } from "../../lib/compose/live-rules/data-record";
+import { Findings } from "../../lib/compose/reading/findings";
+import { declare, web } from "./application";
+import { type Files, writeProject } from "./projects";
+
+type Props = Partial<ComposeApplicationProps>;
+
+const [KNOWN, UNREAD, PLAIN] = ["with-volume:1", "unreadable:1", "app:1"];
+const V9 = { defaultsVersion: DefaultsVersion.V9 };
+
+const service = (name: string, image: string, ...volumes: string[]) =>
+  `  ${name}: ${JSON.stringify({ image, volumes })}\n`;
+const db = (image: string, ...volumes: string[]) => service("db", image, ...volumes);
+
+function declared(services: string, props: Props = {}) {
+  const yaml = `volumes: { old: {}, new: {} }\nservices:\n${services}`;
+  return declare(yaml, { "app.conf": "a" }, { defaultsVersion: DefaultsVersion.V10, ...props });
+}
+
+function recorded(services: string, props?: Props): ServiceData[] {
+  const all = declared(services, props).stack.node.findAll();
+  return all.flatMap((one) => (one instanceof DataRecord ? one.services : []));
+}
+
+function refusal(before: readonly ServiceData[], services: string, props?: Props): string {
+  const losses = dataLosses(before, recorded(services, props));
+  return losses.length === 0 ? "" : lossText(losses);
+}
+
+/** The property that a refusal prints. */
+function advised(text: string, property: keyof Props): Props {
+  return { [property]: JSON.parse(new RegExp(`^  ${property}: (.*)`, "m").exec(text)?.[1] ?? "") as unknown };
+}
+
+describe("an edit after which a service would start empty", () => {
+  it.each([
+    ["a named volume for a VOLUME", db(KNOWN), db(KNOWN, "new:/srv/data"), "services/db/srv/data"],
+    ["the same with an unread image", db(UNREAD), db(UNREAD, "new:/d"), "services/db/d"],
+    ["a renamed service", service("pg", KNOWN), db(KNOWN), "services/pg"],
+    ["the same with an unread image", service("pg", UNREAD), db(UNREAD), "services/pg"],
+    ["the same with an anonymous volume", service("pg", PLAIN, "/d"), db(PLAIN, "/d"), "services/pg/d"],
+    ["both at once", service("pg", KNOWN), db(KNOWN, "new:/srv/data"), "services/pg/srv/data"],
+    ["a renamed volume", db(PLAIN, "old:/d"), db(PLAIN, "new:/d"), "volumes/old"],
+    ["a renamed folder", db(PLAIN, "./old:/d"), db(PLAIN, "./new:/d"), "folders/old"],
+    ["a volume for a folder", db(PLAIN, "./old:/d"), db(PLAIN, "new:/d"), "folders/old"],
+    ["a mount within another", db(PLAIN, "old:/d"), db(PLAIN, "old:/d", "new:/d/e"), "volumes/old/e"],
+  ])("is refused, and its advice mounts the old folder: %s", (_, old, edited, folder) => {
+    const before = recorded(old);
+
+    const props = advised(refusal(before, edited), "dataFolders");
+
+    expect(refusal(before, edited, props)).toBe("");
+    expect(
+      declared(edited, props)
+        .spec("db")
+        .volumes.map(({ subPath }) => subPath),
+    ).toContain(folder);
+  });
+
+  const backup = service("backup", PLAIN, "old:/b:ro");
+  it.each<[string, string, string, Props?]>([
+    ["a removed mount", db(PLAIN, "old:/d") + backup, db(PLAIN) + backup],
+    ["a mount that leaves its VOLUME", db(KNOWN, "old:/srv/data"), db(KNOWN, "old:/srv")],
+    ["an image without the VOLUME", db(KNOWN), db(PLAIN)],
+    [
+      "START_FIRST",
+      db(KNOWN),
+      db(KNOWN),
+      { services: { db: { updateStrategy: UpdateStrategy.START_FIRST } } },
+    ],
+    ["a renamed application", db(KNOWN), db(KNOWN), { applicationName: "shop" }],
+    ["swapped volumes", db(PLAIN, "old:/d", "new:/e"), db(PLAIN, "new:/d", "old:/e")],
+    [
+      "two renamings that look alike",
+      db(KNOWN) + service("a", KNOWN),
+      service("b", KNOWN) + service("c", KNOWN),
+    ],
+  ])("is refused until its data is named: %s", (_, old, edited, props = {}) => {
+    const before = recorded(old);
+
+    const text = refusal(before, edited, { ...props, abandonedData: ["blog-data"] });
+
+    expect(text).toContain("To keep the data, undo that change");
+    expect(text).not.toContain("dataFolders");
+    expect(refusal(before, edited, { ...props, ...advised(text, "abandonedData") })).toBe("");
+  });
+
+  it("advises move-data for the step to V10, once the path is known", () => {
+    const [known, unread] = [recorded(db(KNOWN), V9), recorded(db(UNREAD), V9)];
+
+    expect(refusal(known, db(KNOWN), V9)).toBe("");
+    expect(refusal(known, db(KNOWN))).toMatch(/\["blog-db:\/srv\/data"\][^]*move-data --with-edits$/);
+    expect(refusal(unread, db(UNREAD))).toContain("give the path of each VOLUME a named volume");
+    expect(refusal(unread, db(UNREAD, "new:/d"))).toMatch(/\["blog-db:\/d"\][^]*move-data --with-edits$/);
+  });
+
+  it("finds the first folder after a second renaming", () => {
+    const props = { dataFolders: { "services/pg": "services/first" } };
+
+    expect(refusal(recorded(service("pg", KNOWN), props), db(KNOWN), props)).toContain(
+      '{ "services/db": "services/first" }',
+    );
+  });
+});
+
+it.each<[string, string, string, Props?]>([
+  ["a removed service", db(KNOWN) + service("web", PLAIN), service("web", PLAIN)],
+  [
+    "a renamed service with a named volume",
+    service("pg", KNOWN, "old:/srv/data"),
+    db(KNOWN, "old:/srv/data"),
+  ],
+  ["an anonymous volume for a VOLUME", db(KNOWN), db(KNOWN, "/srv/data")],
+  ["another path for a volume", db(PLAIN, "old:/d"), db(PLAIN, "old:/e")],
+  ["a volume for the container's own files", db(PLAIN), db(PLAIN, "new:/d")],
+  ["a file within a volume", db(PLAIN, "old:/d"), db(PLAIN, "old:/d", "./app.conf:/d/app.conf")],
+  ["a lookup that fails", db(KNOWN), db(UNREAD)],
+  ["a lookup that works again", db(UNREAD), db(KNOWN)],
+  ["keepImageVolumes: false", db(KNOWN), db(KNOWN), { services: { db: { keepImageVolumes: false } } }],
+  [
+    "ComposeMount.NONE",
+    db(PLAIN, "old:/d"),
+    db(PLAIN, "old:/d"),
+    { services: { db: { mounts: { "/d": ComposeMount.NONE } } } },
+  ],
+])("%s needs no consent", (_, old, edited, props = {}) => {
+  expect(refusal(recorded(old), edited, props)).toBe("");
+});
+
+describe("dataFolders", () => {
+  it.each([KNOWN, UNREAD])("lets no new service of %s into a folder that had its name", (image) => {
+    const services = db(image) + service("pg", image, "new:/srv/data");
+    const dataFolders = { "volumes/new": "services/db/srv/data" };
+
+    expect(() => declared(services, { dataFolders })).toThrow('add "services/db": "services/db-2" there');
+    expect(() =>
+      declared(services, { dataFolders: { ...dataFolders, "services/db": "services/db-2" } }),
+    ).not.toThrow();
+  });
+
+  it("stays within the volume", () => {
+    expect(() => declared(db(PLAIN), { dataFolders: { "volumes/new": "../other" } })).toThrow(
+      /'dataFolders' must be a folder .* got "..\/other"; copy the entry/,
+    );
+  });
+});
+
+describe("the recorded variables", () => {
+  afterEach(() => jest.restoreAllMocks());
+
+  function states(keys: string, files: Files = {}): Record<string, string> {
+    const findings = new Findings();
+    readApplication({ files: [writeProject({ "compose.yaml": web(keys), ...files })] }, findings);
+    return Object.fromEntries([...variablesIn(findings)].map(([name, { state }]) => [name, state]));
+  }
+
+  it("include defaults, passed variables, optional files and profiles", () => {
+    const keys = 'environment: ["A=$ONE", "B=${TWO:-b}", THREE]\nenv_file: [{ path: .env, required: false }]';
+    const names = ["ONE", "TWO", "THREE", "COMPOSE_PROFILES"];
+    const all = (state: string) =>
+      Object.fromEntries([...names, "env_file 1 of web"].map((name) => [name, state]));
+
+    expect(states(keys, { ".env": names.map((name) => `${name}=x\n`).join("") })).toMatchObject(all("set"));
+    expect(states(keys)).toMatchObject(all("missing"));
+  });
+
+  it("let the shell replace a default for one deploy, but not that of a password", () => {
+    jest.replaceProperty(process, "env", { TAG: "2", DB_PASSWORD: "x" });
+
+    expect(states("command: echo ${TAG:-1} ${DB_PASSWORD:-a}")).toMatchObject({
+      TAG: "empty",
+      DB_PASSWORD: "set",
+    });
+  });
+
+  it("have no part of a value as a name", () => {
+    const found = states('environment: ["$ONE"]', { ".env": "ONE=hunter1\nTWO=a$hunter2\n" });
+
+    expect(Object.keys(found).join()).not.toContain("hunter");
+    expect(found["variable 1 in the value of TWO"]).toBe("missing");
+  });
+});

@@ -1,0 +1,86 @@
+import { Readable } from "node:stream";
+import { synthesizedProject } from "../../../tools/cluster-client/chosen-cluster";
+import { askJobs } from "../../../tools/cluster-client/jobs";
+import { askReplicas } from "../../../tools/cluster-client/replicas";
+import { startVolumeData, switchData } from "../../../tools/cluster-client/volumes/volume-data";
+import { pause } from "../../../tools/cluster-client/volumes/volume-users";
+import { command } from "../../../tools/commands/move-data";
+import type { DataLoss } from "../../../tools/deploy/data-losses";
+import { dataRecords, lostData } from "../../../tools/deploy/kept-data";
+import { applyKeepingMachines } from "../../../tools/deploy/machines/machine-stack";
+import { readStack, stackNames } from "../../../tools/stacks/stack-files";
+import { StackRunner } from "../../../tools/terraform/stack-runner";
+
+jest.mock("../../../tools/cluster-client/chosen-cluster");
+jest.mock("../../../tools/cluster-client/jobs");
+jest.mock("../../../tools/cluster-client/nodes");
+jest.mock("../../../tools/cluster-client/replicas");
+jest.mock("../../../tools/cluster-client/ssh/stream");
+jest.mock("../../../tools/cluster-client/volumes/volume-data");
+jest.mock("../../../tools/cluster-client/volumes/volume-users");
+jest.mock("../../../tools/deploy/kept-data");
+jest.mock("../../../tools/deploy/machines/machine-stack");
+jest.mock("../../../tools/stacks/stack-files");
+jest.mock("../../../tools/terminal/print");
+jest.mock("../../../tools/terraform/stack-runner");
+
+const folder = (name: string) => ({ volume: "data", folder: name });
+const LOSS = { task: "db", formerTask: "db", path: "/d", to: folder("services/db/d"), isUncertain: false };
+
+const TASKS = ["db", "web"].map((name) => ({ name, task: name, volumes: [{ name: "data", subPath: name }] }));
+const TEMPLATE = {
+  "//": { mesos: { "one/Cluster": { name: "home", tasks: TASKS } } },
+  resource: {
+    null_resource: { offer: { "//": "/Volumes/Host-1/Offer" } },
+    terraform_data: { record: { input: { compose_data: JSON.stringify({ services: TASKS }) } } },
+  },
+};
+
+/** Runs the command on a cluster whose `db` already has another folder, and returns its steps and its error. */
+async function stepsFor(loss: DataLoss): Promise<string[]> {
+  const steps: string[] = [];
+  const step = (...words: unknown[]) => Promise.resolve(void steps.push(words.join(" ")));
+  const cluster = () => Promise.resolve({ name: "home", volumes: [{ name: "data" }] });
+  const withPlan = (_: object, use: () => unknown) => use();
+  jest.mocked(synthesizedProject).mockReturnValue({ stack: "one", cluster } as never);
+  jest.mocked(stackNames).mockReturnValue(["one"]);
+  jest.mocked(readStack).mockReturnValue(TEMPLATE as never);
+  jest.mocked(StackRunner).open.mockReturnValue({ template: TEMPLATE, hasServices: true, withPlan } as never);
+  jest.mocked(dataRecords).mockReturnValue(["record"]);
+  jest.mocked(lostData).mockResolvedValue([{ ...loss, cluster: "home" }]);
+  jest.mocked(askJobs).mockResolvedValue({ jobs: [] } as never);
+  jest.mocked(askReplicas).mockReturnValue([
+    { service: "db", task: "db-1", mesos: [{}], volumes: [{ name: "data", subPath: "volumes/logs" }] },
+    { service: "web", task: "web-1", mesos: [{}] },
+  ] as never);
+  jest.mocked(startVolumeData).mockImplementation((_cluster, _host, ...args) => {
+    void step(...args);
+    return { input: { write: step, end: jest.fn() }, output: Readable.from(["7\n"]) } as never;
+  });
+  jest.mocked(switchData).mockImplementation((_, { name }, subPath) => step("switch", name, subPath));
+  jest.mocked(pause).mockImplementation((_, name) => step("pause", name));
+  jest.mocked(applyKeepingMachines).mockImplementation((_, scope) => step(...Object.entries(scope).flat()));
+  await command.parseAsync(["--with-edits"], { from: "user" }).catch(step);
+  return steps;
+}
+
+describe("move-data for a Compose application", () => {
+  it("copies a VOLUME into its folder, and only then replaces the record that refuses a deploy", async () => {
+    expect(await stepsFor(LOSS)).toEqual([
+      "targets null_resource.offer",
+      "hold db-1",
+      "pack-container 7 /d",
+      "switch data services/db/d",
+      "pause db",
+      "kill\n",
+      "replaced record",
+    ]);
+  });
+
+  it.each([
+    ["the folder is in use", { to: folder("volumes/logs") }, "would replace that of another mount"],
+    ["the data is in another folder", { from: folder("volumes/old") }, "would no longer find its data"],
+  ])("changes nothing if %s", async (_, change, error) => {
+    expect(await stepsFor({ ...LOSS, ...change })).toEqual([expect.stringContaining(error)]);
+  });
+});

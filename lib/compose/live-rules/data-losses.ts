@@ -1,0 +1,248 @@
+/**
+ * Finds the data that services would no longer see after a deploy, and words the refusal. The commands have a link to this file, so it
+ * imports nothing.
+ */
+
+/** A folder in a volume. */
+export interface DataFolder {
+  readonly volume: string;
+  /** Empty for the whole volume. */
+  readonly folder: string;
+}
+
+/** Such a folder at a path of a container. */
+export interface DataMount extends DataFolder {
+  readonly path: string;
+  /** `image` is a `VOLUME` of the image, and `file` a bind of a single file. */
+  readonly kind: "volume" | "image" | "bind" | "file";
+  readonly isReadOnly?: boolean;
+  /** The key for it in `dataFolders`. Absent if the program has chosen the mount. */
+  readonly key?: string;
+}
+
+/** Where a service or a job keeps its data. The state has a list of these, so later releases must be able to read it. */
+export interface ServiceData {
+  readonly task: string;
+  readonly isJob?: boolean;
+  readonly mounts: readonly DataMount[];
+  /** The folder that keeps each `VOLUME` of its image. Its path is empty. */
+  readonly store?: DataMount;
+  /** The known paths of its image's `VOLUME`, whether they are mounted or not. */
+  readonly imagePaths: readonly string[];
+  /** Whether its image may have other ones. */
+  readonly isUnread?: boolean;
+  /** The paths of all other mounts, and of those that are left out. */
+  readonly otherPaths: readonly string[];
+  /** The paths at which a property says that nothing is kept. An empty one stands for `store`. */
+  readonly declined?: readonly string[];
+  /** The `abandonedData` of its application. */
+  readonly abandoned?: readonly string[];
+  /** Its variables that are empty or left out, because neither `.env` nor the shell has their values. */
+  readonly unset?: readonly string[];
+}
+
+/** Data that a service would no longer find. */
+export interface DataLoss {
+  /** The service after the deploy, and before it. */
+  readonly task: string;
+  readonly formerTask: string;
+  /** Empty for the unknown paths of an image's `VOLUME`. */
+  readonly path: string;
+  /** Absent if the data is in the container. */
+  readonly from?: DataFolder;
+  /** The folder that the service would get instead. */
+  readonly to?: DataFolder;
+  /** Whether there is data only if the image, which could not be read, has a `VOLUME`. */
+  readonly isUncertain: boolean;
+  /** The entry of `dataFolders` that keeps it, if there is one. */
+  readonly entry?: readonly [key: string, folder: string];
+}
+
+/** Key of the list of services in the input of its resource. */
+export const RECORD_KEY = "compose_data";
+
+/** The list in the input of a resource; empty for any other resource. */
+export function recordedServices(input: unknown): ServiceData[] {
+  const text = (input as Record<string, unknown> | null | undefined)?.[RECORD_KEY];
+  return typeof text === "string" ? (JSON.parse(text) as { services: ServiceData[] }).services : [];
+}
+
+/**
+ * The losses to which the user has not agreed. A service that is only removed has none: its data waits for its return. But a new service
+ * with a mount at the same path counts as its new name.
+ */
+export function dataLosses(before: readonly ServiceData[], after: readonly ServiceData[]): DataLoss[] {
+  const added = after.filter(({ task }) => !before.some((old) => old.task === task));
+  const losses = before.flatMap((old) => {
+    const same = after.find(({ task }) => task === old.task);
+    if (same !== undefined) return lossesOf(old, same, before, after);
+    const isContinued = ({ path, from }: DataLoss) =>
+      added.some((one) => isSame(from, folderAt(mountAt(one, path), path)));
+    return added
+      .filter((one) => dataPaths(one).some((path) => dataPaths(old).includes(path)))
+      .flatMap((one) => lossesOf(old, one, before, after))
+      .filter((loss) => loss.to !== undefined && !isContinued(loss));
+  });
+  // One folder cannot take the place of two, or the reverse.
+  const isAmbiguous = ({ entry }: DataLoss) =>
+    losses.some(({ entry: other }) => other && (other[0] === entry?.[0]) !== (other[1] === entry?.[1]));
+  return losses.map((loss) => (isAmbiguous(loss) ? { ...loss, entry: undefined } : loss));
+}
+
+function lossesOf(
+  old: ServiceData,
+  now: ServiceData,
+  before: readonly ServiceData[],
+  after: readonly ServiceData[],
+): DataLoss[] {
+  // A new mount may hide a part of an old one.
+  const hiding = now.mounts.filter(({ kind, isReadOnly }) => !isReadOnly && kind !== "file");
+  const paths = new Set([...dataPaths(old), ...hiding.map(({ path }) => path)]);
+  const losses = [...paths].flatMap((path): DataLoss[] => {
+    const [was, is] = [mountAt(old, path), mountAt(now, path)];
+    const [from, to] = [folderAt(was, path), folderAt(is, path)];
+    if (was?.isReadOnly || isSame(from, to)) return [];
+    if (now.declined?.some((one) => one === path || (one === "" && was?.kind === "image" && !is))) return [];
+    if (was === undefined ? !mayMoveOut(old, path, is) : isHarmless(was, path, now, after)) return [];
+    const isUncertain = (was?.kind ?? "image") === "image" && !old.imagePaths.includes(path);
+    // The user returns to a folder that was given up, so the newer one is hardly wanted.
+    const isReturn = to !== undefined && old.abandoned?.includes(nameOf(to));
+    const entry = was && is && !isReturn ? entryFor(was, is, path, before, after) : undefined;
+    return [{ task: now.task, formerTask: old.task, path, from, to, isUncertain, entry }];
+  });
+  // With a mount, the user has said where the container has its data.
+  return losses
+    .filter((loss) => loss.from !== undefined || loss.path !== "" || !losses.some(isMovable))
+    .filter((loss) => !now.abandoned?.includes(consentFor(loss)));
+}
+
+/** Whether a container may have the data of a `VOLUME` at a path that now gets a mount. */
+function mayMoveOut(old: ServiceData, path: string, mount: DataMount | undefined): boolean {
+  if (old.isJob || mount === undefined || mount.isReadOnly || old.otherPaths.includes(path)) return false;
+  return old.imagePaths.includes(path) || (old.isUnread === true && mount.kind !== "bind");
+}
+
+/** Whether data stays in use, although a path no longer leads to its folder. */
+function isHarmless(was: DataMount, path: string, now: ServiceData, after: readonly ServiceData[]): boolean {
+  const is = mountAt(now, path);
+  if (path === "") return is === undefined && !now.isUnread && openImagePaths(now).length === 0;
+  // An agent leaves a new `VOLUME` in the mount around it if that has files there.
+  if (is?.kind === "image" && was.kind !== "image" && was.path !== path)
+    return now.mounts.some((one) => one.path === was.path);
+  if ((is !== undefined && is !== now.store) || now.imagePaths.includes(path)) return false;
+  return after.flatMap(mountsOf).some((one) => !one.isReadOnly && contains(one, was));
+}
+
+/** There is none if it would take a folder from another mount, or let two uploads or databases share one. */
+function entryFor(
+  was: DataMount,
+  is: DataMount,
+  path: string,
+  before: readonly ServiceData[],
+  after: readonly ServiceData[],
+): DataLoss["entry"] {
+  const [from, to] = [folderAt(was, path) as DataFolder, folderAt(is, path) as DataFolder];
+  if (is.key === undefined || from.volume !== to.volume || from.folder === "") return undefined;
+  const isUpload = ({ kind }: DataMount) => kind === "bind" || kind === "file";
+  const isTaken = (one: DataMount) => (isUpload(one) && isUpload(is) ? contains : isSame)(one, from);
+  if (after.flatMap(mountsOf).some(isTaken)) return undefined;
+  if (before.flatMap(mountsOf).some((one) => isSame(one, to))) return undefined;
+  if (is.kind !== "image") return is.path === path ? [is.key, from.folder] : undefined;
+  if (was.kind !== "image") return undefined;
+  return [is.key, from.folder.slice(0, from.folder.length - path.length)];
+}
+
+/** The paths of a `VOLUME` at which nothing else is mounted. */
+function openImagePaths({ imagePaths, mounts, otherPaths }: ServiceData): string[] {
+  return imagePaths.filter((path) => !otherPaths.includes(path) && !mounts.some((one) => one.path === path));
+}
+
+function dataPaths(service: ServiceData): string[] {
+  const writable = service.mounts.filter(({ isReadOnly }) => !isReadOnly).map(({ path }) => path);
+  return [...writable, ...openImagePaths(service), ...(service.isUnread ? [""] : [])];
+}
+
+/** The mounts of a service, with those that the agent is known to add. */
+function mountsOf(service: ServiceData): DataMount[] {
+  const { mounts, store } = service;
+  const ofImage = openImagePaths(service).flatMap((path) =>
+    store === undefined ? [] : { ...store, path, folder: store.folder + path },
+  );
+  return [...mounts, ...ofImage];
+}
+
+/** The innermost mount with a path. An image that could not be read may have a `VOLUME` anywhere else. */
+function mountAt(service: ServiceData, path: string): DataMount | undefined {
+  if (service.otherPaths.includes(path)) return undefined;
+  const [mount] = mountsOf(service)
+    .filter((one) => `${path}/`.startsWith(`${one.path}/`))
+    .sort((a, b) => b.path.length - a.path.length);
+  return mount ?? (service.isUnread || path === "" ? service.store : undefined);
+}
+
+function folderAt(mount: DataMount | undefined, path: string): DataFolder | undefined {
+  if (mount === undefined) return undefined;
+  return { volume: mount.volume, folder: (mount.folder + path.slice(mount.path.length)).replace(/^\//, "") };
+}
+
+function nameOf({ volume, folder }: DataFolder): string {
+  return folder === "" ? volume : `${volume}/${folder}`;
+}
+
+function isSame(one: DataFolder | undefined, other: DataFolder | undefined): boolean {
+  return one !== undefined && other !== undefined && nameOf(one) === nameOf(other);
+}
+
+/** Whether a folder is another one, or has it within. */
+export function contains(outer: DataFolder, inner: DataFolder): boolean {
+  return `${nameOf(inner)}/`.startsWith(`${nameOf(outer)}/`);
+}
+
+/** Whether the command `move-data` can copy the data out of its container. */
+export function isMovable({ from, path }: DataLoss): boolean {
+  return from === undefined && path !== "";
+}
+
+function consentFor({ from, formerTask, path }: DataLoss): string {
+  return from === undefined ? `${formerTask}:${path || "/"}` : nameOf(from);
+}
+
+/** The message that refuses a deploy with these losses. Terraform wraps all lines but the indented ones. */
+export function lossText(all: readonly DataLoss[]): string {
+  // `move-data` refuses all other losses, so they must be settled first.
+  const isMove = all.every(isMovable);
+  const losses = all.filter((loss) => isMovable(loss) === isMove);
+  const list = (items: readonly string[]) => [...new Set(items)].join(", ");
+  const entries = losses.flatMap(({ entry }) => entry?.map((one) => JSON.stringify(one)).join(": ") ?? []);
+  const keep = `To keep the data, add this to the ComposeApplication:\n  dataFolders: { ${list(entries)} }`;
+  const move = "To keep the data, run this instead of the deploy:\n  npx cdktf-mesos move-data --with-edits";
+  return [
+    ...new Set(losses.map(lossLine)),
+    ...(entries.length > 0 ? [keep] : []),
+    "To continue without the data, add this to the ComposeApplication:",
+    `  abandonedData: [${list(losses.map((loss) => JSON.stringify(consentFor(loss))))}]`,
+    ...(isMove ? [move] : []),
+  ].join("\n");
+}
+
+function lossLine(loss: DataLoss): string {
+  const { task, formerTask, path, from, to, isUncertain, entry } = loss;
+  const data = task === formerTask ? "its data" : `the data of ${formerTask}`;
+  const doubt = isUncertain ? `, if its image, which could not be read, has a VOLUME${path && " there"}` : "";
+  const line = `${task} would no longer find ${data}${path && ` at ${path}`}${doubt}.`;
+  if (entry !== undefined) return line;
+  if (isMovable(loss)) return `${line} That data is only in its container, and would be deleted.`;
+  if (from === undefined) return `${line} To keep the data, give the path of each VOLUME a named volume.`;
+  if (to !== undefined && to.volume !== from.volume)
+    return `${line} To keep the data, undo that change, or go on using the volume ${from.volume}.`;
+  return `${line} To keep the data, undo that change.${task === formerTask ? "" : " Rename one service at a time."}`;
+}
+
+/** The message that refuses a deploy without the values of some variables. */
+export function missingVariablesText(subject: string, names: string): string {
+  return (
+    `${subject}: the last deploy had values for these, which are missing now:\n  ${names}\n` +
+    "Restore .env, or set them in your shell. To continue without them, deploy once with empty values, such as NAME= in .env, " +
+    "or with an empty env_file."
+  );
+}

@@ -1,0 +1,52 @@
+import { Annotations, Aspects, Lazy } from "cdktf";
+import type { Construct } from "constructs";
+import { sha256 } from "../../private/hash";
+import { localInputOf } from "../../private/local-state";
+import { TerraformData } from "../../private/terraform-data";
+import { terraformLiteral } from "../../private/terraform-literal";
+import { dataLosses, lossText, RECORD_KEY, recordedServices, type ServiceData } from "./data-losses";
+
+const ID = "ComposeData";
+
+/**
+ * Records where the Compose services of a cluster keep their data. One resource has all applications, so that it sees a renamed one.
+ *
+ * A condition cannot read the old value of an attribute that it lets change. So our commands compare the two in their plan, and for
+ * `cdktf deploy` the synth does, if the state is a local file.
+ */
+export class DataRecord extends TerraformData {
+  /** The record of a cluster, which the first call creates. */
+  public static of(launcher: Construct): DataRecord {
+    return (launcher.node.tryFindChild(ID) as DataRecord | undefined) ?? new DataRecord(launcher, []);
+  }
+
+  private constructor(
+    launcher: Construct,
+    public readonly services: ServiceData[],
+  ) {
+    super(launcher, ID, { input: { [RECORD_KEY]: Lazy.stringValue({ produce: () => textOf(services) }) } });
+    Aspects.of(this).add({ visit: () => this.refuseLosses() });
+  }
+
+  /** The condition passes in a destroy, with a new state, and when `move-data` replaces the record. */
+  private refuseLosses(): void {
+    const losses = dataLosses(recordedServices(localInputOf(this)), this.services);
+    if (losses.length === 0) return;
+    // `cdktf deploy` can lose the end of Terraform's output.
+    Annotations.of(this).addWarning(`a deploy will be refused: ${lossText(losses)}`);
+    const condition = `\${sha256(self.input.${RECORD_KEY}) == "${sha256(textOf(this.services))}"}`;
+    this.lifecycle = {
+      ignoreChanges: ["input"],
+      postcondition: [{ condition, errorMessage: terraformLiteral(lossText(losses)) }],
+    };
+  }
+}
+
+/** JSON in which Terraform finds no template, and no character to normalize. The order of the file does not change it. */
+function textOf(services: readonly ServiceData[]): string {
+  const sorted = [...services].sort((a, b) => (a.task < b.task ? -1 : 1));
+  return JSON.stringify({ services: sorted }).replace(
+    /[$%#]|[^ -~]/g,
+    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
+}

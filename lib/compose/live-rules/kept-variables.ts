@@ -1,0 +1,38 @@
+import type { Construct } from "constructs";
+import { sha256 } from "../../private/hash";
+import { TerraformData } from "../../private/terraform-data";
+import { terraformLiteral } from "../../private/terraform-literal";
+import type { VariableUse } from "../reading/used-variables";
+import { missingVariablesText } from "./data-losses";
+
+/**
+ * Records which variables of an application have values, and stops a plan that lacks one of them. Terraform keeps the old entry of each missing variable,
+ * so the condition can read it. A destroy passes.
+ *
+ * @param launcher the record is a part of the cluster, so that a deploy of one service writes it too
+ */
+export function keepVariables(
+  launcher: Construct,
+  { node }: Construct,
+  variables: ReadonlyMap<string, VariableUse>,
+): void {
+  const missing = [...variables].filter(([, { state }]) => state === "missing").map(([name]) => name);
+  const entries = missing.map((name) => `try(self.input.${keyOf(name)}, "")`);
+  const lost = `compact([${entries.join(", ")}])`;
+  const check = {
+    condition: `\${length(${lost}) == 0}`,
+    errorMessage: missingVariablesText(terraformLiteral(node.path), `\${join(", ", ${lost})}`),
+  };
+  new TerraformData(launcher, `Variables-${node.addr.slice(-8)}`, {
+    input: Object.fromEntries(
+      [...variables].map(([name, { state }]) => [keyOf(name), state === "set" ? terraformLiteral(name) : ""]),
+    ),
+    ...(missing.length > 0 && {
+      lifecycle: { ignoreChanges: missing.map((name) => `input.${keyOf(name)}`), postcondition: [check] },
+    }),
+  });
+}
+
+function keyOf(name: string): string {
+  return `has_${/^\w+$/.test(name) ? name : sha256(name).slice(0, 16)}`;
+}

@@ -1,0 +1,71 @@
+import { posix } from "node:path";
+import type { IVolume } from "../../mesos/workloads/volumes/volume";
+import { ComposeMount } from "../planning/compose-service-options";
+import { takenPaths } from "../planning/image-volumes";
+import type { PlannedMount } from "../planning/mounts";
+import type { PlannedService } from "../planning/plan";
+import { find, membersOf } from "../reading/tree";
+import type { VariableUse } from "../reading/used-variables";
+import type { DataMount, ServiceData } from "./data-losses";
+
+/** The entry of a service in the `DataRecord`. */
+export function serviceData(
+  planned: PlannedService,
+  applicationVolume: IVolume | undefined,
+  variables: ReadonlyMap<string, VariableUse>,
+): ServiceData {
+  const { service, isJob, imageVolumes: store, image } = planned;
+  const { keepImageVolumes, mounts: choices = {}, files = {} } = service.options;
+  const volume = nameOf(applicationVolume);
+  const mounts = dataMounts(planned, volume);
+  const isMounted = (path: string) => mounts.some((one) => one.path === path);
+  const isDeclined = keepImageVolumes === false;
+  return {
+    task: service.taskName,
+    isJob,
+    mounts,
+    store: store && { path: "", kind: "image", volume, folder: store.folder, key: store.key },
+    imagePaths: isDeclined ? [] : (image?.paths ?? []).filter((path) => !store?.unkept.includes(path)),
+    isUnread: !isDeclined && image?.isUnread,
+    otherPaths: [...takenPaths(planned)].filter((path) => !isMounted(path)),
+    declined: [...Object.keys({ ...choices, ...files }), ...(isDeclined ? [""] : [])].filter(
+      (path) => !isMounted(path),
+    ),
+    unset: unsetVariables(planned, variables),
+  };
+}
+
+function nameOf(volume: IVolume | undefined): string {
+  return posix.basename(volume?._place.folder ?? "");
+}
+
+function dataMounts({ service, mounts }: PlannedService, volume: string): DataMount[] {
+  const ofFile = mounts
+    .filter(({ kind }) => kind === ComposeMount.VOLUME)
+    .map((mount): DataMount => {
+      const { path, source: folder, key, isReadOnly } = mount;
+      return { path, kind: kindOf(mount), volume, folder, key, isReadOnly };
+    });
+  const ofProgram = (service.options.volumes ?? []).map((mount): DataMount => {
+    const { path, subPath: folder = "", readOnly: isReadOnly } = mount;
+    return { path, kind: "volume", volume: nameOf(mount.volume), folder, isReadOnly };
+  });
+  return [...ofFile, ...ofProgram];
+}
+
+function kindOf({ traits, upload, key }: PlannedMount): DataMount["kind"] {
+  if (upload?.files[0]?.path === "") return "file";
+  // Binds have no traits before `V10`.
+  return traits?.is_bind || /^(?:folders|host)\b/.test(key ?? "") ? "bind" : "volume";
+}
+
+function unsetVariables({ service }: PlannedService, variables: ReadonlyMap<string, VariableUse>): string[] {
+  const isMissing = (name = "") => variables.get(name)?.state === "missing";
+  const replaced = Object.keys({ ...service.options.environment, ...service.options.secrets });
+  return [...membersOf(find(service.tree, "environment"))]
+    .filter(([name, { value, template = "" }]) =>
+      value === null ? isMissing(name) : value === "" && isMissing(/\$\{?(\w+)/.exec(template)?.[1]),
+    )
+    .map(([name]) => name)
+    .filter((name) => !replaced.includes(name));
+}

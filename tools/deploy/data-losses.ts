@@ -1,0 +1,1 @@
+../../lib/compose/live-rules/data-losses.ts

@@ -1,0 +1,101 @@
+/** Refuses plans after which a Compose service would lack its data, wherever the state is. */
+import type { TaskInfo } from "../../lib/mesos/workloads/task-definitions/definition-format";
+import { allResourcesOf, type Template } from "../stacks/template";
+import type { PlannedStack } from "../terraform/stack-runner";
+import {
+  type DataLoss,
+  dataLosses,
+  type DataMount,
+  lossText,
+  missingVariablesText,
+  recordedServices,
+  type ServiceData,
+} from "./data-losses";
+import { changesOf } from "./summary/changes";
+import type { Answers } from "./summary/declarations";
+import { askMasters } from "./summary/masters";
+import { stoppedBy } from "./summary/tasks";
+
+/** The same as `IMAGE_VOLUMES_PATH` and `MOUNTS_VARIABLE` of the library. */
+const [IMAGE_VOLUMES, MOUNTS] = ["/.image-volumes", "CDKTF_MESOS_MOUNTS"];
+
+/** @throws Error with the ways to go on, if the plan has a loss to which the user has not agreed */
+export async function refuseLostData(planned: PlannedStack): Promise<void> {
+  const losses = await lostData(planned);
+  if (losses.length > 0) throw new Error(lossText(losses));
+}
+
+/** Addresses of the resources that record where Compose services keep their data. */
+export function dataRecords(template: Template): string[] {
+  return allResourcesOf(template)
+    .filter(({ args }) => recordedServices(args.input).length > 0)
+    .map(({ address }) => address);
+}
+
+/**
+ * Compares the records before and after a plan. It asks the masters about deployed services without a record, such as those of an
+ * earlier release.
+ *
+ * @throws Error if such a service would lose the values of its secrets
+ */
+export async function lostData(
+  planned: PlannedStack,
+  ask = askMasters,
+): Promise<(DataLoss & { cluster?: string })[]> {
+  if (planned.plan === undefined) return [];
+  const changes = changesOf(planned.plan, planned.template);
+  const losses = [];
+  let answers: Answers | undefined;
+  for (const { cluster, ...record } of changes) {
+    const [before, after] = [recordedServices(record.before?.input), recordedServices(record.after?.input)];
+    if (after.length === 0) continue;
+    for (const change of changes.filter((one) => one.cluster === cluster && one.before !== undefined)) {
+      const name = stoppedBy(change);
+      if (name === undefined || before.some(({ task }) => task === name)) continue;
+      const now = after.find(({ task }) => task === name);
+      if (now === undefined && change.action !== "destroy") continue;
+      answers ??= await ask(planned);
+      const live = answers.get(cluster)?.get(name)?.definition;
+      if (live === undefined) continue;
+      refuseUnset(live, now);
+      before.push(liveData(name, live, now, after));
+    }
+    losses.push(...dataLosses(before, after).map((loss) => ({ ...loss, cluster })));
+  }
+  return losses;
+}
+
+function refuseUnset({ command }: Partial<TaskInfo>, now: ServiceData | undefined): void {
+  const names = (command?.environment?.variables ?? [])
+    .filter(({ name, type }) => type === "SECRET" && now?.unset?.includes(name))
+    .map(({ name }) => name);
+  if (now !== undefined && names.length > 0)
+    throw new Error(missingVariablesText(now.task, names.join(", ")));
+}
+
+/** A definition does not name its image's `VOLUME`. So it has those of its new version, or after a renaming perhaps those of any service. */
+function liveData(
+  task: string,
+  { container, command }: Partial<TaskInfo>,
+  now: ServiceData | undefined,
+  all: readonly ServiceData[],
+): ServiceData {
+  const mounts = (container?.volumes ?? []).flatMap((one): DataMount[] => {
+    const { container_path: path, sub_path: folder = "", mode } = one;
+    const volume = one.host_path?.split("/").at(-2);
+    return volume === undefined ? [] : [{ path, kind: "volume", volume, folder, isReadOnly: mode === "RO" }];
+  });
+  const store = mounts.find(({ path }) => path === IMAGE_VOLUMES);
+  const alike = now === undefined ? all.filter(() => store !== undefined) : [now];
+  const steps = command?.environment?.variables.find(({ name }) => name === MOUNTS)?.value?.split("\n") ?? [];
+  const others = [...steps.flatMap((line) => line.split("\t")[3] ?? []), ...(now?.otherPaths ?? [])];
+  return {
+    task,
+    isJob: now?.isJob,
+    mounts: mounts.filter((one) => one !== store),
+    store: store && { ...store, path: "", kind: "image" },
+    imagePaths: alike.flatMap(({ imagePaths }) => imagePaths),
+    isUnread: alike.some(({ isUnread }) => isUnread),
+    otherPaths: others.filter((path) => !mounts.some((one) => one.path === path)),
+  };
+}
