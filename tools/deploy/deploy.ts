@@ -1,12 +1,11 @@
 import { withPins } from "../cluster-client/pins";
 import { COMMAND } from "../terminal/command-name";
-import { progress } from "../terminal/print";
 import { shellWord } from "../terminal/shell-word";
-import { checksBeforeRemovals } from "../terraform/agent-check";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
 import { readChoice } from "./chosen-services";
 import { moveStates } from "./move-states";
 import { type PlanOptions, StackPlanner } from "./plan-stack";
+import { applyPreparedFirst, type PlanSteps } from "./prepare-first";
 import { Results } from "./progress/results";
 import { checkServices, type DeployedStack } from "./service-check";
 import { inSession } from "./session";
@@ -42,24 +41,27 @@ export async function deploy(names: readonly string[], options: DeployOptions): 
     const early = planEarly(planner, known, signal);
     const { moves } = planner;
     const deployPlan = async (runner: StackRunner, planned: DeployPlan): Promise<void> => {
-      await showPlan(planned, options);
-      if (planned.plan === undefined) return;
-      await early.drop();
-      await confirm(`Deploy ${runner.name}?`, options, signal);
-      await withPins(planned.pins ?? [], () => applyPlan(session, runner, planned, options, results.hear));
+      if (planned.plan === undefined) return showPlan(planned, options);
+      const steps: PlanSteps = {
+        approve: async (part) => {
+          await showPlan(part, options);
+          await early.drop();
+          await confirm(`Deploy ${runner.name}?`, options, signal);
+        },
+        apply: (part) =>
+          withPins(part.pins ?? [], () => applyPlan(session, runner, part, options, results.hear)),
+      };
+      await steps.approve(planned);
+      await (planner.isPart(runner)
+        ? steps.apply(planned)
+        : applyPreparedFirst(runner, planned, steps, signal));
       results.changed(runner.name);
       moves.changed();
     };
     const deployed: DeployedStack[] = [];
     try {
       for (const runner of runners) {
-        let planned = await (early.take(runner) ?? planner.first(runner));
-        const checks = planner.isPart(runner) ? [] : checksBeforeRemovals(planned.plan ?? {});
-        if (checks.length > 0) {
-          progress(`${runner.name}: a first plan checks the agents, so that no service is removed in vain`);
-          await deployPlan(runner, await runner.plan(false, signal, checks));
-          planned = await planner.first(runner);
-        }
+        const planned = await (early.take(runner) ?? planner.first(runner));
         const completed = await planner.completed(runner, planned);
         await deployPlan(runner, completed);
         deployed.push({ ...completed, only: choice.services.get(runner.name) });
