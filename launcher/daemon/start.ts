@@ -2,6 +2,7 @@ import { addressesPart } from "../addresses/publisher";
 import type { LauncherClient } from "../commands/command";
 import { ownContext } from "../commands/run-command";
 import { Completions } from "../completions/keeper";
+import { AbandonedDrains } from "../drains/abandoned";
 import { damagePart } from "../events/damage";
 import { eventsPart } from "../events/recorder";
 import { Feed } from "../feed/feed";
@@ -25,15 +26,16 @@ const SLOW_ANSWER_SEC = 2;
 /** Starts the launcher's process with all its parts, and returns what it offers to commands. */
 export function startLauncher(host: Host): LauncherClient {
   const launcher = new LauncherProcess(host);
+  const client = clientOf(launcher, (tasks) => services.forgetFailures(tasks));
+  const context = ownContext(host, client);
   const feed = new Feed(launcher);
   const { network, routes } = feed.topics;
   const scales = new Scales(launcher);
   const completions = new Completions(launcher, () => scales.sharedText());
   const services = new ServiceRunner(launcher, feed.departures, completions, scales);
-  const client = clientOf(launcher, services);
   launcher.start([
     // Before the services, which would take the leader's rollback for a missed update.
-    new UpdateWatch(launcher, ownContext(host, client)),
+    new UpdateWatch(launcher, context),
     pinsPart(launcher),
     addressesPart(launcher, network),
     scales,
@@ -41,6 +43,7 @@ export function startLauncher(host: Host): LauncherClient {
     completions,
     services,
     jobsPart(launcher),
+    new AbandonedDrains(launcher, context),
     routesPart(launcher, routes),
     namesPart(launcher, network),
     protectionPart(launcher, network),
@@ -52,7 +55,10 @@ export function startLauncher(host: Host): LauncherClient {
   return client;
 }
 
-function clientOf(launcher: LauncherProcess, services: ServiceRunner): LauncherClient {
+function clientOf(
+  launcher: LauncherProcess,
+  forgetFailures: (tasks: readonly string[]) => void,
+): LauncherClient {
   return {
     async view(maxAgeSec, service) {
       const { watcher } = launcher;
@@ -64,7 +70,7 @@ function clientOf(launcher: LauncherProcess, services: ServiceRunner): LauncherC
     },
     async reload(name, forget = []) {
       launcher.reload(name);
-      services.forgetFailures(forget);
+      forgetFailures(forget);
     },
     async announceEnd(frameworks, why) {
       for (const task of launcher.view.tasks)

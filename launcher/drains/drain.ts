@@ -31,8 +31,9 @@ export async function removeAgent(host: Host, address: string, agent: string): P
     throw new Failure(`the leading master does not give up ${address}`);
 }
 
-function askToDrain({ mesos, periods }: Host, agent: string): Promise<boolean> {
-  const fields = { max_grace_period: { seconds: periods.GRACE_SEC }, mark_gone: true };
+/** @param isForGood whether Mesos forgets the agent once it is empty */
+export function askToDrain({ mesos, periods }: Host, agent: string, isForGood = true): Promise<boolean> {
+  const fields = { max_grace_period: { seconds: periods.GRACE_SEC }, mark_gone: isForGood };
   return mesos.changeAgent("DRAIN_AGENT", agent, fields);
 }
 

@@ -33,6 +33,7 @@ export interface AgentJson {
   readonly pid: string;
   readonly active: boolean;
   readonly deactivated?: boolean;
+  readonly drain_info?: { readonly state: "DRAINING" | "DRAINED" };
   readonly reregistered_time?: number;
   readonly resources?: Amounts;
   readonly used_resources?: Amounts;

@@ -37,6 +37,8 @@ export const DEFAULT_PERIODS = {
   /** Grace period of each task on an agent that is removed, and the time limit for all of them together. */
   GRACE_SEC: 30,
   DRAIN_SEC: 90,
+  /** Time after the last move from a closed agent at which its drain counts as interrupted. It must be longer than `DRAIN_SEC`. */
+  ABANDONED_SEC: 120,
   /** Time for which a deploy waits for the routers, and for the order of a certificate. */
   ROUTERS_SEC: 150,
   CERTIFICATE_SEC: 45,

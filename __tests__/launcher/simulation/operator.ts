@@ -122,10 +122,10 @@ export class Operator {
     this.cluster.addAgent(agent.resources);
   }
 
-  /** Moves the tasks of an agent as before its reboot, and then uses it again. */
+  /** Moves the tasks of an agent as before its reboot, and waits until it gets tasks again, also if the command is killed. */
   public async relieve(agent: Agent): Promise<void> {
     await this.onLeader("relieve-agent", [agent.machine.address]);
-    while (this.cluster.registry.entries.get(agent.id)?.deactivated) await this.insist("reuse-agent", agent);
+    while (this.cluster.registry.entries.get(agent.id)?.deactivated) await this.world.sleep(3);
   }
 
   private async insist(command: string, { machine }: Agent): Promise<void> {
