@@ -10,12 +10,15 @@ import { type ForwardedPort, forwardedPorts } from "./port-rules";
 import { PublishedPorts } from "./published-ports";
 import { openRouter, type Router } from "./router";
 import { keptRoutes, parseServices, textOfRows } from "./routes";
+import { SavedTables } from "./saved-tables";
 import { SharedFiles } from "./shared-files";
 
 /** HAProxy reads these files as a user of its own. */
 const READABLE = 0o644;
 /** dpkg rewrites its list many times in one run, so that must have stayed the same for this long. */
 const PACKAGES_SEC = 5;
+/** How long the router waits for the masters before it starts with the saved tables. */
+const MASTERS_SEC = 15;
 
 /**
  * Keeps the router of this agent as the masters describe it. New replicas only change a file, see `copies.lua`; routes and certificates
@@ -26,6 +29,9 @@ export class RoutesFollower implements Follower {
   private readonly haproxy: Haproxy;
   private readonly kernel: PublishedPorts;
   private readonly shared: SharedFiles;
+  private readonly saved: SavedTables;
+  /** Used in place of the tables that no master has sent yet. */
+  private restored?: Tables;
   /** The tables from which the fields below were made. */
   private tables?: Tables;
   private routes: Rows<string>;
@@ -46,13 +52,16 @@ export class RoutesFollower implements Follower {
     this.shared = new SharedFiles(router);
     this.routes = rowsOfLines(router.files.read(router.paths.routes) ?? "");
     this.wanted = { lines: "", services: [], certificates: storeCertificates(router, ""), packages: "" };
+    this.saved = new SavedTables(router);
+    router.clock.after(MASTERS_SEC, () => this.restore());
     this.followPackages();
   }
 
-  public async apply(tables: Tables): Promise<void> {
+  public async apply(received: Tables): Promise<void> {
+    const tables = this.withRestored(received);
     const [routes, replicas] = [tables.get(ROUTES), tables.get(REPLICAS)];
     if (routes === undefined || replicas === undefined) return;
-    this.shared.note(tables);
+    if (tables === received) this.shared.note(tables);
     const { time } = this.shared;
     if (replicas !== this.tables?.get(REPLICAS)) this.writeReplicas(replicas);
     // This comes first, so that neither a slow reload nor a failure keeps requests going to a replica that ends.
@@ -71,6 +80,23 @@ export class RoutesFollower implements Follower {
     const news = await this.shared.follow(tables);
     if (news === tables && this.shared.time !== before) this.wake();
     return news;
+  }
+
+  private restore(): void {
+    if (this.replicasId !== "") return;
+    this.restored = this.saved.read();
+    if (this.restored === undefined) return;
+    this.router.log("no master has sent routes and replicas; using the last known ones");
+    this.wake();
+  }
+
+  private withRestored(received: Tables): Tables {
+    let tables = received;
+    for (const table of [ROUTES, REPLICAS]) {
+      const rows = this.restored?.get(table);
+      if (rows !== undefined && received.get(table) === undefined) tables = tables.with(table, rows);
+    }
+    return tables;
   }
 
   private writeReplicas(replicas: Rows<string>): void {
@@ -96,6 +122,7 @@ export class RoutesFollower implements Follower {
       files.write(paths.routes, lines);
       this.wanted = { ...this.wanted, lines, services };
     }
+    this.saved.save(lines, replicas);
     this.routes = routes;
     this.ports = forwardedPorts(this.wanted.services, replicas, options);
   }

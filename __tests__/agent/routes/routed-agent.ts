@@ -58,6 +58,15 @@ export class RoutedAgent {
     this.follower = new RoutesFollower(machine as unknown as Machine, wake, async () => this.ask());
   }
 
+  /** This agent after it was off for so long. */
+  public rebooted(offSec: number): RoutedAgent {
+    const next = new RoutedAgent();
+    next.clock.offset = this.clock.now() + offSec;
+    for (const [path, text] of this.files.texts)
+      if (path.startsWith(PATHS.lasting)) next.files.put(path, text);
+    return next;
+  }
+
   /** Applies lines by the names of their tables, and returns the commands that this runs. */
   public async feed(lines: Record<string, string> = {}): Promise<string[]> {
     for (const [table, text] of Object.entries(lines))

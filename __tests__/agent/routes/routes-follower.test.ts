@@ -169,3 +169,52 @@ describe("an ordered certificate", () => {
     expect(agent.files.list(PATHS.private).filter((name) => name.startsWith("ordered"))).toHaveLength(1);
   });
 });
+
+describe("after a reboot", () => {
+  it("the router starts with its last routes, ports and replicas if no master answers, until one does", async () => {
+    await agent.feed({ routes: WEB + DB, replicas: MOVED });
+    await agent.clock.pass(3600);
+    agent = agent.rebooted(600);
+    expect([...agent.files.texts.values()].join()).not.toContain("example.com");
+    await agent.clock.pass(14);
+    expect(agent.haproxy).toBeUndefined();
+
+    await agent.clock.pass(2);
+    expect(agent.commands).toEqual(expect.arrayContaining([...RELOAD, "nft --file"]));
+    expect([read(PATHS.applied), read(PATHS.replicas)]).toEqual([DB + WEB, MOVED]);
+    // No launcher may take it for up to date.
+    expect(read(PATHS.state)).toMatch(/^0 /);
+
+    await agent.feed({ routes: API, replicas: "api" });
+    expect([read(PATHS.applied), read(PATHS.replicas)]).toEqual([API, "api\n"]);
+  });
+
+  it("it prefers the routes of a master that knows no replicas", async () => {
+    const changed = routeLine("web", { copies: 2 });
+    agent = agent.rebooted(60);
+    await agent.feed({ routes: changed });
+    await agent.clock.pass(20);
+
+    expect([read(PATHS.applied), read(PATHS.replicas)]).toEqual([changed, "web 10.32.0.1 80 web-1\n"]);
+  });
+
+  it("it stays closed if it was off for long", async () => {
+    agent = agent.rebooted(1000);
+    await agent.clock.pass(60);
+
+    expect(agent.commands).toEqual([]);
+  });
+
+  it("it stays closed if a full disk has kept it from saving a change", async () => {
+    const write = agent.files.write.bind(agent.files);
+    jest.spyOn(agent.files, "write").mockImplementation((path, ...rest) => {
+      if (path.startsWith(PATHS.lasting)) throw new Error("ENOSPC");
+      write(path, ...rest);
+    });
+    expect(await agent.feed({ routes: WEB + API })).toEqual(RELOAD);
+    agent = agent.rebooted(60);
+    await agent.clock.pass(60);
+
+    expect(agent.commands).toEqual([]);
+  });
+});

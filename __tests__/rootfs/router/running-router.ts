@@ -71,7 +71,9 @@ export class RunningRouter {
         (socket) => askHaproxy({ createConnection: () => socket }),
         () => undefined,
       );
-    const machine = { ...real, processes: { ...real.processes, run }, log: () => undefined };
+    // Nothing wakes this follower, and its timers would outlive the test.
+    const clock = { ...real.clock, after: () => () => undefined };
+    const machine = { ...real, clock, processes: { ...real.processes, run }, log: () => undefined };
     this.follower = new RoutesFollower(machine, () => undefined, ask);
     return this.follower.apply(this.tables);
   }
