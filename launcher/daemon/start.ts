@@ -16,6 +16,7 @@ import { routesPart } from "../routes/publisher";
 import { Autoscaler } from "../scaling/autoscaler";
 import { Scales } from "../scaling/keeper";
 import { ServiceRunner } from "../services/service-runner";
+import { VolumeRoom } from "../services/volume-room";
 import type { Host } from "../system/ports";
 import { UpdateWatch } from "../updates/watch";
 import { LauncherProcess } from "./process";
@@ -32,7 +33,13 @@ export function startLauncher(host: Host): LauncherClient {
   const { network, routes } = feed.topics;
   const scales = new Scales(launcher);
   const completions = new Completions(launcher, () => scales.sharedText());
-  const services = new ServiceRunner(launcher, feed.departures, completions, scales);
+  const services = new ServiceRunner(
+    launcher,
+    feed.departures,
+    completions,
+    scales,
+    new VolumeRoom(launcher, context),
+  );
   launcher.start([
     // Before the services, which would take the leader's rollback for a missed update.
     new UpdateWatch(launcher, context),

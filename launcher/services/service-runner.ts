@@ -7,13 +7,14 @@ import { isLive } from "../model/mesos-json";
 import { recordFile, withoutFailures } from "../model/record";
 import { groupBy, isSettled, type Task } from "../model/view";
 import type { Scales } from "../scaling/keeper";
-import { type Plan, planService } from "./restart-and-update-rules";
+import { type Decision, type Plan, planService } from "./restart-and-update-rules";
 import { Endings } from "./endings";
 import { isFixed, type Lacking, precedenceOf } from "./precedence";
 import { nextRestarts } from "./followers";
 import type { Recorder } from "./recorder";
 import { retire } from "./retirement";
 import { Slot } from "./slot";
+import type { VolumeRoom } from "./volume-room";
 
 /** A try that the view does not show yet. Each replica has at most one. */
 interface Start {
@@ -40,6 +41,7 @@ export class ServiceRunner implements Part {
     departures: Departures,
     private readonly completions: Completions,
     private readonly scales: Pick<Scales, "isCurrent">,
+    private readonly room: VolumeRoom,
   ) {
     this.endings = new Endings(launcher, departures);
   }
@@ -162,16 +164,31 @@ export class ServiceRunner implements Part {
   /** Begins the tries that are due, and returns the seconds until the next one is. */
   private startTasks(plans: readonly Plan[], lacking: readonly Lacking[]): number {
     const goesFirst = precedenceOf(lacking);
+    const cramped: Installed[] = [];
+    this.room.survey();
     let least = Infinity;
     for (const slot of this.slots.values()) slot.mayStart = false;
-    for (const [definition, decision] of plans.flatMap(({ decisions }) => [...decisions])) {
+    for (const [definition, planned] of plans.flatMap(({ decisions }) => [...decisions])) {
       const slot = this.slots.get(definition.id);
       if (slot === undefined) continue;
+      const decision = planned === "start" ? this.startOrWait(definition) : planned;
       const seconds = slot.decide(decision, decision === "start" ? goesFirst(definition) : undefined);
       if (seconds > 0) least = Math.min(least, seconds);
-      else if (!this.starts.has(definition.replica) && slot.hasRoom()) void this.start(slot);
+      else if (this.starts.has(definition.replica)) continue;
+      else if (slot.hasRoom()) void this.start(slot);
+      else cramped.push(definition);
     }
+    this.room.makeRoom(cramped);
     return least;
+  }
+
+  private startOrWait(definition: Installed): Decision {
+    if (this.starts.has(definition.replica)) return "start";
+    const pending = (): Installed[] => [...this.starts.values()].map(({ slot }) => slot.definition);
+    const keeper = this.room.keptFrom(definition, pending);
+    return keeper === undefined
+      ? "start"
+      : `wait the free room is kept for ${keeper}, which has its volumes there`;
   }
 
   private async start(slot: Slot): Promise<void> {

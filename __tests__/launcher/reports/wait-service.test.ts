@@ -339,8 +339,8 @@ describe("the report of wait-service", () => {
     };
 
     expect(await hints(1537)).toEqual([
-      "web-1 needs 0.2 CPUs and 512 MiB on 10.0.1.2, which has its volumes. To make room, restart a service there " +
-        "that keeps no data (npx cdktf-mesos restart SERVICE), and deploy again",
+      "web-1 needs 0.2 CPUs and 512 MiB on 10.0.1.2, which has its volumes. To make room, add an agent, or stop a service there " +
+        "that keeps no data (npx cdktf-mesos stop SERVICE), and deploy again",
     ]);
     expect(await hints(1536)).toBeNull();
   });

@@ -47,3 +47,45 @@ describe("an agent whose drain is interrupted", () => {
       expect(isClosed()).toBe(true);
     }, 3));
 });
+
+describe("a service with a volume", () => {
+  const DB: ServiceSpec = { ...WEB, name: "db", update: "STOP_FIRST", volume: "volume-db", cpus: 8 };
+  /** Four replicas fill all agents. */
+  const LARGE: ServiceSpec = { ...WEB, name: "web", replicas: 4, cpus: 8 };
+
+  it("keeps its room while it is down, though another task has long waited for room", () =>
+    Story.play(async (story) => {
+      const { operator, world } = story;
+      await operator.deploy(DB, false);
+      await operator.install(LARGE);
+      await world.sleep(30);
+      await operator.install({ ...DB, version: "missing-1" });
+      await world.sleep(150);
+      await operator.deploy(DB, false);
+
+      expect([story.running[0], story.running.length]).toEqual(["db-1:good-0", 4]);
+    }));
+
+  /** Returns whether each task that was ever started serves. */
+  async function addRoomElsewhere({ operator, world, cluster, judge }: Story, other: ServiceSpec): Promise<boolean[]> {
+    const serving = () => judge.tasks.filter(({ id }) => !id.isFill).map(({ serves }) => serves);
+    await operator.deploy(other, false);
+    await operator.install(DB);
+    await world.sleep(30);
+    expect(serving()).toEqual([true, true, true, true]);
+    cluster.addAgent({ cpus: 8, mem: 8192 });
+    await world.sleep(60);
+    return serving();
+  }
+
+  it("has one task moved aside, once that has room elsewhere", () =>
+    Story.play(async (story) => {
+      expect(await addRoomElsewhere(story, LARGE)).toHaveLength(6);
+      expect(story.judge.lacks(story.cluster)).toBeUndefined();
+    }));
+
+  it("leaves a task that stops first where it is", () =>
+    Story.play(async (story) => {
+      expect(await addRoomElsewhere(story, { ...LARGE, update: "STOP_FIRST" })).toEqual([true, true, true, true]);
+    }));
+});

@@ -21,6 +21,8 @@ export interface ServiceSpec {
   readonly isChecked: boolean;
   /** The value of the option `--autoscaling`. `replicas` is the maximum then. */
   readonly autoscaling?: string;
+  /** @default 1 */
+  readonly cpus?: number;
   readonly isSpread?: boolean;
   readonly mayComplete?: boolean;
   readonly volume?: string;
@@ -124,7 +126,7 @@ export function serviceUpload(spec: ServiceSpec): string {
     ranges: { range: [{ begin: number, end: number }] },
   };
   const labels = { [LABELS.update]: spec.update, ...(spec.isConcurrent && { [LABELS.concurrent]: SHARED }) };
-  const info = infoOf(name, version, labels, spec.volume);
+  const info = infoOf(name, version, labels, spec.volume, spec.cpus);
   const lines = Array.from({ length: spec.replicas }, (_, index) => ({
     ...info,
     task_id: { value: `${name}-${index + 1}` },
@@ -143,14 +145,24 @@ export function jobUpload({ name, tries, isScheduled, volume }: JobSpec): string
   return `${JSON.stringify({ ...info, max_completion_time: { nanoseconds: TIME_LIMIT_SEC * 1e9 } })}\n`;
 }
 
-function infoOf(name: string, version: string, labels: Record<string, string>, volume?: string): TaskInfo {
+function infoOf(
+  name: string,
+  version: string,
+  labels: Record<string, string>,
+  volume?: string,
+  cpus = 1,
+): TaskInfo {
   const scalar = (resource: string, value: number): Scalar => ({
     name: resource,
     type: "SCALAR",
     scalar: { value },
   });
   return definitionOf(name, undefined, {
-    resources: [scalar("cpus", 1), scalar("mem", 256), ...(volume === undefined ? [] : [scalar(volume, 1)])],
+    resources: [
+      scalar("cpus", cpus),
+      scalar("mem", 256),
+      ...(volume === undefined ? [] : [scalar(volume, 1)]),
+    ],
     container: {
       type: "MESOS",
       mesos: { image: { type: "DOCKER", cached: true, docker: { name: `${name}:${version}` } } },

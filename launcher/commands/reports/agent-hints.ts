@@ -50,7 +50,7 @@ export function hintsOnRoom({ agents }: View, replica: string, needs: TaskInfo["
     ...full.map(
       ({ hostname }) =>
         `${replica} needs ${amount("cpus")} CPUs and ${amount("mem")} MiB on ${hostname}, which has its volumes. To make room, ` +
-        "restart a service there that keeps no data (npx cdktf-mesos restart SERVICE), and deploy again",
+        "add an agent, or stop a service there that keeps no data (npx cdktf-mesos stop SERVICE), and deploy again",
     ),
   ];
 }

@@ -1,0 +1,64 @@
+/** Only one agent can run a task with volumes. These rules decide which other tasks must leave it the room there. */
+import type { Installed } from "../model/declared";
+import { hasRoom } from "../model/room";
+import type { Agent } from "../model/view";
+
+/** The resources that a replica needs. */
+export type Demand = Pick<Installed, "replica" | "resources">;
+
+/**
+ * The replica whose room a task would take, because it fits nowhere else.
+ *
+ * @param absent the replicas with volumes that should run and do not. One that does not fit its agent keeps no room.
+ * @param pending other tasks that are being started, on whichever agent
+ */
+export function keptFrom(
+  task: Demand,
+  agents: readonly Agent[],
+  absent: readonly Demand[],
+  pending: readonly Demand[],
+): string | undefined {
+  const rooms = agents.filter((agent) => hasRoom(agent, task.resources));
+  const keeper = absent.find(({ resources }) => rooms.some((agent) => hasRoom(agent, resources)));
+  if (keeper === undefined) return undefined;
+  const fits = rooms.some((agent) => hasRoom(using(keeping(agent, absent), pending), task.resources));
+  return fits ? undefined : keeper.replica;
+}
+
+/**
+ * The next task that must move, so that a replica fits on the agent of its volumes. None unless enough of them have room elsewhere.
+ *
+ * @param movable the tasks on that agent, beginning with those whose move does least harm
+ */
+export function nextToMove<T extends Demand>(
+  cramped: Demand,
+  home: Agent,
+  movable: readonly T[],
+  others: readonly Agent[],
+): T | undefined {
+  const isEnough = (tasks: readonly T[]): boolean => hasRoom(using(home, tasks, -1), cramped.resources);
+  const leaving: T[] = [];
+  let rooms = others;
+  for (const task of movable) {
+    const room = rooms.find((agent) => hasRoom(agent, task.resources));
+    if (room === undefined) continue;
+    rooms = rooms.map((agent) => (agent === room ? using(agent, [task]) : agent));
+    leaving.push(task);
+    // This one is needed in any case. Those before it may not be.
+    if (isEnough(leaving)) return task;
+  }
+  return undefined;
+}
+
+/** An agent without the room that it keeps for these replicas. */
+export function keeping(agent: Agent, absent: readonly Demand[]): Agent {
+  return absent.reduce((rest, one) => (hasRoom(rest, one.resources) ? using(rest, [one]) : rest), agent);
+}
+
+/** An agent after these tasks have started, or with `sign` -1, after they have ended. */
+function using(agent: Agent, tasks: readonly Demand[], sign = 1): Agent {
+  const used = { ...agent.used };
+  for (const need of tasks.flatMap(({ resources }) => resources))
+    if (need.type === "SCALAR") used[need.name] = Number(used[need.name] ?? 0) + sign * need.scalar.value;
+  return { ...agent, used };
+}
