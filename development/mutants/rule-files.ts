@@ -24,6 +24,7 @@ export const RULE_FILES: readonly RuleFile[] = [
   },
   { file: "daemon/strays.ts", test: "daemon/strays.test.ts" },
   { file: "model/removals.ts", test: "daemon/strays.test.ts" },
+  { file: "removals/rules.ts", test: "removals/rules.test.ts" },
   { file: "services/turn.ts", test: "services/restart-and-update-rules.test.ts" },
   { file: "services/backoff.ts", test: "services/restart-order.test.ts" },
   { file: "services/precedence.ts", test: "services/restart-order.test.ts" },

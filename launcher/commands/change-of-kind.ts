@@ -8,6 +8,7 @@ import { readService } from "../model/declared";
 import { scaleFile } from "../model/scale";
 import { installRoutes } from "../routes/service-routes";
 import type { Host } from "../system/ports";
+import { updateFile } from "../updates/records";
 import { type Context, Failure } from "./command";
 import { dropJob, removeJobFiles } from "./jobs/remove-job";
 import { isOwn, type Kind, otherOwner, type Owner, readClaims } from "./owners";
@@ -42,8 +43,15 @@ export async function giveUpService(context: Context, name: string, owner: Owner
     throw new Failure(
       `${name} is a service on this cluster; remove it and deploy, or give the job another name`,
     );
+  await clearService(context, name);
+}
+
+/** Removes the files that only services have. Afterwards, this master starts no more tasks of it. */
+export async function clearService(context: Context, name: string): Promise<void> {
+  const service = readService(context, name);
   for (const replica of wantedReplicas(context, name)) context.files.remove(wantedFile(context, replica));
-  for (const fileOf of [previousFile, pausedFile, scaleFile]) context.files.remove(fileOf(context, name));
+  for (const fileOf of [previousFile, pausedFile, scaleFile, updateFile])
+    context.files.remove(fileOf(context, name));
   await installRoutes(context, name);
-  await dropService(context, name);
+  await dropService(context, service);
 }

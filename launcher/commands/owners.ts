@@ -5,6 +5,7 @@
  * claims, so any stack may stop what they have installed. Change claims only with the lock of the service.
  */
 import { parseJson } from "../model/definition";
+import type { Removed } from "../model/removals";
 import type { Host } from "../system/ports";
 
 /** A stack, from a word like `ID/STACK`. `lib/mesos/workloads/deployment/teardown.ts` makes it. */
@@ -79,4 +80,9 @@ export function otherOwner(claims: readonly Claim[], owner: Owner, kind: Kind): 
 export function leftBy(host: Host, name: string): string | undefined {
   const claims = readClaims(host, name);
   return claims.every(({ hasLeft }) => hasLeft) ? claims[0]?.stack : undefined;
+}
+
+/** Describes the removal of a service or job, unless this master has no version of it. */
+export function removalOf(host: Host, name: string, version?: Removed["version"]): Removed | undefined {
+  return version === undefined ? undefined : { version, owners: readClaims(host, name).map(({ id }) => id) };
 }

@@ -1,13 +1,21 @@
 /** The file that Mesos serves to the other masters and to agents: a line of JSON with the completions, and then their metrics. */
 import type { Service } from "../model/declared";
 import { parseJson } from "../model/definition";
+import { hostOf } from "../model/mesos-json";
 import type { Paths } from "../model/paths";
+import type { Host } from "../system/ports";
 import type { Shared } from "./rules";
 
 /** Its name at `/assets`. */
 export const COMPLETIONS_ASSET = "cdktf-mesos-completions";
 
 export const sharedFile = ({ run }: Paths): string => `${run}/completions`;
+
+/** The endpoints of the other masters that have such a file. */
+export function otherLaunchers({ mesos, address, files, paths }: Host): string[] {
+  if (files.read(`${paths.root}/etc/launchers`)?.trim() === "1") return [];
+  return mesos.masters().filter((endpoint) => hostOf(endpoint) !== address);
+}
 
 /** @param master the address of this one */
 export function sharedText(services: readonly Service[], master: string): string {

@@ -12,6 +12,7 @@ import { onlyService } from "../model/view";
 import { namesPart } from "../names/publisher";
 import { pinsPart } from "../pins/pinner";
 import { protectionPart } from "../protection/publisher";
+import { SharedRemovals } from "../removals/keeper";
 import { routesPart } from "../routes/publisher";
 import { Autoscaler } from "../scaling/autoscaler";
 import { Scales } from "../scaling/keeper";
@@ -32,19 +33,16 @@ export function startLauncher(host: Host): LauncherClient {
   const feed = new Feed(launcher);
   const { network, routes } = feed.topics;
   const scales = new Scales(launcher);
-  const completions = new Completions(launcher, () => scales.sharedText());
-  const services = new ServiceRunner(
-    launcher,
-    feed.departures,
-    completions,
-    scales,
-    new VolumeRoom(launcher, context),
-  );
+  const removals = new SharedRemovals(launcher, context);
+  const completions = new Completions(launcher, () => scales.sharedText() + removals.sharedText());
+  const room = new VolumeRoom(launcher, context);
+  const services = new ServiceRunner(launcher, feed.departures, completions, scales, removals, room);
   launcher.start([
     // Before the services, which would take the leader's rollback for a missed update.
     new UpdateWatch(launcher, context),
     pinsPart(launcher),
     addressesPart(launcher, network),
+    removals,
     scales,
     new Autoscaler(launcher, routes, scales),
     completions,

@@ -12,7 +12,7 @@ import { setMoving } from "./moving-mark";
 export async function moveAside(
   context: Context,
   task: Task,
-  
+
   why: string,
 ): Promise<boolean> {
   const { mesos, periods } = context;

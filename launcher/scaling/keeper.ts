@@ -1,8 +1,7 @@
-import { COMPLETIONS_ASSET } from "../completions/shared-file";
+import { COMPLETIONS_ASSET, otherLaunchers } from "../completions/shared-file";
 import type { Launcher, Part } from "../daemon/part";
 import { hasCompleted, inUse, readService, replicaCount, type Service } from "../model/declared";
 import { parseJson } from "../model/definition";
-import { hostOf } from "../model/mesos-json";
 import { serviceLock } from "../model/paths";
 import type { Choice } from "../model/scale";
 import { applyScale } from "./apply";
@@ -61,7 +60,7 @@ export class Scales implements Part {
     const { clock, periods } = this.launcher.host;
     if (this.proposals.has(name)) return;
     this.proposals.set(name, choice);
-    clock.after(this.others().length === 0 ? 0 : periods.ANSWER_SEC, () => {
+    clock.after(otherLaunchers(this.launcher.host).length === 0 ? 0 : periods.ANSWER_SEC, () => {
       this.proposals.delete(name);
       if (this.launcher.leads) void this.adopt(name, choice);
     });
@@ -79,17 +78,11 @@ export class Scales implements Part {
     return `${PREFIX}${JSON.stringify(choices)}\n${metrics.join("")}`;
   }
 
-  private others(): string[] {
-    const { mesos, address, files, paths } = this.launcher.host;
-    if (files.read(`${paths.root}/etc/launchers`)?.trim() === "1") return [];
-    return mesos.masters().filter((endpoint) => hostOf(endpoint) !== address);
-  }
-
   private async askOthers(): Promise<void> {
     const { host, view } = this.launcher;
     this.isAsking = true;
     const texts = await Promise.all(
-      this.others().map((one) => host.mesos.read(one, `/assets/${COMPLETIONS_ASSET}`)),
+      otherLaunchers(host).map((one) => host.mesos.read(one, `/assets/${COMPLETIONS_ASSET}`)),
     );
     for (const [name, choice] of texts.flatMap(choicesIn).sort(([, a], [, b]) => b.at - a.at))
       await this.adopt(name, choice);

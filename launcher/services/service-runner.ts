@@ -6,6 +6,7 @@ import { hasCompleted, type Installed, inUse, type Service } from "../model/decl
 import { isLive } from "../model/mesos-json";
 import { recordFile, withoutFailures } from "../model/record";
 import { groupBy, isSettled, type Task } from "../model/view";
+import type { SharedRemovals } from "../removals/keeper";
 import type { Scales } from "../scaling/keeper";
 import { type Decision, type Plan, planService } from "./restart-and-update-rules";
 import { Endings } from "./endings";
@@ -41,6 +42,7 @@ export class ServiceRunner implements Part {
     departures: Departures,
     private readonly completions: Completions,
     private readonly scales: Pick<Scales, "isCurrent">,
+    private readonly removals: Pick<SharedRemovals, "isCurrent">,
     private readonly room: VolumeRoom,
   ) {
     this.endings = new Endings(launcher, departures);
@@ -183,6 +185,7 @@ export class ServiceRunner implements Part {
   }
 
   private startOrWait(definition: Installed): Decision {
+    if (!this.removals.isCurrent) return "wait another master may know that it was removed";
     if (this.starts.has(definition.replica)) return "start";
     const pending = (): Installed[] => [...this.starts.values()].map(({ slot }) => slot.definition);
     const keeper = this.room.keptFrom(definition, pending);

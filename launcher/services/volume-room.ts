@@ -70,9 +70,7 @@ export class VolumeRoom {
     this.isBusy = true;
     const why = `${cramped.replica} needs its room on the agent with its volumes`;
     context.log(`${task.id}: moving to another agent: ${why}`);
-    const hasMoved = await moveAside(context, task, why).catch(
-      (error: Error) => context.log(error.message),
-    );
+    const hasMoved = await moveAside(context, task, why).catch((error: Error) => context.log(error.message));
     if (!hasMoved) {
       context.log(`${task.id}: it could not be moved, and stays`);
       await context.clock.sleep(context.periods.MOVE_SEC);

@@ -1,8 +1,9 @@
 import { isStray, type StrayFacts } from "../../../launcher/daemon/strays";
 import { LABELS } from "../../../launcher/model/definition";
+import { readService } from "../../../launcher/model/declared";
 import { generationAt } from "../../../launcher/model/ids";
 import { DEFAULT_PERIODS } from "../../../launcher/model/periods";
-import { noteRemoval, readRemovals } from "../../../launcher/model/removals";
+import { noteRemoval, readRemovals, readRemoved, versionOf } from "../../../launcher/model/removals";
 import { viewOf } from "../../../launcher/model/view";
 import { frameworkJson, masterState, taskJson, type TaskOptions } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
@@ -65,6 +66,23 @@ describe("a master remembers", () => {
     for (const generations of [[], [FUTURE], []]) noteRemoval(host, "web", generations);
 
     expect(host.files.list(folder)).toEqual([`web.${FUTURE}`]);
+  });
+
+  it("the version that was removed, also after a second removal", () => {
+    const removed = { version: FUTURE, owners: ["shop"] };
+    noteRemoval(host, "web", [], removed);
+    for (const name of ["web", "db"]) noteRemoval(host, name, [FUTURE]);
+
+    expect([[...readRemoved(host)], readRemoved(host, "db").size]).toEqual([[["web", removed]], 0]);
+  });
+
+  it("as that version, the last generation of any of its files", () => {
+    const version = () => versionOf(readService(host, "web"));
+    expect(version()).toBeUndefined();
+    host.files.put(`${host.paths.tasks}/web-1-20000101000000.json`, "{}");
+    expect(version()).toBe(20000101000000);
+    host.files.put(`${host.paths.tasks}/web-1.wanted`, `web-1-20000101000000 abc ${FUTURE}\n`);
+    expect(version()).toBe(FUTURE);
   });
 
   it("no file that a killed command has left", () => {

@@ -25,6 +25,7 @@ async function declare(sharing: string[], others: string[] = [], volume = VOLUME
     const sharers = sharing.includes(name) ? sharing.filter((one) => one !== name) : [];
     return `${name} ${JSON.stringify(sharers.length > 0 ? { sharers: { [volume]: sharers } } : {})}\n`;
   };
+  master.serveSharedFile();
   master.files.put(`${UPLOADS}/amendments`, [...sharing, ...others].map(lineOf).join(""));
   expect(await master.command("amend-services", [`${UPLOADS}/amendments`])).toEqual(SILENT);
 }

@@ -416,7 +416,16 @@ describe("amend-services", () => {
     return master.command("amend-services", [`${UPLOADS}/amendments`]);
   };
 
+  it("has Mesos serve the file with the removals to other masters", async () => {
+    jest.spyOn(master.mesos, "read").mockResolvedValue('{"flags":{"webui_dir":"/ui"}}');
+    const run = jest.spyOn(master.processes, "run").mockResolvedValue(SILENT);
+
+    expect(await amend("")).toEqual(SILENT);
+    expect(run).toHaveBeenCalledWith("ln", expect.arrayContaining(["/ui/assets/cdktf-mesos-completions"]));
+  });
+
   it("has the launcher read only the services whose amendment is new", async () => {
+    master.serveSharedFile();
     await master.deploy(FIRST, V1);
     master.reloaded.length = 0;
     for (let times = 0; times < 2; times++)

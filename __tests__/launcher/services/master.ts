@@ -19,6 +19,13 @@ export function uploaded(replica: string, version = "1", more: object = {}): str
 
 /** A master on which tests change the service `web`. It leads, unless they say otherwise. */
 export class Master extends TestHost {
+  /** As after an earlier deploy, its Mesos serves the file that masters share. */
+  public serveSharedFile(): void {
+    const link = "/webui/assets/cdktf-mesos-completions";
+    this.files.put(link, "");
+    this.files.put(`${this.paths.root}/etc/assets`, `${link}\n`);
+  }
+
   public command(name: string, args: string[], input = "") {
     return this.run(name, COMMANDS[name] as Command, args, { input });
   }

@@ -1,4 +1,5 @@
 /** Interruptions and races after which the masters must recover without another command. */
+import { leadAfterMissing } from "./faults";
 import { PATHS } from "./host-process";
 import { Story } from "./story";
 import type { ServiceSpec } from "./workload";
@@ -67,7 +68,10 @@ describe("a service with a volume", () => {
     }));
 
   /** Returns whether each task that was ever started serves. */
-  async function addRoomElsewhere({ operator, world, cluster, judge }: Story, other: ServiceSpec): Promise<boolean[]> {
+  async function addRoomElsewhere(
+    { operator, world, cluster, judge }: Story,
+    other: ServiceSpec,
+  ): Promise<boolean[]> {
     const serving = () => judge.tasks.filter(({ id }) => !id.isFill).map(({ serves }) => serves);
     await operator.deploy(other, false);
     await operator.install(DB);
@@ -86,6 +90,45 @@ describe("a service with a volume", () => {
 
   it("leaves a task that stops first where it is", () =>
     Story.play(async (story) => {
-      expect(await addRoomElsewhere(story, { ...LARGE, update: "STOP_FIRST" })).toEqual([true, true, true, true]);
+      expect(await addRoomElsewhere(story, { ...LARGE, update: "STOP_FIRST" })).toEqual([
+        true,
+        true,
+        true,
+        true,
+      ]);
     }));
+});
+
+describe("a master that has missed a removal", () => {
+  it("starts neither the service nor the job when it leads", () =>
+    Story.play(async (story) => {
+      const { operator, world, judge } = story;
+      await operator.deploy(WEB, false);
+      await operator.installJob({ name: "report", tries: 1, isScheduled: true });
+      let started = 0;
+      await leadAfterMissing(story, async () => {
+        await world.sleep(30);
+        for (const name of ["cache", "report"]) await operator.remove(name);
+        started = judge.tasks.length;
+      });
+      await world.sleep(70);
+
+      expect([judge.tasks.length, story.running]).toEqual([started, []]);
+      expect([PATHS.tasks, PATHS.jobs].flatMap((folder) => story.master.disk.list(folder))).toEqual([]);
+    }, 3));
+
+  it("ends the service if it has led all the time, and runs it after the next deploy", () =>
+    Story.play(async (story) => {
+      const { operator, world, master, masters } = story;
+      await operator.deploy(WEB, false);
+      await Promise.all(
+        masters.filter((one) => one !== master).map((one) => one.run("stop-service", ["cache"])),
+      );
+      await world.sleep(60);
+      expect(story.running).toEqual([]);
+
+      await operator.deploy(WEB, false);
+      await world.sleep(60);
+      expect(story.running).toEqual(["cache-1:good-0"]);
+    }, 3));
 });

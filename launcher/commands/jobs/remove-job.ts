@@ -9,7 +9,7 @@ import { amendmentFile } from "../../protection/policies";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { awaitGone } from "../ending";
 import { removeUnits } from "../install/units";
-import { writeClaims } from "../owners";
+import { removalOf, writeClaims } from "../owners";
 import { removeMetrics, removeMetricsWithoutJobs } from "./metrics-asset";
 
 /** With `--unit`, it only removes what is outside the launcher's folder, for a host that leaves its cluster and still has a launcher. */
@@ -49,17 +49,27 @@ export async function removeLockedJob(context: Context, job: string): Promise<vo
 
 /** Afterwards, this master starts no more runs of a job. */
 export async function dropJob(context: Context, job: string): Promise<void> {
-  const { asked = 0, runs = [] } = readJob(context, job) ?? {};
-  noteRemoval(context, job, [asked, ...runs.map(({ task }) => task.generation)]);
+  const { asked = 0, runs = [], hash } = readJob(context, job) ?? {};
+  noteRemoval(
+    context,
+    job,
+    [asked, ...runs.map(({ task }) => task.generation)],
+    removalOf(context, job, hash),
+  );
   context.files.remove(jobFile(context, job, "job"));
   await context.launcher.reload(job);
 }
 
 /** Removes the files that only jobs have. */
 export async function removeJobFiles(context: Context, job: string): Promise<void> {
+  removeOwnJobFiles(context, job);
+  await removeMetricsWithoutJobs(context);
+}
+
+/** The same without the link that all jobs share, which the launcher's process may not change. */
+export function removeOwnJobFiles(context: Context, job: string): void {
   const { files } = context;
   files.remove(statusFiles(context).folderOf(job));
   // The definition goes last: if this fails, the next try finds the job by it.
   for (const kind of ["asked", "paused", "runs", "json"] as const) files.remove(jobFile(context, job, kind));
-  await removeMetricsWithoutJobs(context);
 }

@@ -4,7 +4,7 @@ import {
   readFixedAddress,
   servedFile,
 } from "../../addresses/address-files";
-import { COMPLETIONS_ASSET, sharedFile } from "../../completions/shared-file";
+import { COMPLETIONS_ASSET, otherLaunchers, sharedFile } from "../../completions/shared-file";
 import { readDefinition, readService } from "../../model/declared";
 import { parseJson } from "../../model/definition";
 import { keepFormerSharers } from "../../model/sharers";
@@ -92,12 +92,14 @@ async function serveAddresses(context: Context): Promise<void> {
     );
 }
 
-/** Has Mesos serve which replicas have completed. With one master, only monitoring reads that. */
+/** Has Mesos serve which replicas have completed, and what was removed. With one master, only monitoring reads that. */
 async function serveCompletions(context: Context, names: readonly string[]): Promise<void> {
-  if (!names.some((name) => parseJson<Amendment>(amendmentText(context, name))?.mayComplete)) return;
+  const mayComplete = names.some((name) => parseJson<Amendment>(amendmentText(context, name))?.mayComplete);
+  if (!mayComplete && otherLaunchers(context).length === 0) return;
   if (await linkAsset(context, COMPLETIONS_ASSET, sharedFile(context.paths))) return;
-  const problem = "the Mesos master on this host cannot serve which services have completed";
-  if (context.mesos.masters().length > 1) throw new Failure(`${problem}; deploy again when it runs`);
+  const problem = `the Mesos master on this host cannot serve which services ${mayComplete ? "have completed" : "were removed"}`;
+  if (mayComplete && context.mesos.masters().length > 1)
+    throw new Failure(`${problem}; deploy again when it runs`);
   context.log(problem);
 }
 

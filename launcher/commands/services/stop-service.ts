@@ -1,6 +1,6 @@
 import { jobFile } from "../../jobs/job-files";
-import { readService } from "../../model/declared";
-import { noteRemoval } from "../../model/removals";
+import { readService, type Service } from "../../model/declared";
+import { noteRemoval, versionOf } from "../../model/removals";
 import { scaleFile } from "../../model/scale";
 import { formerSharersFile } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
@@ -12,7 +12,7 @@ import { updateFile } from "../../updates/records";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { awaitAllGone, stillRuns } from "../ending";
 import { removeJob } from "../jobs/remove-job";
-import { type Kind, writeClaims } from "../owners";
+import { type Kind, removalOf, writeClaims } from "../owners";
 import { pausedFile, previousFile, wantedFile, wantedReplicas } from "./service-files";
 import { logStopped, removeDefinitions } from "./stop-task";
 
@@ -59,7 +59,7 @@ function changingAll(context: Context, names: readonly string[], change: () => P
 export async function stopServices(context: Context, names: readonly string[]): Promise<void> {
   if (names.length === 0) return;
   const stopped: string[] = [];
-  for (const name of names) stopped.push(...(await dropService(context, name)));
+  for (const name of names) stopped.push(...(await dropService(context, readService(context, name))));
   const left = await awaitAllGone(context, names);
   logStopped(context, stopped);
 
@@ -82,12 +82,13 @@ export async function stopServices(context: Context, names: readonly string[]): 
 }
 
 /** Afterwards, this master starts no more tasks of a service. Returns the ids of its definitions. */
-export async function dropService(context: Context, name: string): Promise<string[]> {
-  const { installed } = readService(context, name);
+export async function dropService(context: Context, service: Service): Promise<string[]> {
+  const { name, installed } = service;
   noteRemoval(
     context,
     name,
     installed.map(({ generation }) => generation),
+    removalOf(context, name, versionOf(service)),
   );
   const tasks = installed.map(({ id }) => id);
   await removeDefinitions(context, name, tasks);

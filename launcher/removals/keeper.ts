@@ -1,0 +1,129 @@
+import { clearService } from "../commands/change-of-kind";
+import type { Context } from "../commands/command";
+import { endFrameworks } from "../commands/ending";
+import { dropJob, removeOwnJobFiles } from "../commands/jobs/remove-job";
+import { readClaims } from "../commands/owners";
+import { COMPLETIONS_ASSET, otherLaunchers } from "../completions/shared-file";
+import type { Launcher, Part } from "../daemon/part";
+import { jobNames, readJob } from "../jobs/job-files";
+import { readService } from "../model/declared";
+import { parseJson } from "../model/definition";
+import { serviceLock } from "../model/paths";
+import { readRemoved, type Removed, versionOf } from "../model/removals";
+import { pruneArchives } from "../model/task-files";
+import { isMissed, runsRemoved } from "./rules";
+
+/** Begins the line with the removals, in the file that masters share. */
+const PREFIX = "removals ";
+
+/** The pause between two questions to the other masters under the same leader, in seconds. */
+const PAUSE_SEC = 30;
+
+type Entries = [name: string, removed: Removed][];
+
+/** Tells the other masters what this one has removed, and catches up with the removals that it has missed. */
+export class SharedRemovals implements Part {
+  private text?: string;
+  /** When the other masters have last answered, by `Clock.elapsed`, and under which leader. */
+  private asked?: { readonly at: number; readonly leader?: string };
+  private isAsking = false;
+
+  constructor(
+    private readonly launcher: Launcher,
+    private readonly context: Context,
+  ) {}
+
+  /** Whether this host has asked the others since the last election. Until then, it may have a service that was removed. */
+  public get isCurrent(): boolean {
+    return this.asked !== undefined && this.asked.leader === this.launcher.view.leader?.id;
+  }
+
+  public reload(name?: string): void {
+    if (name === undefined || !this.launcher.services.has(name) || this.text?.includes(`["${name}",`))
+      this.text = undefined;
+  }
+
+  public step(): undefined {
+    const isDue = !this.isCurrent || this.context.clock.elapsed() - (this.asked?.at ?? 0) >= PAUSE_SEC;
+    if (isDue && !this.isAsking) void this.askOthers();
+    return undefined;
+  }
+
+  /** The line for the other masters, if there is anything to tell. */
+  public sharedText(): string {
+    if (this.text !== undefined) return this.text;
+    const all = otherLaunchers(this.context).length === 0 ? [] : [...readRemoved(this.context)];
+    // A master that has also missed the return of a service has only missed an update.
+    const entries = all.filter(
+      ([name, { version }]) => typeof version === "string" || !this.launcher.services.has(name),
+    );
+    return (this.text = entries.length === 0 ? "" : `${PREFIX}${JSON.stringify(entries)}\n`);
+  }
+
+  private async askOthers(): Promise<void> {
+    const { context, launcher } = this;
+    const [leader, others] = [launcher.view.leader?.id, otherLaunchers(context)];
+    if (others.length > 0) {
+      this.isAsking = true;
+      const texts = await Promise.all(
+        others.map((one) => context.mesos.read(one, `/assets/${COMPLETIONS_ASSET}`)),
+      );
+      const jobs = new Set(jobNames(context));
+      for (const [name, removed] of texts.flatMap(entriesIn))
+        if (launcher.services.has(name) || jobs.has(name))
+          await this.catchUp(name, removed).catch((error: Error) => this.fail(name, error));
+      this.isAsking = false;
+      if (!this.isCurrent) launcher.wake();
+    }
+    this.asked = { at: context.clock.elapsed(), leader };
+  }
+
+  /**
+   * The amendment and the claims stay: a deploy that declares the name again may just have uploaded them, and its task would start
+   * unprotected. While a command changes the service, nothing happens.
+   */
+  private async catchUp(name: string, removed: Removed): Promise<void> {
+    const { context } = this;
+    if (!this.hasMissed(name, removed)) return;
+    const release = await context.files.lock(serviceLock(context.paths, name), 0);
+    if (release === undefined) return;
+    try {
+      if (!this.hasMissed(name, removed)) return;
+      context.log(`${name}: removing it, as another master has done`);
+      if (typeof removed.version === "number") await clearService(context, name);
+      else {
+        await dropJob(context, name);
+        removeOwnJobFiles(context, name);
+      }
+      pruneArchives(context, name);
+    } finally {
+      release();
+    }
+    this.endTasks(name, removed).catch((error: Error) => this.fail(name, error));
+  }
+
+  private hasMissed(name: string, removed: Removed): boolean {
+    const { context } = this;
+    return isMissed(removed, {
+      version: readJob(context, name)?.hash ?? versionOf(readService(context, name)),
+      claims: readClaims(context, name),
+      removed: readRemoved(context, name).get(name),
+    });
+  }
+
+  /** This launcher may hold their frameworks, so no other would take them for strays. */
+  private async endTasks(name: string, removed: Removed): Promise<void> {
+    const { tasks } = await this.context.launcher.view(0, name);
+    const frameworks = tasks.filter((task) => runsRemoved(task, removed)).map(({ framework }) => framework);
+    await endFrameworks(this.context, name, frameworks);
+  }
+
+  private fail(name: string, error: Error): void {
+    this.context.log(`${name}: cannot remove it: ${error.message}`);
+  }
+}
+
+function entriesIn(text = ""): Entries {
+  const line = text.split("\n").find((one) => one.startsWith(PREFIX));
+  return parseJson<Entries>(line?.slice(PREFIX.length)) ?? [];
+}
