@@ -45,6 +45,9 @@ function startCommand(resource: Block): string {
   return resource.provisioner.at(-1)["local-exec"].command;
 }
 
+const SUFFIX = /\.\$\{terraform_data\.\w+_Teardown_Launcher_\w+\.id\}/.source;
+const uploadOf = (extension: string) => expect.stringMatching(`^\\.cdktf-mesos/web${SUFFIX}\\.${extension}$`);
+
 describe("MesosTask", () => {
   it("uploads its definition to every launcher, and then has all of them start it", () => {
     const resource = reconcile();
@@ -79,6 +82,7 @@ describe("MesosTask", () => {
               SSH_TIMEOUT_SEC: "900",
               DEFINITIONS: expect.stringMatching(/^\{"name":"web",/),
               ONLY_DEFINITIONS: "yes",
+              UPLOAD_SUFFIX: expect.stringMatching(`^${SUFFIX}$`),
               DEPLOY_OPTIONS: expect.stringMatching(
                 /^--owner=\$\{terraform_data\.\w+_Teardown_Launcher_\w+\.id\}\/\w+ --limit=600 --unamended$/,
               ),
@@ -94,7 +98,7 @@ describe("MesosTask", () => {
     ["too much text for the environment", () => ({ replicas: 3, environment: { A: "a".repeat(30_000) } })],
   ])("has Terraform upload definitions with %s", (_, props) => {
     const [first, second, start] = reconcile(props()).provisioner;
-    const file = { content: expect.stringMatching(/^\{"name":"web",/), destination: ".cdktf-mesos/web.json" };
+    const file = { content: expect.stringMatching(/^\{"name":"web",/), destination: uploadOf("json") };
 
     expect([first, second]).toEqual(
       [1, 2].map((number) => ({ file: { ...file, connection: connectionTo(number) } })),
@@ -529,7 +533,7 @@ describe("MesosTask with secrets", () => {
       files.map(({ connection, content, destination }: Block) => [connection.host, destination, content]),
     ).toEqual(
       ["198.51.100.1", "198.51.100.2"].flatMap((host) => [
-        [host, ".cdktf-mesos/web.secrets", '{"PASSWORD":"${sensitive(base64encode(var.password))}"}'],
+        [host, uploadOf("secrets"), '{"PASSWORD":"${sensitive(base64encode(var.password))}"}'],
       ]),
     );
     expect(definitionsOf(secret())).toContain('{"name":"PASSWORD","type":"SECRET"}');

@@ -50,7 +50,7 @@ function uploadsOf({ provisioner }: Block): Record<string, string> {
   const files = (provisioner as Block[]).flatMap(({ file }) => (file?.content === undefined ? [] : [file]));
   const json = definitionsOf({ provisioner });
   return Object.fromEntries([
-    ...files.map(({ destination, content }) => [destination.replace(/^.*\/(?:web\.)?/, ""), content]),
+    ...files.map(({ destination, content }) => [destination.replace(/^.*\/(?:web\..*\.)?/, ""), content]),
     ...(json === "" ? [] : [["json", json]]),
   ]);
 }

@@ -89,6 +89,16 @@ describe("on-masters", () => {
     );
   });
 
+  it("removes the uploads of its own stack only", async () => {
+    sshRunsHere();
+    const folder = "home of the user there/.cdktf-mesos";
+    for (const id of ["own", "other"]) sandbox.write(`${folder}/web.${id}.secrets`, "");
+
+    await sandbox.run(SCRIPT, ["stop-service", "web"], { ...env, LAUNCHER_OWNER: "own/shop" });
+
+    expect(readdirSync(sandbox.path(folder))).toEqual(["web.other.secrets"]);
+  });
+
   it.each([
     ["stop-service", ["web"], ["launcher/bin/stop-task", "webs.json", "webs.secrets"]],
     ["uninstall-launcher", [], ["web.json", "web.secrets", "webs.json", "webs.secrets"]],

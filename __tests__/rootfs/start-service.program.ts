@@ -185,6 +185,15 @@ describe("start-service", () => {
       expect(asked().slice(3, 6)).toEqual(expect.arrayContaining(installs));
     });
 
+    it("keeps them apart from those of other stacks", async () => {
+      uploadsHere();
+      env.UPLOAD_SUFFIX = ".own";
+      await run();
+
+      expect(sandbox.read("ubuntu@10.0.0.5/.cdktf-mesos/web.own.json")).toBe(DEFINITIONS);
+      expect(JSON.stringify(asked())).toContain("$HOME/.cdktf-mesos/web.own.json");
+    });
+
     it("changes nothing if one master cannot be reached", async () => {
       uploadsHere('[[ $* != *@10.0.0.5* ]] || { echo "No route to host" >>"$4"; exit 255; }');
       env.SSH_TIMEOUT_SEC = "0";

@@ -17,7 +17,7 @@ function entrance(defaultsVersion: DefaultsVersion, props: ShopProps = {}) {
   const files: Block[] = resourcesOf(stack, NullResource).flatMap(({ provisioner }) =>
     provisioner.flatMap(({ file }: Block) => (file?.destination.endsWith(".routes") ? file : [])),
   );
-  expect(files.filter(({ destination }) => !destination.endsWith("/front-end.routes"))).toEqual([]);
+  expect(files.filter(({ destination }) => !destination.includes("/front-end."))).toEqual([]);
   // every master gets the same
   const routes: Block[] = files
     .slice(0, 1)

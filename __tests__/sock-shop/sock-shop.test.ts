@@ -237,8 +237,8 @@ describe("SockShop", () => {
 
       expect(shop.serviceNames).toHaveLength(NAMES.length);
       expect(uploads.filter((path: string) => path.endsWith(".secrets"))).toEqual([
-        ".cdktf-mesos/carts.secrets",
-        ".cdktf-mesos/carts.secrets",
+        expect.stringContaining(".cdktf-mesos/carts."),
+        expect.stringContaining(".cdktf-mesos/carts."),
       ]);
       expect(JSON.stringify(configurationOf(stack))).toContain(
         '\\"cdktf-mesos:secrets\\",\\"value\\":\\"7\\"',

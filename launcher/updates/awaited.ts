@@ -5,6 +5,9 @@ import type { Host } from "../system/ports";
 import { readUpdate, type ServiceUpdate, writeUpdate } from "./records";
 import { currentUpdate } from "./service";
 
+/** Not 1, after which the deploy would roll back the version that has replaced its own, as that has the same generation. */
+const REPLACED = 3;
+
 /** The update of a service for which a command waits, if it has one. */
 export class AwaitedUpdate {
   private readonly update?: ServiceUpdate;
@@ -21,15 +24,21 @@ export class AwaitedUpdate {
     return this.update?.givesUp ?? false;
   }
 
-  /** @throws Failure if the service has been stopped, or has returned to its previous version */
+  /** @throws Failure if the service has been stopped or replaced, or has returned to its previous version */
   public requireOngoing(): void {
     const { host, update } = this;
     const { name, isPaused } = this.service;
     if (!isPaused && host.files.exists(pausedFile(host, name)))
       throw new Failure(`${name}: it was stopped by hand meanwhile; to go on, start it or deploy again`);
-    // The record has all definitions, so this small file is read first.
-    if (!update || host.files.read(wantedFile(host, `${name}-1`))?.endsWith(` ${update.generation}\n`))
-      return;
+    const [, hash, declaredAt] = host.files.read(wantedFile(host, `${name}-1`))?.split(" ") ?? [];
+    const [first] = this.service.wanted;
+    if (first?.number === 1 && Number(declaredAt) === first.declaredAt && hash !== first.hash)
+      throw new Failure(
+        `${name}: another deploy has replaced this version; to bring it back, deploy again`,
+        REPLACED,
+      );
+    // The record has all definitions, so it is read only after a change.
+    if (!update || Number(declaredAt) === update.generation) return;
     const cause = readUpdate(host, name)?.cause;
     if (cause !== undefined)
       throw new Failure(`${name}: it returns to its previous version, because ${cause}`);

@@ -113,10 +113,6 @@ describe("install-service", () => {
     [uploaded("db-1"), "web: the upload has a definition of db-1; deploy again"],
     [V2.slice(0, -5), "web: the uploaded definition is damaged; deploy again"],
     ["", "web: the uploaded definition is damaged; deploy again"],
-    [
-      V2,
-      `web: ${OLD} is installed and as new as ${OLD} or newer; another deploy has changed it meanwhile, so deploy again`,
-    ],
   ])("refuses %s, and changes nothing", async (line, message) => {
     await master.deploy(FIRST, V1);
     const before = new Map(master.files.texts);
@@ -443,5 +439,35 @@ describe("amend-services", () => {
       stderr: expect.stringContaining(`${OLD}.json is damaged and stays as it is`),
     });
     expect(master.read(`${OLD}.json`)).toBe("{");
+  });
+});
+
+describe("two deploys at once", () => {
+  const REFUSED =
+    "install-service: web: another deploy has changed it meanwhile, and its version stays; to replace that, deploy again\n";
+  type Deploy = [generation: string, ...lines: string[]];
+
+  it.each<[string, Deploy, Deploy]>([
+    ["two generations", [SECOND, V2], [THIRD, uploaded("web-1", "3")]],
+    ["the same generation", [SECOND, V2], [SECOND, uploaded("web-1", "3")]],
+    ["the running version in the earlier one", [SECOND, V1], [THIRD, V2]],
+    ["the running version in the later one", [SECOND, V2], [THIRD, V1]],
+    ["different numbers of replicas", [SECOND, V1], [SECOND, V1, uploaded("web-2")]],
+  ])("with %s leave the same version in either order", async (_, one, other) => {
+    const errors: string[] = [];
+    async function wantedAfter(...deploys: Deploy[]) {
+      const host = new Master();
+      await host.deploy(FIRST, V1);
+      host.lackAgent();
+      for (const deploy of deploys) errors.push((await host.deploy(...deploy)).stderr);
+      const lines = host
+        .names()
+        .filter((file) => file.endsWith(".wanted"))
+        .map(host.read);
+      return lines.map((line) => [line, host.read(`${line.split(" ")[0]}.json`)]);
+    }
+
+    expect(await wantedAfter(one, other)).toEqual(await wantedAfter(other, one));
+    expect(errors.filter((text) => text !== "")).toEqual([REFUSED]);
   });
 });

@@ -2,7 +2,7 @@
 import { leadAfterMissing } from "./faults";
 import { PATHS } from "./host-process";
 import { Story } from "./story";
-import type { ServiceSpec } from "./workload";
+import { type ServiceSpec, serviceUpload } from "./workload";
 
 const WEB: ServiceSpec = {
   name: "cache",
@@ -132,3 +132,32 @@ describe("a master that has missed a removal", () => {
       expect(story.running).toEqual(["cache-1:good-0"]);
     }, 3));
 });
+
+it("two deploys of the same second leave one version on a volume, whichever master leads", () =>
+  Story.play(async (story) => {
+    const { operator, world, masters, judge } = story;
+    const spec: ServiceSpec = { ...WEB, update: "STOP_FIRST", volume: "volume-db" };
+    await operator.deploy(spec, false);
+    const leader = story.master;
+    const generation = (await leader.run("next-generation", ["cache"])).stdout.trim();
+    const install = (onLeader: string, onOthers: string) =>
+      Promise.all(
+        masters.map((one) => {
+          const upload = serviceUpload({ ...spec, version: one === leader ? onLeader : onOthers });
+          return one.run("install-service", ["cache", "-", generation], `${upload}end\n`);
+        }),
+      );
+    // By their hashes.
+    const [loser, winner] = ["good-2", "good-1"];
+
+    await install(loser, winner);
+    const wait = leader.run("wait-service", ["cache", "600"]);
+    while (!judge.tasks.some(({ id, version }) => version === loser && !id.isFill)) await world.sleep(0.1);
+    await install(winner, loser);
+    await world.sleep(60);
+    expect([story.running, (await wait).code]).toEqual([[`cache-1:${winner}`], 3]);
+
+    leader.losePower();
+    await world.sleep(60);
+    expect(story.running).toEqual([`cache-1:${winner}`]);
+  }, 3));

@@ -22,7 +22,7 @@ import { keepPrevious, readPrevious } from "./previous";
 import { askForRuns, ranAsRoot, type Runs } from "../../legacy/root-tasks";
 import { kindOf } from "./stop-service";
 import { logStopped } from "./stop-task";
-import { installWanted, startTasks, taskFinder, type Wish } from "./wanted";
+import { installWanted, isOutranked, startTasks, taskFinder, type Wish } from "./wanted";
 
 /** The first health check would mostly fail if it came at once, and the next one is seconds away. */
 const FIRST_CHECK_SEC = 2;
@@ -66,6 +66,10 @@ async function install(
   const first = parseJson<TaskInfo>(upload.definition.split("\n", 1)[0]);
   const pin = chosenPin(context, name, first && amended(first, amendment), options);
   const wishes = await wishesOf(context, service, upload, { amendment, image: pulledImage(pin) }, generation);
+  if (isOutranked(service, wishes, generation))
+    throw new Failure(
+      `${name}: another deploy has changed it meanwhile, and its version stays; to replace that, deploy again`,
+    );
   if (isUpdate(service, wishes)) requireNoFailure(context, name, options.application);
   const routes = await prepareRoutes(context, name, upload);
   installFiles(context, name, first, upload);
@@ -107,7 +111,6 @@ async function wishesOf(
 ): Promise<Wish[]> {
   const { name } = service;
   const installedTask = taskFinder(service);
-  const newest = new Map(service.installed.map((one) => [one.replica, one]));
   const wishes: Wish[] = [];
   let runs: Runs | undefined;
   const lines = upload.definition.replace(/\n$/, "").split("\n");
@@ -122,13 +125,7 @@ async function wishesOf(
       wishes.push({ replica, task: found, hash });
       continue;
     }
-    // All launchers take the newest task of a replica for the wanted one.
-    const [task, rival] = [`${replica}-${generation}`, newest.get(replica)];
-    if (rival !== undefined && rival.generation >= generation)
-      throw new Failure(
-        `${name}: ${rival.id} is installed and as new as ${task} or newer; ` +
-          "another deploy has changed it meanwhile, so deploy again",
-      );
+    const task = `${replica}-${generation}`;
     runs ??= await askForRuns(context, service);
     const isRoot = ranAsRoot(runs, name, replica, line);
     const declared = withSecrets(

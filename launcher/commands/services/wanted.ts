@@ -30,6 +30,23 @@ export function isChangedAfter({ wanted, hasPrevious }: Service, generation: num
 }
 
 /**
+ * Whether another deploy's version must stay. The later generation wins, and among equal ones the greater hashes. So all masters end up
+ * with the same version, in whichever order two deploys reach them.
+ */
+export function isOutranked(
+  { wanted, installed }: Service,
+  wishes: readonly Wish[],
+  generation: number,
+): boolean {
+  const keyOf = (all: readonly { hash: string }[]): string => all.map(({ hash }) => hash).join();
+  // All launchers take the newest task of a replica for the wanted one.
+  const later = new Set(installed.filter((one) => one.generation > generation).map(({ replica }) => replica));
+  if (wishes.some(({ replica, definition }) => definition !== undefined && later.has(replica))) return true;
+  if (wanted.some(({ declaredAt }) => declaredAt > generation)) return keyOf(wanted) !== keyOf(wishes);
+  return keyOf(wanted.filter(({ declaredAt }) => declaredAt === generation)) > keyOf(wishes);
+}
+
+/**
  * Installs the wanted tasks, and stops those that are no longer needed. The caller then makes the launcher reload the service.
  *
  * @returns the tasks that it has stopped

@@ -78,7 +78,7 @@ function routesOf({ name, routes = [] }: Task, template: Template): DeclaredRout
   if (routes.length === 0) return [];
   const file = allResourcesOf(template)
     .flatMap(({ args }) => blocksOf(args.provisioner).flatMap((one) => blocksOf(one.file)))
-    .find(({ destination }) => String(destination).endsWith(`/${name}.routes`));
+    .find(({ destination }) => new RegExp(`/${name}(\\..+)?\\.routes$`).test(String(destination)));
   const values = (pattern: RegExp) => [...String(file?.content).matchAll(pattern)].map((match) => match[1]);
   const [kinds, arePublic] = [values(/"certificate":"(\w+)"/g), values(/"isPublic":(\w+)/g)];
   // a route's networks come before its `isPublic`

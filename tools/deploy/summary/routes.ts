@@ -33,7 +33,7 @@ function detailOf({ routes = [], publishedPorts = [] }: Partial<SummarizedTask> 
 
 function effectOf(service: Task, tasks: Tasks): Effect | undefined {
   const { name, resource, old } = service;
-  const upload = uploadOf(resource, `/${name}.routes`);
+  const upload = uploadOf(resource, ".routes");
   const declarations = tasks.declaredOn(resource.cluster);
   const deployed = declarations?.get(name)?.routes;
   const isInState = old !== undefined && !isRenamed(service, tasks) && "routes" in triggersOf(old)[0];

@@ -99,7 +99,7 @@ function declaredIn(changes: readonly Change[]): Pick<Tasks, "services" | "jobs"
   const named = new Map(changes.map((one) => [one.name, one]));
   const going = changes.filter((one) => one.action !== undefined && isService(one));
   const read = (resource: Change, name: string, environment: Texts, values: Change = resource): Task => {
-    const upload = environment.DEFINITIONS || uploadOf(resource, `/${name}.json`);
+    const upload = environment.DEFINITIONS || uploadOf(resource, ".json");
     const [before, after] = triggersOf(values);
     const definition = readDefinition(upload ?? "", values.after === undefined ? before : after);
     return { name, definition, resource, amendment: amendments.get(`${resource.cluster}/${name}`) ?? {} };

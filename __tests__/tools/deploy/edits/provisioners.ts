@@ -96,10 +96,10 @@ export class Provisioners {
   private install(
     command: string,
     name: string,
-    { DEFINITIONS: text }: Environment,
+    { DEFINITIONS: text, UPLOAD_SUFFIX: suffix = "" }: Environment,
     args: readonly string[],
   ) {
-    const path = `${UPLOADS}/${name}.json`;
+    const path = `${UPLOADS}/${name}${suffix}.json`;
     if (text) for (const { disk } of this.masters) disk.put(path, text);
     return this.onAll(command, [name, path, ...args]).then(succeeded);
   }

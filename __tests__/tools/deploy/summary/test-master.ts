@@ -23,7 +23,7 @@ export class TestMaster extends TestHost {
       const [service, job] = ["start-service", "deploy-job"].map((script) => scriptCall(change, script));
       const name = service?.args[0] ?? (job?.args[0] === "install" ? job.args[1] : undefined);
       if (name === undefined) continue;
-      const definitions = (service ?? job)?.environment.DEFINITIONS || uploadOf(change, `/${name}.json`);
+      const definitions = (service ?? job)?.environment.DEFINITIONS || uploadOf(change, ".json");
       master.files.put(`/up/${name}.json`, definitions ?? "");
       master.files.put(`/up/${name}.secrets`, uploadOf(change, ".secrets") ?? "{}");
       await master.command(

@@ -94,7 +94,7 @@ export function installOnLaunchers(
   const isAll = byScript && secrets === undefined && routes === undefined && archive === undefined;
   const asset = archive && { source: new FilesAsset(scope, "Files", archive).path };
   const files = { secrets, routes, files: asset, json: byScript ? undefined : json };
-  const uploads = isAll ? [] : uploadToLaunchers(scope, launcher, name, files);
+  const uploads = isAll ? [] : uploadToLaunchers(scope, launcher, `${name}${launcher.uploadSuffix}`, files);
   const run = withLaunchers(scope, launcher, script, args);
   const unamended = Lazy.stringValue({
     produce: () => (launcher.amendments.has(name) ? "" : " --unamended"),
@@ -103,6 +103,7 @@ export function installOnLaunchers(
   const own = {
     DEFINITIONS: byScript ? json : "",
     ONLY_DEFINITIONS: isAll ? "yes" : "",
+    UPLOAD_SUFFIX: launcher.uploadSuffix,
     DEPLOY_OPTIONS: `${launcher.ownerOption}${options}${unamended}${policy ? ` --autoscaling=${loadPolicyText(policy)}` : ""}`,
     SSH_TIMEOUT_SEC: `${launcher.ssh.connectTimeoutSec}`,
   };

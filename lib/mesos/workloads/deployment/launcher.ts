@@ -308,6 +308,12 @@ export class Launcher extends Construct implements ClusterLauncher {
     return `--owner=${this.teardown.owner}`;
   }
 
+  /** Follows a task's name in those of its uploaded files, so that two stacks that deploy it at once do not mix them up. */
+  public get uploadSuffix(): string {
+    this.upload();
+    return `.${this.teardown.ownerId}`;
+  }
+
   /** The launchers through which other stacks of the program use the same cluster: it has the same name and masters there. */
   public get inOtherStacks(): Launcher[] {
     const place = ({ clusterName, hosts, ssh }: Launcher) =>

@@ -101,7 +101,12 @@ export class Teardown extends Construct {
    * keeps, and no stack of another program has.
    */
   public get owner(): string {
-    return `${this.launcher?.getStringAttribute("id") ?? ""}/${this.stack}`;
+    return `${this.ownerId}/${this.stack}`;
+  }
+
+  /** Identifies the stack's state. */
+  public get ownerId(): string {
+    return this.launcher?.getStringAttribute("id") ?? "";
   }
 
   /** Creates the resource that removes the launcher's files after all services are stopped, unless other stacks use them. */

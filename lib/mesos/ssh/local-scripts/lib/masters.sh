@@ -66,7 +66,7 @@ upload_everywhere() { # NAME
   if [[ -z $ssh_input ]]; then return; fi
   unset DEFINITIONS
   for machine in "${masters[@]}"; do
-    upload_to "$machine" "$1" &
+    upload_to "$machine" "$1${UPLOAD_SUFFIX:-}" &
     uploading+=($!)
   done
   for pid in "${uploading[@]}"; do wait "$pid" || failed=1; done
