@@ -99,7 +99,13 @@ describe("start-service", () => {
   describe("on masters that know owners and generations", () => {
     beforeEach(() => {
       Object.assign(env, { LAUNCHER_ROOT: sandbox.path("launcher"), DEPLOY_OPTIONS: "--owner=1/shop" });
-      for (const script of ["install-service", "wait-service", "is-leading", "previous-version"])
+      for (const script of [
+        "install-service",
+        "wait-service",
+        "is-leading",
+        "previous-version",
+        "note-failure",
+      ])
         sandbox.write(`launcher/bin/${script}`, `#!/bin/sh\necho ${script} "$@" >>"$HOME/ran"\n`, 0o755);
       sandbox.command("ssh", 'HOST=${*: -2:1} exec sh -c "${*: -1}"');
       sandbox.command("sudo", 'exec "$@"');
@@ -125,6 +131,7 @@ describe("start-service", () => {
       expect(await run()).toMatchObject({ code: 1, stderr: "" });
       expect(ran("install-service")).toEqual(installed("20250101000005 --owner=1/shop"));
       expect(ran("previous-version")[0]).toBe("previous-version web 20250101000005");
+      expect(ran("note-failure")).toEqual(HOSTS.map(() => "note-failure web 20250101000005"));
     });
 
     it("waits for a repeated update that it starts after, and says what runs after a failure", async () => {

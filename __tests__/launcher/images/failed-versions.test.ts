@@ -2,7 +2,10 @@ import { readService } from "../../../launcher/model/declared";
 import { chooseVersion, readImages } from "../../../tools/cluster-client/image-versions";
 import { Master, SILENT, uploaded, UPLOADS } from "../services/master";
 
-/** Plays deploys of one image. Web crashes with `b!` and returns. With `b?`, Ctrl-C comes before that. */
+/**
+ * Plays deploys of one image. Web crashes with `b!` and returns. With `b?`, Ctrl-C comes before that. With `b#`, the migration fails for
+ * which web waits. `a-` has no web yet, and with `b+` it is new and crashes.
+ */
 async function play(deploys: string, order: string[]): Promise<{ kept: string; chosen: string }> {
   const master = new Master();
   const running = new Map<string, { id: string; hash: string }>();
@@ -11,7 +14,7 @@ async function play(deploys: string, order: string[]): Promise<{ kept: string; c
     const container = {
       mesos: { image: { docker: { name: `cdktf-mesos.local/app:${version.repeat(16)}` } } },
     };
-    for (const name of order) {
+    for (const name of fate === "-" || fate === "#" ? ["worker"] : order) {
       master.files.put(`${UPLOADS}/${name}.json`, uploaded(`${name}-1`, "1", { name, container }));
       expect(
         (await master.command("install-service", [name, `${UPLOADS}/${name}.json`, generation])).code,
@@ -21,7 +24,15 @@ async function play(deploys: string, order: string[]): Promise<{ kept: string; c
       const { stdout } = await master.command("previous-version", ["web", generation]);
       expect(await master.command("roll-back", ["web", generation], stdout)).toEqual(SILENT);
     }
-    for (const name of fate === "?" ? ["worker"] : order)
+    if (fate === "#") {
+      master.files.put(`${master.paths.jobs}/migrate.job`, "hash 1\n");
+      master.files.put(`${master.paths.jobs}/migrate.json`, JSON.stringify({ container }));
+      expect(await master.command("note-failure", ["migrate"])).toEqual(SILENT);
+      master.files.remove(master.paths.jobs);
+    }
+    if (fate === "+" || fate === "!")
+      expect(await master.command("note-failure", ["web", generation])).toEqual(SILENT);
+    for (const name of fate === "?" || fate === "+" ? ["worker"] : order)
       for (const { id, hash } of readService(master, name).wanted) {
         running.set(name, { id, hash });
         // The launcher's process does this when an update is complete.
@@ -46,6 +57,12 @@ describe.each(["web worker", "worker web"])("a rollback of an image, installed i
     ["a b! c! d! e! f", "a", "af"],
     ["a b! b c", "b", "abc"],
     ["a b? b c", "b", "abc"],
+    ["a b# c", "a", "ac"],
+    ["a b# b c", "b", "abc"],
+    ["a a# c", "a", "ac"],
+    ["a- b+ c", "a", "ac"],
+    ["a- b+ b+ c", "a", "ac"],
+    ["a- b+ b c", "b", "abc"],
     ["a b c", "b", "abc"],
   ])("after the deploys %s returns to %s", async (deploys, chosen, kept) => {
     expect(await play(deploys, order.split(" "))).toEqual({ chosen, kept });

@@ -2,7 +2,8 @@
  * The versions of images from folders with which a service has failed. Another service may have run well with the same version, but a
  * rollback gives it to all of them.
  *
- * `etc/failed-versions` has a line `SERVICE IMAGE` for each, the newest first. A line goes when the service gets that version again.
+ * `etc/failed-versions` has a line `SERVICE IMAGE` for each, the newest first. A line goes when the service gets that version again,
+ * or has served with it after all.
  */
 import { readDefinition, readService, type Service } from "../../model/declared";
 import { imageOf, type TaskInfo } from "../../model/definition";
@@ -32,10 +33,18 @@ function unprovenImage(host: Host, { wanted: [first] }: Service, good?: TaskInfo
 export async function noteOutcome(host: Host, service: Service, good?: TaskInfo, next = good): Promise<void> {
   const failed = unprovenImage(host, service, good);
   const added = failed === undefined ? [] : [`${service.name} ${failed}`];
-  const retried = `${service.name} ${imageOf(next)}`;
-  if (failed === undefined && !readLines(host).includes(retried)) return;
+  await changeFailures(
+    host,
+    added,
+    [good, next].map((one) => `${service.name} ${imageOf(one)}`),
+  );
+}
+
+/** Adds and removes lines `SERVICE IMAGE`. */
+export async function changeFailures(host: Host, added: string[], removed: string[] = []): Promise<void> {
+  if (added.length === 0 && !readLines(host).some((line) => removed.includes(line))) return;
   await holding(host, "versions", async () => {
-    const lines = [...new Set([...added, ...readLines(host)])].filter((line) => line !== retried);
+    const lines = [...new Set([...added, ...readLines(host)])].filter((line) => !removed.includes(line));
     host.files.write(fileOf(host), `${lines.slice(0, MOST_LINES).join("\n")}\n`);
   });
 }

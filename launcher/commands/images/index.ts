@@ -3,6 +3,7 @@ import type { Commands } from "../command";
 import { keepImages } from "./keep-images";
 import { listImages } from "./list-images";
 import { currentPin, listPins } from "./list-pins";
+import { noteFailure } from "./note-failure";
 import { setImage } from "./set-image";
 
 export const IMAGE_COMMANDS: Commands = {
@@ -10,5 +11,6 @@ export const IMAGE_COMMANDS: Commands = {
   "list-images": listImages,
   "list-pins": listPins,
   "current-pin": currentPin,
+  "note-failure": noteFailure,
   "set-image": setImage,
 };

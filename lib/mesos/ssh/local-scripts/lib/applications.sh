@@ -49,6 +49,11 @@ report_update() { # NAME
   fi
 }
 
+# Keeps the image of a failed step out of later rollbacks, also outside an application.
+note_failure() { # JOB | SERVICE GENERATION
+  SSH_TIMEOUT_SEC=0 tell_masters note-failure "$*" /dev/null || true
+}
+
 # Exits after a step that has failed. A lost connection is no reason for a rollback.
 give_up() { # NAME STATUS
   if (($2 == 1)); then fail_update "$1" && report_update "$1"; fi

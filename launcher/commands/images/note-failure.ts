@@ -1,0 +1,40 @@
+import { readDefinition, readService, readServices, type Service } from "../../model/declared";
+import { imageOf } from "../../model/definition";
+import { isFolderImage } from "../../pins/format";
+import type { Host } from "../../system/ports";
+import { type Command, requireName } from "../command";
+import { changeFailures } from "./failed-versions";
+import { declaredJob, repositoryOf } from "./versions";
+
+/** Keeps the image out of rollbacks with which a deploy has failed in a job, or in a service that has no previous version. */
+export const noteFailure: Command = {
+  usage: "JOB | SERVICE GENERATION",
+  accepts: (args) => args.length === 1 || (args.length === 2 && /^\d{14}$/.test(args[1] ?? "")),
+  async run(context, [given, generation]) {
+    const name = requireName(given);
+    await changeFailures(
+      context,
+      generation === undefined ? ofJob(context, name) : ofService(context, name, Number(generation)),
+    );
+  },
+};
+
+/** A rollback runs no job. So the version fails only for the services that have not got it. */
+function ofJob(host: Host, job: string): string[] {
+  const image = imageOf(declaredJob(host, job)?.definition) ?? "";
+  const isOlder = (other: string): boolean => other !== image && repositoryOf(other) === repositoryOf(image);
+  return [...readServices(host).values()]
+    .filter((service) => isFolderImage(image) && isOlder(wantedImage(host, service)))
+    .map(({ name }) => `${name} ${image}`);
+}
+
+/** With another generation, this deploy has not changed the service, or it has already returned. */
+function ofService(host: Host, name: string, generation: number): string[] {
+  const service = readService(host, name);
+  if (service.hasPrevious || service.isPaused || service.wanted[0]?.generation !== generation) return [];
+  return [wantedImage(host, service)].filter(isFolderImage).map((image) => `${name} ${image}`);
+}
+
+function wantedImage(host: Host, { wanted: [first] }: Service): string {
+  return (first && imageOf(readDefinition(host, first.id))) ?? "";
+}
