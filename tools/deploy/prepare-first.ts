@@ -46,11 +46,19 @@ export async function applyPreparedFirst(
   await applyPart({ ...confirmed, plan, lines });
 }
 
+/** Addresses of the builds and the checks of agents that a plan runs. */
+export function buildsAndChecks({ plan = {}, template }: Pick<PlannedStack, "plan" | "template">): string[] {
+  return [
+    ...pendingChecks(plan),
+    ...imageItems(changesOf(plan, template)).flatMap(({ addresses }) => addresses),
+  ];
+}
+
 /** The resources to apply first; none if the order within the plan is safe. */
 function preparationsOf({ plan = {}, template }: PlannedStack): string[] {
   const changes = changesOf(plan, template).filter(({ action }) => action !== undefined);
   if (!changes.some(removesSomething)) return [];
-  const all = [...pendingChecks(plan), ...imageItems(changes).flatMap(({ addresses }) => addresses)];
+  const all = buildsAndChecks({ plan, template });
   const needed = withNeeds(dependenciesOf(template), all);
   // A service must go before its machine, and an old rule of a firewall before its successor. Terraform refuses targets that miss a move.
   const isEntangled = (one: Change): boolean =>

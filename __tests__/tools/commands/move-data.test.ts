@@ -27,6 +27,8 @@ jest.mock("../../../tools/terraform/stack-runner");
 const folder = (name: string) => ({ volume: "data", folder: name });
 const LOSS = { task: "db", formerTask: "db", path: "/d", to: folder("services/db/d"), isUncertain: false };
 
+const CHECK = { address: "null_resource.Launcher_AgentCheck_1", change: { actions: ["create"] } };
+
 const TASKS = ["db", "web"].map((name) => ({ name, task: name, volumes: [{ name: "data", subPath: name }] }));
 const TEMPLATE = {
   "//": { mesos: { "one/Cluster": { name: "home", tasks: TASKS } } },
@@ -37,21 +39,23 @@ const TEMPLATE = {
 };
 
 /** Runs the command on a cluster whose `db` already has another folder, and returns its steps and its error. */
-async function stepsFor(loss: DataLoss): Promise<string[]> {
+async function stepsFor(...losses: DataLoss[]): Promise<string[]> {
   const steps: string[] = [];
   const step = (...words: unknown[]) => Promise.resolve(void steps.push(words.join(" ")));
   const cluster = () => Promise.resolve({ name: "home", volumes: [{ name: "data" }] });
-  const withPlan = (_: object, use: () => unknown) => use();
+  const withPlan = (_: object, use: (planned: object) => unknown) =>
+    use({ plan: { resource_changes: [CHECK] }, template: {} });
   jest.mocked(synthesizedProject).mockReturnValue({ stack: "one", cluster } as never);
   jest.mocked(stackNames).mockReturnValue(["one"]);
   jest.mocked(readStack).mockReturnValue(TEMPLATE as never);
   jest.mocked(StackRunner).open.mockReturnValue({ template: TEMPLATE, hasServices: true, withPlan } as never);
   jest.mocked(dataRecords).mockReturnValue(["record"]);
-  jest.mocked(lostData).mockResolvedValue([{ ...loss, cluster: "home" }]);
+  jest.mocked(lostData).mockResolvedValue(losses.map((loss) => ({ ...loss, cluster: "home" })));
   jest.mocked(askJobs).mockResolvedValue({ jobs: [] } as never);
   jest.mocked(askReplicas).mockReturnValue([
     { service: "db", task: "db-1", mesos: [{}], volumes: [{ name: "data", subPath: "volumes/logs" }] },
     { service: "web", task: "web-1", mesos: [{}] },
+    { service: "web", task: "web-2", mesos: [{}] },
   ] as never);
   jest.mocked(startVolumeData).mockImplementation((_cluster, _host, ...args) => {
     void step(...args);
@@ -65,9 +69,10 @@ async function stepsFor(loss: DataLoss): Promise<string[]> {
 }
 
 describe("move-data for a Compose application", () => {
-  it("copies a VOLUME into its folder, and only then replaces the record that refuses a deploy", async () => {
+  it("checks the agents, copies a VOLUME into its folder, and only then replaces the record that refuses a deploy", async () => {
     expect(await stepsFor(LOSS)).toEqual([
       "targets null_resource.offer",
+      `targets ${CHECK.address}`,
       "hold db-1",
       "pack-container 7 /d",
       "switch data services/db/d",
@@ -75,6 +80,12 @@ describe("move-data for a Compose application", () => {
       "kill\n",
       "replaced record",
     ]);
+  });
+
+  it("stops no service if a later one has several replicas", async () => {
+    const web = { ...LOSS, task: "web", formerTask: "web", to: folder("services/web/d") };
+
+    expect(await stepsFor(LOSS, web)).toEqual([expect.stringContaining("web must have one task")]);
   });
 
   it.each([

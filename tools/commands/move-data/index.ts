@@ -5,6 +5,7 @@ import { skipSynthOption, withEditsOption } from "../../command-line/synth-optio
 import { applyKeepingMachines, type ApplyOptions, checkPlan } from "../../deploy/machines/machine-stack";
 import { dataRecords } from "../../deploy/kept-data";
 import type { EditOptions } from "../../deploy/machines/other-edits";
+import { buildsAndChecks } from "../../deploy/prepare-first";
 import { hostOf } from "../../cluster-client/nodes";
 import { askJobs } from "../../cluster-client/jobs";
 import { askReplicas, type ReplicaStatus } from "../../cluster-client/replicas";
@@ -17,6 +18,7 @@ import { startVolumeData, switchData, unpack } from "../../cluster-client/volume
 import { pause } from "../../cluster-client/volumes/volume-users";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { STATELESS_IMAGES, switchOnVolumes } from "../../sock-shop/shop-data";
+import { COMMAND } from "../../terminal/command-name";
 import { print, progress } from "../../terminal/print";
 import { composeTasks, isOfApplication } from "./compose-tasks";
 import { type DeclaredTask, declaredTasks, offersIn, refuseShared } from "./declared-volumes";
@@ -58,17 +60,16 @@ async function moveData(project: DeployedProject, { withEdits }: EditOptions): P
     return;
   }
   refuseShared(tasks, [...replicas, ...(await askJobs(await project.cluster())).jobs]);
+  // This refuses a service with several replicas before another one is stopped.
+  for (const { name, isOfCompose } of tasks) runningTask(replicas, name, isOfCompose);
   const edits = { withEdits, movesData: true, intended: tasks.map(({ name }) => name) };
-  // A new record of Compose services has nothing to compare, so Terraform does not refuse the plan.
-  const scopeOf = ({ template }: StackRunner) => ({ replaced: dataRecords(template) });
   const runners = [...new Set(tasks.map(({ stack }) => stack))].map((stack) =>
     StackRunner.open(project.folder, stack),
   );
   try {
     await createVolumes(project, edits);
     // Their plans need the volumes. No task has been stopped yet.
-    for (const runner of runners)
-      await runner.withPlan(scopeOf(runner), (planned) => checkPlan(planned, edits));
+    for (const runner of runners) await prepare(runner, edits);
     const cluster = await project.cluster();
     for (const task of tasks) await moveTask(cluster, task);
   } catch (error) {
@@ -79,9 +80,28 @@ async function moveData(project: DeployedProject, { withEdits }: EditOptions): P
   }
   // To refuse edits now would leave the services down.
   const checked = { edits: { withEdits: true, movesData: true } };
-  for (const runner of runners)
-    await makingRoom(await project.cluster(), deploy(runner, checked, scopeOf(runner)), STATELESS_IMAGES);
+  try {
+    for (const runner of runners)
+      await makingRoom(await project.cluster(), deploy(runner, checked, scopeOf(runner)), STATELESS_IMAGES);
+  } catch (error) {
+    progress(`the data is in its volumes; to start the services with it, run: npx ${COMMAND} deploy`);
+    throw error;
+  }
   print(`done; these have volumes now: ${tasks.map(({ name }) => name).join(", ")}`);
+}
+
+/** A new record of Compose services has nothing to compare, so Terraform does not refuse the plan. */
+function scopeOf({ template }: StackRunner): PlanScope {
+  return { replaced: dataRecords(template) };
+}
+
+/** Checks the plan and the agents, and builds the images. If one of these failed later, the services would stay down. */
+async function prepare(runner: StackRunner, edits: EditOptions): Promise<void> {
+  const targets = await runner.withPlan(scopeOf(runner), async (planned) => {
+    await checkPlan(planned, edits);
+    return buildsAndChecks(planned);
+  });
+  if (targets.length > 0) await deploy(runner, { edits }, { targets });
 }
 
 async function tasksToMove(
