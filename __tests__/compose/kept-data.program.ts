@@ -88,9 +88,9 @@ describeTerraform("a live Compose application", () => {
       const earlier = structuredClone(planned);
       for (const { address, change } of earlier.plan?.resource_changes ?? [])
         if (dataRecords(planned.template).includes(address)) Object.assign(change, { before: null });
-      const lostWith = (definition: object) =>
+      const lostWith = (definition: object, isJob?: boolean) =>
         lostData(earlier, () =>
-          Promise.resolve(new Map([["home", new Map([["blog-db", { definition } as Declaration]])]])),
+          Promise.resolve(new Map([["home", new Map([["blog-db", { definition, isJob } as Declaration]])]])),
         );
       const store = {
         container_path: "/.image-volumes",
@@ -103,6 +103,7 @@ describeTerraform("a live Compose application", () => {
         { entry: ["volumes/rows", "services/db/srv/data"] },
       ]);
       expect(await lostWith({})).toMatchObject([{ from: undefined, to: { folder: "volumes/rows" } }]);
+      expect(await lostWith({}, true)).toEqual([]);
       await expect(lostWith({ command: { environment: { variables } } })).rejects.toThrow(
         "missing now:\n  OTHER\n",
       );

@@ -1,3 +1,4 @@
+import { DefaultTokenResolver, StringConcat, Tokenization } from "cdktf";
 import { type ComposeApplicationProps, ComposeMount, DefaultsVersion, UpdateStrategy } from "../../lib";
 import { variablesIn, readApplication } from "../../lib/compose/application-files";
 import { dataLosses, lossText, type ServiceData } from "../../lib/compose/live-rules/data-losses";
@@ -130,6 +131,19 @@ it.each<[string, string, string, Props?]>([
   expect(refusal(recorded(old), edited, props)).toBe("");
 });
 
+it("records no edit that has not reached the masters, or that an old agent refuses", () => {
+  const record = declared(db(KNOWN))
+    .stack.node.findAll()
+    .find((one) => one instanceof DataRecord) as DataRecord;
+
+  expect(
+    Tokenization.resolve(record.dependsOn, {
+      scope: record,
+      resolver: new DefaultTokenResolver(new StringConcat()),
+    }),
+  ).toEqual([expect.stringContaining("Launcher_Master1"), expect.stringContaining("AgentCheck")]);
+});
+
 describe("dataFolders", () => {
   it.each([KNOWN, UNREAD])("lets no new service of %s into a folder that had its name", (image) => {
     const services = db(image) + service("pg", image, "new:/srv/data");
@@ -168,11 +182,12 @@ describe("the recorded variables", () => {
   });
 
   it("let the shell replace a default for one deploy, but not that of a password", () => {
-    jest.replaceProperty(process, "env", { TAG: "2", DB_PASSWORD: "x" });
+    jest.replaceProperty(process, "env", { TAG: "2", DB_PASSWORD: "x", DB: "postgres://me:hunter2@db" });
 
-    expect(states("command: echo ${TAG:-1} ${DB_PASSWORD:-a}")).toMatchObject({
+    expect(states("command: echo ${TAG:-1} ${DB_PASSWORD:-a} ${DB:-b}")).toMatchObject({
       TAG: "empty",
       DB_PASSWORD: "set",
+      DB: "set",
     });
   });
 

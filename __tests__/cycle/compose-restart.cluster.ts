@@ -76,7 +76,10 @@ describeTerraform("a rehearsal of services that complete, and that restart with 
   });
 
   it("turns a job by name into a task at the step to V10", async () => {
-    expect(await deploy("main.ts", "V9", "V10")).toContain("it was a job until now");
+    // The image has a VOLUME, which V9 has not kept.
+    const edit = 'V10, abandonedData: ["app-web:/shared", "app-db:/shared"]';
+
+    expect(await deploy("main.ts", "V9", edit)).toContain("it was a job until now");
     expect(await command("status")).toMatch(/^app-migrate-1 +completed/m);
   });
 

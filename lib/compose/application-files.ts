@@ -1,7 +1,7 @@
 /** Reads the files of an application with the variables of the user's shell, by the rules of its version. */
 import { statsOf } from "../private/file-stats";
 import { reportReadingRisks } from "./guesses/reading-risks";
-import { isSecretName } from "./planning/passwords";
+import { hasPassword, isSecretName } from "./planning/passwords";
 import { Fatal, Findings } from "./reading/findings";
 import { filesIn, locate } from "./reading/location";
 import { type ProjectSource, type ReadProject, readProject } from "./reading/project";
@@ -50,12 +50,14 @@ export function isProjectFolder(folder: string, envFiles: Source["envFiles"]): b
   }
 }
 
-/** The variables of an application. One that the shell sets in place of a default counts as empty, unless it is named like a password. */
+/** The variables of an application. One that the shell sets in place of a default counts as empty, unless it looks like a password. */
 export function variablesIn({ variables }: Findings): Map<string, VariableUse> {
   const shell = shellVariables(ownEnvironment());
   return new Map(
     [...variables.all].map(([name, use]): [string, VariableUse] => {
-      const isForOneDeploy = use.isOptional && shell(name) !== undefined && !isSecretName(name);
+      const value = shell(name);
+      const isForOneDeploy =
+        use.isOptional && value !== undefined && !isSecretName(name) && !hasPassword(value);
       return [name, isForOneDeploy ? { ...use, state: "empty" } : use];
     }),
   );

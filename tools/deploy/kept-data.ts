@@ -55,10 +55,10 @@ export async function lostData(
       const now = after.find(({ task }) => task === name);
       if (now === undefined && change.action !== "destroy") continue;
       answers ??= await ask(planned);
-      const live = answers.get(cluster)?.get(name)?.definition;
+      const { definition: live, isJob } = answers.get(cluster)?.get(name) ?? {};
       if (live === undefined) continue;
       refuseUnset(live, now);
-      before.push(liveData(name, live, now, after));
+      before.push({ ...liveData(name, live, now, after), isJob });
     }
     losses.push(...dataLosses(before, after).map((loss) => ({ ...loss, cluster })));
   }
@@ -91,7 +91,6 @@ function liveData(
   const others = [...steps.flatMap((line) => line.split("\t")[3] ?? []), ...(now?.otherPaths ?? [])];
   return {
     task,
-    isJob: now?.isJob,
     mounts: mounts.filter((one) => one !== store),
     store: store && { ...store, path: "", kind: "image" },
     imagePaths: alike.flatMap(({ imagePaths }) => imagePaths),

@@ -1,5 +1,5 @@
 import { Annotations, Aspects, Lazy } from "cdktf";
-import type { Construct } from "constructs";
+import type { Launcher } from "../../mesos/workloads/deployment/launcher";
 import { sha256 } from "../../private/hash";
 import { localInputOf } from "../../private/local-state";
 import { TerraformData } from "../../private/terraform-data";
@@ -16,15 +16,20 @@ const ID = "ComposeData";
  */
 export class DataRecord extends TerraformData {
   /** The record of a cluster, which the first call creates. */
-  public static of(launcher: Construct): DataRecord {
+  public static of(launcher: Launcher): DataRecord {
     return (launcher.node.tryFindChild(ID) as DataRecord | undefined) ?? new DataRecord(launcher, []);
   }
 
   private constructor(
-    launcher: Construct,
+    launcher: Launcher,
     public readonly services: ServiceData[],
   ) {
-    super(launcher, ID, { input: { [RECORD_KEY]: Lazy.stringValue({ produce: () => textOf(services) }) } });
+    super(launcher, ID, {
+      input: { [RECORD_KEY]: Lazy.stringValue({ produce: () => textOf(services) }) },
+      dependsOn: launcher.upload(),
+    });
+    // A deploy that reaches no master, or that an agent refuses, changes no service. The next one must make the same comparison.
+    launcher.agentCheck.passed.hold(this);
     Aspects.of(this).add({ visit: () => this.refuseLosses() });
   }
 
