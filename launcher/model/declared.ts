@@ -105,6 +105,13 @@ export function isUpdating({ hasPrevious, installed, wanted }: Service): boolean
   return hasPrevious || installed.some(({ hash }) => !hashes.has(hash));
 }
 
+/** Whether the replicas that a deploy has removed still serve. A single replica that stops first is meant to run alone. */
+export function keepsSurplus({ hasPrevious, installed, wanted }: Service): boolean {
+  const isAlone =
+    wanted.length === 1 && installed.some(({ id, stopsFirst }) => stopsFirst && id === wanted[0]?.id);
+  return hasPrevious && !isAlone;
+}
+
 /** Whether a definition has run to its end, and must not start again. */
 export function hasCompleted({ completion }: Installed): boolean {
   return completion?.holds === true;

@@ -1,6 +1,13 @@
 /** Decides what happens next to the replicas of a service. Every launcher decides by these rules, and only the leading one acts on tasks. */
 import { damageText } from "../model/damage";
-import { hasCompleted, type Installed, inUse, type Service, type Wanted } from "../model/declared";
+import {
+  hasCompleted,
+  type Installed,
+  inUse,
+  keepsSurplus,
+  type Service,
+  type Wanted,
+} from "../model/declared";
 import { isLaterThan, laterTask } from "../model/missed-update";
 import type { Periods } from "../model/periods";
 import { groupBy, isSteady, type Leader, type Task } from "../model/view";
@@ -111,8 +118,8 @@ function planReplicas(service: Service, tasks: readonly Task[], at: Circumstance
       plan,
     );
   // They serve until the update has succeeded, unless they may be in its way.
-  const keepsSurplus = service.hasPrevious && !at.blocked?.has(service.name);
-  if (at.leads && !keepsSurplus)
+  const lingers = keepsSurplus(service) && !at.blocked?.has(service.name);
+  if (at.leads && !lingers)
     for (const task of surplusOf(service, tasks)) plan.endings.push({ task, why: "it is no longer wanted" });
   return plan;
 }

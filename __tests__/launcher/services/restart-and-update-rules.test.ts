@@ -321,6 +321,7 @@ describe("a task ends", () => {
     ["if it must stop first", [["old", "serves"]], STOP, `${MINE} replaces it`],
     ["if a deploy has removed its replica", [["old", "serves", SECOND]], {}, "it is no longer wanted"],
     ["not before the update that removes its replica has succeeded", [["old", "serves", SECOND]], { files: { "web.previous": "{}" } }, undefined],
+    ["during that update if the last replica must be alone", [["old", "serves", SECOND]], { ...STOP, files: { "web.previous": "{}" } }, "it is no longer wanted"],
     ["if it has outlasted a stop", [["mine", "serves"]], STOPPED, "the service was stopped"],
     ["not again if its removed replica has ended", [["old", "ended", SECOND]], {}, undefined],
     ["not by a host that does not lead", [["old", "serves", SECOND], ["mine", "serves"]], FOLLOWS, undefined],

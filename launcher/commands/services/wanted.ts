@@ -1,11 +1,18 @@
 /** Changes which tasks of a service should run, on this host. The caller holds the service's lock. */
-import { type Installed, leads, readDefinition, readService, type Service } from "../../model/declared";
+import {
+  type Installed,
+  keepsSurplus,
+  leads,
+  readDefinition,
+  readService,
+  type Service,
+} from "../../model/declared";
 import { pruneArchives } from "../../model/task-files";
 import { isSettled, type Task, type View } from "../../model/view";
 import { heldDefinitions } from "../../updates/records";
 import type { Context } from "../command";
 import { readPrevious } from "./previous";
-import { definitionFile, pausedFile, previousFile, wantedFile, wantedReplicas } from "./service-files";
+import { definitionFile, pausedFile, wantedFile, wantedReplicas } from "./service-files";
 import { stopTasks } from "./stop-task";
 
 /** The task that is to run a replica. */
@@ -82,7 +89,7 @@ export async function installWanted(
   const isSurplus = (task: Task): boolean => !wanted.has(task.replica) && task.generation <= generation;
   const mayServe = servingIn(view);
   // The launcher ends these once the update has succeeded.
-  const isUpdating = files.exists(previousFile(context, before.name));
+  const isUpdating = keepsSurplus(readService(context, before.name));
   const lingers = (task: Task): boolean => isUpdating && isSurplus(task) && task.isHealthy;
   // A task that has become healthy since that view stays until the update comes to it.
   const ends = (task: Task, isRun: boolean): boolean =>

@@ -182,12 +182,6 @@ function update(
     if (labelOf(definition.info, "update") !== "STOP_FIRST")
       return { ...common, outcome: "rolling", hasDowntime: false };
     if (replicas > 1) return { ...common, outcome: "rolling, each replica stops first", hasDowntime: false };
-    if (change < 0 && !needsVolumeAlone(definition.info))
-      return {
-        ...common,
-        outcome: "the surplus replicas serve meanwhile, if there is room",
-        hasDowntime: false,
-      };
     return { ...common, outcome: "not rolling, so it is down meanwhile", hasDowntime: true };
   }
   if (change !== 0)
@@ -206,11 +200,6 @@ function update(
     reasons: moves.length > 0 ? moves : [isTainted(resource) ? "its last deploy did not finish" : why],
     outcome: "running tasks continue",
   };
-}
-
-function needsVolumeAlone(info: Task["definition"]["info"]): boolean {
-  const writes = info?.container?.volumes?.some(({ mode }) => mode !== "RO") ?? false;
-  return writes && labelOf(info, "concurrent") === undefined;
 }
 
 /** The change of a machine that takes a service down, whatever happens to its definition. */
