@@ -53,24 +53,29 @@ export function installJob(
       `install ${name} \${self.triggers.generation}`,
     ]),
   });
-  const whole = ApplicationUpdate.of(scope);
-  const script = withLaunchers(scope, launcher, "deploy-job", `run ${name}`);
-  const run = runOnDeploy
-    ? new NullResource(scope, "Run", {
-        triggers: { version: version.id },
-        dependsOn: [installed],
-        provisioners: [
-          checkHostKeys(scope, launcher.ssh, launcher.hosts),
-          { ...script, environment: { ...script.environment, ...whole?.environmentOf(task) } },
-        ],
-      })
-    : installed;
+  const run = runOnDeploy ? createRun(scope, job, version, installed) : installed;
   useUploads(task, [installed, run], launcher);
   launcher.agentCheck.add(task, info);
   launcher.prepareFor(task, installed);
   launcher.policies.add(scope, task, installed);
   launcher.followed.add(info, version);
-  if (runOnDeploy) whole?.addStep(run);
+  if (runOnDeploy) ApplicationUpdate.of(scope)?.addStep(run);
   launcher.startOrder.add(name, installed, awaitedBy(task), run);
   if (!runOnDeploy) launcher.folderImages?.order(task.image, installed, "jobs");
+}
+
+function createRun(
+  scope: Construct,
+  { task }: JobSpec,
+  version: NullResource,
+  installed: NullResource,
+): NullResource {
+  const launcher = Launcher.of(task.cluster);
+  const script = withLaunchers(scope, launcher, "deploy-job", `run ${task.taskName}`);
+  const environment = { ...script.environment, ...ApplicationUpdate.of(scope)?.environmentOf(task) };
+  return new NullResource(scope, "Run", {
+    triggers: { version: version.id },
+    dependsOn: [installed],
+    provisioners: [checkHostKeys(scope, launcher.ssh, launcher.hosts), { ...script, environment }],
+  });
 }
