@@ -64,9 +64,9 @@ export async function checkHiddenSecrets(stack: ServerStack): Promise<void> {
   }
 }
 
-/** The first flag of each line that has the password, plain or in base64. */
+/** The flag with JSON in each line that has the password, plain or in base64. */
 function flagsWithPassword(text: string): string[] {
   const forms = [PASSWORD, Buffer.from(PASSWORD).toString("base64")];
   const lines = text.split("\n").filter((line) => forms.some((form) => line.includes(form)));
-  return [...new Set(lines.map((line) => /--\w+/.exec(line)?.[0] ?? line))].sort();
+  return [...new Set(lines.map((line) => /--\w+(?==\{)/.exec(line)?.[0] ?? line))].sort();
 }
