@@ -17,11 +17,15 @@ export const ADOPT_HOST = "/opt/cdktf-mesos/bin/adopt-host";
 export const FETCH_SECRETS = path.join(__dirname, "launcher/bin/fetch-secrets");
 
 /** Lets deploys make a machine a node, and clean it again. Returns the program by which its scripts start and stop Mesos. */
-export function standInForHost({ root }: Pick<Machine, "root">, membership: Membership): StandIn {
-  fs.cpSync(HOST_STAND_INS, root, { recursive: true });
+export function standInForHost(machine: Machine, membership: Membership): StandIn {
+  fs.cpSync(HOST_STAND_INS, machine.root, { recursive: true });
   return async ({ args: [verb] }) => {
     if (verb === "start") membership.start();
-    else membership.stop();
+    else {
+      membership.stop();
+      // The real `remove-node` kills the tasks too.
+      membership.cluster.agentDown(machine);
+    }
     return 0;
   };
 }
