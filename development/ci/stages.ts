@@ -99,12 +99,7 @@ export const STAGES: readonly Stage[] = [
       {
         name: "package",
         weight: 1,
-        commands: [
-          npm("build"),
-          npm("api"),
-          npm("reference"),
-          `${NEWEST_JQ} ${npm("test:package packed")}`,
-        ],
+        commands: [npm("build"), npm("api"), npm("reference"), `${NEWEST_JQ} ${npm("test:package packed")}`],
       },
     ],
   },
@@ -359,15 +354,19 @@ export const STAGES: readonly Stage[] = [
   {
     name: "search",
     tier: "searches",
-    proves: "new seeds, mutants and random values find no fault",
+    proves: "new seeds, mutants, random values and bad deploys find no fault",
     covers: [
       "launcher",
       "tools/simulation/mesos",
       "lib/compose",
       "development/mutants",
       "__tests__/launcher",
+      "lib/mesos/workloads",
+      "lib/mesos/ssh",
+      "tools/deploy",
     ],
     steps: [
+      clusters("bad-deploys", 1, ["bad-deploys/*.cluster.ts"]),
       { name: "mutants", weight: 1, commands: [npm(`mutants -- --seconds ${budget(80)}`)] },
       {
         name: "random-values",

@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { type CommandRun, outputOf } from "../../../tools/simulation/project/command-run";
@@ -16,13 +16,23 @@ export function writeHostsProject(folder: string): void {
 /** A rehearsal or a lab with `--keep`, used as its instructions say. */
 export class KeptProject {
   /** Runs the command in a project, and waits until it has printed the URL, or has ended. */
-  public static async start(
+  public static start(
     command: "rehearse" | "lab",
     project: string,
     ...options: string[]
   ): Promise<KeptProject> {
     const args = [join(TOOLS, "bin/cdktf-mesos.js"), command, "--keep", "--no-build", ...options];
-    const child = spawn(process.execPath, args, { cwd: project, stdio: ["ignore", "pipe", "pipe"] });
+    return KeptProject.run(args, project);
+  }
+
+  /** The same with any arguments of Node, and more environment variables. */
+  public static async run(
+    args: string[],
+    project: string,
+    more: NodeJS.ProcessEnv = {},
+  ): Promise<KeptProject> {
+    const env = { ...process.env, ...more };
+    const child = spawn(process.execPath, args, { cwd: project, env, stdio: ["ignore", "pipe", "pipe"] });
     const lines: string[] = [];
     let ended!: Promise<CommandRun>;
     await new Promise((resolve) => {
@@ -55,9 +65,14 @@ export class KeptProject {
 
   /** Runs commands in a second shell. */
   public shell(commands: string): Promise<CommandRun> {
+    return outputOf(this.startShell(commands));
+  }
+
+  /** @param detached whether it gets a process group of its own, to which a test can send Ctrl-C */
+  public startShell(commands: string, detached = false): ChildProcess {
     const script = ["set -e", this.printed(/^ +(source .*\n +cd .*)$/m), commands].join("\n");
     const env = { ...process.env, PATH: this.path };
-    return outputOf(spawn("bash", ["-c", script], { env, stdio: ["ignore", "pipe", "pipe"] }));
+    return spawn("bash", ["-c", script], { env, detached, stdio: ["ignore", "pipe", "pipe"] });
   }
 
   /** The first group of a pattern in its output. */

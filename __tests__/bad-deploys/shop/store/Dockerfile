@@ -1,0 +1,4 @@
+FROM scratch
+ADD busybox.tar /
+COPY app /app
+VOLUME /data
