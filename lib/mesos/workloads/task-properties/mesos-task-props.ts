@@ -111,7 +111,7 @@ export interface MesosTaskProps extends ContainerOptions {
    * Time limit for the start of each replica, in seconds, including the pull of its image. A deploy fails if the replica does
    * not run by then, and an update goes back to the old version.
    *
-   * @default - 600; since `DefaultsVersion.V11`, an update whose new version keeps crashing fails after four starts
+   * @default 600
    */
   readonly startTimeoutSec?: number;
 }
