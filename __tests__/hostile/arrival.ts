@@ -62,8 +62,9 @@ const asItIs = (text: string): unknown => {
   return settings === undefined ? text : said(JSON.parse(settings), (inner) => inner);
 };
 
-/** The tag of an image from a folder, in its name and in the path of its files. */
-const FOLDER_TAG = /(?<=cdktf-mesos\.local\/[a-z0-9-]+:|_Files_[0-9A-F]{8}\/)[0-9a-f]{16}/g;
+/** The tag of an image from a folder, in its name, in the path of its files, and before that path. */
+const FOLDER_TAG =
+  /(?<=cdktf-mesos\.local\/[a-z0-9-]+:|_Files_[0-9A-F]{8}\/)[0-9a-f]{16}|(?<=:)[0-9a-f]{16}(?==assets\/)/g;
 
 function saidByText(text: string): unknown {
   // Terraform brings texts into this form, and takes no halves of characters

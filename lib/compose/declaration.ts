@@ -28,7 +28,7 @@ export interface Declaration {
 }
 
 /** The keys of a service from which a property may come. */
-const ORIGINS: Readonly<Record<string, readonly string[]>> = {
+export const ORIGINS: Readonly<Record<string, readonly string[]>> = {
   image: ["build", "image"],
   command: ["entrypoint"],
   args: ["command"],
