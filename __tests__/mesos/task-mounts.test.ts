@@ -159,7 +159,7 @@ describe("the files of a task", () => {
     expect([...sources].map((source) => fs.statSync(join(directory, source)).mode & 0o777)).toEqual([
       0o600, 0o600,
     ]);
-    expect(text.match(/\.cdktf-mesos\/(?:web|job)\.\S+\.files/g)).toHaveLength(4);
+    expect(text.match(/\.cdktf-mesos\/(?:web|job)\.\$\{terraform_data\.\w+\.id\}\.files/g)).toHaveLength(4);
     expect(text).not.toMatch(/canary|Y2FuYXJ5/);
   });
 

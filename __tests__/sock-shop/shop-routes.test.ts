@@ -17,7 +17,11 @@ function entrance(defaultsVersion: DefaultsVersion, props: ShopProps = {}) {
   const files: Block[] = resourcesOf(stack, NullResource).flatMap(({ provisioner }) =>
     provisioner.flatMap(({ file }: Block) => (file?.destination.endsWith(".routes") ? file : [])),
   );
-  expect(files.filter(({ destination }) => !destination.includes("/front-end."))).toEqual([]);
+  expect(
+    files.filter(
+      ({ destination }) => !/\/front-end\.\$\{terraform_data\.\w+\.id\}\.routes$/.test(destination),
+    ),
+  ).toEqual([]);
   // every master gets the same
   const routes: Block[] = files
     .slice(0, 1)

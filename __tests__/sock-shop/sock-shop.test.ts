@@ -237,8 +237,8 @@ describe("SockShop", () => {
 
       expect(shop.serviceNames).toHaveLength(NAMES.length);
       expect(uploads.filter((path: string) => path.endsWith(".secrets"))).toEqual([
-        expect.stringContaining(".cdktf-mesos/carts."),
-        expect.stringContaining(".cdktf-mesos/carts."),
+        expect.stringMatching(/^\.cdktf-mesos\/carts\.\$\{terraform_data\.\w+\.id\}\.secrets$/),
+        expect.stringMatching(/^\.cdktf-mesos\/carts\.\$\{terraform_data\.\w+\.id\}\.secrets$/),
       ]);
       expect(JSON.stringify(configurationOf(stack))).toContain(
         '\\"cdktf-mesos:secrets\\",\\"value\\":\\"7\\"',

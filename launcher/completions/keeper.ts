@@ -4,7 +4,7 @@ import type { Installed, Service } from "../model/declared";
 import { hostOf, type MasterState } from "../model/mesos-json";
 import { groupBy } from "../model/view";
 import { completes, latestOf, runsElsewhere, type Shared } from "./rules";
-import { COMPLETIONS_ASSET, parseShared, sharedFile, sharedText } from "./shared-file";
+import { fetchShared, parseShared, sharedFile, sharedText } from "./shared-file";
 
 type Run = Pick<Completion, "task" | "framework" | "agent">;
 
@@ -77,7 +77,7 @@ export class Completions implements Part {
       return;
     const others = mesos.masters().filter((endpoint) => hostOf(endpoint) !== host.address);
     this.isAsking = true;
-    void Promise.all(others.map((one) => mesos.read(one, `/assets/${COMPLETIONS_ASSET}`))).then((texts) => {
+    void fetchShared(host, others).then((texts) => {
       const shared = texts.flatMap(parseShared);
       if (!this.isCurrent || shared.length > 0) this.launcher.wake();
       this.heard = groupBy(shared, ({ replica }) => replica);

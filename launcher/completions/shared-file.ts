@@ -17,6 +17,11 @@ export function otherLaunchers({ mesos, address, files, paths }: Host): string[]
   return mesos.masters().filter((endpoint) => hostOf(endpoint) !== address);
 }
 
+/** Fetches the file from these masters. An entry is undefined if its master does not serve it. */
+export function fetchShared({ mesos }: Host, masters: readonly string[]): Promise<(string | undefined)[]> {
+  return Promise.all(masters.map((one) => mesos.read(one, `/assets/${COMPLETIONS_ASSET}`)));
+}
+
 /** @param master the address of this one */
 export function sharedText(services: readonly Service[], master: string): string {
   const all = services.map((service) => ({ name: service.name, shared: sharedOf(service) }));

@@ -5,16 +5,11 @@ import type { Task } from "../model/view";
 import { setMoving } from "./moving-mark";
 
 /**
- * Moves a task that may start first to another agent. Its own gets no tasks meanwhile, or the successor could start there.
+ * Moves a `START_FIRST` task to another agent. Its current agent gets no tasks meanwhile, or the successor could start there.
  *
  * @returns false if it stays where it is
  */
-export async function moveAside(
-  context: Context,
-  task: Task,
-
-  why: string,
-): Promise<boolean> {
+export async function moveAside(context: Context, task: Task, why: string): Promise<boolean> {
   const { mesos, periods } = context;
   const isOld = ({ framework }: Task): boolean => framework === task.framework;
   const runsInstead = (other: Task): boolean => !isOld(other) && other.state === "TASK_RUNNING";

@@ -3,7 +3,7 @@ import type { Context } from "../commands/command";
 import { endFrameworks } from "../commands/ending";
 import { dropJob, removeOwnJobFiles } from "../commands/jobs/remove-job";
 import { readClaims } from "../commands/owners";
-import { COMPLETIONS_ASSET, otherLaunchers } from "../completions/shared-file";
+import { fetchShared, otherLaunchers } from "../completions/shared-file";
 import type { Launcher, Part } from "../daemon/part";
 import { jobNames, readJob } from "../jobs/job-files";
 import { readService } from "../model/declared";
@@ -49,7 +49,7 @@ export class SharedRemovals implements Part {
     return undefined;
   }
 
-  /** The line for the other masters, if there is anything to tell. */
+  /** The line for the other masters; empty without removals. */
   public sharedText(): string {
     if (this.text !== undefined) return this.text;
     const all = otherLaunchers(this.context).length === 0 ? [] : [...readRemoved(this.context)];
@@ -65,9 +65,7 @@ export class SharedRemovals implements Part {
     const [leader, others] = [launcher.view.leader?.id, otherLaunchers(context)];
     if (others.length > 0) {
       this.isAsking = true;
-      const texts = await Promise.all(
-        others.map((one) => context.mesos.read(one, `/assets/${COMPLETIONS_ASSET}`)),
-      );
+      const texts = await fetchShared(context, others);
       const jobs = new Set(jobNames(context));
       for (const [name, removed] of texts.flatMap(entriesIn))
         if (launcher.services.has(name) || jobs.has(name))

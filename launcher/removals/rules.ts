@@ -3,7 +3,7 @@ import type { Claim } from "../commands/owners";
 import type { Removed } from "../model/removals";
 import type { Task } from "../model/view";
 
-/** What this master knows of a name. */
+/** This master's records of a service or job. */
 export interface Own {
   readonly version?: Removed["version"];
   readonly claims: readonly Pick<Claim, "id" | "hasLeft">[];

@@ -1,4 +1,4 @@
-import { COMPLETIONS_ASSET, otherLaunchers } from "../completions/shared-file";
+import { fetchShared, otherLaunchers } from "../completions/shared-file";
 import type { Launcher, Part } from "../daemon/part";
 import { hasCompleted, inUse, readService, replicaCount, type Service } from "../model/declared";
 import { parseJson } from "../model/definition";
@@ -81,9 +81,7 @@ export class Scales implements Part {
   private async askOthers(): Promise<void> {
     const { host, view } = this.launcher;
     this.isAsking = true;
-    const texts = await Promise.all(
-      otherLaunchers(host).map((one) => host.mesos.read(one, `/assets/${COMPLETIONS_ASSET}`)),
-    );
+    const texts = await fetchShared(host, otherLaunchers(host));
     for (const [name, choice] of texts.flatMap(choicesIn).sort(([, a], [, b]) => b.at - a.at))
       await this.adopt(name, choice);
     if (!this.isCurrent && this.services.length > 0) this.launcher.wake();

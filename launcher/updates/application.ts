@@ -84,7 +84,7 @@ export function endDeploy(host: Host, application: string): Promise<void> {
   });
 }
 
-/** Has the other services that this deploy has updated return, as far as that is safe. It leaves the failed one to the caller. */
+/** Rolls back the other services that this deploy has updated, where that is safe. It leaves the failed one to the caller. */
 export function undoDeploy(context: Context, application: string, failed: string): Promise<Outcome[]> {
   return changingApplication(context, application, async () => {
     const whole = readApplication(context, application);
@@ -102,7 +102,7 @@ export function undoDeploy(context: Context, application: string, failed: string
         const update = currentUpdate(context, service);
         if (update?.deploy !== whole.deploy || !update.hasServed) return [];
         let obstacle = name === failed ? undefined : (common ?? ownObstacle(context, service, update));
-        if (obstacle === undefined && !(await undoUpdate(context, service, `${failed} has failed`)))
+        if (obstacle === undefined && !(await undoUpdate(context, service, update, `${failed} has failed`)))
           obstacle = "its files are damaged on a master";
         return [{ name, limitSec: update.limitSec, obstacle }];
       }),
@@ -136,7 +136,7 @@ function commonObstacle(host: Host, whole: ApplicationUpdate, failed: string): s
   return removed.length === 0 ? undefined : `the previous one may need ${removed[0]}, which is removed`;
 }
 
-/** One that is still starting on a volume may be converting its data, so that goes on too. */
+/** A service with a writable volume stays even if it is not healthy yet, because it may be converting its data. */
 function ownObstacle(host: Host, service: Service, { before }: ServiceUpdate): string | undefined {
   const [definition] = wantedDefinitions(host, service);
   const doubt = service.hasPrevious ? "; it still returns if it fails itself" : "";

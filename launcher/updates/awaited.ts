@@ -5,7 +5,7 @@ import type { Host } from "../system/ports";
 import { readUpdate, type ServiceUpdate, writeUpdate } from "./records";
 import { currentUpdate } from "./service";
 
-/** Not 1, after which the deploy would roll back the version that has replaced its own, as that has the same generation. */
+/** Exit code if another deploy with the same generation has won. With 1, this deploy would roll back the winner's version. */
 const REPLACED = 3;
 
 /** The update of a service for which a command waits, if it has one. */

@@ -34,15 +34,15 @@ export interface ServiceUpdate {
 
 /** The last deploy of an application. */
 export interface ApplicationUpdate {
-  /** A word that tells one run of Terraform from the next. */
+  /** Identifies the run of Terraform. */
   readonly deploy: string;
-  /** For each service, a word that changes with its declaration. */
+  /** For each service, the hash of its declaration. */
   readonly versions: Readonly<Record<string, string>>;
   /** The services that have been removed since the last deploy that succeeded. */
   readonly removed: readonly string[];
   /** The jobs that deploys have started since then. */
   readonly jobs: readonly string[];
-  /** The service or job because of which it was undone. */
+  /** The service or job whose failure has rolled it back. */
   readonly failed?: string;
 }
 

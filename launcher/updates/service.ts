@@ -66,10 +66,14 @@ export function writesToVolume(definition: TaskInfo | undefined): boolean {
   return definition?.container.volumes?.some(({ mode }) => mode !== "RO") ?? false;
 }
 
-/** Returns to the version before an update, with the generation that `roll-back` takes. The result is false if that is not possible. */
-export async function undoUpdate(context: Context, service: Service, cause: string): Promise<boolean> {
-  const update = currentUpdate(context, service);
-  if (!update?.before.length || service.damaged.length > 0) return false;
+/** Returns to the version before the current update, with the generation that `roll-back` takes. The result is false if that is not possible. */
+export async function undoUpdate(
+  context: Context,
+  service: Service,
+  update: ServiceUpdate,
+  cause: string,
+): Promise<boolean> {
+  if (update.before.length === 0 || service.damaged.length > 0) return false;
   const undone = update.application === undefined ? undefined : wantedDefinitions(context, service);
   writeUpdate(context, service.name, { ...update, cause, undone });
   if (!update.wasHealthy) await noteOutcome(context, service, update.before[0]);
@@ -77,21 +81,22 @@ export async function undoUpdate(context: Context, service: Service, cause: stri
   return true;
 }
 
-/** Installs an update again that was undone, if the service is still declared so. */
+/** Reinstalls an update that was rolled back, unless the service's declaration has changed since. */
 export async function repeatUpdate(
   context: Context,
   name: string,
   version: string,
   deploy: string,
 ): Promise<void> {
-  const [service, update] = [readService(context, name), readUpdate(context, name)];
+  const update = readUpdate(context, name);
+  if (update?.undone === undefined || update.version !== version || update.deploy === deploy) return;
+  const service = readService(context, name);
   const [first] = service.wanted;
-  if (update?.undone === undefined || first === undefined) return;
-  if (update.version !== version || update.deploy === deploy) return;
+  if (first === undefined) return;
   const amendment = parseAmendment(name, amendmentText(context, name));
   const undone = update.undone.map((one) => amended(one, amendment));
   const hashes = undone.map((one) => labelOf(one, "definition") ?? "");
-  // All masters take the same, and `next-generation` leaves it out.
+  // All masters choose the same generation, which `next-generation` skips.
   const generation = first.declaredAt + 1;
   if (first.hash !== hashes[0])
     keepPrevious(context, service, await context.launcher.view(0, name), undone[0], new Set(hashes));

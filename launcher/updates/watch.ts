@@ -83,24 +83,24 @@ export class UpdateWatch implements Part {
         ({ generation, hash }) => generation === watched.generation + 1 && watched.replaced.has(hash),
       )
     )
-      return this.change(service, (current) =>
-        undoUpdate(this.context, current, "the leading master has rolled it back"),
+      return this.change(service, (current, update) =>
+        undoUpdate(this.context, current, update, "the leading master has rolled it back"),
       );
     if (watched.wasHealthy) return undefined;
+    const used = inUse(service);
     const hashes = new Set(service.wanted.map(({ hash }) => hash));
     const updated = tasks.filter(({ hash, isHealthy }) => isHealthy && hashes.has(hash));
     const healthy = updated.filter((task) => isSteady(task, now, host.periods.STABLE_SEC)).length;
-    if (healthy >= (watched.guardsData ? 1 : inUse(service).wanted.length))
-      return this.accept(service, watched);
-    if (!leads || !service.hasPrevious || inUse(service).isPaused || !isSettled(view, now, host.periods))
+    if (healthy >= (watched.guardsData ? 1 : used.wanted.length)) return this.accept(service, watched);
+    if (!leads || !service.hasPrevious || used.isPaused || !isSettled(view, now, host.periods))
       return (watched.progress = undefined);
     if (watched.progress === undefined || healthy > watched.progress.healthy)
       watched.progress = { healthy, since: host.clock.elapsed() };
-    const isFailed = this.hasFailed(inUse(service), watched, watched.progress, tasks);
+    const isFailed = this.hasFailed(used, watched, watched.progress, tasks);
     return isFailed && updated.length === healthy ? this.giveUp(service) : undefined;
   }
 
-  /** By the rules of `wait-service`, and `GRACE_SEC` later. */
+  /** Whether `wait-service` would have failed at least `GRACE_SEC` ago. */
   private hasFailed(service: Service, update: Watched, progress: Progress, tasks: readonly Task[]): boolean {
     const { host } = this.launcher;
     const now = host.clock.elapsed();
@@ -119,7 +119,7 @@ export class UpdateWatch implements Part {
     const [{ context }, { name }] = [this, service];
     const cause = "its new version does not start";
     const undone = await this.change(service, async (current, update) =>
-      update.hasServed && !update.isConfirmed && (await undoUpdate(context, current, cause))
+      update.hasServed && !update.isConfirmed && (await undoUpdate(context, current, update, cause))
         ? update
         : undefined,
     );

@@ -93,7 +93,7 @@ it("a deploy of the old code starts no task after that", () =>
     expect(story.judge.tasks).toHaveLength(length);
   }));
 
-it("a deploy cannot end well while an update is undone, and waits for no stopped service", () =>
+it("a deploy cannot succeed while an update is undone, and waits for no stopped service", () =>
   Story.play(async (story) => {
     await deployAll(story, OLD);
     await deployAll(story, BROKEN);

@@ -1,4 +1,4 @@
-/** What happens to a service whose new version keeps crashing, in simulated time. */
+/** Rollbacks of updates that keep crashing, in simulated time. */
 import { Story } from "./story";
 import { type ServiceSpec, SHARED } from "./workload";
 

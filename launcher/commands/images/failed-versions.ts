@@ -18,9 +18,14 @@ const fileOf = ({ paths }: Host): string => `${paths.root}/etc/failed-versions`;
 
 const readLines = (host: Host): string[] => host.files.read(fileOf(host))?.match(/.+/g) ?? [];
 
-/** The image that a service should run, if its last good version had another. */
-function unprovenImage(host: Host, { wanted: [first] }: Service, good?: TaskInfo): string | undefined {
-  const image = (first && good && imageOf(readDefinition(host, first.id))) ?? "";
+/** The image that a service should run; empty if that is unknown. */
+export function wantedImage(host: Host, { wanted: [first] }: Service): string {
+  return (first && imageOf(readDefinition(host, first.id))) ?? "";
+}
+
+/** The same, if its last good version had another. */
+function unprovenImage(host: Host, service: Service, good?: TaskInfo): string | undefined {
+  const image = good === undefined ? "" : wantedImage(host, service);
   return isFolderImage(image) && image !== imageOf(good) ? image : undefined;
 }
 

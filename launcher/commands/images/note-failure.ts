@@ -1,15 +1,16 @@
-import { readDefinition, readService, readServices, type Service } from "../../model/declared";
+import { readService, readServices } from "../../model/declared";
 import { imageOf } from "../../model/definition";
 import { isFolderImage } from "../../pins/format";
 import type { Host } from "../../system/ports";
 import { type Command, requireName } from "../command";
-import { changeFailures } from "./failed-versions";
+import { isTime } from "../jobs/planned";
+import { changeFailures, wantedImage } from "./failed-versions";
 import { declaredJob, repositoryOf } from "./versions";
 
-/** Keeps the image out of rollbacks with which a deploy has failed in a job, or in a service that has no previous version. */
+/** Marks the image of a failed job, or of a failed service without a previous version, so that `rollback` skips it. */
 export const noteFailure: Command = {
   usage: "JOB | SERVICE GENERATION",
-  accepts: (args) => args.length === 1 || (args.length === 2 && /^\d{14}$/.test(args[1] ?? "")),
+  accepts: (args) => args.length === 1 || (args.length === 2 && isTime(args[1])),
   async run(context, [given, generation]) {
     const name = requireName(given);
     await changeFailures(
@@ -33,8 +34,4 @@ function ofService(host: Host, name: string, generation: number): string[] {
   const service = readService(host, name);
   if (service.hasPrevious || service.isPaused || service.wanted[0]?.generation !== generation) return [];
   return [wantedImage(host, service)].filter(isFolderImage).map((image) => `${name} ${image}`);
-}
-
-function wantedImage(host: Host, { wanted: [first] }: Service): string {
-  return (first && imageOf(readDefinition(host, first.id))) ?? "";
 }

@@ -10,7 +10,7 @@ import { AwaitedUpdate } from "../../updates/awaited";
 import { type Command, type Context, Failure, requireName } from "../command";
 import { endFrameworks } from "../ending";
 import { awaitRoutes } from "../routes/await-routes";
-import { previousFile, requireCurrent } from "../services/service-files";
+import { requireCurrent } from "../services/service-files";
 import { isHopeless } from "./crash-loop";
 import { NOT_RUNNING, progressOf, Stability } from "./progress";
 import { lastEnd, refusalOfImage, reportOn } from "./report";
@@ -157,10 +157,10 @@ class Wait {
     const frameworks = surplus
       .filter(({ generation }) => generation <= declaredAt)
       .map((task) => task.framework);
-    // A damaged file may hide that a replica is wanted.
-    if (frameworks.length === 0 || readService(this.context, this.name).damaged.length > 0) return;
-    // They serve until the update has succeeded.
-    if (this.context.files.exists(previousFile(this.context, this.name))) return;
+    if (frameworks.length === 0) return;
+    const { damaged, hasPrevious } = readService(this.context, this.name);
+    // A damaged file may hide that a replica is wanted. During an update, the launcher decides when they end.
+    if (damaged.length > 0 || hasPrevious) return;
     await endFrameworks(this.context, this.name, frameworks);
   }
 

@@ -88,20 +88,16 @@ export async function installWanted(
   // Also without a definition: a command may have been killed before it ended the task, or the leader changed during a deploy.
   const isSurplus = (task: Task): boolean => !wanted.has(task.replica) && task.generation <= generation;
   const mayServe = servingIn(view);
-  // The launcher ends these once the update has succeeded.
-  const isUpdating = keepsSurplus(readService(context, before.name));
-  const lingers = (task: Task): boolean => isUpdating && isSurplus(task) && task.isHealthy;
   // A task that has become healthy since that view stays until the update comes to it.
   const ends = (task: Task, isRun: boolean): boolean =>
     isSurplus(task) ||
     (isRun && !isWished(task) && (before.isPaused || !mayServe(task) || !wanted.has(task.replica)));
-  if (stopped.length > 0 || view.tasks.some(isSurplus))
-    await stopTasks(
-      context,
-      readService(context, before.name),
-      stopped,
-      (task, isRun) => !lingers(task) && ends(task, isRun),
-    );
+  if (stopped.length > 0 || view.tasks.some(isSurplus)) {
+    const service = readService(context, before.name);
+    // The launcher ends these once the update has succeeded.
+    const lingers = (task: Task): boolean => isSurplus(task) && task.isHealthy && keepsSurplus(service);
+    await stopTasks(context, service, stopped, (task, isRun) => !lingers(task) && ends(task, isRun));
+  }
   pruneArchives(context, before.name, () => [
     ...readService(context, before.name).installed.map(({ id }) => readDefinition(context, id)),
     ...readPrevious(context, before.name),

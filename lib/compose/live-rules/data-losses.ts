@@ -193,7 +193,7 @@ function isSame(one: DataFolder | undefined, other: DataFolder | undefined): boo
   return one !== undefined && other !== undefined && nameOf(one) === nameOf(other);
 }
 
-/** Whether a folder is another one, or has it within. */
+/** Whether `outer` equals or contains `inner`. */
 export function contains(outer: DataFolder, inner: DataFolder): boolean {
   return `${nameOf(inner)}/`.startsWith(`${nameOf(outer)}/`);
 }

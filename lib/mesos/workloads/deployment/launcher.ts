@@ -308,7 +308,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     return `--owner=${this.teardown.owner}`;
   }
 
-  /** Follows a task's name in those of its uploaded files, so that two stacks that deploy it at once do not mix them up. */
+  /** A suffix for the names of uploaded files, so that two stacks that deploy the same task at once do not mix up their files. */
   public get uploadSuffix(): string {
     this.upload();
     return `.${this.teardown.ownerId}`;

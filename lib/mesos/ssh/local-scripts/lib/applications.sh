@@ -24,7 +24,7 @@ begin_update() { # NAME AWAITED_SERVICES
   done 3< <(sort -u "$scratch/repeated")
 }
 
-# Has the other services that this deploy has updated return. It does not wait for them.
+# Rolls back the other services that this deploy has updated. It does not wait for them.
 fail_update() { # NAME
   if [[ -z ${MESOS_APPLICATION:-} ]]; then return; fi
   SSH_TIMEOUT_SEC=0 tell_masters fail-update "$1 ${MESOS_APPLICATION%% *}" "$scratch/outcomes" \
