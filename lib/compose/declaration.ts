@@ -60,10 +60,11 @@ export function declareApplication(
   const { cluster } = props;
   validateRouter(scope, cluster, plan);
   const volume = volumeOf(scope, props, plan);
+  const isBeforeV11 = (props.defaultsVersion ?? Launcher.of(cluster).defaultsVersion) < DefaultsVersion.V11;
   if (volume !== undefined)
     for (const planned of plan.services)
-      attempt(planned.service, () => declareUploads(scope, planned, volume));
-  updateAsWhole(scope, props, plan);
+      attempt(planned.service, () => declareUploads(scope, planned, volume, isBeforeV11));
+  if (!isBeforeV11) updateAsWhole(scope, Launcher.of(cluster), plan);
   const secretFiles = new SecretFiles(scope, "Secret files");
   const services = plan.services.flatMap((planned) => {
     const { service, isJob } = planned;
@@ -93,9 +94,7 @@ export function declareApplication(
   return { volume, services: new Map(services) };
 }
 
-function updateAsWhole(scope: Construct, props: ComposeApplicationProps, plan: ApplicationPlan): void {
-  const launcher = Launcher.of(props.cluster);
-  if ((props.defaultsVersion ?? launcher.defaultsVersion) < DefaultsVersion.V11) return;
+function updateAsWhole(scope: Construct, launcher: Launcher, plan: ApplicationPlan): void {
   const patient = plan.services.flatMap(({ service }) =>
     service.options.startTimeoutSec === undefined ? [] : service.taskName,
   );

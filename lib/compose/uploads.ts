@@ -9,7 +9,12 @@ import type { PlannedService } from "./planning/plan";
  *
  * @throws ValidationError if the volume cannot get one
  */
-export function declareUploads(scope: Construct, { mounts }: PlannedService, volume: IVolume): void {
+export function declareUploads(
+  scope: Construct,
+  { mounts }: PlannedService,
+  volume: IVolume,
+  widensModes = true,
+): void {
   for (const { upload, source: subPath } of mounts) {
     const id = `Upload ${sha256(subPath).slice(0, 12)}`;
     if (upload === undefined || scope.node.tryFindChild(id) !== undefined) continue;
@@ -17,6 +22,6 @@ export function declareUploads(scope: Construct, { mounts }: PlannedService, vol
     // Another stack's volume, or a folder that another application fills, takes no upload, and an empty source needs none.
     const isTaken = VolumeUpload.into(volume).some((other) => other.props.subPath === subPath);
     if (files.length > 0 || (volume._place.agent !== undefined && !isTaken))
-      new VolumeUpload(scope, id, { ...props, volume, subPath });
+      new VolumeUpload(scope, id, { ...props, volume, subPath, widensModes });
   }
 }

@@ -35,7 +35,7 @@ export enum DefaultsVersion {
   V10 = 10,
   /**
    * As `V10`, and a `ComposeApplication` is updated as a whole: if one service fails, the others return with it. Its builds leave out
-   * its Compose files. This version may change until 0.5.0 is released.
+   * its Compose files, and its uploads keep the modes 640 and 750. This version may change until 0.5.0 is released.
    */
   V11 = 11,
 }

@@ -15,6 +15,7 @@ export function uploadEntries(
   { source, root, isWritable }: Pick<UploadManifest, "source" | "root" | "isWritable">,
   files: SourceFiles,
   digests: ReadonlyMap<string, FileDigest>,
+  widensModes = false,
 ): Pick<UploadManifest, "entries" | "leftOut"> {
   const inVolume = (path: string) => posix.join(root, path);
   const natures = new Map(
@@ -35,7 +36,7 @@ export function uploadEntries(
         database: databaseOf(inVolume(path)),
         ...(isWritable && kind === "file" && isOpaque(path, digest?.nature) && { isOpaque: true }),
         ...(isPrivate && { isPrivate }),
-        ...(isGroupOnly && { isGroupOnly }),
+        ...(isGroupOnly && !widensModes && { isGroupOnly }),
       };
     });
   return {
