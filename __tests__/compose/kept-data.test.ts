@@ -4,6 +4,10 @@ import { variablesIn, readApplication } from "../../lib/compose/application-file
 import { dataLosses, lossText, type ServiceData } from "../../lib/compose/live-rules/data-losses";
 import { DataRecord } from "../../lib/compose/live-rules/data-record";
 import { Findings } from "../../lib/compose/reading/findings";
+import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
+import type { ReplicaStatus } from "../../tools/cluster-client/replicas";
+import { volumeView } from "../../tools/commands/cp/places";
+import type { Declaration } from "../../tools/deploy/summary/declarations";
 import { declare, web } from "./application";
 import { type Files, writeProject } from "./projects";
 
@@ -153,6 +157,30 @@ describe("dataFolders", () => {
     expect(() =>
       declared(services, { dataFolders: { ...dataFolders, "services/db": "services/db-2" } }),
     ).not.toThrow();
+  });
+
+  describe("with cp", () => {
+    function folderOf(name: string, dataFolders: Record<string, string>, subpath?: string) {
+      const mount = { type: "volume", source: "new", target: "/d", volume: { subpath } };
+      const blog = declared(`  db: ${JSON.stringify({ image: PLAIN, volumes: [mount] })}`, { dataFolders });
+      const { policies } = blog.stack.node.findAll().find((one) => one instanceof Launcher) as Launcher;
+      const volumes = blog.spec("db").volumes.map((one) => ({ ...one, name: "blog-data" }));
+      const replica: Partial<ReplicaStatus> = { service: "blog-db", volumes };
+      const declarations = new Map([["blog-db", { policy: policies.of("blog-db") } as Declaration]]);
+      return volumeView(name, ["blog-data"], [replica as ReplicaStatus], declarations)?.mount.subPath;
+    }
+
+    it.each(["volumes/old", "volumes/old/e", "services/db/d"])("gives %s only its new name", (folder) => {
+      expect(folderOf("new", { "volumes/new": folder })).toBe(folder);
+      expect(folderOf("new", { "volumes/new": folder }, "part")).toBe(folder);
+      expect(folderOf("old", { "volumes/new": folder })).toBeUndefined();
+    });
+
+    it("refuses a volume of which a part is elsewhere", () => {
+      expect(() => folderOf("new", { "volumes/new/part": "volumes/old" }, "part")).toThrow(
+        "keeps new/part apart from the rest of new; name a service, as in blog-db:/d",
+      );
+    });
   });
 
   it("stays within the volume", () => {

@@ -67,10 +67,14 @@ export function declareApplication(
   if (!isBeforeV11) updateAsWhole(scope, Launcher.of(cluster), plan);
   const secretFiles = new SecretFiles(scope, "Secret files");
   const services = plan.services.flatMap((planned) => {
-    const { service, isJob } = planned;
+    const { service, isJob, mounts } = planned;
+    const folderKeys = mounts.flatMap(({ source, key = source }) =>
+      key === source ? [] : [[source, key] as const],
+    );
     Launcher.of(cluster).policies.setOrigin(service.taskName, {
       place: `services["${service.name}"] of the ComposeApplication`,
       composeName: service.name,
+      ...(folderKeys.length > 0 && { folderKeys }),
     });
     const { entrypoint } = service.keys;
     if (entrypoint && service.options.command === undefined)

@@ -3,6 +3,7 @@ import { posix } from "node:path";
 import type { VolumeMount } from "../../../agent/copy/messages";
 import { replicaName, type ReplicaStatus } from "../../cluster-client/replicas";
 import { fullName } from "../../cluster-client/service-names";
+import type { Declarations } from "../../deploy/summary/declarations";
 import { COMMAND } from "../../terminal/command-name";
 
 /** The two arguments. `name` and `path` are the parts of the one that means the cluster. */
@@ -42,22 +43,31 @@ export function endsOf(source: string, target: string): Ends {
 /**
  * The volume of the cluster with this name, or else that of a Compose file, which is a folder in one.
  *
- * @throws Error if several applications have one with this name
+ * @throws Error if several applications have one with this name, or it is not in one folder
  */
 export function volumeView(
   name: string,
   volumes: readonly string[],
   replicas: readonly ReplicaStatus[],
+  declarations?: Declarations,
 ): VolumeView | undefined {
   const view = (volume: string, subPath = "") => ({ volume, mount: { path: "/", subPath }, others: [] });
   if (volumes.includes(name)) return view(name);
   const found = new Map(
-    replicas
-      .flatMap((replica) => replica.volumes ?? [])
-      .flatMap(({ name: volume, subPath = "" }) => {
-        const [folder, own] = /^(?:[^/]+\/)?volumes\/([^/]+)/.exec(subPath) ?? [];
-        return own === name ? [[`${volume}:/${folder}`, view(volume, folder)] as const] : [];
-      }),
+    replicas.flatMap(({ service, volumes: mounts = [] }) => {
+      const keys = new Map(declarations?.get(service)?.policy?.origin?.folderKeys);
+      return mounts.flatMap(({ name: volume, path, subPath = "" }) => {
+        const [, own, inner = ""] =
+          /^(?:[^/]+\/)?volumes\/([^/]+)(.*)/.exec(keys.get(subPath) ?? subPath) ?? [];
+        if (own !== name) return [];
+        if (!subPath.endsWith(inner))
+          throw new Error(
+            `'dataFolders' keeps ${name}${inner} apart from the rest of ${name}; name a service, as in ${service}:${path}`,
+          );
+        const folder = subPath.slice(0, subPath.length - inner.length);
+        return [[`${volume}:/${folder}`, view(volume, folder)] as const];
+      });
+    }),
   );
   if (found.size > 1)
     throw new Error(`${JSON.stringify(name)} could mean ${[...found.keys()].join(" or ")}; use one of these`);

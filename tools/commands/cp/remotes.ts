@@ -6,6 +6,7 @@ import { findHost } from "../../cluster-client/nodes";
 import { askReplicas, replicaName, type ReplicaStatus, type TaskStatus } from "../../cluster-client/replicas";
 import { serviceNames, UnknownService } from "../../cluster-client/service-names";
 import { volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
+import { declarationsOn } from "../../deploy/summary/masters";
 import { warn } from "../../terminal/print";
 import { chosenReplicas } from "../exec/chosen-replicas";
 import { type Ends, stoppedView, type VolumeView, volumeView } from "./places";
@@ -38,7 +39,8 @@ export async function remotesOf(
   };
   const replicas = choice.volume ? [] : replicasNamed(all, name, choice.index);
   if (replicas.length === 0) {
-    const view = volumeView(name, volumes, all);
+    const declarations = volumes.includes(name) ? undefined : await declarationsOn(cluster);
+    const view = volumeView(name, volumes, all, declarations);
     if (view !== undefined) return [inVolume(`the volume ${name}`, view)];
     const known = `services: ${serviceNames([], all).join(", ") || "none"}; volumes: ${volumes.join(", ") || "none"}`;
     throw new Error(

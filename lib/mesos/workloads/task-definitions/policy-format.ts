@@ -18,7 +18,7 @@ export interface Policy {
   readonly isInternal?: true;
   /** Whether its deploy ends with `drop-former-links`. Until then, replicas of the former version keep the links that they had. */
   readonly keepsFormer?: true;
-  /** Name of the stack that declares it. Only advice depends on it, as on `origin`. */
+  /** Name of the stack that declares it. No rule depends on it, or on `origin`. */
   readonly stack?: string;
   /** Absent if the user has declared the task itself. */
   readonly origin?: Origin;
@@ -32,6 +32,8 @@ export interface Origin {
   readonly alternative?: string;
   /** Name of its service in a Compose file. */
   readonly composeName?: string;
+  /** For `cp`: each folder that it mounts because of `dataFolders`, with the one that it would have without. */
+  readonly folderKeys?: readonly (readonly [folder: string, key: string])[];
 }
 
 /** A port of the service or job named `to`. */
