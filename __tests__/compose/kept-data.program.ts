@@ -35,7 +35,7 @@ describeTerraform("a live Compose application", () => {
   function declare(mount: string, files: Files, props: Partial<ComposeApplicationProps> = {}): StackFolder {
     const environment = { DB_PASSWORD: "$PASSWORD", OTHER: `$NEVER_SET${mount.length}` };
     const db = { image: "with-volume:1", environment, volumes: mount ? [mount] : [] };
-    const yaml = JSON.stringify({ services: { db }, volumes: { rows: {} } });
+    const yaml = JSON.stringify({ services: { db, web: { image: "app:1" } }, volumes: { rows: {} } });
     const folder = writeProject({ "compose.yaml": yaml, ...files });
     project.synth((app) => {
       const stack = new TerraformStack(app, "one");
@@ -113,5 +113,16 @@ describeTerraform("a live Compose application", () => {
   it("is deployed as advised, and needs no .env after an empty value", async () => {
     expect(await declare(NAMED, { ".env": "PASSWORD=\n" }, KEPT).apply()).toMatchObject({ code: 0 });
     expect(await declare(NAMED, {}, KEPT).plan()).toMatchObject({ code: 0 });
+  });
+
+  it("remembers the folders of a removed service", async () => {
+    const without = () => declare(NAMED, ENV, { services: { db: { skip: true } } });
+    expect(await without().apply()).toMatchObject({ code: 0 });
+    expect((await without().plan()).output).toContain("No changes");
+
+    const { code, output } = await declare(NAMED, ENV).plan();
+
+    expect(output).toContain(ADVICE);
+    expect(code).toBe(1);
   });
 });

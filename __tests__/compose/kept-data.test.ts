@@ -135,6 +135,37 @@ it.each<[string, string, string, Props?]>([
   expect(refusal(recorded(old), edited, props)).toBe("");
 });
 
+describe("a removed service", () => {
+  const lost = (old: ServiceData[], between: ServiceData[], services: string, props?: Props) =>
+    dataLosses(between, recorded(services, props), old);
+
+  it("must return with its folder, or with consent", () => {
+    const [old, edited] = [recorded(db(PLAIN, "old:/d")), db(PLAIN, "new:/d")];
+
+    const text = lossText(lost(old, [], edited));
+
+    expect(text).toContain('{ "volumes/new": "volumes/old" }');
+    expect(lost(old, [], edited, advised(text, "dataFolders"))).toEqual([]);
+    expect(lost(old, [], edited, advised(text, "abandonedData"))).toEqual([]);
+    expect(lost(old, [], db(PLAIN, "old:/d"))).toEqual([]);
+  });
+
+  it("is not compared with a new service of another name", () => {
+    expect(lost(recorded(db(KNOWN)), [], service("pg", KNOWN))).toEqual([]);
+  });
+
+  it("has no data in its container", () => {
+    expect(lost(recorded(db(KNOWN), V9), [], db(KNOWN))).toEqual([]);
+  });
+
+  it.each([KNOWN, UNREAD])("of %s leaves its folder to the service that has taken it over", (image) => {
+    const props = { dataFolders: { "services/pg": "services/db", "services/db": "services/db-2" } };
+    const pg = service("pg", image);
+
+    expect(lost(recorded(db(image)), recorded(pg, props), pg + db(image), props)).toEqual([]);
+  });
+});
+
 it("records no edit that has not reached the masters, or that an old agent refuses", () => {
   const record = declared(db(KNOWN))
     .stack.node.findAll()

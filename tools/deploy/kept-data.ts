@@ -60,7 +60,8 @@ export async function lostData(
       refuseUnset(live, now);
       before.push({ ...liveData(name, live, now, after), isJob });
     }
-    losses.push(...dataLosses(before, after).map((loss) => ({ ...loss, cluster })));
+    const removed = recordedServices(record.before?.input, "removed");
+    losses.push(...dataLosses(before, after, removed).map((loss) => ({ ...loss, cluster })));
   }
   return losses;
 }

@@ -61,17 +61,25 @@ export interface DataLoss {
 /** Key of the list of services in the input of its resource. */
 export const RECORD_KEY = "compose_data";
 
-/** The list in the input of a resource; empty for any other resource. */
-export function recordedServices(input: unknown): ServiceData[] {
+/** A list in the input of a resource; empty for any other resource. `removed` has the services of earlier deploys. */
+export function recordedServices(input: unknown, list: "services" | "removed" = "services"): ServiceData[] {
   const text = (input as Record<string, unknown> | null | undefined)?.[RECORD_KEY];
-  return typeof text === "string" ? (JSON.parse(text) as { services: ServiceData[] }).services : [];
+  return typeof text === "string"
+    ? ((JSON.parse(text) as Partial<Record<string, ServiceData[]>>)[list] ?? [])
+    : [];
 }
 
 /**
  * The losses to which the user has not agreed. A service that is only removed has none: its data waits for its return. But a new service
  * with a mount at the same path counts as its new name.
+ *
+ * @param removed the services that earlier deploys have removed
  */
-export function dataLosses(before: readonly ServiceData[], after: readonly ServiceData[]): DataLoss[] {
+export function dataLosses(
+  before: readonly ServiceData[],
+  after: readonly ServiceData[],
+  removed: readonly ServiceData[] = [],
+): DataLoss[] {
   const added = after.filter(({ task }) => !before.some((old) => old.task === task));
   const losses = before.flatMap((old) => {
     const same = after.find(({ task }) => task === old.task);
@@ -83,10 +91,20 @@ export function dataLosses(before: readonly ServiceData[], after: readonly Servi
       .flatMap((one) => lossesOf(old, one, before, after))
       .filter((loss) => loss.to !== undefined && !isContinued(loss));
   });
+  for (const old of removed) {
+    const now = added.find(({ task }) => task === old.task);
+    if (now) losses.push(...lossesOf(old, now, before, after).filter((loss) => isWaiting(loss, before)));
+  }
   // One folder cannot take the place of two, or the reverse.
   const isAmbiguous = ({ entry }: DataLoss) =>
     losses.some(({ entry: other }) => other && (other[0] === entry?.[0]) !== (other[1] === entry?.[1]));
   return losses.map((loss) => (isAmbiguous(loss) ? { ...loss, entry: undefined } : loss));
+}
+
+/** Whether a removed service's data still exists, and no other service has taken it over. */
+function isWaiting({ from }: DataLoss, services: readonly ServiceData[]): boolean {
+  const used = services.flatMap((one) => mountsOf(one).concat(one.store ?? []));
+  return from !== undefined && !used.some((one) => !one.isReadOnly && contains(one, from));
 }
 
 function lossesOf(

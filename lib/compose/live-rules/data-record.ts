@@ -4,7 +4,14 @@ import { sha256 } from "../../private/hash";
 import { localInputOf } from "../../private/local-state";
 import { TerraformData } from "../../private/terraform-data";
 import { terraformLiteral } from "../../private/terraform-literal";
-import { dataLosses, lossText, RECORD_KEY, recordedServices, type ServiceData } from "./data-losses";
+import {
+  type DataLoss,
+  dataLosses,
+  lossText,
+  RECORD_KEY,
+  recordedServices,
+  type ServiceData,
+} from "./data-losses";
 
 const ID = "ComposeData";
 
@@ -12,7 +19,7 @@ const ID = "ComposeData";
  * Records where the Compose services of a cluster keep their data. One resource has all applications, so that it sees a renamed one.
  *
  * A condition cannot read the old value of an attribute that it lets change. So our commands compare the two in their plan, and for
- * `cdktf deploy` the synth does, if the state is a local file.
+ * `cdktf deploy` the synth does, if the state is a local file. Only then can the synth also keep the entries of removed services.
  */
 export class DataRecord extends TerraformData {
   /** The record of a cluster, which the first call creates. */
@@ -23,23 +30,31 @@ export class DataRecord extends TerraformData {
   private constructor(
     launcher: Launcher,
     public readonly services: ServiceData[],
+    private readonly removed = new Map<string, ServiceData>(),
   ) {
     super(launcher, ID, {
-      input: { [RECORD_KEY]: Lazy.stringValue({ produce: () => textOf(services) }) },
+      input: { [RECORD_KEY]: Lazy.stringValue({ produce: () => textOf(services, removed) }) },
       dependsOn: launcher.upload(),
     });
     // A deploy that reaches no master, or that an agent refuses, changes no service. The next one must make the same comparison.
     launcher.agentCheck.passed.hold(this);
-    Aspects.of(this).add({ visit: () => this.refuseLosses() });
+    Aspects.of(this).add({ visit: () => this.compareWithState() });
+  }
+
+  private compareWithState(): void {
+    const input = localInputOf(this);
+    const [before, removed] = [recordedServices(input), recordedServices(input, "removed")];
+    for (const old of [...before, ...removed])
+      if (!this.services.some(({ task }) => task === old.task)) this.removed.set(old.task, old);
+    const losses = dataLosses(before, this.services, removed);
+    if (losses.length > 0) this.refuse(losses);
   }
 
   /** The condition passes in a destroy, with a new state, and when `move-data` replaces the record. */
-  private refuseLosses(): void {
-    const losses = dataLosses(recordedServices(localInputOf(this)), this.services);
-    if (losses.length === 0) return;
+  private refuse(losses: readonly DataLoss[]): void {
     // `cdktf deploy` can lose the end of Terraform's output.
     Annotations.of(this).addWarning(`a deploy will be refused: ${lossText(losses)}`);
-    const condition = `\${sha256(self.input.${RECORD_KEY}) == "${sha256(textOf(this.services))}"}`;
+    const condition = `\${sha256(self.input.${RECORD_KEY}) == "${sha256(textOf(this.services, this.removed))}"}`;
     this.lifecycle = {
       ignoreChanges: ["input"],
       postcondition: [{ condition, errorMessage: terraformLiteral(lossText(losses)) }],
@@ -48,9 +63,9 @@ export class DataRecord extends TerraformData {
 }
 
 /** JSON in which Terraform finds no template, and no character to normalize. The order of the file does not change it. */
-function textOf(services: readonly ServiceData[]): string {
-  const sorted = [...services].sort((a, b) => (a.task < b.task ? -1 : 1));
-  return JSON.stringify({ services: sorted }).replace(
+function textOf(services: readonly ServiceData[], removed: ReadonlyMap<string, ServiceData>): string {
+  const sorted = (list: Iterable<ServiceData>) => [...list].sort((a, b) => (a.task < b.task ? -1 : 1));
+  return JSON.stringify({ services: sorted(services), removed: sorted(removed.values()) }).replace(
     /[$%#]|[^ -~]/g,
     (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
   );
