@@ -83,7 +83,7 @@ function composeFile({ setting, web, store, volume, mistake }: Sources): object 
   const common = {
     restart: "always",
     stop_signal: "SIGKILL",
-    healthcheck: { test: "nc 127.0.0.1 8080 </dev/null", interval: "2s", start_period: "20s" },
+    healthcheck: { test: "nc 127.0.0.1 8080 </dev/null", interval: "4s", start_period: "20s" },
   };
   const environment = { SETTING: setting, STORE: store, PASSWORD: "${PASSWORD}" };
   const crash = mistake === "a bad variable of web" && { CRASH: "yes" };

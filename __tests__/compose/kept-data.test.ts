@@ -102,6 +102,13 @@ describe("an edit after which a service would start empty", () => {
     expect(refusal(unread, db(UNREAD, "new:/d"))).toMatch(/\["blog-db:\/d"\][^]*move-data --with-edits$/);
   });
 
+  it("offers a removed service's folder only for its new name, and says that nothing is deleted", () => {
+    expect(refusal(recorded(service("cache", KNOWN)), db(PLAIN, "new:/srv/data"))).toMatch(
+      /^If blog-db is the new name of blog-cache, add[^]*which stays in the volume/m,
+    );
+    expect(refusal(recorded(db(KNOWN), V9), db(KNOWN))).not.toContain("stays in the volume");
+  });
+
   it("finds the first folder after a second renaming", () => {
     const props = { dataFolders: { "services/pg": "services/first" } };
 
@@ -122,6 +129,7 @@ it.each<[string, string, string, Props?]>([
   ["another path for a volume", db(PLAIN, "old:/d"), db(PLAIN, "old:/e")],
   ["a volume for the container's own files", db(PLAIN), db(PLAIN, "new:/d")],
   ["a file within a volume", db(PLAIN, "old:/d"), db(PLAIN, "old:/d", "./app.conf:/d/app.conf")],
+  ["a file that becomes read-only", db(PLAIN, "./app.conf:/app.conf"), db(PLAIN, "./app.conf:/app.conf:ro")],
   ["a lookup that fails", db(KNOWN), db(UNREAD)],
   ["a lookup that works again", db(UNREAD), db(KNOWN)],
   ["keepImageVolumes: false", db(KNOWN), db(KNOWN), { services: { db: { keepImageVolumes: false } } }],

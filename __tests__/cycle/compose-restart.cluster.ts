@@ -75,11 +75,14 @@ describeTerraform("a rehearsal of services that complete, and that restart with 
       ).toContain("once-1 has completed");
   });
 
-  it("turns a job by name into a task at the step to V10", async () => {
-    // The image has a VOLUME, which V9 has not kept.
-    const edit = 'V10, abandonedData: ["app-web:/shared", "app-db:/shared"]';
+  it("turns a job by name into a task at the step to V10, and carries over a VOLUME", async () => {
+    await command("exec app-db sh -c 'echo kept >/shared/row'");
 
-    expect(await deploy("main.ts", "V9", edit)).toContain("it was a job until now");
+    const refusal = await deploy("main.ts", "V9", 'V10, abandonedData: ["app-web:/shared"]', 1);
+
+    expect(refusal).toMatch(/^Next:\n +npx cdktf-mesos move-data --with-edits$/m);
+    expect(await command("move-data --with-edits --auto-approve")).toContain("it was a job until now");
+    expect(await command("exec app-db cat /shared/row")).toContain("kept");
     expect(await command("status")).toMatch(/^app-migrate-1 +completed/m);
   });
 

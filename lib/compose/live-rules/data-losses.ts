@@ -144,6 +144,8 @@ function mayMoveOut(old: ServiceData, path: string, mount: DataMount | undefined
 function isHarmless(was: DataMount, path: string, now: ServiceData, after: readonly ServiceData[]): boolean {
   const is = mountAt(now, path);
   if (path === "") return is === undefined && !now.isUnread && openImagePaths(now).length === 0;
+  // With `:ro`, a file of settings travels with its task.
+  if (was.kind === "file" && now.otherPaths.includes(path)) return true;
   // An agent leaves a new `VOLUME` in the mount around it if that has files there.
   if (is?.kind === "image" && was.kind !== "image" && was.path !== path)
     return now.mounts.some((one) => one.path === was.path);
@@ -232,12 +234,18 @@ export function lossText(all: readonly DataLoss[]): string {
   const losses = all.filter((loss) => isMovable(loss) === isMove);
   const list = (items: readonly string[]) => [...new Set(items)].join(", ");
   const entries = losses.flatMap(({ entry }) => entry?.map((one) => JSON.stringify(one)).join(": ") ?? []);
-  const keep = `To keep the data, add this to the ComposeApplication:\n  dataFolders: { ${list(entries)} }`;
+  // The new service may be another program, which must not get that folder.
+  const renamings = losses
+    .filter(({ task, formerTask, entry }) => entry !== undefined && task !== formerTask)
+    .map(({ task, formerTask }) => `${task} is the new name of ${formerTask}`);
+  const purpose = renamings.length > 0 ? `If ${list(renamings)}` : "To keep the data";
+  const stays = losses.every(({ from }) => from !== undefined) ? ", which stays in the volume" : "";
+  const keep = `${purpose}, add this to the ComposeApplication:\n  dataFolders: { ${list(entries)} }`;
   const move = "To keep the data, run this instead of the deploy:\n  npx cdktf-mesos move-data --with-edits";
   return [
     ...new Set(losses.map(lossLine)),
     ...(entries.length > 0 ? [keep] : []),
-    "To continue without the data, add this to the ComposeApplication:",
+    `To continue without the data${stays}, add this to the ComposeApplication:`,
     `  abandonedData: [${list(losses.map((loss) => JSON.stringify(consentFor(loss))))}]`,
     ...(isMove ? [move] : []),
   ].join("\n");
