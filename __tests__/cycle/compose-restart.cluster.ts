@@ -81,7 +81,7 @@ describeTerraform("a rehearsal of services that complete, and that restart with 
     const refusal = await deploy("main.ts", "V9", 'V10, abandonedData: ["app-web:/shared"]', 1);
 
     expect(refusal).toMatch(/^Next:\n +npx cdktf-mesos move-data --with-edits$/m);
-    expect(await command("move-data --with-edits --auto-approve")).toContain("it was a job until now");
+    expect(await command("move-data --with-edits")).toContain("it was a job until now");
     expect(await command("exec app-db cat /shared/row")).toContain("kept");
     expect(await command("status")).toMatch(/^app-migrate-1 +completed/m);
   });
