@@ -113,6 +113,23 @@ describe("a service that is stopped by hand", () => {
       expect(story.running).toEqual(["cache-1:good-0"]);
     }));
 
+  const MOUNTED = { volume: "volume-db", subPaths: ["logs"] };
+
+  it.each([
+    ["gains a volume", "crashing-1", {}, { volume: "volume-db" }],
+    ["gains a folder of its volume", "crashing-1", MOUNTED, { ...MOUNTED, subPaths: ["logs", "data"] }],
+    ["keeps its mounts", "good-0", MOUNTED, MOUNTED],
+  ])("and %s is left with %s after a failure", (_, version, before, after) =>
+    Story.play(async ({ operator, master, world }) => {
+      await operator.deploy({ ...GOOD, ...before }, false);
+      await master.run("pause-service", ["cache"]);
+      await operator.deploy({ ...GOOD, ...after, version: "crashing-1" }, false);
+      await world.sleep(100);
+
+      expect((await master.run("list-declarations", [])).stdout).toContain(`cache:${version}`);
+    }),
+  );
+
   it.each([
     ["good-1", "good-1"],
     ["crashing-1", "good-0"],

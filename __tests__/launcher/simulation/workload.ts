@@ -26,6 +26,8 @@ export interface ServiceSpec {
   readonly isSpread?: boolean;
   readonly mayComplete?: boolean;
   readonly volume?: string;
+  /** The folders of that volume that it mounts, instead of all of it. */
+  readonly subPaths?: readonly string[];
   /** Whether its replicas may write to the volume at once. */
   readonly isConcurrent?: boolean;
 }
@@ -127,8 +129,13 @@ export function serviceUpload(spec: ServiceSpec): string {
   };
   const labels = { [LABELS.update]: spec.update, ...(spec.isConcurrent && { [LABELS.concurrent]: SHARED }) };
   const info = infoOf(name, version, labels, spec.volume, spec.cpus);
+  const volumes = info.container.volumes?.flatMap(
+    (mount) =>
+      spec.subPaths?.map((path) => ({ ...mount, container_path: `/${path}`, sub_path: path })) ?? [mount],
+  );
   const lines = Array.from({ length: spec.replicas }, (_, index) => ({
     ...info,
+    container: { ...info.container, volumes },
     task_id: { value: `${name}-${index + 1}` },
     ...(spec.mayComplete && {
       command: { ...info.command, environment: { variables: [{ name: COMPLETE_VARIABLE, value: "true" }] } },

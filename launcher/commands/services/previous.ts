@@ -6,7 +6,7 @@
  */
 import { isDamaged } from "../../model/damage";
 import { hasCompleted, inUse, readDefinition, type Service } from "../../model/declared";
-import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
+import { labelOf, type Mount, parseJson, type TaskInfo } from "../../model/definition";
 import { firstOvertaken, isLaterThan } from "../../model/missed-update";
 import { groupBy, isSteady, type Task, type View } from "../../model/view";
 import { areAllDone, stagesOf } from "../../services/turn";
@@ -15,7 +15,7 @@ import { definitionFile, previousFile } from "./service-files";
 
 /**
  * Keeps the wanted version before the next one is installed, unless none of its replicas served when the deploy began. One that was
- * stopped by hand is taken to work.
+ * stopped by hand is taken to work, unless it gains a volume.
  *
  * @param hashes those of the next version's replicas
  */
@@ -28,6 +28,9 @@ export function keepPrevious(
 ): void {
   // A return to a version that has completed would run it again.
   if (service.installed.length > 0 && service.installed.every(hasCompleted))
+    return host.files.remove(previousFile(host, service.name));
+  // `move-data` stops a service once its data is in the new volume. The old version would start empty.
+  if (service.isPaused && gainsMount(readDefinition(host, service.wanted[0]?.id ?? ""), next))
     return host.files.remove(previousFile(host, service.name));
   // A deploy counts a checked task as started after this time.
   const stableSec = Math.min(host.periods.CHECKED_SEC, host.periods.STABLE_SEC);
@@ -64,6 +67,13 @@ export function keepPrevious(
   const lines = service.wanted.map(({ id }) => host.files.read(definitionFile(host, id))?.trimEnd() ?? "");
   if (lines.every((line) => parseJson(line) !== undefined))
     host.files.write(previousFile(host, service.name), `${lines.join("\n")}\n`);
+}
+
+/** Whether the next definition has a new writable mount. The mounts of a Compose service are folders of one volume. */
+function gainsMount(current: TaskInfo | undefined, next: TaskInfo | undefined): boolean {
+  const keyOf = (one: Mount): string => JSON.stringify([one.container_path, one.host_path, one.sub_path]);
+  const known = new Set(current?.container.volumes?.map(keyOf));
+  return next?.container.volumes?.some((one) => one.mode !== "RO" && !known.has(keyOf(one))) ?? false;
 }
 
 /** The definitions of that version that are not damaged. */
