@@ -26,7 +26,7 @@ import {
 export interface Outcome {
   readonly name: string;
   readonly limitSec: number;
-  /** Why it keeps its new version; undefined if it returns. */
+  /** Why it keeps its new version; undefined if it rolls back. */
   readonly obstacle?: string;
 }
 
@@ -55,13 +55,24 @@ export function beginDeploy(
       for (const [name, version] of Object.entries(versions))
         if (name !== next) await changing(context, name, () => repeatUpdate(context, name, version, deploy));
       const jobs = whole?.jobs.filter((name) => name !== whole?.failed) ?? [];
-      whole = { deploy, versions, removed, jobs };
+      whole = { deploy, versions, removed, jobs, added: whole?.added };
       writeApplication(context, application, whole);
     }
-    if (names.includes(next) || !isJob(context, next)) return;
+    if (names.includes(next)) return noteService(context, application, whole, next);
+    if (!isJob(context, next)) return;
     requireNoFailure(context, next, application);
     writeApplication(context, application, { ...whole, jobs: [...new Set([...whole.jobs, next])] });
   });
+}
+
+/** Notes a service that may be a migration. Most servers of a Compose file may complete too, so only a completion shows that. */
+function noteService(host: Host, application: string, whole: ApplicationUpdate, name: string): void {
+  const { installed } = readService(host, name);
+  const including = (names: readonly string[] = []): string[] => [...new Set([...names, name])];
+  if (installed.length === 0)
+    writeApplication(host, application, { ...whole, added: including(whole.added) });
+  else if (whole.failed === undefined && installed.some(hasCompleted))
+    writeApplication(host, application, { ...whole, jobs: including(whole.jobs) });
 }
 
 /**
@@ -80,7 +91,7 @@ export function endDeploy(host: Host, application: string): Promise<void> {
     }
     for (const name of names)
       await changing(host, name, async () => host.files.remove(updateFile(host, name)));
-    writeApplication(host, application, { ...whole, jobs: [], removed: [] });
+    writeApplication(host, application, { ...whole, jobs: [], added: [], removed: [] });
   });
 }
 
@@ -111,7 +122,7 @@ export function undoDeploy(context: Context, application: string, failed: string
   });
 }
 
-/** Terraform repeats the update of a service that has failed, so the masters must not. The result is empty unless it cannot return. */
+/** Terraform repeats the update of a service that has failed, so the masters must not. The result is empty unless it cannot roll back. */
 function giveUp(host: Host, name: string, { deploy }: ApplicationUpdate): Outcome[] {
   const [service, update] = [readService(host, name), readUpdate(host, name)];
   if (update?.deploy !== deploy) return [];
@@ -126,10 +137,11 @@ function giveUp(host: Host, name: string, { deploy }: ApplicationUpdate): Outcom
 }
 
 function commonObstacle(host: Host, whole: ApplicationUpdate, failed: string): string | undefined {
-  const { jobs, removed, versions, deploy } = whole;
+  const { jobs, added = [], removed, versions, deploy } = whole;
   const completed = Object.keys(versions).filter(
     (name) =>
-      readUpdate(host, name)?.deploy === deploy && readService(host, name).installed.some(hasCompleted),
+      (added.includes(name) || readUpdate(host, name)?.deploy === deploy) &&
+      readService(host, name).installed.some(hasCompleted),
   );
   const job = [...jobs, ...completed].find((name) => name !== failed);
   if (job !== undefined) return `${job} may have migrated its data`;
@@ -139,7 +151,7 @@ function commonObstacle(host: Host, whole: ApplicationUpdate, failed: string): s
 /** A service with a writable volume stays even if it is not healthy yet, because it may be converting its data. */
 function ownObstacle(host: Host, service: Service, { before }: ServiceUpdate): string | undefined {
   const [definition] = wantedDefinitions(host, service);
-  const doubt = service.hasPrevious ? "; it still returns if it fails itself" : "";
+  const doubt = service.hasPrevious ? "; it still rolls back if it fails itself" : "";
   if (writesToVolume(definition)) return `that version may have written to its volume${doubt}`;
   const hasNewFiles = labelOf(before[0], "uploads") !== labelOf(definition, "uploads");
   return hasNewFiles ? `it mounts uploaded files${doubt}` : undefined;

@@ -40,8 +40,10 @@ export interface ApplicationUpdate {
   readonly versions: Readonly<Record<string, string>>;
   /** The services that have been removed since the last deploy that succeeded. */
   readonly removed: readonly string[];
-  /** The jobs that deploys have started since then. */
+  /** The jobs that deploys have started since then, and the completed services that they have installed again. */
   readonly jobs: readonly string[];
+  /** The services that deploys have added since then. */
+  readonly added?: readonly string[];
   /** The service or job whose failure has rolled it back. */
   readonly failed?: string;
 }

@@ -15,7 +15,7 @@ import { readApplication, readUpdate, type ServiceUpdate, updateFile, writeUpdat
 /** Terraform goes on with other services after one has failed. These must not get the version that the rest have just left. */
 export function requireNoFailure(host: Host, name: string, application: string | undefined): void {
   const failed = application && readApplication(host, application)?.failed;
-  if (failed) throw new Failure(`${name}: left as it was, because ${failed} has failed`);
+  if (failed) throw new Failure(`${name}: not updated, because ${failed} has failed`);
 }
 
 /**

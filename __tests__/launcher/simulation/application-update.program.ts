@@ -6,6 +6,7 @@ const OPTIONS = ["--limit=45", "--application=shop"];
 
 const KINDS: Readonly<Record<string, Partial<ServiceSpec>>> = {
   db: { update: "STOP_FIRST", volume: "volume-db" },
+  schema: { mayComplete: true, isChecked: false },
   media: { replicas: 2, volume: SHARED, isConcurrent: true },
 };
 
@@ -106,7 +107,7 @@ it("a deploy cannot succeed while an update is undone, and waits for no stopped 
     expect((await story.master.run("end-update", ["shop"])).code).toBe(0);
   }));
 
-it("a service or a job whose turn comes after the failure is left as it was", () =>
+it("a service or a job whose turn comes after the failure is not updated", () =>
   Story.play(async (story) => {
     await deployAll(story, OLD);
     await story.operator.installJob({ name: "migrate", tries: 1, isScheduled: false });
@@ -114,7 +115,7 @@ it("a service or a job whose turn comes after the failure is left as it was", ()
     await deploy.begin("migrate");
 
     expect(story.running).toEqual(AS_BEFORE);
-    expect([...deploy.said].join()).toContain("migrate: left as it was, because web has failed");
+    expect([...deploy.said].join()).toContain("migrate: not updated, because web has failed");
   }));
 
 it("the wait for a service that is still starting ends with the failure", () =>
@@ -142,6 +143,34 @@ it("all masters undo it if the deploy is interrupted", () =>
     await new Deploy(story, { ...BROKEN, web: "good-2" }).start("web");
     expect(story.running).toEqual(["web-1:good-2", "worker-1:good-1"]);
   }, 3));
+
+it.each([
+  ["is new and has completed", undefined, "ending-1", "good-1"],
+  ["had completed and is running again", "ending-0", "good-1", "good-1"],
+  ["is new and keeps running", undefined, "good-1", "good-0"],
+  ["has completed in the last successful deploy", "ending-0", "ending-0", "good-0"],
+])("beside a service that %s (%s to %s), the worker is left with %s", (_, before, schema, worker) =>
+  Story.play(async (story) => {
+    const first = await deployAll(story, before === undefined ? OLD : { schema: before, ...OLD });
+    await first.onAll("end-update", "shop");
+    const deploy = new Deploy(story, { schema, ...BROKEN });
+    if (schema !== before) await deploy.start("schema");
+    await deploy.start("worker", "web");
+
+    expect(story.running).toContain(`worker-1:${worker}`);
+  }),
+);
+
+it("the job that has failed prevents no rollback", () =>
+  Story.play(async (story) => {
+    await deployAll(story, OLD);
+    await story.operator.installJob({ name: "migrate", tries: 1, isScheduled: false });
+    const deploy = await new Deploy(story, BROKEN).start("worker");
+    await deploy.begin("migrate");
+    await deploy.onAll("fail-update", "migrate", "shop");
+
+    expect(deploy.said).toContain("returns worker 45");
+  }));
 
 describe("a service keeps its new version", () => {
   it("if an earlier deploy has brought it", () =>
