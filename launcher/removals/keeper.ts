@@ -53,9 +53,11 @@ export class SharedRemovals implements Part {
   public sharedText(): string {
     if (this.text !== undefined) return this.text;
     const all = otherLaunchers(this.context).length === 0 ? [] : [...readRemoved(this.context)];
-    // A master that has also missed the return of a service has only missed an update.
-    const entries = all.filter(
-      ([name, { version }]) => typeof version === "string" || !this.launcher.services.has(name),
+    // A master that has also missed the return of a service has only missed an update. A repair brings a job back with its hash.
+    const entries = all.filter(([name, { version }]) =>
+      typeof version === "string"
+        ? readJob(this.context, name)?.hash !== version
+        : !this.launcher.services.has(name),
     );
     return (this.text = entries.length === 0 ? "" : `${PREFIX}${JSON.stringify(entries)}\n`);
   }
