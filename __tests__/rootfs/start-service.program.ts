@@ -134,6 +134,18 @@ describe("start-service", () => {
       expect(ran("note-failure")).toEqual(HOSTS.map(() => "note-failure web 20250101000005"));
     });
 
+    it.each([
+      [0, []],
+      [1, HOSTS.map(() => "note-failure migrate")],
+    ])("deploy-job notes only a failed run on all masters (exit code %d)", async (code, noted) => {
+      sandbox.write("launcher/bin/ask-run", "#!/bin/sh\necho 20261221120000\n", 0o755);
+      sandbox.write("launcher/bin/wait-run", `#!/bin/sh\nexit ${code}\n`, 0o755);
+      const script = shipped("mesos/ssh/local-scripts/bin/deploy-job");
+
+      expect(await sandbox.run(script, ["run", "migrate"], env)).toMatchObject({ code, stderr: "" });
+      expect(ran("note-failure")).toEqual(noted);
+    });
+
     it("waits for a repeated update that it starts after, and says what runs after a failure", async () => {
       Object.assign(env, {
         MESOS_APPLICATION: "shop today web=1 api=2",
