@@ -9,7 +9,7 @@ import type { TaskPolicies } from "./task-policies";
 const ID = "Whole update";
 
 /**
- * Updates the services and jobs in its scope as a whole: if one fails, the others return. Their resources have succeeded by then, so
+ * Updates the services and jobs in its scope as a whole: if one fails, the others roll back. Their resources have succeeded by then, so
  * Terraform would not run them again. The masters therefore keep what they have undone, and repeat it at the first step of the next
  * deploy. There always is such a step, because a deploy that fails does not create this construct's resource.
  */
