@@ -1,47 +1,77 @@
-import { reuse } from "../commands/agents/reuse-agent";
 import type { Context } from "../commands/command";
 import { endIfLeading } from "../commands/ending";
 import type { Task } from "../model/view";
+import { keepTasks } from "./move";
 import { setMoving } from "./moving-mark";
 
 /**
  * Moves a `START_FIRST` task to another agent. Its current agent gets no tasks meanwhile, or the successor could start there.
  *
+ * @param mayBeBlocked whether the successor may need the very service that waits for the room, and cannot become healthy before it
  * @returns false if it stays where it is
  */
-export async function moveAside(context: Context, task: Task, why: string): Promise<boolean> {
+export async function moveAside(
+  context: Context,
+  task: Task,
+  why: string,
+  mayBeBlocked: boolean,
+): Promise<boolean> {
   const { mesos, periods } = context;
   const isOld = ({ framework }: Task): boolean => framework === task.framework;
-  const runsInstead = (other: Task): boolean => !isOld(other) && other.state === "TASK_RUNNING";
   try {
     const { leader } = await context.launcher.view(periods.VIEW_SEC, task.service);
     if (leader === undefined || !(await mesos.changeAgent("DEACTIVATE_AGENT", task.agent))) return false;
     if (task.isHealthy) {
       await setMoving(context, leader, task.framework, true);
-      if (!(await awaitReplica(context, task, periods.ROOM_SEC, (live) => live.some(runsInstead))))
-        return false;
-      // The launcher ends it once the successor is healthy. But that may need the very database that waits for the room.
-      await awaitReplica(context, task, periods.SUCCESSOR_SEC, (live) => !live.some(isOld));
+      if (!(await awaitSuccessor(context, task, mayBeBlocked))) return false;
     }
     await endIfLeading(context, task.service, isOld, why);
     await awaitReplica(context, task, periods.ANSWER_SEC, (live) => !live.every(isOld));
     return true;
   } finally {
-    await reuse(context, task.agent);
+    await finishMove(context, task);
   }
 }
 
-/** Whether the live tasks of a replica meet a condition within that time. */
+/** Whether a moving task has ended, or may end now. The launcher ends it by itself once its successor is healthy. */
+async function awaitSuccessor(context: Context, task: Task, mayBeBlocked: boolean): Promise<boolean> {
+  const { clock, periods } = context;
+  const deadline = clock.elapsed() + periods.MOVE_SEC;
+  const runsInstead = (one: Task): boolean =>
+    one.framework !== task.framework && one.state === "TASK_RUNNING";
+  const started = await awaitReplica(context, task, periods.ROOM_SEC, (live) => live.some(runsInstead));
+  const successor = started?.find(runsInstead);
+  if (successor === undefined) return false;
+  const startedAt = clock.elapsed();
+  const isOverdue = (): boolean => mayBeBlocked && clock.elapsed() - startedAt >= periods.SUCCESSOR_SEC;
+  const runs = (live: readonly Task[], { framework }: Task): boolean =>
+    live.some((one) => one.framework === framework && one.state === "TASK_RUNNING");
+  const isDecided = (live: readonly Task[]): boolean =>
+    !runs(live, task) || !runs(live, successor) || isOverdue();
+  const left = await awaitReplica(context, task, deadline - startedAt, isDecided);
+  return left !== undefined && (!runs(left, task) || runs(left, successor));
+}
+
+/** Removes the task's mark, and reopens its agent unless a drain has begun there. `AbandonedDrains` reopens one that stays closed. */
+async function finishMove(context: Context, { agent, replica }: Task): Promise<void> {
+  const view = await context.launcher.view(0);
+  if (view.leader === undefined) return;
+  await keepTasks(context, { ...view, tasks: view.tasks.filter((one) => one.replica === replica) }, agent);
+  const others = view.tasks.filter((one) => one.isLive && one.agent === agent && one.replica !== replica);
+  if (!others.some(({ isMoving }) => isMoving)) await context.mesos.changeAgent("REACTIVATE_AGENT", agent);
+}
+
+/** The live tasks of a replica once they meet a condition; undefined if they do not within that time. */
 async function awaitReplica(
   { clock, launcher }: Context,
   { service, replica }: Task,
   seconds: number,
   isDone: (live: readonly Task[]) => boolean,
-): Promise<boolean> {
+): Promise<Task[] | undefined> {
   for (const deadline = clock.elapsed() + seconds; clock.elapsed() < deadline; await clock.sleep(0.5)) {
     const { leader, tasks } = await launcher.view(1, service);
-    if (leader !== undefined && isDone(tasks.filter((one) => one.isLive && one.replica === replica)))
-      return true;
+    const live = tasks.filter((one) => one.isLive && one.replica === replica);
+    if (leader !== undefined && isDone(live)) return live;
   }
-  return false;
+  return undefined;
 }

@@ -1,9 +1,11 @@
 import type { Context } from "../commands/command";
+import { type Amendment, amendmentText } from "../commands/services/amendments";
 import type { Launcher } from "../daemon/part";
 import { moveAside } from "../drains/move-aside";
 import { hasCompleted, type Installed, inUse, needsOf } from "../model/declared";
-import { volumeResources } from "../model/definition";
+import { parseJson, volumeResources } from "../model/definition";
 import type { Agent, Task } from "../model/view";
+import { readPolicy } from "../protection/policies";
 import { type Demand, keeping, keptFrom, nextToMove } from "./room-rules";
 
 type Movable = Installed & { readonly task: Task };
@@ -12,7 +14,7 @@ const hasHome = ({ resources }: Installed): boolean => volumeResources(resources
 
 /**
  * Keeps room for the services with volumes, by room-rules.ts. `mesos-execute` takes any offer, so a task that fits elsewhere may still
- * start in that room. It is then moved.
+ * start in that room. It is then moved, if its amendment allows that.
  */
 export class VolumeRoom {
   private absent: readonly Demand[] = [];
@@ -70,7 +72,10 @@ export class VolumeRoom {
     this.isBusy = true;
     const why = `${cramped.replica} needs its room on the agent with its volumes`;
     context.log(`${task.id}: moving to another agent: ${why}`);
-    const hasMoved = await moveAside(context, task, why).catch((error: Error) => context.log(error.message));
+    const mayBeBlocked = this.mayNeed(task.service, cramped.service);
+    const hasMoved = await moveAside(context, task, why, mayBeBlocked).catch((error: Error) =>
+      context.log(error.message),
+    );
     if (!hasMoved) {
       context.log(`${task.id}: it could not be moved, and stays`);
       await context.clock.sleep(context.periods.MOVE_SEC);
@@ -78,10 +83,24 @@ export class VolumeRoom {
     this.isBusy = false;
   }
 
-  /** The unhealthy ones first. A task that stops first may be a database with its data in the container, so it stays. */
+  /** Whether a service may connect to another, also through those that it links to. */
+  private mayNeed(name: string, other: string): boolean {
+    const target = readPolicy(this.context, other);
+    if (target?.mode !== "enforce") return true;
+    const reached = new Set([name]);
+    for (const one of reached) {
+      const { mode, links = [], networks = [] } = readPolicy(this.context, one) ?? {};
+      if (mode !== "enforce" || networks.some((network) => target.networks?.includes(network))) return true;
+      for (const { to } of links) reached.add(to);
+    }
+    return reached.has(other);
+  }
+
+  /** The unhealthy ones first. A task without `mayMove` may be a database with its data in the container, so it stays. */
   private movableOn(agent: Agent): Movable[] {
     return this.launcher.view.tasks
       .filter((task) => task.isLive && task.agent === agent.id && task.hostPorts === undefined)
+      .filter(({ service }) => parseJson<Amendment>(amendmentText(this.context, service))?.mayMove)
       .sort((a, b) => Number(a.isHealthy) - Number(b.isHealthy))
       .flatMap((task) => {
         const own = this.wantedOf(task.service).find(({ replica }) => replica === task.replica);

@@ -15,6 +15,7 @@ import type { ApplicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { volumeOf } from "./default-volume";
 import type { ComposeService, Properties } from "./planning/service";
+import { knownDataFolder } from "./planning/undeclared-data";
 import { find } from "./reading/tree";
 import { SecretFiles } from "./secret-files";
 import { serviceProps } from "./service-props";
@@ -63,7 +64,10 @@ export function declareApplication(
   if (volume !== undefined)
     for (const planned of plan.services)
       attempt(planned.service, () => declareUploads(scope, planned, volume));
-  updateAsWhole(scope, props, plan);
+  if ((props.defaultsVersion ?? Launcher.of(cluster).defaultsVersion) >= DefaultsVersion.V11) {
+    updateAsWhole(scope, Launcher.of(cluster), plan);
+    allowMoves(Launcher.of(cluster), plan);
+  }
   const secretFiles = new SecretFiles(scope, "Secret files");
   const services = plan.services.flatMap((planned) => {
     const { service, isJob } = planned;
@@ -93,9 +97,14 @@ export function declareApplication(
   return { volume, services: new Map(services) };
 }
 
-function updateAsWhole(scope: Construct, props: ComposeApplicationProps, plan: ApplicationPlan): void {
-  const launcher = Launcher.of(props.cluster);
-  if ((props.defaultsVersion ?? launcher.defaultsVersion) < DefaultsVersion.V11) return;
+/** Leaves out the services that may have data in their containers. */
+function allowMoves({ amendments }: Launcher, { services }: ApplicationPlan): void {
+  for (const { service, image } of services)
+    if (image?.paths.length === 0 && !image.isUnread && knownDataFolder(service) === undefined)
+      amendments.allowMoves(service.taskName);
+}
+
+function updateAsWhole(scope: Construct, launcher: Launcher, plan: ApplicationPlan): void {
   const patient = plan.services.flatMap(({ service }) =>
     service.options.startTimeoutSec === undefined ? [] : service.taskName,
   );

@@ -157,6 +157,8 @@ export class Monitoring extends Construct {
     const image = registry === undefined ? task.image : `${registry}/${task.image}`;
     const props = ownProps({ ...task, cluster, image, startTimeoutSec });
     const started = new MesosTask(this, id, props);
+    // A move would lose the history that is not on a volume.
+    Launcher.of(cluster).amendments.forbidMoves(started.taskName);
     this.#running.set(started, props);
     return started;
   }

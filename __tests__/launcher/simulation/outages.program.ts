@@ -1,8 +1,10 @@
 /** Interruptions and races after which the masters must recover without another command. */
+import { sharedFile } from "../../../launcher/completions/shared-file";
 import { leadAfterMissing } from "./faults";
 import { PATHS } from "./host-process";
+import type { Executor } from "./mesos/executor";
 import { Story } from "./story";
-import { type ServiceSpec, serviceUpload } from "./workload";
+import { jobUpload, type ServiceSpec, serviceUpload } from "./workload";
 
 const WEB: ServiceSpec = {
   name: "cache",
@@ -67,6 +69,9 @@ describe("a service with a volume", () => {
       expect([story.running[0], story.running.length]).toEqual(["db-1:good-0", 4]);
     }));
 
+  const amend = ({ master }: Story, name: string, amendment: object) =>
+    master.disk.put(`${PATHS.tasks}/${name}.amendment`, `${JSON.stringify(amendment)}\n`);
+
   /** Returns whether each task that was ever started serves. */
   async function addRoomElsewhere(
     { operator, world, cluster, judge }: Story,
@@ -84,12 +89,83 @@ describe("a service with a volume", () => {
 
   it("has one task moved aside, once that has room elsewhere", () =>
     Story.play(async (story) => {
+      amend(story, "web", { mayMove: true });
       expect(await addRoomElsewhere(story, LARGE)).toHaveLength(6);
       expect(story.judge.lacks(story.cluster)).toBeUndefined();
     }));
 
+  it("leaves a task that does not allow moves where it is", () =>
+    Story.play(async (story) => {
+      expect(await addRoomElsewhere(story, LARGE)).toEqual([true, true, true, true]);
+    }));
+
+  /** Returns the successor of a moving task, as soon as it runs. */
+  async function beginMove(story: Story, policy?: object): Promise<Executor> {
+    await story.operator.deploy(LARGE, false);
+    await story.operator.install(DB);
+    amend(story, "web", { mayMove: true, policy });
+    amend(story, "db", { policy });
+    const { executors } = story.cluster.addAgent({ cpus: 8, mem: 8192, "level-2": 1 });
+    for (;;) {
+      const [successor] = executors.values();
+      if (successor?.task.hasProcesses) return successor;
+      await story.world.sleep(0.1);
+    }
+  }
+
+  const closedAgents = ({ cluster }: Story) =>
+    [...cluster.registry.entries.values()].filter(({ deactivated }) => deactivated);
+
+  it.each([
+    [undefined, true],
+    [{ mode: "enforce", links: [{ to: "db", protocol: "tcp", port: 5432 }] }, true],
+    [{ mode: "enforce", networks: ["shop/default"] }, true],
+    [{ mode: "enforce" }, false],
+  ])("with the policy %j, ends a task whose successor runs but is not healthy: %s", (policy, ends) =>
+    Story.play(async (story) => {
+      (await beginMove(story, policy)).hang();
+      if (ends) story.judge.allowFewer("web", 0);
+      await story.world.sleep(ends ? 120 : 320);
+
+      expect([story.judge.tasks.slice(0, 4).some(({ serves }) => !serves), closedAgents(story)]).toEqual([
+        ends,
+        [],
+      ]);
+    }),
+  );
+
+  it("leaves a task whose successors crash where it is", () =>
+    Story.play(async (story) => {
+      const first = await beginMove(story);
+      first.hang();
+      for (let seconds = 0; seconds < 60; seconds += 1.5) {
+        await story.world.sleep(1.5);
+        for (const successor of first.task.agent.executors.values()) successor.crash();
+      }
+
+      expect([story.judge.tasks.filter(({ serves }) => serves).length, closedAgents(story)]).toEqual([4, []]);
+    }));
+
+  it("cancels no drain that has begun during the move", () =>
+    Story.play(async (story) => {
+      const { operator, cluster, world, master } = story;
+      await operator.deploy({ ...LARGE, replicas: 8, cpus: 4 }, false);
+      await operator.install({ ...DB, cpus: 4 });
+      amend(story, "web", { mayMove: true });
+      const { executors } = cluster.addAgent({ cpus: 16, mem: 8192 });
+      while (executors.size === 0) await world.sleep(0.1);
+      void master.run("relieve-agent", [cluster.agents[0]?.machine.address ?? ""]);
+      const second = () => [...executors.values()][1];
+      while (!second()?.task.hasProcesses) await world.sleep(0.1);
+      second()?.hang();
+      await world.sleep(90);
+
+      expect([cluster.agents[0]?.executors.size, closedAgents(story).length]).toEqual([1, 1]);
+    }));
+
   it("leaves a task that stops first where it is", () =>
     Story.play(async (story) => {
+      amend(story, "web", { mayMove: true });
       expect(await addRoomElsewhere(story, { ...LARGE, update: "STOP_FIRST" })).toEqual([
         true,
         true,
@@ -132,6 +208,23 @@ describe("a master that has missed a removal", () => {
       expect(story.running).toEqual(["cache-1:good-0"]);
     }, 3));
 });
+
+it("masters share the removal of a job only until a repair brings it back", () =>
+  Story.play(async ({ operator, world, master }) => {
+    const [path, generation] = ["/home/admin/report.json", operator.nextGeneration()];
+    const install = () =>
+      operator.onAll((one) => {
+        one.disk.put(path, jobUpload({ name: "report", tries: 1, isScheduled: false }));
+        return one.run("install-job", ["report", path, generation]);
+      });
+    const remove = () => operator.remove("report");
+    await operator.deploy(WEB, false);
+    for (const step of [install, remove, install, remove]) {
+      await step();
+      await world.sleep(10);
+      expect(master.disk.read(sharedFile(PATHS))?.includes('["report",') ?? false).toBe(step === remove);
+    }
+  }, 3));
 
 it("two deploys of the same second leave one version on a volume, whichever master leads", () =>
   Story.play(async (story) => {

@@ -16,6 +16,8 @@ export interface Amendment {
   readonly restarts?: string;
   /** Only present if its replicas may complete, which the masters must then tell each other. */
   readonly mayComplete?: true;
+  /** Only present if its replicas may be moved out of the way of a service with volumes. */
+  readonly mayMove?: true;
   /** Read at each start, also of a job. */
   readonly sharers?: Sharers;
   /** The connections that it may open. This applies to running tasks, too. */

@@ -1,7 +1,7 @@
 import { own } from "../reading/tree";
 import type { ComposeService } from "./service";
 
-/** The folders of databases that files often run without any volume. They only cause a warning, so a wrong entry does no harm. */
+/** The folders of databases that files often run without any volume. A wrong entry only causes a warning, and prevents moves. */
 const FOLDERS: Readonly<Record<string, string>> = {
   "azure-sql-edge": "/var/opt/mssql/data",
   "mssql/server": "/var/opt/mssql/data",
@@ -16,16 +16,21 @@ const FOLDERS: Readonly<Record<string, string>> = {
  * @param covered the paths of its mounts, and of its image's `VOLUME`
  */
 export function reportUndeclaredData(service: ComposeService, covered: readonly string[]): void {
-  const { keys, options } = service;
-  const [name = ""] = (options.image ?? keys.image ?? "").split("@");
-  const parts = name.split("/").map((part) => part.split(":")[0]);
-  const folder = own(FOLDERS, parts.slice(-2).join("/")) ?? own(FOLDERS, parts.at(-1) ?? "");
-  // Bitnami's images have other folders.
-  if (folder === undefined || options.keepImageVolumes === false || name.includes("bitnami")) return;
+  const folder = knownDataFolder(service);
+  if (folder === undefined || service.options.keepImageVolumes === false) return;
   if (!covered.some((path) => `${folder}/`.startsWith(`${path}/`)))
     service.report(
       "warning",
       [],
       `it loses its data at each restart, unless its image has a VOLUME for that; mount a volume at ${folder}`,
     );
+}
+
+/** The folder with the data of a service, if its image is one of those databases. */
+export function knownDataFolder({ keys, options }: ComposeService): string | undefined {
+  const [name = ""] = (options.image ?? keys.image ?? "").split("@");
+  // Bitnami's images have other folders.
+  if (name.includes("bitnami")) return undefined;
+  const parts = name.split("/").map((part) => part.split(":")[0]);
+  return own(FOLDERS, parts.slice(-2).join("/")) ?? own(FOLDERS, parts.at(-1) ?? "");
 }

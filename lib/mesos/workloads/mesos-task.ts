@@ -79,6 +79,7 @@ export class MesosTask extends Construct {
     useUploads(spec, [resource], launcher);
     launcher.agentCheck.add(spec, info);
     launcher.prepareFor(spec, resource);
+    if (hasV11(props)) launcher.amendments.allowMoves(spec.taskName);
     launcher.policies.add(this, spec, resource);
     launcher.followed.add(info, resource);
     ApplicationUpdate.of(this)?.addService(spec.taskName, resource);
@@ -165,9 +166,12 @@ function installation(
 }
 
 /** Whether a version that keeps crashing fails early, even while the old one serves. */
-function givesUp({ cluster, defaultsVersion, startTimeoutSec }: MesosTaskProps): boolean {
-  const version = defaultsVersion ?? Launcher.of(cluster).defaultsVersion;
-  return version >= DefaultsVersion.V11 && startTimeoutSec === undefined;
+function givesUp(props: MesosTaskProps): boolean {
+  return hasV11(props) && props.startTimeoutSec === undefined;
+}
+
+function hasV11({ cluster, defaultsVersion }: MesosTaskProps): boolean {
+  return (defaultsVersion ?? Launcher.of(cluster).defaultsVersion) >= DefaultsVersion.V11;
 }
 
 /** A task with volumes stops while their host of your own is set up again, so that deploy waits until it runs again. */

@@ -52,10 +52,12 @@ export class Cluster {
     return elected?.isAlive === true && agents.every((agent) => elected.links.has(agent.id));
   }
 
-  public addAgent(resources: Agent["resources"]): void {
+  public addAgent(resources: Agent["resources"]): Agent {
     const number = ++this.agentCount;
     const machine = new Machine(this.world, `agent-${number}`, `10.0.1.${number}`);
-    this.agents.push(new Agent(`A${number}`, machine, resources, this.witness));
+    const agent = new Agent(`A${number}`, machine, resources, this.witness);
+    this.agents.push(agent);
+    return agent;
   }
 
   public machineAt(endpoint: string): Machine | undefined {

@@ -1,5 +1,6 @@
 import { sha256 } from "../../../private/hash";
 import type { TaskSpec } from "../task-properties/task-rules";
+import { UpdateStrategy } from "../task-properties/update-strategy";
 import { type FixedAddress, MESOS_GRACE_SEC } from "./address-format";
 import { definitionText } from "./task-definition";
 import type { Sharers } from "./definition-format";
@@ -20,6 +21,7 @@ export class Amendments {
   private readonly infos = new Map<string, object>();
   private readonly entrypoints = new Map<string, number>();
   private readonly users = new Map<string, string>();
+  private readonly movable = new Set<string>();
 
   constructor(
     private readonly declared: () => Declared,
@@ -39,6 +41,16 @@ export class Amendments {
   /** Notes how many words of a service's `command` are an entrypoint, which the command `run` keeps. */
   public setEntrypoint(taskName: string, words: number): void {
     this.entrypoints.set(taskName, words);
+  }
+
+  /** Lets the masters move the replicas of a service out of the way of one with volumes. A move loses the files in the container. */
+  public allowMoves(taskName: string): void {
+    this.movable.add(taskName);
+  }
+
+  /** Undoes `allowMoves`. */
+  public forbidMoves(taskName: string): void {
+    this.movable.delete(taskName);
   }
 
   /** A line for each service and job with its name and its amendment in JSON, which is `{}` if there is nothing to add. */
@@ -79,6 +91,7 @@ export class Amendments {
       sharers: this.declared().volumeUsers.sharersOf(taskName),
       address: this.addressOf(taskName),
       mayComplete: this.specOf(taskName)?.mayComplete || undefined,
+      mayMove: this.mayMove(taskName) || undefined,
       // Last, because `reach` and `draw` read the rest of the line as the policy.
       policy: this.policies.of(taskName),
     });
@@ -86,6 +99,12 @@ export class Amendments {
 
   private specOf(taskName: string): TaskSpec | undefined {
     return this.declared().specs.find((one) => one.taskName === taskName);
+  }
+
+  /** An amendment arrives before its definition. So a service that gains a volume may still have its data in the container. */
+  private mayMove(taskName: string): boolean {
+    const spec = this.movable.has(taskName) ? this.specOf(taskName) : undefined;
+    return spec?.updateStrategy === UpdateStrategy.START_FIRST && spec.volumes.length === 0;
   }
 
   private addressOf(taskName: string): FixedAddress | undefined {

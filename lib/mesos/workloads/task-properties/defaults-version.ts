@@ -34,8 +34,8 @@ export enum DefaultsVersion {
    */
   V10 = 10,
   /**
-   * As `V10`, and a `ComposeApplication` is updated as a whole: if one service fails, the others return with it. Its builds leave out
-   * its Compose files. This version may change until 0.5.0 is released.
+   * As `V10`, and a `ComposeApplication` is updated as a whole: if one service fails, the others roll back with it. Its builds leave out
+   * its Compose files. Replicas may move to make room for a service with volumes. This version may change until 0.5.0 is released.
    */
   V11 = 11,
 }
