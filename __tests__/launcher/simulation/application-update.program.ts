@@ -157,7 +157,9 @@ it.each([
     if (schema !== before) await deploy.start("schema");
     await deploy.start("worker", "web");
 
-    expect(story.running).toContain(`worker-1:${worker}`);
+    const outcome =
+      worker === OLD.worker ? "returns worker 45" : "stays worker schema may have migrated its data";
+    expect(deploy.said).toContain(outcome);
   }),
 );
 
