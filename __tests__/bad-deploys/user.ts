@@ -31,6 +31,11 @@ const SWITCH_SEC = 30;
 
 const ROLES = ["web", "worker"] as const;
 
+interface Circumstances extends Pick<Sources, "isPatient"> {
+  /** Number of the line of output at which Ctrl-C is pressed. */
+  readonly interruptAt?: number;
+}
+
 /** Edits and deploys the shop, does what the output advises, and checks the site after each command. */
 export class User {
   private readonly visitor: Visitor;
@@ -60,17 +65,20 @@ export class User {
     if (isSame) expect(after).toEqual(before);
   }
 
-  /** Deploys the edits so far with a mistake. The site must go on as it was. */
-  public async fail(
-    mistake: Mistake,
-    { interruptAt, isPatient }: { interruptAt?: number; isPatient?: boolean } = {},
-  ): Promise<string> {
-    const before = await this.requireSite();
+  /** Deploys the edits so far with a mistake, and returns the output. The deploy must fail. */
+  public async deployWith(mistake: Mistake, { interruptAt, isPatient }: Circumstances = {}): Promise<string> {
     if (mistake.startsWith("a bug")) this.edit("code");
     this.write({ mistake, isPatient });
     const { code, output } = await this.finish("deploy", interruptAt);
     this.failure = output;
     expect({ code }).toEqual({ code: 1 });
+    return output;
+  }
+
+  /** The same, and the site must go on as it was. */
+  public async fail(mistake: Mistake, circumstances?: Circumstances): Promise<string> {
+    const before = await this.requireSite();
+    const output = await this.deployWith(mistake, circumstances);
     const isEarly = EARLY_MISTAKES.some((one) => one === mistake);
     await this.requireSite((site) => {
       for (const role of ROLES)

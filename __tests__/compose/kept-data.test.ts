@@ -188,6 +188,28 @@ it("records no edit that has not reached the masters, or that an old agent refus
 });
 
 describe("dataFolders", () => {
+  it("points out a typo in a folder", () => {
+    const [before, edited] = [recorded(db(PLAIN, "old:/d")), db(PLAIN, "new:/d")];
+
+    expect(refusal(before, edited)).not.toContain("instead");
+    expect(refusal(before, edited, { dataFolders: { "volumes/new": "volumes/odl" } })).toContain(
+      "'dataFolders' gives it volumes/odl instead.",
+    );
+  });
+
+  it("points out a typo in a key", () => {
+    const dataFolders = {
+      "volumes/nwe": "volumes/a",
+      "volumes/new": "volumes/b",
+      "services/db": "services/c",
+    };
+    const { metadata } = declared(db(KNOWN, "new:/d"), { dataFolders }).application.node;
+
+    expect(
+      metadata.map(({ data }) => String(data)).filter((text) => text.includes("matches no mount")),
+    ).toEqual([expect.stringContaining('"volumes/nwe"')]);
+  });
+
   it.each([KNOWN, UNREAD])("lets no new service of %s into a folder that had its name", (image) => {
     const services = db(image) + service("pg", image, "new:/srv/data");
     const dataFolders = { "volumes/new": "services/db/srv/data" };

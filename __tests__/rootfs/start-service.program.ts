@@ -170,7 +170,8 @@ describe("start-service", () => {
         "wait-service worker 70",
       ]);
       expect(stderr).toContain(
-        "web: worker runs its previous version again, until the next deploy\n" +
+        "web: it has no version to roll back to, so a replica that fails stays down\n" +
+          "web: worker runs its previous version again, until the next deploy\n" +
           "web: db keeps its new version, because it writes\nweb: fix the new version",
       );
     });

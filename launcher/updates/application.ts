@@ -144,7 +144,7 @@ function commonObstacle(host: Host, whole: ApplicationUpdate, failed: string): s
       readService(host, name).installed.some(hasCompleted),
   );
   const job = [...jobs, ...completed].find((name) => name !== failed);
-  if (job !== undefined) return `${job} may have migrated its data`;
+  if (job !== undefined) return `${job} may have migrated the data`;
   return removed.length === 0 ? undefined : `the previous one may need ${removed[0]}, which is removed`;
 }
 

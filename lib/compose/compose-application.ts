@@ -12,6 +12,7 @@ import { type Declaration, declareApplication } from "./declaration";
 import { DataRecord } from "./live-rules/data-record";
 import { keepVariables } from "./live-rules/kept-variables";
 import { serviceData } from "./live-rules/service-data";
+import { unusedKeys } from "./planning/data-folders";
 import { findingLines, type Level } from "./reading/findings";
 
 /**
@@ -35,6 +36,7 @@ export class ComposeApplication extends Construct {
     const { volume, services } = declareApplication(this, props, plan);
     hideValues(this, plan);
     report(this, plan);
+    warnOfUnusedKeys(this, props, plan);
     keepLiveData(this, props, plan, volume);
     plan.catalog.save();
     this.applicationName = plan.applicationName;
@@ -69,6 +71,13 @@ export class ComposeApplication extends Construct {
       `'service' must name a ${word} of the application, got ${JSON.stringify(service)}; there are ${names.join(", ") || "none"}`,
     );
   }
+}
+
+function warnOfUnusedKeys(scope: Construct, props: ComposeApplicationProps, plan: ApplicationPlan): void {
+  for (const key of unusedKeys(plan.services, props.dataFolders))
+    Annotations.of(scope).addWarning(
+      `'dataFolders' has the key ${JSON.stringify(key)}, which matches no mount; correct it, or remove it if that mount is gone for good`,
+    );
 }
 
 function keepLiveData(

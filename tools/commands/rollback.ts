@@ -10,7 +10,7 @@ import { onEach } from "../cluster-client/ssh/run";
 import { chooseImages } from "../cluster-client/tag-versions";
 import { clusterHelp } from "../command-line/help";
 import { COMMAND } from "../terminal/command-name";
-import { print, warn } from "../terminal/print";
+import { print, progress, warn } from "../terminal/print";
 import { shellWord } from "../terminal/shell-word";
 
 const HELP = `${clusterHelp("all services run that version", "a service did not become healthy, and has returned to its last version")}
@@ -51,6 +51,8 @@ async function rollback(
   const images = chooseImages(folders, pins, name);
   const steps = images.flatMap((one) => one.users.map((user) => ({ user, ...chooseVersion(one, to) })));
   steps.sort((one, other) => Number(one.user.isJob) - Number(other.user.isJob));
+  if (steps.some(({ user }) => user.isJob))
+    progress("note: a job uses this image too; if it has migrated your data, that is not undone");
   for (const { user, image, tag } of steps) {
     if (tag === "unknown")
       warn(

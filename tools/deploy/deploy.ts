@@ -12,6 +12,9 @@ import { inSession } from "./session";
 import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 import type { DeployPlan } from "./summary";
 
+const AFTER_STOP =
+  "stopped; Terraform has written its state. If the update of a service has begun, the masters finish it, or roll it back if it fails.";
+
 /** Options of the command `deploy`. */
 export interface DeployOptions extends ApplyOptions, PlanOptions {
   readonly skipUrlCheck?: boolean;
@@ -26,7 +29,7 @@ export async function deploy(names: readonly string[], options: DeployOptions): 
   const flags = (["pull", "repair"] as const).flatMap((flag) => (options[flag] ? `--${flag}` : []));
   const choice = readChoice(names);
   const words = ["deploy", ...(choice.services.size > 0 ? names.map(shellWord) : []), ...flags].join(" ");
-  const afterStop = `stopped; Terraform has written its state. To continue, run npx ${COMMAND} ${words} again`;
+  const afterStop = `${AFTER_STOP}\nTo continue, run npx ${COMMAND} ${words} again`;
   await inSession(names, { ...options, stacks: choice.stacks }, afterStop, async (session) => {
     const { signal } = session.stop;
     const runners = session.chosen.map(session.runnerOf);

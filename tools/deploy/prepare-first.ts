@@ -27,7 +27,7 @@ export async function applyPreparedFirst(
 ): Promise<void> {
   const targets = preparationsOf(confirmed);
   if (targets.length === 0) return steps.apply(confirmed);
-  progress(`${confirmed.name}: builds and checks come first, so that nothing is removed in vain`);
+  progress(`${confirmed.name}: builds and checks come first, before anything is removed`);
   const known = new Set(actionsOf(confirmed.plan));
   const applyPart = async (part: DeployPlan): Promise<void> => {
     if (part.plan === undefined) return;

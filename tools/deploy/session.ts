@@ -44,7 +44,7 @@ export interface Session {
  * Does a command's work on the synthesized project in the current folder. After Ctrl-C, SIGTERM or SIGHUP, the work must end
  * soon; its error is then dropped, and the exit code is that of the signal.
  *
- * @param afterStop the last line that is printed then
+ * @param afterStop the last text that is printed then
  */
 export async function inSession(
   names: readonly string[],

@@ -158,7 +158,7 @@ it.each([
     await deploy.start("worker", "web");
 
     const outcome =
-      worker === OLD.worker ? "returns worker 45" : "stays worker schema may have migrated its data";
+      worker === OLD.worker ? "returns worker 45" : "stays worker schema may have migrated the data";
     expect(deploy.said).toContain(outcome);
   }),
 );
@@ -191,7 +191,7 @@ describe("a service keeps its new version", () => {
       await new Deploy(story, BROKEN).begin("migrate");
       const deploy = await deployAll(story, BROKEN);
 
-      expect(deploy.said).toContain("stays worker migrate may have migrated its data");
+      expect(deploy.said).toContain("stays worker migrate may have migrated the data");
       expect(story.running).toEqual(["web-1:good-0", "worker-1:good-1"]);
     }));
 

@@ -256,7 +256,10 @@ function lossLine(loss: DataLoss): string {
   const data = task === formerTask ? "its data" : `the data of ${formerTask}`;
   const doubt = isUncertain ? `, if its image, which could not be read, has a VOLUME${path && " there"}` : "";
   const line = `${task} would no longer find ${data}${path && ` at ${path}`}${doubt}.`;
-  if (entry !== undefined) return line;
+  if (entry !== undefined && to !== undefined)
+    return `${to.folder}/`.startsWith(`${entry[0]}/`)
+      ? line
+      : `${line} 'dataFolders' gives it ${to.folder} instead.`;
   if (isMovable(loss)) return `${line} That data is only in its container, and would be deleted.`;
   if (from === undefined) return `${line} To keep the data, give the path of each VOLUME a named volume.`;
   if (to !== undefined && to.volume !== from.volume)

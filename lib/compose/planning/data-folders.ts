@@ -24,6 +24,17 @@ export function withDataFolders(
   return result;
 }
 
+/** The keys of `dataFolders` that match no mount, as after a typo or a second renaming. */
+export function unusedKeys(
+  services: readonly PlannedService[],
+  dataFolders: Readonly<Record<string, string>> = {},
+): string[] {
+  const keys = services.flatMap(({ mounts, imageVolumes }) =>
+    [...mounts, imageVolumes].flatMap((one) => one?.key ?? []),
+  );
+  return Object.keys(dataFolders).filter((entry) => !keys.some((key) => liesIn(key, entry)));
+}
+
 /** An old name may come back, and two databases in one folder destroy their data. */
 function refuseShared(services: readonly PlannedService[]): void {
   const mounted = services.flatMap(({ mounts }) => mounts.filter(({ key }) => key !== undefined));

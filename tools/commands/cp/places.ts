@@ -54,26 +54,42 @@ export function volumeView(
   const view = (volume: string, subPath = "") => ({ volume, mount: { path: "/", subPath }, others: [] });
   if (volumes.includes(name)) return view(name);
   const found = new Map(
-    replicas.flatMap(({ service, volumes: mounts = [] }) => {
-      const keys = new Map(declarations?.get(service)?.policy?.origin?.folderKeys);
-      return mounts.flatMap(({ name: volume, path, subPath = "" }) => {
-        const [, own, inner = ""] =
-          /^(?:[^/]+\/)?volumes\/([^/]+)(.*)/.exec(keys.get(subPath) ?? subPath) ?? [];
-        if (own !== name) return [];
+    namedMounts(replicas, declarations)
+      .filter(({ own }) => own === name)
+      .map(({ service, volume, path, subPath, inner }) => {
         if (!subPath.endsWith(inner))
           throw new Error(
             `'dataFolders' keeps ${name}${inner} apart from the rest of ${name}; name a service, as in ${service}:${path}`,
           );
         const folder = subPath.slice(0, subPath.length - inner.length);
-        return [[`${volume}:/${folder}`, view(volume, folder)] as const];
-      });
-    }),
+        return [`${volume}:/${folder}`, view(volume, folder)] as const;
+      }),
   );
   if (found.size > 1)
     throw new Error(`${JSON.stringify(name)} could mean ${[...found.keys()].join(" or ")}; use one of these`);
   if (found.size === 1) return [...found.values()][0];
   const full = fullName(name, volumes);
   return full === undefined ? undefined : view(full);
+}
+
+/** The named volumes of Compose files that replicas mount. */
+export function composeVolumes(replicas: readonly ReplicaStatus[], declarations?: Declarations): string[] {
+  return [...new Set(namedMounts(replicas, declarations).map(({ own }) => own))];
+}
+
+/** `own` is the volume's name in its Compose file, and `inner` the `subpath` of the mount. */
+function namedMounts(
+  replicas: readonly ReplicaStatus[],
+  declarations?: Declarations,
+): Record<"service" | "volume" | "path" | "subPath" | "own" | "inner", string>[] {
+  return replicas.flatMap(({ service, volumes: mounts = [] }) => {
+    const keys = new Map(declarations?.get(service)?.policy?.origin?.folderKeys);
+    return mounts.flatMap(({ name: volume, path, subPath = "" }) => {
+      const [, own, inner = ""] =
+        /^(?:[^/]+\/)?volumes\/([^/]+)(.*)/.exec(keys.get(subPath) ?? subPath) ?? [];
+      return own === undefined ? [] : { service, volume, path, subPath, own, inner };
+    });
+  });
 }
 
 /**

@@ -9,7 +9,7 @@ import { volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
 import { declarationsOn } from "../../deploy/summary/masters";
 import { warn } from "../../terminal/print";
 import { chosenReplicas } from "../exec/chosen-replicas";
-import { type Ends, stoppedView, type VolumeView, volumeView } from "./places";
+import { composeVolumes, type Ends, stoppedView, type VolumeView, volumeView } from "./places";
 
 const SCRIPT = join(__dirname, "../exec/bin/enter-task");
 
@@ -42,7 +42,7 @@ export async function remotesOf(
     const declarations = volumes.includes(name) ? undefined : await declarationsOn(cluster);
     const view = volumeView(name, volumes, all, declarations);
     if (view !== undefined) return [inVolume(`the volume ${name}`, view)];
-    const known = `services: ${serviceNames([], all).join(", ") || "none"}; volumes: ${volumes.join(", ") || "none"}`;
+    const known = `services: ${serviceNames([], all).join(", ") || "none"}; volumes: ${[...volumes, ...composeVolumes(all, declarations)].join(", ") || "none"}`;
     throw new Error(
       `${JSON.stringify(name)} is no deployed ${choice.volume ? "" : "service or "}volume; ${known}`,
     );

@@ -47,7 +47,7 @@ export function scriptCause(
     ],
     ...((role?.kind === "service" && serviceCause(role.name, lines)) || {
       text: step === undefined ? "its script has failed" : `failed while ${step}`,
-      details: lastOutput(lines, detail),
+      details: role?.kind === "job" ? jobOutput(role.name, lines, detail) : lastOutput(lines, detail),
     }),
     next: (role === undefined || isRemoval ? [] : commandsFor(role, lines)).map(
       (command) => `npx ${COMMAND}${cluster} ${command}`,
@@ -72,6 +72,15 @@ function serviceCause(name: string, lines: readonly string[]): Pick<Cause, "text
       ...afterwards.map((line) => line.slice(name.length + 2).replace(/; see above .*/, "")),
     ],
   };
+}
+
+/** The end of a failed job's output, without its progress, and with the consequence. */
+function jobOutput(name: string, lines: readonly string[], detail: readonly string[]): string[] {
+  const consequence = `${name} has failed, so no service that waits for it was started or updated`;
+  const reworded = lines
+    .filter((line) => !/^wait-run: \S+ is TASK_(?:STAGING|STARTING|RUNNING)$/.test(line))
+    .map((line) => (line === `wait-run: ${name} has failed` ? consequence : line.replace(/^wait-run: /, "")));
+  return lastOutput(reworded, detail);
 }
 
 /** A report has parts, each a heading with indented lines. The history and the scheduler's output mostly repeat the last attempt. */

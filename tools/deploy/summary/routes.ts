@@ -20,8 +20,28 @@ export function routeItems(tasks: Tasks, clusters: readonly ClusterSummary[]): R
     const effect = effectOf(service, tasks);
     if (effect === undefined) return [];
     const task = clusters.find((one) => one.name === cluster)?.tasks?.find((one) => one.name === name);
-    return { name, cluster, action: effect.action, detail: effect.detail || detailOf(task), addresses: [] };
+    const former = formerOwner(service, tasks);
+    const outage =
+      former === undefined ? "" : `; down until ${name} is healthy, because ${former} stops first`;
+    const detail = (effect.detail || detailOf(task)) + outage;
+    return { name, cluster, action: effect.action, detail, addresses: [] };
   });
+}
+
+/** The service that this deploy removes, and that has one of the same routes or published ports. */
+function formerOwner(service: Task, tasks: Tasks): string | undefined {
+  const { cluster } = service.resource;
+  const own = routeSettings(declaredRoutes(service));
+  return tasks.leaving.find(({ name, teardown, nextStack }) => {
+    if (teardown.cluster !== cluster || nextStack !== undefined) return false;
+    const deployed = routeSettings(tasks.declaredOn(cluster)?.get(name)?.routes ?? {});
+    return [...deployed.keys()].some((key) => own.has(key));
+  })?.name;
+}
+
+function declaredRoutes({ resource }: Task): Routes {
+  const upload = uploadOf(resource, ".routes") ?? "";
+  return parsed<Routes>(withValues(upload, triggersOf(resource)[1], "route_value_")) ?? {};
 }
 
 function detailOf({ routes = [], publishedPorts = [] }: Partial<SummarizedTask> = {}): string {
@@ -39,7 +59,7 @@ function effectOf(service: Task, tasks: Tasks): Effect | undefined {
   const isInState = old !== undefined && !isRenamed(service, tasks) && "routes" in triggersOf(old)[0];
   if (declarations === undefined ? !isInState : deployed === undefined)
     return upload === undefined ? undefined : { action: "add" };
-  const declared = parsed<Routes>(withValues(upload ?? "", triggersOf(resource)[1], "route_value_")) ?? {};
+  const declared = declaredRoutes(service);
   const discretion = { sensitive: tasks.sensitive, knowsOld: false };
   const { certain } = differences(routeSettings(deployed ?? declared), routeSettings(declared), discretion);
   const detail = certain.join(", ");

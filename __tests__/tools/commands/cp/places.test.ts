@@ -1,5 +1,5 @@
 import type { ReplicaStatus } from "../../../../tools/cluster-client/replicas";
-import { endsOf, stoppedView, volumeView } from "../../../../tools/commands/cp/places";
+import { composeVolumes, endsOf, stoppedView, volumeView } from "../../../../tools/commands/cp/places";
 
 function replica(volumes: ReplicaStatus["volumes"]): ReplicaStatus {
   return {
@@ -42,6 +42,7 @@ describe("the arguments of cp", () => {
       mount: { subPath: "volumes/media" },
     });
     expect(() => volumeView("media", [], [blog, shop])).toThrow("blog:/volumes/media or shop:/volumes/media");
+    expect(composeVolumes([blog, shop])).toEqual(["media"]);
   });
 
   it("finds a stopped replica's path in its innermost volume, or else in those of its image", () => {

@@ -80,6 +80,24 @@ Next:
   deploy`);
   });
 
+  it("says what a failed job means for its services", () => {
+    const run = at("Migrate/Run");
+    const output = script(
+      run,
+      "wait-run: migrate-1-2026 is TASK_RUNNING",
+      "migrate-1 stderr | no such column",
+      "wait-run: migrate-1-2026 is TASK_FAILED after 1 s: Command exited with status 3",
+      "wait-run: migrate has failed",
+    );
+
+    expect(explanation(error("local-exec provisioner error", LOCAL, run), output))
+      .toContain(`migrate: failed while running the job
+  migrate-1 stderr | no such column
+  migrate-1-2026 is TASK_FAILED after 1 s: Command exited with status 3
+  migrate has failed, so no service that waits for it was started or updated
+`);
+  });
+
   it("names all machines that have the same cause at once, and each other failure", () => {
     const [one, two, master] = ["Agent1", "Agent2", "Master1"].map((id) => at(`Cluster/Join/${id}`)) as [
       string,

@@ -268,6 +268,19 @@ test("routes are named, old and new", async () => {
   expect(await routes(WEB)).toEqual(["remove web: removes a.example.com"]);
 });
 
+test.each([
+  ["/a", true],
+  ["/b", false],
+])("a route %s is reported as down only if a service that stops has it", async (path, isDown) => {
+  const master = await TestMaster.with(WEB);
+  master.serve("web", { routes: [{ path: "/a", port: 80 }] });
+  const renamed = web({ taskName: "front", routes: [{ port: 80, path }] });
+
+  const [item] = itemsOf(await planned(WEB, renamed, {}, master), "routes");
+
+  expect(item?.endsWith("; down until front is healthy, because web stops first")).toBe(isDown);
+});
+
 test("the newest declaration counts, if at least half of the masters answer", () => {
   const answer = (generation: number) => JSON.stringify([{ name: "web", generation }]);
   expect(agreed([answer(2), answer(1), "[]"])?.get("web")?.generation).toBe(2);

@@ -33,10 +33,11 @@ mount -t proc proc /proc
 setsid "$@" &
 task=$!
 trap 'signal_tree 2>/dev/null' TERM
-wait "$task"
+# Unlike Mesos, bash would report a killed command in its output.
+wait "$task" 2>/dev/null
 code=$?
 while kill -0 "$task" 2>/dev/null; do
-  wait "$task"
+  wait "$task" 2>/dev/null
   code=$?
 done
 exit "$code"

@@ -45,7 +45,7 @@ report_update() { # NAME
     fi
   done 3< <(sort -u "$scratch/outcomes")
   if grep -q '^stays ' "$scratch/outcomes"; then
-    echo "$1: fix the new version and deploy again; deploy the old one only if it works with the data as it is now" >&2
+    echo "$1: fix the new version and deploy again; undo your edit only if the old code works with the data as it is now" >&2
   fi
 }
 
