@@ -63,7 +63,7 @@ export function wantedDefinitions(host: Host, { wanted }: Service): TaskInfo[] {
 }
 
 export function writesToVolume(definition: TaskInfo | undefined): boolean {
-  return definition?.container.volumes?.some(({ mode }) => mode !== "RO") ?? false;
+  return definition?.container?.volumes?.some(({ mode }) => mode !== "RO") ?? false;
 }
 
 /** Returns to the version before the current update, with the generation that `roll-back` takes. The result is false if that is not possible. */

@@ -72,8 +72,8 @@ export function keepPrevious(
 /** Whether the next definition has a new writable mount. The mounts of a Compose service are folders of one volume. */
 function gainsMount(current: TaskInfo | undefined, next: TaskInfo | undefined): boolean {
   const keyOf = (one: Mount): string => JSON.stringify([one.container_path, one.host_path, one.sub_path]);
-  const known = new Set(current?.container.volumes?.map(keyOf));
-  return next?.container.volumes?.some((one) => one.mode !== "RO" && !known.has(keyOf(one))) ?? false;
+  const known = new Set(current?.container?.volumes?.map(keyOf));
+  return next?.container?.volumes?.some((one) => one.mode !== "RO" && !known.has(keyOf(one))) ?? false;
 }
 
 /** The definitions of that version that are not damaged. */
