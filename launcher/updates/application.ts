@@ -14,6 +14,7 @@ import {
   writeUpdate,
 } from "./records";
 import {
+  continueUpdate,
   currentUpdate,
   repeatUpdate,
   requireNoFailure,
@@ -34,7 +35,8 @@ const changingApplication = <T>(host: Host, name: string, change: () => Promise<
   holding(host, `${name}.application`, change);
 
 /**
- * Begins a deploy unless it has begun, and repeats the updates that an earlier one has undone.
+ * Begins a deploy unless it has begun, and repeats the updates that an earlier one has undone. If the last one had the same versions and did
+ * not finish, as after Ctrl-C, this one continues it.
  *
  * @param next the service that is about to be installed, or the job that is about to run
  * @throws Failure if that is a job, and the deploy has been undone
@@ -52,8 +54,12 @@ export function beginDeploy(
       const removed = [...(whole?.removed ?? []), ...Object.keys(whole?.versions ?? {})].filter(
         (name) => !names.includes(name) && name !== whole?.failed,
       );
+      const unfinished = names.every((name) => whole?.versions[name] === versions[name]) ? whole?.deploy : undefined;
       for (const [name, version] of Object.entries(versions))
-        if (name !== next) await changing(context, name, () => repeatUpdate(context, name, version, deploy));
+        await changing(context, name, async () => {
+          if (unfinished !== undefined) continueUpdate(context, name, unfinished, deploy);
+          if (name !== next) await repeatUpdate(context, name, version, deploy);
+        });
       const jobs = whole?.jobs.filter((name) => name !== whole?.failed) ?? [];
       whole = { deploy, versions, removed, jobs, added: whole?.added };
       writeApplication(context, application, whole);

@@ -31,10 +31,13 @@ export function noteUpdate(
   { limitSec, givesUp, application }: DeployOptions,
 ): void {
   const { name } = service;
-  const replaced = versionBefore(host, service, hash);
+  const whole = application === undefined ? undefined : readApplication(host, application);
+  const begun = service.wanted[0]?.hash === hash ? currentUpdate(host, service) : undefined;
+  // This deploy has continued or repeated that very update, which may be complete by now.
+  const isBegun = whole !== undefined && begun?.deploy === whole.deploy && !service.hasPrevious;
+  const replaced = isBegun ? { ...begun, isRepeated: undefined } : versionBefore(host, service, hash);
   if (limitSec === undefined || replaced.before.length === 0)
     return host.files.remove(updateFile(host, name));
-  const whole = application === undefined ? undefined : readApplication(host, application);
   writeUpdate(host, name, {
     ...replaced,
     generation,
@@ -79,6 +82,12 @@ export async function undoUpdate(
   if (!update.wasHealthy) await noteOutcome(context, service, update.before[0]);
   await switchTo(context, service, update.before, update.generation + 1);
   return true;
+}
+
+/** Makes the update of a deploy that did not finish a part of the next one, so that it rolls back with that. */
+export function continueUpdate(host: Host, name: string, unfinished: string, deploy: string): void {
+  const update = currentUpdate(host, readService(host, name));
+  if (update?.deploy === unfinished) writeUpdate(host, name, { ...update, deploy });
 }
 
 /** Reinstalls an update that was rolled back, unless the service's declaration has changed since. */
