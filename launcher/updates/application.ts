@@ -54,7 +54,9 @@ export function beginDeploy(
       const removed = [...(whole?.removed ?? []), ...Object.keys(whole?.versions ?? {})].filter(
         (name) => !names.includes(name) && name !== whole?.failed,
       );
-      const unfinished = names.every((name) => whole?.versions[name] === versions[name]) ? whole?.deploy : undefined;
+      const unfinished = names.every((name) => whole?.versions[name] === versions[name])
+        ? whole?.deploy
+        : undefined;
       for (const [name, version] of Object.entries(versions))
         await changing(context, name, async () => {
           if (unfinished !== undefined) continueUpdate(context, name, unfinished, deploy);

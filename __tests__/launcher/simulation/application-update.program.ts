@@ -144,6 +144,21 @@ it("all masters undo it if the deploy is interrupted", () =>
     expect(story.running).toEqual(["web-1:good-2", "worker-1:good-1"]);
   }, 3));
 
+it.each([[["web"]], [["worker", "web"]]])(
+  "a deploy that continues an interrupted one with %j undoes both",
+  (names) =>
+    Story.play(async (story) => {
+      await deployAll(story, OLD);
+      await (await new Deploy(story, BROKEN).start("worker")).install("web");
+
+      expect((await new Deploy(story, BROKEN).start(...names)).said).toContain("returns worker 45");
+      expect(story.running).toEqual(AS_BEFORE);
+
+      await new Deploy(story, { ...BROKEN, web: "good-2" }).start("web");
+      expect(story.running).toEqual(["web-1:good-2", "worker-1:good-1"]);
+    }, 3),
+);
+
 it.each([
   ["is new and has completed", undefined, "ending-1", "good-1"],
   ["had completed and is running again", "ending-0", "good-1", "good-1"],
