@@ -1,5 +1,8 @@
 import { Testing } from "cdktf";
 import { type ComposeApplicationProps, DefaultsVersion, MesosTask } from "../../lib";
+import { stackPart } from "../../tools/deploy/part/stack-part";
+import { tasksOf } from "../../tools/deploy/summary/tasks";
+import type { Template } from "../../tools/stacks/template";
 import { testCluster, testStack } from "../support/stacks";
 import { declare } from "./application";
 
@@ -23,6 +26,12 @@ it("the last step of an application follows all its services and the runs of its
       ?.sort(),
   ).toEqual(["Blog_migrate_Run", "Blog_web", "Blog_worker"]);
   expect(text.match(/"MESOS_APPLICATION": "blog \$\{plantimestamp\(\)\} \$\{local\./g)).toHaveLength(4);
+});
+
+it("the masters learn that a deploy has only some of the services", () => {
+  const { template } = stackPart(JSON.parse(synth({})) as Template, [], tasksOf([], [], new Map()), [], true);
+
+  expect(JSON.stringify(template).match(/"blog part-\$\{plantimestamp\(\)\} /g)).toHaveLength(4);
 });
 
 it("the masters learn which declarations have changed", () => {

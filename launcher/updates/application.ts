@@ -31,12 +31,13 @@ export interface Outcome {
   readonly obstacle?: string;
 }
 
+type Deploy = Pick<ApplicationUpdate, "deploy" | "versions">;
+
 const changingApplication = <T>(host: Host, name: string, change: () => Promise<T>): Promise<T> =>
   holding(host, `${name}.application`, change);
 
 /**
- * Begins a deploy unless it has begun, and repeats the updates that an earlier one has undone. If the last one had the same versions and did
- * not finish, as after Ctrl-C, this one continues it.
+ * Begins a deploy unless it has begun, and repeats the updates that an earlier one has undone.
  *
  * @param next the service that is about to be installed, or the job that is about to run
  * @throws Failure if that is a job, and the deploy has been undone
@@ -44,7 +45,7 @@ const changingApplication = <T>(host: Host, name: string, change: () => Promise<
 export function beginDeploy(
   context: Context,
   application: string,
-  { deploy, versions }: Pick<ApplicationUpdate, "deploy" | "versions">,
+  { deploy, versions }: Deploy,
   next: string,
 ): Promise<void> {
   return changingApplication(context, application, async () => {
@@ -54,9 +55,7 @@ export function beginDeploy(
       const removed = [...(whole?.removed ?? []), ...Object.keys(whole?.versions ?? {})].filter(
         (name) => !names.includes(name) && name !== whole?.failed,
       );
-      const unfinished = names.every((name) => whole?.versions[name] === versions[name])
-        ? whole?.deploy
-        : undefined;
+      const unfinished = whole && continues({ deploy, versions }, whole) ? whole.deploy : undefined;
       for (const [name, version] of Object.entries(versions))
         await changing(context, name, async () => {
           if (unfinished !== undefined) continueUpdate(context, name, unfinished, deploy);
@@ -71,6 +70,12 @@ export function beginDeploy(
     requireNoFailure(context, next, application);
     writeApplication(context, application, { ...whole, jobs: [...new Set([...whole.jobs, next])] });
   });
+}
+
+/** Whether a deploy takes over the updates that the last one has left, as after Ctrl-C. A deploy of named services stands alone. */
+function continues({ deploy, versions }: Deploy, last: Deploy): boolean {
+  if ([deploy, last.deploy].some((id) => id.startsWith("part-"))) return false;
+  return Object.keys(versions).every((name) => last.versions[name] === versions[name]);
 }
 
 /** Notes a service that may be a migration. Most servers of a Compose file may complete too, so only a completion shows that. */

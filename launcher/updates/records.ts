@@ -34,7 +34,7 @@ export interface ServiceUpdate {
 
 /** The last deploy of an application. */
 export interface ApplicationUpdate {
-  /** Identifies the run of Terraform. */
+  /** Identifies the run of Terraform. It begins with `part-` if the user has named the services to deploy. */
   readonly deploy: string;
   /** For each service, the hash of its declaration. */
   readonly versions: Readonly<Record<string, string>>;

@@ -7,6 +7,7 @@ import type { MesosJobProps } from "../mesos/workloads/jobs/mesos-job-props";
 import { ApplicationUpdate } from "../mesos/workloads/deployment/application-update";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
 import { MesosTask } from "../mesos/workloads/mesos-task";
+import type { Origin } from "../mesos/workloads/task-definitions/policy-format";
 import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
 import { TASK_RULES, type TaskRule } from "../mesos/workloads/task-properties/task-rules";
@@ -14,6 +15,7 @@ import type { IVolume } from "../mesos/workloads/volumes/volume";
 import type { ApplicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { volumeOf } from "./default-volume";
+import type { PlannedService } from "./planning/plan";
 import type { ComposeService, Properties } from "./planning/service";
 import { knownDataFolder } from "./planning/undeclared-data";
 import { find } from "./reading/tree";
@@ -71,15 +73,8 @@ export function declareApplication(
   }
   const secretFiles = new SecretFiles(scope, "Secret files");
   const services = plan.services.flatMap((planned) => {
-    const { service, isJob, mounts } = planned;
-    const folderKeys = mounts.flatMap(({ source, key = source }) =>
-      key === source ? [] : [[source, key] as const],
-    );
-    Launcher.of(cluster).policies.setOrigin(service.taskName, {
-      place: `services["${service.name}"] of the ComposeApplication`,
-      composeName: service.name,
-      ...(folderKeys.length > 0 && { folderKeys }),
-    });
+    const { service, isJob } = planned;
+    Launcher.of(cluster).policies.setOrigin(service.taskName, originOf(planned));
     const { entrypoint } = service.keys;
     if (entrypoint && service.options.command === undefined)
       Launcher.of(cluster).amendments.setEntrypoint(service.taskName, entrypoint.length);
@@ -100,6 +95,17 @@ export function declareApplication(
     return declared === undefined ? [] : [[service.name, declared] as const];
   });
   return { volume, services: new Map(services) };
+}
+
+function originOf({ service, mounts }: PlannedService): Origin {
+  const folderKeys = mounts.flatMap(({ source, key = source }) =>
+    key === source ? [] : [[source, key] as const],
+  );
+  return {
+    place: `services["${service.name}"] of the ComposeApplication`,
+    composeName: service.name,
+    ...(folderKeys.length > 0 && { folderKeys }),
+  };
 }
 
 /** Leaves out the services that may have data in their containers. */

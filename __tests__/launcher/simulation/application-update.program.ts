@@ -18,8 +18,9 @@ class Deploy {
   constructor(
     private readonly story: Story,
     private readonly versions: Readonly<Record<string, string>>,
+    prefix: "part-" | "" = "",
   ) {
-    this.id = `${story.world.time}`;
+    this.id = `${prefix}${story.world.time}`;
   }
 
   public begin(name: string): Promise<void> {
@@ -190,10 +191,10 @@ it("the job that has failed prevents no rollback", () =>
   }));
 
 describe("a service keeps its new version", () => {
-  it("if an earlier deploy has brought it", () =>
+  it("if an earlier deploy of that service has brought it", () =>
     Story.play(async (story) => {
       await deployAll(story, OLD);
-      await new Deploy(story, BROKEN).start("worker");
+      await new Deploy(story, BROKEN, "part-").start("worker");
       await new Deploy(story, BROKEN).start("web");
 
       expect(story.running).toEqual(["web-1:good-0", "worker-1:good-1"]);

@@ -65,7 +65,7 @@ export function stackPart(
   const others = new Set(
     [...tasks.services, ...tasks.jobs].flatMap(resourcesOfTask).filter((one) => !own.has(one)),
   );
-  const template = structuredClone(whole);
+  const template = markedCopy(whole);
   const blocks = new Map(
     allResourcesOf(template).map(({ address, args }) => [address, args as Record<string, unknown>]),
   );
@@ -111,6 +111,15 @@ export function stackPart(
       Object.assign(output, { depends_on: [...listOf(output.depends_on), ...launchers] });
   // With the unchanged resources, because Terraform only writes an output if all that it reads is a target.
   return { template, needed, targets: [...blocks.keys()].filter((address) => !held.has(address)) };
+}
+
+/** A copy in which the id of the deploy begins with `part-`. Otherwise the masters would take it for a whole one that was interrupted. */
+function markedCopy(whole: Template): Template {
+  return JSON.parse(JSON.stringify(whole), (key, value: unknown) =>
+    key === "MESOS_APPLICATION"
+      ? String(value).replace(" ${plantimestamp()}", " part-${plantimestamp()}")
+      : value,
+  ) as Template;
 }
 
 /** The resources of the images that these tasks do not run. The name of a repository in Amazon ECR may not be known yet, so the tag decides. */
