@@ -166,7 +166,7 @@ describe("start-service", () => {
         "begin-update web shop today web=1 api=2",
         "wait-service api 60",
         "wait-service web 600",
-        "fail-update web shop",
+        "fail-update web shop today",
         "wait-service worker 70",
       ]);
       expect(stderr).toContain(

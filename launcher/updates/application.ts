@@ -108,11 +108,19 @@ export function endDeploy(host: Host, application: string): Promise<void> {
   });
 }
 
-/** Rolls back the other services that this deploy has updated, where that is safe. It leaves the failed one to the caller. */
-export function undoDeploy(context: Context, application: string, failed: string): Promise<Outcome[]> {
+/**
+ * Rolls back the other services that a deploy has updated, where that is safe. It leaves the failed one to the caller. A script may
+ * outlive its interrupted deploy, so nothing happens once another deploy has begun.
+ */
+export function undoDeploy(
+  context: Context,
+  application: string,
+  failed: string,
+  deploy: string | undefined,
+): Promise<Outcome[]> {
   return changingApplication(context, application, async () => {
     const whole = readApplication(context, application);
-    if (whole === undefined) return [];
+    if (whole === undefined || whole.deploy !== deploy) return [];
     const own = await changing(context, failed, async () => giveUp(context, failed, whole));
     if (whole.failed !== undefined && whole.failed !== failed) return own;
     const common = own.length > 0 ? `${failed} cannot roll back` : commonObstacle(context, whole, failed);

@@ -24,10 +24,10 @@ const beginUpdate: Command = {
 
 /** Prints `returns NAME TIMEOUT_SEC` or `stays NAME REASON` for each service that this deploy has updated. */
 const failUpdate: Command = {
-  usage: "SERVICE|JOB APPLICATION",
-  accepts: (args) => args.length === 2,
-  async run(context, [failed, application]) {
-    const outcomes = await undoDeploy(context, requireName(application), requireName(failed));
+  usage: "SERVICE|JOB APPLICATION DEPLOY",
+  accepts: (args) => args.length === 3,
+  async run(context, [failed, application, deploy]) {
+    const outcomes = await undoDeploy(context, requireName(application), requireName(failed), deploy);
     for (const { name, limitSec, obstacle } of outcomes)
       context.print(obstacle === undefined ? `returns ${name} ${limitSec}\n` : `stays ${name} ${obstacle}\n`);
   },

@@ -7,7 +7,7 @@ import { labelOf } from "../model/definition";
 import { readRecord } from "../model/record";
 import { groupBy, isSettled, isSteady, type Task } from "../model/view";
 import { undoDeploy } from "./application";
-import { readApplication, type ServiceUpdate, updateFile, writeUpdate } from "./records";
+import { type ServiceUpdate, updateFile, writeUpdate } from "./records";
 import { currentUpdate, undoUpdate, writesToVolume } from "./service";
 
 /** Seconds for which a failure is left to the deploy, which also reports it and undoes its uploads. */
@@ -128,8 +128,7 @@ export class UpdateWatch implements Part {
     context.log(`${name}: ${reason}`);
     this.launcher.note({ time: context.clock.now(), kind: "failed", service: name, task: name, reason });
     const { application, deploy } = undone;
-    if (application !== undefined && readApplication(context, application)?.deploy === deploy)
-      await undoDeploy(context, application, name);
+    if (application !== undefined) await undoDeploy(context, application, name, deploy);
   }
 
   private async accept(service: Service, watched: Watched): Promise<void> {

@@ -28,6 +28,10 @@ class Deploy {
     return this.onAll("begin-update", name, "shop", this.id, ...words);
   }
 
+  public fail(name: string): Promise<void> {
+    return this.onAll("fail-update", name, "shop", this.id);
+  }
+
   public async onAll(command: string, ...args: string[]): Promise<void> {
     for (const { stdout, stderr } of await this.story.operator.onAll((one) => one.run(command, args)))
       for (const line of `${stdout}${stderr}`.split("\n")) this.said.add(line);
@@ -55,7 +59,7 @@ class Deploy {
     for (const name of names) {
       const generation = await this.install(name);
       if (generation && (await this.story.master.run("wait-service", [name, "45"])).code === 0) continue;
-      await this.onAll("fail-update", name, "shop");
+      await this.fail(name);
       if (generation) await this.story.operator.rollBack(name, generation);
     }
     await this.story.world.sleep(30);
@@ -160,6 +164,28 @@ it.each([[["web"]], [["worker", "web"]]])(
     }, 3),
 );
 
+it("a deploy that begins during a rollback can roll back again", () =>
+  Story.play(async (story) => {
+    await deployAll(story, OLD);
+    const interrupted = await new Deploy(story, BROKEN).start("worker");
+    await interrupted.install("web");
+    await interrupted.fail("web");
+
+    expect((await deployAll(story, BROKEN)).said).toContain("returns worker 45");
+    expect(story.running).toEqual(AS_BEFORE);
+  }));
+
+it("a script that has outlived its deploy does not undo the next one", () =>
+  Story.play(async (story) => {
+    await deployAll(story, OLD);
+    const interrupted = await new Deploy(story, BROKEN).start("worker");
+    const next = await new Deploy(story, { worker: "good-2", web: "good-2" }).start("worker");
+    await interrupted.fail("web");
+    await next.start("web");
+
+    expect(story.running).toEqual(["web-1:good-2", "worker-1:good-2"]);
+  }));
+
 it.each([
   ["is new and has completed", undefined, "ending-1", "good-1"],
   ["had completed and is running again", "ending-0", "good-1", "good-1"],
@@ -185,7 +211,7 @@ it("the job that has failed prevents no rollback", () =>
     await story.operator.installJob({ name: "migrate", tries: 1, isScheduled: false });
     const deploy = await new Deploy(story, BROKEN).start("worker");
     await deploy.begin("migrate");
-    await deploy.onAll("fail-update", "migrate", "shop");
+    await deploy.fail("migrate");
 
     expect(deploy.said).toContain("returns worker 45");
   }));
@@ -236,7 +262,7 @@ describe("a service keeps its new version", () => {
       const generation = await deploy.install("media");
       while (story.running.includes("media-1:good-0")) await story.world.sleep(0.2);
       expect((await story.master.run("previous-version", ["media", generation ?? ""])).stdout).toBe("");
-      await deploy.onAll("fail-update", "media", "shop");
+      await deploy.fail("media");
 
       expect(deploy.said).toContain("stays media that version was healthy on a writable volume");
       expect(deploy.said).toContain("stays worker media cannot roll back");

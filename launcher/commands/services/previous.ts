@@ -11,6 +11,7 @@ import { firstOvertaken, isLaterThan } from "../../model/missed-update";
 import { groupBy, isSteady, type Task, type View } from "../../model/view";
 import { areAllDone, stagesOf } from "../../services/turn";
 import type { Host } from "../../system/ports";
+import { readUpdate } from "../../updates/records";
 import { definitionFile, previousFile } from "./service-files";
 
 /**
@@ -40,7 +41,8 @@ export function keepPrevious(
     .slice(0, 1)
     .some(({ id }) => labelOf(readDefinition(host, id), "uploads") !== labelOf(next, "uploads"));
   const serves = [...stages.values()].includes("done");
-  const mayServe = serves || service.isPaused || hasNewFiles || view.leader?.lacking !== 0;
+  const mayServe =
+    serves || service.isPaused || isRestored(host, service) || hasNewFiles || view.leader?.lacking !== 0;
   const hasPrevious = service.hasPrevious && !isDamaged(host, previousFile(host, service.name));
   if (!(hasPrevious ? areAllDone(stages) : mayServe)) return;
   // This master has missed a deploy, so the others know better what has served.
@@ -67,6 +69,12 @@ export function keepPrevious(
   const lines = service.wanted.map(({ id }) => host.files.read(definitionFile(host, id))?.trimEnd() ?? "");
   if (lines.every((line) => parseJson(line) !== undefined))
     host.files.write(previousFile(host, service.name), `${lines.join("\n")}\n`);
+}
+
+/** Whether a rollback has brought back the wanted version. That has served before, although it may still be starting. */
+function isRestored(host: Host, { name, wanted }: Service): boolean {
+  const { cause, hasServed = false, before = [] } = readUpdate(host, name) ?? {};
+  return cause !== undefined && hasServed && labelOf(before[0], "definition") === wanted[0]?.hash;
 }
 
 /** Whether the next definition has a new writable mount. The mounts of a Compose service are folders of one volume. */

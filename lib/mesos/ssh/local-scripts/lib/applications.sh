@@ -26,8 +26,10 @@ begin_update() { # NAME AWAITED_SERVICES
 
 # Rolls back the other services that this deploy has updated. It does not wait for them.
 fail_update() { # NAME
+  local application deploy
   if [[ -z ${MESOS_APPLICATION:-} ]]; then return; fi
-  SSH_TIMEOUT_SEC=0 tell_masters fail-update "$1 ${MESOS_APPLICATION%% *}" "$scratch/outcomes" \
+  read -r application deploy _ <<<"$MESOS_APPLICATION"
+  SSH_TIMEOUT_SEC=0 tell_masters fail-update "$1 $application $deploy" "$scratch/outcomes" \
     || echo "$1: a master may still want the new version of the other services; deploy a good version soon" >&2
 }
 
