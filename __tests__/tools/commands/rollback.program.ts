@@ -51,7 +51,10 @@ it.each([
 
   const script = sandbox.write("run", `cd "$HOME" && exec '${process.execPath}' '${COMMAND}' rollback`);
 
-  expect(await sandbox.run(script, [])).toMatchObject({ code: 0, stderr: "" });
+  expect(await sandbox.run(script, [])).toMatchObject({
+    code: 0,
+    stderr: "note: a job uses this image too; if it has migrated your data, that is not undone\n",
+  });
   const changes = sandbox.calls("ssh").filter((args) => args.join().includes("set-image"));
   expect(changes.map((args) => args.at(-1))).toEqual([1, 2].map(() => expect.stringMatching(generation)));
 });
