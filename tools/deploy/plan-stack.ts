@@ -69,8 +69,9 @@ export class StackPlanner {
     if (changes.some(isTainted)) added.push(...(await undoneAmong(named, planned, names !== undefined)));
     const replaced = [...new Set([...this.repaired(runner), ...added])];
     let last: DeployPlan = planned;
-    if (names !== undefined)
-      last = await planPart(runner, { planned, changes, tasks, included }, replaced, session.stop.signal);
+    const applications = this.choice.applications?.get(runner.name);
+    const part = { planned, changes, tasks, included, applications };
+    if (names !== undefined) last = await planPart(runner, part, replaced, session.stop.signal);
     else if (added.length > 0) last = await runner.plan(false, session.stop.signal, [], replaced);
     return {
       ...last,
