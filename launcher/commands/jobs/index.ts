@@ -2,6 +2,7 @@ import type { Commands } from "../command";
 import { ASK_RUN } from "./ask-run";
 import { INSTALL_JOB } from "./install-job";
 import { JOB_LOG } from "./job-log";
+import { JOB_ROOM } from "./job-room";
 import { JOB_STATUS } from "./job-status";
 import { REMOVE_JOB } from "./remove-job";
 import { WAIT_RUN } from "./wait-run";
@@ -12,5 +13,6 @@ export const JOB_COMMANDS: Commands = {
   "ask-run": ASK_RUN,
   "wait-run": WAIT_RUN,
   "job-log": JOB_LOG,
+  "job-room": JOB_ROOM,
   "job-status": JOB_STATUS,
 };

@@ -16,6 +16,7 @@ import { noteJobVersion } from "../images/versions";
 import { takeOver } from "../owners";
 import { dropAmendment } from "../services/amend-services";
 import { claimUpload, installFiles, sha256, type Upload, withSecrets } from "../upload";
+import { warnOfNoRoom } from "./job-room";
 import { serveMetrics } from "./metrics-asset";
 import { isTime } from "./planned";
 
@@ -30,6 +31,7 @@ export const INSTALL_JOB: Command = {
     const job = requireName(name);
     const upload = claimUpload(context, job, path);
     await changing(context, job, () => install(context, job, upload, generation, deployOptions(options)));
+    await warnOfNoRoom(context, { job });
   },
 };
 

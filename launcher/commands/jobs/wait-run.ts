@@ -5,6 +5,7 @@ import { describeRun, type Run } from "../../jobs/runs";
 import { droppedOf } from "../../protection/refusals";
 import { type Command, type Context, Failure } from "../command";
 import { TaskOutput } from "../reports/output";
+import { warnOfNoRoom } from "./job-room";
 import { hindranceOf, isTime, requireJob, sandboxOf } from "./planned";
 
 const LOOK_SEC = 0.5;
@@ -15,6 +16,7 @@ export const WAIT_RUN: Command = {
   accepts: (args) => args.length === 2 && isTime(args[1]),
   async run(context, [given, time]) {
     const { name } = requireJob(context, given);
+    await warnOfNoRoom(context, { job: name });
     const planner = new Planner(context);
     const wait = new Wait(context, Number(time));
     for (;;) {

@@ -9,6 +9,7 @@ import { routesFile } from "../../routes/service-routes";
 import { AwaitedUpdate } from "../../updates/awaited";
 import { type Command, type Context, Failure, requireName } from "../command";
 import { endFrameworks } from "../ending";
+import { warnOfNoRoom } from "../jobs/job-room";
 import { awaitRoutes } from "../routes/await-routes";
 import { requireCurrent } from "../services/service-files";
 import { isHopeless } from "./crash-loop";
@@ -46,6 +47,7 @@ export const waitService: Command = {
     const update = new AwaitedUpdate(context, service);
     await new Wait(context, name, all, Number(args[1]), update).untilStarted();
     await update.confirm();
+    await warnOfNoRoom(context, { beside: name });
     if (wanted.length === 0 || !context.files.exists(routesFile(context, name))) return;
     if (completedAmong(context, wanted).size < wanted.length) await awaitRoutes(context, name);
     else context.log(`warning: ${name} has completed, so nothing serves its routes or published ports`);

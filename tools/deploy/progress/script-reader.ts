@@ -23,6 +23,9 @@ const RELOAD_ADVICE = /^Warning: The unit file, .* changed on disk\./;
 /** Another master may have ended it first. These scripts try again, and fail if the task stays. */
 const RETRIED = /^(?:stop-service|remove-job|release-service): could not end framework /;
 
+/** A later step may free the room, so `JobRoom` asks again at the end. The same line of `wait-run` explains a wait, and is shown. */
+export const NO_ROOM = /\b(?:install-job|wait-service): warning: the job \S+ has no room to run: /;
+
 /** Lines that only tell the step. `$1` is the pattern's group. */
 const STEPS: readonly (readonly [RegExp, string])[] = [
   [/^waiting for \S+ at \S+(?: port \d+)?: (.*)$/, "waiting for SSH: $1"],
@@ -58,7 +61,7 @@ export class ScriptReader {
     }
     const step = STEPS.find(([pattern]) => pattern.test(line));
     if (step !== undefined) return { step: line.replace(...step) };
-    if (ROUTINE.test(line) || RETRIED.test(line) || RELOAD_ADVICE.test(line)) return {};
+    if ([ROUTINE, RETRIED, RELOAD_ADVICE, NO_ROOM].some((pattern) => pattern.test(line))) return {};
     const kept = /^release-service: (\S+ keeps running; .*)$/.exec(line)?.[1];
     if (kept !== undefined) return { message: kept, result: "handed over" };
     if (this.role?.kind === "service") return this.ofService(line, this.role.name);

@@ -4,7 +4,10 @@ import type { TaskSpec } from "../task-properties/task-rules";
 import type { TaskInfo } from "./definition-format";
 
 /** The limit above the reservation, if there is one. */
-export function memoryLimit({ memoryMiB, memoryLimitMiB = memoryMiB }: TaskSpec): TaskInfo["limits"] {
+export function memoryLimit({
+  memoryMiB,
+  memoryLimitMiB = memoryMiB,
+}: Pick<TaskSpec, "memoryMiB" | "memoryLimitMiB">): TaskInfo["limits"] {
   return memoryLimitMiB > memoryMiB ? { mem: { value: memoryLimitMiB } } : undefined;
 }
 

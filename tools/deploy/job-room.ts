@@ -1,0 +1,50 @@
+import { clusterOf, type DeployedCluster } from "../cluster-client/deployed-cluster";
+import { launcherScript } from "../cluster-client/launcher-directory";
+import { withKeyAgents } from "../cluster-client/ssh/key-agent";
+import { onEach } from "../cluster-client/ssh/run";
+import { progress } from "../terminal/print";
+import { printable } from "../terminal/printable";
+import { deployedClusters } from "./deployed-clusters";
+import { NO_ROOM } from "./progress/script-reader";
+import { type DeployedStack, unchangedIn } from "./service-check";
+
+/** Warns at the end of a deploy of the jobs for which the services leave no room. Only the masters know all sizes, and all projects. */
+export class JobRoom {
+  /** Whether a master has warned during the deploy. That job may belong to another stack. */
+  private hasHeard = false;
+
+  /** Takes a line of the output of an apply. */
+  public hear(line: string): void {
+    this.hasHeard ||= NO_ROOM.test(line);
+  }
+
+  /** It never fails, because the deploy has succeeded. */
+  public async warn(stacks: readonly DeployedStack[], signal: AbortSignal): Promise<void> {
+    const lines: string[] = [];
+    const failure = ({ message }: Error) => [`the room for jobs could not be checked: ${message}`];
+    for (const stack of stacks) lines.push(...(await this.check(stack, signal).catch(failure)));
+    if (!signal.aborted) for (const line of new Set(lines)) progress(`\nwarning: ${printable(line)}`);
+  }
+
+  private async check({ template, folder }: DeployedStack, signal: AbortSignal): Promise<string[]> {
+    // without a plan, these are all
+    const tasks = unchangedIn({ template }).filter(({ isJob }) => isJob || this.hasHeard);
+    if (tasks.length === 0) return [];
+    const lines: string[] = [];
+    for (const output of await deployedClusters({ folder }, signal))
+      if (tasks.some(({ cluster }) => cluster === output.name))
+        lines.push(...(await askMasters(await withKeyAgents(clusterOf(output, folder)), signal)));
+    return lines;
+  }
+}
+
+/** The lines of the first master that answers. A launcher of an earlier release does not. */
+async function askMasters(cluster: DeployedCluster, signal: AbortSignal): Promise<string[]> {
+  for (const master of cluster.masters) {
+    signal.throwIfAborted();
+    const [run] = await onEach(cluster, [master], launcherScript("job-room"));
+    // a login shell may print lines of its own
+    if (run?.status === 0) return run.stdout.split("\n").filter((line) => line.startsWith("the job "));
+  }
+  return [];
+}
