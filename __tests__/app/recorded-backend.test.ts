@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { type Backend, keepRecordedBackend } from "../../lib/app/state/recorded-backend";
+import { type Backend, keepRecordedBackend } from "../../lib/private/recorded-backend";
 
 describe("keepRecordedBackend", () => {
   let directory: string;

@@ -1,15 +1,15 @@
 import type { DeployedCluster } from "./deployed-cluster";
 import { jobNames } from "./jobs";
 import { declaredReplicas } from "./replicas";
-import { serviceOrJobName } from "./service-names";
+import { expandedName } from "./service-names";
 
 /**
- * The full names of these services and jobs. It asks the cluster only if there are any.
+ * The full names of these services and jobs, and of the services of these applications. It asks the cluster only if there are any.
  *
  * @throws Error if one is unknown or ambiguous
  */
 export async function deployedNames(cluster: DeployedCluster, typed: readonly string[]): Promise<string[]> {
   if (typed.length === 0) return [];
   const [replicas, jobs] = [declaredReplicas(cluster), await jobNames(cluster)];
-  return typed.map((name) => serviceOrJobName(name, replicas, jobs));
+  return typed.flatMap((name) => expandedName(name, replicas, jobs));
 }

@@ -14,16 +14,20 @@ export interface Named {
  * @throws Error that lists the full names, if it could mean several
  */
 export function fullName(typed: string, known: readonly (Named | string)[]): string | undefined {
+  const names = meanings(typed, known);
+  if (names.length > 1)
+    throw new Error(`${JSON.stringify(typed)} could mean ${names.join(" or ")}; use the full name`);
+  return names[0];
+}
+
+function meanings(typed: string, known: readonly (Named | string)[]): string[] {
   const all = known.map((one): Named => (typeof one === "string" ? { service: one } : one));
-  if (all.some(({ service }) => service === typed)) return typed;
+  if (all.some(({ service }) => service === typed)) return [typed];
   const end = `-${typed.toLowerCase().replace(/[_.-]+/g, "-")}`;
   const matches = all.filter(({ service, application }) =>
     application === undefined ? service.endsWith(end) : service === application + end,
   );
-  const names = [...new Set(matches.map(({ service }) => service))].sort();
-  if (names.length > 1)
-    throw new Error(`${JSON.stringify(typed)} could mean ${names.join(" or ")}; use the full name`);
-  return names[0];
+  return serviceNames([], matches);
 }
 
 /** The full name that a word misses by one typo, also in its short form. */
@@ -55,13 +59,33 @@ export function serviceName(typed: string, known: readonly (Named | string)[]): 
 }
 
 /** Like `serviceName`, where a job will do too. */
-export function serviceOrJobName(typed: string, services: readonly Named[], jobs: readonly string[]): string {
+export function serviceOrJobName(
+  typed: string,
+  services: readonly (Named | string)[],
+  jobs: readonly string[],
+): string {
   return fullName(typed, [...services, ...jobs]) ?? serviceName(typed, services);
 }
 
-/** The full names of these services, each once. If none is named, those of all, in alphabetical order. */
+/** The members of the application with this name. There are none if the name means a service or a job, also in its short form. */
+export function membersOf<One extends Named>(typed: string, known: readonly (One | string)[]): One[] {
+  if (meanings(typed, known).length === 1) return [];
+  return known.filter((one): one is One => typeof one !== "string" && one.application === typed);
+}
+
+/** Like `serviceOrJobName`, where an application stands for its services. */
+export function expandedName(
+  typed: string,
+  services: readonly (Named | string)[],
+  jobs: readonly string[] = [],
+): string[] {
+  const members = membersOf(typed, [...services, ...jobs]);
+  return members.length > 0 ? serviceNames([], members) : [serviceOrJobName(typed, services, jobs)];
+}
+
+/** The full names of these services, and of those of these applications, each once. If none is named, those of all, in alphabetical order. */
 export function serviceNames(typed: readonly string[], known: readonly (Named | string)[]): string[] {
-  if (typed.length > 0) return [...new Set(typed.map((name) => serviceName(name, known)))];
+  if (typed.length > 0) return [...new Set(typed.flatMap((name) => expandedName(name, known)))];
   return [...new Set(known.map((one) => (typeof one === "string" ? one : one.service)))].sort();
 }
 

@@ -62,3 +62,24 @@ export function chooseImages(
     `IMAGE must be one of ${names.join(", ")}, got ${typed === undefined ? "nothing" : JSON.stringify(typed)}`,
   );
 }
+
+/**
+ * The only image of an application that can be rolled back, without its users in other applications.
+ *
+ * @param members its services and jobs
+ * @throws Error if it has none or several, because the last deploy may have changed only one of those
+ */
+export function applicationImages(
+  folders: readonly FolderImage[],
+  pins: readonly ListedPin[],
+  application: string,
+  members: readonly string[],
+): FolderImage[] {
+  const images = [...folders, ...tagImages(pins)]
+    .map((image) => ({ ...image, users: image.users.filter(({ name }) => members.includes(name)) }))
+    .filter(({ users, versions }) => users.length > 0 && versions.length > 1);
+  if (images.length === 0) throw new Error(`no image of ${application} has another version`);
+  if (new Set(images.map(({ name }) => name)).size === 1) return images;
+  const users = images.flatMap((image) => image.users.map(({ name }) => name));
+  throw new Error(`several images of ${application} have other versions; name one of ${users.join(", ")}`);
+}

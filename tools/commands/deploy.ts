@@ -13,6 +13,7 @@ ${APPLY_HELP}
 Examples:
   $ npx ${COMMAND} deploy
   $ npx ${COMMAND} deploy web
+  $ npx ${COMMAND} deploy staging
   $ npx ${COMMAND} deploy --pull
   $ npx ${COMMAND} deploy --repair
   $ npx ${COMMAND} deploy services --auto-approve`;

@@ -20,7 +20,7 @@ export const command: Command = new Command("images")
   .description(
     "List the versions of your images from folders and the digests of tags, with the services and jobs that use them.",
   )
-  .argument("[service...]", "or jobs; list only their images (default: all)")
+  .argument("[service...]", "or jobs, or applications; list only their images (default: all)")
   .option("--json", "print JSON, for programs")
   .addHelpText("after", HELP)
   .action(async (typed: string[], options: { json?: boolean }) => images(await cluster(), typed, options));

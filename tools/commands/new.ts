@@ -34,6 +34,11 @@ A deploy closes the hosts' other ports.
 Otherwise the cluster is the cheapest machine on AWS that fits, from a t3.small up, and its price is printed. On a terminal, you
 are asked for the options that you leave out. Elsewhere, main.ts gets placeholders.
 
+With --backup, secrets.auto.tfvars gets the backups' password: RESTIC_PASSWORD or RESTIC_PASSWORD_FILE, or else a new one. For
+your own server, it also gets the bucket's key from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Otherwise you add the key there.
+
+The folder may be in your application's repository. You can rename it later.
+
 The package cdktf-mesos is copied into vendor/, so every clone of the project can install it with npm ci. All other
 packages come from npm. The first project takes longer, because the library is compiled; ~/.cache/cdktf-mesos keeps the result.
 
@@ -44,6 +49,7 @@ Exit codes:
 Examples:
   $ npx ${COMMAND} new ../blog-cluster --compose ../blog/compose.yaml --host admin@203.0.113.7 --domain blog.example.com
   $ npx ${COMMAND} new ../blog-cluster --compose ../blog/compose.yaml --region us-east-1 --key-pair my-key
+  $ npx ${COMMAND} new ../blog/deploy --compose ../blog/compose.yaml --host admin@203.0.113.7 --backup s3:s3.amazonaws.com/my-backups
   $ npx ${COMMAND} new ../notes`;
 
 const forAws = (flags: string, description: string) =>
@@ -80,6 +86,10 @@ export const command: Command = new Command("new")
     throw new InvalidArgumentError("Give only one name here, and add routes for the others in main.ts.");
   })
   .option("--public", "let everyone open the page")
+  .option(
+    "--backup <repository>",
+    "back up the data every night, to a repository of restic like s3:s3.amazonaws.com/BUCKET",
+  )
   .addHelpText("after", HELP)
   .action(async (folder: string, options: ClusterOptions & { readonly compose?: string[] }) => {
     print(timedLine(process.uptime(), "loading the library"));

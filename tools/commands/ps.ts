@@ -20,7 +20,7 @@ export const command: Command = new Command("ps")
   .description(
     "List the replicas of services, also those that do not run. To see why they do not, use status.",
   )
-  .argument("[service...]", "default: all")
+  .argument("[service...]", "or applications (default: all)")
   .option("--services", "print only the names of the services")
   .option("-q, --quiet", "print only the names of the replicas")
   .addOption(

@@ -14,7 +14,7 @@ import {
 } from "../cluster-client/replicas";
 import { restartOrder } from "../cluster-client/restart-order";
 import { becomesHealthy, onLaunchers, resume, printDependents } from "../cluster-client/service-control";
-import { serviceNames } from "../cluster-client/service-names";
+import { membersOf, serviceName, serviceNames } from "../cluster-client/service-names";
 import { clusterHelp } from "../command-line/help";
 import { print, progress, warn } from "../terminal/print";
 
@@ -26,7 +26,7 @@ export const command: Command = new Command("restart")
     "Restart services, one replica at a time, each once the one before is healthy. " +
       "A stopped or completed service starts if you name it. The services that restart with one follow it.",
   )
-  .argument("[service...]", "default: all, except those that are stopped or have completed")
+  .argument("[service...]", "or applications (default: all, except those that are stopped or have completed)")
   .option("--no-deps", "leave out the services that restart with them")
   .addHelpText(
     "after",
@@ -40,10 +40,12 @@ async function restart(
   withFollowers: boolean,
 ): Promise<void> {
   const all = declaredReplicas(cluster);
-  const active = all.filter((replica) => !isStopped(replica) && !hasCompleted(replica));
-  const chosen = serviceNames(typed, typed.length > 0 ? all : active);
-  if (typed.length === 0)
-    for (const service of serviceNames([], all.filter(isStopped))) print(`${service} stays stopped`);
+  const named = typed.filter((name) => membersOf(name, all).length === 0);
+  const implied = typed.length === 0 ? all : typed.flatMap((name) => membersOf(name, all));
+  const active = implied.filter((replica) => !isStopped(replica) && !hasCompleted(replica));
+  const chosen = [...new Set([...named.map((name) => serviceName(name, all)), ...serviceNames([], active)])];
+  for (const service of serviceNames([], implied.filter(isStopped)))
+    if (!chosen.includes(service)) print(`${service} stays stopped`);
   if (chosen.length === 0) print("no service runs");
   const order = restartOrder(all, ...chosen).filter((name) => withFollowers || chosen.includes(name));
   for (const [index, next] of order.entries()) {

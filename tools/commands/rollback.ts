@@ -6,9 +6,12 @@ import { launcherScript } from "../cluster-client/launcher-directory";
 import { askPins } from "../cluster-client/pins";
 import { replicasOf, isStopped } from "../cluster-client/replicas";
 import { becomesHealthy, onLaunchers } from "../cluster-client/service-control";
+import { membersOf } from "../cluster-client/service-names";
 import { onEach } from "../cluster-client/ssh/run";
-import { chooseImages } from "../cluster-client/tag-versions";
+import { applicationImages, chooseImages } from "../cluster-client/tag-versions";
 import { clusterHelp } from "../command-line/help";
+import { applicationOf } from "../deploy/part/applications";
+import { declarationsOn } from "../deploy/summary/masters";
 import { COMMAND } from "../terminal/command-name";
 import { print, progress, warn } from "../terminal/print";
 import { shellWord } from "../terminal/shell-word";
@@ -27,7 +30,7 @@ export const command: Command = new Command("rollback")
   )
   .argument(
     "[image-or-service]",
-    "an image, or a service or a job that uses it (default: the only image with versions)",
+    "an image, or a service, a job or an application that uses it (default: the only image with versions)",
   )
   .option(
     "--to <version>",
@@ -48,7 +51,13 @@ async function rollback(
   { to }: { to?: string },
 ): Promise<void> {
   const [folders, pins = []] = await Promise.all([askImages(cluster), askPins(cluster)]);
-  const images = chooseImages(folders, pins, name);
+  const isImage =
+    name === undefined || folders.some((one) => one.name === name) || pins.some(({ tag }) => tag === name);
+  const members = isImage ? [] : await deployedMembers(cluster, name);
+  const images =
+    name !== undefined && members.length > 0
+      ? applicationImages(folders, pins, name, members)
+      : chooseImages(folders, pins, name);
   const steps = images.flatMap((one) => one.users.map((user) => ({ user, ...chooseVersion(one, to) })));
   steps.sort((one, other) => Number(one.user.isJob) - Number(other.user.isJob));
   if (steps.some(({ user }) => user.isJob))
@@ -72,6 +81,16 @@ async function rollback(
   if (images.some((one) => "isTag" in one)) print("This holds until the next deploy --pull.");
   else if (steps[0]?.image !== images[0]?.versions[0]?.image)
     print("This holds until you deploy a change of the folder or of these tasks, or replace a master.");
+}
+
+/** The services and jobs of an application; none if the name means something else. */
+async function deployedMembers(cluster: DeployedCluster, typed: string): Promise<string[]> {
+  const declared = [...((await declarationsOn(cluster))?.values() ?? [])];
+  const known = declared.map(({ name, definition }) => ({
+    service: name,
+    application: applicationOf(definition),
+  }));
+  return membersOf(typed, known).map(({ service }) => service);
 }
 
 async function setImage(cluster: DeployedCluster, name: string, image: string): Promise<void> {

@@ -10,7 +10,7 @@ import { print } from "../terminal/print";
 
 export const command: Command = new Command("start")
   .description("Start stopped services, and wait up to 15 minutes for each to become healthy.")
-  .argument("[service...]", "default: all that are stopped")
+  .argument("[service...]", "or applications (default: all that are stopped)")
   .addHelpText("after", clusterHelp("all are healthy, or have completed", "one did not become healthy"))
   .action(async (typed: string[]) => start(await cluster(), typed));
 

@@ -15,7 +15,7 @@ export const command: Command = new Command("stop")
     "Stop services. Each stays stopped, even if a master reboots, until you start it, " +
       "a deploy changes it, or you run deploy --repair.",
   )
-  .argument("[service...]")
+  .argument("[service...]", "or applications")
   .addOption(new Option("--all", "stop all services").conflicts("remove"))
   .option("--remove", "remove services or jobs that belong to no stack")
   .addHelpText(

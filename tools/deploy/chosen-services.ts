@@ -1,9 +1,10 @@
-import { fullName } from "../cluster-client/service-names";
+import { fullName, membersOf, type Named } from "../cluster-client/service-names";
 import { readManifest } from "../stacks/manifest";
 import { readStack, stackFolder } from "../stacks/stack-files";
 import type { Template } from "../stacks/template";
+import { COMMAND } from "../terminal/command-name";
 import { matches } from "./chosen-stacks";
-import { labelOf } from "./summary/settings";
+import { applicationOf } from "./part/applications";
 import { tasksOf } from "./summary/tasks";
 import { resourcesOf } from "./unfinished-moves";
 
@@ -13,6 +14,13 @@ export interface Choice {
   readonly stacks: readonly string[];
   /** Full names of services and jobs, for each stack of which only these are meant. */
   readonly services: ReadonlyMap<string, readonly string[]>;
+  /** The applications that it names in each of those stacks, if any. `services` has their members. */
+  readonly applications?: ReadonlyMap<string, readonly string[]>;
+}
+
+/** A service or a job of the program. */
+interface Declared extends Named {
+  readonly stack: string;
 }
 
 /** The choice in the synthesized project of the current folder. */
@@ -22,7 +30,7 @@ export function readChoice(names: readonly string[]): Choice {
 }
 
 /**
- * A name means a stack if it can, and otherwise a service or a job. `STACK/NAME` always means a service or a job.
+ * A name means a stack if it can, then a service or a job, and then an application. `STACK/NAME` never means a stack.
  *
  * @throws Error that lists the choices, if a name means nothing or several things
  */
@@ -34,34 +42,54 @@ export function choiceOf(
   const whole = names.filter((name) => name.includes("*") || stacks.includes(name));
   const declared =
     whole.length === names.length ? [] : stacks.flatMap((stack) => declaredIn(stack, templateOf(stack)));
-  const services = new Map<string, string[]>();
+  const [services, applications] = [new Map<string, string[]>(), new Map<string, string[]>()];
   if (declared.length === 0) return { stacks: names, services };
+  const add = (chosen: Map<string, string[]>, stack: string, name: string): void => {
+    if (!whole.some((pattern) => matches(stack, pattern)))
+      chosen.set(stack, [...new Set([...(chosen.get(stack) ?? []), name])]);
+  };
   for (const typed of names.filter((name) => !whole.includes(name))) {
     const [, within, short = typed] = /^(.*)\/(.*)$/.exec(typed) ?? [];
     const known = declared.filter(({ stack }) => (within ?? stack) === stack);
-    const name = fullName(short, known);
-    const [stack, ...more] = new Set(known.flatMap((one) => (one.service === name ? one.stack : [])));
-    if (name === undefined || stack === undefined) {
-      throw new Error(
-        `there is no stack or service ${JSON.stringify(typed)}; the project has these stacks: ${stacks.join(", ")}; ` +
-          `and these services and jobs: ${[...new Set(declared.map(({ service }) => service))].sort().join(", ")}`,
-      );
-    }
-    if (more.length > 0)
-      throw new Error(
-        `several stacks have ${name}; name ${[stack, ...more].map((one) => `${one}/${short}`).join(" or ")}`,
-      );
-    if (!whole.some((pattern) => matches(stack, pattern)))
-      services.set(stack, [...(services.get(stack) ?? []), name]);
+    const members = membersOf(short, known);
+    const name = members.length > 0 ? short : fullName(short, known);
+    if (name === undefined) throw new Error(unknownName(typed, stacks, declared));
+    const meant = members.length > 0 ? members : known.filter(({ service }) => service === name);
+    const choices = new Set(meant.map(({ stack }) => `${stack}/${short}`));
+    if (choices.size > 1) throw new Error(`several stacks have ${name}; name ${[...choices].join(" or ")}`);
+    for (const { stack, service } of meant) add(services, stack, service);
+    for (const { stack } of members) add(applications, stack, name);
   }
-  return { stacks: [...whole, ...services.keys()], services };
+  return { stacks: [...whole, ...services.keys()], services, ...(applications.size > 0 && { applications }) };
 }
 
-function declaredIn(stack: string, template: Template) {
+function unknownName(typed: string, stacks: readonly string[], declared: readonly Declared[]): string {
+  const listed = (key: keyof Named) =>
+    [...new Set(declared.flatMap((one) => one[key] ?? []))].sort().join(", ");
+  const applications = listed("application");
+  return (
+    `there is no stack or service ${JSON.stringify(typed)}; the project has these stacks: ${stacks.join(", ")}; ` +
+    `${applications && `these applications: ${applications}; `}and these services and jobs: ${listed("service")}`
+  );
+}
+
+/** @throws Error with the fix, if this name, which is that of no stack, means an application of the project in the current folder */
+export function refuseApplication(name: string): void {
+  const declared = readManifest(".").flatMap((stack) =>
+    declaredIn(stack.name, readStack(stackFolder(".", stack.name))),
+  );
+  if (!declared.some(({ application }) => application === name)) return;
+  throw new Error(
+    `${name} is an application, and destroy takes only stacks; nothing was changed. To remove it, delete it from your program ` +
+      `and deploy. To stop its services: npx ${COMMAND} stop ${name}`,
+  );
+}
+
+function declaredIn(stack: string, template: Template): Declared[] {
   const { services, jobs } = tasksOf(resourcesOf(template), [], new Map());
   return [...services, ...jobs].map(({ name, definition }) => ({
     stack,
     service: name,
-    application: labelOf(definition.info, "names")?.split(" ")[0],
+    application: applicationOf(definition.info),
   }));
 }

@@ -4,7 +4,7 @@ import { inOrder, type ListedStack } from "../stacks/manifest";
  * The stacks that a command line names, in their order; all if it names none. `*` in a name matches any text.
  *
  * @param removed stacks that have left the program, and that it names in full
- * @throws Error that lists the stacks, if a name matches none
+ * @throws UnknownStack if a name matches none
  */
 export function chosenStacks(
   all: readonly ListedStack[],
@@ -14,10 +14,7 @@ export function chosenStacks(
   if (all.length + removed.length === 0)
     throw new Error("the program has no stacks; add a TerraformStack to its App");
   const unknown = names.find((name) => ![...all, ...removed].some((stack) => matches(stack.name, name)));
-  if (unknown !== undefined) {
-    const known = all.map(({ name }) => name).join(", ");
-    throw new Error(`there is no stack ${JSON.stringify(unknown)}; the project has these stacks: ${known}`);
-  }
+  if (unknown !== undefined) throw new UnknownStack(unknown, all);
   return inOrder([...all, ...removed]).filter(
     (stack) => names.length === 0 || names.some((name) => matches(stack.name, name)),
   );
@@ -36,4 +33,16 @@ export function dependentsOf(all: readonly ListedStack[], stacks: readonly Liste
 export function matches(name: string, pattern: string): boolean {
   const parts = pattern.split(/\*+/).map((part) => part.replace(/[^\w-]/g, "\\$&"));
   return new RegExp(`^${parts.join(".*")}$`).test(name);
+}
+
+/** The user has named a stack that the project lacks. */
+export class UnknownStack extends Error {
+  constructor(
+    public readonly typed: string,
+    all: readonly ListedStack[],
+  ) {
+    super(
+      `there is no stack ${JSON.stringify(typed)}; the project has these stacks: ${all.map(({ name }) => name).join(", ")}`,
+    );
+  }
 }

@@ -1,7 +1,8 @@
 import { inOrder, type ListedStack } from "../stacks/manifest";
 import { COMMAND } from "../terminal/command-name";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
-import { dependentsOf } from "./chosen-stacks";
+import { refuseApplication } from "./chosen-services";
+import { dependentsOf, UnknownStack } from "./chosen-stacks";
 import { moveStates } from "./move-states";
 import { inSession, type Session } from "./session";
 import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
@@ -31,6 +32,9 @@ export async function destroy(names: readonly string[], options: ApplyOptions): 
     if (changing.size === 0) return;
     await confirm(`Destroy ${[...changing.keys()].map(({ name }) => name).join(" and ")}?`, options, signal);
     for (const [runner, planned] of changing) await applyPlan(session, runner, planned, options);
+  }).catch((error: unknown) => {
+    if (error instanceof UnknownStack) refuseApplication(error.typed);
+    throw error;
   });
 }
 

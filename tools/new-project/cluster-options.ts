@@ -19,6 +19,7 @@ export interface ClusterOptions {
   readonly region?: string;
   readonly address?: readonly string[];
   readonly domain?: string;
+  readonly backup?: string;
   readonly public?: boolean;
 }
 

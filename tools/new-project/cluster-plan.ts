@@ -1,4 +1,5 @@
 import type { MachineSize } from "../../lib/machine/instance-type";
+import type { Secrets } from "./secrets";
 import type { Login } from "./ssh-login";
 
 /** The application's demands on a new cluster. */
@@ -15,10 +16,20 @@ interface CommonPlan {
   readonly isPublic: boolean;
   /** The page's host name. With it, the router is open to everyone, and the route limits the visitors. */
   readonly domain?: string;
+  readonly backup?: BackupPlan;
   /** Facts that the user should know. */
   readonly notes: readonly string[];
   /** Steps that the user must take before a deploy. */
   readonly todos: readonly string[];
+}
+
+/** The result of `--backup`. */
+export interface BackupPlan extends Pick<CommonPlan, "notes" | "todos"> {
+  /** Absent if it contains a password, and so is a secret. */
+  readonly repository?: string;
+  /** The Terraform variable for each secret of restic, except its password. */
+  readonly variables: Readonly<Record<string, string>>;
+  readonly secrets: Secrets;
 }
 
 /** One machine on AWS. */

@@ -11,9 +11,10 @@ import { inspectCompose } from "./inspect-compose";
 import { copyInstalled, install } from "./install";
 import { findOrigin, type Origin, packOrigin, VENDOR } from "./packages";
 import { planCluster } from "./plan-cluster";
+import { SECRETS_FILE } from "./secrets";
 import { inSteps } from "./steps";
 import { realSurroundings } from "./surroundings";
-import { applicationName, SECRETS_FILE, writeTemplate } from "./template-files";
+import { applicationName, writeTemplate } from "./template-files";
 
 /** Options for a new project. */
 export interface NewProjectOptions extends ClusterOptions {
@@ -71,7 +72,7 @@ function addPackages(project: string, origin: Origin, { print, signal }: NewProj
 }
 
 function printAdvice(
-  { kind, notes, todos }: ClusterPlan,
+  { kind, notes, todos, backup }: ClusterPlan,
   { folder, compose, print }: NewProjectOptions,
 ): void {
   print(["", ...notes].join("\n"));
@@ -83,12 +84,21 @@ function printAdvice(
         ...todos.map((todo) => todo.replace(/^/gm, "  ")),
       ].join("\n"),
     );
+  if (compose?.some((file) => isBeside(file, folder)))
+    print(
+      `\nDeploys keep the project out of images and uploads. If you also run docker build, list its folder in .dockerignore.`,
+    );
+  if (backup)
+    print(
+      `\nKeep a copy of ${SECRETS_FILE}${compose ? " and of your .env" : ""} outside this computer, such as in a password manager. Nobody can read the backups without their password.`,
+    );
   const passwords = `The passwords are in ${SECRETS_FILE}. Git ignores that file, so keep a copy elsewhere.`;
   print(`\n${compose ? "The Compose file stays where it is, and each deploy reads it." : passwords} Next:\n`);
   const commands = [
     `cd ${shellWord(folder)}`,
     "npx cdktf-mesos rehearse --keep   # try it on simulated machines; prints a URL, and runs until Ctrl-C",
     `npx cdktf-mesos deploy            # on ${kind === "aws" ? "AWS" : "your own hosts"}; shows its plan, and asks`,
+    ...(backup ? ["npx cdktf-mesos run backup        # makes the first backup now"] : []),
   ];
   for (const command of commands) print(`  ${command}`);
 }
@@ -110,7 +120,27 @@ function composeSource(
   }
   for (const line of warning) print(`warning: ${line}`);
   for (const line of routeLines(inspection)) print(`route: ${line}`);
-  return { inspection, files: files.map((file) => path.relative(project, file)) };
+  return { inspection, files: files.map((file) => path.relative(realPath(project), placeOf(file))) };
+}
+
+/** Whether a project is within the folder of a Compose file. */
+function isBeside(file: string, project: string): boolean {
+  const folder = fs.statSync(file).isDirectory() ? file : path.dirname(file);
+  return realPath(project).startsWith(path.join(realPath(folder), "/"));
+}
+
+/** A path through a linked folder would leave the repository, and return by its name. The file itself may be a link. */
+function placeOf(file: string): string {
+  return fs.statSync(file).isDirectory()
+    ? realPath(file)
+    : path.join(realPath(path.dirname(file)), path.basename(file));
+}
+
+/** Also for a folder that does not exist yet. */
+function realPath(folder: string): string {
+  return fs.existsSync(folder)
+    ? fs.realpathSync(folder)
+    : path.join(realPath(path.dirname(folder)), path.basename(folder));
 }
 
 /** Creates the folder, or checks that it is empty. @returns a function that removes all that is put there afterwards */

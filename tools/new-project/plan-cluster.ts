@@ -1,3 +1,4 @@
+import { planBackup } from "./backup";
 import type { ClusterOptions } from "./cluster-options";
 import type { ClusterPlan } from "./cluster-plan";
 import { isPublic, routeLines } from "./compose-program";
@@ -23,12 +24,18 @@ export async function planCluster(
 ): Promise<ClusterPlan> {
   const { domain } = options;
   if (domain !== undefined) checkDomain(domain, compose);
+  const isOnAws = !options.host && !options.hosts;
+  const backup = options.backup === undefined ? undefined : planBackup(options.backup, isOnAws, around.env);
+  if (backup && compose && compose.volumeGiB === undefined)
+    throw new Error(
+      "the Compose file keeps no data to back up; give a service a volume, or leave out --backup",
+    );
   const workload = {
     ...(compose ? { needs: needsOf(compose.services), volumeGiB: compose.volumeGiB } : EXAMPLE),
     isPublic: options.public ?? (compose ? isPublic(compose) : (options.address ?? domain) === undefined),
   };
-  const planMachines = options.host || options.hosts ? planHosts : planAws;
-  const plan = { ...(await planMachines(options, workload, around)), domain };
+  const planMachines = isOnAws ? planAws : planHosts;
+  const plan = { ...(await planMachines(options, workload, around)), domain, backup };
   const { notes, todos } = domainAdvice(plan);
   const unused =
     plan.kind === "hosts" && options.public && options.address
@@ -36,8 +43,8 @@ export async function planCluster(
       : [];
   return {
     ...plan,
-    notes: [...plan.notes, ...notes, ...unused, audience(plan, compose)],
-    todos: [...plan.todos, ...todos],
+    notes: [...plan.notes, ...notes, ...unused, ...(backup?.notes ?? []), audience(plan, compose)],
+    todos: [...plan.todos, ...todos, ...(backup?.todos ?? [])],
   };
 }
 

@@ -1,11 +1,12 @@
-import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { isStray } from "../system/stray-files";
+import { backupProgram } from "./backup";
 import type { ClusterPlan } from "./cluster-plan";
 import { clusterProgram, domainRoute } from "./cluster-program";
 import { type ComposeSource, composeProgram } from "./compose-program";
 import { exampleProgram } from "./example-program";
+import { newPassword, writeSecrets } from "./secrets";
 
 const TEMPLATE = path.join(__dirname, "template");
 
@@ -14,12 +15,6 @@ const PLACEHOLDER = "my-app";
 
 /** Files that npm would not pack under their real names. */
 const RENAMED: Readonly<Record<string, string>> = { gitignore: ".gitignore" };
-
-/** The file with the passwords. A deploy reads it by itself. */
-export const SECRETS_FILE = "secrets.auto.tfvars";
-
-/** The template's variables. */
-const PASSWORDS = ["database_password", "backup_password"];
 
 /** Longest name of a cluster. */
 const MAX_NAME_LENGTH = 32;
@@ -46,10 +41,11 @@ export function applicationName(folder: string): string {
 
 /** Writes the files of a project into a folder: for a Compose file, or else with the example and new passwords. */
 export function writeTemplate(folder: string, plan: ClusterPlan, compose?: ComposeSource): void {
-  const { kind } = plan;
+  const { kind, backup } = plan;
   const program = (template: string): string => {
     const text = clusterProgram(template, plan, compose?.inspection.acmeEmail);
-    return compose ? composeProgram(text, compose, domainRoute(plan)) : exampleProgram(text, plan);
+    const whole = compose ? composeProgram(text, compose, domainRoute(plan)) : exampleProgram(text, plan);
+    return backup ? backupProgram(whole, backup) : whole;
   };
   const name = projectName(folder);
   for (const part of ["common", ...(compose ? ["compose", `compose-${kind}`] : ["example", kind])].map(
@@ -63,7 +59,6 @@ export function writeTemplate(folder: string, plan: ClusterPlan, compose?: Compo
       fs.writeFileSync(to, file === "main.ts" ? program(text) : text);
     }
   }
-  if (compose) return;
-  const lines = PASSWORDS.map((variable) => `${variable} = "${randomBytes(24).toString("hex")}"\n`);
-  fs.writeFileSync(path.join(folder, SECRETS_FILE), lines.join(""), { mode: 0o600 });
+  const passwords = compose ? {} : { database_password: newPassword(), backup_password: newPassword() };
+  writeSecrets(folder, { ...passwords, ...backup?.secrets });
 }

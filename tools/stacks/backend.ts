@@ -45,6 +45,14 @@ export function localPaths(folder: string, { config }: Backend): Record<"path" |
   };
 }
 
+/** The state file in a renamed project, if a backend still has its former absolute path, as cdktf writes it by default. */
+export function movedState(project: string, { type, config: { path: old } }: Backend): string | undefined {
+  if (type !== "local" || typeof old !== "string" || !path.isAbsolute(old) || fs.existsSync(old))
+    return undefined;
+  const file = path.resolve(project, path.basename(old));
+  return fs.existsSync(file) ? file : undefined;
+}
+
 /** A value that is deeply equal for two stacks if they keep the state of a workspace in the same place. */
 export function statePlace(folder: string, backend: Backend, workspace: string): unknown {
   const { type, config } = backend;

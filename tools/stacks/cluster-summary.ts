@@ -11,6 +11,7 @@ export interface AgentKind {
 /** A task of a cluster. */
 export interface Task {
   readonly name: string;
+  readonly application?: string;
   /** Number of replicas. Synthesized stacks of all releases use this name. */
   readonly copies: number;
   /** Group of agents that runs it. */

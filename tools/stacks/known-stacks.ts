@@ -5,7 +5,8 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { isStray } from "../system/stray-files";
-import { type Backend, backendOf, localStateFiles } from "./backend";
+import { type Backend, backendOf, localStateFiles, movedState } from "./backend";
+import { BACKEND_RECORD, dataFolder } from "./data-folder";
 import { manifestFile, readManifest } from "./manifest";
 import { outputFolder, readStack, readSynthesized, STACK_FILE, stackFolder, stackNames } from "./stack-files";
 import type { Block } from "./template";
@@ -37,6 +38,16 @@ export function recordStacks(project: string): void {
   }
 }
 
+/** The same before a synth, which may be the first one in a renamed folder. */
+export function recordBeforeSynth(project: string): void {
+  recordStacks(project);
+  try {
+    followMovedStates(project);
+  } catch {
+    // the synth repairs a damaged file, or Terraform reports it
+  }
+}
+
 /** All recorded stacks. */
 export function knownStacks(project: string): KnownStack[] {
   const folder = recordsFolder(project);
@@ -44,6 +55,31 @@ export function knownStacks(project: string): KnownStack[] {
   return files
     .filter((file) => file.endsWith(".json") && !isStray(file))
     .map((file) => readSynthesized<KnownStack>(path.join(folder, file)));
+}
+
+/** Corrects the paths of the states after the project's folder was renamed. No synth does that for a stack that has left the program. */
+function followMovedStates(project: string): void {
+  const stacks = knownStacks(project);
+  const filesOf = ({ name }: KnownStack): string[] => {
+    const folder = stackFolder(project, name);
+    return [
+      path.join(folder, SET_ASIDE),
+      path.join(folder, STACK_FILE),
+      path.join(dataFolder(folder), BACKEND_RECORD),
+      recordFile(project, name),
+    ];
+  };
+  for (const { backend } of stacks) {
+    const moved = movedState(project, backend);
+    if (moved === undefined) continue;
+    // other stacks may read this state
+    for (const file of stacks.flatMap(filesOf).filter((one) => fs.existsSync(one))) {
+      const corrected: unknown = JSON.parse(fs.readFileSync(file, "utf8"), (_, value: unknown) =>
+        value === backend.config.path ? moved : value,
+      );
+      fs.writeFileSync(file, JSON.stringify(corrected, undefined, 2));
+    }
+  }
 }
 
 /** Sets aside the stacks that the program no longer has, or removes those that surely have no state. */

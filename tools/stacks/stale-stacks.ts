@@ -1,12 +1,14 @@
 /** Quick signs that the stacks of the last synth no longer lead to the state. */
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { backendOf, movedState } from "./backend";
 import { manifestFile } from "./manifest";
 import { outputFolder, readStack, stackFolder, stackNames } from "./stack-files";
-import type { Template } from "./template";
 
 /** Files that may be part of a program. */
 const SOURCE = /^cdktf\.json$|\.(?:[cm]?[jt]s|py|go|java|cs)$/;
+
+const RENAMED = "the project's folder was renamed";
 
 /** Why the stacks of a project cannot be used; undefined if they can. */
 export function whyUnusable(project: string): string | undefined {
@@ -14,10 +16,15 @@ export function whyUnusable(project: string): string | undefined {
   if (names.length === 0) return "this folder has no synthesized stacks yet";
   try {
     const templates = names.map((name) => readStack(stackFolder(project, name)));
-    return templates.some((one) => wasRenamed(project, one)) ? "the project's folder was renamed" : undefined;
+    return templates.some((one) => movedState(project, backendOf(one))) ? RENAMED : undefined;
   } catch {
     return "the last synth is incomplete";
   }
+}
+
+/** @throws Error if the stacks would lead Terraform to an empty state in the project's former folder */
+export function refuseRenamed(project: string): void {
+  if (whyUnusable(project) === RENAMED) throw new Error(`${RENAMED}; run this once without --skip-synth`);
 }
 
 /** Whether a source file in the project's folder, or one level below it, is newer than the last synth. */
@@ -39,11 +46,4 @@ function entriesOf(folder: string): string[] {
   } catch {
     return [];
   }
-}
-
-/** The state is in the project's folder, but the stack looks for it at an absolute path elsewhere, as cdktf writes it by default. */
-function wasRenamed(project: string, { terraform }: Template): boolean {
-  const state = terraform?.backend?.local?.path;
-  if (typeof state !== "string" || !path.isAbsolute(state) || fs.existsSync(state)) return false;
-  return fs.existsSync(path.join(project, path.basename(state)));
 }

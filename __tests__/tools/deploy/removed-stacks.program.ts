@@ -1,5 +1,5 @@
 /** Stacks that leave the program while they are deployed, with the real Terraform. */
-import { copyFileSync, readdirSync, rmSync } from "node:fs";
+import { copyFileSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { SimulatedS3 } from "../../support/simulated-s3";
 import {
   type DeclaredStack,
@@ -85,4 +85,15 @@ it("a renamed stack that has kept its state cannot be destroyed under its old na
   expect(output).toContain('there is no stack "app"');
   expect(output).not.toContain("WARNING");
   expect([code, project.events()]).toEqual([1, []]);
+});
+
+it("can be destroyed after the project's folder was renamed", async () => {
+  await deploy({ base: {}, app: { reads: "base" } });
+  project.declare({ base: {} });
+  renameSync(project.folder, `${project.folder}-new`);
+  Object.assign(project, { folder: `${project.folder}-new` });
+
+  expect(await project.run(`${DEPLOY} --skip-synth`)).toMatchObject(failure("folder was renamed"));
+  expect(await project.run("destroy --auto-approve app base")).toMatchObject({ code: 0 });
+  expect(project.events()).toEqual(["destroy app 1", "destroy base 1"]);
 });

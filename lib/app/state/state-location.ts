@@ -14,7 +14,7 @@ import {
 import { refuseErroredState } from "../../private/errored-state";
 import { terraformLiteral } from "../../private/terraform-literal";
 import { type Environment, mayFindCredentials, NO_CREDENTIALS } from "./aws-credentials";
-import { type Backend, keepRecordedBackend, recordedBackendType } from "./recorded-backend";
+import { type Backend, keepRecordedBackend, recordedBackendType } from "../../private/recorded-backend";
 import { readS3State } from "./s3-state";
 import type { S3State } from "../settings/s3-state";
 import { hasTerraform, NO_TERRAFORM } from "./terraform-program";

@@ -48,9 +48,11 @@ function argumentValues(command: Command, position: number, begun: string, proje
     .flatMap((stack) => clusterSummaries(readStack(stackFolder(project, stack))))
     .flatMap(([, cluster]) => cluster.tasks ?? []);
   const services = takes("service") ? tasks.map(({ name }) => name) : [];
+  const takesApplication = /\bapplications?\b/.test(argument.description);
   return [
     ...(argument.argChoices ?? []),
     ...(takes("stack") ? stacks : []),
+    ...(takesApplication ? tasks.flatMap(({ application }) => application ?? []) : []),
     ...(takes("volume") ? tasks.flatMap(({ volumes = [] }) => volumes.map(({ name }) => name)) : []),
     ...(services.some((name) => name.startsWith(begun)) ? services : shortNames(services, begun)),
   ];

@@ -53,7 +53,7 @@ Exit codes:
 
 export const command: Command = new Command("events")
   .description("Print what has started, ended, moved or failed, when and why.")
-  .argument("[service...]", "or jobs (default: all)")
+  .argument("[service...]", "or jobs, or applications (default: all)")
   .option("-f, --follow", "keep printing new events until Ctrl-C")
   .option("--since <time>", "start, like 90m, 2h, 1d or 2026-12-21T10:00 in local time", pastTime)
   .option("--json", "print JSON, for programs")

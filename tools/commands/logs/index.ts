@@ -4,7 +4,7 @@ import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { askJobs, jobNames } from "../../cluster-client/jobs";
 import { launcherScript } from "../../cluster-client/launcher-directory";
 import { declaredReplicas, isHealthy, type ReplicaStatus } from "../../cluster-client/replicas";
-import { serviceNames, serviceOrJobName } from "../../cluster-client/service-names";
+import { serviceNames, expandedName } from "../../cluster-client/service-names";
 import { loginShellLine } from "../../cluster-client/ssh/login-shell";
 import { onEach, onMaster } from "../../cluster-client/ssh/run";
 import { sshArgs } from "../../cluster-client/ssh/ssh-args";
@@ -53,7 +53,10 @@ ${CLUSTER_HELP}`;
 
 export const command: Command = new Command("logs")
   .description("Print the last lines that services wrote.")
-  .argument("[service...]", "or jobs, for the output of their last run (default: all services)")
+  .argument(
+    "[service...]",
+    "or applications; or jobs, for the output of their last run (default: all services)",
+  )
   .option("-f, --follow", "keep printing new output until Ctrl-C")
   .option(
     "-n, --tail <number>",
@@ -96,7 +99,7 @@ async function printKept(
   const found = new Set(lines.map((line) => /^\S+ (\S+)-\d+ /.exec(line)?.[1]));
   if (typed.length === 0 || typed.some((name) => !found.has(name))) {
     const [replicas, jobs] = [declaredReplicas(cluster), await jobNames(cluster)];
-    const full = typed.map((name) => (found.has(name) ? name : serviceOrJobName(name, replicas, jobs)));
+    const full = typed.flatMap((name) => (found.has(name) ? name : expandedName(name, replicas, jobs)));
     names = orAll(full, replicas);
     if (names.join() !== typed.join()) lines = await read(names);
   }
@@ -116,7 +119,7 @@ async function printLast(
   const { jobs: states, master = "" } = await askJobs(cluster);
   const [replicas, jobs] = [declaredReplicas(cluster), states.map(({ job }) => job)];
   const names = orAll(
-    typed.map((name) => serviceOrJobName(name, replicas, jobs)),
+    typed.flatMap((name) => expandedName(name, replicas, jobs)),
     replicas,
   );
   const services = names.filter((name) => !jobs.includes(name));

@@ -8,6 +8,7 @@ import { type Change, changesOf } from "../summary/changes";
 import { nameList } from "../summary/name-list";
 import type { Item } from "../summary/summary";
 import { changedTriggers, type Job, type Tasks } from "../summary/tasks";
+import { removalsOf } from "./applications";
 import { blockOf } from "./dependencies";
 import { stackPart } from "./stack-part";
 
@@ -17,6 +18,8 @@ export interface Whole {
   readonly changes: readonly Change[];
   readonly tasks: Tasks;
   readonly included: readonly Job[];
+  /** The applications of which all members are included. */
+  readonly applications?: readonly string[];
 }
 
 /**
@@ -25,13 +28,16 @@ export interface Whole {
  */
 export async function planPart(
   runner: StackRunner,
-  { planned, changes, tasks, included }: Whole,
+  { planned, changes, tasks, included, applications = [] }: Whole,
   replaced: readonly string[],
   signal: AbortSignal,
 ): Promise<DeployPlan> {
-  const summary = summarize(planned, await askMasters(planned));
+  const answers = await askMasters(planned);
+  const summary = summarize(planned, answers);
+  const { leaving, orphans } = removalsOf(applications, changes, tasks, answers);
   const isOwn = (item: Item) =>
-    included.some(({ name, resource }) => name === item.name && resource.cluster === item.cluster);
+    included.some(({ name, resource }) => name === item.name && resource.cluster === item.cluster) ||
+    leaving.some(({ name, teardown }) => name === item.name && teardown.cluster === item.cluster);
   const items = [...summary.services, ...summary.jobs, ...summary.routes, ...summary.access];
   const waiting = items.filter((item) => item.addresses.length > 0 && !isOwn(item));
   const { template, targets, needed } = stackPart(
@@ -40,6 +46,7 @@ export async function planPart(
     tasks,
     included,
     waiting.length > 0,
+    leaving,
   );
   const harm = harmOf(summary, [...tasks.services, ...tasks.jobs], new Set(targets));
   if (harm !== undefined) {
@@ -48,7 +55,10 @@ export async function planPart(
         `deploy the whole stack: npx ${COMMAND} deploy ${planned.name}`,
     );
   }
-  const scope = { targets, replaced: replaced.filter((address) => needed.has(address)) };
+  const scope = {
+    targets: [...targets, ...orphans],
+    replaced: replaced.filter((address) => needed.has(address)),
+  };
   const hasWork = scope.replaced.length > 0 || planned.plan !== undefined;
   const part = hasWork ? await runner.planVariant(template, scope, signal) : planned;
   const applied = new Set(

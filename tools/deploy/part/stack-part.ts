@@ -10,7 +10,8 @@ import { uploadsAmendments } from "../summary/amendments";
 import { type Change, isTainted, scriptCall } from "../summary/changes";
 import { isImage } from "../summary/images";
 import { labelOf } from "../summary/settings";
-import { changedTriggers, type Job, stoppedBy, type Tasks } from "../summary/tasks";
+import { changedTriggers, type Job, type Leaving, stoppedBy, type Tasks } from "../summary/tasks";
+import { applicationOf } from "./applications";
 import { blockOf, dependenciesOf, withDependents, withNeeds } from "./dependencies";
 
 /** Resources through which clients reach a service, although it does not wait for them. */
@@ -53,6 +54,7 @@ export interface StackPart {
  * @param changes the plan of the whole stack
  * @param included from `withAwaited`
  * @param hasPending whether that plan changes other services or jobs
+ * @param leaving the services and jobs that it removes
  */
 export function stackPart(
   whole: Template,
@@ -60,6 +62,7 @@ export function stackPart(
   tasks: Tasks,
   included: readonly Job[],
   hasPending: boolean,
+  leaving: readonly Leaving[] = [],
 ): StackPart {
   const own = new Set(included.flatMap(resourcesOfTask));
   const others = new Set(
@@ -75,14 +78,13 @@ export function stackPart(
     if (own.has(address) || uploads.some((one) => one.address === address))
       block.depends_on &&= listOf(block.depends_on).filter((one) => !unneeded.has(String(one)));
   for (const change of changes) {
-    const [block, stopped] = [blocks.get(blockOf(change.address)), stoppedBy(change)];
+    const block = blocks.get(blockOf(change.address));
     if (block === undefined || change.action === undefined) continue;
     const names = included.flatMap(({ name, resource }) => (resource.cluster === change.cluster ? name : []));
     if (hasPending && uploadsAmendments(change)) limitAmendments(block, change, names);
-    if (stopped === undefined) continue;
-    const keys = block.for_each as Record<string, string>;
-    if (change.action === "destroy") keys[stopped] = stopped;
-    else if (change.action === "create" && !names.includes(stopped)) Reflect.deleteProperty(keys, stopped);
+    if (hasPending) limitAliases({ ...change, block }, included);
+    if (leaving.some(({ teardown }) => teardown === change)) limitBuilds({ ...change, block }, included);
+    else limitTeardown(block, change, names);
   }
 
   const dependencies = dependenciesOf(template);
@@ -154,4 +156,38 @@ function limitAmendments(block: Record<string, unknown>, change: Change, names: 
         amendments: `part-${createHash("sha256").update(content).digest("hex")}`,
       });
   }
+}
+
+/** Keeps a task that has left the code, and leaves out a new one that is not named. */
+function limitTeardown(block: Block, change: Change, names: readonly string[]): void {
+  const [stopped, keys] = [stoppedBy(change), block.for_each as Record<string, string>];
+  if (stopped === undefined) return;
+  if (change.action === "destroy") keys[stopped] = stopped;
+  else if (change.action === "create" && !names.includes(stopped)) Reflect.deleteProperty(keys, stopped);
+}
+
+/** Has a removal wait only for the builds of these tasks. */
+function limitBuilds(teardown: Change, included: readonly Job[]): void {
+  const { environment } = scriptCall(teardown, "try-builds") ?? {};
+  if (environment?.IMAGES === undefined) return;
+  const blocks = JSON.stringify(included.map(({ resource }) => resource.block));
+  const words = environment.IMAGES.split(" ").filter((word) =>
+    blocks.includes(word.replace(/^[^:]*|=.*/g, "")),
+  );
+  // The script refuses an empty variable.
+  Object.assign(environment, { IMAGES: words.join(" ") || " " });
+}
+
+/** Leaves the aliases of other applications as the masters have them. Another trigger makes the next deploy declare the rest. */
+function limitAliases(change: Change, included: readonly Job[]): void {
+  const { environment } = scriptCall(change, "declare-aliases") ?? {};
+  if (environment?.DEFINITIONS === undefined) return;
+  const own = Object.entries(JSON.parse(environment.DEFINITIONS) as object).filter(([name]) =>
+    included.some(({ definition }) => applicationOf(definition.info) === name),
+  );
+  const text = JSON.stringify(Object.fromEntries(own));
+  Object.assign(environment, { DEFINITIONS: text });
+  Object.assign(change.block?.triggers as Block, {
+    aliases: createHash("sha256").update(text).digest("hex"),
+  });
 }

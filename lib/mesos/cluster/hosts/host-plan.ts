@@ -22,6 +22,7 @@ import { validateSecret } from "../../../private/secret-check";
 import { nodesOf } from "../../node/node-roles";
 import { validateLogins } from "../../ssh/host-logins";
 import { nameOf } from "../../ssh/mesos-host";
+import { withOwnKey } from "../../ssh/own-key";
 import { type ResolvedSshAccess, resolveSshAccess, validateHost } from "../../ssh/ssh-access";
 import { validatePlainText } from "../../workloads/task-properties/text-checks";
 import type { ClusterHost, PlannedHost } from "./cluster-host";
@@ -84,7 +85,7 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
   }
   const range = parseCidr(weave.ipRange) as Cidr;
   validateHosts(scope, props, range);
-  const ssh = resolveSshAccess(scope, props.ssh, "ubuntu");
+  const ssh = resolveSshAccess(scope, withOwnKey(scope, props.ssh), "ubuntu");
   const masterOf = matchHosts(scope, props, ssh);
   validatePeers(scope, props.masters);
   validateGone(scope, props);

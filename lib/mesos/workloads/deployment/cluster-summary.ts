@@ -42,6 +42,8 @@ export interface AgentSummary {
 /** A task, with what connects it to others. */
 export interface TaskSummary {
   readonly name: string;
+  /** Absent if it has none. */
+  readonly application?: string;
   readonly copies: number;
   /** Group of agents that runs it. */
   readonly group?: string;
@@ -79,6 +81,7 @@ export function clusterSummary(
     })),
     tasks: tasks.map((task) => ({
       name: task.taskName,
+      application: task.application,
       copies: leastReplicas(task),
       group: task.agentGroup,
       hostPorts: task.hostPorts,

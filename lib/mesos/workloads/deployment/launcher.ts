@@ -10,6 +10,7 @@ import {
 import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { provideNullProvider } from "../../../private/null-provider";
+import { followRenamedProject } from "../../../private/renamed-project";
 import { scriptDirectory } from "../../../machine/script-directory";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { Applications } from "./applications";
@@ -213,6 +214,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     });
     provideNullProvider(this);
     Aspects.of(this).add({ visit: (node) => node === this && this.checkProtection(scope) });
+    Aspects.of(this).add({ visit: (node) => node === this && followRenamedProject(this) });
   }
 
   private checkProtection(cluster: Construct): void {

@@ -1,5 +1,5 @@
 import * as fs from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { basename, join, relative, resolve } from "node:path";
 import { Annotations, App, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
@@ -54,9 +54,10 @@ const IGNORED = [".git", "**/.DS_Store"];
 /**
  * Checks the arguments of `TaskImage.fromFolder`, and reads the folder.
  *
+ * @param seesProject whether a folder around the project includes it, as before `V11`
  * @throws ValidationError naming the option, the value and the rule
  */
-export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
+export function imagePlan(scope: Construct, source: ImageFolder, seesProject = true): ImagePlan {
   validateOptions(scope, source);
   const { options } = source;
   const store = storeOf(scope, options);
@@ -68,7 +69,8 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
   const args = buildArguments(options);
   try {
     const dockerfile = options.dockerfileText ?? readText(file);
-    const entries = listFiles(scope, folder, file, options.exclude ?? []);
+    const ignored = [...IGNORED, ...(seesProject ? [] : projectRules(scope, source, folder))];
+    const entries = listFiles(scope, folder, file, ignored, options.exclude ?? []);
     warnOfLineEnds(scope, source.folder, scriptsWithCr(folder, entries));
     if (entries.some(({ path }) => path === ".env")) warnOfEnvFile(scope, source.folder);
     const tag = sha256(JSON.stringify([dockerfile, args, options.version, contextHash(folder, entries)]));
@@ -162,11 +164,19 @@ function buildArguments({ target, buildArgs = {}, version }: FolderImageOptions)
   ];
 }
 
+/** Patterns for a project within the folder, and for the output of any other, which has the secrets of its Compose files. */
+function projectRules(scope: Construct, { project }: ImageFolder, folder: string): string[] {
+  const path = relative(folder, originalProject(scope) ?? project);
+  const isWithin = path !== "" && path.split("/")[0] !== "..";
+  return ["**/cdktf.out", ...(isWithin ? [path.replace(/[\\*?[!#]/g, "\\$&")] : [])];
+}
+
 /** The files for the build. The rules themselves are not among them: the builder would apply them a second time. */
 function listFiles(
   scope: Construct,
   folder: string,
   dockerfile: string,
+  ignored: readonly string[],
   exclude: readonly string[],
 ): ContextEntry[] {
   const names = [".dockerignore", ".containerignore"];
@@ -174,7 +184,7 @@ function listFiles(
   const lines = file === undefined ? [] : readText(file).split(/\r?\n/);
   let rules: DockerIgnore[];
   try {
-    rules = [new DockerIgnore([...IGNORED, ...lines, ...exclude, ...names]), ...secretRules(lines)];
+    rules = [new DockerIgnore([...ignored, ...lines, ...exclude, ...names]), ...secretRules(lines)];
   } catch (error) {
     throw new ValidationError(
       scope,

@@ -1,0 +1,56 @@
+/** A deploy of an application also removes the services and jobs that have left it. */
+import type { TaskInfo } from "../../../lib/mesos/workloads/task-definitions/definition-format";
+import { type Change, triggersOf } from "../summary/changes";
+import type { Answers } from "../summary/declarations";
+import { labelOf } from "../summary/settings";
+import type { Job, Leaving, Tasks } from "../summary/tasks";
+
+/** The part of a plan's removals that belongs to some applications. */
+export interface Removals {
+  readonly leaving: readonly Leaving[];
+  /** Addresses of resources that have left the code. They run nothing, but a task that returns would not start if they stayed. */
+  readonly orphans: readonly string[];
+}
+
+/** Each resource of a service, a job, an upload or an image has one of these triggers. */
+const TRIGGERS = ["definition", "version", "settled", "image"];
+
+/** The application of a service or a job, if it has one. */
+export function applicationOf(info: Partial<TaskInfo> = {}): string | undefined {
+  return labelOf(info, "names")?.split(" ")[0];
+}
+
+/** @param answers only the masters know the application of a task that has left the code; its name may begin like that of another */
+export function removalsOf(
+  applications: readonly string[],
+  changes: readonly Change[],
+  tasks: Tasks,
+  answers: Answers,
+): Removals {
+  const isNamed = (info?: Partial<TaskInfo>) => applications.includes(applicationOf(info) ?? "");
+  const leaving = tasks.leaving.filter(({ name, teardown }) =>
+    isNamed(answers.get(teardown.cluster)?.get(name)?.definition),
+  );
+  const all = [...tasks.services, ...tasks.jobs];
+  const own = all.filter(({ definition }) => isNamed(definition.info));
+  const others = all.filter((task) => !own.includes(task));
+  const isOwn = (orphan: Change): boolean => {
+    const lead = closeness(orphan, own) - closeness(orphan, others);
+    return lead > 0 || (lead === 0 && leaving.length > 0);
+  };
+  const orphans = changes
+    .filter((one) => one.block === undefined && TRIGGERS.some((name) => name in triggersOf(one)[0]))
+    .filter(isOwn);
+  return { leaving, orphans: orphans.map(({ address }) => address) };
+}
+
+/** The state has only the id of a resource. This is the length of the longest scope of these tasks with which that id begins. */
+function closeness({ name }: Change, tasks: readonly Job[]): number {
+  const scopes = tasks.map(({ resource }) =>
+    resource.name
+      .replace(/[^/]+\/Resource$/, "")
+      .replaceAll("/", "_")
+      .replace(/[^\w-]/g, ""),
+  );
+  return Math.max(0, ...scopes.filter((scope) => name.startsWith(scope)).map(({ length }) => length));
+}

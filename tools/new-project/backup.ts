@@ -1,0 +1,102 @@
+/** The nightly backup of a new project. */
+import * as fs from "node:fs";
+import type { BackupPlan } from "./cluster-plan";
+import { newPassword, SECRETS_FILE } from "./secrets";
+
+/** The variables with which restic logs in, by the kinds of repositories. */
+const LOGINS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  s3: { AWS_ACCESS_KEY_ID: "backup_key_id", AWS_SECRET_ACCESS_KEY: "backup_key" },
+  b2: { B2_ACCOUNT_ID: "backup_key_id", B2_ACCOUNT_KEY: "backup_key" },
+  azure: { AZURE_ACCOUNT_NAME: "backup_key_id", AZURE_ACCOUNT_KEY: "backup_key" },
+};
+
+const REPOSITORY = /^(?:(?:local:)?\/|(s3|b2|azure|sftp|rest|gs|swift|rclone):)\P{Cc}+$/u;
+
+/**
+ * @param isOnAws whether the AWS key in the environment is the one that creates machines, which no server must get
+ * @throws Error if this is no address of restic; it is not quoted, as it may contain a password
+ */
+export function planBackup(repository: string, isOnAws: boolean, env: NodeJS.ProcessEnv): BackupPlan {
+  const [isValid, kind = "local"] = REPOSITORY.exec(repository) ?? [];
+  // restic takes the first word of s3://BUCKET for a host
+  if (!isValid || /^s3:\/\/[^.:/]*(?:\/|$)|[$%]\{/.test(repository))
+    throw new Error(
+      "--backup must be a repository of restic, like s3:s3.amazonaws.com/BUCKET, sftp:me@nas:/backups or /mnt/backups",
+    );
+  const login = Object.entries(LOGINS[kind] ?? {});
+  const isUsable = kind !== "s3" || !(isOnAws || env.AWS_SESSION_TOKEN);
+  const sources = login.map(([name, variable]) => ({
+    variable,
+    source: [`TF_VAR_${variable}`, ...(isUsable ? [name] : [])].find((one) => env[one]),
+  }));
+  const taken = sources.flatMap(({ source }) => source ?? []);
+  const missing = sources.flatMap(({ variable, source }) => (source ? [] : variable));
+  const [password, isSecret] = [ownPassword(env), /\/\/[^/:]*:[^/]*@/.test(repository)];
+  return {
+    repository: isSecret ? undefined : repository,
+    variables: { ...LOGINS[kind], ...(isSecret && { RESTIC_REPOSITORY: "backup_repository" }) },
+    secrets: {
+      backup_password: password || newPassword(),
+      ...Object.fromEntries(sources.map(({ variable, source }) => [variable, source && env[source]])),
+      ...(isSecret && { backup_repository: repository }),
+    },
+    notes: [
+      `The data is backed up every night at 04:00 UTC, with ${password ? "your password for restic" : "a new password"}. 14 backups are kept.`,
+      ...(taken.length > 0
+        ? [
+            `The server gets the key in ${taken.join(" and ")}. If that opens more than the bucket, put another one into ${SECRETS_FILE}.`,
+          ]
+        : []),
+      ...(kind === "local"
+        ? [
+            "warning: this repository is a folder on the server, and is lost with it, unless you mount another disk there.",
+          ]
+        : []),
+    ],
+    todos: loginTodos(kind, missing),
+  };
+}
+
+/** The password that restic would use here, because the repository may exist already. */
+function ownPassword({
+  RESTIC_PASSWORD_FILE: file,
+  RESTIC_PASSWORD: password,
+}: NodeJS.ProcessEnv): string | undefined {
+  if (!file) return password;
+  if (fs.existsSync(file)) return fs.readFileSync(file, "utf8").trim();
+  throw new Error(`RESTIC_PASSWORD_FILE must name a file, got ${JSON.stringify(file)}; correct or unset it`);
+}
+
+function loginTodos(kind: string, missing: readonly string[]): string[] {
+  if (missing.length > 0)
+    return [`Create an access key for the bucket, and set ${missing.join(" and ")} in ${SECRETS_FILE}.`];
+  if (kind === "sftp")
+    return ["Give root on the server an SSH key for the backup's host, and that host's key in known_hosts."];
+  return ["gs", "swift", "rclone"].includes(kind)
+    ? ["In main.ts, add restic's variables for this repository to the secrets of the VolumeBackup."]
+    : [];
+}
+
+/** Replaces the backup of the example, or gives a Compose application one. Either has a single volume. */
+export function backupProgram(program: string, backup: BackupPlan): string {
+  const example = /^new VolumeBackup\([^]*?^\}\);$/m;
+  if (example.test(program)) return program.replace(example, () => declaration("volume", backup));
+  return program
+    .replace(' } from "cdktf-mesos"', ", TaskSecret, VolumeBackup$&")
+    .replace(/^new ComposeApplication/m, "const application = $&")
+    .replace(/^app\.synth/m, (last) => `\n${declaration("volume: application.volume!", backup)}\n${last}`);
+}
+
+function declaration(volume: string, { repository, variables }: BackupPlan): string {
+  const secret = (variable: string) => `TaskSecret.fromVariable(stack, "${variable}")`;
+  const secrets = Object.entries(variables).map(([name, variable]) => `  ${name}: ${secret(variable)},`);
+  const lines = [
+    `${volume},`,
+    'jobName: "backup", schedule: "04:00", timeZone: "UTC", keep: 14,',
+    ...(repository === undefined ? [] : [`repository: ${JSON.stringify(repository)},`]),
+    `password: ${secret("backup_password")}, // the values are in ${SECRETS_FILE}`,
+    ...(secrets.length === 0 ? [] : ["secrets: {", ...secrets, "},"]),
+    `// heartbeatUrl: ${secret("backup_heartbeat")}, // of a service that alerts you when backups stop`,
+  ];
+  return ['new VolumeBackup(stack, "Backup", {', ...lines.map((line) => `  ${line}`), "});"].join("\n");
+}
