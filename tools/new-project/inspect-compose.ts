@@ -37,14 +37,30 @@ export function inspectCompose(options: Options): Inspection {
   }
 }
 
-/** The name that the Compose project gives itself, or else one from its folder. */
-function proposedName({ files = ["."], envFiles }: Options): string {
+/** Whether the files use the name of their project, and get it from their folder, which each clone may name differently. */
+export function usesFolderName(files: readonly string[]): boolean {
+  const { filesIn } = fromLibrary(
+    "./lib/compose/reading/project",
+  ) as typeof import("../../lib/compose/reading/project");
+  const usesName = files
+    .flatMap((file) => (fs.statSync(file).isDirectory() ? filesIn(file) : file))
+    .some((file) => /\$\{?COMPOSE_PROJECT_NAME\b/.test(fs.readFileSync(file, "utf8")));
+  return usesName && ownName({ files: [...files] }) === undefined;
+}
+
+/** The name that the Compose project gives itself. */
+function ownName({ files = ["."], envFiles }: Options): string | undefined {
   const { projectNameOf } = fromLibrary(
     "./lib/compose/application-files",
   ) as typeof import("../../lib/compose/application-files");
   const absolute = (file: string) => path.resolve(file);
-  const name = projectNameOf({ files: files.map(absolute), envFiles: envFiles?.map(absolute) });
+  return projectNameOf({ files: files.map(absolute), envFiles: envFiles?.map(absolute) });
+}
+
+/** That name, or else one from its folder. */
+function proposedName(options: Options): string {
+  const name = ownName(options);
   if (name !== undefined) return applicationName(name);
-  const first = absolute(files[0] ?? ".");
+  const first = path.resolve(options.files?.[0] ?? ".");
   return nameFromFolder(fs.statSync(first).isDirectory() ? first : path.dirname(first));
 }

@@ -7,7 +7,7 @@ import { isGeneric } from "./application-name";
 import type { ClusterOptions } from "./cluster-options";
 import type { ClusterPlan } from "./cluster-plan";
 import { type ComposeSource, routeLines } from "./compose-program";
-import { inspectCompose } from "./inspect-compose";
+import { inspectCompose, usesFolderName } from "./inspect-compose";
 import { copyInstalled, install } from "./install";
 import { findOrigin, type Origin, packOrigin, VENDOR } from "./packages";
 import { planCluster } from "./plan-cluster";
@@ -119,6 +119,10 @@ function composeSource(
     );
   }
   for (const line of warning) print(`warning: ${line}`);
+  if (usesFolderName(files))
+    print(
+      "warning: COMPOSE_PROJECT_NAME is the name of the Compose file's folder. Set it in .env, so that a clone with another name deploys the same.",
+    );
   for (const line of routeLines(inspection)) print(`route: ${line}`);
   return { inspection, files: files.map((file) => path.relative(realPath(project), placeOf(file))) };
 }

@@ -38,16 +38,6 @@ export function recordStacks(project: string): void {
   }
 }
 
-/** The same before a synth, which may be the first one in a renamed folder. */
-export function recordBeforeSynth(project: string): void {
-  recordStacks(project);
-  try {
-    followMovedStates(project);
-  } catch {
-    // the synth repairs a damaged file, or Terraform reports it
-  }
-}
-
 /** All recorded stacks. */
 export function knownStacks(project: string): KnownStack[] {
   const folder = recordsFolder(project);
@@ -57,8 +47,11 @@ export function knownStacks(project: string): KnownStack[] {
     .map((file) => readSynthesized<KnownStack>(path.join(folder, file)));
 }
 
-/** Corrects the paths of the states after the project's folder was renamed. No synth does that for a stack that has left the program. */
-function followMovedStates(project: string): void {
+/**
+ * After the first synth in a renamed project, corrects the paths of the states in Terraform's records, and in the stacks that have left
+ * the program.
+ */
+export function followMovedStates(project: string, current: readonly string[]): void {
   const stacks = knownStacks(project);
   const filesOf = ({ name }: KnownStack): string[] => {
     const folder = stackFolder(project, name);
@@ -69,9 +62,12 @@ function followMovedStates(project: string): void {
       recordFile(project, name),
     ];
   };
-  for (const { backend } of stacks) {
+  for (const { name, backend } of stacks) {
     const moved = movedState(project, backend);
     if (moved === undefined) continue;
+    // the program may name another place, to which the state has yet to move
+    if (current.includes(name) && backendOf(readStack(stackFolder(project, name))).config.path !== moved)
+      continue;
     // other stacks may read this state
     for (const file of stacks.flatMap(filesOf).filter((one) => fs.existsSync(one))) {
       const corrected: unknown = JSON.parse(fs.readFileSync(file, "utf8"), (_, value: unknown) =>

@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { readCdktfJson } from "./cdktf-json";
 import { lockFolder, useFolder } from "./folder-lock";
-import { recordBeforeSynth, setOtherStacksAside } from "./known-stacks";
+import { followMovedStates, recordStacks, setOtherStacksAside } from "./known-stacks";
 import { manifestFile, readManifest } from "./manifest";
 import { outputFolder } from "./stack-files";
 
@@ -57,7 +57,7 @@ function prepareSynth(project: string, environment: NodeJS.ProcessEnv) {
   const unlock = lockFolder(outputFolder(project), "synth");
   settledProjects.add(path.resolve(project));
   const before = written();
-  recordBeforeSynth(project);
+  recordStacks(project);
   const finish = (hasSucceeded: boolean, output: string): string[] => {
     const printed = output.trim();
     if (!hasSucceeded)
@@ -83,10 +83,9 @@ function prepareSynth(project: string, environment: NodeJS.ProcessEnv) {
  */
 function acceptStacks(project: string): string[] {
   const stacks = readManifest(project);
-  setOtherStacksAside(
-    project,
-    stacks.map(({ name }) => name),
-  );
+  const names = stacks.map(({ name }) => name);
+  followMovedStates(project, names);
+  setOtherStacksAside(project, names);
   const notes = stacks
     .flatMap(({ annotations }) => annotations)
     .map(

@@ -39,7 +39,10 @@ describe("a name on the command line", () => {
   it("means the services of an application, unless it means a service", () => {
     expect(serviceNames(["blog-staging"], KNOWN)).toEqual(["blog-staging-db"]);
     expect(serviceNames(["blog"], KNOWN)).toHaveLength(5);
-    expect(serviceNames(["web", "queue"], [...KNOWN, ...of("web", "a"), ...of("queue", "b")])).toEqual(["blog-web", "queue"]);
+    expect(serviceNames(["web", "queue"], [...KNOWN, ...of("web", "a"), ...of("queue", "b")])).toEqual([
+      "blog-web",
+      "queue",
+    ]);
   });
 
   it("counts once, however it is spelt", () => {

@@ -6,7 +6,10 @@ import { onTerminal } from "../../support/on-terminal";
 import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const PROGRAM = join(__dirname, "../../../tools/bin/cdktf-mesos.js");
-const TASKS = [{ name: "blog-web", application: "blog" }, { name: "blog-db", volumes: [{ name: "blog-data" }] }];
+const TASKS = [
+  { name: "blog-web", application: "blog" },
+  { name: "blog-db", volumes: [{ name: "blog-data" }] },
+];
 
 const { directory, remove } = temporaryDirectory();
 afterAll(remove);
@@ -32,8 +35,8 @@ describe("completion", () => {
     ["res", ["restart", "restore"]],
     ["--stack site resta", ["restart"]],
     ["logs ", ["blog", "blog-web", "blog-db"]],
-["deploy ", ["site", "blog", "blog-web", "blog-db"]],
-["exec ", ["blog-web", "blog-db"]],
+    ["deploy ", ["site", "blog", "blog-web", "blog-db"]],
+    ["exec ", ["blog-web", "blog-db"]],
     ["logs --tail 5 db w", ["web"]],
     ["logs --tail ", []],
     ["logs --s", ["--since", "--stack"]],

@@ -27,11 +27,12 @@ afterAll(() => project.close());
 
 /** Each version has another image, upload, route, service and job. */
 function program(version: string): Template {
-  const folder = writeProject({
-    "compose.yaml": `services: {web: {build: web, volumes: ["./site:/site"]}, ${version}: {image: "app:1"}, ${version}-job: {image: "app:1"}}`,
-    "web/Dockerfile": `FROM scratch\nENV VERSION=${version}\n`,
-    "site/page": version,
-  });
+  const folderOf = (id: string) =>
+    writeProject({
+      "compose.yaml": `services: {web: {build: web, volumes: ["./site:/site"]}, ${version}: {image: "app:1"}, ${version}-job: {image: "app:1"}}`,
+      "web/Dockerfile": `FROM scratch\nENV VERSION=${id}${version}\n`,
+      "site/page": version,
+    });
   project.synth((app) => {
     const [stack, hosts] = [new TerraformStack(app, "test"), [{ host: "192.0.2.1" }]];
     const cluster = new HostCluster(stack, "Mesos", {
@@ -43,14 +44,23 @@ function program(version: string): Template {
         web: { routes: [{ port: 80, path: `/${id}/${version}` }] },
         [`${version}-job`]: { schedule: "03:00", timeZone: "UTC" },
       };
-      withKnownImages(() => new ComposeApplication(stack, id, { cluster, applicationName, files: [folder], services }));
+      withKnownImages(
+        () =>
+          new ComposeApplication(stack, id, { cluster, applicationName, files: [folderOf(id)], services }),
+      );
     }
   });
   return readStack(project.stack("test").directory);
 }
 
 const withoutScripts = (template: Template) =>
-  project.write(JSON.parse(JSON.stringify(template, (key, value) => (/^(?:provisioner|(?:pre|post)condition)$/.test(key) ? undefined : value))));
+  project.write(
+    JSON.parse(
+      JSON.stringify(template, (key, value) =>
+        /^(?:provisioner|(?:pre|post)condition)$/.test(key) ? undefined : value,
+      ),
+    ),
+  );
 
 async function planVariant(template: Template, { targets = [] }: PlanScope = {}): Promise<PlannedStack> {
   const stack = withoutScripts(template);
@@ -63,20 +73,38 @@ it("takes all changes of the application, and none of the other", async () => {
   expect(await withoutScripts(old).apply()).toMatchObject({ code: 0 });
   const { services, jobs } = tasksOf(resourcesOf(old), [], new Map());
   mockDeployed = new Map(
-    [...services, ...jobs].map(({ name, definition }) => [name, { name, definition: definition.info, isJob: name.endsWith("job"), generation: 1, isPaused: false }]),
+    [...services, ...jobs].map(({ name, definition }) => [
+      name,
+      { name, definition: definition.info, isJob: name.endsWith("job"), generation: 1, isPaused: false },
+    ]),
   );
   const template = program("new");
   const session = { project: project.directory, all: [], stop: new AbortController() } as unknown as Session;
-  const planner = new StackPlanner(session, choiceOf(["shop"], ["test"], () => template), {});
+  const planner = new StackPlanner(
+    session,
+    choiceOf(["shop"], ["test"], () => template),
+    {},
+  );
   const changed = ({ plan }: PlannedStack) =>
-    plan?.resource_changes?.flatMap(({ address, change }) => (change.actions[0] === "no-op" ? [] : address)).join("\n");
+    plan?.resource_changes
+      ?.flatMap(({ address, change }) => (change.actions[0] === "no-op" ? [] : address))
+      .join("\n");
 
-  const part = await planner.completed({ name: "test", planVariant } as unknown as StackRunner, await planVariant(template));
+  const part = await planner.completed(
+    { name: "test", planVariant } as unknown as StackRunner,
+    await planVariant(template),
+  );
 
   const summary = summarize(part, new Map([["home", mockDeployed]]));
-  expect([...summary.services, ...summary.jobs].map(({ action, name }) => `${action} ${name}`).sort()).toEqual(
-    ["add shop-new-job", "remove shop-old-job", "restart shop-web", "start shop-new", "stop shop-old"],
-  );
+  expect(
+    [...summary.services, ...summary.jobs].map(({ action, name }) => `${action} ${name}`).sort(),
+  ).toEqual([
+    "add shop-new-job",
+    "remove shop-old-job",
+    "restart shop-web",
+    "start shop-new",
+    "stop shop-old",
+  ]);
   expect(summary.pending).toHaveLength(5);
   expect(changed(part)).not.toMatch(/Second|shop-live/);
   expect(JSON.stringify(part.template).match(/"IMAGES":"[^"]*|"DEFINITIONS":"\{\\"shop[^}]*/g)).toEqual([

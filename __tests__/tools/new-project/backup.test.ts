@@ -12,7 +12,10 @@ async function create(args: string[], env = {}) {
   const [folder, plan] = [writeProject({}), await planFor(["--backup", ...args], undefined, { env })];
   writeTemplate(folder, plan);
   const read = (file: string) => fs.readFileSync(join(folder, file), "utf8");
-  return { shown: [read("main.ts"), ...plan.notes, ...plan.todos].join("\n"), secrets: read("secrets.auto.tfvars") };
+  return {
+    shown: [read("main.ts"), ...plan.notes, ...plan.todos].join("\n"),
+    secrets: read("secrets.auto.tfvars"),
+  };
 }
 
 describe("new --backup", () => {
@@ -20,7 +23,9 @@ describe("new --backup", () => {
     const { shown, secrets } = await create([BUCKET, "--hosts"], { ...KEY, RESTIC_PASSWORD: 'hidden"${a}' });
 
     expect(shown.match(/repository: .*|hidden/g)).toEqual([`repository: "${BUCKET}",`]);
-    expect(secrets).toContain('backup_password = "hidden\\"$\\u007ba}"\nbackup_key_id = "the-id"\nbackup_key = "hidden-key"');
+    expect(secrets).toContain(
+      'backup_password = "hidden\\"$\\u007ba}"\nbackup_key_id = "the-id"\nbackup_key = "hidden-key"',
+    );
   });
 
   it.each([

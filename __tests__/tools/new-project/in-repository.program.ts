@@ -29,7 +29,8 @@ new TerraformStack(app, "plain").addOverride("resource.terraform_data.thing.inpu
 const repository = writeProject(FILES);
 const project = join(repository, "deploy");
 const stackOf = (folder: string) => join(folder, "cdktf.out/stacks/deploy");
-const sh = (cwd: string, line: string) => execFileSync("sh", ["-ec", line], { cwd, encoding: "utf8", stdio: "pipe" });
+const sh = (cwd: string, line: string) =>
+  execFileSync("sh", ["-ec", line], { cwd, encoding: "utf8", stdio: "pipe" });
 let template: string;
 
 /** The template, without the path of the state. */
@@ -47,15 +48,23 @@ beforeAll(async () => {
   fs.writeFileSync(main, fs.readFileSync(main, "utf8").replace("app.synth", `${MORE}$&`));
   sh(project, "mkdir vendor; touch vendor/cdktf-mesos.tgz");
   template = synth(project);
-  sh(repository, "git init; git add .; git -c user.name=me -c user.email=me@example.com -c commit.gpgsign=false commit -m all");
+  sh(
+    repository,
+    "git init; git add .; git -c user.name=me -c user.email=me@example.com -c commit.gpgsign=false commit -m all",
+  );
 });
 
 it("has a backup, and enters no image and no upload", () => {
   const assets = join(stackOf(project), "assets");
 
   expect(template).toContain("s3:s3.example.com/backups");
-  expect(sh(assets, "ls -d */*/context/*").match(/site\.conf$|deploy$/gm)).toEqual(["site.conf", "site.conf"]);
-  expect(sh(assets, "cat */*/manifest.json").match(/"path":"folders\/(?:site|deploy)/g)).toEqual(['"path":"folders/site']);
+  expect(sh(assets, "ls -d */*/context/*").match(/site\.conf$|deploy$/gm)).toEqual([
+    "site.conf",
+    "site.conf",
+  ]);
+  expect(sh(assets, "cat */*/manifest.json").match(/"path":"folders\/(?:site|deploy)/g)).toEqual([
+    '"path":"folders/site',
+  ]);
 });
 
 it("is the same in a colleague's clone, with other names, modes, home and key", () => {
@@ -64,12 +73,19 @@ it("is the same in a colleague's clone, with other names, modes, home and key", 
   const clone = join(home, "other/infra");
 
   expect(sh(clone, "ls . vendor").match(/.*(?:tgz|tfvars|out)$/gm)).toEqual(["cdktf-mesos.tgz"]);
-  expect(synth(clone, { HOME: home, CDKTF_MESOS_SSH_KEY: "/keys/second" })).toBe(template.replaceAll("/keys/first", "/keys/second"));
+  expect(synth(clone, { HOME: home, CDKTF_MESOS_SSH_KEY: "/keys/second" })).toBe(
+    template.replaceAll("/keys/first", "/keys/second"),
+  );
 });
 
 it("keeps its state for plain Terraform after its folder is renamed", () => {
   const terraform = "CHECKPOINT_DISABLE=1 terraform -chdir=cdktf.out/stacks/plain";
   sh(project, `${terraform} init; ${terraform} apply -auto-approve; mv ../deploy ../infra`);
 
-  expect(sh(join(repository, "infra"), `node -r tsx/cjs -r cdktf-mesos/lib/app/preload main.ts; ${terraform} init -input=false; ${terraform} plan`)).toContain("No changes.");
+  expect(
+    sh(
+      join(repository, "infra"),
+      `node -r tsx/cjs -r cdktf-mesos/lib/app/preload main.ts; ${terraform} init -input=false; ${terraform} plan`,
+    ),
+  ).toContain("No changes.");
 });
