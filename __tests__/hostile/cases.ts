@@ -1321,6 +1321,7 @@ export const NUMBERS: Places<number> = {
     put: (stack, port) => mail(stack, { port }),
     named: "alerts.mail.port",
   },
+  "MonitoringOptions.memoryMiB": { like: [777], put: (stack, memoryMiB) => monitoring(stack, { memoryMiB }) },
   "MonitoringOptions.historyGiB": {
     like: [77],
     put: (stack, historyGiB) => monitoring(stack, { historyGiB }),

@@ -39,6 +39,13 @@ export interface MonitoringOptions {
    * @default 10
    */
   readonly historyGiB?: number;
+  /**
+   * Memory reserved for each Prometheus, in MiB, at least 128. With less than 512, it may still grow to that while its agent has memory
+   * free. A change restarts it.
+   *
+   * @default 512
+   */
+  readonly memoryMiB?: number;
 }
 
 /** Properties for `Monitoring`. */

@@ -62,6 +62,8 @@ export class Monitoring extends Construct {
     validateRegistry(this, props.registry);
     validateCharts(this, props.charts ?? []);
     validateWholeNumber(this, "historyGiB", historyGiB, [1, 16384]);
+    if (props.memoryMiB !== undefined)
+      validateWholeNumber(this, "memoryMiB", props.memoryMiB, [128, 2 ** 24]);
     if (alerts !== undefined) validateAlerts(this, alerts);
     if (route !== undefined) validatePageRoute(this, route);
     const { policies, services, specs } = Launcher.of(cluster);

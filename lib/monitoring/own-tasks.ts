@@ -42,6 +42,9 @@ const PROMETHEUS = "prom/prometheus-linux-amd64:v2.42.0";
 const NODE_EXPORTER = "prom/node-exporter-linux-amd64:v1.5.0";
 const ALERTMANAGER = "prom/alertmanager-linux-amd64:v0.28.1";
 
+/** The default reservation of Prometheus, and its least limit. */
+const PROMETHEUS_MIB = 512;
+
 /** Port at which the replicas of Alertmanager talk to each other. */
 const GOSSIP_PORT = 9094;
 
@@ -80,6 +83,7 @@ export function ownLinks(taskName: string, watched: readonly MonitoredTask[]): T
 /** Prometheus with the page, without its volume and its route. */
 export function prometheusTask(props: MonitoringProps, tasks: readonly WatchedTask[]): OwnTask {
   const { cluster, alerts, route, charts = [], historyGiB = DEFAULT_HISTORY_GIB } = props;
+  const { memoryMiB = PROMETHEUS_MIB } = props;
   const labels = {
     cluster: cluster.clusterName,
     ...(route && { page: `https://${route.host}${PAGE_PATH}` }),
@@ -99,7 +103,8 @@ export function prometheusTask(props: MonitoringProps, tasks: readonly WatchedTa
       // While it merges its files, it needs room for both the old and the new ones.
       KEEP_SIZE: `${historyGiB * 768}MB`,
     },
-    memoryMiB: 512,
+    memoryMiB,
+    ...(memoryMiB < PROMETHEUS_MIB && { memoryLimitMiB: PROMETHEUS_MIB }),
     ports: [PROMETHEUS_PORT],
     clusterAccess: [ClusterAccess.METRICS],
     // After a crash, it reads its log before it is ready.
