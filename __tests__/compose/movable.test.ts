@@ -1,5 +1,5 @@
 import { Testing } from "cdktf";
-import { DefaultsVersion, MesosTask, UpdateStrategy } from "../../lib";
+import { DefaultsVersion, MesosTask, Monitoring, UpdateStrategy } from "../../lib";
 import { testCluster, testStack } from "../support/stacks";
 import { declare } from "./application";
 
@@ -27,4 +27,11 @@ it.each([
   new MesosTask(stack, "Web", { cluster: testCluster(stack), taskName: "web", image: "web:1", ...props });
 
   expect(Testing.synth(stack).includes("mayMove")).toBe(mayMove);
+});
+
+it("no task of Monitoring may move, because its history may be in the container", () => {
+  const stack = testStack();
+  new Monitoring(stack, "Monitoring", { cluster: testCluster(stack, { defaultsVersion: V11 }) });
+
+  expect(Testing.synth(stack).includes("mayMove")).toBe(false);
 });
