@@ -64,6 +64,12 @@ describe("VolumeBackup", () => {
     expect(JSON.stringify(others)).not.toMatch(/backup/i);
   });
 
+  it("gives the job its heartbeat URL as a secret", () => {
+    const { backUp, password, resources } = declared();
+    backUp("a", "one", { heartbeatUrl: password });
+    expect(definitionsOf(resources().a ?? {})).toContain('{"name":"BACKUP_HEARTBEAT_URL","type":"SECRET"}');
+  });
+
   it("takes an address with a password as a secret", () => {
     const { backUp, password } = declared();
     expect(() =>
@@ -86,6 +92,10 @@ describe("VolumeBackup", () => {
     [{ environment: { RESTIC_REPOSITORY: "/a" } }, `'environment' must not have "RESTIC_REPOSITORY"`],
     [{ environment: { RESTIC_PASSWORD_FILE: "/a" } }, `'environment' must not have "RESTIC_PASSWORD_FILE"`],
     [{ password: TaskSecret.fromTerraform("hunter2") }, /^(?!.*hunter2).*'password' must be a TaskSecret/],
+    [
+      { heartbeatUrl: "https://example.com/hunter2" as never },
+      /^(?!.*hunter2).*'heartbeatUrl' must be a TaskSecret/,
+    ],
     [{ volume: {} as never }, "'volume' must be a result of addVolume"],
   ])("refuses %j", (props, message) => {
     expect(() => declared().backUp("a", "one", props)).toThrow(message);

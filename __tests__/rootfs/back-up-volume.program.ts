@@ -1,6 +1,10 @@
 import { execFileSync } from "node:child_process";
+import { once } from "node:events";
 import { cpSync, existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 
+import { createQuickRepository, PASSWORD } from "../support/quick-repository";
 import { eventually, Sandbox, shipped } from "./sandbox";
 
 const BIN = "opt/cdktf-mesos/backups/bin";
@@ -19,7 +23,7 @@ beforeEach(async () => {
   box = new Sandbox();
   env = {
     RESTIC_REPOSITORY: box.path("repository"),
-    RESTIC_PASSWORD: "x",
+    RESTIC_PASSWORD: PASSWORD,
     MESOS_SANDBOX: box.directory,
     RESTIC_CACHE_DIR: box.path("cache"),
   };
@@ -50,12 +54,63 @@ describe("a scheduled backup", () => {
 
     expect(JSON.parse(restic("snapshots", "--json", "--host", "home", "--path", "/db.tar"))).toEqual([
       expect.not.objectContaining({ tags: expect.anything() }),
-      expect.objectContaining({ tags: ["scheduled:nightly"] }),
+      expect.objectContaining({
+        tags: ["scheduled:nightly", expect.stringMatching(/^volume:\w{16}$/), "origin:empty"],
+      }),
     ]);
     expect(restic("dump", "latest", "/db.tar")).toContain("second");
     expect(notes()).toEqual(["ok", "ok"]);
     expect(readdirSync(box.path("home"))).toEqual(["db"]);
   }, 120_000);
+
+  it("keeps the backups of an earlier release, and those from before the data was wiped", async () => {
+    const fill = box.write("fill", `cd ~; ln -sfn home/db volume-1; exec bash "$1" mesos /data '' own`);
+    const startTask = () => box.run(fill, [shipped("mesos/launcher/bin/fill-volumes")]);
+    createQuickRepository(box.path("repository"));
+    restic("backup", "--stdin", "--stdin-filename", "db.tar", "--host", "home", "--tag", "scheduled:nightly");
+    await startTask();
+    await backUp();
+    rmSync(box.path("home/db/data/rows"));
+
+    for (const text of ["afresh", "later"]) {
+      expect(await startTask()).toMatchObject({ code: 0, stderr: "" });
+      box.write("home/db/data/rows", text);
+      expect(await backUp()).toMatchObject({ code: 0 });
+    }
+
+    const kept = JSON.parse(restic("snapshots", "--json")) as { id: string }[];
+    expect(kept.map(({ id }) => restic("dump", id, "/db.tar"))).toEqual([
+      "x",
+      expect.stringContaining("first"),
+      expect.stringContaining("later"),
+    ]);
+  }, 120_000);
+
+  it.each([
+    ["a heartbeat after a success", "", 200, 0, /^$/],
+    [
+      "a heartbeat, and warns without its URL if that is refused",
+      "",
+      404,
+      0,
+      /^(?!.*token)warning: .* 404;.*\n$/,
+    ],
+    ["no heartbeat after a failure", "[[ $1 != backup ]]", 200, 1, /has not stored it/],
+  ])("sends %s", async (_, body, status, code, errors) => {
+    const requests: string[] = [];
+    const server = createServer(({ method, url }, response) => {
+      requests.push(`${method} ${url}`);
+      response.writeHead(status).end();
+    });
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    env.BACKUP_HEARTBEAT_URL = `http://127.0.0.1:${(server.address() as AddressInfo).port}/token?a=[1]&b\n`;
+    box.command("restic", body);
+
+    const run = await backUp().finally(() => server.close());
+
+    expect(run).toMatchObject({ code, stderr: expect.stringMatching(errors) });
+    expect(requests).toEqual(code === 0 ? ["POST /token?a=[1]&b"] : []);
+  });
 
   it("gives up a repository that does not answer", async () => {
     const script = `${BIN}/back-up-volume`;

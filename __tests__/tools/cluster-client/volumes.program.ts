@@ -198,7 +198,7 @@ it("restic stores nothing of an archive that breaks off", () => {
   );
   const code = `const { outputOf, streamOf } = require("./ssh/stream");
     const ssh = streamOf("ssh", require("child_process").spawn("sh", ["-c", "echo part; sleep 0.3; echo broken >&2; exit 255"]));
-    return new (require("./volumes/restic").Restic)("repository").store({ cluster: "shop", name: "a" }, outputOf(ssh))`;
+    return new (require("./volumes/restic").Restic)("repository").store({ cluster: "shop", name: "a" }, outputOf(ssh), { id: "1", origin: "empty" })`;
 
   expect(evaluate(code, { RESTIC_PASSWORD: "x" })).toBe("ssh: broken\n");
   expect(fs.existsSync(box.path("stored"))).toBe(false);
@@ -314,15 +314,12 @@ describe("the script volume-data", () => {
     expect(box.read("steps")).toBe("begin\nend\nbegin\nend\n");
   });
 
-  it.each([
-    ["there is no room", "stat", () => "echo '4096 * 1'", "which has less free"],
-    ["the agent does not answer", "jq", () => "exit 5", "does not say what runs"],
-  ])("prints no copy if %s", async (_, command, body, words) => {
-    box.command(command, body());
+  it("prints no copy if there is no room", async () => {
+    box.command("stat", "echo '4096 * 1'");
     expect(await run("copy", folder, "volume-a")).toEqual({
       code: 1,
       stdout: "",
-      stderr: expect.stringContaining(words),
+      stderr: expect.stringContaining("which has less free"),
     });
   });
 
@@ -360,6 +357,18 @@ describe("the script volume-data", () => {
       "new",
     ]);
     expect(fs.statSync(join(folder, "data")).mode & 0o777).toBe(0o750);
+  });
+
+  it("carries the identity to a new machine with the data", async () => {
+    const moved = box.path("new/a");
+    const carry = box.write("carry", 'bash "$1" pack "$2" | bash "$1" unpack "$3"; bash "$1" switch "$3"');
+    await box.run(carry, [box.path("volume-data"), folder, moved]);
+
+    const { stdout } = await run("identity", folder);
+
+    expect(stdout).toMatch(/^\w{16} empty\n$/);
+    expect(await run("identity", moved)).toMatchObject({ stdout });
+    expect(fs.readdirSync(join(moved, "data"))).toEqual(["rows"]);
   });
 
   it("switches one folder, keeps its old data and the other folders, and follows no link", async () => {

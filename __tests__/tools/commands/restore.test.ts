@@ -3,7 +3,7 @@ import * as machineStack from "../../../tools/deploy/machines/machine-stack";
 import { restore } from "../../../tools/commands/restore";
 import { makeSnapshot } from "../../../tools/cluster-client/volumes/snapshots";
 import { progress } from "../../../tools/terminal/print";
-import { startUsers, stopUsers, usersOf } from "../../../tools/cluster-client/volumes/volume-users";
+import { usersOf, withLateStop } from "../../../tools/cluster-client/volumes/volume-users";
 
 jest.mock("../../../tools/deploy/machines/machine-stack");
 jest.mock("../../../tools/cluster-client/volumes/snapshots");
@@ -25,8 +25,11 @@ async function stepsOfRestore(snapshot: () => Promise<string>, kept = true): Pro
   };
   jest.mocked(usersOf).mockReturnValue(["postgres"]);
   jest.mocked(makeSnapshot).mockImplementation((_, { id }) => snapshot().finally(step(`snapshot of ${id}`)));
-  jest.mocked(stopUsers).mockImplementation(step("stop"));
-  jest.mocked(startUsers).mockImplementation(step("start"));
+  jest
+    .mocked(withLateStop)
+    .mockImplementation((_cluster, _services, _volumes, change) =>
+      change(step("stop")).finally(step("start")),
+    );
   jest.mocked(machineStack.applyKeepingMachines).mockImplementation(async (_folder, _options, options) => {
     await options?.before?.();
     steps.push("apply");

@@ -2,12 +2,12 @@ import { spawn, spawnSync } from "node:child_process";
 import { text } from "node:stream/consumers";
 import { progress } from "../../terminal/print";
 import { feed, outputOf, type Stream, streamOf } from "../ssh/stream";
+import type { DeployedCluster } from "../deployed-cluster";
+import { type Identity, tagsOf } from "./backup-choice";
 import type { DeployedVolume } from "./deployed-volumes";
+import { unpack } from "./volume-data";
 
 const PASSWORDS = ["RESTIC_PASSWORD", "RESTIC_PASSWORD_FILE", "RESTIC_PASSWORD_COMMAND"];
-
-/** A restore must also work if an agent was lost while its scheduled backup had locked the repository. */
-const NO_LOCK = "--no-lock";
 
 /** A backup as `restic snapshots --json` prints it; the parts that we read. */
 export interface Backup {
@@ -16,12 +16,26 @@ export interface Backup {
   /** The cluster. */
   readonly hostname: string;
   readonly paths: readonly string[];
+  readonly tags?: readonly string[];
 }
 
-type Named = Pick<DeployedVolume, "cluster" | "name">;
+/** The names by which the backups of a volume are found. */
+export type Named = Pick<DeployedVolume, "cluster" | "name">;
+
+/** A repository from which backups can be restored. */
+export interface Repository {
+  /** Its name in messages, without any secret. */
+  readonly title: string;
+  /** Runs restic, and returns its output. */
+  read(...args: string[]): Promise<string>;
+  /** Runs restic, and unpacks its output beside the data of a volume. Nothing is left if that fails. */
+  unpack(cluster: DeployedCluster, volume: DeployedVolume, ...args: string[]): Promise<void>;
+}
 
 /** A repository of restic, which runs on this computer. Each backup is one tar archive. */
-export class Restic {
+export class Restic implements Repository {
+  public readonly title: string = "the repository";
+
   /** @throws Error if restic or its password is missing */
   constructor(private readonly repository: string) {
     if (spawnSync("restic", ["version"]).error !== undefined) {
@@ -50,39 +64,21 @@ export class Restic {
   }
 
   /** Stores an archive, and returns the id of the backup. Nothing is stored if the archive breaks off. */
-  public async store({ cluster, name }: Named, archive: AsyncIterable<Buffer>): Promise<string> {
+  public async store(
+    { cluster, name }: Named,
+    archive: AsyncIterable<Buffer>,
+    identity: Identity,
+  ): Promise<string> {
     const options = ["--stdin", "--stdin-filename", `${name}.tar`, "--host", cluster, "--json", "--quiet"];
-    const printed = await feed(archive, this.start("backup", ...options));
+    const printed = await feed(archive, this.start("backup", ...options, "--tag", tagsOf(identity).join()));
     return /"snapshot_id":"(\w{8})/.exec(printed)?.[1] ?? "";
   }
 
-  /**
-   * Finds a backup of any volume by its id, or else the newest of this volume.
-   *
-   * @throws Error if there is none
-   */
-  public async find({ cluster, name }: Named, named?: string): Promise<Backup> {
-    // for restic, that is the newest of any volume
-    const id = named === "latest" ? undefined : named;
-    const which = id === undefined ? ["--host", cluster, "--path", `/${name}.tar`] : ["--", id];
-    const found = (JSON.parse(await this.read("snapshots", NO_LOCK, "--json", ...which)) ?? []) as Backup[];
-    const [newest] = found.sort((one, other) => Date.parse(other.time) - Date.parse(one.time));
-    if (newest?.paths.length === 1 && newest.paths[0]?.endsWith(".tar")) return newest;
-    const wanted =
-      id === undefined
-        ? `of ${name} in the cluster ${cluster}`
-        : `of a volume with the id ${JSON.stringify(id)}`;
-    throw new Error(
-      `the repository has no backup ${wanted}; to see those that it has, run restic snapshots with it`,
-    );
+  public unpack(cluster: DeployedCluster, volume: DeployedVolume, ...args: string[]): Promise<void> {
+    return unpack(cluster, volume, outputOf(this.start(...args)));
   }
 
-  /** The archive in a backup. */
-  public load({ short_id: id, paths }: Backup): AsyncIterable<Buffer> {
-    return outputOf(this.start("dump", NO_LOCK, id, ...paths));
-  }
-
-  private read(...args: string[]): Promise<string> {
+  public read(...args: string[]): Promise<string> {
     return text(outputOf(this.start(...args)));
   }
 

@@ -1,12 +1,20 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { ignoreClosedOutput } from "../../terminal/closed-output";
+import { COMMAND } from "../../terminal/command-name";
 import { progress } from "../../terminal/print";
+import { isMereInterrupt, SafeStop } from "../../terraform/safe-stop";
 import type { DeployedCluster } from "../deployed-cluster";
 import { askJobs } from "../jobs";
 import { launcherScript } from "../launcher-directory";
 import { declaredReplicas } from "../replicas";
 import { onLaunchers } from "../service-control";
+import { Interrupted } from "../ssh/stream";
 import type { DeployedVolume } from "./deployed-volumes";
 import { repeatUploads } from "./uploads";
 import { volumeData } from "./volume-data";
+
+/** Time in which npx passes the same Ctrl-C on again, in milliseconds. */
+const ECHO_MS = 600;
 
 /** The deployed services that use one of these volumes. */
 export function usersOf(cluster: DeployedCluster, volumes: readonly DeployedVolume[]): string[] {
@@ -39,8 +47,13 @@ export async function stopUsers(
   cluster: DeployedCluster,
   services: readonly string[],
   volumes: readonly DeployedVolume[],
+  signal?: AbortSignal,
 ): Promise<void> {
-  for (const service of [...(await jobsOf(cluster, volumes)), ...services]) await pause(cluster, service);
+  for (const service of [...(await jobsOf(cluster, volumes)), ...services]) {
+    signal?.throwIfAborted();
+    await pause(cluster, service);
+  }
+  signal?.throwIfAborted();
   for (const { host, resource } of volumes) await volumeData(cluster, host, "await-end", resource);
 }
 
@@ -57,4 +70,66 @@ export async function startUsers(
     const isNew = `case $said in *'no definition'* | *'not found'* | *'No such file'*) ;; *) echo "$said" >&2; exit 1 ;; esac`;
     await onLaunchers(cluster, `said=$(${resume} 2>&1) || ${isNew}`);
   }
+}
+
+/** Changes volumes while their services and jobs are stopped. These start again also after an error or Ctrl-C. */
+export function whileStopped<T>(
+  cluster: DeployedCluster,
+  services: readonly string[],
+  volumes: readonly DeployedVolume[],
+  change: () => Promise<T>,
+): Promise<T> {
+  return withLateStop(cluster, services, volumes, (stop) => stop().then(change));
+}
+
+/** The same for a change that stops them itself, as late as it can. */
+export async function withLateStop<T>(
+  cluster: DeployedCluster,
+  services: readonly string[],
+  volumes: readonly DeployedVolume[],
+  change: (stop: () => Promise<void>) => Promise<T>,
+): Promise<T> {
+  const state: { guard?: SafeStop; interrupts: number } = { interrupts: 0 };
+  const stop = async (): Promise<void> => {
+    // Ctrl-C also ends the reader of a pipe, which must not end this command.
+    process.stdout.removeAllListeners("error");
+    ignoreClosedOutput();
+    state.guard = new SafeStop();
+    state.guard.tell = () => {
+      state.interrupts++;
+      progress("interrupted; please wait until the services are started again");
+    };
+    await stopUsers(cluster, services, volumes, state.guard.signal);
+    state.guard.signal.throwIfAborted();
+  };
+  try {
+    return await change(stop);
+  } catch (error) {
+    throw state.guard && isMereInterrupt(state.guard.signal, error) ? new Interrupted("interrupted") : error;
+  } finally {
+    const { guard } = state;
+    if (guard) await startAgain(cluster, services, volumes, state).finally(() => guard.end());
+  }
+}
+
+/** Each Ctrl-C also ends the ssh that starts a service, so it is followed by another try. */
+async function startAgain(
+  cluster: DeployedCluster,
+  services: readonly string[],
+  volumes: readonly DeployedVolume[],
+  state: { readonly interrupts: number },
+): Promise<void> {
+  const before = state.interrupts;
+  if (before > 0) {
+    await sleep(ECHO_MS);
+    // A switch goes on without its ssh.
+    for (const { host, folder } of volumes)
+      await volumeData(cluster, host, "await-switch", folder).catch(() => undefined);
+  }
+  const failure = await startUsers(cluster, services, volumes).catch((error: Error) => error);
+  if (state.interrupts > before) return startAgain(cluster, services, volumes, state);
+  if (!failure) return;
+  const advice =
+    services.length > 0 ? `; to start the services, run: npx ${COMMAND} start ${services.join(" ")}` : "";
+  throw new Error(`${failure.message}${advice}`, { cause: failure });
 }

@@ -11,7 +11,8 @@ export interface VolumeBackupProps {
   /** Time zone of the schedule, like `Europe/Berlin` or `UTC`. */
   readonly timeZone: string;
   /**
-   * Number of this job's backups to keep, from 1 to 100000. Each run deletes older ones, but none that you have made by hand.
+   * Number of this job's backups to keep, from 1 to 100000. Each run deletes older ones, but none that you have made by hand, and
+   * none of an earlier volume of the same name.
    *
    * The job's backups have the tag `scheduled:JOB`. If you remove the job, they stay.
    *
@@ -43,6 +44,13 @@ export interface VolumeBackupProps {
    * @default - none
    */
   readonly secrets?: Record<string, TaskSecret>;
+  /**
+   * URL that gets a POST request after each successful run, like that of a check at healthchecks.io. That service alerts you when the
+   * requests stop, because backups fail or the server is down.
+   *
+   * @default - none
+   */
+  readonly heartbeatUrl?: TaskSecret;
   /**
    * Version of the password and the secrets, any text. Change it to have a deploy upload their current values.
    *

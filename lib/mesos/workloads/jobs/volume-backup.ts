@@ -23,7 +23,7 @@ const REQUIRED: PropertyKinds<VolumeBackupProps> = {
 const OPTIONAL: PropertyKinds<VolumeBackupProps> = {
   ...{ repository: "text", environment: "object", secrets: "object", secretsVersion: "text" },
   ...{ jobName: "text", timeLimitSec: "number", tries: "number", cpus: "number", memoryMiB: "number" },
-  links: "objects",
+  ...{ links: "objects", heartbeatUrl: "object" },
 };
 
 /** The script of the job, on the agent. */
@@ -45,9 +45,11 @@ export class VolumeBackup extends Construct {
 
   constructor(scope: Construct, id: string, props: VolumeBackupProps) {
     super(scope, id);
+    // first, as the next check would print a URL that is given as text
+    if (props?.heartbeatUrl !== undefined) requireSecret(this, "heartbeatUrl", props.heartbeatUrl);
     validateKinds(this, props, { required: REQUIRED, optional: OPTIONAL });
     refuseUnknown(this, "props", props, Object.keys({ ...REQUIRED, ...OPTIONAL }));
-    const { volume, keep, repository, password, ...shared } = props;
+    const { volume, keep, repository, password, heartbeatUrl, ...shared } = props;
     const agent = agentOf(this, volume);
     wholeNumber(1, 100_000)(this, "keep", keep);
     validatePassword(this, props);
@@ -68,7 +70,11 @@ export class VolumeBackup extends Construct {
         ...props.environment,
         ...(repository !== undefined && { RESTIC_REPOSITORY: repository }),
       },
-      secrets: { ...props.secrets, RESTIC_PASSWORD: password },
+      secrets: {
+        ...props.secrets,
+        RESTIC_PASSWORD: password,
+        ...(heartbeatUrl && { BACKUP_HEARTBEAT_URL: heartbeatUrl }),
+      },
     });
     installJob(this, job, onAgent(jobInfo(job), backups.resource), [agent.offered]);
     Launcher.of(cluster as IMesosCluster).policies.setOrigin(this.jobName, { place: "the VolumeBackup" });
@@ -94,13 +100,16 @@ function agentOf(scope: Construct, volume: IVolume): VolumeHost {
   );
 }
 
+function requireSecret(scope: Construct, property: string, secret: TaskSecret): void {
+  if (secret instanceof TaskSecret && (secret._stored || Token.isUnresolved(secret._value))) return;
+  throw new ValidationError(
+    scope,
+    `'${property}' must be a TaskSecret that the configuration does not contain, got something else; use a variable`,
+  );
+}
+
 function validatePassword(scope: Construct, { password, environment, secrets }: VolumeBackupProps): void {
-  if (!(password instanceof TaskSecret) || (!password._stored && !Token.isUnresolved(password._value))) {
-    throw new ValidationError(
-      scope,
-      "'password' must be a TaskSecret that the configuration does not contain, got something else; use a variable",
-    );
-  }
+  requireSecret(scope, "password", password);
   for (const [property, variables] of Object.entries({ environment, secrets })) {
     const other = Object.keys(variables ?? {}).find((name) =>
       /^RESTIC_PASSWORD(?:_FILE|_COMMAND)?$/.test(name),

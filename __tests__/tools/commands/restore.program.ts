@@ -1,0 +1,195 @@
+import { execFileSync } from "node:child_process";
+import * as fs from "node:fs";
+import { join } from "node:path";
+import type { DeployedCluster, DeployedProject } from "../../../tools/cluster-client/deployed-cluster";
+import { restore } from "../../../tools/commands/restore";
+import { printBackups } from "../../../tools/commands/restore/files";
+import { print, progress } from "../../../tools/terminal/print";
+import { eventually, Sandbox, shipped } from "../../rootfs/sandbox";
+import { createQuickRepository, PASSWORD } from "../../support/quick-repository";
+
+jest.mock("../../../tools/terminal/print");
+jest.mock("../../../tools/cluster-client/ssh/ssh-args", () => ({ sshArgs: () => [] }));
+// Programs would get the environment of Jest, and not that of this test.
+jest.mock("node:child_process", () => {
+  const real = jest.requireActual("node:child_process");
+  const own = (name: string) => (file: string, args: string[], options: object) =>
+    real[name](file, args, { env: process.env, ...options });
+  return { ...real, spawn: own("spawn"), spawnSync: own("spawnSync") };
+});
+jest.setTimeout(120_000);
+
+const { PATH } = process.env;
+const [A, E] = ["a".repeat(16), "e".repeat(16)];
+const IDENTITY = "home/db/.cdktf-mesos-identity";
+const LAUNCHER = "opt/cdktf-mesos/launcher";
+const YES = { autoApprove: true };
+
+let box: Sandbox;
+let cluster: DeployedCluster;
+
+const run = (options: object, id?: string) =>
+  restore({ cluster: () => Promise.resolve(cluster) } as DeployedProject, "db", id, options);
+const output = () => [print, progress].flatMap((one) => jest.mocked(one).mock.calls).join("\n");
+const rows = () => box.read("home/db/data/rows");
+const launcher = (name: string, body: string) =>
+  box.write(`${LAUNCHER}/bin/${name}`, `#!/bin/bash\n${body}`, 0o755);
+
+/** Stores a backup, and returns its id. */
+function store(text: string, volume?: string): string {
+  box.write("source/rows", text);
+  const tags = volume ? `--tag volume:${volume},origin:empty,scheduled:nightly` : "";
+  const script = `tar -cC source . | restic -r repository backup --json --stdin --stdin-filename db.tar --host home ${tags}`;
+  const printed = execFileSync("sh", ["-c", script], { cwd: box.directory, env: process.env });
+  return /"snapshot_id":"(\w{8})/.exec(String(printed))?.[1] ?? "";
+}
+
+beforeEach(() => {
+  jest.clearAllMocks();
+  box = new Sandbox();
+  const folder = box.path("home/db");
+  const volumes = [{ cluster: "home", name: "db", host: "one", folder, resource: "volume-db" }];
+  cluster = { masters: ["one"], volumes } as unknown as DeployedCluster;
+  Object.assign(process.env, {
+    PATH: `${box.path("bin")}:${PATH}`,
+    HOME: box.directory,
+    RESTIC_PASSWORD: PASSWORD,
+    RESTIC_REPOSITORY: "",
+  });
+  createQuickRepository(box.path("repository"));
+  // As with sshd, the command has a session and pipes of its own, and outlives its client.
+  box.command("ssh", 'set -o pipefail; env -u RESTIC_PASSWORD setsid sh -c "${*: -1}" | cat');
+  box.command(
+    "sudo",
+    '[[ $4 != volume-data ]] || exec bash ~/volume-data "${@:5}"; exec "${@/#\\/opt/$HOME/opt}"',
+  );
+  fs.copyFileSync(shipped("mesos/workloads/volumes/backups/bin/volume-data"), box.path("volume-data"));
+  for (const path of ["/opt/cdktf-mesos", "/var/lib"]) box.relocate("volume-data", path);
+  box.write("opt/cdktf-mesos/bin/volumes", "#!/bin/sh\necho db ok 0 0 ok 1000", 0o755);
+  box.write("opt/cdktf-mesos/lib/node.sh", "node_settings() { NODE_ADDRESS=agent; }");
+  box.write("opt/cdktf-mesos/lib/services.sh", "mesos_get() { echo '{}'; }");
+  launcher("status", `echo '[{"service": "postgres", "task": "p", "volumes": [{"name": "db"}]}]'`);
+  for (const step of ["pause", "resume", "wait"]) launcher(`${step}-service`, `echo ${step} >>~/steps`);
+  const variables = [
+    { name: "RESTIC_REPOSITORY", value: box.path("repository") },
+    { name: "RESTIC_PASSWORD", secret: { value: { data: btoa(PASSWORD) } } },
+  ];
+  const command = {
+    arguments: ["/bin/back-up-volume", folder, "volume-db", "nightly"],
+    environment: { variables },
+  };
+  box.write(`${LAUNCHER}/jobs/nightly.json`, `${JSON.stringify({ command })}\n`);
+  box.write("home/db/data/rows", "present");
+  box.write("home/db/filled", "");
+});
+afterEach(() => box.remove());
+
+it("asks for an id after an empty start, restores from the program's repository, and undoes that", async () => {
+  const good = store("good", A);
+  store("empty site", E);
+  box.write(IDENTITY, `${E} empty\n`);
+
+  await expect(run(YES)).rejects.toThrow(new RegExp(`this volume, started empty[^]*restore db ${good}$`));
+  await run(YES, good);
+
+  expect([rows(), box.read("steps")]).toEqual(["good", "pause\nresume\nwait\n"]);
+  expect(box.read(IDENTITY)).toMatch(new RegExp(`^(?!${A}|${E})\\w{16} ${A}\n$`));
+  await printBackups(cluster, cluster.volumes ?? [], {});
+  expect(output()).toMatch(new RegExp(`${good} \\* .* min +10 KiB +home +nightly +volume aaaaaa`));
+  expect(output() + box.read("ssh.calls")).not.toContain(PASSWORD);
+
+  await run({ ...YES, undo: true });
+  expect([rows(), box.read(IDENTITY)]).toEqual(["present", `${E} empty\n`]);
+  expect(fs.readdirSync(box.path("home/db/data"))).toEqual(["rows"]);
+  await run({ ...YES, undo: true });
+  expect(rows()).toBe("good");
+});
+
+it("restores the backup of an earlier release without a question, if a repository is named", async () => {
+  store("old");
+  await run({ from: box.path("repository") });
+  expect([rows(), box.read(IDENTITY)]).toEqual(["old", expect.stringMatching(/ untagged\n$/)]);
+});
+
+it("has the master fetch secrets that AWS keeps, and hides them in errors", async () => {
+  fs.renameSync(box.path(LAUNCHER, "jobs/nightly.json"), box.path("fetched"));
+  box.write(
+    `${LAUNCHER}/jobs/nightly.json`,
+    box.read("fetched").replace(/"value":\{.*?\}/, '"type":"REFERENCE"'),
+  );
+  launcher("fetch-secrets", "cat ~/fetched");
+  box.command("restic", 'echo "$RESTIC_PASSWORD is wrong" >&2; exit 1');
+
+  await expect(run(YES)).rejects.toThrow("of the job nightly: one: [RESTIC_PASSWORD] is wrong");
+});
+
+it("changes nothing if restic fails at the end, or there is nothing to restore", async () => {
+  await expect(run(YES)).rejects.toThrow("has no backup of db");
+  await expect(run({ undo: true })).rejects.toThrow("there is nothing to undo");
+  store("good", A);
+  await expect(run(YES, "12345678")).rejects.toThrow('with the id "12345678"');
+  box.command("restic", `PATH='${PATH}' restic "$@"; [[ $1 != dump ]] || { echo damaged >&2; exit 1; }`);
+
+  await expect(run(YES)).rejects.toThrow("damaged");
+
+  expect(rows()).toBe("present");
+  expect(["steps", "home/db/incoming"].filter((one) => fs.existsSync(box.path(one)))).toEqual([]);
+});
+
+describe("as a process", () => {
+  function start(options: object) {
+    const code = `require.cache[require.resolve("./cluster-client/ssh/ssh-args")] = { loaded: true, exports: { sshArgs: () => [] } };
+      const cluster = ${JSON.stringify(cluster)};
+      require("./commands/restore/files")
+        .restoreFiles({ cluster, volume: cluster.volumes[0], services: ["postgres"] }, undefined, ${JSON.stringify(options)})
+        .catch((error) => console.error(error.message))`;
+    const script = box.write("command", 'cd "$1"; exec "$2" --require tsx/cjs -e "$3"');
+    return box.start(script, [join(__dirname, "../../../tools"), process.execPath, code]);
+  }
+
+  async function interruptAt(file: string, pid: number): Promise<void> {
+    await eventually(() => fs.existsSync(box.path(file)));
+    process.kill(-pid, "SIGINT");
+  }
+
+  beforeEach(() => void store("good", A));
+
+  it("needs a confirmation for the program's repository", async () => {
+    expect((await start({}).ended).stderr).toMatch(
+      /has the backup \w{8} of home\/db.*\n.*add --auto-approve/,
+    );
+    expect(rows()).toBe("present");
+  });
+
+  it("starts the services again after Ctrl-C, also after a second one", async () => {
+    const hang = "while echo; do sleep 0.1; done";
+    launcher("pause-service", `: >~/paused; ${hang}`);
+    launcher(
+      "resume-service",
+      "if mkdir ~/tried; then until [[ -e ~/go ]]; do sleep 0.1; done; else echo resume >~/steps; fi",
+    );
+    const { pid, ended } = start(YES);
+
+    await interruptAt("paused", pid);
+    await interruptAt("tried", pid);
+    box.write("go", "");
+
+    expect((await ended).stderr).toMatch(/the data of db is unchanged\ninterrupted\n$/);
+    expect([rows(), box.read("steps")]).toEqual(["present", "resume\n"]);
+    expect(fs.existsSync(box.path("home/db/incoming"))).toBe(false);
+  });
+
+  it("ends restic on the agent after Ctrl-C", async () => {
+    box.command(
+      "restic",
+      `[[ $1 == dump ]] || PATH='${PATH}' exec restic "$@"
+      trap ': >~/ended; exit 1' TERM; : >~/dumps; while [[ -d ~ ]]; do sleep 0.1; done`,
+    );
+    const { pid, ended } = start(YES);
+
+    await interruptAt("dumps", pid);
+
+    expect((await ended).stderr).toContain("the data of db is unchanged");
+    await eventually(() => fs.existsSync(box.path("ended")) && !fs.existsSync(box.path("home/db/incoming")));
+  });
+});

@@ -1,0 +1,66 @@
+/** Describes backups for people. */
+import { localTime } from "../../terminal/past-time";
+import { printable } from "../../terminal/printable";
+import { textTable } from "../../terminal/text-table";
+import { EMPTY, type Identity, identityIn, tagValue, UNTAGGED } from "./backup-choice";
+import type { Backup } from "./restic";
+
+/** A backup with the size of its archive, if restic reports that. */
+export interface SizedBackup extends Backup {
+  readonly bytes?: number;
+}
+
+/** One line with the id, the age, the size and the origin of a backup. */
+export function describeBackup(backup: SizedBackup, now = Date.now()): string {
+  const name = `${backup.hostname}${backup.paths.join().replace(/\.tar$/, "")}`;
+  return printable(
+    `${backup.short_id} of ${name}, made ${describeTime(backup.time, now)}, ${sizeOf(backup)}, from ${originOf(backup)}`,
+  );
+}
+
+/** A local time with its age. */
+export function describeTime(time: string, now = Date.now()): string {
+  return `${minuteOf(time)} (${ageOf(time, now)} ago)`;
+}
+
+/** A table of backups, with a star at the chosen one. */
+export function backupTable(
+  backups: readonly SizedBackup[],
+  current?: Identity,
+  chosen?: Backup,
+  now = Date.now(),
+): string[] {
+  const rows = backups.map((one) => [
+    `${one.short_id}${one === chosen ? " *" : ""}`,
+    ...[minuteOf(one.time), ageOf(one.time, now), sizeOf(one)],
+    ...[one.hostname, tagValue(one, "scheduled") ?? "hand", originOf(one, current)].map(printable),
+  ]);
+  return textTable(["backup", "made", "age", "size", "cluster", "by", "origin"], rows);
+}
+
+function originOf(backup: Backup, current?: Identity): string {
+  const { id, origin } = identityIn(backup);
+  const nameOf = (one: string): string => (one === current?.id ? "this volume" : `volume ${one.slice(0, 6)}`);
+  if (id === UNTAGGED) return "an earlier release";
+  if (origin === id) return nameOf(id);
+  if (origin === EMPTY) return `${nameOf(id)}, started empty`;
+  return `${nameOf(id)}, continues ${origin === UNTAGGED ? "an earlier release" : nameOf(origin)}`;
+}
+
+function minuteOf(time: string): string {
+  return localTime(Date.parse(time) / 1000)
+    .slice(0, -":00".length)
+    .replace("T", " ");
+}
+
+function ageOf(time: string, now: number): string {
+  const minutes = Math.max(0, Math.floor((now - Date.parse(time)) / 60_000));
+  if (minutes < 120) return `${minutes} min`;
+  return minutes < 2880 ? `${Math.floor(minutes / 60)} h` : `${Math.floor(minutes / 1440)} days`;
+}
+
+function sizeOf({ bytes }: SizedBackup): string {
+  if (!bytes) return "size unknown";
+  if (bytes < 2 ** 20) return `${Math.ceil(bytes / 2 ** 10)} KiB`;
+  return bytes < 2 ** 30 ? `${(bytes / 2 ** 20).toFixed(1)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
+}

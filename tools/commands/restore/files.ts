@@ -1,0 +1,138 @@
+/** Lists and restores backups in restic, and undoes that. */
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { Interrupted } from "../../cluster-client/ssh/stream";
+import { describeBackup, describeTime } from "../../cluster-client/volumes/backup-lines";
+import {
+  AmbiguousBackup,
+  chooseBackup,
+  type FoundBackup,
+  listBackups,
+  repositoriesOf,
+  unpackBackup,
+} from "../../cluster-client/volumes/backups";
+import type { DeployedVolume } from "../../cluster-client/volumes/deployed-volumes";
+import { repositoryFor } from "../../cluster-client/volumes/restic";
+import { lastOldData, switchBack, switchData, volumeData } from "../../cluster-client/volumes/volume-data";
+import { whileStopped } from "../../cluster-client/volumes/volume-users";
+import { confirm } from "../../deploy/apply";
+import { COMMAND } from "../../terminal/command-name";
+import { print, progress } from "../../terminal/print";
+import { shellWord } from "../../terminal/shell-word";
+import type { RestoreOptions, Target } from "./target";
+
+/** Prints the backups of volumes. If a repository fails, it goes on with the other volumes. */
+export async function printBackups(
+  cluster: DeployedCluster,
+  volumes: readonly DeployedVolume[],
+  { from }: RestoreOptions,
+): Promise<void> {
+  if (volumes.length === 0) throw new Error("the cluster has no volumes");
+  const problems: string[] = [];
+  for (const volume of volumes) {
+    try {
+      print(`${(await backupLines(cluster, volume, from)).join("\n")}\n`);
+    } catch (error) {
+      if (error instanceof Interrupted) throw error;
+      problems.push(`${volume.name}: ${(error as Error).message}`);
+    }
+  }
+  if (problems.length > 0) throw new Error(problems.join("\n"));
+}
+
+async function backupLines(
+  cluster: DeployedCluster,
+  volume: DeployedVolume,
+  from?: string,
+): Promise<string[]> {
+  const repositories = await repositoriesOf(cluster, volume, repositoryFor(volume, from));
+  if (repositories.length === 0) return [noRepository(volume)];
+  const { table, choice } = await listBackups(cluster, volume, repositories);
+  const where = repositories.map(({ title }) => title).join(" and ");
+  if (choice === undefined) return [`${volume.name} has no backups in ${where}`];
+  const verdict = choice.doubt ? `restore needs an id: ${choice.doubt}` : "* is restored if you name no id";
+  return [`backups of ${volume.name} in ${where}:`, ...table, verdict];
+}
+
+function noRepository({ name, disk }: DeployedVolume): string {
+  const other = disk === undefined ? "in RESTIC_REPOSITORY" : "a snapshot, like snap-0123456789abcdef0";
+  return `${name} has no deployed VolumeBackup; name a repository of restic with --from, or ${other}`;
+}
+
+/** Gives a volume the data of a backup. Its services run until that is unpacked. */
+export async function restoreFiles(
+  target: Target,
+  id: string | undefined,
+  options: RestoreOptions,
+): Promise<void> {
+  const { cluster, volume, services } = target;
+  const backup = await findBackup(target, id, options);
+  const isNamed = repositoryFor(volume, options.from) !== undefined;
+  if (!isNamed) {
+    progress(`${backup.repository.title} has the backup ${describeBackup(backup)}`);
+    await confirmChange(target, "this backup", options);
+  }
+  progress(`unpacking the backup ${isNamed ? describeBackup(backup) : backup.short_id}`);
+  const undo = `npx ${COMMAND} restore ${volume.name} --undo`;
+  let outcome = `the data of ${volume.name} is unchanged`;
+  try {
+    await unpackBackup(cluster, volume, backup);
+    await whileStopped(cluster, services, [volume], async () => {
+      outcome = `${volume.name} may have the data of the backup already; to be sure, run this command again`;
+      if (await switchData(cluster, volume)) print(`to return to it, run:\n  ${undo}`);
+      outcome = `${volume.name} has the data of the backup`;
+    });
+  } catch (error) {
+    await volumeData(cluster, volume.host, "discard", volume.folder).catch(() => undefined);
+    progress(outcome);
+    throw error;
+  }
+}
+
+async function findBackup(
+  { cluster, volume }: Target,
+  id: string | undefined,
+  { from }: RestoreOptions,
+): Promise<FoundBackup> {
+  const repositories = await repositoriesOf(cluster, volume, repositoryFor(volume, from));
+  if (repositories.length === 0) throw new Error(noRepository(volume));
+  const backup = await chooseBackup(cluster, volume, repositories, id).catch((error: unknown) => {
+    if (!(error instanceof AmbiguousBackup)) throw error;
+    const address = from && (/\/\/[^/]*:[^/]*@/.test(from) ? "REPOSITORY" : shellWord(from));
+    const command = `npx ${COMMAND} restore ${volume.name} ${error.suggested}${address ? ` --from ${address}` : ""}`;
+    throw new Error(`${error.message}\nname one by its id, for example:\n  ${command}`);
+  });
+  if (backup !== undefined) return backup;
+  throw new Error(
+    `the repository has no backup of ${volume.name}; to restore that of another volume, name its id, which restic snapshots shows`,
+  );
+}
+
+/** Swaps the data of a volume with the data that its last restore has replaced. */
+export async function undoRestore(target: Target, options: RestoreOptions): Promise<void> {
+  const { cluster, volume, services } = target;
+  const old = await lastOldData(cluster, volume);
+  if (old === undefined) {
+    const hint =
+      volume.disk === undefined
+        ? ""
+        : "; after a restore from a snapshot, restore a snapshot of the old disk";
+    throw new Error(`there is nothing to undo: ${volume.name} keeps no data from before a restore${hint}`);
+  }
+  progress(`${volume.name} keeps the data that it had until ${describeTime(old.time)}`);
+  await confirmChange(target, "that data", options);
+  await whileStopped(cluster, services, [volume], () => switchBack(cluster, volume, old));
+}
+
+async function confirmChange(
+  { volume, services }: Target,
+  data: string,
+  { autoApprove }: RestoreOptions,
+): Promise<void> {
+  if (!autoApprove && !process.stdin.isTTY)
+    throw new Error("there is no terminal in which to confirm this; add --auto-approve");
+  const restart = services.length > 0 ? `, and restart ${services.join(", ")}` : "";
+  const question = `Give ${volume.name} ${data}${restart}? Its present data is kept aside.`;
+  await confirm(question, { autoApprove }, new AbortController().signal).catch(() => {
+    throw new Error("not confirmed, so nothing was changed");
+  });
+}
