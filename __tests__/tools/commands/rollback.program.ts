@@ -58,3 +58,26 @@ it.each([
   const changes = sandbox.calls("ssh").filter((args) => args.join().includes("set-image"));
   expect(changes.map((args) => args.at(-1))).toEqual([1, 2].map(() => expect.stringMatching(generation)));
 });
+
+it("rollback of an application leaves another one with the same image alone", async () => {
+  const declared = ["staging", "production"].map((value) => ({
+    name: `${value}-report`,
+    definition: { labels: { labels: [{ key: "cdktf-mesos:names", value }] } },
+  }));
+  const uses = declared.map(({ name }) => `echo job ${NEW} 20260201000000 ${name} ${NEW}`);
+  sandbox.command("terraform", `echo '${JSON.stringify(OUTPUTS)}'`);
+  sandbox.command(
+    "ssh",
+    `${BEGINS}
+    case $* in
+      *list-images*) echo earlier ${OLD} 20260101000000; ${uses.join("; ")} ;;
+      *list-declarations*) echo '${JSON.stringify(declared)}' ;;
+    esac`,
+  );
+  const script = sandbox.write(
+    "run",
+    `cd "$HOME" && exec '${process.execPath}' '${COMMAND}' rollback staging`,
+  );
+
+  expect((await sandbox.run(script, [])).stdout.match(/\S+(?= has version 1)/g)).toEqual(["staging-report"]);
+});

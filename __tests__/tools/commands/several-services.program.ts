@@ -95,8 +95,8 @@ describe("ps", () => {
 });
 
 describe("logs", () => {
-  it("reads all services if none is named", () => {
-    expect(run("logs", "--tail", "5").calls("task-log")).toEqual(
+  it.each([[[]], [["blog"]]])("reads all services for no name, or their application: %j", (names) => {
+    expect(run("logs", ...names, "--tail", "5").calls("task-log")).toEqual(
       ["cache", "db", "mail", "web"].map((name) => `blog-${name} 5`),
     );
   });
@@ -126,6 +126,10 @@ describe("restart", () => {
 
     expect(calls("restart-copy")).toEqual(["blog-db-1", "blog-cache-1", "blog-web-1"]);
     expect(stdout).toContain("blog-mail stays stopped");
+  });
+
+  it("leaves the stopped services of an application alone", () => {
+    expect(run("restart", "blog").calls("restart-copy")).toEqual(["blog-db-1", "blog-cache-1", "blog-web-1"]);
   });
 
   it("leaves out those that follow with --no-deps", () => {

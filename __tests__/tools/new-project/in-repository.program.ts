@@ -42,7 +42,14 @@ function synth(folder: string, env = {}): string {
 
 beforeAll(async () => {
   const inspection = inspect(YAML, FILES);
-  const args = ["--host", "me@192.0.2.1", "--key", "/keys/first", "--backup", "s3:s3.example.com/backups"];
+  const args = [
+    "--host",
+    "me@server.invalid",
+    "--key",
+    "/keys/first",
+    "--backup",
+    "s3:s3.example.com/backups",
+  ];
   writeTemplate(project, await planFor(args, inspection), { files: ["../compose.yaml"], inspection });
   const main = join(project, "main.ts");
   fs.writeFileSync(main, fs.readFileSync(main, "utf8").replace("app.synth", `${MORE}$&`));
@@ -65,6 +72,14 @@ it("has a backup, and enters no image and no upload", () => {
   expect(sh(assets, "cat */*/manifest.json").match(/"path":"folders\/(?:site|deploy)/g)).toEqual([
     '"path":"folders/site',
   ]);
+});
+
+it("refuses to destroy an application", () => {
+  const command = join(__dirname, "../../../tools/bin/cdktf-mesos.js");
+
+  expect(() => sh(project, `node '${command}' destroy blog --auto-approve --skip-synth`)).toThrow(
+    "blog is an application, and destroy takes only stacks",
+  );
 });
 
 it("is the same in a colleague's clone, with other names, modes, home and key", () => {

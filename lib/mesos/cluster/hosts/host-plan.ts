@@ -107,7 +107,7 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
     rebootHours: planRebootHours(scope, props.rebootHours),
     taskRange: formatCidr(tasks),
     nodeRange: formatCidr(nodes),
-    ssh: { ...ssh, hosts: all.map(({ machine }) => machine) },
+    ssh: { ...ssh, hosts: all.map(({ machine }) => machine), gone: props.gone },
   };
 }
 
