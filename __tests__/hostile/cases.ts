@@ -1233,6 +1233,10 @@ export const NUMBERS: Places<number> = {
   "VolumeBackupProps.cpus": { like: [0.7], put: (stack, cpus) => backup(stack, { cpus }) },
   "VolumeBackupProps.keep": { like: [77], put: (stack, keep) => backup(stack, { keep }) },
   "VolumeBackupProps.memoryMiB": { like: [77], put: (stack, memoryMiB) => backup(stack, { memoryMiB }) },
+  "VolumeBackupProps.memoryLimitMiB": {
+    like: [777],
+    put: (stack, memoryLimitMiB) => backup(stack, { memoryLimitMiB }),
+  },
   "VolumeBackupProps.timeLimitSec": {
     like: [77],
     put: (stack, timeLimitSec) => backup(stack, { timeLimitSec }),

@@ -63,7 +63,7 @@ export const PROPERTY_NAMES = {
   TaskTmpfs: "path sizeMiB mode",
   TaskUlimit: "soft hard",
   TaskVolume: "volume path readOnly subPath allowConcurrentWriters",
-  VolumeBackupProps: "volume schedule timeZone keep repository password environment secrets heartbeatUrl secretsVersion links:TaskLink* jobName timeLimitSec tries cpus memoryMiB",
+  VolumeBackupProps: "volume schedule timeZone keep repository password environment secrets heartbeatUrl secretsVersion links:TaskLink* jobName timeLimitSec tries cpus memoryMiB memoryLimitMiB",
   VolumeOptions: "deleteOnRemoval useKeptData startEmpty",
   VolumeProps: "sizeGiB agent master agentGroup deviceName deleteOnRemoval useKeptData startEmpty",
   WeaveNetworkProps: "ipRange mtu encrypted",

@@ -20,6 +20,7 @@ it.each([
   ["an unharmed volume", "a a", "a", "2"],
   ["a new server", "a a", "e", "2"],
   ["an empty site that was backed up", "a a e e", "e", "2?"],
+  ["an empty site beside the original", "a e a e", "e", "3?"],
   ["two empty sites", "a e f", "f", "1?"],
   ["an empty site after an earlier release", "- - e", "e", "2?"],
   ["a restored volume without backups", "a a e", "b<a", "2"],

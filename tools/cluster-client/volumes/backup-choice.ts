@@ -79,7 +79,7 @@ function newestUnlessDoubtful<T extends Tagged>(backups: readonly T[]): Choice<T
   const earlier = maker.origin === EMPTY ? newestUnlessDoubtful(backups.slice(first + 1)) : undefined;
   if (earlier !== undefined) {
     return {
-      ...earlier,
+      backup: backups.find((one) => identityIn(one).id === identityIn(earlier.backup).id) as T,
       doubt: "the newest backup is of a volume that started empty, and may lack the data of an earlier one",
     };
   }

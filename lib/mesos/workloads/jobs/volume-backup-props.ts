@@ -88,9 +88,15 @@ export interface VolumeBackupProps {
    */
   readonly cpus?: number;
   /**
-   * Hard memory limit of the job, in MiB, which must be free on that agent too. restic needs more as its repository grows.
+   * Memory that the job needs free on that agent, in MiB.
    *
-   * @default 512
+   * @default 128
    */
   readonly memoryMiB?: number;
+  /**
+   * Hard memory limit of the job, in MiB. restic needs more as its repository grows.
+   *
+   * @default - `memoryMiB` if you set that, else 512
+   */
+  readonly memoryLimitMiB?: number;
 }

@@ -11,6 +11,7 @@ import { TaskSecret } from "../task-properties/task-secret";
 import { validateTexts } from "../task-properties/text-checks";
 import type { IVolume } from "../volumes/volume";
 import { VolumeHost } from "../volumes/volume-host";
+import { backupMemory } from "./backup-memory";
 import { installJob } from "./install-job";
 import { jobInfo, jobSpec } from "./job-spec";
 import type { VolumeBackupProps } from "./volume-backup-props";
@@ -23,7 +24,7 @@ const REQUIRED: PropertyKinds<VolumeBackupProps> = {
 const OPTIONAL: PropertyKinds<VolumeBackupProps> = {
   ...{ repository: "text", environment: "object", secrets: "object", secretsVersion: "text" },
   ...{ jobName: "text", timeLimitSec: "number", tries: "number", cpus: "number", memoryMiB: "number" },
-  ...{ links: "objects", heartbeatUrl: "object" },
+  ...{ links: "objects", heartbeatUrl: "object", memoryLimitMiB: "number" },
 };
 
 /** The script of the job, on the agent. */
@@ -49,7 +50,7 @@ export class VolumeBackup extends Construct {
     if (props?.heartbeatUrl !== undefined) requireSecret(this, "heartbeatUrl", props.heartbeatUrl);
     validateKinds(this, props, { required: REQUIRED, optional: OPTIONAL });
     refuseUnknown(this, "props", props, Object.keys({ ...REQUIRED, ...OPTIONAL }));
-    const { volume, keep, repository, password, heartbeatUrl, ...shared } = props;
+    const { volume, keep, repository, password, heartbeatUrl, memoryLimitMiB, ...shared } = props;
     const agent = agentOf(this, volume);
     wholeNumber(1, 100_000)(this, "keep", keep);
     validatePassword(this, props);
@@ -58,9 +59,10 @@ export class VolumeBackup extends Construct {
     this.jobName = props.jobName ?? `backup-${volume.volumeName}`;
     const { cluster, folder, resource } = volume._place;
     const backups = agent.allowBackups(volume);
+    const { memoryMiB, limits } = backupMemory(this, { memoryMiB: props.memoryMiB, memoryLimitMiB });
     const job = jobSpec(this, {
       ...{ ...shared, cluster: cluster as IMesosCluster, jobName: this.jobName, image: "none" },
-      ...{ tries: props.tries ?? 3, cpus: props.cpus ?? 0.1, memoryMiB: props.memoryMiB ?? 512 },
+      ...{ tries: props.tries ?? 3, cpus: props.cpus ?? 0.1, memoryMiB },
       // It is a script of the agent, without a container.
       protection: Protection.OFF,
       // for the script to remove its lock from the repository
@@ -76,7 +78,7 @@ export class VolumeBackup extends Construct {
         ...(heartbeatUrl && { BACKUP_HEARTBEAT_URL: heartbeatUrl }),
       },
     });
-    installJob(this, job, onAgent(jobInfo(job), backups.resource), [agent.offered]);
+    installJob(this, job, onAgent({ ...jobInfo(job), limits }, backups.resource), [agent.offered]);
     Launcher.of(cluster as IMesosCluster).policies.setOrigin(this.jobName, { place: "the VolumeBackup" });
   }
 }
