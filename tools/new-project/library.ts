@@ -8,5 +8,8 @@ import { findOrigin } from "./packages";
  * @throws Error if the library is not installed
  */
 export function fromLibrary(module: string): unknown {
-  return createRequire(path.join(findOrigin().library, "package.json"))(module);
+  const { library, isClone } = findOrigin();
+  // When it runs outside the clone, tsx would take prices.json for prices.ts.
+  const extension = isClone && module.startsWith("./") ? ".ts" : "";
+  return createRequire(path.join(library, "package.json"))(module + extension);
 }

@@ -23,6 +23,9 @@ export const DEFAULT_REGION = "eu-west-1";
 /** A guess at the memory that an average service uses, if it reserves less and may grow. */
 const USUAL_MIB = 256;
 
+/** The reservation of a `VolumeBackup`. */
+const BACKUP: MachineSize = { cpus: 0.1, memoryMiB: 128 };
+
 /** The root disk of a machine that runs tasks. */
 const ROOT_GIB = 50;
 
@@ -45,12 +48,13 @@ export interface MachineType extends MachineSize {
 }
 
 /** CPUs and memory for all reservations during an update, and for the memory that the services will probably use. */
-export function needsOf(services: readonly InspectedService[]): MachineSize {
+export function needsOf(services: readonly InspectedService[], hasBackup = false): MachineSize {
   const sum = (size: (service: InspectedService) => number): number =>
     services.reduce((total, service) => total + service.replicas * size(service), 0);
   const reserved = (key: keyof MachineSize): number =>
     sum((service) => service[key]) +
     Math.max(0, ...services.map((service) => (service.startsFirst ? service[key] : 0))) +
+    (hasBackup ? BACKUP[key] : 0) +
     EXECUTOR[key];
   const used = sum(({ isJob, memoryMiB, memoryLimitMiB }) =>
     isJob ? 0 : Math.min(memoryLimitMiB, Math.max(memoryMiB, USUAL_MIB)),

@@ -31,7 +31,9 @@ export async function planCluster(
       "the Compose file keeps no data to back up; give a service a volume, or leave out --backup",
     );
   const workload = {
-    ...(compose ? { needs: needsOf(compose.services), volumeGiB: compose.volumeGiB } : EXAMPLE),
+    ...(compose
+      ? { needs: needsOf(compose.services, backup !== undefined), volumeGiB: compose.volumeGiB }
+      : EXAMPLE),
     isPublic: options.public ?? (compose ? isPublic(compose) : (options.address ?? domain) === undefined),
   };
   const planMachines = isOnAws ? planAws : planHosts;

@@ -69,13 +69,16 @@ export function followMovedStates(project: string, current: readonly string[]): 
     if (current.includes(name) && backendOf(readStack(stackFolder(project, name))).config.path !== moved)
       continue;
     // other stacks may read this state
-    for (const file of stacks.flatMap(filesOf).filter((one) => fs.existsSync(one))) {
-      const corrected: unknown = JSON.parse(fs.readFileSync(file, "utf8"), (_, value: unknown) =>
-        value === backend.config.path ? moved : value,
-      );
-      fs.writeFileSync(file, JSON.stringify(corrected, undefined, 2));
-    }
+    for (const file of stacks.flatMap(filesOf)) replaceValue(file, backend.config.path, moved);
   }
+}
+
+/** Changes a file of JSON, if it exists and has this value. */
+function replaceValue(file: string, old: unknown, now: string): void {
+  if (!fs.existsSync(file)) return;
+  const content: unknown = JSON.parse(fs.readFileSync(file, "utf8") || "{}");
+  const text = JSON.stringify(content, (_, value: unknown) => (value === old ? now : value));
+  if (text !== JSON.stringify(content)) fs.writeFileSync(file, text);
 }
 
 /** Sets aside the stacks that the program no longer has, or removes those that surely have no state. */

@@ -74,6 +74,17 @@ it("has a backup, and enters no image and no upload", () => {
   ]);
 });
 
+it("can be planned from the application's folder", () => {
+  const [tsx, sizes] = [
+    require.resolve("tsx/cjs"),
+    require.resolve("../../../tools/new-project/machine-size"),
+  ];
+
+  expect(
+    sh(repository, `node -r '${tsx}' -p 'require("${sizes}").cheapestType({ cpus: 0, memoryMiB: 0 }).type'`),
+  ).toBe("t3.small\n");
+});
+
 it("refuses to destroy an application", () => {
   const command = join(__dirname, "../../../tools/bin/cdktf-mesos.js");
 
