@@ -424,6 +424,7 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
     ...ANSWERS,
     [`${OPT}/bin/close-early-clients`]:
       "only helps clients that connect in the moment in which ZooKeeper starts",
+    [`${OPT}/bin/repair-zookeeper`]: "is only needed after a full disk or a power cut",
     ...forReboots(
       ...["cluster-check", "hold-reboots", "order-reboots", "reboot-status"].map(
         (name) => `${OPT}/bin/${name}`,
