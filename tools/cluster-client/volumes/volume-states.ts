@@ -83,6 +83,10 @@ function usage(seen: VolumeState): string {
 }
 
 function percent({ used_bytes: used = 0, free_bytes: free = 0 }: VolumeState): number {
+  return percentUsed(used, free);
+}
+
+export function percentUsed(used: number, free: number): number {
   return Math.floor((100 * used) / (used + free || 1));
 }
 
@@ -119,8 +123,7 @@ function problemOf(volume: SeenVolume): string | undefined {
       `${name} has lost its data. If renew or replace was interrupted, run it again; otherwise: npx ${COMMAND} restore ${name}\n` +
       `  for an empty volume: npx ${COMMAND} ssh ${host} 'sudo mkdir -p -m 700 ${folder} && sudo rm -f ${folder}/filled'`,
   };
-  if (percent(seen) < FULL) return problems[seen.state];
-  return disk === undefined
-    ? `the disk of ${agent} is ${percent(seen)}% full; delete files there, or move its volumes with backup and restore`
-    : `the disk of ${name} is ${percent(seen)}% full; deploy a larger 'sizeGiB'`;
+  // the remarks on machines cover the disk of a folder
+  if (percent(seen) < FULL || disk === undefined) return problems[seen.state];
+  return `the disk of ${name} is ${percent(seen)}% full; deploy a larger 'sizeGiB'`;
 }

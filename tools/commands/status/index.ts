@@ -26,7 +26,7 @@ import {
 import { clusterHelp } from "../../command-line/help";
 import { COMMAND } from "../../terminal/command-name";
 import { printReport, type Report, warn } from "../../terminal/print";
-import { launcherRemarks, machineRemarks } from "./machine-problems";
+import { explained, launcherRemarks, machineRemarks } from "./machine-problems";
 import { protectionRemarks } from "./protection";
 import { statusLines } from "./status-table";
 import { askUsage, usageLines } from "./usage";
@@ -110,7 +110,10 @@ export const command: Command = new Command("status")
 async function status(cluster: DeployedCluster, options: StatusOptions): Promise<void> {
   const { json, watch, jobs, usage } = options;
   const report = jobs === true ? jobReport : usage === true ? usageReport : fullReport;
-  const show = async () => printReport(await report(cluster, json === true));
+  const show = () =>
+    report(cluster, json === true).then(printReport, async (error: Error) => {
+      throw await explained(cluster, error);
+    });
   await show();
   while (watch === true) {
     await sleep(WATCH_MS);

@@ -4,7 +4,7 @@ import { nodeNames } from "../../cluster-client/nodes";
 import type { ReplicaStatus } from "../../cluster-client/replicas";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../../cluster-client/ssh/ssh-args";
-import { FULL } from "../../cluster-client/volumes/volume-states";
+import { FULL, percentUsed } from "../../cluster-client/volumes/volume-states";
 import { COMMAND } from "../../terminal/command-name";
 
 /** On a large cluster, a login to every agent would take too long. */
@@ -19,37 +19,56 @@ const ASK_DAMAGE =
 /** Prints `behind ADDRESS UNIT` for each agent whose confirmations the leader's launcher lacks. */
 const ASK_BEHIND = 'sed "s/^/behind /" /run/cdktf-mesos/behind 2>/dev/null || true; ';
 
+/** The folders to which a node writes. Each may have a disk of its own. */
+const FOLDERS =
+  "/ /run /tmp /opt /var/log /var/lib/mesos /var/lib/zookeeper /var/lib/cdktf-mesos-volumes/*/*/";
+
 /** Prints `down UNIT` for each unit that should run and does not, and the use of the disks. Machines of a rehearsal have neither. */
 const ASK =
   "test -d /run/systemd/system || exit 0; " +
   "for unit in weave zookeeper mesos-master mesos-launcher mesos-agent mesos-dns mesos-network; do " +
   'systemctl is-enabled --quiet "$unit" && ! systemctl is-active --quiet "$unit" && echo "down $unit"; ' +
-  "done; df -P / /var/log /var/lib/mesos";
+  `done; sudo sh -c 'df -P ${FOLDERS}; df -Pi ${FOLDERS} | sed "s/^/inodes /"'`;
 
-/** Remarks of `status` on machines: masters that do not answer, units that do not run, agents that are behind, damaged files, and full disks. */
-export async function machineRemarks(cluster: DeployedCluster): Promise<string[]> {
+/**
+ * Remarks of `status` on machines: masters that do not answer, full disks, units that do not run, agents that are behind, and damaged files.
+ *
+ * @param isOutage whether they follow an error, which names the silent masters, instead of the tables
+ */
+export async function machineRemarks(cluster: DeployedCluster, isOutage = false): Promise<string[]> {
   // we know nothing about machines that a program describes in its own outputs
   if (cluster.name === undefined) return [];
   const names = nodeNames(cluster);
+  const { masters, agents, volumes = [] } = cluster;
   const runs = await onEach(
     cluster,
-    [...new Set([...cluster.masters, ...cluster.agents.slice(0, ASKED_AGENTS)])],
+    [...new Set([...masters, ...agents.slice(0, ASKED_AGENTS), ...volumes.map(({ host }) => host)])],
     ASK_DAMAGE + ASK_BEHIND + ASK,
   );
   return runs.flatMap((run) => {
     const name = names.get(run.host) ?? run.host;
     if (run.status === SSH_COULD_NOT_CONNECT)
       // Mesos reports lost agents
-      return cluster.masters.includes(run.host) ? [silentMaster(name, run, cluster.masters.length)] : [];
-    // the remarks on volumes already cover a disk with folder volumes
-    const hasFolders = cluster.volumes?.some(({ host, disk }) => host === run.host && disk === undefined);
+      return masters.includes(run.host) && !isOutage ? [silentMaster(name, run, masters.length)] : [];
+    // the remarks on volumes cover the bytes of their own disks
+    const covered = isOutage
+      ? []
+      : volumes.filter(({ disk }) => disk !== undefined).map(({ folder }) => folder);
     return [
+      ...diskRemarks(name, run, covered),
       ...unitRemarks(name, run),
       ...behindRemarks(run),
       ...damageRemarks(name, run),
-      ...(hasFolders === true ? [] : diskRemarks(name, run)),
     ];
   });
+}
+
+/** Adds the problems of the machines to an error of `status`, as they may be its cause. */
+export async function explained(cluster: DeployedCluster, error: Error): Promise<Error> {
+  const remarks = await machineRemarks(cluster, true).catch((): string[] => []);
+  if (remarks.length === 0) return error;
+  const rescue = cluster.volumes ? ["the commands backup and cp can still copy the data of volumes"] : [];
+  return new Error([error.message, ...remarks, ...rescue].join("\n"), { cause: error });
 }
 
 /** A remark if the launcher is down on the master that answered, unless the remarks on machines already report that. */
@@ -97,13 +116,17 @@ function damageRemarks(name: string, { stdout }: RemoteRun): string[] {
   return [`${name} has ${files}; run cdktf-mesos deploy --repair`];
 }
 
-function diskRemarks(name: string, { stdout }: RemoteRun): string[] {
-  const disks = [...stdout.matchAll(/ (\d+) +(\d+) +\d+% +(\/.*)$/gm)].map(([, used, free, folder]) => ({
-    percent: Math.floor((100 * Number(used)) / (Number(used) + Number(free))),
-    folder,
-  }));
-  const remarks = disks
-    .filter(({ percent }) => percent >= FULL)
-    .map(({ percent, folder }) => `the disk of ${name} is ${percent}% full; delete files in ${folder} there`);
+function diskRemarks(name: string, { stdout }: RemoteRun, covered: readonly string[]): string[] {
+  const rows = [...stdout.matchAll(/^(inodes )?.* (\d+) +(\d+) +\d+% +(\/.*)$/gm)];
+  const remarks = rows.flatMap(([, inodes, used, free, folder = ""]) => {
+    const percent = percentUsed(Number(used), Number(free));
+    if (percent < FULL || (!inodes && covered.includes(folder))) return [];
+    const state = inodes ? `has used ${percent}% of its inodes` : `is ${percent}% full`;
+    const find = `sudo du -xh ${inodes ? "--inodes " : ""}${folder} | sort -h | tail -n 20`;
+    return (
+      `the disk of ${name} ${state}; delete files in ${folder} there\n` +
+      `  to find the largest folders, run: npx ${COMMAND} ssh ${name} -- ${find}`
+    );
+  });
   return [...new Set(remarks)];
 }

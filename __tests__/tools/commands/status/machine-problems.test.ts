@@ -6,7 +6,11 @@ import { LAUNCHER_DIRECTORY } from "../../../../tools/cluster-client/launcher-di
 import { onEach, type RemoteRun } from "../../../../tools/cluster-client/ssh/run";
 import type { ReplicaStatus } from "../../../../tools/cluster-client/replicas";
 import type { DeployedCluster } from "../../../../tools/cluster-client/deployed-cluster";
-import { launcherRemarks, machineRemarks } from "../../../../tools/commands/status/machine-problems";
+import {
+  explained,
+  launcherRemarks,
+  machineRemarks,
+} from "../../../../tools/commands/status/machine-problems";
 
 jest.mock("../../../../tools/cluster-client/ssh/run");
 
@@ -83,18 +87,43 @@ describe("the remarks of status on machines", () => {
 
   it("name each full disk once, also if df misses a folder", async () => {
     expect(await remarks({ m1: { stdout: df(900), status: 1 }, a1: { stdout: df(1000, "/var") } })).toEqual([
-      "the disk of master-1 is 90% full; delete files in / there",
-      "the disk of agent-1 is 100% full; delete files in /var there",
+      "the disk of master-1 is 90% full; delete files in / there\n" +
+        "  to find the largest folders, run: npx cdktf-mesos ssh master-1 -- sudo du -xh / | sort -h | tail -n 20",
+      expect.stringContaining("the disk of agent-1 is 100% full; delete files in /var there"),
+    ]);
+  });
+
+  it("name a disk that lacks inodes, but not one that does not count them", async () => {
+    const stdout = `${df(1)}inodes /dev/sda1 1000 1000 0 100% /var\ninodes /dev/sdb 0 0 0 - /\n`;
+
+    expect(await remarks({ a1: { stdout } })).toEqual([
+      expect.stringMatching(
+        /^the disk of agent-1 has used 100% of its inodes; .*\n.* du -xh --inodes \/var /,
+      ),
     ]);
   });
 
   it.each([
-    [undefined, 0],
-    ["vol-1", 1],
-  ])("leave a disk with folders of volumes to their remarks: disk %s", async (disk, count) => {
-    const cluster = { ...CLUSTER, volumes: [{ host: "a1", disk }] } as unknown as DeployedCluster;
+    [undefined, 1],
+    ["vol-1", 0],
+  ])("leave the own disk of a volume to its remarks: disk %s", async (disk, count) => {
+    const cluster = {
+      ...CLUSTER,
+      volumes: [{ host: "a1", disk, folder: "/v" }],
+    } as unknown as DeployedCluster;
 
-    expect(await remarks({ a1: { stdout: df(950) } }, cluster)).toHaveLength(count);
+    expect(await remarks({ a1: { stdout: df(950, "/v") } }, cluster)).toHaveLength(count);
+  });
+
+  it("follow the error if no master answers", async () => {
+    const error = new Error("no master could be queried");
+    await remarks({ m1: { status: 255 } });
+    expect(await explained(CLUSTER, error)).toBe(error);
+    await remarks({ m1: { stdout: `down zookeeper\n${df(1000)}` } });
+
+    expect((await explained(CLUSTER, error)).message).toMatch(
+      /^no master could be queried\nthe disk of master-1 is 100% full.*\n.*\nmaster-1 does not run zookeeper/,
+    );
   });
 
   it("cost at most 20 logins to agents", async () => {
