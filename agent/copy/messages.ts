@@ -2,7 +2,8 @@
  * The messages between the two ends of the command `cp`. One SSH session gets this program and a `Request`, and then:
  *
  * - From the agent: the agent sends a `Source` and its pieces.
- * - To the agent: the agent answers with `Ready`, gets the pieces, and answers "staged". Only "commit" then changes its files.
+ * - To the agent: the agent answers with `Ready`, gets the pieces, and answers "staged". Only "commit" then changes its files,
+ *   and is answered with `Done`.
  *
  * A file's name need not be UTF-8, so each character of a path stands for one byte; see `bytesOf`.
  */
@@ -63,6 +64,7 @@ export interface Flags {
   readonly archive?: boolean;
   readonly followLink?: boolean;
   readonly force?: boolean;
+  readonly replace?: boolean;
 }
 
 /** A request to the agent. Its own paths are ordinary text. */
@@ -77,6 +79,12 @@ export interface Request extends Flags {
 export interface Ready {
   /** The same for replicas on this agent that share the target. */
   readonly identity: string;
+}
+
+/** The agent has changed its files. */
+export interface Done {
+  /** The path on the agent at which a replaced folder is kept. */
+  readonly kept?: string;
 }
 
 /** Prints a warning. */

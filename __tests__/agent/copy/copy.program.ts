@@ -186,6 +186,34 @@ describe("a copy", () => {
   });
 });
 
+describe("a copy with --replace", () => {
+  const flags = { replace: true, archive: true };
+
+  it.each([
+    ["a folder", () => "site", "/", "site"],
+    ["an archive", () => archive("tar -cC site ."), "/site", "site"],
+    ["all of a volume", () => "site/.", "/", ""],
+  ])("of %s leaves no old file in the target, and keeps them all", async (_, from, to, folder) => {
+    sh(`touch {,volume/data/}site/PG_VERSION volume/data/site/fresh; chmod 700 site; ${ODD}`);
+    const [before, kept] = [state(`volume/data/${folder}`), [] as string[]];
+    await push(from(), to, { flags, keeping: (_, path) => kept.push(path) });
+    expect(state(`volume/data/${folder}`)).toBe(state("site"));
+    expect(kept.map(state)).toEqual([before]);
+    expect(sh("ls -A volume")).toMatch(/^data\nreplaced-[\d-]+\n$/);
+  });
+
+  it.each([
+    ["tar -cC site a inner | head -c 1024", "incomplete"],
+    ["tar -cC back .", "the source is empty"],
+    ["touch site/postmaster.pid; tar -cC site .", "PostgreSQL still runs"],
+  ])("refuses the output of %s", async (line, message) => {
+    const input = archive(line);
+    await refuses(() => push(input, "/site", { flags }), message);
+  });
+
+  it("refuses a file", () => refuses(() => push("site/a", "/site", { flags }), "copy a file without it"));
+});
+
 (process.getuid?.() === 0 ? describe : describe.skip)("a copy into a container without programs", () => {
   let task: ChildProcess;
   beforeEach(async () => {
@@ -227,6 +255,12 @@ describe("a copy", () => {
     await push("site/a", container("/data"), { flags: { force: true } });
     await pull(container("/data"), "back");
     expect([sh("cat back/data/a"), warnings]).toEqual(["new\n", [expect.stringContaining("inconsistent")]]);
+  });
+
+  it("replaces no folder that the task uses, even with --force", async () => {
+    const flags = { replace: true, force: true };
+    await refuses(() => push("site/.", container("/data"), { flags }), "stop the service first");
+    await refuses(() => push("site/.", "/", { flags }), "a running task uses");
   });
 
   it("lets the task read a private file that replaces one of root", async () => {

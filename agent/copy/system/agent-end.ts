@@ -2,12 +2,14 @@
 import { execFileSync } from "child_process";
 import { liesIn, sizeText } from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
 import { IDLE_MS, Input } from "../../uploads/system/input";
-import type { Ready, Request, Source, Warn } from "../messages";
+import type { Done, Ready, Request, Source, Warn } from "../messages";
 import { originOf } from "../mounts";
 import { bytesOf, joined } from "../paths";
-import { type AgentSite, containerSite, volumeSite } from "./agent-sites";
+import { type AgentSite, containerSite, type VolumeSite, volumeSite } from "./agent-sites";
 import { DatabaseGuard } from "./database-guard";
 import { readSource } from "./read-source";
+import { Replacement } from "./replacement";
+import type { Site } from "./site";
 import { type Guard, Staging } from "./staging";
 import { paced, Wire } from "./wire";
 
@@ -27,8 +29,9 @@ export async function serve(): Promise<never> {
     const { place, source } = request;
     const site = "finder" in place ? containerSite(place) : volumeSite(place);
     const session = { wire, warn, site, request };
+    const write = request.replace ? replace : receive;
     // The end of a task explains any error that it causes.
-    await (source ? receive(session, source) : send(session)).catch((error: unknown) => {
+    await (source ? write(session, source) : send(session)).catch((error: unknown) => {
       site.confirm();
       throw error;
     });
@@ -42,7 +45,7 @@ export async function serve(): Promise<never> {
 interface Session {
   readonly wire: Wire;
   readonly warn: Warn;
-  readonly site: AgentSite;
+  readonly site: AgentSite | VolumeSite;
   readonly request: Request;
 }
 
@@ -95,11 +98,23 @@ async function receive({ wire, warn, site, request }: Session, source: Source): 
   staging.discard();
   if (unkept !== undefined)
     warn(`${site.shown(unkept)} is not in a volume, so the copy is lost when the task restarts`);
-  await wire.send("done");
+  await wire.send({} satisfies Done);
+}
+
+async function replace({ wire, site, request }: Session, source: Source): Promise<void> {
+  if (!("folder" in site))
+    throw new Error("--replace needs a folder in a volume that no task uses; stop the service first");
+  const replacement = new Replacement(site, bytesOf(request.path), source, request);
+  await replacement.awaitUnused();
+  await wire.send({ identity: originOf(replacement.root, site.mounts) } satisfies Ready);
+  await replacement.write(paced(wire.pieces()), roomGuard(replacement.outer));
+  await wire.send("staged");
+  await wire.receive<"commit">();
+  await wire.send({ kept: replacement.commit() } satisfies Done);
 }
 
 /** Refuses a file before it fills the disk, which would also fail the writes of tasks. */
-function roomGuard({ tree }: AgentSite): Guard {
+function roomGuard({ tree }: Site): Guard {
   let unchecked = 0;
   return ({ size }, _, folder) => {
     unchecked += size + 4096;

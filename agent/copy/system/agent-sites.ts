@@ -21,6 +21,12 @@ export interface AgentSite extends Site {
   confirm(): void;
 }
 
+export interface VolumeSite extends AgentSite {
+  readonly folder: string;
+  /** Whether a task has mounted a folder or a part of it, even read-only. */
+  isMounted(path: string): boolean;
+}
+
 export function containerSite({ finder: [program = "", ...words], volumes }: InContainer): AgentSite {
   const { status, stdout, stderr } = spawnSync(program, words, { encoding: "utf8" });
   if (status !== 0) throw new Error(stderr.trim().replace(/^[\w-]+: /, ""));
@@ -47,7 +53,7 @@ export function containerSite({ finder: [program = "", ...words], volumes }: InC
   };
 }
 
-export function volumeSite({ folder, mount, others, isOfImage }: InVolume): AgentSite {
+export function volumeSite({ folder, mount, others, isOfImage }: InVolume): VolumeSite {
   if (lacksData(folder))
     throw new Error(
       `the volume ${nameOf(folder)} has lost its data or its disk; see: npx cdktf-mesos status`,
@@ -81,8 +87,10 @@ export function volumeSite({ folder, mount, others, isOfImage }: InVolume): Agen
         : undefined,
     ownerIn: ({ uid, gid }) => ({ uid, gid: uid === 0 && gid === 0 ? UPLOADED_GROUP : gid }),
     isKept: () => true,
+    folder,
+    isMounted: (path) => mountedIn(origin, () => true).some((one) => liesIn(path, one) || liesIn(one, path)),
     inUse: () => {
-      const mounted = writableOrigins().flatMap((one) => moved(one, origin) ?? []);
+      const mounted = mountedIn(origin, ({ isWritable }) => isWritable);
       return (path) => mounted.some((one) => liesIn(path, one));
     },
   };
@@ -102,13 +110,13 @@ function originOnAgent(folder: string): string {
   return originOf(bytesOf(fs.realpathSync(folder)).slice(1), mountsOf("/proc/self"));
 }
 
-/** The writable mounts of all processes. Unlike the launcher's list, it has those of jobs, and of tasks that are still ending. */
-function writableOrigins(): string[] {
+/** The mounted paths of a volume. Unlike the launcher's list, it has those of jobs, and of tasks that are still ending. */
+function mountedIn(volume: string, counts: (mount: Mount) => boolean): string[] {
   const origins = new Set<string>();
   for (const id of fs.readdirSync("/proc").filter((name) => /^\d+$/.test(name)))
-    for (const { origin, isWritable } of unlessEnded(() => mountsOf(`/proc/${id}`)) ?? [])
-      if (isWritable) origins.add(origin);
-  return [...origins];
+    for (const mount of unlessEnded(() => mountsOf(`/proc/${id}`)) ?? [])
+      if (counts(mount)) origins.add(mount.origin);
+  return [...origins].flatMap((one) => moved(one, volume) ?? []);
 }
 
 function mountsOf(process: string): Mount[] {

@@ -3,7 +3,7 @@ import { pipeline, Readable, type Writable } from "stream";
 import { createGunzip } from "zlib";
 import { loaderCommand } from "../../uploads/request";
 import { IDLE_MS, Input } from "../../uploads/system/input";
-import type { Entry, Flags, Pieces, Ready, Request, Source, Warn } from "../messages";
+import type { Done, Entry, Flags, Pieces, Ready, Request, Source, Warn } from "../messages";
 import { bytesOf, moved, quoted, resolved } from "../paths";
 import { DAMAGED, readTar, writeTar } from "../tar";
 import { MixGuard } from "./database-parts";
@@ -38,6 +38,8 @@ export interface Context {
   see(piece: Entry | Buffer, source: Source): void;
   /** Called before the first file of the target changes. */
   committing(): void;
+  /** Called with the path at which an agent keeps a replaced folder. */
+  keeping?(host: string, path: string): void;
 }
 
 const BROKEN = "the connection to the agent broke off";
@@ -84,8 +86,8 @@ export async function copyToAgents(
   const { source, pieces } = localSource(from, context);
   const opened: Session[] = [];
   const targets = new Map<string, Session>();
-  const each = (step: (wire: Wire) => Promise<unknown>) =>
-    Promise.all([...targets.values()].map((one) => one.run(step)));
+  const each = (step: (wire: Wire, host: string) => Promise<unknown>) =>
+    Promise.all([...targets.values()].map((one) => one.run((wire) => step(wire, one.host))));
   const heartbeat = setInterval(() => each((wire) => wire.send(null)).catch(() => undefined), IDLE_MS / 8);
   try {
     for (const remote of remotes) {
@@ -103,7 +105,11 @@ export async function copyToAgents(
     // Listening meanwhile notices a refusal while the input is silent.
     await Promise.all([sendAll(), each((wire) => wire.receive<"staged">())]);
     context.committing();
-    await each((wire) => wire.send("commit").then(() => wire.receive<"done">()));
+    await each(async (wire, host) => {
+      await wire.send("commit");
+      const { kept } = await wire.receive<Done>();
+      if (kept !== undefined) context.keeping?.(host, kept);
+    });
   } finally {
     clearInterval(heartbeat);
     await Promise.all(opened.map((session) => session.close()));
@@ -111,11 +117,13 @@ export async function copyToAgents(
 }
 
 class Session {
+  public readonly host: string;
   public readonly connection: Connection;
   public readonly wire: Wire;
   private readonly input: Input;
 
   constructor({ host, place, path }: Remote, { program, flags, warn, connect }: Context, source?: Source) {
+    this.host = host;
     this.connection = connect(host, loaderCommand(program.length, "cp serve"));
     this.input = new Input(this.connection.output, BROKEN);
     this.wire = new Wire(this.input, this.connection.input, warn);

@@ -13,7 +13,8 @@ import { closing, failure, raw, type Tree, typeOf, unless } from "./tree";
 export const STAGE = ".cdktf-mesos-cp-";
 
 const OF_COMPUTER = `${STAGE}${createHash("sha256").update(hostname()).digest("hex").slice(0, 8)}-`;
-const OWN = `${OF_COMPUTER}${process.pid}`;
+/** The name of this process's stages. */
+export const OWN = `${OF_COMPUTER}${process.pid}`;
 
 /** Errors of file systems without owners, modes or hard links, and of users who may not set them. */
 const UNSUPPORTED = ["EPERM", "EINVAL", "ENOTSUP", "EOPNOTSUPP", "ENOSYS", "EMLINK"];
@@ -229,7 +230,7 @@ export class Staging {
   }
 }
 
-function finish(descriptor: number, { uid, gid, mode, time }: Entry): void {
+export function finish(descriptor: number, { uid, gid, mode, time }: Access & Pick<Entry, "time">): void {
   if (uid >= 0) unless(UNSUPPORTED, () => fs.fchownSync(descriptor, uid, gid));
   const owner = fs.fstatSync(descriptor);
   // A program must not run with the rights of another owner than its own.
@@ -238,7 +239,7 @@ function finish(descriptor: number, { uid, gid, mode, time }: Entry): void {
   unless(UNSUPPORTED, () => fs.fchmodSync(descriptor, isSafe ? mode : mode & 0o1777));
 }
 
-function isAbandoned(name: string): boolean {
+export function isAbandoned(name: string): boolean {
   const id = name.slice(OF_COMPUTER.length);
   if (!name.startsWith(OF_COMPUTER) || !/^\d{1,8}$/.test(id)) return false;
   return unless(["ESRCH"], () => unless(["EPERM"], () => process.kill(Number(id), 0)) ?? true) === undefined;

@@ -19,7 +19,10 @@ A copy into an existing folder keeps the source's name; end the source with /.
 to copy only its contents. Files go to all replicas, and come from one. While a
 service is stopped, the paths in its volumes still work. Nothing is replaced
 until the whole copy has arrived. A path in a container starts at /, not in its
-working folder, and takes no wildcards.
+working folder, and takes no wildcards. Volumes also work while Mesos is down.
+
+--replace needs a folder in a volume whose services are stopped. The agent keeps
+the old folder until you delete it.
 
 Examples:
   ${COMMAND} cp dump.sql db:/tmp/
@@ -38,6 +41,7 @@ export const command: Command = new Command("cp")
   .option("-a, --archive", "keep the source's user and group ids")
   .option("-L, --follow-link", "if the source is a link, copy what it points to")
   .option("--volume", "mean the volume, if a service has the same name")
+  .option("--replace", "replace the target folder instead of merging with it")
   .option("--force", "copy even if that may damage a database")
   .option("-q, --quiet", "print only warnings and errors")
   .addHelpText("after", HELP)
@@ -53,6 +57,7 @@ async function copy(
   const isTar = local === "-";
   if (isTar && (isUpload ? process.stdin : process.stdout).isTTY)
     throw new Error("- means a tar archive, so it needs a pipe or a file instead of a terminal");
+  if (options.replace && !isUpload) throw new Error("--replace is for a copy into a volume");
   const deployed = await cluster();
   const remotes = await remotesOf(deployed, ends, options);
   const { program, sizeText, copyFromAgent, copyToAgents } = loadProgram();
@@ -64,6 +69,13 @@ async function copy(
     connect: (host, line) => streamOn(deployed, host, line),
     see: (piece, whole) => options.quiet || meter.see(piece, whole),
     committing: () => (outcome = "the target has either all old files or all new ones"),
+    keeping: (host, path) => {
+      meter.clear();
+      if (!options.quiet)
+        progress(
+          `the old folder is kept; to delete it, run:\n  npx ${COMMAND} ssh ${host} -- sudo rm -r ${printable(path)}`,
+        );
+    },
     warn: (text) => {
       meter.clear();
       if (!warned.has(text)) warn(printable(text));

@@ -95,12 +95,15 @@ function namedMounts(
 /**
  * The volume in which a replica that does not run has a path.
  *
+ * @param outage why Mesos cannot tell whether it runs
  * @throws Error if it has none there
  */
-export function stoppedView(replica: ReplicaStatus, path: string): VolumeView {
+export function stoppedView(replica: ReplicaStatus, path: string, outage?: string): VolumeView {
   const mounts = [...(replica.volumes ?? [])].sort((a, b) => b.path.length - a.path.length);
   const inner = mounts.find((mount) => posix.join("/", path, "/").startsWith(posix.join(mount.path, "/")));
   const mount = inner ?? mounts.find((one) => one.path === IMAGE_VOLUMES);
+  if (mount === undefined && outage !== undefined)
+    throw new Error(`${JSON.stringify(path)} is in no volume of ${replicaName(replica)}, and ${outage}`);
   if (mount === undefined)
     throw new Error(
       `${replicaName(replica)} does not run, and ${JSON.stringify(path)} is in none of its volumes; start it first: npx ${COMMAND} start ${replica.service}`,

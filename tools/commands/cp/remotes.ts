@@ -3,7 +3,13 @@ import { join } from "node:path";
 import type { Remote } from "../../../agent/copy/system/local-end";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { findHost } from "../../cluster-client/nodes";
-import { askReplicas, replicaName, type ReplicaStatus, type TaskStatus } from "../../cluster-client/replicas";
+import {
+  askReplicas,
+  declaredReplicas,
+  replicaName,
+  type ReplicaStatus,
+  type TaskStatus,
+} from "../../cluster-client/replicas";
 import { serviceNames, UnknownService } from "../../cluster-client/service-names";
 import { volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
 import { declarationsOn } from "../../deploy/summary/masters";
@@ -31,8 +37,7 @@ export async function remotesOf(
   if (choice.all && (!isUpload || choice.index !== undefined))
     throw new Error("--all is for a copy to a service, without --index");
   const volumes = cluster.volumes?.map((volume) => volume.name) ?? [];
-  // A volume of the cluster needs no launcher.
-  const all = choice.volume && volumes.includes(name) ? [] : askReplicas(cluster);
+  const { all, outage } = survey(cluster, volumes.includes(name), isUpload, choice);
   const inVolume = (shown: string, { volume, ...view }: VolumeView): NamedRemote => {
     const { host, folder } = volumeNamed(cluster, volume);
     return { name: shown, host, path, place: { folder, ...view } };
@@ -47,6 +52,7 @@ export async function remotesOf(
       `${JSON.stringify(name)} is no deployed ${choice.volume ? "" : "service or "}volume; ${known}`,
     );
   }
+  if (outage !== undefined) warn(`Mesos does not answer, so only the volumes of ${name} can be reached`);
   const some = <One>(list: One[]) => (isUpload ? list : list.slice(0, 1));
   const running = replicas.flatMap((replica) =>
     replica.mesos.filter(runs).map((task) => ({ replica, task })),
@@ -56,7 +62,7 @@ export async function remotesOf(
   if (isUpload && !usesStopped)
     for (const one of stopped) warn(`skipped ${replicaName(one)}, which does not run`);
   const remotes = some(usesStopped ? stopped : []).map((one) =>
-    inVolume(replicaName(one), stoppedView(one, path)),
+    inVolume(replicaName(one), stoppedView(one, path, outage)),
   );
   for (const { replica, task } of some(running)) {
     const host = await findHost(cluster, task.agent);
@@ -67,6 +73,30 @@ export async function remotesOf(
     remotes.push({ name: replicaName(replica), host, path, place });
   }
   return remotes;
+}
+
+/** The replicas, as far as the masters know them. With an `outage` of Mesos, none seems to run. */
+function survey(
+  cluster: DeployedCluster,
+  isVolume: boolean,
+  isUpload: boolean,
+  choice: Choice,
+): { all: ReplicaStatus[]; outage?: string } {
+  if (isVolume && choice.volume) return { all: [] };
+  try {
+    return { all: askReplicas(cluster) };
+  } catch (error) {
+    const outage = (error as Error).message;
+    try {
+      return { all: declaredReplicas(cluster), outage };
+    } catch {
+      // A service may have the same name, and a wrong guess must not overwrite files.
+      if (isVolume && !isUpload) return { all: [], outage };
+      const names = cluster.volumes?.map(({ name }) => name).join(", ");
+      if (!names) throw error;
+      throw new Error(`${outage}\nwith --volume, these volumes need no master: ${names}`, { cause: error });
+    }
+  }
 }
 
 function runs({ state, reachable }: TaskStatus): boolean {

@@ -1,0 +1,41 @@
+import type { DeployedCluster } from "../../../../tools/cluster-client/deployed-cluster";
+import { onMaster } from "../../../../tools/cluster-client/ssh/run";
+import { endsOf } from "../../../../tools/commands/cp/places";
+import { remotesOf } from "../../../../tools/commands/cp/remotes";
+
+jest.mock("../../../../tools/cluster-client/ssh/run");
+jest.mock("../../../../tools/terminal/print");
+jest.mock("../../../../tools/deploy/summary/masters", () => ({ declarationsOn: () => undefined }));
+
+const CLUSTER = { volumes: [{ name: "notes-data", host: "a1", folder: "/v" }] } as unknown as DeployedCluster;
+const MOUNT = { name: "notes-data", path: "/data", subPath: "volumes/rows" };
+const REPLICA = { task: "db-1-20260101000000", service: "db", mesos: [], volumes: [MOUNT] };
+
+const remotes = (source: string, target = ".", volume = false) =>
+  remotesOf(CLUSTER, endsOf(source, target), { volume });
+const inFolder = (subPath: string) => [{ host: "a1", place: { folder: "/v", mount: { subPath } } }];
+
+function failAt(words: string): void {
+  jest.mocked(onMaster).mockImplementation((_, command) => {
+    if (command.includes(words)) throw new Error("no answer");
+    return { host: "m1", status: 0, stdout: JSON.stringify([REPLICA]), stderr: "" };
+  });
+}
+
+it("cp finds volumes by all their names without Mesos", async () => {
+  failAt("--must-answer");
+
+  expect(await remotes("notes-data:/")).toMatchObject(inFolder(""));
+  expect(await remotes("rows:/")).toMatchObject(inFolder("volumes/rows"));
+  expect(await remotes("db:/data")).toMatchObject(inFolder("volumes/rows"));
+  await expect(remotes("db:/tmp")).rejects.toThrow('"/tmp" is in no volume of db-1, and no answer');
+});
+
+it("cp reads a volume without any master, and writes to it with --volume", async () => {
+  failAt("status");
+
+  expect(await remotes("notes-data:/")).toMatchObject(inFolder(""));
+  expect(await remotes("a", "notes-data:/", true)).toMatchObject(inFolder(""));
+  await expect(remotes("a", "notes-data:/")).rejects.toThrow("with --volume");
+  await expect(remotes("db:/data")).rejects.toThrow("need no master: notes-data");
+});
