@@ -13,9 +13,21 @@ import { CLUSTER_HELP } from "../command-line/help";
 import { COMMAND } from "../terminal/command-name";
 import { print, progress } from "../terminal/print";
 
+interface BackupOptions {
+  readonly to?: string;
+  readonly direct?: boolean;
+}
+
+/** With fewer free MiB, a disk has no room for the copy of any volume; `SPARE` in the script `volume-data`. */
+const FULL_MIB = 256;
+
 const HELP = `
 In restic, each volume is the archive /VOLUME.tar, with the cluster's name as its
 host. If you end the command with SIGKILL, that archive may be incomplete.
+
+A backup needs only SSH, so it also works while Mesos is down. The tasks of a
+volume pause while its agent makes a local copy. With --direct, or if the disk is
+full, there is no such copy, and they pause for the whole transfer.
 
 Snapshots need the AWS CLI, with ec2:CreateSnapshot, ec2:CreateTags and
 ec2:DescribeSnapshots. They have the tags cdktf-mesos:cluster and
@@ -29,8 +41,9 @@ export const command: Command = new Command("backup")
   )
   .argument("[volume...]", "default: all")
   .option("--to <repository>", "repository of restic (default for folders: RESTIC_REPOSITORY)")
+  .option("--direct", "need no room on the agent, but pause the tasks for longer")
   .addHelpText("after", HELP)
-  .action(async (names: string[], options: { to?: string }) => backup(await cluster(), names, options));
+  .action(async (names: string[], options: BackupOptions) => backup(await cluster(), names, options));
 
 /**
  * Backs up the named volumes, or all. If one fails, the others are still backed up.
@@ -40,7 +53,7 @@ export const command: Command = new Command("backup")
 async function backup(
   cluster: DeployedCluster,
   names: readonly string[],
-  { to }: { readonly to?: string },
+  options: BackupOptions,
 ): Promise<void> {
   const known = cluster.volumes?.map(({ name }) => name) ?? [];
   const volumes =
@@ -56,7 +69,7 @@ async function backup(
     const { name } = volume;
     progress(`backing up ${name}`);
     try {
-      print(`${name}: backup ${await backUp(cluster, volume, to)}`);
+      print(`${name}: backup ${await backUp(cluster, volume, options)}`);
     } catch (error) {
       if (error instanceof Interrupted) throw error;
       progress(`${name}: ${(error as Error).message}`);
@@ -68,13 +81,17 @@ async function backup(
 }
 
 /** @returns the id of the backup */
-async function backUp(cluster: DeployedCluster, volume: DeployedVolume, to?: string): Promise<string> {
-  const { host, folder, resource, disk } = volume;
+async function backUp(
+  cluster: DeployedCluster,
+  volume: DeployedVolume,
+  { to, direct }: BackupOptions,
+): Promise<string> {
+  const { host, folder, disk } = volume;
   const repository = repositoryFor(volume, to);
   if (repository !== undefined) {
     const restic = new Restic(repository);
     await restic.prepare();
-    return restic.store(volume, outputOf(startVolumeData(cluster, host, "copy", folder, resource)));
+    return restic.store(volume, archiveOf(cluster, volume, direct));
   }
   if (disk === undefined) {
     throw new Error(
@@ -85,4 +102,29 @@ async function backUp(cluster: DeployedCluster, volume: DeployedVolume, to?: str
   if (synced?.status !== 0)
     progress(`the snapshot may lack what ${volume.agent} has not written yet: ${synced?.stderr}`);
   return makeSnapshot(volume, disk);
+}
+
+/** The data of a volume at one moment. A site whose disk is not full gets the long pause only on request. */
+export async function* archiveOf(
+  cluster: DeployedCluster,
+  { name, agent, host, folder, resource }: DeployedVolume,
+  direct = false,
+): AsyncGenerator<Buffer> {
+  const read = (verb: string) => outputOf(startVolumeData(cluster, host, verb, folder, resource));
+  try {
+    yield* read(direct ? "stream" : "copy");
+  } catch (error) {
+    // This refusal comes before the first byte.
+    const { message } = error as Error;
+    const [, free] = /which has less free \((\d+) MiB\)/.exec(message) ?? [];
+    if (free === undefined) throw error;
+    if (Number(free) > FULL_MIB)
+      throw new Error(`${message}\nor add --direct, which pauses its tasks for the whole transfer`, {
+        cause: error,
+      });
+    progress(
+      `the disk of ${name} on ${agent} is full, so its tasks pause for the whole transfer; Ctrl-C resumes them`,
+    );
+    yield* read("stream");
+  }
 }
