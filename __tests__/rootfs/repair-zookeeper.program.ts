@@ -43,6 +43,6 @@ it("reaches a live host without a restart", async () => {
 
   expect([await repair(), await repair()]).toMatchObject([{ code: 0 }, { code: 0 }]);
 
-  expect([sandbox.read(unit), sandbox.mode(script)]).toEqual([current, "755"]);
+  expect([sandbox.machineWords(sandbox.read(unit)), sandbox.mode(script)]).toEqual([current, "755"]);
   expect(sandbox.calls("systemctl")).toEqual([["daemon-reload"], ["daemon-reload"]]);
 });

@@ -7,7 +7,7 @@ import { Interrupted, outputOf } from "../cluster-client/ssh/stream";
 import { type DeployedVolume, volumeNamed } from "../cluster-client/volumes/deployed-volumes";
 import { repositoryFor, Restic } from "../cluster-client/volumes/restic";
 import { makeSnapshot } from "../cluster-client/volumes/snapshots";
-import { startVolumeData } from "../cluster-client/volumes/volume-data";
+import { identityOf, startVolumeData } from "../cluster-client/volumes/volume-data";
 import { noteBackup } from "../cluster-client/volumes/volume-states";
 import { CLUSTER_HELP } from "../command-line/help";
 import { COMMAND } from "../terminal/command-name";
@@ -91,7 +91,8 @@ async function backUp(
   if (repository !== undefined) {
     const restic = new Restic(repository);
     await restic.prepare();
-    return restic.store(volume, archiveOf(cluster, volume, direct));
+    const identity = await identityOf(cluster, volume);
+    return restic.store(volume, archiveOf(cluster, volume, direct), identity);
   }
   if (disk === undefined) {
     throw new Error(
