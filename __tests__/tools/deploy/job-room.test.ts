@@ -1,0 +1,182 @@
+import type { TerraformStack } from "cdktf";
+import { readPage } from "../../../development/package/project";
+import { readServices } from "../../../launcher/model/declared";
+import {
+  ComposeApplication,
+  DefaultsVersion,
+  HostCluster,
+  type IVolume,
+  MesosCluster,
+  MesosTask,
+  Monitoring,
+  type MonitoringOptions,
+  TaskSecret,
+  VolumeBackup,
+  type VolumeBackupProps,
+} from "../../../lib";
+import { taskResourcesBesideMaster } from "../../../lib/machine/instance-type";
+import type { TaskInfo } from "../../../lib/mesos/workloads/task-definitions/definition-format";
+import { onEach } from "../../../tools/cluster-client/ssh/run";
+import { JobRoom } from "../../../tools/deploy/job-room";
+import { tasksOf } from "../../../tools/deploy/summary/tasks";
+import { resourcesOf } from "../../../tools/deploy/unfinished-moves";
+import type { Template } from "../../../tools/stacks/template";
+import { progress } from "../../../tools/terminal/print";
+import { writeProject } from "../../compose/projects";
+import {
+  agentJson,
+  definitionOf,
+  frameworkJson,
+  masterState,
+  taskJson,
+} from "../../launcher/support/mesos-state";
+import { importedCluster } from "../../support/stacks";
+import { synthesized } from "./summary/plans";
+import { TestMaster } from "./summary/test-master";
+
+jest.mock("../../../tools/cluster-client/ssh/run", () => ({ onEach: jest.fn() }));
+jest.mock("../../../tools/cluster-client/ssh/key-agent", () => ({ withKeyAgents: (one: unknown) => one }));
+jest.mock("../../../tools/terminal/print");
+jest.mock("../../../tools/deploy/deployed-clusters", () => ({
+  deployedClusters: () => [
+    {
+      name: "demo",
+      private_key_file: "/key",
+      outdated: [],
+      urls: [],
+      masters: [{ host: "down" }, { host: "up" }],
+      agents: [],
+    },
+  ],
+}));
+
+const COMMON = {
+  ...{ clusterName: "demo", defaultsVersion: DefaultsVersion.V11 },
+  ...{ ssh: { privateKeyFile: "~/.ssh/key" }, router: { cidrs: ["203.0.113.7/32"] } },
+};
+
+const onHost = (stack: TerraformStack) =>
+  new HostCluster(stack, "Mesos", { ...COMMON, masters: [{ host: "one" }], agents: [{ host: "one" }] });
+const onAws = (stack: TerraformStack) =>
+  new MesosCluster(stack, "Mesos", {
+    ...COMMON,
+    keyName: "key",
+    adminCidrs: COMMON.router.cidrs,
+    mastersRunTasks: true,
+  });
+
+/** A rented server of 2 GiB reports at least 1,800 MiB. `count-resources.test.ts` checks that it offers two thirds. */
+const RENTED = { cpus: 1, memoryMiB: 1200 };
+
+function blog(
+  place: typeof onHost | typeof onAws,
+  backup: Partial<VolumeBackupProps> = {},
+  monitoring: MonitoringOptions = {},
+): Template {
+  const [, yaml = ""] = /^```yaml\n([^]*?)^```$/m.exec(readPage("README.md")) ?? [];
+  const files = [writeProject({ "compose.yaml": yaml, ".env": "DB_PASSWORD=password-of-the-test\n" })];
+  return synthesized((stack) => {
+    const cluster = place(stack);
+    const secret = TaskSecret.fromVariable(stack, "secret");
+    const volume = new ComposeApplication(stack, "Blog", { cluster, files }).volume as IVolume;
+    new Monitoring(stack, "Monitoring", { cluster, alerts: { slack: secret }, ...monitoring });
+    new VolumeBackup(stack, "Backup", {
+      ...{ volume, jobName: "backup", schedule: "03:00", timeZone: "UTC", keep: 14 },
+      ...{ repository: "/backups", password: secret, ...backup },
+    });
+  });
+}
+
+function definitionsIn(template: Template): Record<string, TaskInfo> {
+  const { services, jobs } = tasksOf(resourcesOf(template), [], new Map());
+  return Object.fromEntries(
+    [...services, ...jobs].map(({ name, definition }) => [name, definition.info as TaskInfo]),
+  );
+}
+
+/** Has a real launcher answer, whose only agent runs all services. */
+function runOn({ cpus, memoryMiB }: typeof RENTED, template: Template): void {
+  const master = new TestMaster();
+  const { backup, ...services } = definitionsIn(template);
+  for (const [name, { resources }] of Object.entries(services))
+    master.install(definitionOf(`${name}-1-20260101000000`, {}, { resources }));
+  master.files.put(`${master.paths.jobs}/backup.job`, "");
+  master.files.put(`${master.paths.jobs}/backup.json`, JSON.stringify(backup));
+  const resources = {
+    ...Object.fromEntries((backup?.resources ?? []).map(({ name }) => [name, 1])),
+    cpus,
+    mem: memoryMiB,
+  };
+  master.state = masterState(
+    [...readServices(master).values()].flatMap(({ wanted }) =>
+      wanted.map(({ id }) => frameworkJson(id, taskJson(id))),
+    ),
+    { slaves: [agentJson(1, { resources, used_resources: resources })] },
+  );
+  jest
+    .mocked(onEach)
+    .mockImplementation(async (_, [host = ""], line) => [
+      host === "up"
+        ? { host, status: 0, ...(await master.command(line.replace(/.*\//, ""))) }
+        : { host, status: 255, stdout: "", stderr: "" },
+    ]);
+}
+
+async function warnings(template: Template, room = new JobRoom()): Promise<string> {
+  await room.warn([{ name: "test", folder: "/stack", template }], new AbortController().signal);
+  return jest.mocked(progress).mock.calls.join("");
+}
+
+beforeEach(() => jest.resetAllMocks());
+
+it.each([
+  ["a rented server", onHost, RENTED],
+  ["a t3.small", onAws, taskResourcesBesideMaster({ cpus: 2, memoryMiB: 2048 })],
+])(
+  "the README's blog, the monitoring with alerts and the backup fit on %s with 2 GiB",
+  async (_, place, offer) => {
+    const template = blog(place);
+    runOn(offer, template);
+
+    expect(await warnings(template)).toBe("");
+    expect(onEach).toHaveBeenCalledTimes(2);
+    expect(definitionsIn(template).backup?.limits).toEqual({ mem: { value: 512 } });
+  },
+);
+
+it("a deploy warns of a larger backup, and a stack without jobs asks only if it has taken the room", async () => {
+  const template = blog(onHost, { memoryMiB: 400 });
+  runOn(RENTED, template);
+  const other = synthesized(
+    (stack) =>
+      new MesosTask(stack, "Web", { cluster: importedCluster(stack), taskName: "web", image: "web:1" }),
+  );
+  expect(await warnings(other)).toBe("");
+
+  const warning = await warnings(template);
+
+  expect(warning).toContain(
+    "the job backup has no room to run: it needs 400 MiB, but 10.0.1.1 has 240 of 1200 MiB left",
+  );
+  expect(definitionsIn(template).backup?.limits).toBeUndefined();
+  const room = new JobRoom();
+  room.hear(`null_resource.Web (local-exec): wait-service: ${warning.trim()}`);
+  expect(await warnings(other, room)).toBe(warning.repeat(2));
+});
+
+it("a smaller reservation of the monitoring makes room, and keeps its limit", async () => {
+  const template = blog(onHost, { memoryMiB: 400, memoryLimitMiB: 600 }, { memoryMiB: 256 });
+  runOn(RENTED, template);
+
+  expect(await warnings(template)).toBe("");
+  expect(definitionsIn(template)).toMatchObject({
+    monitoring: { limits: { mem: { value: 512 } } },
+    backup: { limits: { mem: { value: 600 } } },
+  });
+});
+
+it("a check that fails does not fail the deploy", async () => {
+  jest.mocked(onEach).mockRejectedValue(new Error("no ssh"));
+
+  expect(await warnings(blog(onHost))).toContain("the room for jobs could not be checked: no ssh");
+});
