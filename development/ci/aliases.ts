@@ -50,6 +50,7 @@ export const ALIASES: Aliases = {
     "applications",
     "everyday",
     "servers",
+    "disasters",
   ],
   "test:machines": ["programs", "simulated-machines"],
   "test:real-provider": ["real-provider", "real-provider-defaults"],

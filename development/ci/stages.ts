@@ -331,6 +331,14 @@ export const STAGES: readonly Stage[] = [
     steps: [clusters("servers", 3, drillsIn("one-server", "soak", "rented", "saved-artifacts"))],
   },
   {
+    name: "disasters",
+    tier: "clusters",
+    proves:
+      "one command recovers from a lost server, a lost laptop, or both, with backups in a real S3 server",
+    covers: [...SERVICES, "lib/compose", "tools/terraform", "tools/stacks"],
+    steps: [clusters("disasters", 1, drillsIn("disasters"))],
+  },
+  {
     name: "real-mesos",
     tier: "clusters",
     proves: "the drills that no simulated Mesos can play",

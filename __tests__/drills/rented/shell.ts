@@ -13,13 +13,14 @@ export function shellOf(
   project: SimulatedProject,
   print: (line: string) => void,
   env: Readonly<Record<string, string>> = {},
+  folder = project.project,
 ): Shell {
   return async (line, wantedCode = 0) => {
     print(`      $ ${line}`);
     const { code, output } = await project.run(
       "bash",
       ["-c", `PATH=$PWD/node_modules/.bin:$PATH; ${line}`],
-      project.project,
+      folder,
       {
         env: { CDKTF_MESOS_IMAGE_LOOKUP: "off", ...env },
         onLine: (printed) => print(`        ${printed}`),

@@ -64,7 +64,7 @@ export interface Lab extends SimulatedAccount {
   /** A machine by its instance's id. */
   machine(id: string): LabMachine | undefined;
   /** The network between the machines, in which servers of your own can run. */
-  readonly network: Pick<LabNamespace, "start" | "connect" | "isolate">;
+  readonly network: Pick<LabNamespace, "start" | "listen" | "connect" | "isolate">;
   /** From now on, Terraform and ssh reach only these places, by `ADDRESS:PORT`. Each forwards to a port in the lab's network. */
   forwardSsh(places: ReadonlyMap<string, SshTarget>): void;
   /** Adds a name to the machines' DNS resolver. */

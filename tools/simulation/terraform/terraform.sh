@@ -8,10 +8,11 @@
 source "$(dirname "${BASH_SOURCE[0]}")/../../terraform/bin/terraform-arguments.sh"
 
 # Makes the rehearsal check the stack and prepare its connections. Prints the reason if it cannot be deployed.
+# A home below OWN_KEYS of prepare-connections.ts is passed on, so that `~` leads to the key there.
 # shellcheck disable=SC2016 # expanded by the shell inside
 PREPARE='
 exec 3<>"/dev/tcp/127.0.0.1/$0"
-{ printf "%s\0" "$1"; env -0 | grep -z "^TF_VAR_" || true; printf "\0"; } >&3
+{ printf "%s\0" "$1"; env -0 | grep -z -e "^TF_VAR_" -e "^HOME=.*/cdktf-mesos-lab-keys/" || true; printf "\0"; } >&3
 cat <&3
 '
 
