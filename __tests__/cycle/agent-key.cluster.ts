@@ -7,6 +7,7 @@ import { describeTerraform } from "../support/terraform";
 import { KeptProject } from "../tools/simulation/kept-project";
 import { linkModules } from "../tools/simulation/rehearsal/small-project";
 import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { describeClones } from "./describe-clones";
 
 const PROGRAM = `
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
@@ -21,7 +22,7 @@ const cluster = new HostCluster(stack, "Mesos", {
   clusterName: "one", masters: [server], agents: [server],
   ssh: { privateKeyFile: process.env.KEY ?? "~/.ssh/id_ed25519.pub", user: "me", connectTimeoutSec: 60 },
 });
-new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx:1.27", cpus: 0.1, memoryMiB: 64 });
+new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx:1.27", cpus: 0.1, memoryMiB: Number(process.env.MEMORY ?? 64) });
 app.synth();
 `;
 
@@ -56,25 +57,32 @@ describeTerraform("a project that names only a public key", () => {
     expect(await run("test ! -e .cluster-secrets", "npx cdktf-mesos status")).toMatch(/^web-1 +running/m);
   });
 
-  it("needs new passwords once that key has moved into an agent", async () => {
+  describeClones(run);
+
+  it("keeps its passwords, and can change them, once that key has moved into an agent", async () => {
     await run(
       `export SSH_AUTH_SOCK=${socket}`,
       'ssh-add "$TF_VAR_private_key_file"',
-      `mkdir ~/${OWN_KEYS}`,
+      `mkdir -p ~/${OWN_KEYS}`,
       `ssh-add -L >${key}`,
     );
 
-    expect(await run(withAgent, "! npx cdktf-mesos deploy --auto-approve")).toContain("change-passwords");
+    expect(await run(withAgent, "npx cdktf-mesos deploy --auto-approve")).toContain("fetched the secret");
     expect(await run(withAgent, "npx cdktf-mesos change-passwords --auto-approve")).toContain(
       "The passwords are changed",
     );
-    await run(withAgent, "npx cdktf-mesos deploy --auto-approve", "npx cdktf-mesos destroy --auto-approve");
+    await run(
+      withAgent,
+      "rm secrets.auto.tfvars",
+      "npx cdktf-mesos deploy --auto-approve",
+      "npx cdktf-mesos destroy --auto-approve",
+    );
   });
 
   it("gets a generated secret from the first cdktf deploy, which is in no other file", async () => {
     const output = await run(
       withAgent,
-      "rm secrets.auto.tfvars",
+      "rm -r .cluster-secrets",
       "npx cdktf deploy --auto-approve --skip-provider-lock",
       "npx cdktf-mesos status",
     );

@@ -131,7 +131,7 @@ describe("check-host", () => {
     [
       "a node of another cluster",
       () => sandbox.write("etc/cdktf-mesos/node.env", 'CLUSTER_NAME="other"\n'),
-      "this host belongs to the cluster other; remove it there first, or run: sudo /opt/cdktf-mesos/bin/remove-node",
+      'this host belongs to the cluster other; to run a second project on it, replace HostCluster by MesosCluster.fromProject(stack, "Mesos", "../FIRST-PROJECT"). To move the host, first take it out of that cluster',
     ],
   ])("refuses a host with %s, and changes nothing", async (_, prepare, words) => {
     prepare();

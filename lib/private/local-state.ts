@@ -31,11 +31,16 @@ export function selectedWorkspace(folder: string, env: Environment): string | un
   return name === "" || name === "default" ? undefined : name;
 }
 
+/** The options of a stack's backend, if that is the local one. */
+export function localBackendOf(stack: TerraformStack): { path?: string; workspace_dir?: string } | undefined {
+  const backend = stack.node.findAll().find((one) => TerraformBackend.isBackend(one));
+  return (backend?.toTerraform() as Backend | undefined)?.terraform?.backend?.local;
+}
+
 /** The deployed input of a resource; undefined if it has none, or its state is elsewhere. Call it once the stack has its backend. */
 export function localInputOf(resource: TerraformData): unknown {
   const stack = TerraformStack.of(resource);
-  const backend = stack.node.findAll().find((one) => TerraformBackend.isBackend(one));
-  const local = (backend?.toTerraform() as Backend | undefined)?.terraform?.backend?.local;
+  const local = localBackendOf(stack);
   if (local?.path === undefined) return undefined;
   const folder = join(App.of(stack).outdir, "stacks", stack.node.id);
   // eslint-disable-next-line no-restricted-properties -- Terraform runs with the same variables

@@ -3,16 +3,22 @@ import { resolve } from "node:path";
 import { program } from "commander";
 import { synthesizeOnce, type SynthOptions } from "../stacks/current-stacks";
 import { requireSimulatedShell } from "../terraform/aws-environment";
+import type { VariableOptions } from "../terraform/variables";
 import type { DeployedCluster, DeployedProject } from "./deployed-cluster";
 import { jobNames } from "./jobs";
-import { type ClusterChoice, locateCluster, locateStack } from "./locate-cluster";
+import { type ClusterChoice, locateCluster, locateStack, withCurrentStacks } from "./locate-cluster";
 import { UnknownService } from "./service-names";
 import { withKeyAgents } from "./ssh/key-agent";
+import { StateCopies } from "./state-copy";
+import { openCopies, provideState } from "./state-copy/current-states";
 
 /** The options that choose a cluster, and the key for it. */
 interface Choice extends ClusterChoice {
   readonly key?: string;
 }
+
+/** Ends once this command has the state. */
+let provided: Promise<void> | undefined;
 
 /** The cluster that the command line chooses, in the project of the current folder. */
 export async function cluster(): Promise<DeployedCluster> {
@@ -23,9 +29,18 @@ export async function cluster(): Promise<DeployedCluster> {
       `--key must be the file of a private key, got ${JSON.stringify(key)}, which does not exist`,
     );
   requireSimulatedShell(project);
+  await (provided ??= provideStateOf(project));
   const found = locateCluster(project, choice);
   const privateKeyFile = key === undefined ? found.privateKeyFile : resolve(key);
   return withKeyAgents({ ...found, privateKeyFile });
+}
+
+async function provideStateOf(project: string): Promise<void> {
+  const choice = program.opts<Choice>();
+  await provideState(
+    withCurrentStacks(project, () => locateStack(project, choice)),
+    choice,
+  );
 }
 
 /** The project of the current folder, with that cluster. */
@@ -34,11 +49,20 @@ export function deployedProject(): DeployedProject {
   return { folder, stack: stackOf(folder), cluster };
 }
 
-/** The same after a synth, for a command that acts on what the program declares. */
-export function synthesizedProject(options: SynthOptions): DeployedProject {
+/** The same after a synth, for a command that acts on what the program declares. On own hosts, its `cluster` takes the lock until the exit. */
+export function synthesizedProject(
+  options: SynthOptions & VariableOptions & { readonly dryRun?: boolean },
+): DeployedProject {
   requireSimulatedShell(process.cwd());
   synthesizeOnce(process.cwd(), options);
-  return deployedProject();
+  const project = deployedProject();
+  const copies = new StateCopies(project.folder, [project.stack], { ...options, ...program.opts<Choice>() });
+  let opened: Promise<void> | undefined;
+  const current = () => {
+    provided = opened ??= openCopies(copies, options.dryRun ? "plan" : "change", options);
+    return cluster();
+  };
+  return { ...project, cluster: current };
 }
 
 /** The same project for a command that changes machines or disks. Its `cluster` refuses one that another project creates. */

@@ -34,8 +34,13 @@ export function locateStack(project: string, { stack, cluster }: ClusterChoice):
 
 /** @throws Error with the fix, if the cluster is not deployed or its state cannot be read */
 export function locateCluster(project: string, choice: ClusterChoice): DeployedCluster {
+  return withCurrentStacks(project, () => readCluster(project, choice));
+}
+
+/** Looks something up in the stacks. If that fails and the program has changed, it tries again after a synth. */
+export function withCurrentStacks<T>(project: string, find: () => T): T {
   try {
-    return readCluster(project, choice);
+    return find();
   } catch (error) {
     // the stack may have another name or backend now, as after a git pull
     if (
@@ -43,7 +48,7 @@ export function locateCluster(project: string, choice: ClusterChoice): DeployedC
       !synthesizeOnce(project, {}, "the stacks are older than your program, and lead to no cluster")
     )
       throw error;
-    return readCluster(project, choice);
+    return find();
   }
 }
 

@@ -18,6 +18,12 @@ export function stackCommand(name: string, [argument, meaning] = ["[stack...]", 
           ? "check that the states can move to a changed backend"
           : "copy the states to a changed backend first",
       )
+      .option(
+        "--force-state",
+        "on own hosts: go on although the masters' copy of the state is outdated or differs",
+      )
+      // the library's scripts read it too
+      .on("option:force-state", () => (process.env.CDKTF_MESOS_FORCE_STATE = "true"))
       .addOption(
         new Option("--parallelism <number>", "resources to work on at once (default: 40 to 128)").argParser(
           parallelism,
@@ -39,7 +45,7 @@ export function stackCommand(name: string, [argument, meaning] = ["[stack...]", 
 export function planCommand(name: string): Command {
   return stackCommand(name, [
     "[stack-or-service...]",
-    "names of services, jobs or stacks; a stack's may be a pattern",
+    "names of services, jobs, applications or stacks; a stack's may be a pattern",
   ])
     .option("--pull", "give each tag the digest that it has in its registry now")
     .option("--repair", "install all services and jobs again, and start those that do not run")
@@ -47,7 +53,8 @@ export function planCommand(name: string): Command {
 }
 
 const SERVICE_HELP = `
-If you name a service, the changes of other services stay pending. If a stack has the same name, write STACK/SERVICE.`;
+If you name a service or an application, the changes of other services stay pending. If a stack has the same name, write
+STACK/NAME.`;
 
 /** The part of the help that these commands share. */
 export const STACK_HELP = `

@@ -1,5 +1,6 @@
 /** The steps that `deploy` and `destroy` share: show a plan, ask, and apply it. */
 import { createInterface } from "node:readline/promises";
+import { keepingCopy } from "../cluster-client/state-copy";
 import { print } from "../terminal/print";
 import { withConstructPaths } from "../stacks/construct-paths";
 import { untilStopped } from "../terraform/safe-stop";
@@ -39,11 +40,21 @@ export async function confirm(
 }
 
 /**
- * Applies the plan that was shown, and shows the progress.
+ * Applies the plan that was shown, and shows the progress. On own hosts, the masters then get the new state.
  *
  * @param onLine called with each line of Terraform's output
  */
-export async function applyPlan(
+export function applyPlan(
+  session: Pick<Session, "stop">,
+  runner: StackRunner,
+  planned: PlannedStack,
+  options: ApplyOptions,
+  onLine?: (line: string) => void,
+): Promise<void> {
+  return keepingCopy(runner.name, () => applyWithProgress(session, runner, planned, options, onLine));
+}
+
+async function applyWithProgress(
   { stop }: Pick<Session, "stop">,
   runner: StackRunner,
   planned: PlannedStack,

@@ -26,7 +26,7 @@ export async function diff(
   const choice = readChoice(names);
   await inSession(
     names,
-    { ...options, stacks: choice.stacks },
+    { ...options, stacks: choice.stacks, onlyPlans: true },
     "stopped; nothing was changed",
     async (session) => {
       const { chosen, removed, runnerOf, stop } = session;

@@ -1,3 +1,5 @@
+import { StateCopies } from "../cluster-client/state-copy";
+import { openCopies } from "../cluster-client/state-copy/current-states";
 import { bringBack, setAside } from "../stacks/known-stacks";
 import { type ListedStack, readManifest } from "../stacks/manifest";
 import { stackFolder } from "../stacks/stack-files";
@@ -22,6 +24,8 @@ export interface SessionOptions extends TerraformOptions {
 interface OwnOptions {
   /** Whether it takes the names of stacks that have left the program. */
   readonly takesRemoved?: boolean;
+  /** Whether it changes nothing, and so needs no lock. */
+  readonly onlyPlans?: boolean;
   /** The stacks that the command line means, if it also names services. */
   readonly stacks?: readonly string[];
 }
@@ -67,6 +71,7 @@ export async function inSession(
     runners.set(name, runner);
     return runner;
   };
+  let copies: StateCopies | undefined;
   try {
     const removed = await removedStacks(project, all, stop.signal);
     const named = removed.filter(
@@ -74,10 +79,18 @@ export async function inSession(
     );
     for (const stack of removed) if (!named.includes(stack)) stack.notice.forEach(progress);
     const chosen = chosenStacks(all, options.stacks ?? names, named);
+    copies = new StateCopies(
+      project,
+      chosen.map(({ name }) => name),
+      options,
+    );
+    await openCopies(copies, options.onlyPlans ? "plan" : "change", options);
+    stop.signal.throwIfAborted();
     // now, so that they notice every later synth
     const templates = chosen.map((stack) => runnerOf(stack).template);
     checkVariables(options, templates);
     await work({ project, all, chosen, removed, runnerOf, stop });
+    await copies.save();
   } catch (error) {
     if (!isMereInterrupt(stop.signal, error)) throw explained(error, { project, names, options });
     progress(afterStop);
@@ -85,6 +98,7 @@ export async function inSession(
   } finally {
     for (const runner of runners.values()) runner.discardPlan();
     broughtBack.forEach(setAside);
+    await copies?.close();
     stop.end();
   }
 }

@@ -1,6 +1,7 @@
 /** The first steps of `deploy`, `diff` and `destroy`. This file imports little, so that the synth begins soon. */
 import { useFolder } from "../stacks/folder-lock";
 import { outputFolder, stackFolder, stackNames } from "../stacks/stack-files";
+import { refuseRenamed } from "../stacks/stale-stacks";
 import { settledProjects, synthesizeInBackground } from "../stacks/synthesize";
 import { progress } from "../terminal/print";
 import { requireSimulatedShell } from "../terraform/aws-environment";
@@ -26,6 +27,7 @@ export async function afterSynth<T>({ skipSynth }: SessionOptions, load: () => T
   // before the synth, which reads the states
   for (const name of stackNames(project)) await awaitStopped(stackFolder(project, name));
   if (skipSynth) {
+    refuseRenamed(project);
     settledProjects.add(project);
     useFolder(outputFolder(project));
     return load();

@@ -60,7 +60,10 @@ export function keyFilesOf(template: Template, args: readonly string[]): string[
     .flatMap((provisioner) => keyFilesIn(provisioner["local-exec"]?.environment ?? {}))
     .filter((file) => file !== "" && !/\$\{(?:self|each)\./.test(file));
   const files = [...new Set(written)].map((file) =>
-    file.replace(/\$\{var\.([\w-]+)\}/g, (whole, name: string) => valueOf(name, template, args) ?? whole),
+    file.replace(
+      /\$\{var\.([\w-]+)\}/g,
+      (whole, name: string) => variableValue(name, template, args) ?? whole,
+    ),
   );
   return [...new Set(files)];
 }
@@ -88,14 +91,18 @@ function keyFilesIn(environment: Partial<Record<string, string>>): string[] {
   return [PRIVATE_KEY_FILE, ...OTHER_KEY_FILES.split("\n"), SSH_KEY_FILE, ...listed];
 }
 
-/** The text in a variable: from the last argument that sets it, or else the environment or its default. */
-function valueOf(name: string, { variable }: Template, args: readonly string[]): string | undefined {
-  const assignment = new RegExp(`(?:^|[{,])\\s*"?${name}"?\\s*[=:]\\s*"([^"]*)"`, "m");
+/** The text or number in a variable: from the last argument that sets it, or else the environment or its default. */
+export function variableValue(
+  name: string,
+  { variable }: Template,
+  args: readonly string[],
+): string | undefined {
+  const assignment = new RegExp(`(?:^|[{,])\\s*"?${name}"?\\s*[=:]\\s*(?:"([^"]*)"|(\\d+))`, "m");
   const given = args.flatMap((arg, index) => {
     const [, option, value = args[index + 1] ?? ""] = /^-(var|var-file)(?:=(.*))?$/s.exec(arg) ?? [];
-    if (option === "var-file") return assignment.exec(textOf(value))?.[1] ?? [];
+    if (option === "var-file") return assignment.exec(textOf(value))?.slice(1).join("") ?? [];
     return option === "var" && value.startsWith(`${name}=`) ? value.slice(name.length + 1) : [];
   });
   const value = given.at(-1) ?? process.env[`TF_VAR_${name}`] ?? variable?.[name]?.default;
-  return typeof value === "string" ? value : undefined;
+  return typeof value === "string" || typeof value === "number" ? String(value) : undefined;
 }

@@ -10,6 +10,10 @@ import type { TerraformData } from "../../private/terraform-data";
 /** Variable with the secrets, each of 64 hexadecimal digits. */
 export const SECRETS = "mesos_cluster_secrets";
 
+/** The first fix for a missing secret, if the masters keep it. */
+export const FETCH_ADVICE =
+  "Run npx cdktf-mesos deploy, which fetches the secret from the masters. If they do not have it: ";
+
 /** Variable with words `CLUSTER:CHECKSUM`. A record takes the last one of its cluster when it is created. */
 const CHECKSUMS = "mesos_cluster_checksums";
 
@@ -18,8 +22,13 @@ const CHECKSUMS = "mesos_cluster_checksums";
  * secret is refused, because it could send the old passwords to machines. A destroy does not need it.
  *
  * @param record resource that keeps the checksum, which the command replaces
+ * @param fetched gives the expression for the secret that was fetched from the masters, if they keep it
  */
-export function changedSecret(record: TerraformData, clusterName: string): string {
+export function changedSecret(
+  record: TerraformData,
+  clusterName: string,
+  fetched?: (record: string) => string,
+): string {
   declareVariables(TerraformStack.of(record));
   const own = `regexall("(?:^| )${clusterName}:([0-9a-f]{8})", var.${CHECKSUMS})`;
   record.addOverride("triggers_replace", `\${try(reverse(${own})[0][0], null)}`);
@@ -27,19 +36,21 @@ export function changedSecret(record: TerraformData, clusterName: string): strin
     ignoreChanges: [...(record.lifecycle?.ignoreChanges ?? []), "triggers_replace"],
     postcondition: [
       {
-        condition: `\${self.triggers_replace == null || ${secretOf("self")} != ""}`,
+        condition: `\${self.triggers_replace == null || ${secretOf("self", fetched)} != ""}`,
         errorMessage:
-          `The passwords of the cluster ${clusterName} were changed, and Terraform was not given the new secret. Copy the lines ${SECRETS} ` +
+          `The passwords of the cluster ${clusterName} were changed, and Terraform was not given the new secret. ${fetched ? FETCH_ADVICE : ""}` +
+          `Copy the lines ${SECRETS} ` +
           `and ${CHECKSUMS} of secrets.auto.tfvars from the computer that changed them into that file here, or set TF_VAR_${SECRETS} if ` +
           "the file has no such line. If the secret is lost, run npx cdktf-mesos change-passwords.",
       },
     ],
   };
-  return new TerraformLocal(record, "Secret", `\${${secretOf(dependable(record))}}`).asString;
+  return new TerraformLocal(record, "Secret", `\${${secretOf(dependable(record), fetched)}}`).asString;
 }
 
-function secretOf(record: string): string {
-  const all = `distinct(regexall("[0-9a-f]{64}", var.${SECRETS}))`;
+function secretOf(record: string, fetched?: (record: string) => string): string {
+  const texts = fetched ? `join(" ", [var.${SECRETS}, ${fetched(record)}])` : `var.${SECRETS}`;
+  const all = `distinct(regexall("[0-9a-f]{64}", ${texts}))`;
   return `join("", [for secret in ${all} : secret if substr(sha256(secret), 0, 8) == ${record}.triggers_replace])`;
 }
 

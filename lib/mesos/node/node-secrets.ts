@@ -37,6 +37,8 @@ export interface SecretSource {
   readonly keyText: string;
   /** A Terraform value to use instead of the key, unless it is empty: `generatedSecret`. */
   readonly generated?: string;
+  /** A Terraform value to use instead of both, unless it is empty: `fetchedSecret`. */
+  readonly fetched?: string;
   /** A Terraform value to use instead of these, unless it is null or empty. */
   readonly clusterSecret?: string;
   /** A Terraform value to use instead of all others, unless it is empty: `changedSecret`. */
@@ -49,10 +51,11 @@ export function clusterSecret({
   keyText,
   clusterSecret: own,
   changed,
+  fetched,
   generated,
 }: SecretSource): string {
   const ofKey = Fn.sha256(Fn.join("", [keyText, clusterName]));
-  const given = [changed, own, generated].filter((one) => one !== undefined);
+  const given = [changed, own, fetched, generated].filter((one) => one !== undefined);
   return Token.asString(Fn.sensitive(given.length === 0 ? ofKey : Fn.coalesce([...given, ofKey])));
 }
 

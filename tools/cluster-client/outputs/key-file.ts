@@ -12,13 +12,17 @@ import { type ClusterOutput, ownOutputs } from "./cluster-outputs";
  * @returns the first path that exists, or else that of the last deploy
  */
 export function keyFileOf(cluster: ClusterOutput, folder: string): string {
-  const { output = {}, variable = {} } = readStackOrNothing(folder);
+  const { output = {}, variable = {}, "//": comments } = readStackOrNothing(folder);
   const declared = ownOutputs(output).find(({ path }) => path === cluster.path)?.key_file ?? "";
   const name = /^\$\{var\.([\w-]+)\}$/.exec(declared)?.[1];
+  const ownKey = process.env.CDKTF_MESOS_SSH_KEY;
   const paths = [
     // the machines of a rehearsal accept only this key, whichever key the program names
     process.env[SIMULATED_VARIABLE] && process.env.TF_VAR_private_key_file,
+    comments?.mesos_copies && ownKey && resolve(ownKey.replace(/^~(?=\/)/, homedir())),
     name && process.env[`TF_VAR_${name}`],
+    // the state may be a colleague's, whose path means another key here
+    comments?.mesos_copies && declared,
     cluster.key_file,
     name === undefined ? declared : variable[name]?.default,
   ];

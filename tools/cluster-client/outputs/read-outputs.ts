@@ -1,6 +1,7 @@
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { localPaths } from "../../stacks/backend";
 import { BACKEND_RECORD, dataEnvironment, dataFolder } from "../../stacks/data-folder";
 import { hasStack, readStack, stackFolder } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
@@ -72,8 +73,9 @@ function readWithoutProviders(folder: string): SpawnSyncReturns<string> | undefi
 function placeOfState(folder: string): Template["terraform"] {
   const { backend, cloud } = readStack(folder).terraform ?? {};
   if (backend?.local === undefined) return (backend ?? cloud) && { backend, cloud };
-  const file = path.resolve(folder, String(backend.local.path));
-  return fs.existsSync(file) ? { backend: { local: { path: file } } } : undefined;
+  const local = { type: "local", config: backend.local };
+  const paths = localPaths(folder, local);
+  return Object.values(paths).some(fs.existsSync) ? { backend: { local: paths } } : undefined;
 }
 
 function terraform(

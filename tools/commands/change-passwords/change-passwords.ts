@@ -128,11 +128,11 @@ async function reachablePart(cluster: DeployedCluster, skipped: readonly string[
 
 /** The secret is on disk before the state or a machine depends on it. */
 async function plan(steps: Steps, resources: PasswordResources, change: Change): Promise<PlannedStack> {
-  const { record, joins, stored, routers } = resources;
+  const { record, joins, stored, routers, copies } = resources;
   progress("step 1 of 4: planning");
   const checksum = change.keepsSecret ? undefined : saveNewSecret(process.cwd(), change.clusterName);
   const replaced = [...joins, ...stored, ...(checksum === undefined ? [] : [record])];
-  const targets = [...replaced, ...routers];
+  const targets = [...replaced, ...routers, ...copies];
   const planned = await steps.plan(targets, replaced);
   if (checksum !== undefined) requireChecksum(planned.plan ?? {}, record, checksum);
   refuseRemovedMachines(planned.plan);
@@ -155,6 +155,8 @@ async function carryOut(steps: Steps, { cluster, change, groups, planned }: Prep
   await stopMesos(cluster);
 
   progress("step 3 of 4: sending the passwords");
+  // otherwise guard-masters refuses them
+  process.env.CDKTF_MESOS_NEW_PASSWORDS = "true";
   await steps.apply(planned);
   groups.forEach(replaceAgents);
 

@@ -11,6 +11,8 @@ export interface PasswordResources {
   readonly joins: readonly string[];
   /** Terraform installs a router again when its machine has joined again. */
   readonly routers: readonly string[];
+  /** On own hosts, the copy of the secret follows the masters likewise. The claim of the masters is new after an upgrade. */
+  readonly copies: readonly string[];
   /** The passwords in Secrets Manager, and the groups that read them there. */
   readonly stored: readonly string[];
   readonly groups: readonly string[];
@@ -34,6 +36,7 @@ export function passwordResources(template: Template, cluster: string): Password
     record,
     joins: find("null_resource", /^Join\/(?!Ready$)[^/]+$/),
     routers: find("null_resource", /^Routers\/(?:Master\d|Agent-)/),
+    copies: find("terraform_data", /^(?:SecretCopy|Claim)$/),
     stored: find("aws_secretsmanager_secret_version", /\/SecretValue$/),
     groups: find("aws_autoscaling_group", /./),
   };

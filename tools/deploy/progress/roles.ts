@@ -150,6 +150,8 @@ function scriptRole({ provisioner, triggers }: Block): Role | undefined {
 /** @param path below the cluster */
 function partRole(path: string, hasHosts: boolean): Role | undefined {
   if (path === "Join/Ready") return { kind: "cluster", name: "cluster", create: "waiting for all machines" };
+  if (path === "Claim" || path === "SamePrivateKey")
+    return { kind: "cluster", name: "cluster", create: "checking the masters" };
   if (path === "Launcher/AgentCheck")
     return { kind: "cluster", name: "cluster", create: "checking the agents" };
   const service = /^Launcher\/Teardown\/Services\["(.+)"\]$/.exec(path)?.[1];

@@ -12,7 +12,7 @@ import type { TerraformData } from "../../../private/terraform-data";
 import { hadNoKey } from "../../ssh/key-text";
 import { localScript } from "../../ssh/local-scripts";
 import { fileText, keyIn } from "../../ssh/private-key";
-import { SECRETS } from "../../node/changed-secret";
+import { FETCH_ADVICE, SECRETS } from "../../node/changed-secret";
 import type { SecretSource } from "../../node/node-secrets";
 
 /** Folder of the secrets in a project. Each has its own file, because Terraform 1.13 refuses a file that changes after it was read. */
@@ -27,45 +27,38 @@ const NEW_PASSWORDS = "run npx cdktf-mesos change-passwords, which stops the ser
  * @param record resource of `keyText`, after `changedSecret` has got it
  * @param check resource that checks the private key
  * @param oldest resource without triggers that a cluster of version 0.1 has too, unlike the record; none for kinds of clusters that came later
+ * @param fetched from `fetchedSecret`, if the masters keep the secret
  */
 export function generatedSecret(
   record: TerraformData,
   check: TerraformData,
   { clusterName, clusterSecret }: Pick<SecretSource, "clusterName" | "clusterSecret">,
   oldest?: TerraformData,
+  fetched?: (record: string) => string,
 ): string {
-  const nameOf = (owner: string) => `${FOLDER}/${clusterName}-\${substr(${owner}.id, 0, 8)}`;
-  const fileOf = (owner: string) => `${projectFolder(record)}/${nameOf(owner)}`;
+  const fileOf = (owner: string) => `${projectFolder(record)}/${nameOf(clusterName, owner)}`;
   const hasOther = hasOtherSecret(record, clusterSecret);
+  const [orFetched, advice] = fetched ? [` || ${fetched("self")} != ""`, FETCH_ADVICE] : ["", ""];
   const isNeeded = `(${hadNoKey("self")} && !${hasOther})`;
   const mayGenerate = oldest === undefined ? "true" : markNewCluster(oldest);
   // Not &&, whose result is unknown in a plan that creates the record.
   const needsNoKey = `(${mayGenerate} ? ${hadNoKey("self")} : false)`;
   const isReadable = isKeyReadable(dependable(check), oldest === undefined ? "self" : dependable(oldest));
-  const run = (action: string, more = {}): LocalExecProvisioner => ({
-    type: "local-exec",
-    command: `${localScript(record, "cluster-secret")} ${action}`,
-    environment: { SECRET_FILE: fileOf("self"), ...more },
-  });
-  // Terraform hides the output of the first if it depends on 'clusterSecret'.
-  record.provisioners = [
-    run("create", { IS_NEEDED: `\${${mayGenerate} && ${isNeeded}}`, RECORD_ID: "${self.id}" }),
-    run("report"),
-  ];
+  record.provisioners = generation(record, fileOf("self"), `${mayGenerate} && ${isNeeded}`);
   const postcondition = [
     ...(record.lifecycle?.postcondition ?? []),
     {
-      condition: `\${!${isNeeded} || ${secretOf("self", fileOf("self"))} != ""}`,
+      condition: `\${!${isNeeded} || ${secretOf("self", fileOf("self"))} != ""${orFetched}}`,
       errorMessage:
-        `The passwords of the cluster ${clusterName} come from a generated secret, and ${nameOf("self")} is missing or has another one. ` +
+        `The passwords of the cluster ${clusterName} come from a generated secret, and ${nameOf(clusterName, "self")} is missing or has another one. ${advice}` +
         `Copy the whole folder ${FOLDER} from the project that first deployed the cluster, or set TF_VAR_${SECRETS} to the file's content. ` +
         `If you deployed with a cluster secret of your own, set that again. If the secret is lost, ${NEW_PASSWORDS}.`,
     },
     {
-      condition: `\${${needsNoKey} || ${hasOther} || ${isReadable}}`,
+      condition: `\${${needsNoKey} || ${hasOther} || ${isReadable}${orFetched}}`,
       errorMessage:
         `The passwords of the cluster ${clusterName} are derived from its private key file, which is now missing, has a passphrase, or is ` +
-        "a public key. Put back a copy of the original file; removing the passphrase again would give other passwords. To go on with " +
+        `a public key. ${advice}Put back a copy of the original file; removing the passphrase again would give other passwords. To go on with ` +
         `a passphrase or an ssh-agent, ${NEW_PASSWORDS}. With the original file, docs/secrets.md has a way without that outage.`,
     },
   ];
@@ -75,12 +68,34 @@ export function generatedSecret(
 }
 
 /**
+ * Makes expressions, in Terraform's language, for the secret that the command `cdktf-mesos` has fetched from the masters; empty if it
+ * has not. The file is named by the record, so it no longer counts after `change-passwords` or a destroy.
+ */
+export function fetchedSecret(scope: Construct, clusterName: string): (record: string) => string {
+  return (record) => `try(file("${projectFolder(scope)}/${nameOf(clusterName, record)}.fetched"), "")`;
+}
+
+function nameOf(clusterName: string, record: string): string {
+  return `${FOLDER}/${clusterName}-\${substr(${record}.id, 0, 8)}`;
+}
+
+function generation(record: TerraformData, file: string, isNeeded: string): LocalExecProvisioner[] {
+  const run = (action: string, more = {}): LocalExecProvisioner => ({
+    type: "local-exec",
+    command: `${localScript(record, "cluster-secret")} ${action}`,
+    environment: { SECRET_FILE: file, ...more },
+  });
+  // Terraform hides the output of the first if it depends on 'clusterSecret'.
+  return [run("create", { IS_NEEDED: `\${${isNeeded}}`, RECORD_ID: "${self.id}" }), run("report")];
+}
+
+/**
  * Gives a resource a trigger that is only stored when the resource is created, and never replaces it.
  *
- * @returns condition that is false if a release without generated secrets created the cluster
+ * @returns condition that is false if a release without this trigger created the cluster
  */
-function markNewCluster(resource: TerraformData): string {
-  resource.addOverride("triggers_replace", "may have a generated secret");
+export function markNewCluster(resource: TerraformData, trigger = "may have a generated secret"): string {
+  resource.addOverride("triggers_replace", trigger);
   const ignoreChanges = [...(resource.lifecycle?.ignoreChanges ?? []), "triggers_replace"];
   resource.lifecycle = { ...resource.lifecycle, ignoreChanges };
   return `(${dependable(resource)}.triggers_replace != null)`;

@@ -1,5 +1,5 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import { dependable, Fn, type ITerraformDependable, Lazy } from "cdktf";
+import { dependable, Fn, type ITerraformDependable, Lazy, TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
 import type { Machine } from "../../../machine/machine";
 import { returnToMajority } from "../live-cluster-rules/keep-majority";
@@ -10,10 +10,10 @@ import type { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import type { MesosHost } from "../../ssh/mesos-host";
 import { changedSecret } from "../../node/changed-secret";
-import { generatedSecret } from "./generated-secret";
+import { fetchedSecret, generatedSecret } from "./generated-secret";
 import { nodeArchive } from "../../node/node-files";
 import { idOfRoles, type NodeRole, type NodeRoles, rolesOf } from "../../node/node-roles";
-import { keyText } from "../../ssh/key-text";
+import { hadNoKey, keyText } from "../../ssh/key-text";
 import { clusterSecret, handedSecrets } from "../../node/node-secrets";
 import type { NodeOptions } from "../../node/node-options";
 import { onNode, REMOVE_OLD_SCRIPTS, UPLOADS } from "../../ssh/connection";
@@ -53,6 +53,8 @@ export interface JoinProps {
    * @default - that version had no such clusters
    */
   readonly oldest?: TerraformData;
+  /** Whether the masters keep the secret, so that a clone may have fetched it. */
+  readonly mastersKeepSecret?: boolean;
   readonly options: Pick<
     NodeOptions,
     "artifactFolder" | "clusterSecret" | "registryAuth" | "registryAuthVersion" | "tls"
@@ -90,7 +92,11 @@ export class Join extends Construct {
   /** The resources of the masters. */
   public readonly masters: NullResource[];
   /** Terraform expression for the secret from which all passwords are derived. */
-  private readonly secret: string;
+  public readonly secret: string;
+  /** The resource that records where that secret comes from. */
+  public readonly record: TerraformData;
+  /** Terraform expression that changes when another key would give other passwords; none if the program has a secret of its own. */
+  public readonly keyChecksum?: string;
   /** The results of `handed`, which machines with the same roles share. */
   private readonly secrets: Record<string, string> = {};
   /** Files that machines on AWS wait for. Hosts of your own have got them with their setup. */
@@ -106,9 +112,22 @@ export class Join extends Construct {
     const ofKey = keyText(this, privateKey);
     // The layout of the key no longer matters once the passwords have changed, so its record can be replaced then.
     const record = this.node.findChild("KeyLayout") as TerraformData;
-    const changed = changedSecret(record, clusterName);
-    const generated = generatedSecret(record, privateKey, { ...options, clusterName }, props.oldest);
-    this.secret = clusterSecret({ ...options, clusterName, keyText: ofKey, changed, generated });
+    this.record = record;
+    const fetchedFor = props.mastersKeepSecret ? fetchedSecret(this, clusterName) : undefined;
+    const fetched =
+      fetchedFor &&
+      new TerraformLocal(record, "Fetched", `\${sensitive(${fetchedFor(dependable(record))})}`).asString;
+    const changed = changedSecret(record, clusterName, fetchedFor);
+    const generated = generatedSecret(
+      record,
+      privateKey,
+      { ...options, clusterName },
+      props.oldest,
+      fetchedFor,
+    );
+    this.secret = clusterSecret({ ...options, clusterName, keyText: ofKey, changed, fetched, generated });
+    if (options.clusterSecret === undefined)
+      this.keyChecksum = keyChecksum(record, clusterSecret({ clusterName, keyText: ofKey, fetched }));
     this.saved = props.machines.length === 0 ? [] : savedArtifacts(scope, options.artifactFolder);
     const joined = this.join("master", masters, reach);
     if (masters.length > 1) {
@@ -247,6 +266,13 @@ export class Join extends Construct {
     ready.addOverride("depends_on", Lazy.anyValue({ produce: dependencies }));
     return ready;
   }
+}
+
+/** A plan checks generated and changed secrets by itself. They may be ephemeral, so no trigger can depend on them. */
+function keyChecksum(record: TerraformData, secret: string): string {
+  const address = dependable(record);
+  const checksum = Fn.substr(Fn.sha256(`checksum:${secret}`), 0, 8);
+  return `%{ if ${address}.triggers_replace == null && !${hadNoKey(address)} }${checksum}%{ endif }`;
 }
 
 /**

@@ -35,7 +35,9 @@ import { type HostRemovalProps, removeAgents, removeMaster } from "./host-remova
 import { hostSettings } from "./host-settings";
 import { HostSetup } from "./host-setup";
 import { hostTraffic } from "./host-traffic";
+import { MasterGuard } from "./master-guard";
 import { SharedHostFiles } from "./shared-host-files";
+import { StateCopy } from "./state-copy";
 import type { HostClusterProps } from "./host-cluster-props";
 
 /**
@@ -75,7 +77,8 @@ export class HostCluster extends Construct implements IMesosCluster {
 
     const privateKey = checkPrivateKey(this, plan.ssh.privateKeyFile, otherKeyFiles(plan.ssh));
     const files = this.#createSharedFiles(props);
-    const reach = this.#setUp(props, files);
+    const guard = this.#createGuard(props);
+    const reach = this.#setUp(props, files, guard.passed);
     const join = new Join(this, "Join", {
       clusterName: this.clusterName,
       masters: this.masters,
@@ -89,14 +92,17 @@ export class HostCluster extends Construct implements IMesosCluster {
       options: props,
       startTimeoutSec: plan.startTimeoutSec,
       rebootHours: plan.rebootHours,
+      mastersKeepSecret: true,
       reach,
     });
+    guard.protect(join, [...new Set([...this.masters, ...this.agents])]);
     this.#keepJoined(join);
     new HostPeers(this, "Peers", { ...plan, joined: join.masters });
     this.ready = [join.ready];
     this.#volumes = this.#createVolumes(props, privateKey);
     this.#routers = this.#createRouters(props, join);
     this._launcher = this.#createLauncher(props);
+    new StateCopy(this, "StateCopy", this._launcher, props.forget ? [] : guard.props.masters);
     waitFor(privateKey, [this], this.#volumes.report);
   }
 
@@ -223,22 +229,25 @@ export class HostCluster extends Construct implements IMesosCluster {
     });
   }
 
+  #createGuard({ clusterName, gone = [] }: HostClusterProps): MasterGuard {
+    const { masters, ssh } = this.#plan;
+    const { record } = new MasterCount(this, "MasterCount", { clusterName, masterCount: masters.length });
+    const left = masters.filter(({ name }) => !gone.includes(name)).map(({ machine }) => machine);
+    return new MasterGuard(this, { clusterName, ssh, masters: left, oldest: record });
+  }
+
   /** Sets up every host, and returns the resources that exist once all are nodes. */
-  #setUp(props: HostClusterProps, shared: SharedHostFiles): ITerraformDependable[] {
+  #setUp(props: HostClusterProps, shared: SharedHostFiles, checked: TerraformData): ITerraformDependable[] {
     const { masters, agents, ssh, weave } = this.#plan;
     const { registryAuth, forget = false, gone = [] } = props;
     keepWeaveRange(this, weave.ipRange);
-    const { record } = new MasterCount(this, "MasterCount", {
-      clusterName: this.clusterName,
-      masterCount: masters.length,
-    });
-    const dependsOn = [record];
+    const dependsOn = [checked];
     if (registryAuth !== undefined) {
       dependsOn.push(
         new TerraformData(this, "Logins", { lifecycle: usableRegistryAuth(this, registryAuth) }),
       );
     }
-    const removalProps = { ssh, forget, gone, dependsOn };
+    const removalProps = { clusterName: this.clusterName, ssh, forget, gone, dependsOn };
     const saved = savedArtifacts(this, props.artifactFolder);
     const isAlone = nodesOf(this.#plan).length === 1;
     const setUp = (host: PlannedHost, removal: ITerraformDependable) => {

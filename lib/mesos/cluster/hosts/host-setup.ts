@@ -55,7 +55,7 @@ export interface HostSetupProps {
 const UPLOAD = `${UPLOADS}/host`;
 
 /** Raise this when `repair-host` gets another fix, so that the next deploy runs it on live hosts. */
-const REPAIRS_VERSION = "2";
+const REPAIRS_VERSION = "3";
 
 /** Makes a host a node that waits for its secrets, and closes it to other networks. */
 export class HostSetup extends Construct {

@@ -9,6 +9,9 @@
 #
 # Afterwards, SSH_HOSTS and SSH_BASTION have their short forms.
 
+# shellcheck source=state-copy.sh
+source "${BASH_SOURCE[0]%/*}/state-copy.sh"
+
 readonly LOGINS_HOSTS=${SSH_HOSTS:-} LOGINS_BASTION=${SSH_BASTION:-}
 
 # RECORD/NAME/USER/PORT/KEY for each machine, each after a blank.
@@ -77,7 +80,7 @@ login_keys=()
 login_agent_keys=()
 
 # Gives all readable keys to an agent, and finds the others in the user's. That starts the script again, so it needs the script's arguments.
-logins_hold_keys() { # [ARGUMENT]…
+logins_load_keys() { # [ARGUMENT]…
   local key keys=() public socket
   while IFS= read -r key; do
     if agent_key_is "$key"; then
@@ -100,6 +103,11 @@ logins_hold_keys() { # [ARGUMENT]…
     login_keys+=("$key" "$public")
   done
   for key in "${keys[@]}"; do private_key_hold "$key" || return; done
+}
+
+# The same for a script that is about to change machines.
+logins_hold_keys() { # [ARGUMENT]…
+  logins_load_keys "$@" && state_copy_mark
 }
 
 # Fails unless the user's agent has the keys that Terraform will ask it for, which connection.ts decides. Terraform itself would keep trying.

@@ -1,0 +1,78 @@
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { App, Aspects, TerraformElement, TerraformStack, Token } from "cdktf";
+import type { Construct } from "constructs";
+import { localBackendOf, WORKSPACES } from "../../../private/local-state";
+import { machineList } from "../../ssh/host-keys";
+import { localScriptFile } from "../../ssh/local-scripts";
+import { instanceIdOf, type MesosHost } from "../../ssh/mesos-host";
+import { Launcher } from "../../workloads/deployment/launcher";
+
+/** The entry of a cluster in the comment `mesos_copies` of its stack, for the command `cdktf-mesos`. */
+export interface StateCopyComment {
+  /** Names of the stacks that create or use the cluster. */
+  readonly stacks: readonly string[];
+  /** Instance ids of the masters that may be contacted. */
+  readonly masters: readonly string[];
+  /** Path of `keep-state` in the stack's folder. */
+  readonly script: string;
+}
+
+/** Records which states the masters keep a copy of: in a comment for the commands, and in a file of each stack for `state-copy.sh`. */
+export class StateCopy extends TerraformElement {
+  private readonly script = localScriptFile(this, "keep-state");
+
+  /** @param masters those that may be contacted */
+  constructor(
+    private readonly cluster: Construct,
+    id: string,
+    private readonly launcher: Launcher,
+    private readonly masters: readonly MesosHost[],
+  ) {
+    super(cluster, id);
+    Aspects.of(this).add({ visit: () => this.stacks().forEach((stack) => this.writeFile(stack)) });
+  }
+
+  public override toTerraform(): object {
+    const comment: StateCopyComment = {
+      stacks: this.stacks().map(({ node }) => node.id),
+      masters: this.masters.map(instanceIdOf),
+      script: this.script,
+    };
+    return { "//": { mesos_copies: { [this.cluster.node.path]: comment } } };
+  }
+
+  /** A stack that reads the masters from a state, like that of the demo shop, has only the cluster's name in common with it. */
+  private stacks(): TerraformStack[] {
+    const { launcher } = this;
+    const named = launchersIn(this.node.root).filter((one) => one.clusterName === launcher.clusterName);
+    const isUnique = named.filter(({ agents }) => agents.members !== undefined).length === 1;
+    const users = isUnique ? named : launcher.inOtherStacks;
+    return [...new Set([launcher, ...users].map((one) => TerraformStack.of(one)))];
+  }
+
+  /** Without a list of masters, each script asks the machines to which it is about to log in. */
+  private writeFile(stack: TerraformStack): void {
+    const folder = resolve(App.of(this).outdir, "stacks", stack.node.id);
+    const [file, backend, launchers] = [
+      join(folder, "state-copy"),
+      localBackendOf(stack),
+      launchersIn(stack),
+    ];
+    const masters = machineList(this.masters);
+    if (backend === undefined || masters === "") return rmSync(file, { force: true });
+    const isKnown = launchers.every((one) => one === this.launcher) && !Token.isUnresolved(masters);
+    const lines = [
+      resolve(folder, backend.path ?? "terraform.tfstate"),
+      resolve(folder, backend.workspace_dir ?? WORKSPACES),
+      launchers.map(({ clusterName }) => clusterName).join(","),
+      isKnown ? masters : "",
+    ];
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(file, `${lines.join("\n")}\n`);
+  }
+}
+
+function launchersIn({ node }: Construct): Launcher[] {
+  return node.findAll().filter((one) => one instanceof Launcher);
+}

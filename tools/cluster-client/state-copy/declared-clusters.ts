@@ -1,0 +1,81 @@
+/** Finds the clusters on own hosts in a synthesized project, and their masters, without a state. */
+import * as path from "node:path";
+import type { StateCopyComment } from "../../../lib/mesos/cluster/hosts/state-copy";
+import { outputsInLocalState } from "../../stacks/local-state";
+import { readStackOrNothing, stackFolder, stackNames } from "../../stacks/stack-files";
+import type { Template } from "../../stacks/template";
+import { variableValue } from "../../terraform/stack-agent";
+import { variableArguments, type VariableOptions } from "../../terraform/variables";
+import { clusterOf, type DeployedCluster } from "../deployed-cluster";
+import { type ClusterOutput, ownOutputs, type StackOutputs } from "../outputs/cluster-outputs";
+
+/** The options of a command that decide how it logs in. */
+export interface LoginOptions extends VariableOptions {
+  readonly key?: string;
+}
+
+/** A cluster whose masters keep copies. */
+export interface DeclaredCluster {
+  readonly name: string;
+  /** The stack that creates it. */
+  readonly home: string;
+  /** That one, and those that use it. */
+  readonly stacks: readonly string[];
+  /** Path of `keep-state`. */
+  readonly script: string;
+  /** Its masters; undefined as long as only an apply can find out their addresses. */
+  login(): DeployedCluster | undefined;
+  /** The values of its stack's variables. */
+  values(): string[];
+}
+
+export function declaredClusters(project: string, options: LoginOptions): DeclaredCluster[] {
+  return stackNames(project).flatMap((home) => {
+    const folder = stackFolder(project, home);
+    const template = readStackOrNothing(folder);
+    const comments = (template["//"]?.mesos_copies ?? {}) as Record<string, Partial<StateCopyComment>>;
+    const valueOf = (name: string) =>
+      variableValue(name, template, variableArguments(project, template, options));
+    return ownOutputs(template.output ?? {}).flatMap((output) => {
+      const { stacks = [], masters: ids = [], script = "" } = comments[output.path ?? ""] ?? {};
+      if (ids.length === 0) return [];
+      const masters = output.masters.filter(({ instance_id: id = "" }) => ids.includes(id));
+      const login = () => {
+        const declared = withValues({ ...output, masters, agents: [], urls: [] }, template, valueOf);
+        return loginOf(declared, folder, options.key);
+      };
+      const values = () => Object.keys(template.variable ?? {}).flatMap((name) => valueOf(name) ?? []);
+      return { name: output.name as string, home, stacks, script: path.join(folder, script), login, values };
+    });
+  });
+}
+
+/** Fills in variables, locals and `pathexpand`. Other expressions stay. */
+function withValues<T>(
+  value: T,
+  { locals = {} }: Template,
+  valueOf: (name: string) => string | undefined,
+): T {
+  const fill = (text: string): string =>
+    text
+      .replace(/\$\{local\.([\w-]+)\}/g, (whole, name: string) => String(locals[name] ?? whole))
+      .replace(/^\$\{pathexpand\("([^"]*)"\)\}$/, "$1")
+      .replace(/^\$\{pathexpand\((var\.[\w-]+)\)\}$/, "$${$1}")
+      .replace(/\$\{var\.([\w-]+)\}/g, (whole, name: string) => valueOf(name) ?? whole);
+  return JSON.parse(JSON.stringify(value), (_, one: unknown) =>
+    typeof one === "string" ? fill(one) : one,
+  ) as T;
+}
+
+/** The state has the values that only Terraform can compute. */
+function loginOf(declared: ClusterOutput, folder: string, key?: string): DeployedCluster | undefined {
+  const output = { ...declared, ...(key !== undefined && { key_file: path.resolve(key) }) };
+  for (const part of ["masters", "ssh_user", "ssh_port", "key_file", "bastion"] as const) {
+    if (!JSON.stringify(output[part] ?? "").includes("${")) continue;
+    const outputs = (outputsInLocalState(folder) ?? {}) as StackOutputs;
+    const deployed = ownOutputs(outputs).find((one) => one.path === declared.path);
+    if (deployed === undefined) return undefined;
+    Object.assign(output, { [part]: deployed[part] });
+  }
+  return { ...clusterOf(output, folder), ...(key !== undefined && { privateKeyFile: output.key_file }) };
+}

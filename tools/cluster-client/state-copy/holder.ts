@@ -1,0 +1,35 @@
+/** How this command names itself in locks and marks. */
+import { createHash } from "node:crypto";
+import * as fs from "node:fs";
+import * as os from "node:os";
+import { program } from "commander";
+
+/** The same only for processes that see each other. Jobs in containers may share their host name and their folder. */
+function place(): string {
+  const [namespace, boot] = ["/proc/self/ns/pid", "/proc/sys/kernel/random/boot_id"];
+  const isLinux = [namespace, boot].every((file) => fs.existsSync(file));
+  const kernel = isLinux ? [fs.readlinkSync(namespace), fs.readFileSync(boot, "utf8")] : [];
+  const facts = JSON.stringify([os.hostname(), process.cwd(), kernel]);
+  return createHash("sha256").update(facts).digest("hex").slice(0, 16);
+}
+
+export function ownToken(): string {
+  return `${place()}-${process.pid}`;
+}
+
+/** The name for people. */
+export function ownName(): string {
+  const user = process.env.USER || process.env.LOGNAME || `user-${process.getuid?.()}`;
+  return `${user}@${os.hostname()} (${program.args[0] ?? "a command"})`.replace(/\s/g, " ");
+}
+
+/** Whether a token is that of a command that ran in this folder, and has ended. */
+export function hasEnded(token: string): boolean {
+  const [where, pid] = token.split("-");
+  try {
+    if (where === place()) process.kill(Number(pid), 0);
+    return false;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "ESRCH";
+  }
+}

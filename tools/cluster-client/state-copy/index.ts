@@ -1,0 +1,187 @@
+/** The masters of a cluster on own hosts keep a copy of its local states, a lock, and its secret. All commands use them through this file. */
+import { stackFolder } from "../../stacks/stack-files";
+import { progress, warn } from "../../terminal/print";
+import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
+import { runTerraform } from "../../terraform/run-terraform";
+import { withKeyAgents } from "../ssh/key-agent";
+import { type DeclaredCluster, declaredClusters, type LoginOptions } from "./declared-clusters";
+import { LocalCopy } from "./local-copy";
+import { Master } from "./master";
+import { shareSecret } from "./secret";
+import { problemsOf, StackCopy } from "./stack-copy";
+
+/** A command changes the states, plans with them, or only finds the machines in them. */
+export type Purpose = "change" | "plan" | "read";
+
+/** A third of the time after which `keep-state` lets a lock expire. */
+const RENEW_MS = 40_000;
+
+/** The copies whose lock this process holds. */
+let held: StateCopies | undefined;
+
+/** The copies of some stacks, and of all others on the same clusters, for the time of one command. */
+export class StateCopies {
+  private readonly clusters: readonly DeclaredCluster[];
+  private readonly masters = new Map<DeclaredCluster, Master[]>();
+  private stacks: readonly StackCopy[];
+  private timer?: NodeJS.Timeout;
+  private renewal?: Promise<unknown>;
+
+  constructor(
+    private readonly project: string,
+    stacks: readonly string[],
+    options: LoginOptions,
+  ) {
+    this.clusters = connected(declaredClusters(project, options), stacks);
+    this.stacks = this.readStacks();
+  }
+
+  /** Whether an apply in this folder has outdated a copy. */
+  public get isPending(): boolean {
+    return this.stacks.some(({ local }) => local.isPending && !local.isBusy);
+  }
+
+  /** Whether a stack has neither a local state nor another backend. */
+  public lacksState(stack: string): boolean {
+    const { local } = this.stacks.find((one) => one.local.stack === stack) ?? {};
+    return local?.isLocal === true && !local.isBusy && local.read().state?.isStub !== false;
+  }
+
+  /**
+   * Fetches newer states and the secret, and uploads what the masters lack. For a change, it holds the lock until `close` or the exit.
+   * Masters that do not answer are left out, so that they can be repaired.
+   *
+   * @returns whether a local state has changed
+   * @throws Error with the fix, if the cluster is locked, or a copy is outdated or has diverged
+   */
+  public async open(purpose: Purpose): Promise<boolean> {
+    if (this.clusters.length === 0 || held !== undefined) return false;
+    if (purpose !== "read") await this.prepareSimulation();
+    const stacks = this.stacks.filter(
+      ({ local }) => local.isLocal && (purpose === "change" || !local.isBusy),
+    );
+    const writes = stacks.length > 0 && (purpose === "change" || this.isPending);
+    process.once("exit", this.release);
+    for (const cluster of this.clusters) await this.connect(cluster, writes);
+    this.warnOfSilence(purpose);
+    let hasFetched = false;
+    for (const stack of stacks) {
+      if (process.env.CDKTF_MESOS_FORCE_STATE === "true") stack.force();
+      if (stack.obstacle !== undefined && purpose !== "read") throw new Error(stack.obstacle);
+      if (await stack.fetch()) hasFetched = true;
+      if (stack.obstacle !== undefined) warn(stack.obstacle);
+      // An override waits for the user to confirm the plan.
+      else if (writes && !stack.isForced && (await stack.save()))
+        progress(`${stack.local.stack}: updated the masters' copy of the state`);
+    }
+    if (hasFetched) for (const master of this.all) if (master.isNode) master.keepHostKey();
+    for (const masters of this.masters.values()) await shareSecret(this.project, masters);
+    if (purpose === "change") this.hold();
+    else this.release();
+    return hasFetched;
+  }
+
+  /** Runs an apply of a stack, and uploads its state afterwards, whatever has happened. */
+  public async during(name: string, apply: () => Promise<void>): Promise<void> {
+    const stack = this.stacks.find(({ local }) => local.stack === name);
+    if (stack === undefined) return apply();
+    if (!stack.local.isLocal) return apply().then(() => stack.drop());
+    await stack.mark();
+    // If no master has answered, the scripts check the state as in a plain apply, in case one comes back.
+    if (this.all.some(({ isHeld }) => isHeld)) process.env.CDKTF_MESOS_STATE_GUARDED = "true";
+    try {
+      await apply();
+    } finally {
+      delete process.env.CDKTF_MESOS_STATE_GUARDED;
+      // The apply may have set up a master, or cleaned it.
+      await this.reconnect().catch((error: unknown) => warn((error as Error).message));
+      await this.save();
+    }
+  }
+
+  /** Uploads the states that have changed. */
+  public async save(): Promise<void> {
+    if (held === this) for (const stack of this.stacks) if (stack.local.isLocal) await stack.save();
+  }
+
+  /** Releases the lock. */
+  public async close(): Promise<void> {
+    clearInterval(this.timer);
+    await this.renewal;
+    this.release();
+  }
+
+  private readonly release = (): void => {
+    process.off("exit", this.release);
+    for (const master of this.all) master.close();
+    if (held === this) held = undefined;
+  };
+
+  private get all(): Master[] {
+    return [...this.masters.values()].flat();
+  }
+
+  private hold(): void {
+    // eslint-disable-next-line @typescript-eslint/no-this-alias -- applies happen far from the start of their command
+    held = this;
+    const renew = () => (this.renewal = Promise.allSettled(this.all.map((one) => one.renew())));
+    this.timer = setInterval(renew, RENEW_MS).unref();
+  }
+
+  private readStacks(): StackCopy[] {
+    return [...new Set(this.clusters.flatMap(({ stacks }) => stacks))].map((name) => {
+      const masters = () => this.all.filter(({ cluster }) => cluster.stacks.includes(name));
+      return new StackCopy(new LocalCopy(this.project, name), masters);
+    });
+  }
+
+  private async connect(cluster: DeclaredCluster, locks: boolean): Promise<void> {
+    const [declared, known = []] = [cluster.login(), this.masters.get(cluster)];
+    // Terraform may have computed other addresses.
+    const added = declared?.masters.filter((host) => !known.some((one) => one.host === host)) ?? [];
+    const login = declared && added.length > 0 ? await withKeyAgents(declared) : undefined;
+    const masters = [...known, ...(login ? added.map((host) => new Master(cluster, login, host)) : [])];
+    this.masters.set(cluster, masters);
+    // in turn, so that of two commands, one gets all locks
+    if (locks) for (const master of masters) await master.change(["report"]);
+    else await Promise.all(masters.map((one) => one.look()));
+  }
+
+  private async reconnect(): Promise<void> {
+    for (const cluster of this.clusters) await this.connect(cluster, true);
+  }
+
+  private warnOfSilence(purpose: Purpose): void {
+    for (const [{ name, home }, masters] of this.masters) {
+      // A first deploy waits for its hosts, and explains their problems.
+      if (purpose === "change" && this.lacksState(home)) continue;
+      if (2 * masters.filter(({ problem }) => problem !== undefined).length <= masters.length) continue;
+      const problems = problemsOf(masters);
+      const key = /Permission denied/.test(problems)
+        ? " To use another key, set CDKTF_MESOS_SSH_KEY to its path"
+        : "";
+      warn(`could not ask the masters of ${name} for a newer state: ${problems}${key}`);
+    }
+  }
+
+  /** A simulation starts its hosts, and moves the states into its own folder, when Terraform first runs after a synth. */
+  private async prepareSimulation(): Promise<void> {
+    if (!process.env[SIMULATED_VARIABLE]) return;
+    const { signal } = new AbortController();
+    for (const { home } of this.clusters)
+      await runTerraform(["workspace", "show"], { folder: stackFolder(this.project, home), signal });
+    this.stacks = this.readStacks();
+  }
+}
+
+/** Runs an apply under the lock that this command holds. Without one, the library's scripts mark the copy as outdated. */
+export function keepingCopy(stack: string, apply: () => Promise<void>): Promise<void> {
+  return held?.during(stack, apply) ?? apply();
+}
+
+/** The clusters of some stacks, and those that share a stack with them. */
+function connected(all: readonly DeclaredCluster[], stacks: readonly string[]): DeclaredCluster[] {
+  const found = all.filter((one) => one.stacks.some((name) => stacks.includes(name)));
+  const more = found.flatMap((one) => one.stacks).filter((name) => !stacks.includes(name));
+  return more.length === 0 ? found : connected(all, [...stacks, ...more]);
+}

@@ -1,0 +1,163 @@
+/** Runs `keep-state` of the library on one master. */
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { text } from "node:stream/consumers";
+import { printable } from "../../terminal/printable";
+import type { DeployedCluster } from "../deployed-cluster";
+import { machineLogin } from "../ssh/login";
+import { ownOutput, readableLine } from "../ssh/login-shell";
+import { scriptCommand } from "../ssh/run";
+import { recordsFolder, sshArgs } from "../ssh/ssh-args";
+import type { DeclaredCluster } from "./declared-clusters";
+import { hasEnded, ownName, ownToken } from "./holder";
+import type { Kept } from "./rules";
+
+const REFUSED = 3;
+
+/** On a blank host, root may have no sudo. */
+const AS_ROOT = '$([ "$(id -u)" = 0 ] || echo sudo -n)';
+
+export class Master {
+  /** Why the last request has failed, if it has. */
+  public problem?: string;
+  /** Whether it has given this command the lock. */
+  public isHeld = false;
+  /** The lines of its last report, in words. */
+  private report: string[][] = [];
+  private readonly script: string;
+  private readonly record: string;
+
+  constructor(
+    public readonly cluster: DeclaredCluster,
+    public readonly login: DeployedCluster,
+    public readonly host: string,
+  ) {
+    this.script = fs.readFileSync(cluster.script, "utf8");
+    this.record = machineLogin(login, host).record;
+  }
+
+  /** Whether it is a node of its cluster, and not blank or one of another. */
+  public get isNode(): boolean {
+    return this.line("node") !== undefined;
+  }
+
+  public get hasJoined(): boolean {
+    return this.line("node", "joined") !== undefined;
+  }
+
+  /** The id of the cluster's record, and the secret in base64. */
+  public get secret(): string | undefined {
+    return this.line("secret")?.join(" ");
+  }
+
+  public kept(key: string): Kept {
+    const version = ([, lineage = "", serial]: string[]) => ({ lineage, serial: Number(serial) });
+    const [copy, mark] = [this.line("copy", key), this.line("outdated", key)];
+    return {
+      copy: copy && { ...version(copy), revision: Number(copy[0]) || 0, digest: copy[3] ?? "" },
+      mark: mark && { ...version(mark), token: mark[0] ?? "", who: printable(mark.slice(3).join(" ")) },
+    };
+  }
+
+  /**
+   * @returns the output; undefined after a `problem`
+   * @throws Error if the master refuses
+   */
+  public async ask(args: readonly string[], data = ""): Promise<string | undefined> {
+    // in a session of its own, so that Ctrl-C does not end an upload
+    const child = spawn("ssh", this.sshArguments(args), { detached: true });
+    child.stdin.on("error", () => undefined).end(`${this.script}${data}.`);
+    const { status, stdout, stderr } = await Promise.all([
+      text(child.stdout),
+      text(child.stderr),
+      once(child, "close"),
+    ]).then(
+      ([stdout, stderr]) => ownOutput({ status: child.exitCode, stdout, stderr }),
+      (error: unknown) => ({ status: 1, stdout: "", stderr: (error as Error).message }),
+    );
+    this.problem =
+      status === 0 || status === REFUSED ? undefined : printable(stderr.trim().split("\n").at(-1) ?? "");
+    if (status !== REFUSED) return status === 0 ? stdout : undefined;
+    const [reason, token = "", seconds, ...who] = stdout.trim().split(" ");
+    if (reason !== "locked")
+      throw new Error(
+        `another folder has changed the cluster ${this.cluster.name} meanwhile; run this command again`,
+      );
+    if (hasEnded(token) && (await this.ask(["unlock", token])) !== undefined) return this.ask(args, data);
+    throw new Error(
+      `the cluster ${this.cluster.name} is locked by ${printable(who.join(" "))}; try again when that command has ended. ` +
+        `If it was killed, the lock expires in ${seconds} s`,
+    );
+  }
+
+  /** The same under the lock, which it takes or renews. Each of these actions ends with a report. */
+  public async change(args: readonly string[], data?: string): Promise<boolean> {
+    const isDone = this.hear(await this.ask(["lock", ownToken(), ownName(), ...args], data));
+    this.isHeld ||= isDone;
+    return isDone;
+  }
+
+  /** Gets a report, and changes nothing. */
+  public async look(): Promise<boolean> {
+    return this.hear(await this.ask(["report"]));
+  }
+
+  /** Renews the lock. It leaves the report alone, which a later request may have overtaken. */
+  public async renew(): Promise<void> {
+    if (this.isHeld) await this.ask(["lock", ownToken(), ownName(), "report"]);
+  }
+
+  /** Records the host key that it has shown, unless one is recorded. */
+  public keepHostKey(): void {
+    if (this.isRecorded || !fs.existsSync(fileOf(this.draft))) return;
+    const keys = fs.readFileSync(fileOf(this.draft), "utf8");
+    fs.writeFileSync(
+      fileOf(this.record),
+      keys.replace(/^\S+/gm, () => this.record),
+    );
+  }
+
+  /** Releases the lock. It is synchronous, so that it works while the process exits. */
+  public close(): void {
+    if (this.isHeld)
+      spawnSync("ssh", this.sshArguments(["unlock", ownToken()]), { input: `${this.script}.` });
+    this.isHeld = false;
+    fs.rmSync(fileOf(this.draft), { force: true });
+  }
+
+  private get isRecorded(): boolean {
+    return fs.existsSync(fileOf(this.record));
+  }
+
+  /** The record for a host that has none. It may still be booting, or be the successor of one that the deploy has yet to remove. */
+  private get draft(): string {
+    return `.${process.pid}-${this.record}`;
+  }
+
+  private sshArguments(args: readonly string[]): string[] {
+    const { login, host, cluster } = this;
+    const instanceIds = new Map([[host, this.isRecorded ? this.record : this.draft]]);
+    const command = `${AS_ROOT} ${scriptCommand([cluster.name, ...args])}`;
+    return [...sshArgs({ ...login, instanceIds }, host), readableLine(command)];
+  }
+
+  private hear(report: string | undefined): boolean {
+    // reversed, because a mark in memory comes last, and is newer than one on the disk
+    if (report !== undefined)
+      this.report = report
+        .split("\n")
+        .map((line) => line.split(" "))
+        .reverse();
+    return report !== undefined;
+  }
+
+  private line(...start: string[]): string[] | undefined {
+    return this.report.find((words) => start.every((word, at) => words[at] === word))?.slice(start.length);
+  }
+}
+
+function fileOf(record: string): string {
+  return path.join(recordsFolder(), record);
+}

@@ -1,0 +1,99 @@
+/** Decides between the state in a folder and the masters' copy of it. `keep-state` in the library has the formats. */
+import { createHash } from "node:crypto";
+
+/** One version of a state. */
+export interface Version {
+  readonly lineage: string;
+  readonly serial: number;
+  /** Hash of its content. Two folders can reach the same serial with different changes. */
+  readonly digest: string;
+}
+
+/** The version on a master. Each upload has a higher revision, whatever its serial. */
+export interface Copy extends Version {
+  readonly revision: number;
+}
+
+/** An apply has begun with this state, and its result is not on the master. */
+export interface Mark extends Omit<Version, "digest"> {
+  readonly token: string;
+  readonly who: string;
+}
+
+/** What a master has of one stack. */
+export interface Kept {
+  readonly copy?: Copy;
+  readonly mark?: Mark;
+}
+
+/** What a folder has of one stack. */
+export interface Local {
+  /** `isStub`: it records no work on any machine, as after a first deploy that was refused. */
+  readonly state?: Version & { readonly isStub: boolean };
+  /** The copy that this folder has last fetched or uploaded. */
+  readonly synced?: Pick<Copy, "revision" | "digest">;
+  /** Tokens of the marks that it has set since. */
+  readonly tokens: readonly string[];
+  /** The serial before a plain apply that was refused, and so has changed only the state. */
+  readonly refusedAt?: number;
+}
+
+/** The lineage in the mark of a stack that has no state yet. */
+export const NO_LINEAGE = "-";
+
+interface StateFile extends Omit<Version, "digest"> {
+  readonly resources?: readonly { type: string; instances: readonly { status?: string }[] }[];
+  readonly outputs?: object;
+  /** OpenTofu writes this in place of the other two. */
+  readonly encrypted_data?: string;
+}
+
+/** The version in the text of a state file; undefined if it is empty or damaged. */
+export function versionOf(text: string): Local["state"] {
+  try {
+    const { lineage, serial, resources, outputs, encrypted_data } = JSON.parse(text) as StateFile;
+    if (!/^\S+$/.test(lineage ?? "") || !Number.isInteger(serial)) return undefined;
+    const content = JSON.stringify([lineage, resources, outputs, encrypted_data]);
+    const steps = resources?.flatMap(({ type, instances }) => (type === "null_resource" ? instances : []));
+    const isStub = steps?.every(({ status }) => status === "tainted") ?? false;
+    return { lineage, serial, digest: createHash("sha256").update(content).digest("hex"), isStub };
+  } catch {
+    return undefined;
+  }
+}
+
+/** The newest copy, and the marks on it. A master that has missed an upload may still have a mark that is settled. */
+export function newest(all: readonly Kept[]): { copy?: Copy; marks: Mark[] } {
+  const revision = Math.max(0, ...all.map(({ copy }) => copy?.revision ?? 0));
+  const current = all.filter(({ copy }) => (copy?.revision ?? 0) === revision);
+  return { copy: current[0]?.copy, marks: current.flatMap(({ mark }) => mark ?? []) };
+}
+
+/** How the state in a folder relates to the copy. */
+export function compare(
+  { state, synced, refusedAt }: Local,
+  copy: Copy | undefined,
+): "same" | "behind" | "ahead" | "diverged" {
+  if (copy === undefined) return state === undefined ? "same" : "ahead";
+  if (state === undefined) return "behind";
+  if (state.lineage !== copy.lineage) return state.isStub ? "behind" : "diverged";
+  if (state.digest === copy.digest) return state.serial < copy.serial ? "behind" : "same";
+  const isRefused = refusedAt !== undefined;
+  if (synced !== undefined && synced.digest !== copy.digest) {
+    if (copy.revision > synced.revision)
+      return isRefused || state.digest === synced.digest ? "behind" : "diverged";
+    // The masters have gone back, as to a snapshot of their disks.
+    return copy.revision < synced.revision && copy.serial < state.serial ? "ahead" : "diverged";
+  }
+  const serial = refusedAt ?? state.serial;
+  if (serial === copy.serial) return isRefused ? "behind" : "diverged";
+  return serial < copy.serial ? "behind" : "ahead";
+}
+
+/** Whether a folder has the result of the apply that has set a mark. Those who use only cdktf may pass the state on by themselves. */
+export function hasResult({ state, synced, tokens, refusedAt }: Local, mark: Mark): boolean {
+  const isOwn = tokens.includes(mark.token);
+  if (state?.lineage !== mark.lineage) return isOwn && mark.lineage === NO_LINEAGE;
+  const serial = refusedAt ?? state.serial;
+  return isOwn ? serial >= mark.serial : synced === undefined && serial > mark.serial;
+}

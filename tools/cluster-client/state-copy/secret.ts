@@ -1,0 +1,47 @@
+/** Fetches the cluster's secret into the file in which `generated-secret.ts` of the library looks for it. */
+import { createHash } from "node:crypto";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { outputFolder } from "../../stacks/stack-files";
+import { progress } from "../../terminal/print";
+import { writePrivately } from "./local-copy";
+import type { Master } from "./master";
+
+/** Saves the secret that most masters of a cluster have, unless this folder has it anyway. Locked masters that lack it get it too. */
+export async function shareSecret(project: string, masters: readonly Master[]): Promise<void> {
+  const votes = ({ secret }: Master) => masters.filter((one) => one.secret === secret).length;
+  const [source] = masters.filter(({ secret }) => secret !== undefined).sort((a, b) => votes(b) - votes(a));
+  const [line, id, encoded = ""] = /^([0-9a-f]{8}) (\S+)$/.exec(source?.secret ?? "") ?? [];
+  if (source === undefined || line === undefined) return;
+  const lacking = masters.filter((one) => one.isHeld && one.hasJoined && one.secret === undefined);
+  // one with other passwords refuses it
+  await Promise.allSettled(lacking.map((one) => one.ask(["keep_secret"], line)));
+
+  const { cluster, login } = source;
+  const secret = Buffer.from(encoded, "base64").toString();
+  const folder = secretsFolder(project);
+  const generated = path.join(folder, `${cluster.name}-${id}`);
+  const file = `${generated}.fetched`;
+  const ofKey = createHash("sha256")
+    .update(read(login.privateKeyFile) + cluster.name)
+    .digest("hex");
+  const known = fs.existsSync(file)
+    ? [read(file)]
+    : [ofKey, read(generated), ...cluster.values()].flatMap((value) => [value, ...value.split(/\s+/)]);
+  if (known.includes(secret)) return;
+  writePrivately(path.join(folder, ".gitignore"), "*\n");
+  writePrivately(file, secret);
+  progress(
+    `fetched the secret of the cluster ${cluster.name} into ${path.relative(".", folder)}, which Git ignores`,
+  );
+}
+
+function secretsFolder(project: string): string {
+  const output = outputFolder(project);
+  const isInside = /^[./]+$/.test(path.relative(output, project));
+  return path.join(isInside ? project : path.dirname(output), ".cluster-secrets");
+}
+
+function read(file: string): string {
+  return fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "";
+}

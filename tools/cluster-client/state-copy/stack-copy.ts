@@ -1,0 +1,164 @@
+/** Keeps the local state of one stack in step with its copies on the masters. */
+import { randomUUID } from "node:crypto";
+import * as path from "node:path";
+import { gunzipSync, gzipSync } from "node:zlib";
+import { COMMAND } from "../../terminal/command-name";
+import { progress, warn } from "../../terminal/print";
+import { shellWord } from "../../terminal/shell-word";
+import { ownName } from "./holder";
+import { type LocalCopy, writePrivately } from "./local-copy";
+import type { Master } from "./master";
+import { compare, type Copy, hasResult, type Mark, newest, NO_LINEAGE, versionOf } from "./rules";
+
+const FORCE = `npx ${COMMAND} deploy --force-state`;
+
+export class StackCopy {
+  /** The revision and the marks that the user has overridden. */
+  private forced?: { readonly revision?: number; readonly tokens: readonly string[] };
+
+  /** @param masters gives those of all clusters of the stack, with their reports */
+  constructor(
+    public readonly local: LocalCopy,
+    private readonly masters: () => readonly Master[],
+  ) {}
+
+  /** Accepts this folder's state in spite of what the masters have now. A newer copy is still fetched. */
+  public force(): void {
+    const { copy, marks } = this.newest;
+    this.forced = { revision: copy?.revision, tokens: marks.map(({ token }) => token) };
+  }
+
+  public get isForced(): boolean {
+    return this.forced !== undefined;
+  }
+
+  /** Why this folder must not change the stack, and the fix. */
+  public get obstacle(): string | undefined {
+    const [{ copy, marks }, local, { stack, file }] = [this.newest, this.local.read(), this.local];
+    if (compare(local, copy) === "diverged" && this.forced?.revision !== copy?.revision) {
+      const name = path.relative(".", file);
+      return [
+        `the state of ${stack} in this folder (serial ${local.state?.serial}) and the masters' copy (serial ${copy?.serial}) have both changed.`,
+        `To use the masters' copy, run this, and then your command again: mv ${shellWord(name)} ${shellWord(`${name}.mine`)}`,
+        `To replace it by this folder's state, run: ${FORCE}`,
+      ].join("\n");
+    }
+    const mark = marks.find((one) => !hasResult(local, one) && !this.forced?.tokens.includes(one.token));
+    if (mark === undefined) return undefined;
+    return [
+      `the masters' copy of the state of ${stack} is outdated: ${mark.who} has begun a change, and has not uploaded the result.`,
+      `When that has ended, run npx ${COMMAND} status in its folder, or deploy if it was interrupted.`,
+      `If that folder is lost, go on without its last changes: ${FORCE}`,
+    ].join("\n");
+  }
+
+  /** @returns whether the copy was newer, and has replaced the local state */
+  public async fetch(): Promise<boolean> {
+    const [{ copy }, local] = [this.newest, this.local.read()];
+    if (copy === undefined || compare(local, copy) !== "behind") return false;
+    const text = await this.download(copy);
+    const backup = local.text === "" ? "" : `; the earlier one is in ${this.local.backUp(local.text)}`;
+    writePrivately(this.local.file, text);
+    this.local.noteSynced(copy);
+    progress(`${this.local.stack}: fetched the state from the masters${backup}`);
+    return true;
+  }
+
+  /** Marks the copy as outdated, before an apply. @throws Error if another folder has got in between, as while a laptop slept */
+  public async mark(): Promise<void> {
+    const [{ state }, token, { copy }] = [this.local.read(), randomUUID(), this.newest];
+    if (this.isStranger) return;
+    this.local.noteToken(token);
+    const mark = `${token} ${state?.lineage ?? NO_LINEAGE} ${state?.serial ?? 0} ${ownName()}`;
+    for (const master of this.masters().filter(({ isHeld }) => isHeld))
+      await master.change(["mark", ...this.seenOn(master), `${copy?.revision ?? 0}`, mark]);
+  }
+
+  /**
+   * Uploads the state, unless the masters have it. A failure is only a warning: the mark stays, and the next command tries again.
+   *
+   * @returns whether it has uploaded
+   */
+  public async save(): Promise<boolean> {
+    try {
+      return await this.upload();
+    } catch (error) {
+      warn(`the state of ${this.local.stack} is only in this folder for now: ${(error as Error).message}`);
+      return false;
+    }
+  }
+
+  /** Removes the copy of a state that has moved to another backend. */
+  public async drop(): Promise<void> {
+    const { key } = this.local;
+    for (const master of this.masters())
+      if (Object.values(master.kept(key)).some(Boolean)) await master.change(["drop", key]);
+  }
+
+  private async upload(): Promise<boolean> {
+    const [{ copy }, local, { key, isBusy }] = [this.newest, this.local.read(), this.local];
+    const [{ state, synced, text }, relation] = [local, compare(local, copy)];
+    if (state === undefined || isBusy || this.isStranger || relation === "behind") return false;
+    if (this.obstacle !== undefined) throw new Error(this.obstacle);
+    const nodes = this.masters().filter(({ isNode }) => isNode);
+    const kept = nodes.map((one) => one.kept(key));
+    if (kept.every((one) => one.mark === undefined && one.copy?.digest === state.digest)) {
+      if (nodes.length > 0 || this.masters().every(({ isHeld }) => isHeld)) this.local.noteSynced(copy);
+      return false;
+    }
+    if (copy !== undefined && relation === "diverged")
+      progress(
+        `${this.local.stack}: saved the masters' copy in ${this.local.backUp(await this.download(copy))}`,
+      );
+    const revision = Math.max(copy?.revision ?? 0, synced?.revision ?? 0) + 1;
+    const header = `${revision} ${state.lineage} ${state.serial} ${state.digest}`;
+    const data = gzipSync(text).toString("base64");
+    const put = (one: Master) =>
+      one.change(["put", ...this.seenOn(one), `${copy?.revision ?? 0}`, header], data);
+    if (!(await Promise.all(nodes.map(put))).includes(true))
+      throw new Error(`${problemsOf(nodes)}. Your next command here uploads it`);
+    this.local.noteSynced(this.newest.copy);
+    return true;
+  }
+
+  private async download({ digest }: Copy): Promise<string> {
+    const { key, stack } = this.local;
+    const sources = this.masters().filter((one) => one.kept(key).copy?.digest === digest);
+    for (const master of sources) {
+      const text = unpacked(await master.ask(["get", key]));
+      if (versionOf(text)?.digest === digest) return text;
+    }
+    const why = problemsOf(sources) || "it has just changed, or is damaged";
+    throw new Error(`the masters' copy of the state of ${stack} could not be fetched: ${why}`);
+  }
+
+  /** The master refuses a change if it has got another mark since its report. */
+  private seenOn(master: Master): [key: string, token: string] {
+    return [this.local.key, master.kept(this.local.key).mark?.token ?? "none"];
+  }
+
+  private get newest(): { copy?: Copy; marks: Mark[] } {
+    return newest(this.masters().map((one) => one.kept(this.local.key)));
+  }
+
+  /** Whether the cluster runs, and neither side has its state. The apply refuses that, and must leave no trace on the masters. */
+  private get isStranger(): boolean {
+    const isLive = this.masters().some((one) => one.hasJoined && one.cluster.home === this.local.stack);
+    return isLive && this.newest.copy === undefined && this.local.read().state?.isStub !== false;
+  }
+}
+
+/** The problems of masters, in one line. */
+export function problemsOf(masters: readonly Master[]): string {
+  return masters
+    .flatMap(({ host, problem }) => (problem === undefined ? [] : `${host}: ${problem}`))
+    .join("; ");
+}
+
+function unpacked(encoded = ""): string {
+  try {
+    return gunzipSync(Buffer.from(encoded, "base64")).toString();
+  } catch {
+    return "";
+  }
+}
