@@ -65,9 +65,9 @@ async function changePasswords(project: EverydayProject): Promise<void> {
   if (secrets.some((one) => (interrupted + output + read("terraform.sites.tfstate")).includes(one)))
     throw new Error(`the secrets must be in ${SECRETS_FILE}, and in no output or state`);
   requireText(
-    "the refusal of a computer without the secret",
-    await project.type("npx cdktf-mesos deploy --auto-approve --skip-synth --var mesos_cluster_secrets=", 1),
-    /Copy the lines mesos_cluster_secrets/,
+    "the deploy of a computer without the secret",
+    await project.type("npx cdktf-mesos deploy --auto-approve --skip-synth --var mesos_cluster_secrets="),
+    /no changes/i,
   );
   requireText("the next plan", await project.type("npx cdktf-mesos diff --skip-synth"), /no changes/i);
 }

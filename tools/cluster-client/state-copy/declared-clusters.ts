@@ -51,7 +51,7 @@ export function declaredClusters(project: string, options: LoginOptions): Declar
 }
 
 /** Fills in variables, locals and `pathexpand`. Other expressions stay. */
-function withValues<T>(
+export function withValues<T>(
   value: T,
   { locals = {} }: Template,
   valueOf: (name: string) => string | undefined,

@@ -271,7 +271,7 @@ export class Join extends Construct {
 /** A plan checks generated and changed secrets by itself. They may be ephemeral, so no trigger can depend on them. */
 function keyChecksum(record: TerraformData, secret: string): string {
   const address = dependable(record);
-  const checksum = Fn.substr(Fn.sha256(`checksum:${secret}`), 0, 8);
+  const checksum = Fn.substr(Fn.sha256(Fn.join(":", ["checksum", secret])), 0, 8);
   return `%{ if ${address}.triggers_replace == null && !${hadNoKey(address)} }${checksum}%{ endif }`;
 }
 

@@ -1,5 +1,6 @@
 import { dependable, Fn, type LocalExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
+import { resolvedOnce } from "../../../private/resolved-once";
 import { TerraformData } from "../../../private/terraform-data";
 import { sshEnvironment } from "../../ssh/host-keys";
 import { localScript } from "../../ssh/local-scripts";
@@ -42,7 +43,8 @@ export class MasterGuard {
 
   /** Compares the passwords when the key changes, and before any of these hosts gets them. */
   public protect(join: Join, hosts: readonly MesosHost[]): void {
-    const compare = this.run("compare", { PASSWORD_HASH: Fn.sha256(join.derived("weave")) });
+    const weave = Fn.sha256(Fn.join(":", ["weave", join.secret]));
+    const compare = this.run("compare", { PASSWORD_HASH: resolvedOnce(Fn.sha256(weave)) });
     this.passed.provisioners = [compare];
     if (join.keyChecksum !== undefined) this.passed.addOverride("triggers_replace", join.keyChecksum);
     // after the step that waits for the host

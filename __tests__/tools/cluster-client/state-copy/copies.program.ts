@@ -1,0 +1,197 @@
+import { createHash } from "node:crypto";
+import * as fs from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { App, LocalBackend, S3Backend, TerraformStack, TerraformVariable } from "cdktf";
+import { HostCluster, MesosCluster } from "../../../../lib";
+import { type Purpose, StateCopies } from "../../../../tools/cluster-client/state-copy";
+
+// Jest's process.env is a copy, which neither children nor homedir get by themselves.
+jest.mock("node:os", () => ({ ...jest.requireActual<object>("node:os"), homedir: () => process.env.HOME }));
+jest.mock("node:child_process", () => {
+  const real = jest.requireActual<typeof import("node:child_process")>("node:child_process");
+  const withEnv =
+    (start: (file: string, args: string[], options: object) => unknown) =>
+    (file: string, args: string[], options: object) =>
+      start(file, args, { env: process.env, ...options });
+  return { ...real, spawn: withEnv(real.spawn), spawnSync: withEnv(real.spawnSync) };
+});
+
+const HOSTS = ["127.0.0.11", "127.0.0.12", "127.0.0.13"] as const;
+const [STATES, LOCK] = ["var/lib/cdktf-mesos/states", "run/cdktf-mesos-state.lock"];
+
+const top = fs.mkdtempSync(join(tmpdir(), "state-copy-"));
+const environment = process.env;
+let root: string;
+let printed: string;
+
+const read = (...parts: string[]) => fs.readFileSync(join(root, ...parts), "utf8");
+
+function write(file: string, text = ""): void {
+  fs.mkdirSync(dirname(join(root, file)), { recursive: true });
+  fs.writeFileSync(join(root, file), text);
+}
+
+function stateText(serial: number, id = "a"): string {
+  return JSON.stringify({
+    lineage: "l",
+    serial,
+    resources: [{ type: "null_resource", instances: [{ id: id + serial }] }],
+  });
+}
+
+async function command(
+  clone: string,
+  purpose: Purpose = "change",
+  work?: (copies: StateCopies) => Promise<void>,
+): Promise<void> {
+  const copies = new StateCopies(join(root, clone), ["shop"], {});
+  try {
+    await copies.open(purpose);
+    await work?.(copies);
+    await copies.save();
+  } finally {
+    await copies.close();
+  }
+}
+
+function deploy(clone: string, serial: number, meanwhile?: () => void): Promise<void> {
+  return command(clone, "change", (copies) =>
+    copies.during("mesos", async () => {
+      write(`${clone}/mesos.tfstate`, stateText(serial, clone));
+      meanwhile?.();
+    }),
+  );
+}
+
+beforeAll(() => {
+  const app = new App({ outdir: join(top, "out") });
+  const [mesos, shop, far] = [
+    new TerraformStack(app, "mesos"),
+    new TerraformStack(app, "shop"),
+    new TerraformStack(app, "far"),
+  ];
+  for (const stack of [mesos, shop]) new LocalBackend(stack, { path: `../../../${stack.node.id}.tfstate` });
+  new S3Backend(far, { bucket: "b", key: "k" });
+  const masters = HOSTS.map((host) => ({ host }));
+  const ssh = {
+    privateKeyFile: "/no/key",
+    port: new TerraformVariable(mesos, "port", { default: 2222 }).numberValue,
+  };
+  const cluster = new HostCluster(mesos, "Mesos", { clusterName: "home", masters, agents: masters, ssh });
+  for (const stack of [shop, far]) MesosCluster.fromCluster(stack, "Mesos", cluster);
+  app.synth();
+});
+afterAll(() => fs.rmSync(top, { recursive: true }));
+
+beforeEach(() => {
+  root = fs.mkdtempSync(join(top, "case-"));
+  process.env = {
+    ...environment,
+    HOME: root,
+    MASTERS: root,
+    PATH: `${join(__dirname, "bin")}:${environment.PATH}`,
+  };
+  printed = "";
+  jest.spyOn(process.stderr, "write").mockImplementation((text) => Boolean((printed += String(text))));
+  for (const clone of ["a", "b"])
+    fs.cpSync(join(top, "out"), join(root, clone, "cdktf.out"), { recursive: true });
+  for (const host of HOSTS) {
+    for (const file of ["root/any", "run/any", "etc/cdktf-mesos/secrets/joined"]) write(`${host}/${file}`);
+    write(`${host}/etc/cdktf-mesos/node.env`, 'CLUSTER_NAME="home"\n');
+  }
+  write("a/mesos.tfstate", stateText(1));
+});
+afterEach(() => {
+  process.env = environment;
+  jest.restoreAllMocks();
+});
+
+it("gives a clone the local states and the secret, which only root can read on the masters", async () => {
+  const password = createHash("sha256").update("weave:my secret").digest("hex");
+  for (const host of HOSTS) write(`${host}/etc/cdktf-mesos/secrets/weave`, `WEAVE_PASSWORD="${password}"\n`);
+  write(`${HOSTS[1]}/etc/cdktf-mesos/secrets/cluster`, `0123abcd ${btoa("my secret")}\n`);
+  write("a/shop.tfstate", stateText(7));
+  await command("a");
+
+  await command("b", "read");
+
+  expect([read("b/mesos.tfstate"), read("b/shop.tfstate")]).toEqual([stateText(1), stateText(7)]);
+  expect([read("b/.cluster-secrets/home-0123abcd.fetched"), read("b/.cluster-secrets/.gitignore")]).toEqual([
+    "my secret",
+    "*\n",
+  ]);
+  expect(fs.readdirSync(join(root, HOSTS[0], STATES))).toEqual(["default@mesos.copy", "default@shop.copy"]);
+  for (const file of [STATES, "etc/cdktf-mesos/secrets/cluster"])
+    expect(fs.statSync(join(root, HOSTS[0], file)).mode & 0o77).toBe(0);
+  expect(printed).not.toContain("my secret");
+});
+
+it("keeps the state of a workspace apart", async () => {
+  const file = "cdktf.out/stacks/mesos/terraform.tfstate.d/test/terraform.tfstate";
+  write(`a/${file}`, stateText(3));
+  process.env.TF_WORKSPACE = "test";
+  await command("a");
+
+  await command("b", "plan");
+
+  expect([read("b", file), fs.readdirSync(join(root, "b"))]).toEqual([stateText(3), ["cdktf.out"]]);
+});
+
+it("uploads after a failed apply, and fetches the newest copy although a master has missed it", async () => {
+  const fail = () => {
+    write(`${HOSTS[0]}/down`);
+    throw new Error("the apply has failed");
+  };
+  await expect(deploy("a", 2, fail)).rejects.toThrow("the apply has failed");
+  fs.rmSync(join(root, HOSTS[0], "down"));
+  write("b/mesos.tfstate", stateText(1));
+
+  await command("b");
+
+  expect(read("b/mesos.tfstate")).toBe(stateText(2));
+  expect(read(/b\/mesos\S+backup/.exec(printed)?.[0] ?? "")).toBe(stateText(1));
+  expect(fs.readdirSync(join(root, HOSTS[0], STATES))).toEqual(["default@mesos.copy"]);
+});
+
+it("is refused by the lock of another command until that expires, and leaves none of its own", async () => {
+  write(`${HOSTS[1]}/${LOCK}`, "elsewhere-1 ann@laptop (deploy)\n");
+
+  await expect(command("a")).rejects.toThrow("the cluster home is locked by ann@laptop (deploy)");
+  await command("a", "plan");
+  fs.utimesSync(join(root, HOSTS[1], LOCK), 0, 0);
+  await command("a");
+
+  expect(HOSTS.filter((host) => fs.existsSync(join(root, host, LOCK)))).toEqual([]);
+});
+
+it("lets only the owner of the newest state go on while the masters cannot write, and notices an override", async () => {
+  await command("a");
+  const fill = () => {
+    for (const host of HOSTS)
+      for (const kind of ["copy", "outdated"]) write(`${host}/${STATES}/default@mesos.${kind}.new/full`);
+  };
+  fill();
+  await deploy("a", 2);
+  await deploy("a", 9);
+  expect(printed).toContain("the state of mesos is only in this folder for now");
+  await expect(command("b")).rejects.toThrow(/is outdated[^]*--force-state/);
+
+  for (const host of HOSTS)
+    fs.rmSync(join(root, host, STATES, "default@mesos.copy.new"), { recursive: true });
+  process.env.CDKTF_MESOS_FORCE_STATE = "true";
+  await deploy("b", 3);
+  delete process.env.CDKTF_MESOS_FORCE_STATE;
+
+  await expect(command("a")).rejects.toThrow("(serial 9) and the masters' copy (serial 3) have both changed");
+  expect(read("a/mesos.tfstate")).toBe(stateText(9));
+});
+
+it("leaves nothing on a blank host, or on one of another cluster", async () => {
+  fs.rmSync(join(root, HOSTS[0], "etc"), { recursive: true });
+  write(`${HOSTS[1]}/etc/cdktf-mesos/node.env`, 'CLUSTER_NAME="other"\n');
+
+  await deploy("a", 2);
+
+  expect(HOSTS.map((host) => fs.existsSync(join(root, host, "var")))).toEqual([false, false, true]);
+});
