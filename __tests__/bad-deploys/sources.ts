@@ -19,7 +19,6 @@ export interface Sources {
   /** Name of the store's volume. Without one, it has only the `VOLUME` of its image. */
   readonly volume?: string;
   readonly dataFolders?: Readonly<Record<string, string>>;
-  readonly instanceId?: string;
   readonly mistake?: Mistake;
   /** Whether a service that crashes keeps the default of `startTimeoutSec`, which costs over a minute. */
   readonly isPatient?: boolean;
@@ -44,10 +43,10 @@ const program = (project: string) => `import { readFileSync } from "node:fs";
 import { App, TerraformStack } from "cdktf";
 import { ComposeApplication, DefaultsVersion, HostCluster } from "cdktf-mesos";
 
-const { instanceId, ...props } = JSON.parse(readFileSync("${project}/props.json", "utf8"));
+const props = JSON.parse(readFileSync("${project}/props.json", "utf8"));
 const app = new App();
 const stack = new TerraformStack(app, "my-app");
-const server = { host: "192.0.2.11", instanceId };
+const server = { host: "192.0.2.11" };
 const cluster = new HostCluster(stack, "Mesos", {
   clusterName: "my-app", masters: [server], agents: [server], defaultsVersion: DefaultsVersion.V11 ?? DefaultsVersion.V10,
   ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" }, router: { cidrs: ["0.0.0.0/0"] },
@@ -102,8 +101,8 @@ function composeFile({ setting, web, store, volume, mistake }: Sources): object 
   };
 }
 
-function propsOf({ web, mistake, isPatient, dataFolders, instanceId }: Sources): object {
+function propsOf({ web, mistake, isPatient, dataFolders }: Sources): object {
   const limit = (role: string) => (mistake?.endsWith(role) && !isPatient ? { startTimeoutSec: 10 } : {});
   const services = { [web]: { routes: [{ port: 8080 }], ...limit("web") }, worker: limit("worker") };
-  return { services, dataFolders, instanceId };
+  return { services, dataFolders };
 }

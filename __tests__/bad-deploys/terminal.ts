@@ -53,7 +53,7 @@ export class Terminal {
    * @param interruptAt number of the line of output at which Ctrl-C is pressed
    */
   public async run(words: string, interruptAt?: number): Promise<CommandRun> {
-    const line = words.replace(/^deploy\b.*/, "$& --auto-approve");
+    const line = words.replace(/^(?:deploy|recover)\b.*/, "$& --auto-approve");
     const child = this.kept.startShell(
       `exec '${process.execPath}' '${this.program}' ${line}`,
       interruptAt !== undefined,

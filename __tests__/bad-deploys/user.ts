@@ -185,7 +185,6 @@ export class User {
 
   /** Runs the commands below `Next:`, and returns the result of the last. */
   private async follow(output: string): Promise<CommandRun> {
-    if (output.includes("a new 'instanceId'")) this.write({ instanceId: `id${++this.edits}` });
     const commands: string[] = output.split(/^Next:$/m)[1]?.match(/(?<=^ +npx cdktf-mesos ).*/gm) ?? [];
     const last = commands.pop();
     if (last === undefined) throw new Error("the failure advises no command");

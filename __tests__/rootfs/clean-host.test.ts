@@ -110,6 +110,29 @@ describe("clean-host", () => {
     });
   });
 
+  it.each(["Connection refused", "Connection reset"])(
+    "tries a host in 'gone' only once after %s",
+    async (error) => {
+      sandbox.command("ssh", `echo '${error}' >>"$4"; exit 255`);
+
+      expect(await clean("192.168.1.12")).toMatchObject({ code: 0 });
+      expect(sandbox.calls("ssh")).toHaveLength(1);
+    },
+  );
+
+  it("spares the node of another cluster, but not one that has this cluster's former name", async () => {
+    sandbox.command("ssh", 'cd && exec sh -c "$(sed "s#/etc/cdktf-mesos/#$HOME/#" <<<"${!#}")"');
+    sandbox.write("node.env", 'CLUSTER_NAME="blog"\n');
+    sandbox.write("node/bin/remove-node", "#!/usr/bin/env bash\necho removed >&2\n", 0o755);
+
+    expect(await clean("", { CLUSTER_NAMES: "blog-2 " })).toMatchObject({
+      code: 0,
+      stderr: expect.stringMatching(/^192.168.1.12 belongs to the cluster blog\n.* stays as it is.\n$/),
+    });
+    expect([sandbox.calls("sudo"), isRecorded()]).toEqual([[], true]);
+    expect(await clean("", { CLUSTER_NAMES: "blog-2 blog" })).toMatchObject({ code: 0, stderr: "removed\n" });
+  });
+
   it("finds a host that has moved and got another login since the last deploy", async () => {
     hostShows(OLD.public);
 

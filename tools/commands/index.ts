@@ -37,6 +37,7 @@ const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summar
     ["cp", "cluster", "Copy files to or from a container or a volume"],
     ["backup", "cluster", "Back up volumes"],
     ["restore", "cluster", "Restore a volume from a backup"],
+    ["recover", "cluster", "Set up a lost server again, and restore its volumes"],
     ["upload", "cluster", "Settle conflicts between your files and a volume's"],
     ["move-volume", "cluster", "Move a volume to another agent"],
     ["move-data", "cluster", "Move the data in a container into a new volume"],

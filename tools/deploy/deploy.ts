@@ -2,13 +2,16 @@ import { withPins } from "../cluster-client/pins";
 import { COMMAND } from "../terminal/command-name";
 import { shellWord } from "../terminal/shell-word";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
-import { readChoice } from "./chosen-services";
+import { type Choice, readChoice } from "./chosen-services";
+import { refuseBlankHosts } from "./failure/lost-hosts";
+import { JobRoom } from "./job-room";
 import { moveStates } from "./move-states";
 import { type PlanOptions, StackPlanner } from "./plan-stack";
 import { applyPreparedFirst, type PlanSteps } from "./prepare-first";
 import { Results } from "./progress/results";
 import { checkServices, type DeployedStack } from "./service-check";
-import { inSession } from "./session";
+import { inSession, type Session } from "./session";
+import { TerraformFailure } from "../terraform/run-terraform";
 import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 import type { DeployPlan } from "./summary";
 
@@ -18,6 +21,8 @@ const AFTER_STOP =
 /** Options of the command `deploy`. */
 export interface DeployOptions extends ApplyOptions, PlanOptions {
   readonly skipUrlCheck?: boolean;
+  /** For a command that has asked already: whether a plan goes beyond what the user has confirmed. */
+  readonly needsQuestion?: (planned: PlannedStack) => boolean;
 }
 
 /**
@@ -30,53 +35,68 @@ export async function deploy(names: readonly string[], options: DeployOptions): 
   const choice = readChoice(names);
   const words = ["deploy", ...(choice.services.size > 0 ? names.map(shellWord) : []), ...flags].join(" ");
   const afterStop = `${AFTER_STOP}\nTo continue, run npx ${COMMAND} ${words} again`;
-  await inSession(names, { ...options, stacks: choice.stacks }, afterStop, async (session) => {
-    const { signal } = session.stop;
-    const runners = session.chosen.map(session.runnerOf);
-    if (options.migrateState) await moveStates(runners, true, signal);
-    // so that no machine is created if a later stack cannot get its providers or its state
-    const known: StackRunner[] = [];
-    for (const runner of runners) if (!(await runner.prepare(signal))) known.push(runner);
-    // the first stack fails early enough by itself
-    for (const runner of runners.slice(1)) await runner.requireSavedPlans(signal);
-    const results = new Results(session, runners);
-    const planner = new StackPlanner(session, choice, options);
-    const early = planEarly(planner, known, signal);
-    const { moves } = planner;
-    const deployPlan = async (runner: StackRunner, planned: DeployPlan): Promise<void> => {
-      if (planned.plan === undefined) return showPlan(planned, options);
-      const steps: PlanSteps = {
-        approve: async (part) => {
-          await showPlan(part, options);
-          await early.drop();
-          await confirm(`Deploy ${runner.name}?`, options, signal);
-        },
-        apply: (part) =>
-          withPins(part.pins ?? [], () => applyPlan(session, runner, part, options, results.hear)),
-      };
-      await steps.approve(planned);
-      await (planner.isPart(runner)
-        ? steps.apply(planned)
-        : applyPreparedFirst(runner, planned, steps, signal));
-      results.changed(runner.name);
-      moves.changed();
+  await inSession(names, { ...options, stacks: choice.stacks }, afterStop, (session) =>
+    deployStacks(session, session.chosen.map(session.runnerOf), options, names, choice),
+  );
+}
+
+/** The same within the session of any command. */
+export async function deployStacks(
+  session: Session,
+  runners: readonly StackRunner[],
+  options: DeployOptions,
+  names: readonly string[] = [],
+  choice: Choice = readChoice(names),
+): Promise<void> {
+  const { signal } = session.stop;
+  if (options.migrateState) await moveStates(runners, true, signal);
+  // so that no machine is created if a later stack cannot get its providers or its state
+  const known: StackRunner[] = [];
+  for (const runner of runners) if (!(await runner.prepare(signal))) known.push(runner);
+  // the first stack fails early enough by itself
+  for (const runner of runners.slice(1)) await runner.requireSavedPlans(signal);
+  const results = new Results(session, runners);
+  const room = new JobRoom();
+  const hear = (line: string): void => [results, room].forEach((one) => one.hear(line));
+  const planner = new StackPlanner(session, choice, options);
+  const early = planEarly(planner, known, signal);
+  const { moves } = planner;
+  const deployPlan = async (runner: StackRunner, planned: DeployPlan): Promise<void> => {
+    if (planned.plan === undefined) return showPlan(planned, options);
+    const steps: PlanSteps = {
+      approve: async (part) => {
+        await showPlan(part, options);
+        await early.drop();
+        if (options.needsQuestion?.(part) ?? true) await confirm(`Deploy ${runner.name}?`, options, signal);
+      },
+      apply: (part) => withPins(part.pins ?? [], () => applyPlan(session, runner, part, options, hear)),
     };
-    const deployed: DeployedStack[] = [];
-    try {
-      for (const runner of runners) {
-        const planned = await (early.take(runner) ?? planner.first(runner));
-        const completed = await planner.completed(runner, planned);
-        await deployPlan(runner, completed);
-        deployed.push({ ...completed, only: choice.services.get(runner.name) });
-      }
-    } finally {
-      await early.drop();
+    await steps.approve(planned);
+    await (planner.isPart(runner)
+      ? steps.apply(planned)
+      : applyPreparedFirst(runner, planned, steps, signal));
+    results.changed(runner.name);
+    moves.changed();
+  };
+  const deployed: DeployedStack[] = [];
+  try {
+    for (const runner of runners) {
+      const planned = await (early.take(runner) ?? planner.first(runner));
+      const completed = await planner.completed(runner, planned);
+      await deployPlan(runner, completed).catch(async (error: unknown) => {
+        if (error instanceof TerraformFailure) await refuseBlankHosts(completed, signal);
+        throw error;
+      });
+      deployed.push({ ...completed, only: choice.services.get(runner.name) });
     }
-    await checkServices({ ...session, names, options }, deployed);
-    await results.print();
-    if (!options.skipUrlCheck) await results.check([...choice.services.values()].flat());
-    moves.warn();
-  });
+  } finally {
+    await early.drop();
+  }
+  await checkServices({ ...session, names, options }, deployed);
+  await results.print();
+  if (!options.skipUrlCheck) await results.check([...choice.services.values()].flat());
+  await room.warn(deployed, signal);
+  moves.warn();
 }
 
 /** Plans that are made before their turn. They hold as long as no other stack is changed. */

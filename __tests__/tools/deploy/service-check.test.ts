@@ -154,8 +154,8 @@ test("a deploy fails at once if the masters have lost its tasks, or have another
 
 test.each<[Partial<MasterAnswer>, RegExp, string, number]>([
   [{ fault: "unreachable", error: "refused" }, /cannot be reached: refused\n +Start it/, "deploy", 0],
-  [{ fault: "unreachable", error: "run accept-host-key" }, /reinstalled.*'instanceId'/, "deploy", 0],
-  [{ fault: "blank" }, /none of the cluster's files.*'instanceId'/, "deploy", 0],
+  [{ fault: "unreachable", error: "run accept-host-key" }, /run accept-host-key$/, "deploy", 0],
+  [{ fault: "blank" }, /none of the cluster's files/, "recover", 0],
   [{ fault: "no-launcher" }, /missing or damaged$/, "deploy --repair", 0],
   [{ fault: "no-leader" }, /no leading Mesos master/, "deploy", 45],
   [{ replicas: [{ launcher_down: true } as ReplicaStatus] }, /launcher does not run/, "deploy", 45],

@@ -65,6 +65,7 @@ export function destroyStep(scope: Construct, props: StepProps): LocalExecProvis
     when: "destroy",
     command: localCommand(scope, props),
     environment: {
+      ...(ssh.gone?.length ? { GONE_HOSTS: ssh.gone.join(" ") } : {}),
       ...props.environment,
       SSH_HOSTS: "${self.output.hosts}",
       SSH_USER: "${self.output.user}",

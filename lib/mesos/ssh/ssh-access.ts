@@ -66,6 +66,8 @@ export type ResolvedSshAccess = SshAccess &
   Required<Pick<SshAccess, "user" | "port" | "bastionPort" | "connectTimeoutSec">> & {
     /** All hosts, if they are existing ones, which may have logins of their own. */
     readonly hosts?: readonly MesosHost[];
+    /** Names of the hosts that do not come back. */
+    readonly gone?: readonly string[];
   };
 
 const DEFAULT_CONNECT_TIMEOUT_SEC = 900;

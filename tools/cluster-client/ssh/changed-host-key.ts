@@ -14,8 +14,10 @@ const REFUSED = /ost key (?:is known )?for (\S+) (?:has changed )?and you have r
 export function explainedRefusal(stderr: string): string {
   const record = REFUSED.exec(stderr)?.[1];
   if (record === undefined) return stderr;
+  // Machines on AWS have the id of their instance, and bastions a port.
+  const reinstalled = /^i-|:/.test(record) ? "" : `If you have reinstalled it, run npx ${COMMAND} recover. `;
   return (
-    `Host key verification failed: ${record} has a different host key than the recorded one. ` +
+    `Host key verification failed: ${record} has a different host key than the recorded one. ${reinstalled}` +
     `To check the new key and accept it, run: npx ${COMMAND} accept-host-key ${shellWord(record)}`
   );
 }

@@ -1,6 +1,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { text } from "node:stream/consumers";
+import { COMMAND } from "../../terminal/command-name";
 import { shellWord } from "../../terminal/shell-word";
 import type { DeployedCluster } from "../deployed-cluster";
 import { ownOutput, readableLine, type Run } from "./login-shell";
@@ -44,10 +45,20 @@ export function onMaster(cluster: DeployedCluster, command: string): RemoteRun {
     errors.push(`${master}: ${run.stderr}`);
     if (run.status === SSH_COULD_NOT_CONNECT) continue;
     if (/command not found|No such file/.test(run.stderr))
-      errors.push("deploy the stack of the services first");
+      errors.push(
+        isBlank(cluster, master)
+          ? `it has none of the cluster's files; to set it up again, run: npx ${COMMAND} recover`
+          : "deploy the stack of the services first",
+      );
     break;
   }
   throw new Error(`no master could be queried: ${errors.join("; ")}`);
+}
+
+/** Only clusters that we have set up name the addresses of their nodes, and have this file. */
+function isBlank(cluster: DeployedCluster, host: string): boolean {
+  const command = "[ -e /etc/cdktf-mesos/node.env ] || echo blank";
+  return cluster.nodeAddresses !== undefined && runOn(cluster, host, command).stdout.includes("blank");
 }
 
 /** Runs a command on several hosts at once. */

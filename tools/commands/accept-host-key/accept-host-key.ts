@@ -1,7 +1,9 @@
 import { cluster } from "../../cluster-client/chosen-cluster";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { withKeyAgents } from "../../cluster-client/ssh/key-agent";
 import { machineLogin } from "../../cluster-client/ssh/login";
 import { confirm } from "../../deploy/apply";
+import { COMMAND } from "../../terminal/command-name";
 import { print, warn } from "../../terminal/print";
 import { type Machine, machineAt, machinesOf, namedMachine, refusedMachine } from "./machines";
 import { expireRecord, type HostKey, ownersOf, recordedKeys, writeRecord } from "./records";
@@ -27,6 +29,46 @@ export async function acceptHostKeys(name: string | undefined, options: AcceptOp
   }
 }
 
+/**
+ * Records the keys with these fingerprints, and asks about any other key that has changed. It leaves it to the next login to report a
+ * machine that does not answer, and to record the key of one that is new.
+ *
+ * @throws Error if a changed key is not confirmed, or no machine has one of the fingerprints
+ */
+export async function acceptChangedKeys(
+  declared: DeployedCluster,
+  fingerprints: readonly string[],
+): Promise<void> {
+  const unused = new Set(fingerprints);
+  const problems: string[] = [];
+  for (const machine of machinesOf(declared)) {
+    const recorded = recordedKeys(machineLogin(machine.cluster, machine.host).record);
+    const keys: HostKey[] = [];
+    try {
+      for (const key of shownKeys(machine, recorded)) {
+        keys.push(key);
+        if (fingerprints.length === 0 || fingerprints.includes(key.fingerprint)) break;
+      }
+    } catch (error) {
+      problems.push((error as Error).message);
+    }
+    const named = keys.find(({ fingerprint }) => fingerprints.includes(fingerprint));
+    const key = named ?? keys[0];
+    if (key === undefined) continue;
+    unused.delete(key.fingerprint);
+    const isRecorded = recorded.some(({ base64 }) => base64 === keys[0]?.base64);
+    if (!isRecorded && (named || recorded.length > 0))
+      await replaceKey(machine, recorded, key, named !== undefined);
+  }
+  if (unused.size > 0)
+    throw new Error(
+      [
+        `--fingerprint must be that of a host, got ${[...unused].join(", ")}, which none has shown`,
+        ...problems,
+      ].join("\n"),
+    );
+}
+
 async function chosenMachines(
   name: string | undefined,
   { fingerprint, address }: AcceptOptions,
@@ -49,17 +91,26 @@ async function accept(machine: Machine, fingerprint: string | undefined): Promis
     expireRecord(record);
     return print(`${machine.name} has the recorded host key, ${key.fingerprint}`);
   }
+  await replaceKey(machine, recorded, key, fingerprint !== undefined);
+  if (recorded.length > 0 && !isOnAws(record))
+    print(`If you have reinstalled a host of the cluster, set it up again with: npx ${COMMAND} recover`);
+}
+
+/** @throws Error unless the user has named the key, or confirms it */
+async function replaceKey(
+  machine: Machine,
+  recorded: readonly HostKey[],
+  key: HostKey,
+  isNamed: boolean,
+): Promise<void> {
+  const { record } = machineLogin(machine.cluster, machine.host);
   comparison(machine, recorded, key).forEach(print);
-  if (fingerprint === undefined) {
+  if (!isNamed) {
     howToCheck(record, key).forEach(print);
     await ask();
   }
   writeRecord(record, key);
   print(`The key of ${machine.name} is recorded on this computer.`);
-  if (recorded.length > 0 && !isOnAws(record))
-    print(
-      "If you have reinstalled a host of the cluster, give it a new 'instanceId', so that a deploy sets it up again.",
-    );
 }
 
 /** @throws Error unless the machine has a key with this fingerprint, if one is given */

@@ -32,7 +32,7 @@ export const command: Command = new Command("accept-host-key")
   );
 
 /** Also takes a whole line of `ssh-keygen -l`. */
-function fingerprint(text: string): string {
+export function fingerprint(text: string): string {
   const hash = /(?:^|SHA256:)([A-Za-z0-9+/]{43})(?![A-Za-z0-9+/])/.exec(text)?.[1];
   if (hash !== undefined) return `SHA256:${hash}`;
   throw new InvalidArgumentError("It must be SHA256: and 43 characters, as ssh-keygen -l prints it.");

@@ -61,7 +61,7 @@ async function lostFolders(
   if (startEmpty && areAllLost) return moves.map(({ from }) => from.name);
   const fix = moves.some(({ from }) => from.machine !== undefined)
     ? `undo the edit, and first run: npx ${COMMAND} replace NODE`
-    : "move only its volumes, with --start-empty, and restore a backup";
+    : `restore its volumes on their new agent: npx ${COMMAND} recover`;
   throw new Error(
     `${silent.map(({ host, stderr }) => `${host} does not answer (${stderr})`).join(", ")}. If it is lost, ${fix}`,
   );

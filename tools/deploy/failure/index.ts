@@ -12,6 +12,7 @@ import { TerraformFailure } from "../../terraform/run-terraform";
 import { Roles } from "../progress/roles";
 import type { VariableOptions } from "../../terraform/variables";
 import { knownCause } from "./known-causes";
+import { lossAdvice } from "./lost-hosts";
 import type { Cause, FailedCommand } from "./cause";
 import { scriptCause, scriptOutputs } from "./script-cause";
 
@@ -30,13 +31,19 @@ export interface Invocation {
     readonly verbose?: boolean;
     readonly pull?: boolean;
     readonly repair?: boolean;
+    /** More flags of the command, as the user would type them. */
+    readonly flags?: readonly string[];
   };
 }
 
-/** The current command with these names and options, for the user to run. */
-export function commandLine(names: readonly string[], options: Invocation["options"]): string {
+/** The current command, or another, with these names and options, for the user to run. */
+export function commandLine(
+  names: readonly string[],
+  options: Invocation["options"],
+  command = program.args[0] ?? "deploy",
+): string {
   return [
-    ...["npx", COMMAND, program.args[0] ?? "deploy", ...names.map(shellWord)],
+    ...["npx", COMMAND, command, ...names.map(shellWord), ...(options.flags ?? [])],
     ...(["pull", "repair"] as const).flatMap((flag) => (options[flag] ? `--${flag}` : [])),
     // a value may be a secret
     ...(options.var ?? []).map((text) => `--var ${text.split("=")[0]}=…`),
@@ -84,6 +91,7 @@ export function explain({ stackName, command, run }: TerraformFailure, failed: F
         knownCause(error, failed) ?? scriptCause(error, outputs, roles, failed) ?? otherCause(error, roles),
     ),
   );
+  causes.push(...lossAdvice(run.output, failed));
   const brief = new Set(causes.filter(({ isScript }) => isScript).slice(DETAILED));
   const shown = causes.filter((cause) => !brief.has(cause));
   const next = new Set([...shown.flatMap((cause) => cause.next ?? []), failed.again]);

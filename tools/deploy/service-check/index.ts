@@ -117,7 +117,11 @@ function adviceFor({ project, all, names, options }: Context, stack: string, clu
   return {
     command: (words) => `npx ${COMMAND}${hasSeveral ? ` --cluster ${shellWord(cluster)}` : ""} ${words}`,
     deploy: (flag, services) =>
-      commandLine(services?.map(unique) ?? names, flag ? { ...options, [flag]: true } : options),
+      commandLine(
+        services?.map(unique) ?? names,
+        { ...options, flags: [], ...(flag && { [flag]: true }) },
+        "deploy",
+      ),
     ownsMachines: clusters.some(({ name, isImported }) => name === cluster && !isImported),
   };
 }

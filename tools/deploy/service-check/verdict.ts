@@ -24,8 +24,6 @@ export interface Verdict {
 /** Number of services for which commands that show the cause are listed. */
 const EXPLAINED = 3;
 
-const SET_UP_AGAIN = "give it a new 'instanceId' in your program, so that the next deploy sets it up again";
-
 /** The verdict on one cluster. */
 export function verdictOf({ answers, findings }: Outcome, advice: Advice): Verdict {
   const faults = answers.filter((one) => !isWorking(one)).map((one) => masterFault(one, advice));
@@ -71,13 +69,18 @@ function masterFault(
 ): { text: string; next: string[] } {
   const onIt = (line: string) => advice.command(`ssh ${shellWord(name)} -- sudo ${line}`);
   if (fault === "unreachable") {
+    // The error about a changed host key has its own advice.
     const fix = error.includes("accept-host-key")
-      ? `If it is a host of your own that you have reinstalled, also ${SET_UP_AGAIN}.`
-      : "Start it if it is down, and check that its firewall lets this computer log in.";
-    return { text: `${name} cannot be reached: ${error}\n  ${fix}`, next: [advice.deploy()] };
+      ? ""
+      : "\n  Start it if it is down, and check that its firewall lets this computer log in." +
+        `\n  If it is a host of your own that is lost, put a new server's address into your program, and run: ${advice.command("recover")}`;
+    return { text: `${name} cannot be reached: ${error}${fix}`, next: [advice.deploy()] };
   }
   if (fault === "blank" && advice.ownsMachines)
-    return { text: `${name} has none of the cluster's files; ${SET_UP_AGAIN}`, next: [advice.deploy()] };
+    return {
+      text: `${name} has none of the cluster's files, so it must be set up again`,
+      next: [advice.command("recover")],
+    };
   if (fault === "no-leader")
     return {
       text: `${name} finds no leading Mesos master, so nothing restarts a task that fails`,

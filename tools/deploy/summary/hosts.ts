@@ -5,7 +5,12 @@ import type { Item, MachineAction } from "./summary";
 
 type Host = Omit<Item, "action"> & { readonly action?: MachineAction; readonly runsTasks?: boolean };
 
-const REMOVAL = /^terraform_data\.(?:\w+_)?(?:Master(\d+)|Agent)Removal_[0-9A-F]{8}(?:\[|$)/;
+const REMOVAL = /^terraform_data\.(?:[\w-]+_)?(?:Master(\d+)|Agent)Removal_[0-9A-F]{8}(?:\[|$)/;
+
+/** Whether a resource cleans a host. */
+export function isHostRemoval({ address }: Change): boolean {
+  return REMOVAL.test(address);
+}
 
 /** All hosts of a plan, also those that stay as they are. */
 export function hostsOf(changes: readonly Change[]): Host[] {

@@ -1,8 +1,9 @@
 import type { ITerraformDependable, LocalExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
+import { keepAttribute } from "../../../private/kept-value";
 import type { TerraformData } from "../../../private/terraform-data";
 import { machineList } from "../../ssh/host-keys";
-import { onDestroy } from "../../ssh/on-destroy";
+import { onDestroy, type OnDestroyProps } from "../../ssh/on-destroy";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import type { PlannedHost } from "./cluster-host";
 
@@ -11,6 +12,7 @@ export const ROOT = "/opt/cdktf-mesos";
 
 /** Properties that all hosts have in common. */
 export interface HostRemovalProps {
+  readonly clusterName: string;
   readonly ssh: ResolvedSshAccess;
   /** Resources that must still exist when a host is cleaned. */
   readonly dependsOn: readonly ITerraformDependable[];
@@ -32,8 +34,7 @@ export function removeMaster(
   before: readonly LocalExecProvisioner[],
   props: HostRemovalProps,
 ): TerraformData {
-  return onDestroy(scope, id, {
-    ...cleaning(props),
+  return cleaning(scope, id, props, {
     hosts: machineList([host.machine]),
     before,
     triggersReplace: { instance_id: host.instanceId },
@@ -52,8 +53,7 @@ export function removeAgents(
   hosts: readonly PlannedHost[],
   props: HostRemovalProps,
 ): TerraformData {
-  const removal = onDestroy(scope, id, {
-    ...cleaning(props),
+  const removal = cleaning(scope, id, props, {
     hosts: "${each.value.machine}",
     triggersReplace: { instance_id: "${each.value.instance_id}" },
   });
@@ -64,7 +64,20 @@ export function removeAgents(
   return removal;
 }
 
-/** Properties of a resource that cleans hosts. */
-function cleaning({ gone, ...props }: HostRemovalProps) {
-  return { ...props, root: ROOT, command: "clean-host", environment: { GONE_HOSTS: gone.join(" ") } };
+/** Creates a resource that cleans hosts. A node keeps the name that its cluster had at the setup, so the state does too. */
+function cleaning(
+  scope: Construct,
+  id: string,
+  { clusterName, gone, ...props }: HostRemovalProps,
+  more: Pick<OnDestroyProps, "hosts" | "before" | "triggersReplace">,
+): TerraformData {
+  const removal = onDestroy(scope, id, {
+    ...{ ...props, ...more, root: ROOT, command: "clean-host", own: { cluster: clusterName } },
+    environment: {
+      GONE_HOSTS: gone.join(" "),
+      CLUSTER_NAMES: `${clusterName} \${try(self.output.cluster, "")}`,
+    },
+  });
+  keepAttribute(removal, "input.cluster", JSON.stringify(clusterName));
+  return removal;
 }

@@ -70,7 +70,7 @@ SSH_REFUSED_SEC=240
 
 # Logs in again where the machine turned the connection away. sshd does so at random, or answers late, when many come at once
 # (MaxStartups), and all services start or stop side by side. A firewall may refuse all but a few connections in 30 seconds, and counts
-# those too: only a pause helps. Who does not answer at all is not asked again. What ssh itself says goes to $said.
+# those too: only a pause helps. A machine that does not answer at all, or is in 'gone', gets one try. What ssh itself says goes to $said.
 ssh_again() { # HOST NAME COMMAND
   local tries=5 refused_since='' status shared greeting=$said.begin has_begun
   while :; do
@@ -81,7 +81,7 @@ ssh_again() { # HOST NAME COMMAND
     if [[ ! -S $shared ]]; then turns_take "$2" 1; fi
     ssh_to "$@" < <(ssh_print_input) || status=$?
     if [[ -e $greeting ]]; then has_begun=yes && rm -f "$greeting"; fi
-    if ((status != SSH_COULD_NOT_CONNECT)); then return "$status"; fi
+    if ((status != SSH_COULD_NOT_CONNECT)) || login_is_gone "$2"; then return "$status"; fi
     # If a shared connection breaks, ssh gives no reason. The command may have started anyway, so it must be safe to repeat.
     if [[ -n $shared && -z $has_begun && ! -s $said ]]; then echo "Connection closed" >"$said"; fi
     if grep -q 'Connection refused' "$said"; then

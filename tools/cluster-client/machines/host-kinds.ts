@@ -1,0 +1,32 @@
+import type { DeployedCluster } from "../deployed-cluster";
+import { LAUNCHER_DIRECTORY } from "../launcher-directory";
+import { onEach } from "../ssh/run";
+
+/** What answers at the address of a host. */
+export interface HostAnswer {
+  readonly host: string;
+  /** A `blank` host is no node at all, and a `foreign` one belongs to another cluster. */
+  readonly kind: "node" | "blank" | "foreign" | "unreachable";
+  /** The name of its cluster, or the error of ssh. */
+  readonly detail: string;
+  readonly hasLauncher?: boolean;
+}
+
+const SETTINGS = "/etc/cdktf-mesos/node.env";
+
+const COMMAND = `if [ -d ${LAUNCHER_DIRECTORY} ]; then echo launcher; fi; if [ -e ${SETTINGS} ]; then grep ^CLUSTER_NAME= ${SETTINGS}; fi`;
+
+/** Asks hosts whether they are nodes of the cluster. It changes nothing there. */
+export async function askHostKinds(
+  cluster: DeployedCluster,
+  hosts: readonly string[],
+): Promise<HostAnswer[]> {
+  return (await onEach(cluster, hosts, COMMAND)).map(({ host, status, stdout, stderr }) => {
+    if (status !== 0)
+      return { host, kind: "unreachable", detail: stderr.split("\n").at(-1) || `${SETTINGS} is damaged` };
+    const name = /^CLUSTER_NAME="(.*)"$/m.exec(stdout)?.[1];
+    if (name === undefined) return { host, kind: "blank", detail: "" };
+    const kind = name === cluster.name ? "node" : "foreign";
+    return { host, kind, detail: name, hasLauncher: stdout.startsWith("launcher") };
+  });
+}

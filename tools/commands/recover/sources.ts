@@ -1,0 +1,127 @@
+/** Chooses the data for each lost volume, and puts it in place. */
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import {
+  AmbiguousBackup,
+  chooseBackup,
+  describeBackup,
+  type FoundBackup,
+  repositoriesOf,
+  unpackBackup,
+} from "../../cluster-client/volumes/backups";
+import type { DeployedVolume } from "../../cluster-client/volumes/deployed-volumes";
+import { switchData, volumeData } from "../../cluster-client/volumes/volume-data";
+import { usersOf, whileStopped } from "../../cluster-client/volumes/volume-users";
+import { print, progress } from "../../terminal/print";
+import { surveyVolumes } from "./hosts";
+import type { RecoverOptions } from "./options";
+import { backupJobs, isDisposable, type Stack } from "./resources";
+
+/** The origin of a lost volume's data. With neither a backup nor jobs, it starts empty. */
+export interface Source {
+  readonly volume: DeployedVolume;
+  readonly backup?: FoundBackup;
+  /** The resources of its scheduled backups, if the backup is yet to be found. Only the cluster can open their repositories. */
+  readonly jobs: readonly string[];
+  readonly mayBeEmpty: boolean;
+}
+
+/**
+ * Finds out as much as this computer can without the cluster.
+ *
+ * @throws Error with the fix, if the volume would start empty without the user's consent
+ */
+export async function sourceOf(
+  cluster: DeployedCluster,
+  volume: DeployedVolume,
+  stacks: readonly Stack[],
+  options: RecoverOptions,
+): Promise<Source> {
+  const { name } = volume;
+  if (options.startEmpty?.includes(name)) return { volume, jobs: [], mayBeEmpty: true };
+  const jobs =
+    options.from === undefined ? stacks.flatMap(({ template }) => backupJobs(template, volume)) : [];
+  const source = { volume, jobs, mayBeEmpty: isDisposable(stacks, volume) && !options.backup?.has(name) };
+  // A variable in the shell must not make a recovery depend on a repository that it does not need.
+  const from = options.from ?? (source.mayBeEmpty ? undefined : process.env.RESTIC_REPOSITORY);
+  if (jobs.length > 0 || (!from && source.mayBeEmpty)) return source;
+  if (from) return withBackup(cluster, source, { ...options, from });
+  throw new Error(
+    `the volume ${name} is lost, and the program has no VolumeBackup for it.\n${otherWays(name)}`,
+  );
+}
+
+/** @throws Error with the fix, if the repository cannot be read, or has no clear choice */
+export async function withBackup(
+  cluster: DeployedCluster,
+  source: Source,
+  options: RecoverOptions,
+): Promise<Source> {
+  const { volume } = source;
+  const { name } = volume;
+  progress(`looking for the backups of ${name}`);
+  const repositories = await repositoriesOf(cluster, volume, options.from);
+  const backup = await chooseBackup(undefined, volume, repositories, options.backup?.get(name)).catch(
+    (cause: Error) => {
+      const fix =
+        cause instanceof AmbiguousBackup
+          ? `To choose one, recover again with its id: --backup ${name}=${cause.suggested}`
+          : `${name} is not restored. Correct the cause, such as a wrong password, and recover again.\n${otherWays(name)}`;
+      throw new Error(`${cause.message}\n${fix}`, { cause });
+    },
+  );
+  if (backup !== undefined || source.mayBeEmpty) return { ...source, backup, jobs: [] };
+  throw new Error(
+    `there is no backup of ${name} in ${repositories.map(({ title }) => title).join(" or ")}.\n${otherWays(name)}`,
+  );
+}
+
+function otherWays(name: string): string {
+  return `If its backups are elsewhere, add --from REPOSITORY. To go on without its data, add: --start-empty ${name}`;
+}
+
+/** The line of the plan for a lost volume. */
+export function describeSource({ volume: { name }, backup, jobs }: Source, options: RecoverOptions): string {
+  if (backup !== undefined) return `gets the backup ${describeBackup(backup)}`;
+  const id = options.backup?.get(name);
+  if (jobs.length > 0)
+    return `gets the ${id ? `backup ${id}` : "newest backup"} from the repository of its VolumeBackup`;
+  return options.startEmpty?.includes(name)
+    ? "starts EMPTY"
+    : "starts empty; it had only metrics or uploaded files";
+}
+
+/**
+ * Gives blocked volumes their data. All are unpacked first, because a service may use several.
+ *
+ * @param launchers the masters that had services before. They would start one before it has the uploads that it mounts
+ */
+export async function restoreVolumes(
+  cluster: DeployedCluster,
+  sources: readonly Source[],
+  launchers: readonly string[],
+  signal: AbortSignal,
+): Promise<void> {
+  for (const { volume, backup } of sources) {
+    signal.throwIfAborted();
+    if (backup === undefined) continue;
+    progress(`${volume.name}: unpacking the backup ${describeBackup(backup)}`);
+    await unpackBackup(cluster, volume, backup);
+  }
+  const volumes = sources.map(({ volume }) => volume);
+  const { contents } = surveyVolumes(cluster);
+  const used = volumes.find(({ name }) => contents.get(name) !== "blocked");
+  if (used !== undefined)
+    throw new Error(`another command has changed the volume ${used.name} meanwhile; recover again`);
+  const release = async (): Promise<void> => {
+    for (const { volume, backup } of sources) {
+      await (backup
+        ? switchData(cluster, volume)
+        : volumeData(cluster, volume.host, "start-empty", volume.folder));
+      print(`${volume.name} ${backup ? "is restored" : "starts empty"}`);
+    }
+  };
+  const living = { ...cluster, masters: launchers };
+  const services = launchers.length > 0 ? usersOf(living, volumes) : [];
+  signal.throwIfAborted();
+  await (services.length > 0 ? whileStopped(living, services, volumes, release) : release());
+}
