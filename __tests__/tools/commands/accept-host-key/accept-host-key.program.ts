@@ -118,6 +118,34 @@ describe("accept-host-key, with the real ssh and no deployed cluster", () => {
     expect(await check()).toMatchObject({ code: 0 });
   });
 
+  it("is the first step of recover, for which --auto-approve confirms no key", async () => {
+    const machine = { host: "127.0.0.1", instance_id: "web" };
+    const login = { ssh_user: "me", ssh_port: host.port, key_file: join(home, "user") };
+    const value = { ...login, name: "blog", path: "home/Mesos", masters: [machine], agents: [machine] };
+    const removal = { "//": { metadata: { path: "home/Mesos/AgentRemoval" } } };
+    const files = {
+      "manifest.json": { stacks: { home: { name: "home", dependencies: [], annotations: [] } } },
+      "stacks/home/cdk.tf.json": {
+        "//": { mesos: { "home/Mesos": { name: "blog" } } },
+        resource: { terraform_data: { Mesos_AgentRemoval_00000000: removal } },
+        output: { mesos_cluster_blog_00000000: { value } },
+      },
+    };
+    fs.mkdirSync(join(home, "cdktf.out/stacks/home"), { recursive: true });
+    for (const [name, json] of Object.entries(files)) fs.writeFileSync(join(home, "cdktf.out", name), JSON.stringify(json));
+    const recover = (...keys: string[]) =>
+      run([
+        ...[process.execPath, join(ROOT, "tools/bin/cdktf-mesos.js"), "recover", "--skip-synth", "--auto-approve"],
+        ...keys.flatMap((key) => ["--fingerprint", fingerprint(key)]),
+      ]);
+    host.logins.length = 0;
+
+    expect(await recover()).toMatchObject({ code: 2, output: expect.stringContaining("pass it with --fingerprint") });
+    expect(recorded()).toBe(line("old"));
+    expect((await recover("other", "jump")).output).toContain(`got ${fingerprint("jump")}, which none has shown`);
+    expect([recorded(), host.logins]).toEqual([line("other"), []]);
+  });
+
   it("refuses a name that leads out of the folder of records", async () => {
     const { code, output } = await accept("../web", "--address", `127.0.0.1:${host.port}`);
 
