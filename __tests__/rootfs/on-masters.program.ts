@@ -72,6 +72,17 @@ describe("on-masters", () => {
     Object.assign(env, { SSH_HOSTS: "10.0.0.4/i-4", LAUNCHER_ROOT: sandbox.path("my launcher") });
   }
 
+  it("tries masters that are gone only once, and needs none of them", async () => {
+    sandbox.command("ssh", `echo 'Connection refused' >>"$4"; exit 255`);
+    const run = await sandbox.run(SCRIPT, ["stop-service", "web"], {
+      ...env,
+      GONE_HOSTS: "10.0.0.4 10.0.0.5",
+    });
+
+    expect(run).toMatchObject({ code: 0, stderr: expect.stringContaining("do not come back") });
+    expect(sandbox.calls("ssh")).toHaveLength(2);
+  });
+
   it("runs the script on every master", async () => {
     sshEnds({ "10.0.0.4": 0, "10.0.0.5": 0 });
     const script = "/opt/cdktf-mesos/launcher/bin/stop-task";

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { clusterOf, type DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { type ClusterOutput, ownOutputs } from "../../cluster-client/outputs/cluster-outputs";
 import { withKeyAgents } from "../../cluster-client/ssh/key-agent";
-import { volumesIn } from "../../cluster-client/volumes/deployed-volumes";
+import { withValues } from "../../cluster-client/state-copy/declared-clusters";
 import { declaredUploads } from "../../cluster-client/volumes/uploads";
 import { isHostRemoval } from "../../deploy/summary/hosts";
 import { resourcesOf } from "../../deploy/unfinished-moves";
@@ -12,9 +12,7 @@ import { readManifest } from "../../stacks/manifest";
 import { readStack, stackFolder } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
 import { COMMAND } from "../../terminal/command-name";
-import { runTerraform, TerraformFailure } from "../../terraform/run-terraform";
-import { untilStopped } from "../../terraform/safe-stop";
-import { StackRunner } from "../../terraform/stack-runner";
+import { variableValue } from "../../terraform/stack-agent";
 import { variableArguments } from "../../terraform/variables";
 import type { RecoverOptions } from "./options";
 
@@ -82,25 +80,28 @@ export async function declaredCluster(
   { output, home }: ChosenCluster,
   options: RecoverOptions,
 ): Promise<DeployedCluster> {
-  const runner = new StackRunner(project, home, options);
-  const { template, folder } = runner;
+  const folder = resolve(stackFolder(project, home));
+  const template = readStack(folder);
+  const variables = variableArguments(project, template, options);
   const key = `mesos_volumes_${output.name}`;
-  const declared = volumesIn({ [key]: template.output?.[key] ?? { value: {} } }, []);
-  const { name, path, ssh_user, ssh_port, key_file, bastion, masters, agents } = output;
-  const places = declared.map(({ host, agent }) => ({ host, agent }));
-  const known = await evaluated(
-    { ssh_user, ssh_port, key_file, bastion, masters, agents, places },
-    runner,
-    variableArguments(project, template, options),
+  const [known, volumes] = withValues(
+    [
+      { ...output, key_file: options.key === undefined ? output.key_file : resolve(options.key) },
+      { [key]: template.output?.[key] ?? { value: {} } },
+    ] as const,
+    template,
+    (name) => variableValue(name, template, variables),
   );
-  const value = Object.fromEntries(
-    declared.map((one, index) => [one.name, { id: one.id, ...known.places[index] }]),
-  );
-  const cluster = clusterOf({ ...known, name, path, outdated: [], urls: [] }, folder, { [key]: { value } });
+  const logins = [known.masters, known.agents, known.bastion, known.ssh_user, known.ssh_port, known.key_file];
+  const [unknown] = /\$\{.*?\}/.exec(JSON.stringify(logins)) ?? [];
+  if (unknown !== undefined)
+    throw new Error(
+      `the hosts and their logins must be known before the deploy, got ${unknown}; set that variable, or put the value into your program`,
+    );
+  const cluster = clusterOf(known, folder, volumes);
   const uploads = declaredUploads(template, folder);
   return withKeyAgents({
     ...cluster,
-    privateKeyFile: options.key === undefined ? cluster.privateKeyFile : resolve(options.key),
     volumes: cluster.volumes?.map((volume) => ({
       ...volume,
       uploads: uploads.flatMap(({ manifest, directory }) =>
@@ -108,32 +109,4 @@ export async function declaredCluster(
       ),
     })),
   });
-}
-
-/** Has Terraform replace the expressions in the texts of a value. */
-async function evaluated<T>(value: T, runner: StackRunner, variables: readonly string[]): Promise<T> {
-  const isExpression = (one: unknown): one is string => typeof one === "string" && one.includes("${");
-  const texts: string[] = [];
-  const json = JSON.stringify(value, (_, one: unknown) => (isExpression(one) && texts.push(one), one));
-  if (texts.length === 0) return value;
-  const input = `nonsensitive(sensitive(base64encode(jsonencode([${texts.map((text) => `"${text}"`).join(", ")}]))))\n`;
-  const printed = await untilStopped("console", async ({ signal }) => {
-    await runner.prepare(signal);
-    const run = await runTerraform(["console", "-no-color", ...variables], {
-      folder: runner.folder,
-      input,
-      signal,
-    });
-    if (run.code !== 0) throw new TerraformFailure(runner.name, "console", run);
-    return run.output.find((line) => /^"[\w+/=]+"$/.test(line));
-  });
-  if (printed === undefined)
-    throw new Error(
-      `the hosts and their logins must be known before the deploy, got ${[...new Set(texts)].join(", ")}; ` +
-        "set these variables, or put the values into your program",
-    );
-  const values = JSON.parse(Buffer.from(printed.slice(1, -1), "base64").toString()) as unknown[];
-  return JSON.parse(json, (_, one: unknown) =>
-    isExpression(one) ? (values[texts.indexOf(one)] ?? undefined) : one,
-  ) as T;
 }

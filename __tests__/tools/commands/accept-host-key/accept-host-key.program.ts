@@ -132,17 +132,29 @@ describe("accept-host-key, with the real ssh and no deployed cluster", () => {
       },
     };
     fs.mkdirSync(join(home, "cdktf.out/stacks/home"), { recursive: true });
-    for (const [name, json] of Object.entries(files)) fs.writeFileSync(join(home, "cdktf.out", name), JSON.stringify(json));
+    for (const [name, json] of Object.entries(files))
+      fs.writeFileSync(join(home, "cdktf.out", name), JSON.stringify(json));
     const recover = (...keys: string[]) =>
       run([
-        ...[process.execPath, join(ROOT, "tools/bin/cdktf-mesos.js"), "recover", "--skip-synth", "--auto-approve"],
+        ...[
+          process.execPath,
+          join(ROOT, "tools/bin/cdktf-mesos.js"),
+          "recover",
+          "--skip-synth",
+          "--auto-approve",
+        ],
         ...keys.flatMap((key) => ["--fingerprint", fingerprint(key)]),
       ]);
     host.logins.length = 0;
 
-    expect(await recover()).toMatchObject({ code: 2, output: expect.stringContaining("pass it with --fingerprint") });
+    expect(await recover()).toMatchObject({
+      code: 2,
+      output: expect.stringContaining("pass it with --fingerprint"),
+    });
     expect(recorded()).toBe(line("old"));
-    expect((await recover("other", "jump")).output).toContain(`got ${fingerprint("jump")}, which none has shown`);
+    expect((await recover("other", "jump")).output).toContain(
+      `got ${fingerprint("jump")}, which none has shown`,
+    );
     expect([recorded(), host.logins]).toEqual([line("other"), []]);
   });
 

@@ -6,8 +6,10 @@ import { Sandbox } from "../../../rootfs/sandbox";
 const SCRIPT = join(__dirname, "../../../../tools/commands/recover/bin/lost-volumes");
 
 let sandbox: Sandbox;
-const run = (verb: string, ...args: string[]) => sandbox.run(SCRIPT, [verb, sandbox.path("state/mark"), ...args]);
-const survey = async () => (await run("survey", ...["new", "unused", "live"].map((name) => sandbox.path(name)))).stdout;
+const run = (verb: string, ...args: string[]) =>
+  sandbox.run(SCRIPT, [verb, sandbox.path("state/mark"), ...args]);
+const survey = async () =>
+  (await run("survey", ...["new", "unused", "live"].map((name) => sandbox.path(name)))).stdout;
 
 beforeEach(() => {
   sandbox = new Sandbox();
