@@ -1,5 +1,5 @@
 /** Deploys in several steps, between which a command works on the machines. */
-import { deployedProject, owningMachines } from "../cluster-client/chosen-cluster";
+import { deployedProject, owningMachines, synthesizedProject } from "../cluster-client/chosen-cluster";
 import { clusterOf, type DeployedCluster } from "../cluster-client/deployed-cluster";
 import { type MachineOutput, ownOutputs } from "../cluster-client/outputs/cluster-outputs";
 import { withKeyAgents } from "../cluster-client/ssh/key-agent";
@@ -18,7 +18,7 @@ export async function inSteps(
   options: ApplyOptions,
   work: (steps: Steps) => Promise<void>,
 ): Promise<void> {
-  const project = owningMachines(deployedProject());
+  const project = owningMachines(synthesizedProject(options));
   const cluster = await project.cluster();
   await inSession(
     [],

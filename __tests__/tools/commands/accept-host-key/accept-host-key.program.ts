@@ -120,7 +120,7 @@ describe("accept-host-key, with the real ssh and no deployed cluster", () => {
 
   it("is the first step of recover, for which --auto-approve confirms no key", async () => {
     const machine = { host: "127.0.0.1", instance_id: "web" };
-    const login = { ssh_user: "me", ssh_port: host.port, key_file: join(home, "user") };
+    const login = { urls: [], ssh_user: "me", ssh_port: host.port, key_file: join(home, "user") };
     const value = { ...login, name: "blog", path: "home/Mesos", masters: [machine], agents: [machine] };
     const removal = { "//": { metadata: { path: "home/Mesos/AgentRemoval" } } };
     const files = {
