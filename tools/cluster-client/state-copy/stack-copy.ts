@@ -106,7 +106,7 @@ export class StackCopy {
       if (nodes.length > 0 || this.masters().every(({ isHeld }) => isHeld)) this.local.noteSynced(copy);
       return false;
     }
-    if (copy !== undefined && relation === "diverged")
+    if (copy !== undefined && relation !== "same" && copy.digest !== synced?.digest)
       progress(
         `${this.local.stack}: saved the masters' copy in ${this.local.backUp(await this.download(copy))}`,
       );
