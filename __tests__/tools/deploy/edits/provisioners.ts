@@ -8,6 +8,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Scripts that change neither tasks nor data. */
 const CHECKS = [
+  "guard-masters",
   "check-host-keys",
   "check-private-key",
   "cluster-secret",
