@@ -87,6 +87,47 @@ describe("a scheduled backup", () => {
   }, 120_000);
 
   it.each([
+    ["a database's folder", "my db", "my db", 2],
+    ["the database in an image's VOLUME", "image/var/lib", "image", 2],
+    ["a queue", "my", "my", 1],
+    ["an old copy of a database", "my db/14", "my db", 1],
+  ])(
+    "after the loss of %s (%s) and a start with %s, has %d identities",
+    async (_, lost, subPath, count) => {
+      const files = [
+        "my db/14/PG_VERSION",
+        "my db/15/PG_VERSION",
+        "image/var/lib/a.db",
+        "image/.filled/a",
+        "my/mail",
+      ];
+      for (const file of [...files, "../filled"]) box.write(`home/db/data/${file}`, "");
+      cpSync(shipped("mesos/launcher/bin/fill-volumes"), box.path("fill-volumes"));
+      box.relocate("fill-volumes", "/opt/cdktf-mesos");
+      cpSync(shipped("machine/rootfs/agent/opt/cdktf-mesos/lib"), box.path("opt/cdktf-mesos/lib"), {
+        recursive: true,
+      });
+      const mounts = "mkdir -p image volume-1; mount --bind home/db volume-1";
+      const fill = box.write(
+        "fill",
+        `cd ~; unshare -rm sh -ec '${mounts}; bash fill-volumes wrapper /data "$0" own' "$1"`,
+      );
+      box.command("restic", "");
+
+      await backUp();
+      rmSync(box.path("home/db/data", lost), { recursive: true });
+      await backUp();
+      for (let round = 0; round < 2; round++) {
+        expect(await box.run(fill, [subPath])).toMatchObject({ code: 0, stderr: "" });
+        expect(await backUp()).toMatchObject({ code: 0, stderr: "" });
+      }
+
+      expect(new Set(String(box.calls("restic")).match(/volume:\w+/g)).size).toBe(count);
+    },
+    120_000,
+  );
+
+  it.each([
     ["a heartbeat after a success", "", 200, 0, /^$/],
     [
       "a heartbeat, and warns without its URL if that is refused",

@@ -2,13 +2,13 @@ import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import type { DeployedCluster, DeployedProject } from "../../../tools/cluster-client/deployed-cluster";
-import { restore } from "../../../tools/commands/restore";
-import { printBackups } from "../../../tools/commands/restore/files";
+import { command, restore } from "../../../tools/commands/restore";
 import { print, progress } from "../../../tools/terminal/print";
 import { eventually, Sandbox, shipped } from "../../rootfs/sandbox";
 import { createQuickRepository, PASSWORD } from "../../support/quick-repository";
 
 jest.mock("../../../tools/terminal/print");
+jest.mock("../../../tools/cluster-client/chosen-cluster", () => ({ deployedProject: () => project }));
 jest.mock("../../../tools/cluster-client/ssh/ssh-args", () => ({ sshArgs: () => [] }));
 // Programs would get the environment of Jest, and not that of this test.
 jest.mock("node:child_process", () => {
@@ -28,12 +28,18 @@ const YES = { autoApprove: true };
 let box: Sandbox;
 let cluster: DeployedCluster;
 
-const run = (options: object, id?: string) =>
-  restore({ cluster: () => Promise.resolve(cluster) } as DeployedProject, "db", id, options);
+const project = { cluster: () => Promise.resolve(cluster) } as DeployedProject;
+const run = (options: object, id?: string) => restore(project, "db", id, options);
 const output = () => [print, progress].flatMap((one) => jest.mocked(one).mock.calls).join("\n");
 const rows = () => box.read("home/db/data/rows");
 const launcher = (name: string, body: string) =>
   box.write(`${LAUNCHER}/bin/${name}`, `#!/bin/bash\n${body}`, 0o755);
+
+function type(line: string): Promise<unknown> {
+  for (const option of Object.keys(command.opts())) command.setOptionValue(option, undefined);
+  command.exitOverride().configureOutput({ writeErr: () => undefined });
+  return command.parseAsync(line.split(" "), { from: "user" });
+}
 
 /** Stores a backup, and returns its id. */
 function store(text: string, volume?: string): string {
@@ -74,11 +80,11 @@ beforeEach(() => {
     { name: "RESTIC_REPOSITORY", value: box.path("repository") },
     { name: "RESTIC_PASSWORD", secret: { value: { data: btoa(PASSWORD) } } },
   ];
-  const command = {
+  const job = {
     arguments: ["/bin/back-up-volume", folder, "volume-db", "nightly"],
     environment: { variables },
   };
-  box.write(`${LAUNCHER}/jobs/nightly.json`, `${JSON.stringify({ command })}\n`);
+  box.write(`${LAUNCHER}/jobs/nightly.json`, `${JSON.stringify({ command: job })}\n`);
   box.write("home/db/data/rows", "present");
   box.write("home/db/filled", "");
 });
@@ -90,15 +96,15 @@ it("asks for an id after an empty start, restores from the program's repository,
   box.write(IDENTITY, `${E} empty\n`);
 
   await expect(run(YES)).rejects.toThrow(new RegExp(`this volume, started empty[^]*restore db ${good}$`));
-  await run(YES, good);
+  await type(`db ${good} --auto-approve`);
 
   expect([rows(), box.read("steps")]).toEqual(["good", "pause\nresume\nwait\n"]);
   expect(box.read(IDENTITY)).toMatch(new RegExp(`^(?!${A}|${E})\\w{16} ${A}\n$`));
-  await printBackups(cluster, cluster.volumes ?? [], {});
+  await type("--list");
   expect(output()).toMatch(new RegExp(`${good} \\* .* min +10 KiB +home +nightly +volume aaaaaa`));
   expect(output() + box.read("ssh.calls")).not.toContain(PASSWORD);
 
-  await run({ ...YES, undo: true });
+  await type("db --undo --auto-approve");
   expect([rows(), box.read(IDENTITY)]).toEqual(["present", `${E} empty\n`]);
   expect(fs.readdirSync(box.path("home/db/data"))).toEqual(["rows"]);
   await run({ ...YES, undo: true });
@@ -109,6 +115,50 @@ it("restores the backup of an earlier release without a question, if a repositor
   store("old");
   await run({ from: box.path("repository") });
   expect([rows(), box.read(IDENTITY)]).toEqual(["old", expect.stringMatching(/ untagged\n$/)]);
+});
+
+it.each([
+  ["--undo", "missing required argument 'volume'"],
+  ["db 4f2a9c1e --undo", "--undo takes no backup"],
+  ["db 4f2a9c1e --list", "--list takes no backup"],
+  ["db --undo --list", "cannot be used with"],
+  ["db --undo --from there", "cannot be used with"],
+])("refuses %s", (line, message) => expect(type(line)).rejects.toThrow(message));
+
+it("gets one file back as the manual says", () => {
+  const manual = fs.readFileSync(join(__dirname, "../../../docs/backups.md"), "utf8");
+  const script = [
+    "bash volume-data copy ~/home/db volume-db | restic backup --quiet --stdin --stdin-filename notes-data.tar",
+    ...(manual.match(/^restic dump .*/gm) ?? []).map((line) => line.replace("4f2a9c1e", "latest")),
+  ].join("\n");
+  box.write("home/db/data/uploads/logo.png", "picture");
+  const env = { ...process.env, RESTIC_REPOSITORY: "repository" };
+
+  const listed = execFileSync("bash", ["-eo", "pipefail", "-c", script], { cwd: box.directory, env });
+
+  expect(String(listed)).toContain("./uploads/logo.png\n");
+  expect(box.read("logo.png")).toBe("picture");
+});
+
+it("lets a switch that has lost its connection end before it cleans up or starts a service", async () => {
+  store("good", A);
+  box.command(
+    "sync",
+    "[[ $1 != --file-system ]] || { : >~/switching; until [[ -e ~/go ]]; do sleep 0.1; done; }",
+  );
+  box.command(
+    "sudo",
+    `[[ $4 == volume-data ]] || exec "\${@/#\\/opt/$HOME/opt}"
+    case $5 in await-switch | discard) : >~/go ;; esac
+    [[ $5 == switch ]] || exec bash ~/volume-data "\${@:5}"
+    bash ~/volume-data "\${@:5}" &>/dev/null &
+    until [[ -e ~/switching ]]; do sleep 0.1; done; echo connection lost >&2; exit 255`,
+  );
+  launcher("resume-service", "cp ~/home/db/data/rows ~/seen");
+
+  await expect(run(YES)).rejects.toThrow("connection lost");
+
+  expect([box.read("seen"), rows()]).toEqual(["good", "good"]);
 });
 
 it("has the master fetch secrets that AWS keeps, and hides them in errors", async () => {

@@ -89,7 +89,7 @@ export async function withLateStop<T>(
   volumes: readonly DeployedVolume[],
   change: (stop: () => Promise<void>) => Promise<T>,
 ): Promise<T> {
-  const state: { guard?: SafeStop; interrupts: number } = { interrupts: 0 };
+  const state: { guard?: SafeStop; interrupts: number; hasFailed?: true } = { interrupts: 0 };
   const stop = async (): Promise<void> => {
     // Ctrl-C also ends the reader of a pipe, which must not end this command.
     process.stdout.removeAllListeners("error");
@@ -105,6 +105,7 @@ export async function withLateStop<T>(
   try {
     return await change(stop);
   } catch (error) {
+    state.hasFailed = true;
     throw state.guard && isMereInterrupt(state.guard.signal, error) ? new Interrupted("interrupted") : error;
   } finally {
     const { guard } = state;
@@ -117,11 +118,11 @@ async function startAgain(
   cluster: DeployedCluster,
   services: readonly string[],
   volumes: readonly DeployedVolume[],
-  state: { readonly interrupts: number },
+  state: { readonly interrupts: number; readonly hasFailed?: true },
 ): Promise<void> {
   const before = state.interrupts;
-  if (before > 0) {
-    await sleep(ECHO_MS);
+  if (before > 0) await sleep(ECHO_MS);
+  if (state.hasFailed) {
     // A switch goes on without its ssh.
     for (const { host, folder } of volumes)
       await volumeData(cluster, host, "await-switch", folder).catch(() => undefined);
