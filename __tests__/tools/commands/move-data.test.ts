@@ -61,7 +61,9 @@ async function stepsFor(...losses: DataLoss[]): Promise<string[]> {
     void step(...args);
     return { input: { write: step, end: jest.fn() }, output: Readable.from(["7\n"]) } as never;
   });
-  jest.mocked(switchData).mockImplementation((_, { name }, subPath) => step("switch", name, subPath));
+  jest
+    .mocked(switchData)
+    .mockImplementation((_, { name }, subPath) => step("switch", name, subPath).then(() => true));
   jest.mocked(pause).mockImplementation((_, name) => step("pause", name));
   jest.mocked(applyKeepingMachines).mockImplementation((_, scope) => step(...Object.entries(scope).flat()));
   await command.parseAsync(["--with-edits"], { from: "user" }).catch(step);
