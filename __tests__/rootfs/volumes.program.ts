@@ -75,6 +75,17 @@ describe("volumes", () => {
     expect([readdirSync(folder), sandbox.read("volumes/home/db/data/rows")]).toEqual([["data"], "new"]);
   });
 
+  it("keeps a folder blocked that recover has yet to restore, whatever the volume's options", async () => {
+    for (const name of ["arrived", "filled"]) sandbox.write(`volumes/home/db/${name}`, "");
+    for (const data of ["empty", "fresh", "kept"])
+      expect((await sandbox.node("volumes", "create", folder, data)).stderr).toContain(
+        "db waits for its data",
+      );
+    await sandbox.node("volumes", "offer", "require", `volume-db@a:${folder}`);
+
+    expect((await sandbox.node("volumes", "status")).stdout).toMatch(/^db no-data /);
+  });
+
   it("formats only a blank disk of a new volume, finds it by its id, and lets no task start without it", async () => {
     const device = sandbox.write("dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_vol01", "");
     const status = async () => (await sandbox.node("volumes", "status")).stdout;

@@ -70,11 +70,8 @@ class Recovery {
       const launchers = answers.flatMap(({ host, hasLauncher }) => (hasLauncher ? host : []));
       if (lost.length > 0) await this.restore(sources, launchers);
     } else if (hasBegun && !this.isDeployed) {
-      await confirm(
-        "An earlier recovery has restored all volumes. Deploy the rest?",
-        options,
-        session.stop.signal,
-      );
+      print("An earlier recovery has restored all volumes, but has not deployed everything.");
+      await confirm("Continue it?", options, session.stop.signal);
     } else {
       print(`nothing to recover: the hosts of ${cluster.name} are set up, and no volume is lost`);
       return print(
@@ -108,6 +105,10 @@ class Recovery {
     );
     for (const old of left)
       lines.push(`Old host  ${old.address} ${farewell(await askOldHost(cluster, old), options.abandon)}`);
+    if (this.stateOf(this.runners[0]).length === 0)
+      lines.push(
+        "Old host  unknown without a state. If one still runs, it has newer data than your backups, and must be shut down",
+      );
     const sources: Source[] = [];
     for (const volume of cluster.volumes ?? []) {
       const { name, agent } = volume;

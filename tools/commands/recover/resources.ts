@@ -104,7 +104,8 @@ export function setUpTargets(template: Template, cluster: DeployedCluster): stri
   return resourcesOf(template)
     .filter(
       (one) =>
-        one.cluster === cluster.name && /\/(?:Peers\/[^/]+|Volumes\/Host-[^/]+\/Offer)$/.test(one.name),
+        one.cluster === cluster.name &&
+        /\/(?:SecretCopy|Peers\/[^/]+|Volumes\/Host-[^/]+\/Offer)$/.test(one.name),
     )
     .map(({ address }) => address);
 }

@@ -12,7 +12,8 @@ export const ROOT = "/opt/cdktf-mesos";
 
 /** Properties that all hosts have in common. */
 export interface HostRemovalProps {
-  readonly clusterName: string;
+  /** With it, a node of another cluster is spared. */
+  readonly clusterName?: string;
   readonly ssh: ResolvedSshAccess;
   /** Resources that must still exist when a host is cleaned. */
   readonly dependsOn: readonly ITerraformDependable[];
@@ -68,14 +69,14 @@ export function removeAgents(
 function cleaning(
   scope: Construct,
   id: string,
-  { clusterName, gone, ...props }: HostRemovalProps,
+  { clusterName = "", gone, ...props }: HostRemovalProps,
   more: Pick<OnDestroyProps, "hosts" | "before" | "triggersReplace">,
 ): TerraformData {
   const removal = onDestroy(scope, id, {
     ...{ ...props, ...more, root: ROOT, command: "clean-host", own: { cluster: clusterName } },
     environment: {
       GONE_HOSTS: gone.join(" "),
-      CLUSTER_NAMES: `${clusterName} \${try(self.output.cluster, "")}`,
+      CLUSTER_NAMES: clusterName && `${clusterName} \${try(self.output.cluster, "")}`,
     },
   });
   keepAttribute(removal, "input.cluster", JSON.stringify(clusterName));
