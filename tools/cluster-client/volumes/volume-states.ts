@@ -111,12 +111,15 @@ export function volumeRemarks(volumes: readonly SeenVolume[]): string[] {
 
 function problemOf(volume: SeenVolume): string | undefined {
   const { name, agent, host, folder, machine, disk, seen } = volume;
-  const lost =
-    machine === undefined
-      ? "start it, or restore their backups on another host"
-      : `if it is lost, run: npx ${COMMAND} replace ${agent}`;
+  const recover = `npx ${COMMAND} recover`;
+  const onOwnHost: Readonly<Record<string, string>> = {
+    "no-answer": `${agent} has volumes and does not answer; start it. If it is reinstalled, or you have replaced it in the program, run: ${recover}`,
+    unknown: `${agent} does not have all its volumes; run npx ${COMMAND} deploy, or if it is reinstalled: ${recover}`,
+    "no-data": `${name} has lost its data; to restore its backup, run: ${recover}\n  for an empty volume: ${recover} --start-empty ${name}`,
+  };
+  if (machine === undefined) return onOwnHost[seen.state];
   const problems: Readonly<Record<string, string>> = {
-    "no-answer": `${agent} has volumes and does not answer; ${lost}`,
+    "no-answer": `${agent} has volumes and does not answer; if it is lost, run: npx ${COMMAND} replace ${agent}`,
     unknown: `${agent} does not have all its volumes; run npx cdktf-mesos deploy`,
     "no-disk": `the disk of ${name} is not mounted; run npx cdktf-mesos deploy, or if it is gone: npx ${COMMAND} restore ${name} SNAPSHOT`,
     "no-data":

@@ -11,6 +11,7 @@ import {
 import { clusterOf } from "../../../../tools/cluster-client/deployed-cluster";
 import type { HostAnswer } from "../../../../tools/cluster-client/machines/host-kinds";
 import { volumeNamed } from "../../../../tools/cluster-client/volumes/deployed-volumes";
+import { volumeRemarks } from "../../../../tools/cluster-client/volumes/volume-states";
 import { chooseHostCluster } from "../../../../tools/commands/recover/declared";
 import { type Content, farewell, lossesOf, requireUsable } from "../../../../tools/commands/recover/losses";
 import { checkVolumeNames, repeatedFlags } from "../../../../tools/commands/recover/options";
@@ -265,6 +266,12 @@ test("a deploy that meets a blocked volume names recover", () => {
     { only: ["npx cdktf-mesos recover --var-file a"] },
   ]);
   expect(lossAdvice(["exited with 1"], failed)).toEqual([]);
+});
+
+test.each(["no-answer", "unknown", "no-data"])("status names recover for a volume with %s", (state) => {
+  const volume = { ...volumeNamed(ALONE.cluster, "db"), seen: { state } };
+
+  expect(volumeRemarks([volume])).toEqual([expect.stringContaining("npx cdktf-mesos recover")]);
 });
 
 test("each step of a destroy knows the hosts that are gone", () => {
