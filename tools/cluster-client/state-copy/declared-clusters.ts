@@ -1,6 +1,5 @@
 /** Finds the clusters on own hosts in a synthesized project, and their masters, without a state. */
 import * as path from "node:path";
-import type { StateCopyComment } from "../../../lib/mesos/cluster/hosts/state-copy";
 import { outputsInLocalState } from "../../stacks/local-state";
 import { readStackOrNothing, stackFolder, stackNames } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
@@ -8,6 +7,16 @@ import { variableValue } from "../../terraform/stack-agent";
 import { variableArguments, type VariableOptions } from "../../terraform/variables";
 import { clusterOf, type DeployedCluster } from "../deployed-cluster";
 import { type ClusterOutput, ownOutputs, type StackOutputs } from "../outputs/cluster-outputs";
+
+/** The entry of a cluster in the comment `mesos_copies` of its stack, as `state-copy.ts` of the library writes it. */
+interface StateCopyComment {
+  /** Names of the stacks that create or use the cluster. */
+  readonly stacks: readonly string[];
+  /** Instance ids of the masters that may be contacted. */
+  readonly masters: readonly string[];
+  /** Path of `keep-state` in the stack's folder. */
+  readonly script: string;
+}
 
 /** The options of a command that decide how it logs in. */
 export interface LoginOptions extends VariableOptions {

@@ -19,8 +19,16 @@ export function ownToken(): string {
 
 /** The name for people. */
 export function ownName(): string {
-  const user = process.env.USER || process.env.LOGNAME || `user-${process.getuid?.()}`;
-  return `${user}@${os.hostname()} (${program.args[0] ?? "a command"})`.replace(/\s/g, " ");
+  return `${userName()}@${os.hostname()} (${program.args[0] ?? "a command"})`.replace(/\s/g, " ");
+}
+
+/** The user of a container may have no name. */
+function userName(): string {
+  try {
+    return os.userInfo().username;
+  } catch {
+    return "somebody";
+  }
 }
 
 /** Whether a token is that of a command that ran in this folder, and has ended. */

@@ -58,7 +58,9 @@ export class LocalCopy {
 
   /** Saves a state that is about to be replaced, here or on the masters, and returns the path for people. */
   public backUp(text: string): string {
-    const file = `${this.file}.${Date.now()}.backup`;
+    // States that the masters have had would pile up, one for each deploy of a colleague.
+    const wasSynced = this.textOf(".synced").includes(` ${versionOf(text)?.digest}`);
+    const file = `${this.file}.${wasSynced ? "last" : Date.now()}.backup`;
     writePrivately(file, text);
     return path.relative(".", file);
   }

@@ -8,16 +8,6 @@ import { localScriptFile } from "../../ssh/local-scripts";
 import { instanceIdOf, type MesosHost } from "../../ssh/mesos-host";
 import { Launcher } from "../../workloads/deployment/launcher";
 
-/** The entry of a cluster in the comment `mesos_copies` of its stack, for the command `cdktf-mesos`. */
-export interface StateCopyComment {
-  /** Names of the stacks that create or use the cluster. */
-  readonly stacks: readonly string[];
-  /** Instance ids of the masters that may be contacted. */
-  readonly masters: readonly string[];
-  /** Path of `keep-state` in the stack's folder. */
-  readonly script: string;
-}
-
 /** Records which states the masters keep a copy of: in a comment for the commands, and in a file of each stack for `state-copy.sh`. */
 export class StateCopy extends TerraformElement {
   private readonly script = localScriptFile(this, "keep-state");
@@ -34,7 +24,8 @@ export class StateCopy extends TerraformElement {
   }
 
   public override toTerraform(): object {
-    const comment: StateCopyComment = {
+    // tools/cluster-client/state-copy/declared-clusters.ts reads it
+    const comment = {
       stacks: this.stacks().map(({ node }) => node.id),
       masters: this.masters.map(instanceIdOf),
       script: this.script,

@@ -107,7 +107,8 @@ logins_load_keys() { # [ARGUMENT]…
 
 # The same for a script that is about to change machines.
 logins_hold_keys() { # [ARGUMENT]…
-  logins_load_keys "$@" && state_copy_mark
+  logins_load_keys "$@"
+  state_copy_mark
 }
 
 # Fails unless the user's agent has the keys that Terraform will ask it for, which connection.ts decides. Terraform itself would keep trying.
