@@ -9,6 +9,8 @@ import { buildImages } from "../images/image-layout";
 import { DEPLOY, DESTROY } from "../rented/shell";
 import { POSTGRES } from "../volumes/declared";
 import { provideSeaweedFs } from "./bucket";
+import { FROM_DOCKER } from "./from-docker";
+import { FULL_DISK } from "./full-disk";
 import { install, type } from "./laptop";
 import { outnumberBackups, restoreAndUndo, sendHeartbeat } from "./later-backups";
 import { deployAtOnce, deployPlainly, loseLaptop } from "./lost-laptop";
@@ -44,6 +46,7 @@ describeCluster(
     drill("disaster-laptop", "the laptop is lost, and no task restarts", loseLaptop, UPGRADED);
     drill("disaster-two-clones", "of two deploys at once, one is refused", deployAtOnce, UPGRADED);
     drill("disaster-plain-deploy", "cdktf deploy makes other clones wait", deployPlainly, UPGRADED);
+    drill.each([FULL_DISK, FROM_DOCKER].map((one) => ({ ...one, ...UPGRADED })));
     drill("disaster-reinstall", "the server is reinstalled", reinstallServer, UPGRADED);
     drill("disaster-old-backups", `keep spares the backup of ${RELEASE}`, outnumberBackups, {
       after: ["disaster-reinstall"],

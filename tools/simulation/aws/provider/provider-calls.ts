@@ -68,7 +68,9 @@ function schemaCalls({ schemas, cloud, projectDirectory }: Workshop): Record<str
     }),
     GetProviderSchema: () => {
       const used = projectTypes(projectDirectory);
-      const resources = schemas.known("resource", new Set([...used.resources, ...cloud.types()]));
+      // With null_resource, a cluster of hosts works from any folder, such as a second clone.
+      const types = new Set(["null_resource", ...used.resources, ...cloud.types()]);
+      const resources = schemas.known("resource", types);
       const data = schemas.known("data", used.data);
       return {
         provider: wireSchema(schemas.provider()),
