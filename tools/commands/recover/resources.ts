@@ -82,7 +82,9 @@ function entriesOf({ output = {} }: Template, cluster: DeployedCluster, hosts: r
 }
 
 function logsInTo(resource: Change, entries: readonly string[]): boolean {
-  return provisionersOf(resource, "local-exec").some(({ environment }) => {
+  return provisionersOf(resource, "local-exec").some(({ command, environment }) => {
+    // Each host that joins compares its passwords with those of all masters.
+    if (String(command).includes("/bin/guard-masters")) return false;
     const list = ` ${(environment as Texts | undefined)?.SSH_HOSTS} `;
     return entries.some((entry) => list.includes(` ${entry} `) || list.includes(` ${entry}/`));
   });
