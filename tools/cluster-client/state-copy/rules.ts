@@ -41,8 +41,11 @@ export interface Local {
 /** The lineage in the mark of a stack that has no state yet. */
 export const NO_LINEAGE = "-";
 
+/** The record of a job's definition. It runs nothing and waits for no host, so even a refused apply creates it. */
+const JOB_VERSION = /_Version_[0-9A-F]{8}$/;
+
 interface StateFile extends Omit<Version, "digest"> {
-  readonly resources?: readonly { type: string; instances: readonly { status?: string }[] }[];
+  readonly resources?: readonly { type: string; name: string; instances: readonly { status?: string }[] }[];
   readonly outputs?: object;
   /** OpenTofu writes this in place of the other two. */
   readonly encrypted_data?: string;
@@ -54,7 +57,9 @@ export function versionOf(text: string): Local["state"] {
     const { lineage, serial, resources, outputs, encrypted_data } = JSON.parse(text) as StateFile;
     if (!/^\S+$/.test(lineage ?? "") || !Number.isInteger(serial)) return undefined;
     const content = JSON.stringify([lineage, resources, outputs, encrypted_data]);
-    const steps = resources?.flatMap(({ type, instances }) => (type === "null_resource" ? instances : []));
+    const steps = resources?.flatMap(({ type, name, instances }) =>
+      type === "null_resource" && !JOB_VERSION.test(name) ? instances : [],
+    );
     const isStub = steps?.every(({ status }) => status === "tainted") ?? false;
     return { lineage, serial, digest: createHash("sha256").update(content).digest("hex"), isStub };
   } catch {

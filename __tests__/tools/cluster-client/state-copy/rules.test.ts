@@ -61,3 +61,12 @@ it("reads an encrypted state, and no damaged one", () => {
   });
   expect(["", "{}", '{"serial":3,'].map(versionOf)).toEqual([undefined, undefined, undefined]);
 });
+
+it.each([
+  ["Backup_Version_FD49126D", true],
+  ["Backup_DA3807AC", false],
+])("a state with only the resource %s of a job is a stub: %s", (name, isStub) => {
+  const resources = [{ type: "null_resource", name, instances: [{}] }];
+
+  expect(versionOf(JSON.stringify({ serial: 3, lineage: "l", resources }))).toMatchObject({ isStub });
+});
