@@ -27,6 +27,6 @@ export async function askHostKinds(
     const name = /^CLUSTER_NAME="(.*)"$/m.exec(stdout)?.[1];
     if (name === undefined) return { host, kind: "blank", detail: "" };
     const kind = name === cluster.name ? "node" : "foreign";
-    return { host, kind, detail: name, hasLauncher: stdout.startsWith("launcher") };
+    return { host, kind, detail: name, hasLauncher: /^launcher$/m.test(stdout) };
   });
 }

@@ -70,6 +70,7 @@ export function lossesOf(
   const left = gone.filter(
     (old) => !logins.some(({ address, port }) => address === old.address && port === old.port),
   );
+  const hasTasks = answers.some(({ hasLauncher }) => hasLauncher);
   const [lost, adopted]: [DeployedVolume[], DeployedVolume[]] = [[], []];
   for (const volume of cluster.volumes ?? []) {
     const record = state.find(({ address }) => address === referenceOf(volume.id));
@@ -81,10 +82,13 @@ export function lossesOf(
           `undo that edit, or run: npx ${COMMAND} move-volume`,
       );
     const hasNewHost = hasMoved || blank.includes(volume.host);
-    // A missing volume without a record has not been deployed yet.
-    const isLost = hasNewHost
-      ? content !== "data"
-      : content === "blocked" || (content === "missing" && record !== undefined);
+    // as after a first deploy that was interrupted. On an agent, a task may have outlived the masters.
+    const isUnused = !hasTasks && (content === "missing" || cluster.masters.includes(volume.host));
+    // Otherwise, a missing volume without a record has not been deployed yet.
+    const isLost =
+      hasNewHost || isUnused
+        ? content !== "data"
+        : content === "blocked" || (content === "missing" && record !== undefined);
     if (isLost) lost.push(volume);
     if (hasNewHost || (isLost && record === undefined)) adopted.push(volume);
   }
@@ -136,7 +140,8 @@ export function farewell({ host, kind, detail }: HostAnswer, abandoned: readonly
     if (abandoned.includes(host)) return `${state}. Shut it down, or its jobs and backups go on`;
     throw new Error(
       `the old host ${host} ${state}, so it may have newer data than your backups. To keep that data, put its address back into the program, ` +
-        `run npx ${COMMAND} stop --all and npx ${COMMAND} backup, and shut it down. To go on without it, add: --abandon ${host}`,
+        `run npx ${COMMAND} stop --all, make a backup with npx ${COMMAND} run BACKUP-JOB or backup --to REPOSITORY, and shut it down. ` +
+        `To go on without it, add: --abandon ${host}`,
     );
   }
   if (kind !== "unreachable") return "is no longer a node of the cluster";

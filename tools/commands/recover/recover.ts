@@ -19,6 +19,7 @@ import { askOldHost, blockVolumes, endRecovery, surveyVolumes } from "./hosts";
 import { farewell, type Losses, lossesOf, requireUsable } from "./losses";
 import { checkVolumeNames, type RecoverOptions, repeatedFlags } from "./options";
 import { exceedsRecovery, lostResources, setUpTargets, withBlocks } from "./resources";
+import { forgetLostSecret } from "./secret";
 import { describeSource, restoreVolumes, type Source, sourceOf, withBackup } from "./sources";
 
 /** @throws Error if the recovery is refused, or a step fails */
@@ -67,6 +68,7 @@ class Recovery {
       // first, because a deploy would create empty volumes once the state lacks them
       blockVolumes(cluster, losses);
       await this.forget(losses);
+      if (blank.length === answers.length) await forgetLostSecret(runners[0], own, session.stop.signal);
       const launchers = answers.flatMap(({ host, hasLauncher }) => (hasLauncher ? host : []));
       if (lost.length > 0) await this.restore(sources, launchers);
     } else if (hasBegun && !this.isDeployed) {

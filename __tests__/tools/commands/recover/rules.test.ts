@@ -103,12 +103,13 @@ function decide(
   now: Program,
   blank: string[],
   contents: Record<string, Content>,
+  hasLauncher = true,
 ) {
   const { cluster, folder } = now;
   const answers = [...new Set([...cluster.masters, ...cluster.agents])].map((host): HostAnswer =>
     blank.includes(host)
       ? { host, kind: "blank", detail: "" }
-      : { host, kind: "node", detail: "", hasLauncher: true },
+      : { host, kind: "node", detail: "", hasLauncher },
   );
   const stateOf = (stack: "template" | "second") => withBlocks(deployed(before?.[stack]), now[stack]);
   const losses = lossesOf(cluster, stateOf("template"), answers, new Map(Object.entries(contents)));
@@ -168,6 +169,11 @@ test("without a state, all volumes are lost until they have data", () => {
     lost: ["db", "files"],
     adopted: ["db", "files"],
   });
+});
+
+test("after an interrupted first deploy, the volumes are lost although their host is a node", () => {
+  expect(decide(ALONE, ALONE, [], { db: "empty", files: "data" }, false).lost).toEqual(["db"]);
+  expect(decide(PAIR, PAIR, [], { db: "empty", files: "data" }, false).lost).toEqual([]);
 });
 
 test("a second run installs the backup job again, whose password may have been wrong", () => {

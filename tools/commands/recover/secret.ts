@@ -1,0 +1,29 @@
+import type { Change } from "../../deploy/summary/changes";
+import { progress } from "../../terminal/print";
+import { TerraformFailure } from "../../terraform/run-terraform";
+import type { StackRunner } from "../../terraform/stack-runner";
+
+/** The refusals in `generated-secret.ts` and `changed-secret.ts` of the library begin like this. */
+const NO_SECRET = /^\W*The passwords of the cluster /m;
+
+/**
+ * Lets a cluster get new passwords if its state has outlived its secret, as in a remote backend. Call it only if all hosts are blank.
+ * Terraform would refuse every plan, and no master could give the secret back or take part in `change-passwords`.
+ *
+ * @param state the cluster's resources
+ */
+export async function forgetLostSecret(
+  runner: StackRunner,
+  state: readonly Change[],
+  signal: AbortSignal,
+): Promise<void> {
+  const record = state.find(({ name }) => name.endsWith("/Join/KeyLayout"));
+  if (record === undefined) return;
+  try {
+    await runner.plan(false, signal, [record.address]);
+  } catch (error) {
+    if (!(error instanceof TerraformFailure && NO_SECRET.test(error.message))) throw error;
+    progress("the cluster's secret is lost too, so Mesos gets new passwords");
+    await runner.read("state", "rm", record.address);
+  }
+}
