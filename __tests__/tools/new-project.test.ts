@@ -6,7 +6,8 @@ import { copyInstalled } from "../../tools/new-project/install";
 import { lockedPackages } from "../../tools/new-project/lock-file";
 import { newProject } from "../../tools/new-project/new-project";
 import { addToCache, hashSources, takeCached } from "../../tools/new-project/package-cache";
-import { projectName, writeTemplate } from "../../tools/new-project/template-files";
+import { projectName } from "../../tools/new-project/application-name";
+import { writeTemplate } from "../../tools/new-project/template-files";
 import { variableFiles } from "../../tools/stacks/variable-files";
 import { planFor } from "./new-project/support";
 
@@ -29,6 +30,16 @@ it.each([
   [`${"a".repeat(31)}_b`, "a".repeat(31)],
 ])("the project in %s is called %s", (folder, name) => {
   expect(projectName(folder)).toBe(name);
+});
+
+it.each([
+  ["blog/deploy", "blog-deploy"],
+  ["shop/infra/cluster", "shop-cluster"],
+  ["blog/notes", "notes"],
+])("the cluster of %s on own hosts is called %s", async (folder, name) => {
+  writeTemplate(join(parent, folder), await planFor(["--hosts"]));
+
+  expect(fs.readFileSync(join(parent, folder, "main.ts"), "utf8")).toContain(`clusterName: "${name}"`);
 });
 
 it.each(["aws", "hosts"] as const)(

@@ -2,9 +2,8 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import type { Inspection } from "../../lib/compose/inspection";
-import { nameFromFolder } from "./application-name";
+import { applicationName, nameFromFolder } from "./application-name";
 import { fromLibrary } from "./library";
-import { applicationName } from "./template-files";
 
 export type { Inspection };
 

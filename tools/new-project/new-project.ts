@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { isStray } from "../system/stray-files";
 import { shellWord } from "../terminal/shell-word";
 import { timedLine } from "../terminal/timed-line";
-import { isGeneric } from "./application-name";
+import { applicationName, isGeneric } from "./application-name";
 import type { ClusterOptions } from "./cluster-options";
 import type { ClusterPlan } from "./cluster-plan";
 import { type ComposeSource, routeLines } from "./compose-program";
@@ -14,7 +14,7 @@ import { planCluster } from "./plan-cluster";
 import { SECRETS_FILE } from "./secrets";
 import { inSteps } from "./steps";
 import { realSurroundings } from "./surroundings";
-import { applicationName, writeTemplate } from "./template-files";
+import { writeTemplate } from "./template-files";
 
 /** Options for a new project. */
 export interface NewProjectOptions extends ClusterOptions {

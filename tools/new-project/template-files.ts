@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { isStray } from "../system/stray-files";
+import { hostClusterName, projectName } from "./application-name";
 import { backupProgram } from "./backup";
 import type { ClusterPlan } from "./cluster-plan";
 import { clusterProgram, domainRoute } from "./cluster-program";
@@ -16,29 +17,6 @@ const PLACEHOLDER = "my-app";
 /** Files that npm would not pack under their real names. */
 const RENAMED: Readonly<Record<string, string>> = { gitignore: ".gitignore" };
 
-/** Longest name of a cluster. */
-const MAX_NAME_LENGTH = 32;
-
-/** Derives the name of the stack and the cluster from a folder, so that AWS accepts it. */
-export function projectName(folder: string): string {
-  const name = path
-    .basename(folder)
-    .toLowerCase()
-    .normalize("NFD")
-    .replace(/\p{M}/gu, "")
-    .replace(/[^a-z0-9]+/g, "-")
-    // AWS reserves this prefix
-    .replace(/^(?:[^a-z]|sg(?:-|$))+/, "");
-  return name.slice(0, MAX_NAME_LENGTH).replace(/-$/, "") || "app";
-}
-
-/** The same for a Compose application, whose name must leave room for `-data`. */
-export function applicationName(folder: string): string {
-  return projectName(folder)
-    .slice(0, MAX_NAME_LENGTH - "-data".length)
-    .replace(/-$/, "");
-}
-
 /** Writes the files of a project into a folder: for a Compose file, or else with the example and new passwords. */
 export function writeTemplate(folder: string, plan: ClusterPlan, compose?: ComposeSource): void {
   const { kind, backup } = plan;
@@ -48,6 +26,7 @@ export function writeTemplate(folder: string, plan: ClusterPlan, compose?: Compo
     return backup ? backupProgram(whole, backup) : whole;
   };
   const name = projectName(folder);
+  const cluster = kind === "aws" ? name : hostClusterName(folder);
   for (const part of ["common", ...(compose ? ["compose", `compose-${kind}`] : ["example", kind])].map(
     (each) => path.join(TEMPLATE, each),
   )) {
@@ -55,7 +34,10 @@ export function writeTemplate(folder: string, plan: ClusterPlan, compose?: Compo
       const [from, to] = [path.join(part, file), path.join(folder, RENAMED[file] ?? file)];
       if (isStray(path.basename(file)) || fs.statSync(from).isDirectory()) continue;
       fs.mkdirSync(path.dirname(to), { recursive: true });
-      const text = fs.readFileSync(from, "utf8").replaceAll(PLACEHOLDER, name);
+      const text = fs
+        .readFileSync(from, "utf8")
+        .replaceAll(PLACEHOLDER, name)
+        .replace(`clusterName: "${name}"`, `clusterName: "${cluster}"`);
       fs.writeFileSync(to, file === "main.ts" ? program(text) : text);
     }
   }
