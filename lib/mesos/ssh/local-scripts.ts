@@ -1,9 +1,12 @@
-import { join } from "node:path";
-import { type TerraformAsset, TerraformStack } from "cdktf";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { App, Aspects, type TerraformAsset, TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import { scriptDirectory } from "../../machine/script-directory";
 
 const DIRECTORY = join(__dirname, "local-scripts");
+
+const stacksWithCopy = new WeakSet<TerraformStack>();
 
 /**
  * Command that runs one of our scripts on the machine that runs Terraform. A stack has one copy of the scripts, beside
@@ -17,11 +20,33 @@ export function localScript(scope: Construct, name: string): string {
 export function localScriptFile(scope: Construct, name: string): string {
   const stack = TerraformStack.of(scope);
   const id = "MesosLocalScripts";
-  const files = stack.node.tryFindChild(id) ?? scriptDirectory(stack, id, DIRECTORY);
+  const files = stack.node.tryFindChild(id) ?? addScripts(stack, id);
   return `${(files as TerraformAsset).path}/bin/${name}`;
 }
 
 /** Command for a script that shares its logins with the other steps of this run of Terraform, which is the parent of the shell. */
 export function sharingScript(scope: Construct, name: string): string {
   return `TERRAFORM_PID=$PPID ${localScript(scope, name)}`;
+}
+
+/** Writes the settings that `state-copy.sh` reads. Call it during the synth. */
+export function writeCopySettings(stack: TerraformStack, lines: readonly string[]): void {
+  stacksWithCopy.add(stack);
+  mkdirSync(dirname(copySettingsFile(stack)), { recursive: true });
+  writeFileSync(copySettingsFile(stack), `${lines.join("\n")}\n`);
+}
+
+/** With the settings of an earlier synth, the scripts would log in to masters that the stack no longer uses. */
+function addScripts(stack: TerraformStack, id: string): Construct {
+  const files = scriptDirectory(stack, id, DIRECTORY);
+  Aspects.of(files).add({
+    visit: () => {
+      if (!stacksWithCopy.has(stack)) rmSync(copySettingsFile(stack), { force: true });
+    },
+  });
+  return files;
+}
+
+function copySettingsFile(stack: TerraformStack): string {
+  return resolve(App.of(stack).outdir, "stacks", stack.node.id, "state-copy");
 }

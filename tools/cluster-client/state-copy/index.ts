@@ -84,9 +84,9 @@ export class StateCopies {
   /** Runs an apply of a stack, and uploads its state afterwards, whatever has happened. */
   public async during(name: string, apply: () => Promise<void>): Promise<void> {
     const stack = this.stacks.find(({ local }) => local.stack === name);
-    if (stack === undefined) return apply();
-    if (!stack.local.isLocal) return apply().then(() => stack.drop());
-    await stack.mark();
+    if (stack?.local.isLocal === false) return apply().then(() => stack.drop());
+    // A stack that has left the program is unknown here. Its scripts must not stop at our own lock.
+    await stack?.mark();
     // If no master has answered, the scripts check the state as in a plain apply, in case one comes back.
     if (this.all.some(({ isHeld }) => isHeld)) process.env.CDKTF_MESOS_STATE_GUARDED = "true";
     try {

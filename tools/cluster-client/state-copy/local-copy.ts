@@ -57,10 +57,11 @@ export class LocalCopy {
   }
 
   /** Saves a state that is about to be replaced, here or on the masters, and returns the path for people. */
-  public backUp(text: string): string {
+  public backUp(text: string, successor?: Copy): string {
     // States that the masters have had would pile up, one for each deploy of a colleague.
-    const wasSynced = this.textOf(".synced").includes(` ${versionOf(text)?.digest}`);
-    const file = `${this.file}.${wasSynced ? "last" : Date.now()}.backup`;
+    const { digest, serial = 0 } = versionOf(text) ?? {};
+    const isRoutine = this.textOf(".synced").includes(` ${digest}`) && serial < (successor?.serial ?? 0);
+    const file = `${this.file}.${isRoutine ? "last" : Date.now()}.backup`;
     writePrivately(file, text);
     return path.relative(".", file);
   }

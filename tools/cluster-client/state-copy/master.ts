@@ -88,7 +88,7 @@ export class Master {
     if (hasEnded(token) && (await this.ask(["unlock", token])) !== undefined) return this.ask(args, data);
     throw new Error(
       `the cluster ${this.cluster.name} is locked by ${printable(who.join(" "))}; try again when that command has ended. ` +
-        `If it was killed, the lock expires in ${seconds} s`,
+        `If it was killed, the lock expires in ${Number(seconds)} s`,
     );
   }
 

@@ -76,7 +76,7 @@ export function newest(all: readonly Kept[]): { copy?: Copy; marks: Mark[] } {
 
 /** How the state in a folder relates to the copy. */
 export function compare(
-  { state, synced, refusedAt }: Local,
+  { state, synced, tokens, refusedAt }: Local,
   copy: Copy | undefined,
 ): "same" | "behind" | "ahead" | "diverged" {
   if (copy === undefined) return state === undefined ? "same" : "ahead";
@@ -86,7 +86,7 @@ export function compare(
   const isRefused = refusedAt !== undefined;
   if (synced !== undefined && synced.digest !== copy.digest) {
     if (copy.revision > synced.revision)
-      return isRefused || state.digest === synced.digest ? "behind" : "diverged";
+      return (isRefused && tokens.length === 0) || state.digest === synced.digest ? "behind" : "diverged";
     // The masters have gone back, as to a snapshot of their disks.
     return copy.revision < synced.revision && copy.serial < state.serial ? "ahead" : "diverged";
   }

@@ -48,7 +48,9 @@ export class StackCopy {
     return [
       `the masters' copy of the state of ${stack} is outdated: ${mark.who} has begun a change, and has not uploaded the result.`,
       `When that has ended, run npx ${COMMAND} status in its folder, or deploy if it was interrupted.`,
-      `If that folder is lost, go on without its last changes: ${FORCE}`,
+      copy === undefined && local.state?.isStub !== false
+        ? 'If that folder is lost, see "If the masters have no copy" in docs/second-computer.md.'
+        : `If that folder is lost, go on without its last changes: ${FORCE}`,
     ].join("\n");
   }
 
@@ -57,7 +59,7 @@ export class StackCopy {
     const [{ copy }, local] = [this.newest, this.local.read()];
     if (copy === undefined || compare(local, copy) !== "behind") return false;
     const text = await this.download(copy);
-    const backup = local.text === "" ? "" : `; the earlier one is in ${this.local.backUp(local.text)}`;
+    const backup = local.text === "" ? "" : `; the earlier one is in ${this.local.backUp(local.text, copy)}`;
     writePrivately(this.local.file, text);
     this.local.noteSynced(copy);
     progress(`${this.local.stack}: fetched the state from the masters${backup}`);
@@ -110,7 +112,10 @@ export class StackCopy {
       progress(
         `${this.local.stack}: saved the masters' copy in ${this.local.backUp(await this.download(copy))}`,
       );
-    const revision = Math.max(copy?.revision ?? 0, synced?.revision ?? 0) + 1;
+    // New masters cannot know how far lost ones had counted. A lower revision would let other clones put their old states back.
+    const isFirst = copy === undefined && problemsOf(this.masters()) === "";
+    const latest = isFirst ? Math.floor(Date.now() / 1000) : (copy?.revision ?? 0);
+    const revision = Math.max(latest, synced?.revision ?? 0) + 1;
     const header = `${revision} ${state.lineage} ${state.serial} ${state.digest}`;
     const data = gzipSync(text).toString("base64");
     const put = (one: Master) =>

@@ -1,9 +1,11 @@
+import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { App, LocalBackend, S3Backend, TerraformStack, TerraformVariable } from "cdktf";
 import { HostCluster, MesosCluster } from "../../../../lib";
+import { localScript } from "../../../../lib/mesos/ssh/local-scripts";
 import { type Purpose, StateCopies } from "../../../../tools/cluster-client/state-copy";
 
 // Jest's process.env is a copy, which neither children nor homedir get by themselves.
@@ -194,4 +196,63 @@ it("leaves nothing on a blank host, or on one of another cluster", async () => {
   await deploy("a", 2);
 
   expect(HOSTS.map((host) => fs.existsSync(join(root, host, "var")))).toEqual([false, false, true]);
+});
+
+it("keeps the state with which a stale clone has recovered lost masters", async () => {
+  await command("a");
+  await command("b", "read");
+  for (const serial of [20, 30, 40]) await deploy("a", serial);
+  for (const host of HOSTS) fs.rmSync(join(root, host, STATES), { recursive: true });
+  jest.spyOn(Date, "now").mockReturnValue(Date.now() + 60_000);
+  await deploy("b", 5);
+
+  await command("a");
+
+  expect(read("a/mesos.tfstate")).toBe(stateText(5, "b"));
+  expect(read(`a/mesos.tfstate.${Date.now()}.backup`)).toBe(stateText(40));
+});
+
+it("forgets the masters of a stack that no longer uses them", () => {
+  const app = new App({ outdir: join(root, "a/cdktf.out") });
+  localScript(new TerraformStack(app, "shop"), "on-masters");
+  expect(read("a/cdktf.out/stacks/shop/state-copy")).toContain("home");
+
+  app.synth();
+
+  expect(fs.readdirSync(join(app.outdir, "stacks/shop"))).not.toContain("state-copy");
+});
+
+describe("a plain apply", () => {
+  const SCRIPT = join(__dirname, "../../../../lib/mesos/ssh/local-scripts/bin/guard-masters");
+  const key = join(top, "key");
+  beforeAll(() => void spawnSync("ssh-keygen", ["-t", "ed25519", "-N", "", "-f", key]));
+
+  /** Begins one with a state of this serial, and returns the refusal, if any. */
+  function begin(clone: string, serial: number): string {
+    write(`${clone}/mesos.tfstate`, stateText(serial));
+    const env = {
+      ...process.env,
+      ...{ SSH_HOSTS: `${HOSTS[0]}/first`, SSH_USER: "me", SSH_PORT: "22", SSH_KEY_FILE: key },
+      ...{ CLUSTER_NAME: "home", STATE_KEY: "default@mesos", STATE_RUN: clone + serial },
+      ...{ STATE_FILE: join(root, clone, "mesos.tfstate"), STATE_LOCK: key },
+    };
+    return spawnSync("bash", [SCRIPT, "mark"], { env, encoding: "utf8" }).stderr;
+  }
+
+  it("stays refused in a stale folder, although each refusal raises its serial", async () => {
+    expect([begin("a", 1), begin("b", 5)]).toEqual(["", ""]);
+
+    expect(begin("a", 5)).toContain("is outdated");
+    expect(begin("a", 7)).toContain("mesos.tfstate.refused");
+    await expect(command("a")).rejects.toThrow("is outdated");
+
+    fs.rmSync(join(root, "a/mesos.tfstate.refused"));
+    expect(begin("a", 9)).toBe("");
+  });
+
+  it("leaves no mark on an agent", () => {
+    write(`${HOSTS[0]}/etc/cdktf-mesos/node.env`, 'CLUSTER_NAME="home"\nNODE_ROLE="agent"\n');
+
+    expect([begin("a", 1), fs.existsSync(join(root, HOSTS[0], STATES))]).toEqual(["", false]);
+  });
 });

@@ -27,6 +27,11 @@ it.each<[string, string, Partial<Local>]>([
     "behind",
     { ...state(60), ...synced(4, "old"), refusedAt: 40 },
   ],
+  [
+    "a refused one with earlier changes",
+    "diverged",
+    { ...state(60), ...synced(4, "old"), refusedAt: 45, tokens: ["t"] },
+  ],
   ["one whose masters went back to a snapshot", "ahead", { ...state(60), ...synced(6, "own") }],
   ["an older one from elsewhere", "behind", state(40)],
   ["a newer one from elsewhere", "ahead", state(60)],

@@ -1,10 +1,9 @@
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import { App, Aspects, TerraformElement, TerraformStack, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { localBackendOf, WORKSPACES } from "../../../private/local-state";
 import { machineList } from "../../ssh/host-keys";
-import { localScriptFile } from "../../ssh/local-scripts";
+import { localScriptFile, writeCopySettings } from "../../ssh/local-scripts";
 import { instanceIdOf, type MesosHost } from "../../ssh/mesos-host";
 import { Launcher } from "../../workloads/deployment/launcher";
 
@@ -45,22 +44,16 @@ export class StateCopy extends TerraformElement {
   /** Without a list of masters, each script asks the machines to which it is about to log in. */
   private writeFile(stack: TerraformStack): void {
     const folder = resolve(App.of(this).outdir, "stacks", stack.node.id);
-    const [file, backend, launchers] = [
-      join(folder, "state-copy"),
-      localBackendOf(stack),
-      launchersIn(stack),
-    ];
+    const [backend, launchers] = [localBackendOf(stack), launchersIn(stack)];
     const masters = machineList(this.masters);
-    if (backend === undefined || masters === "") return rmSync(file, { force: true });
+    if (backend === undefined || masters === "") return;
     const isKnown = launchers.every((one) => one === this.launcher) && !Token.isUnresolved(masters);
-    const lines = [
+    writeCopySettings(stack, [
       resolve(folder, backend.path ?? "terraform.tfstate"),
       resolve(folder, backend.workspace_dir ?? WORKSPACES),
       launchers.map(({ clusterName }) => clusterName).join(","),
       isKnown ? masters : "",
-    ];
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(file, `${lines.join("\n")}\n`);
+    ]);
   }
 }
 
