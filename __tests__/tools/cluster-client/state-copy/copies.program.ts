@@ -228,7 +228,7 @@ describe("a plain apply", () => {
   beforeAll(() => void spawnSync("ssh-keygen", ["-t", "ed25519", "-N", "", "-f", key]));
 
   /** Begins one with a state of this serial, and returns the refusal, if any. */
-  function begin(clone: string, serial: number): string {
+  function begin(clone: string, serial: number, action = "mark"): string {
     write(`${clone}/mesos.tfstate`, stateText(serial));
     const env = {
       ...process.env,
@@ -236,7 +236,7 @@ describe("a plain apply", () => {
       ...{ CLUSTER_NAME: "home", STATE_KEY: "default@mesos", STATE_RUN: clone + serial },
       ...{ STATE_FILE: join(root, clone, "mesos.tfstate"), STATE_LOCK: key },
     };
-    return spawnSync("bash", [SCRIPT, "mark"], { env, encoding: "utf8" }).stderr;
+    return spawnSync("bash", [SCRIPT, action], { env, encoding: "utf8" }).stderr;
   }
 
   it("stays refused in a stale folder, although each refusal raises its serial", async () => {
@@ -248,6 +248,13 @@ describe("a plain apply", () => {
 
     fs.rmSync(join(root, "a/mesos.tfstate.refused"));
     expect(begin("a", 9)).toBe("");
+  });
+
+  it("is not stopped by masters that have an earlier name of the cluster", () => {
+    write(`${HOSTS[0]}/etc/cdktf-mesos/node.env`, 'CLUSTER_NAME="earlier"\n');
+    process.env.CLUSTER_SECRET = "0123abcd eA==";
+
+    expect(begin("a", 1, "keep-secret")).toBe("");
   });
 
   it("leaves no mark on an agent", () => {
