@@ -133,6 +133,21 @@ describe("clean-host", () => {
     expect(await clean("", { CLUSTER_NAMES: "blog-2 blog" })).toMatchObject({ code: 0, stderr: "removed\n" });
   });
 
+  it.each(["", "etc/systemd/system/mesos-task@.service", "etc/cdktf-mesos/secrets/cluster", "proc/7/comm"])(
+    "removes a node whose name no release has recorded, unless it is in use: %j",
+    async (sign) => {
+      sandbox.command("ssh", 'cd && exec sh -c "$(sed -E "s# /(etc|proc)/# $HOME/\\1/#g" <<<"${!#}")"');
+      sandbox.write("etc/cdktf-mesos/node.env", 'CLUSTER_NAME="blog"\n');
+      sandbox.write("node/bin/remove-node", "#!/usr/bin/env bash\necho removed >&2\n", 0o755);
+      if (sign) sandbox.write(sign, "mesos-executor\n");
+
+      expect(await clean("", { CLUSTER_NAMES: "blog-2 UNKNOWN" })).toMatchObject({
+        code: 0,
+        stderr: sign ? expect.stringContaining("A renamed cluster") : "removed\n",
+      });
+    },
+  );
+
   it("finds a host that has moved and got another login since the last deploy", async () => {
     hostShows(OLD.public);
 

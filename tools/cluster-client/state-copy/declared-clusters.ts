@@ -16,6 +16,8 @@ interface StateCopyComment {
   readonly masters: readonly string[];
   /** Path of `keep-state` in the stack's folder. */
   readonly script: string;
+  /** Whether the program sets `clusterSecret`. */
+  readonly hasOwnSecret: boolean;
 }
 
 /** The options of a command that decide how it logs in. */
@@ -32,6 +34,8 @@ export interface DeclaredCluster {
   readonly stacks: readonly string[];
   /** Path of `keep-state`. */
   readonly script: string;
+  /** Whether the program sets `clusterSecret`. */
+  readonly hasOwnSecret?: boolean;
   /** Its masters; undefined as long as only an apply can find out their addresses. */
   login(): DeployedCluster | undefined;
   /** The values of its stack's variables. */
@@ -46,7 +50,7 @@ export function declaredClusters(project: string, options: LoginOptions): Declar
     const valueOf = (name: string) =>
       variableValue(name, template, variableArguments(project, template, options));
     return ownOutputs(template.output ?? {}).flatMap((output) => {
-      const { stacks = [], masters: ids = [], script = "" } = comments[output.path ?? ""] ?? {};
+      const { stacks = [], masters: ids = [], script = "", hasOwnSecret } = comments[output.path ?? ""] ?? {};
       if (ids.length === 0) return [];
       const masters = output.masters.filter(({ instance_id: id = "" }) => ids.includes(id));
       const login = () => {
@@ -54,7 +58,8 @@ export function declaredClusters(project: string, options: LoginOptions): Declar
         return loginOf(declared, folder, options.key);
       };
       const values = () => Object.keys(template.variable ?? {}).flatMap((name) => valueOf(name) ?? []);
-      return { name: output.name as string, home, stacks, script: path.join(folder, script), login, values };
+      const name = output.name as string;
+      return { name, home, stacks, script: path.join(folder, script), hasOwnSecret, login, values };
     });
   });
 }

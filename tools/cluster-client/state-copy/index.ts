@@ -1,5 +1,5 @@
 /** The masters of a cluster on own hosts keep a copy of its local states, a lock, and its secret. All commands use them through this file. */
-import { stackFolder } from "../../stacks/stack-files";
+import { readStackOrNothing, stackFolder, stackNames } from "../../stacks/stack-files";
 import { progress, warn } from "../../terminal/print";
 import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
 import { runTerraform } from "../../terraform/run-terraform";
@@ -7,6 +7,7 @@ import { withKeyAgents } from "../ssh/key-agent";
 import { type DeclaredCluster, declaredClusters, type LoginOptions } from "./declared-clusters";
 import { LocalCopy } from "./local-copy";
 import { Master } from "./master";
+import { refuseOtherProject } from "./other-project";
 import { shareSecret } from "./secret";
 import { problemsOf, StackCopy } from "./stack-copy";
 
@@ -52,7 +53,7 @@ export class StateCopies {
    * Masters that do not answer are left out, so that they can be repaired.
    *
    * @returns whether a local state has changed
-   * @throws Error with the fix, if the cluster is locked, or a copy is outdated or has diverged
+   * @throws Error with the fix, if the cluster is locked, or a copy is outdated, has diverged or belongs to another project
    */
   public async open(purpose: Purpose): Promise<boolean> {
     if (this.clusters.length === 0 || held !== undefined) return false;
@@ -64,9 +65,11 @@ export class StateCopies {
     process.once("exit", this.release);
     for (const cluster of this.clusters) await this.connect(cluster, writes);
     this.warnOfSilence(purpose);
+    this.warnOfOtherName();
+    await this.checkFirstFetch(stacks);
     let hasFetched = false;
     for (const stack of stacks) {
-      if (process.env.CDKTF_MESOS_FORCE_STATE === "true") stack.force();
+      if (isForced()) stack.force();
       if (stack.obstacle !== undefined && purpose !== "read") throw new Error(stack.obstacle);
       if (await stack.fetch()) hasFetched = true;
       if (stack.obstacle !== undefined) warn(stack.obstacle);
@@ -151,6 +154,29 @@ export class StateCopies {
     for (const cluster of this.clusters) await this.connect(cluster, true);
   }
 
+  /** It comes before the fetch, because with the state even plain cdktf could remove the other project's services. */
+  private async checkFirstFetch(stacks: readonly StackCopy[]): Promise<void> {
+    if (isForced() || !stacks.every(({ local }) => this.lacksState(local.stack))) return;
+    const states: string[] = [];
+    for (const stack of stacks) states.push((await stack.peek()) ?? "{}");
+    const program = stackNames(this.project).map((name) =>
+      readStackOrNothing(stackFolder(this.project, name)),
+    );
+    refuseOtherProject(states, program);
+  }
+
+  /** Nodes keep their name if `clusterName` changes. Without a state, the apply refuses such a host. */
+  private warnOfOtherName(): void {
+    for (const [{ name, home }, masters] of this.masters) {
+      const master = masters.find(({ otherCluster }) => otherCluster !== undefined);
+      if (master === undefined || this.lacksState(home)) continue;
+      warn(
+        `${master.host} was set up for the cluster ${master.otherCluster}, so it keeps no copy of the state or the secret of ${name}. ` +
+          `If you have changed 'clusterName', see "A renamed cluster" in docs/reference/own-hosts.md`,
+      );
+    }
+  }
+
   private warnOfSilence(purpose: Purpose): void {
     for (const [{ name, home }, masters] of this.masters) {
       // A first deploy waits for its hosts, and explains their problems.
@@ -177,6 +203,10 @@ export class StateCopies {
 /** Runs an apply under the lock that this command holds. Without one, the library's scripts mark the copy as outdated. */
 export function keepingCopy(stack: string, apply: () => Promise<void>): Promise<void> {
   return held?.during(stack, apply) ?? apply();
+}
+
+function isForced(): boolean {
+  return process.env.CDKTF_MESOS_FORCE_STATE === "true";
 }
 
 /** The clusters of some stacks, and those that share a stack with them. */

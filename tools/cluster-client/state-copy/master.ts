@@ -43,6 +43,11 @@ export class Master {
     return this.line("node") !== undefined;
   }
 
+  /** The cluster for which it was set up, if that has another name. */
+  public get otherCluster(): string | undefined {
+    return this.line("other")?.map((word) => printable(word))[0];
+  }
+
   public get hasJoined(): boolean {
     return this.line("node", "joined") !== undefined;
   }

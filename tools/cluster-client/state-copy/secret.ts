@@ -9,6 +9,9 @@ import type { Master } from "./master";
 
 /** Saves the secret that most masters of a cluster have, unless this folder has it anyway. Locked masters that lack it get it too. */
 export async function shareSecret(project: string, masters: readonly Master[]): Promise<void> {
+  // New servers may get any passwords.
+  if (masters[0] && masters.every((one) => one.isHeld && !one.hasJoined))
+    forgetPasswordHash(project, masters[0].cluster.name);
   const votes = ({ secret }: Master) => masters.filter((one) => one.secret === secret).length;
   const [source] = masters.filter(({ secret }) => secret !== undefined).sort((a, b) => votes(b) - votes(a));
   const [line, id, encoded = ""] = /^([0-9a-f]{8}) (\S+)$/.exec(source?.secret ?? "") ?? [];
@@ -21,19 +24,35 @@ export async function shareSecret(project: string, masters: readonly Master[]): 
   const secret = Buffer.from(encoded, "base64").toString();
   const folder = secretsFolder(project);
   const generated = path.join(folder, `${cluster.name}-${id}`);
+  // master-guard.ts of the library compares it in each plan
+  if (cluster.hasOwnSecret) save(`${generated}.hash`, sha256(sha256(`weave:${secret}`)));
   const file = `${generated}.fetched`;
-  const ofKey = createHash("sha256")
-    .update(read(login.privateKeyFile) + cluster.name)
-    .digest("hex");
+  const ofKey = sha256(read(login.privateKeyFile) + cluster.name);
   const known = fs.existsSync(file)
     ? [read(file)]
     : [ofKey, read(generated), ...cluster.values()].flatMap((value) => [value, ...value.split(/\s+/)]);
   if (known.includes(secret)) return;
-  writePrivately(path.join(folder, ".gitignore"), "*\n");
-  writePrivately(file, secret);
+  save(file, secret);
   progress(
     `fetched the secret of the cluster ${cluster.name} into ${path.relative(".", folder)}, which Git ignores`,
   );
+}
+
+/** Lets the next plans have another `clusterSecret`. */
+export function forgetPasswordHash(project: string, cluster: string): void {
+  const folder = secretsFolder(project);
+  for (const name of fs.existsSync(folder) ? fs.readdirSync(folder) : [])
+    if (/^(.+)-[0-9a-f]{8}\.hash$/.exec(name)?.[1] === cluster) fs.rmSync(path.join(folder, name));
+}
+
+function save(file: string, text: string): void {
+  if (read(file) === text) return;
+  writePrivately(path.join(path.dirname(file), ".gitignore"), "*\n");
+  writePrivately(file, text);
+}
+
+function sha256(text: string): string {
+  return createHash("sha256").update(text).digest("hex");
 }
 
 function secretsFolder(project: string): string {

@@ -15,6 +15,8 @@ const FORCE = `npx ${COMMAND} deploy --force-state`;
 export class StackCopy {
   /** The revision and the marks that the user has overridden. */
   private forced?: { readonly revision?: number; readonly tokens: readonly string[] };
+  /** The last download. Firewalls may limit the logins. */
+  private downloaded = "";
 
   /** @param masters gives those of all clusters of the stack, with their reports */
   constructor(
@@ -52,6 +54,12 @@ export class StackCopy {
         ? 'If that folder is lost, see "If the masters have no copy" in docs/second-computer.md.'
         : `If that folder is lost, go on without its last changes: ${FORCE}`,
     ].join("\n");
+  }
+
+  /** The text of the newest copy, if there is one. It writes nothing. */
+  public async peek(): Promise<string | undefined> {
+    const { copy } = this.newest;
+    return copy && this.download(copy);
   }
 
   /** @returns whether the copy was newer, and has replaced the local state */
@@ -127,11 +135,12 @@ export class StackCopy {
   }
 
   private async download({ digest }: Copy): Promise<string> {
+    if (versionOf(this.downloaded)?.digest === digest) return this.downloaded;
     const { key, stack } = this.local;
     const sources = this.masters().filter((one) => one.kept(key).copy?.digest === digest);
     for (const master of sources) {
       const text = unpacked(await master.ask(["get", key]));
-      if (versionOf(text)?.digest === digest) return text;
+      if (versionOf(text)?.digest === digest) return (this.downloaded = text);
     }
     const why = problemsOf(sources) || "it has just changed, or is damaged";
     throw new Error(`the masters' copy of the state of ${stack} could not be fetched: ${why}`);

@@ -12,6 +12,7 @@ import { machineLogin } from "../../cluster-client/ssh/login";
 import { onEach } from "../../cluster-client/ssh/run";
 import { type ApplyOptions, confirm } from "../../deploy/apply";
 import { inSteps, type Steps } from "../../deploy/steps";
+import { forgetPasswordHash } from "../../cluster-client/state-copy/secret";
 import { COMMAND } from "../../terminal/command-name";
 import { print, progress, warn } from "../../terminal/print";
 import type { StateResource } from "../../terraform/plan";
@@ -131,6 +132,7 @@ async function plan(steps: Steps, resources: PasswordResources, change: Change):
   const { record, joins, stored, routers, copies } = resources;
   progress("step 1 of 4: planning");
   const checksum = change.keepsSecret ? undefined : saveNewSecret(process.cwd(), change.clusterName);
+  forgetPasswordHash(process.cwd(), change.clusterName);
   const replaced = [...joins, ...stored, ...(checksum === undefined ? [] : [record])];
   const targets = [...replaced, ...routers, ...copies];
   const planned = await steps.plan(targets, replaced);

@@ -1,12 +1,14 @@
-import { spawnSync } from "node:child_process";
+import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
+import { once } from "node:events";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { App, LocalBackend, S3Backend, TerraformStack, TerraformVariable } from "cdktf";
-import { HostCluster, MesosCluster } from "../../../../lib";
+import { HostCluster, MesosCluster, MesosTask } from "../../../../lib";
 import { localScript } from "../../../../lib/mesos/ssh/local-scripts";
 import { type Purpose, StateCopies } from "../../../../tools/cluster-client/state-copy";
+import { Master } from "../../../../tools/cluster-client/state-copy/master";
 
 // Jest's process.env is a copy, which neither children nor homedir get by themselves.
 jest.mock("node:os", () => ({ ...jest.requireActual<object>("node:os"), homedir: () => process.env.HOME }));
@@ -80,7 +82,16 @@ beforeAll(() => {
     privateKeyFile: "/no/key",
     port: new TerraformVariable(mesos, "port", { default: 2222 }).numberValue,
   };
-  const cluster = new HostCluster(mesos, "Mesos", { clusterName: "home", masters, agents: masters, ssh });
+  const clusterSecret = new TerraformVariable(mesos, "secret", { default: "" }).stringValue;
+  const cluster = new HostCluster(mesos, "Mesos", {
+    clusterName: "home",
+    masters,
+    agents: masters,
+    ssh,
+    clusterSecret,
+  });
+  for (const taskName of ["web", "monitoring"])
+    new MesosTask(mesos, taskName, { cluster, taskName, image: "a:1" });
   for (const stack of [shop, far]) MesosCluster.fromCluster(stack, "Mesos", cluster);
   app.synth();
 });
@@ -106,6 +117,7 @@ beforeEach(() => {
 });
 afterEach(() => {
   process.env = environment;
+  jest.useRealTimers();
   jest.restoreAllMocks();
 });
 
@@ -127,6 +139,124 @@ it("gives a clone the local states and the secret, which only root can read on t
   for (const file of [STATES, "etc/cdktf-mesos/secrets/cluster"])
     expect(fs.statSync(join(root, HOSTS[0], file)).mode & 0o77).toBe(0);
   expect(printed).not.toContain("my secret");
+  expect(read("b/.cluster-secrets/home-0123abcd.hash")).toBe(
+    createHash("sha256").update(password).digest("hex"),
+  );
+});
+
+it("forgets the hash of the passwords only once all masters are blank", async () => {
+  for (const name of ["home", "home-2"]) write(`a/.cluster-secrets/${name}-0123abcd.hash`);
+  for (const host of HOSTS) fs.rmSync(join(root, host, "etc"), { recursive: true });
+  write(`${HOSTS[0]}/down`);
+  await command("a");
+  expect(fs.readdirSync(join(root, "a/.cluster-secrets"))).toHaveLength(2);
+
+  fs.rmSync(join(root, HOSTS[0], "down"));
+  await command("a");
+
+  expect(fs.readdirSync(join(root, "a/.cluster-secrets"))).toEqual(["home-2-0123abcd.hash"]);
+});
+
+describe("a folder without a state", () => {
+  function writeServices(stack: string, ...names: string[]): void {
+    const state = JSON.parse(stateText(1)) as { resources: object[] };
+    const instances = names.map((index_key) => ({ index_key }));
+    state.resources.push({ name: "Mesos_Launcher_Teardown_Services_0123ABCD", instances });
+    write(`a/${stack}.tfstate`, JSON.stringify(state));
+  }
+
+  it("gets nothing of a project with other services, unless it is forced", async () => {
+    writeServices("mesos", "wiki", "monitoring");
+    await command("a");
+
+    for (const purpose of ["read", "change"] as const)
+      await expect(command("b", purpose)).rejects.toThrow(/remove them: wiki\n.*fromProject/);
+    expect(fs.readdirSync(join(root, "b"))).toEqual(["cdktf.out"]);
+
+    process.env.CDKTF_MESOS_FORCE_STATE = "true";
+    await command("b");
+    expect(read("b/mesos.tfstate")).toContain("wiki");
+  });
+
+  it("may remove services, also the last one of a stack", async () => {
+    writeServices("mesos", "web", "old");
+    writeServices("shop", "cart");
+    await command("a");
+
+    await command("b");
+
+    expect(read("b/shop.tfstate")).toContain("cart");
+  });
+});
+
+describe("the lock", () => {
+  const locked = () => HOSTS.filter((host) => fs.existsSync(join(root, host, LOCK)));
+  const expire = () => HOSTS.forEach((host) => fs.utimesSync(join(root, host, LOCK), 0, 0));
+  let child: ChildProcess | undefined;
+  afterEach(() => void child?.kill("SIGKILL"));
+
+  /** Starts a command in the folder a, and waits until its apply has written a state. */
+  async function hold(): Promise<ChildProcess> {
+    const args = ["-r", require.resolve("tsx/cjs"), join(__dirname, "hold-lock.ts"), stateText(2)];
+    const started = spawn(process.execPath, args, { cwd: join(root, "a") });
+    child = started;
+    await Promise.race([once(started.stdout, "data"), once(started, "exit")]);
+    expect([started.exitCode, locked()]).toEqual([null, HOSTS]);
+    return started;
+  }
+
+  it("is renewed again and again before it expires, but not taken back from another command", async () => {
+    jest.useFakeTimers({ doNotFake: ["nextTick", "setImmediate", "queueMicrotask"] });
+    const renew = jest.spyOn(Master.prototype, "renew");
+    const afterMinute = async () => {
+      jest.advanceTimersByTime(60_000);
+      await Promise.allSettled(renew.mock.results.map(({ value }) => value as unknown));
+      return HOSTS.map((host) => fs.statSync(join(root, host, LOCK)).mtimeMs);
+    };
+
+    await command("a", "change", async () => {
+      expire();
+      expect(await afterMinute()).not.toContain(0);
+      expire();
+      write(`${HOSTS[0]}/${LOCK}`, "elsewhere-1 ann\n");
+      expect(await afterMinute()).not.toContain(0);
+    });
+
+    expect([locked(), read(HOSTS[0], LOCK), jest.getTimerCount()]).toEqual([
+      [HOSTS[0]],
+      "elsewhere-1 ann\n",
+      0,
+    ]);
+  });
+
+  it("is released after Ctrl-C, with the state uploaded", async () => {
+    const holder = await hold();
+    holder.kill("SIGINT");
+
+    expect([await once(holder, "exit"), locked()]).toEqual([[130, null], []]);
+    await command("b");
+    expect(read("b/mesos.tfstate")).toBe(stateText(2));
+  });
+
+  it("of a killed command stops other folders, even after it has expired, but not its own", async () => {
+    const holder = await hold();
+    const folder = jest.spyOn(process, "cwd").mockReturnValue(fs.realpathSync(join(root, "a")));
+    await expect(command("a")).rejects.toThrow("is locked by");
+    folder.mockRestore();
+    holder.kill("SIGKILL");
+    await once(holder, "exit");
+    const left = read(HOSTS[0], LOCK);
+
+    await expect(command("b")).rejects.toThrow("If it was killed, the lock expires in");
+    expire();
+    await expect(command("b")).rejects.toThrow("is outdated");
+
+    write(`${HOSTS[0]}/${LOCK}`, left);
+    jest.spyOn(process, "cwd").mockReturnValue(fs.realpathSync(join(root, "a")));
+    await command("a", "read");
+    await command("b");
+    expect([read("b/mesos.tfstate"), locked()]).toEqual([stateText(2), []]);
+  });
 });
 
 it("keeps the state of a workspace apart", async () => {
@@ -196,6 +326,7 @@ it("leaves nothing on a blank host, or on one of another cluster", async () => {
   await deploy("a", 2);
 
   expect(HOSTS.map((host) => fs.existsSync(join(root, host, "var")))).toEqual([false, false, true]);
+  expect(printed).toContain(`${HOSTS[1]} was set up for the cluster other, so it keeps no copy`);
 });
 
 it("keeps the state with which a stale clone has recovered lost masters", async () => {
@@ -255,6 +386,8 @@ describe("a plain apply", () => {
     process.env.CLUSTER_SECRET = "0123abcd eA==";
 
     expect(begin("a", 1, "keep-secret")).toBe("");
+    process.env.IS_NEW = "false";
+    expect(begin("a", 1, "claim")).toMatch(/^warning: .* was set up for the cluster earlier/);
   });
 
   it("leaves no mark on an agent", () => {

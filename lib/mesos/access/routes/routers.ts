@@ -82,7 +82,7 @@ export class Routers extends Construct {
   /** Closes the router of a machine that goes. It exists without routers too, as Terraform runs no provisioner of a block that has left. */
   public readonly removal: TerraformData;
   /** Resources that exist once all machines have the router. */
-  public readonly installed: ITerraformDependable[] = [];
+  public readonly installed: NullResource[] = [];
   /** Whether tasks of the same stack have routes or published ports. */
   public hasRoutes = false;
   /** The published ports of all tasks. */

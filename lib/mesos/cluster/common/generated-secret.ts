@@ -75,6 +75,11 @@ export function fetchedSecret(scope: Construct, clusterName: string): (record: s
   return (record) => `try(file("${projectFolder(scope)}/${nameOf(clusterName, record)}.fetched"), "")`;
 }
 
+/** Path of the file with a hash of the live passwords, for `MasterGuard`. It is named by the record too. */
+export function passwordHashFile(record: TerraformData, clusterName: string): string {
+  return `${projectFolder(record)}/${nameOf(clusterName, dependable(record))}.hash`;
+}
+
 function nameOf(clusterName: string, record: string): string {
   return `${FOLDER}/${clusterName}-\${substr(${record}.id, 0, 8)}`;
 }

@@ -78,7 +78,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     const privateKey = checkPrivateKey(this, plan.ssh.privateKeyFile, otherKeyFiles(plan.ssh));
     const files = this.#createSharedFiles(props);
     const guard = this.#createGuard(props);
-    const reach = this.#setUp(props, files, guard.passed);
+    const reach = this.#setUp(props, files, guard);
     const join = new Join(this, "Join", {
       clusterName: this.clusterName,
       masters: this.masters,
@@ -95,14 +95,13 @@ export class HostCluster extends Construct implements IMesosCluster {
       mastersKeepSecret: true,
       reach,
     });
-    guard.protect(join, [...new Set([...this.masters, ...this.agents])]);
     this.#keepJoined(join);
     new HostPeers(this, "Peers", { ...plan, joined: join.masters });
     this.ready = [join.ready];
     this.#volumes = this.#createVolumes(props, privateKey);
     this.#routers = this.#createRouters(props, join);
     this._launcher = this.#createLauncher(props);
-    new StateCopy(this, "StateCopy", this._launcher, props.forget ? [] : guard.props.masters);
+    this.#protect(props, guard, join);
     waitFor(privateKey, [this], this.#volumes.report);
   }
 
@@ -236,18 +235,25 @@ export class HostCluster extends Construct implements IMesosCluster {
     return new MasterGuard(this, { clusterName, ssh, masters: left, oldest: record });
   }
 
+  #protect({ forget, clusterSecret }: HostClusterProps, guard: MasterGuard, join: Join): void {
+    const joins = nodesOf(this.#plan).map(({ machine }) => join.resourceOf(machine));
+    guard.protect(join, [...joins, ...this.#routers.installed]);
+    const masters = forget ? [] : guard.props.masters;
+    new StateCopy(this, "StateCopy", this._launcher, masters, clusterSecret !== undefined);
+  }
+
   /** Sets up every host, and returns the resources that exist once all are nodes. */
-  #setUp(props: HostClusterProps, shared: SharedHostFiles, checked: TerraformData): ITerraformDependable[] {
+  #setUp(props: HostClusterProps, shared: SharedHostFiles, guard: MasterGuard): ITerraformDependable[] {
     const { masters, agents, ssh, weave } = this.#plan;
     const { registryAuth, forget = false, gone = [] } = props;
     keepWeaveRange(this, weave.ipRange);
-    const dependsOn = [checked];
+    const dependsOn = [guard.passed];
     if (registryAuth !== undefined) {
       dependsOn.push(
         new TerraformData(this, "Logins", { lifecycle: usableRegistryAuth(this, registryAuth) }),
       );
     }
-    const removalProps = { clusterName: this.clusterName, ssh, forget, gone, dependsOn };
+    const removalProps = { clusterName: this.clusterName, isNew: guard.isNew, ssh, forget, gone, dependsOn };
     const saved = savedArtifacts(this, props.artifactFolder);
     const isAlone = nodesOf(this.#plan).length === 1;
     const setUp = (host: PlannedHost, removal: ITerraformDependable) => {

@@ -14,6 +14,8 @@ export const ROOT = "/opt/cdktf-mesos";
 export interface HostRemovalProps {
   /** With it, a node of another cluster is spared. */
   readonly clusterName?: string;
+  /** Condition that is false if a release that recorded no name has created the cluster. It may have had another one then. */
+  readonly isNew?: string;
   readonly ssh: ResolvedSshAccess;
   /** Resources that must still exist when a host is cleaned. */
   readonly dependsOn: readonly ITerraformDependable[];
@@ -69,14 +71,15 @@ export function removeAgents(
 function cleaning(
   scope: Construct,
   id: string,
-  { clusterName = "", gone, ...props }: HostRemovalProps,
+  { clusterName = "", isNew = "true", gone, ...props }: HostRemovalProps,
   more: Pick<OnDestroyProps, "hosts" | "before" | "triggersReplace">,
 ): TerraformData {
+  const cluster = `${clusterName}%{ if !${isNew} } UNKNOWN%{ endif }`;
   const removal = onDestroy(scope, id, {
-    ...{ ...props, ...more, root: ROOT, command: "clean-host", own: { cluster: clusterName } },
+    ...{ ...props, ...more, root: ROOT, command: "clean-host", own: { cluster } },
     environment: {
       GONE_HOSTS: gone.join(" "),
-      CLUSTER_NAMES: clusterName && `${clusterName} \${try(self.output.cluster, "")}`,
+      CLUSTER_NAMES: clusterName && `${clusterName} \${try(self.output.cluster, "UNKNOWN")}`,
     },
   });
   keepAttribute(removal, "input.cluster", JSON.stringify(clusterName));

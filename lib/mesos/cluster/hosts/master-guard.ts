@@ -1,4 +1,4 @@
-import { dependable, Fn, type LocalExecProvisioner } from "cdktf";
+import { dependable, Fn, type LocalExecProvisioner, TerraformLocal, type TerraformResource } from "cdktf";
 import type { Construct } from "constructs";
 import { resolvedOnce } from "../../../private/resolved-once";
 import { TerraformData } from "../../../private/terraform-data";
@@ -6,7 +6,7 @@ import { sshEnvironment } from "../../ssh/host-keys";
 import { localScript } from "../../ssh/local-scripts";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
-import { markNewCluster } from "../common/generated-secret";
+import { markNewCluster, passwordHashFile } from "../common/generated-secret";
 import type { Join } from "../common/join";
 
 /** Properties for `MasterGuard`. */
@@ -23,16 +23,19 @@ export interface MasterGuardProps {
 export class MasterGuard {
   /** Exists once the checks have passed. The removals of hosts must wait for it, or a destroy after a refusal would clean live hosts. */
   public readonly passed: TerraformData;
+  /** Condition that is false if a release without these checks has created the cluster. */
+  public readonly isNew: string;
 
   constructor(
     private readonly cluster: Construct,
     public readonly props: MasterGuardProps,
   ) {
+    this.isNew = markNewCluster(props.oldest, "has claimed its masters");
     const claim = new TerraformData(cluster, "Claim", {
       dependsOn: [props.oldest],
       provisioners: [
         this.run("claim", {
-          IS_NEW: `\${${markNewCluster(props.oldest, "has claimed its masters")}}`,
+          IS_NEW: `\${${this.isNew}}`,
           SSH_TIMEOUT_SEC: `${props.ssh.connectTimeoutSec}`,
         }),
       ],
@@ -41,19 +44,41 @@ export class MasterGuard {
     this.passed = new TerraformData(cluster, "SamePrivateKey", { dependsOn: [claim] });
   }
 
-  /** Compares the passwords when the key changes, and before any of these hosts gets them. */
-  public protect(join: Join, hosts: readonly MesosHost[]): void {
-    const weave = Fn.sha256(Fn.join(":", ["weave", join.secret]));
-    const compare = this.run("compare", { PASSWORD_HASH: resolvedOnce(Fn.sha256(weave)) });
+  /** Compares the passwords when the key or `clusterSecret` changes, and before any of these resources sends them to a host. */
+  public protect(join: Join, senders: readonly TerraformResource[]): void {
+    const hash = resolvedOnce(Fn.sha256(Fn.sha256(Fn.join(":", ["weave", join.secret]))));
+    const hashed = { PASSWORD_HASH: hash, HASH_FILE: "" };
+    if (join.keyChecksum === undefined) hashed.HASH_FILE = this.compareInPlans(join.record, hash);
+    else this.passed.addOverride("triggers_replace", join.keyChecksum);
+    const compare = this.run("compare", hashed);
     this.passed.provisioners = [compare];
-    if (join.keyChecksum !== undefined) this.passed.addOverride("triggers_replace", join.keyChecksum);
     // after the step that waits for the host
-    for (const host of hosts) join.resourceOf(host).provisioners?.splice(1, 0, compare);
+    for (const { provisioners } of senders) provisioners?.splice(1, 0, compare);
     const secret = `\${substr(${dependable(join.record)}.id, 0, 8)} ${Fn.base64encode(join.secret)}`;
     new TerraformData(this.cluster, "SecretCopy", {
       triggersReplace: { joins: join.masters.map(({ id }) => id) },
-      provisioners: [this.run("keep-secret", { CLUSTER_SECRET: secret })],
+      provisioners: [this.run("keep-secret", { ...hashed, CLUSTER_SECRET: secret })],
     });
+  }
+
+  /**
+   * No trigger may depend on a user's secret, because the state would have it. So plans compare its hash with a file in the project,
+   * which `guard-masters` and the commands write.
+   *
+   * @returns the path of that file
+   */
+  private compareInPlans(record: TerraformData, hash: string): string {
+    const { clusterName } = this.props;
+    const file = passwordHashFile(record, clusterName);
+    // Terraform's error would show the variables of the condition itself.
+    const given = `local.${new TerraformLocal(this.passed, "Hash", hash).friendlyUniqueId}`;
+    const errorMessage =
+      `The cluster ${clusterName} has other passwords than this deploy, because 'clusterSecret' or the SSH key differs. ` +
+      "Run npx cdktf-mesos deploy, which asks the masters for their secret. If that stops here too, use the earlier 'clusterSecret', " +
+      "or switch to the new one: npx cdktf-mesos change-passwords --keep-secret";
+    const condition = `\${contains(["", ${given}], try(file("${file}"), ""))}`;
+    this.passed.lifecycle = { precondition: [{ condition, errorMessage }] };
+    return file;
   }
 
   private run(action: string, more: Readonly<Record<string, string>>): LocalExecProvisioner {

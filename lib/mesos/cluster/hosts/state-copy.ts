@@ -17,6 +17,7 @@ export class StateCopy extends TerraformElement {
     id: string,
     private readonly launcher: Launcher,
     private readonly masters: readonly MesosHost[],
+    private readonly hasOwnSecret: boolean,
   ) {
     super(cluster, id);
     Aspects.of(this).add({ visit: () => this.stacks().forEach((stack) => this.writeFile(stack)) });
@@ -28,6 +29,7 @@ export class StateCopy extends TerraformElement {
       stacks: this.stacks().map(({ node }) => node.id),
       masters: this.masters.map(instanceIdOf),
       script: this.script,
+      hasOwnSecret: this.hasOwnSecret,
     };
     return { "//": { mesos_copies: { [this.cluster.node.path]: comment } } };
   }
