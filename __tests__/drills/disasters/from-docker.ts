@@ -24,7 +24,9 @@ export const FROM_DOCKER: Drill<Site> = {
   play: async (site) => {
     const { laptop, server } = site;
     const blocks = pages().find(({ path }) => path === "docs/from-docker.md")?.blocks ?? [];
-    const step = (number: number) => type(laptop, `set -eo pipefail; ${SSH}\n${blocks[number - 1]?.code}`);
+    // Nobody is there to confirm the plan.
+    const codes = blocks.map(({ code }) => code.replace(/cdktf-mesos deploy/, "$& --auto-approve"));
+    const step = (number: number) => type(laptop, `set -eo pipefail; ${SSH}\n${codes[number - 1]}`);
     const filesIn = (folder: string) =>
       runScript(
         server,
