@@ -68,7 +68,8 @@ export async function deployPlainly(site: Site): Promise<void> {
   });
 }
 
-async function addColleague({ laptop, server }: Site): Promise<Laptop> {
+/** Sets up a second laptop, which may log in too. */
+export async function addColleague({ laptop, server }: Site): Promise<Laptop> {
   const colleague = newLaptop(laptop.office);
   await admit(server, laptop, colleague);
   return colleague;

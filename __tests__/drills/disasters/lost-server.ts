@@ -2,10 +2,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { takeAddresses } from "../hosts/footprint";
 import { mustSucceed } from "../lab-cluster";
 import { bootHost } from "../one-server/server-stack";
+import { DEPLOY } from "../rented/shell";
 import { requireText } from "../require-text";
 import { backupIds } from "./bucket";
 import { edit, type } from "./laptop";
-import { replaceLaptop } from "./lost-laptop";
+import { addColleague, replaceLaptop } from "./lost-laptop";
 import { admit, requireNotes, type Site, visit } from "./site";
 
 const RECOVER = "cdktf-mesos recover --auto-approve";
@@ -21,17 +22,28 @@ export async function reinstallServer(site: Site, report: Report): Promise<void>
   await recover(site, `${RECOVER} --fingerprint ${key.split(" ")[1]}`, report);
 }
 
-/** The old server never answers again, and the program gets the address of a new one. */
+/** After the recovery, a colleague whose state still has the old server must find nothing to change. */
 export async function moveServer(site: Site, report: Report): Promise<void> {
-  await replaceServer(site, { isMoved: true });
-  edit(site.laptop, "main.ts", /host: "[\d.]+"/, `host: "${site.server.address}"`);
-  await recover(site, RECOVER, report);
+  const colleague = await addColleague(site);
+  requireText("the output", await type(colleague, "cdktf-mesos status"), /fetched the state/);
+  await recoverElsewhere(site, report);
+  await admit(site.server, site.laptop, colleague);
+  await site.cluster.whileTasksGoOn(async () =>
+    requireText("the output", await type(colleague, `git pull && ${DEPLOY}`), /home: no changes/),
+  );
 }
 
 /** Only git, the user's secrets and the bucket are left. */
 export function loseBoth(site: Site, report: Report): Promise<void> {
   replaceLaptop(site);
-  return moveServer(site, report);
+  return recoverElsewhere(site, report);
+}
+
+/** The old server never answers again, and the program gets the address of a new one. */
+async function recoverElsewhere(site: Site, report: Report): Promise<void> {
+  await replaceServer(site, { isMoved: true });
+  edit(site.laptop, "main.ts", /host: "[\d.]+"/, `host: "${site.server.address}"`);
+  await recover(site, RECOVER, report);
 }
 
 async function replaceServer(site: Site, { isMoved }: { isMoved: boolean }): Promise<void> {
