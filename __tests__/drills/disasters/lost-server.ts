@@ -59,7 +59,7 @@ async function recover(site: Site, line: string, report: Report): Promise<void> 
   const { laptop } = site;
   const backups = await backupIds(laptop.office.restic);
   const pages = await pagesDuring(site, async () => {
-    requireText("the output", await type(laptop, line), /the cluster home is recovered/);
+    requireText("the output", await type(laptop, line), /Services +start .*the cluster home is recovered/s);
     await takeAddresses([{ machine: site.server }]);
     await requireNotes(site);
     await type(laptop, "cdktf-mesos status");

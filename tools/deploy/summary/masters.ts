@@ -40,15 +40,32 @@ export function clustersToAsk({ plan = {}, template }: PlannedStack): ClusterOut
   const changes = changesOf(plan, template);
   const imported = clusterSummaries(template).flatMap(([, one]) => (one.isImported ? one.name : []));
   const outputs = Object.entries(plan.output_changes ?? {}).flatMap(([name, change]) => {
-    if (change.before) return ownOutputs({ [name]: { value: change.before } });
-    if (!change.after || /true/.test(JSON.stringify(change.after_unknown ?? false))) return [];
-    return ownOutputs({ [name]: { value: change.after } }).filter((one) => imported.includes(one.name ?? ""));
+    const isKnown = !/true/.test(JSON.stringify(change.after_unknown ?? false));
+    const [before] = change.before ? ownOutputs({ [name]: { value: change.before } }) : [];
+    const [after] = change.after && isKnown ? ownOutputs({ [name]: { value: change.after } }) : [];
+    if (after === undefined) return before ?? [];
+    if (before === undefined && imported.includes(after.name ?? "")) return after;
+    return hasNewMasters(before, after, changes) ? after : (before ?? []);
   });
   return outputs.filter(({ name }) => {
     const own = changes.filter(({ cluster }) => cluster === name);
     // With `forget`, no resource contacts the masters at its end.
     return own.some((one) => scriptCall(one, "on-masters") !== undefined) && own.some(concernsTasks);
   });
+}
+
+/** Whether other masters are set up already. `recover` applies only that part first, which does not write the outputs. */
+function hasNewMasters(
+  before: ClusterOutput | undefined,
+  after: ClusterOutput,
+  changes: readonly Change[],
+): boolean {
+  const launchers = changes.filter((one) => one.cluster === after.name && "master_url" in triggersOf(one)[1]);
+  return (
+    launchers.length > 0 &&
+    launchers.every(({ action }) => action === undefined) &&
+    !before?.masters.some((old) => after.masters.some((one) => one.instance_id === old.instance_id))
+  );
 }
 
 function concernsTasks(change: Change): boolean {

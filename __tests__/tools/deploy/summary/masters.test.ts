@@ -329,3 +329,24 @@ test("a plan warns if a service gets another folder at a path where it has data"
   ]);
   expect(summaryOf(await planned(keeping("old"), keeping("old", 0.5))).warnings).toEqual([]);
 });
+
+test("a plan asks other masters than those in the state only if they have their launchers", () => {
+  const outputOf = (id: string) => ({ name: "demo", masters: [{ host: "198.51.100.1", instance_id: id }] });
+  const stackOf = (instanceId: string, cpus: number) =>
+    web({ cpus }, { masters: [{ host: "198.51.100.1", instanceId }] });
+  const [before, after] = ["old", "new"].map(outputOf);
+  const asked = (installed: string) => {
+    const { plan, template } = planOf(stackOf(installed, 1), stackOf("new", 2));
+    const outputs = { mesos_cluster_demo_01234567: { actions: ["update"], before, after } };
+    return clustersToAsk({
+      name: "test",
+      folder: ".",
+      lines: [],
+      template,
+      plan: { ...plan, output_changes: outputs },
+    });
+  };
+
+  expect(asked("old")).toEqual([before]);
+  expect(asked("new")).toEqual([after]);
+});
