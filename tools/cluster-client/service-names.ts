@@ -54,7 +54,7 @@ function isTypo(typed: string, name: string): boolean {
  */
 export function serviceName(typed: string, known: readonly (Named | string)[]): string {
   const name = fullName(typed, known);
-  if (name === undefined) throw new UnknownService(typed, serviceNames([], known));
+  if (name === undefined) throw new UnknownService(typed, known);
   return name;
 }
 
@@ -93,10 +93,20 @@ export function serviceNames(typed: readonly string[], known: readonly (Named | 
 export class UnknownService extends Error {
   constructor(
     public readonly service: string,
-    known: readonly string[],
+    known: readonly (Named | string)[],
   ) {
     super(
-      `SERVICE must be a deployed service, got ${JSON.stringify(service)}; deployed: ${known.join(", ") || "none"}`,
+      `SERVICE must be a deployed service, got ${JSON.stringify(service)}; ${choicesFor(service, known)}`,
     );
   }
+}
+
+function choicesFor(typed: string, known: readonly (Named | string)[]): string {
+  const members = serviceNames([], membersOf(typed, known));
+  if (members.length > 0) return `that is an application, so name one of its services: ${members.join(", ")}`;
+  const meant = known
+    .flatMap((one) => (typeof one === "string" ? [] : (one.application ?? [])))
+    .find((name) => isTypo(typed, name));
+  const hint = meant === undefined ? "" : `there is an application ${meant}; `;
+  return `${hint}deployed: ${serviceNames([], known).join(", ") || "none"}`;
 }

@@ -75,6 +75,8 @@ async function backup(
       progress(`${name}: ${(error as Error).message}`);
       failed.push(name);
     }
+    // A forgotten --to must not raise an alert about a volume whose nightly backups work.
+    if (volume.disk === undefined && repositoryFor(volume, options.to) === undefined) continue;
     await noteBackup(cluster, volume, failed.includes(name) ? "failed" : "ok");
   }
   if (failed.length > 0) throw new Error(`the backup of ${failed.join(", ")} failed, see above`);
@@ -96,7 +98,8 @@ async function backUp(
   }
   if (disk === undefined) {
     throw new Error(
-      "a folder has no snapshots; name a repository of restic with --to, or in RESTIC_REPOSITORY",
+      "a folder has no snapshots; name a repository of restic with --to, or in RESTIC_REPOSITORY. " +
+        `If it has a VolumeBackup, you can run that job instead: npx ${COMMAND} run JOB`,
     );
   }
   const [synced] = await onEach(cluster, [host], `sudo sync --file-system ${folder}`);

@@ -46,7 +46,8 @@ async function restart(
   const chosen = [...new Set([...named.map((name) => serviceName(name, all)), ...serviceNames([], active)])];
   for (const service of serviceNames([], implied.filter(isStopped)))
     if (!chosen.includes(service)) print(`${service} stays stopped`);
-  if (chosen.length === 0) print("no service runs");
+  if (chosen.length === 0)
+    print(typed.length === 0 ? "no service runs" : `no service of ${typed.join(" or ")} runs`);
   const order = restartOrder(all, ...chosen).filter((name) => withFollowers || chosen.includes(name));
   for (const [index, next] of order.entries()) {
     if (!chosen.includes(next))

@@ -1,4 +1,9 @@
-import { fullName, mistypedName, serviceNames } from "../../../tools/cluster-client/service-names";
+import {
+  fullName,
+  mistypedName,
+  serviceName,
+  serviceNames,
+} from "../../../tools/cluster-client/service-names";
 
 const of = (application: string, ...names: string[]) =>
   names.map((name) => ({ service: `${application}-${name}`, application }));
@@ -43,6 +48,11 @@ describe("a name on the command line", () => {
       "blog-web",
       "queue",
     ]);
+  });
+
+  it("is explained if it misses an application, or is one in place of a service", () => {
+    expect(() => serviceNames(["blgo"], KNOWN)).toThrow("there is an application blog; deployed: ");
+    expect(() => serviceName("blog-staging", KNOWN)).toThrow(/one of its services: blog-staging-db$/);
   });
 
   it("counts once, however it is spelt", () => {

@@ -6,12 +6,27 @@ import type { DeployedCluster } from "../../../tools/cluster-client/deployed-clu
 import { streamOf } from "../../../tools/cluster-client/ssh/stream";
 import type { DeployedVolume } from "../../../tools/cluster-client/volumes/deployed-volumes";
 import { startVolumeData } from "../../../tools/cluster-client/volumes/volume-data";
-import { archiveOf } from "../../../tools/commands/backup";
+import { noteBackup } from "../../../tools/cluster-client/volumes/volume-states";
+import { archiveOf, command } from "../../../tools/commands/backup";
 import { eventually, Sandbox, shipped } from "../../rootfs/sandbox";
 
 jest.mock("../../../tools/cluster-client/volumes/volume-data");
-jest.mock("../../../tools/cluster-client/chosen-cluster", () => ({}));
+jest.mock("../../../tools/cluster-client/chosen-cluster", () => ({
+  cluster: () => ({ volumes: [{ name: "db" }] }),
+}));
+jest.mock("../../../tools/cluster-client/volumes/volume-states");
 jest.mock("../../../tools/terminal/print");
+
+it("records a failure only if the backup had a destination", async () => {
+  for (const name of Object.keys(process.env)) if (name.startsWith("RESTIC_")) process.env[name] = "";
+  const run = (...words: string[]) => command.parseAsync(words, { from: "user" });
+
+  await expect(run()).rejects.toThrow("the backup of db failed");
+  expect(noteBackup).not.toHaveBeenCalled();
+
+  await expect(run("--to", "without-a-password")).rejects.toThrow("the backup of db failed");
+  expect(noteBackup).toHaveBeenCalledWith(expect.anything(), { name: "db" }, "failed");
+});
 
 /** A task that mounts a part of the volume, and has overwritten its environment as PostgreSQL does. */
 const TASK = "mount --bind disk/a/data/db mounted; echo $$; exec env -i cat";

@@ -125,6 +125,17 @@ it.each([
   ["db --undo --from there", "cannot be used with"],
 ])("refuses %s", (line, message) => expect(type(line)).rejects.toThrow(message));
 
+it("does not claim that a reinstalled server's volume has no backups", async () => {
+  Object.assign(cluster, { nodeAddresses: new Map() });
+  fs.rmSync(box.path(LAUNCHER), { recursive: true });
+  box.command("ssh", 'line=${*: -1}; sh -c "${line//\\/etc/$HOME/etc}"');
+  await expect(type("--list")).rejects.toThrow(/one has none of the cluster's files.* recover$/);
+
+  box.write("etc/cdktf-mesos/node.env", "");
+  await type("--list");
+  expect(output()).toContain("db has no deployed VolumeBackup");
+});
+
 it("gets one file back as the manual says", () => {
   const manual = fs.readFileSync(join(__dirname, "../../../docs/backups.md"), "utf8");
   const script = [
@@ -176,8 +187,8 @@ it("has the master fetch secrets that AWS keeps, and hides them in errors", asyn
 it("changes nothing if restic fails at the end, or there is nothing to restore", async () => {
   await expect(run(YES)).rejects.toThrow("has no backup of db");
   await expect(run({ undo: true })).rejects.toThrow("there is nothing to undo");
-  store("good", A);
-  await expect(run(YES, "12345678")).rejects.toThrow('with the id "12345678"');
+  const good = store("good", A);
+  await expect(run(YES, "12345678")).rejects.toThrow(new RegExp(`with the id "12345678"[^]*\n${good} `));
   box.command("restic", `PATH='${PATH}' restic "$@"; [[ $1 != dump ]] || { echo damaged >&2; exit 1; }`);
 
   await expect(run(YES)).rejects.toThrow("damaged");
@@ -206,7 +217,7 @@ describe("as a process", () => {
 
   it("needs a confirmation for the program's repository", async () => {
     expect((await start({}).ended).stderr).toMatch(
-      /has the backup \w{8} of home\/db.*\n.*add --auto-approve/,
+      /has the backup \w{8} of home\/db.* from volume a{6}\n.*add --auto-approve/,
     );
     expect(rows()).toBe("present");
   });

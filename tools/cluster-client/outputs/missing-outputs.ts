@@ -55,9 +55,14 @@ function fixFor(
       : "go to the project's folder, which has a cdktf.json";
   }
   const state = localState(configuration);
+  // Without the state, a deploy to a new host of your own would start the site empty.
+  const deploy =
+    configuration["//"]?.mesos_copies === undefined
+      ? "deploy it"
+      : "deploy it if it is new. If you have lost its server, do not deploy, but run: npx cdktf-mesos recover";
   if (state !== undefined && !existsSync(resolve(stackFolder(project, stack), state)))
-    return "if it is deployed, go to the folder where that was done, because its state is there; otherwise deploy it";
-  if (status === 0) return "deploy it";
+    return `if it is deployed, go to the folder where that was done, because its state is there; otherwise ${deploy}`;
+  if (status === 0) return deploy;
   if (/credential|ExpiredToken|AccessDenied/i.test(printed))
     return "set credentials that can read the state, for example with AWS_PROFILE";
   return `run npx cdktf-mesos diff ${stack}, which connects this folder to the state, then this command again`;

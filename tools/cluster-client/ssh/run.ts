@@ -56,7 +56,7 @@ export function onMaster(cluster: DeployedCluster, command: string): RemoteRun {
 }
 
 /** Only clusters that we have set up name the addresses of their nodes, and have this file. */
-function isBlank(cluster: DeployedCluster, host: string): boolean {
+export function isBlank(cluster: DeployedCluster, host: string): boolean {
   const command = "[ -e /etc/cdktf-mesos/node.env ] || echo blank";
   return cluster.nodeAddresses !== undefined && runOn(cluster, host, command).stdout.includes("blank");
 }

@@ -13,8 +13,10 @@ export interface SizedBackup extends Backup {
 /** One line with the id, the age, the size and the origin of a backup. */
 export function describeBackup(backup: SizedBackup, now = Date.now()): string {
   const name = `${backup.hostname}${backup.paths.join().replace(/\.tar$/, "")}`;
+  // At the end of a sentence, this would read as if the restored volume were empty.
+  const origin = originOf(backup).replace(", started empty", "");
   return printable(
-    `${backup.short_id} of ${name}, made ${describeTime(backup.time, now)}, ${sizeOf(backup)}, from ${originOf(backup)}`,
+    `${backup.short_id} of ${name}, made ${describeTime(backup.time, now)}, ${sizeOf(backup)}, from ${origin}`,
   );
 }
 

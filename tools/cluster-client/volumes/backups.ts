@@ -1,6 +1,5 @@
 /** Finds the backups of a volume, and unpacks one on its agent. */
 import { randomBytes } from "node:crypto";
-import { COMMAND } from "../../terminal/command-name";
 import { warn } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
 import { Interrupted } from "../ssh/stream";
@@ -83,8 +82,10 @@ export async function chooseBackup(
   if (id !== undefined && id !== "latest") {
     const [found] = await search(repositories, "--", id);
     if (found !== undefined) return found;
+    const { table } = await listBackups(cluster, volume, repositories);
+    const others = table.length === 0 ? "no backups there" : `these:\n${table.join("\n")}`;
     throw new Error(
-      `the repository has no backup of a volume with the id ${JSON.stringify(id)}; npx ${COMMAND} restore --list shows the ids`,
+      `the repository has no backup of a volume with the id ${JSON.stringify(id)}; ${volume.name} has ${others}`,
     );
   }
   const { choice, table } = await listBackups(cluster, volume, repositories);

@@ -45,9 +45,9 @@ export async function sourceOf(
   const from = options.from ?? (source.mayBeEmpty ? undefined : process.env.RESTIC_REPOSITORY);
   if (jobs.length > 0 || (!from && source.mayBeEmpty)) return source;
   if (from) return withBackup(cluster, source, { ...options, from });
-  throw new Error(
-    `the volume ${name} is lost, and the program has no VolumeBackup for it.\n${otherWays(name)}`,
-  );
+  // --from would give the other volumes a backup made by hand too, in place of last night's.
+  const fix = otherWays(name, "set RESTIC_REPOSITORY and RESTIC_PASSWORD");
+  throw new Error(`the volume ${name} is lost, and the program has no VolumeBackup for it.\n${fix}`);
 }
 
 /** @throws Error with the fix, if the repository cannot be read, or has no clear choice */
@@ -65,7 +65,7 @@ export async function withBackup(
       const fix =
         cause instanceof AmbiguousBackup
           ? `To choose one, recover again with its id: --backup ${name}=${cause.suggested}`
-          : `${name} is not restored. Correct the cause, such as a wrong password, and recover again.\n${otherWays(name)}`;
+          : `${name} is not restored. Correct the cause, such as a wrong password or id, and recover again.\n${otherWays(name)}`;
       throw new Error(`${cause.message}\n${fix}`, { cause });
     },
   );
@@ -75,8 +75,11 @@ export async function withBackup(
   );
 }
 
-function otherWays(name: string): string {
-  return `If its backups are elsewhere, add --from REPOSITORY. To go on without its data, add: --start-empty ${name}`;
+function otherWays(
+  name: string,
+  elsewhere = "add --from REPOSITORY, which applies to all lost volumes",
+): string {
+  return `If its backups are elsewhere, ${elsewhere}. To go on without its data, add: --start-empty ${name}`;
 }
 
 /** The line of the plan for a lost volume. */

@@ -1,5 +1,6 @@
 /** Lists and restores backups in restic, and undoes that. */
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { isBlank } from "../../cluster-client/ssh/run";
 import { Interrupted } from "../../cluster-client/ssh/stream";
 import { describeBackup, describeTime } from "../../cluster-client/volumes/backup-lines";
 import {
@@ -45,7 +46,13 @@ async function backupLines(
   from?: string,
 ): Promise<string[]> {
   const repositories = await repositoriesOf(cluster, volume, repositoryFor(volume, from));
-  if (repositories.length === 0) return [noRepository(volume)];
+  if (repositories.length === 0) {
+    const blank = cluster.masters.find((host) => isBlank(cluster, host));
+    if (blank === undefined) return [noRepository(volume)];
+    throw new Error(
+      `${blank} has none of the cluster's files, so it cannot list the backups; add --from REPOSITORY, or restore them with: npx ${COMMAND} recover`,
+    );
+  }
   const { table, choice } = await listBackups(cluster, volume, repositories);
   const where = repositories.map(({ title }) => title).join(" and ");
   if (choice === undefined) return [`${volume.name} has no backups in ${where}`];

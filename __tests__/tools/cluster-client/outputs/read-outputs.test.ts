@@ -51,6 +51,19 @@ describe("readOutputs", () => {
     expect(() => readOutputs(project, "mesos")).toThrow(new Error(`${got}deploy it`));
   });
 
+  it("names recover for own hosts, without a state and in the middle of a recovery", () => {
+    const terraform = { backend: { local: { path: "hosts.tfstate" } } };
+    const output = { cluster: {}, agent_addresses: {}, exports: {} };
+    writeFileSync(
+      join(stack, "cdk.tf.json"),
+      JSON.stringify({ "//": { mesos_copies: {} }, terraform, output }),
+    );
+
+    expect(() => readOutputs(project, "mesos")).toThrow(/go to the folder .* do not deploy, .* recover$/);
+    writeFileSync(join(stack, "hosts.tfstate"), "{}");
+    expect(() => readOutputs(project, "mesos")).toThrow(/"; deploy it if it is new.* recover$/);
+  });
+
   it("reads the state again if a running deploy has just emptied it", () => {
     const outputs = { mesos_cluster_blog_0123abcd: { value: { name: "blog" } } };
     synthesize("../../../terraform.mesos.tfstate");

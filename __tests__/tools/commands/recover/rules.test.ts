@@ -238,7 +238,9 @@ test("a volume without a backup starts empty only if it is named, or has only me
   const source = (options: object, volume = files) =>
     sourceOf(ALONE.cluster, volume, [ALONE], { from: "", ...options });
 
-  await expect(source({ autoApprove: true })).rejects.toThrow("--start-empty files");
+  await expect(source({ autoApprove: true })).rejects.toThrow(
+    /set RESTIC_REPOSITORY .* --start-empty files$/,
+  );
   expect(await source({ startEmpty: ["files"] })).toMatchObject({ mayBeEmpty: true });
   expect(await source({}, { ...files, name: "monitoring-history" })).toMatchObject({ mayBeEmpty: true });
 });

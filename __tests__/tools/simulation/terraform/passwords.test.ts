@@ -1,5 +1,15 @@
+import { planBackup } from "../../../../tools/new-project/backup";
 import type { Template } from "../../../../tools/stacks/template";
 import { makeUpPasswords } from "../../../../tools/simulation/terraform/passwords";
+
+it("makes up the bucket's key, which a new project lacks", () => {
+  const names = Object.keys(planBackup("s3:s3.example.com/bucket", false, {}).secrets);
+  const variable = Object.fromEntries(names.map((name) => [name, { ephemeral: true }]));
+
+  makeUpPasswords({ variable } as Template);
+
+  expect(Object.values(variable).map((block) => "default" in block)).toEqual([true, true, true]);
+});
 
 it("makes up only the ephemeral passwords that have no default", () => {
   const kept = {
