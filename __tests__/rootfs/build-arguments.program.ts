@@ -33,3 +33,33 @@ it.each([
     computer.remove();
   }
 });
+
+it("builds of the same files take turns, and others do not wait", async () => {
+  const computer = new Sandbox();
+  try {
+    // The first of the twins ends only after the other image is built.
+    computer.command(
+      "buildah",
+      `case $* in
+        *other:2*) : >other ;;
+        build*) echo build >>steps; until [[ -e other ]]; do sleep 0.1; done; sleep 0.5 ;;
+        rmi*) echo rmi >>steps ;;
+      esac`,
+    );
+    computer.write("files/arguments", "");
+    const script = computer.write(
+      "build",
+      '#!/bin/bash -eu\nsource "$1/sharing.sh"; source "$1/builder.sh"; cd "$2"; builder=buildah sharing_folder=.\n' +
+        'builder_build "$3" files; builder_forget "$3"',
+      0o755,
+    );
+    const build = (image: string) =>
+      computer.run(script, [shipped("mesos/ssh/local-scripts/lib"), computer.directory, image]);
+
+    await Promise.all(["staging:1", "production:1-trial", "other:2"].map(build));
+
+    expect(computer.read("steps")).toBe("build\nrmi\nbuild\nrmi\n");
+  } finally {
+    computer.remove();
+  }
+});

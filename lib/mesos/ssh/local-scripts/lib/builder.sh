@@ -1,8 +1,11 @@
 # shellcheck shell=bash
-# Builds images with Docker, podman or buildah. Sourced; holds functions and a variable only.
+# Builds images with Docker, podman or buildah. Sourced; holds functions and variables only.
 
 # The program that builds.
 builder=''
+
+# The file with which this step keeps others from building the same image.
+builder_turn=''
 
 # Sets it to the one in CDKTF_MESOS_BUILDER, or else to the first that works: docker may be there without its engine.
 builder_choose() {
@@ -42,6 +45,20 @@ builder_reads_environment() {
     && [[ ! $("$builder" --version 2>/dev/null </dev/null) =~ ^podman\ version\ ([12]|3\.0)\. ]]
 }
 
+# Waits while another step of this deploy builds the same files, as for staging and production: builder_await_turn IMAGE
+#
+# Both would tag one image, and buildah then loses a tag. The turn ends with builder_forget, or with the step.
+builder_await_turn() {
+  local tag=${1##*:}
+  if [[ -z ${sharing_folder-} ]]; then return; fi
+  builder_turn=$sharing_folder/build-${tag%-trial}
+  until sharing_claim "$builder_turn"; do
+    sleep 0.1 # the other step may not have written its id yet
+    sharing_is_claimed "$builder_turn" || break
+    while sharing_is_claimed "$builder_turn"; do sleep 0.5; done
+  done
+}
+
 # Builds for the agents, also on a computer with another processor: builder_build IMAGE FILES
 #
 # FILES has the context, the Dockerfile and more arguments. The tag "built" keeps the layers for the next build.
@@ -66,6 +83,7 @@ builder_build() {
     podman) arguments+=(--format docker) ;;
   esac
   echo "${image##*/}: building with ${builder##*/}" >&2
+  builder_await_turn "$image"
   (
     if ((${#build_variables[@]} > 0)); then export "${build_variables[@]}"; fi
     exec "$builder" build "${arguments[@]}" "$files/context"
@@ -87,4 +105,5 @@ builder_save() {
 # Removes the tag of an image, so that versions do not pile up on this computer.
 builder_forget() {
   "$builder" rmi "$1" >/dev/null 2>&1 || true
+  if [[ -n $builder_turn ]]; then rm -f "$builder_turn"; fi
 }
