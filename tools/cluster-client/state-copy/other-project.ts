@@ -7,7 +7,7 @@ import { printable } from "../../terminal/printable";
 const TASKS = /Teardown_Services/;
 
 /** Unrelated projects have these too. */
-const COMMON = /^(?:monitoring(?:-standby|-alerts)?|agent-metrics)$|^backup-/;
+const COMMON = /^(?:monitoring(?:-standby|-alerts)?|agent-metrics|backup(?:-.*)?)$/;
 
 interface StateFile {
   readonly resources?: readonly { name: string; instances: readonly { index_key?: string }[] }[];

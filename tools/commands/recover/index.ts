@@ -53,6 +53,7 @@ export const command: Command = stepCommand("recover")
     "give up an old host although it still answers; may be given several times",
     collect,
   )
+  .option("--allow-unset", "go on although variables of Compose services have no value")
   .option("--skip-url-check", "do not request the URLs afterwards")
   .addHelpText("after", HELP)
   .action(async (_: unknown, self: Command) => {

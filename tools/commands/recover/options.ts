@@ -9,13 +9,15 @@ export interface RecoverOptions extends DeployOptions {
   readonly startEmpty?: readonly string[];
   readonly fingerprint?: readonly string[];
   readonly abandon?: readonly string[];
+  readonly allowUnset?: boolean;
   readonly stack?: string;
   readonly cluster?: string;
   readonly key?: string;
 }
 
 /** The flags that a second run needs to restore the same data. The address of a repository may contain a password. */
-export function repeatedFlags({ stack, cluster, from, backup, startEmpty = [] }: RecoverOptions): string[] {
+export function repeatedFlags(options: RecoverOptions): string[] {
+  const { stack, cluster, from, backup, startEmpty = [], allowUnset } = options;
   const flag = (name: string, value?: string) => (value === undefined ? [] : `--${name} ${shellWord(value)}`);
   return [
     flag("stack", stack),
@@ -23,6 +25,7 @@ export function repeatedFlags({ stack, cluster, from, backup, startEmpty = [] }:
     /\/\/.*:.*@/.test(from ?? "") ? "--from …" : flag("from", from),
     ...[...(backup ?? [])].map((pair) => flag("backup", pair.join("="))),
     ...startEmpty.map((name) => flag("start-empty", name)),
+    allowUnset ? "--allow-unset" : [],
   ].flat();
 }
 

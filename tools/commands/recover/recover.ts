@@ -21,6 +21,7 @@ import { checkVolumeNames, type RecoverOptions, repeatedFlags } from "./options"
 import { exceedsRecovery, lostResources, setUpTargets, withBlocks } from "./resources";
 import { forgetLostSecret } from "./secret";
 import { describeSource, restoreVolumes, type Source, sourceOf, withBackup } from "./sources";
+import { refuseUnsetVariables } from "./variables";
 
 /** @throws Error if the recovery is refused, or a step fails */
 export async function recover(given: RecoverOptions): Promise<void> {
@@ -64,6 +65,8 @@ class Recovery {
     for (const name of [...(options.backup?.keys() ?? []), ...(options.startEmpty ?? [])])
       if (!lost.some((one) => one.name === name)) warn(`${name} is not lost, so it stays as it is`);
     if (blank.length + lost.length + adopted.length > 0) {
+      if (!options.allowUnset)
+        for (const [{ template }, state] of this.states) refuseUnsetVariables(template, state);
       const sources = await this.ask(losses);
       // first, because a deploy would create empty volumes once the state lacks them
       blockVolumes(cluster, losses);
