@@ -22,7 +22,7 @@ export function mustServe({ hasPrevious, wanted }: Service, definition: Installe
 
 /** Whether another task runs a definition, as during a move. The end of that task decides then. */
 export function runsElsewhere(
-  { replica, hash }: Installed,
+  { replica, hash }: Pick<Installed, "replica" | "hash">,
   framework: string,
   tasks: readonly Task[],
 ): boolean {

@@ -75,6 +75,21 @@ it("a restart by hand runs it again, also if a master misses that", () =>
     expect([await runs(story), story.running]).toEqual([["good-0", "good-0", "good-0"], ["cache-1:good-0"]]);
   }, 3));
 
+it("a master that has not heard of a restart waits for the new run", () =>
+  Story.play(async (story) => {
+    await story.operator.deploy(SERVER, false);
+    for (const executor of story.agentOf("cache-1").executors.values()) executor.finish();
+    await story.world.sleep(60);
+    const follower = story.masters.find((one) => one !== story.master) as LauncherMachine;
+    await onAll(story, "restart-copy", "cache-1");
+    while (story.judge.tasks.length < 2) await story.world.sleep(0.01);
+
+    const { code, stderr } = await follower.run("wait-service", ["cache", "60"]);
+
+    expect(stderr).not.toContain("has completed");
+    expect([code, story.running]).toEqual([0, ["cache-1:good-0"]]);
+  }, 3));
+
 it("each version runs, also one that returns after another or after a removal", () =>
   Story.play(async (story) => {
     const versions = ["good-0", "ending-1", "ending-2", "ending-1"];

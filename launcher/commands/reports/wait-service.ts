@@ -1,3 +1,4 @@
+import { runsElsewhere } from "../../completions/rules";
 import { readCompletion } from "../../model/completion";
 import { readDefinition, readService, type Wanted } from "../../model/declared";
 import { firstOvertaken } from "../../model/missed-update";
@@ -54,8 +55,17 @@ export const waitService: Command = {
   },
 };
 
-function completedAmong(context: Context, wanted: readonly Wanted[]): Set<string> {
-  return new Set(wanted.filter(({ id }) => readCompletion(context, id)?.holds).map(({ replica }) => replica));
+/** @param tasks may show a restart of which only the leader knows so far */
+function completedAmong(
+  context: Context,
+  wanted: readonly Wanted[],
+  tasks: readonly Task[] = [],
+): Set<string> {
+  const completed = wanted.filter((one) => {
+    const last = readCompletion(context, one.id);
+    return last?.holds && !runsElsewhere(one, last.framework, tasks);
+  });
+  return new Set(completed.map(({ replica }) => replica));
 }
 
 /** The records of the replicas that do not run as wanted. */
@@ -95,7 +105,7 @@ class Wait {
       this.update.requireOngoing();
       const scale = readScale(context, name);
       const wanted = (this.wanted = this.all.slice(0, scale?.replicas));
-      const completed = completedAmong(context, wanted);
+      const completed = completedAmong(context, wanted, view.tasks);
       const progress = progressOf(wanted, view, clock.now(), context.periods, completed);
       if (wanted.length + progress.lacks.size === 0 && view.leader !== undefined) return;
       const lacking = wanted.filter(({ replica }) => progress.lacks.has(replica));
