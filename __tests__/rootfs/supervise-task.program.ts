@@ -68,6 +68,13 @@ describe("supervise-task", () => {
     expect([stdout.length, stderr]).toEqual([900_000, "late\n"]);
   });
 
+  it("copies the last line if the task ends while the reader is behind", () => {
+    const script = "head -c 65536 /dev/zero; sleep 0.2; echo last; sleep 0.2";
+    const slowly = ["-c", '"$0" "$@" | { sleep 1; tail -c 5; }', PROGRAM, ...argumentsFor(15, script)];
+
+    expect(spawnSync("sh", slowly, { encoding: "utf8" }).stdout).toBe("last\n");
+  });
+
   it("kills all other processes when the main one exits", () => {
     const { stdout } = spawnSync(PROGRAM, argumentsFor(15, DAEMON), { encoding: "utf8" });
 
