@@ -15,12 +15,17 @@ let sandbox: Sandbox;
 beforeEach(() => (sandbox = new Sandbox()));
 afterEach(() => sandbox.remove());
 
+/** Writes a script that runs a command against the cluster in `OUTPUTS`. */
+function commandScript(words: string): string {
+  sandbox.command("terraform", `echo '${JSON.stringify(OUTPUTS)}'`);
+  return sandbox.write("run", `cd "$HOME" && exec '${process.execPath}' '${COMMAND}' ${words}`);
+}
+
 it("images lists only the images of the named service", async () => {
   const uses = ["report", "web"].map((name) => {
     const image = `cdktf-mesos.local/${name}:${"1".repeat(16)}`;
     return `echo service ${image} 20260201000000 blog-${name} ${image}`;
   });
-  sandbox.command("terraform", `echo '${JSON.stringify(OUTPUTS)}'`);
   sandbox.command(
     "ssh",
     `${BEGINS}
@@ -29,7 +34,7 @@ it("images lists only the images of the named service", async () => {
       *bin/status*) echo '[{"service":"blog-web"}]' ;;
     esac`,
   );
-  const script = sandbox.write("run", `cd "$HOME" && exec '${process.execPath}' '${COMMAND}' images web`);
+  const script = commandScript("images web");
 
   expect((await sandbox.run(script, [])).stdout.match(/blog-\w+/g)).toEqual(["blog-web"]);
 });
@@ -38,7 +43,6 @@ it.each([
   ["the largest generation that a master proposes", 'echo "2099010100000${host: -1}"', /20990101000002/],
   ["the time on this computer for launchers of an earlier release", "exit 1", /20[2-8]\d{11}/],
 ])("rollback accepts %s", async (_, answer, generation) => {
-  sandbox.command("terraform", `echo '${JSON.stringify(OUTPUTS)}'`);
   // This ssh connects nowhere.
   sandbox.command(
     "ssh",
@@ -49,7 +53,7 @@ it.each([
     esac`,
   );
 
-  const script = sandbox.write("run", `cd "$HOME" && exec '${process.execPath}' '${COMMAND}' rollback`);
+  const script = commandScript("rollback");
 
   expect(await sandbox.run(script, [])).toMatchObject({
     code: 0,
@@ -65,7 +69,6 @@ it("rollback of an application leaves another one with the same image alone", as
     definition: { labels: { labels: [{ key: "cdktf-mesos:names", value }] } },
   }));
   const uses = declared.map(({ name }) => `echo job ${NEW} 20260201000000 ${name} ${NEW}`);
-  sandbox.command("terraform", `echo '${JSON.stringify(OUTPUTS)}'`);
   sandbox.command(
     "ssh",
     `${BEGINS}
@@ -74,10 +77,7 @@ it("rollback of an application leaves another one with the same image alone", as
       *list-declarations*) echo '${JSON.stringify(declared)}' ;;
     esac`,
   );
-  const script = sandbox.write(
-    "run",
-    `cd "$HOME" && exec '${process.execPath}' '${COMMAND}' rollback staging`,
-  );
+  const script = commandScript("rollback staging");
 
   expect((await sandbox.run(script, [])).stdout.match(/\S+(?= has version 1)/g)).toEqual(["staging-report"]);
 });
