@@ -7,7 +7,7 @@ const IN_CLONE = `cd .clone && export KEY=${KEY} TF_VAR_private_key_file=${KEY}`
 
 const DEPLOY = "npx cdktf-mesos deploy --auto-approve";
 
-/** What `cdktf deploy` does, in less time. */
+/** A faster equivalent of `cdktf deploy`. */
 const PLAIN = `(npx cdktf-mesos synth && cd cdktf.out/stacks/one && terraform init && terraform apply -auto-approve -no-color)`;
 
 /**

@@ -39,7 +39,7 @@ export function mayRun({ resources }: Agent, needs: Resources): boolean {
   return needs.every(({ name }) => name in resources);
 }
 
-/** What a job lacks, and the fix. Undefined if it fits, or if the agent of its volumes is away. */
+/** Says why a job does not fit, and how to fix that. Undefined if it fits, or if the agent of its volumes is away. */
 export function shortageOf(needs: Resources, agents: readonly Occupied[]): string | undefined {
   const group = needs.find(({ name }) => name.startsWith("group-"));
   if (group !== undefined && !agents.some((agent) => mayRun(agent, [group])))

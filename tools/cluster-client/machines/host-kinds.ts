@@ -2,7 +2,7 @@ import type { DeployedCluster } from "../deployed-cluster";
 import { LAUNCHER_DIRECTORY } from "../launcher-directory";
 import { onEach } from "../ssh/run";
 
-/** What answers at the address of a host. */
+/** The result of asking a host which cluster it belongs to. */
 export interface HostAnswer {
   readonly host: string;
   /** A `blank` host is no node at all, and a `foreign` one belongs to another cluster. */

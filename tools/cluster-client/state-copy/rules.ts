@@ -20,13 +20,13 @@ export interface Mark extends Omit<Version, "digest"> {
   readonly who: string;
 }
 
-/** What a master has of one stack. */
+/** A master's copy of a stack's state, and the mark if that copy is outdated. */
 export interface Kept {
   readonly copy?: Copy;
   readonly mark?: Mark;
 }
 
-/** What a folder has of one stack. */
+/** A stack's local state, with the notes on how it relates to the copy. */
 export interface Local {
   /** `isStub`: it records no work on any machine, as after a first deploy that was refused. */
   readonly state?: Version & { readonly isStub: boolean };
