@@ -1,0 +1,57 @@
+/** The deliberate differences from Docker Compose. The manual, the command `compose` and the comparison with Docker all use this table. */
+
+/** A behaviour of Docker Compose that we do not copy. Its texts are Markdown without links, because terminals show them too. */
+export interface Difference {
+  /** Our behaviour. */
+  readonly here: string;
+  readonly reason: string;
+  /** Advice for a user who needs Docker's behaviour. */
+  readonly instead: string;
+}
+
+/** The differences by their ids. `difference-signs.ts` finds the services that each one affects. */
+export const DIFFERENCES = {
+  "no-new-privileges": {
+    here: "A program cannot gain rights, so `sudo`, `setcap` and a user's `crontab` fail.",
+    reason: "An intruder must not become root.",
+    instead: "Start as root, and change the user with `gosu` or in `/etc/cron.d`.",
+  },
+  "no-raw-packets": {
+    here: "Tasks cannot send raw packets or create devices, so the `ping` of BusyBox fails.",
+    reason: "A forged packet would pass the rules between tasks.",
+    instead: "Test a port with `nc -z` or `wget`.",
+  },
+  "closed-ports": {
+    here: "`ports` alone opens nothing.",
+    reason: "Files for development publish databases and debuggers.",
+    instead: "Keep the `routes` and `publishedPorts` that `new` writes, or use the command `connect`.",
+  },
+  "fresh-container": {
+    here: "Each restart loses the files that a service wrote outside its volumes.",
+    reason: "Mesos creates a new container for each start.",
+    instead: "Mount a volume there.",
+  },
+  "always-restarts": {
+    here: "A service starts again after a failure or a reboot, whatever its `restart` says.",
+    reason: "The cluster also moves tasks and reboots machines.",
+    instead: "Give it the property `job`.",
+  },
+  "copied-mounts": {
+    here: "An edit of a mounted file arrives with the next deploy, not at once or at `restart`.",
+    reason: "Your files are not on the server.",
+    instead: "Run `deploy`.",
+  },
+  "memory-limit": {
+    here: "Every service has a memory limit, beyond which all its processes are killed.",
+    reason: "One service must not take down its machine.",
+    instead: "Set `mem_limit`.",
+  },
+  "pinned-tags": {
+    here: "A tag keeps its image, even with `pull_policy: always`.",
+    reason: "Replicas, restarts and rollbacks must run the same image.",
+    instead: "Run `deploy --pull`.",
+  },
+} as const satisfies Record<string, Difference>;
+
+/** The name of a row in the table. */
+export type DifferenceId = keyof typeof DIFFERENCES;
