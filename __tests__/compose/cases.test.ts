@@ -1,5 +1,4 @@
-/** Each folder in `cases` stands for a kind of fault. The other tests here have their siblings. */
-import { readdirSync } from "node:fs";
+/** Each folder in `cases` stands for a kind of fault. The other tests here have their siblings, and the cases of `V11`. */
 import { join } from "node:path";
 import { Testing } from "cdktf";
 import { ComposeApplication, DefaultsVersion } from "../../lib";
@@ -30,7 +29,7 @@ const CASES: Readonly<Record<string, readonly object[]>> = {
   "writable-folder": [keeps("/var/www/html/wp-content")],
 };
 
-it.each(readdirSync(FOLDER))("%s gives the right tasks, and shows no secret", (name) => {
+it.each(Object.keys(CASES))("%s gives the right tasks, and shows no secret", (name) => {
   const stack = testStack();
   const cluster = testCluster(stack, {
     defaultsVersion: DefaultsVersion.V10,
