@@ -9,7 +9,7 @@ export interface PriceList {
   readonly prices: Readonly<Record<string, number>>;
 }
 
-/** The content of `prices.json`: on-demand list prices without taxes, which `npm run prices` updates. */
+/** The content of `price-table.json`: on-demand list prices without taxes, which `npm run prices` updates. */
 export interface PriceTable {
   readonly currency: string;
   readonly regions: Readonly<Record<string, readonly PriceList[]>>;
@@ -25,7 +25,7 @@ export const ITEMS = {
 } as const;
 
 /** The file with the table of prices. */
-export const PRICE_FILE = join(__dirname, "prices.json");
+export const PRICE_FILE = join(__dirname, "price-table.json");
 
 let table: PriceTable | undefined;
 

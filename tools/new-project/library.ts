@@ -8,8 +8,5 @@ import { findOrigin } from "./packages";
  * @throws Error if the library is not installed
  */
 export function fromLibrary(module: string): unknown {
-  const { library, isClone } = findOrigin();
-  // When it runs outside the clone, tsx would take prices.json for prices.ts.
-  const extension = isClone && module.startsWith("./") ? ".ts" : "";
-  return createRequire(path.join(library, "package.json"))(module + extension);
+  return createRequire(path.join(findOrigin().library, "package.json"))(module);
 }

@@ -62,7 +62,7 @@ export class ImageCatalog {
       names
         .filter(isValid)
         .map(fullName)
-        .filter((name) => !known.has(name)),
+        .filter((name) => !known.has(name) && !this.added.has(name)),
     );
     if (this.isOn()) this.lookUp([...missing]);
     const resultOf = (name: string) => {
@@ -126,9 +126,10 @@ export class ImageCatalog {
       names.filter((_, index) => answers[index]?.unread),
       this.env,
     );
-    names.forEach((name, index) =>
-      this.added.set(name, stored.get(name) ?? (answers[index] as ImageConfiguration)),
-    );
+    names.forEach((name, index) => {
+      const local = stored.get(name);
+      this.added.set(name, local ? { ...local, isLocal: true } : (answers[index] as ImageConfiguration));
+    });
   }
 
   private recorded(): [string, ImageConfiguration][] {
@@ -139,7 +140,7 @@ export class ImageCatalog {
     const { images } = parseObject(decodeText(fs.readFileSync(this.file)).replace(/,(?=\r?\n\s*\})/g, ""));
     if (images === undefined) throw refuse(`be JSON with the member "images", got something else`);
     return Object.entries(objectOf(images)).map(([name, entry]) => {
-      const { volumes, ports = [], addsVolumes, unread: cause } = objectOf(entry);
+      const { volumes, ports = [], addsVolumes, isLocal, unread: cause } = objectOf(entry);
       if (textOf(cause)) return [fullName(name), unread(textOf(cause))];
       if (
         !Array.isArray(volumes) ||
@@ -152,7 +153,7 @@ export class ImageCatalog {
         );
       return [
         fullName(name),
-        { ...configurationOf(volumes, ports), ...(addsVolumes === true && { addsVolumes }) },
+        { ...configurationOf(volumes, ports), ...(addsVolumes === true && { addsVolumes }), ...(isLocal === true && { isLocal }) },
       ];
     });
   }

@@ -8,6 +8,8 @@ export interface ImageConfiguration {
   readonly ports: readonly number[];
   /** Whether it has an `ONBUILD VOLUME`, which applies to images that are built from it. */
   readonly addsVolumes?: boolean;
+  /** Whether it comes from a builder on this computer, because the registry did not give it. */
+  readonly isLocal?: boolean;
   /** The reason why the lists may be incomplete, as a clause. It quotes nothing, because names may come from `.env`. */
   readonly unread?: string;
 }

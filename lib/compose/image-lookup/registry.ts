@@ -17,11 +17,14 @@ const FORMATS = [
   "application/vnd.oci.image.index.v1+json",
 ];
 
+/** The beginning of the cause, if a registry has answered that it lacks an image. Projects have it in their records. */
+export const NO_SUCH_IMAGE = "the registry has no such image";
+
 /** The statuses that a login may change. Some registries hide private images behind 404. */
 const REFUSALS: Readonly<Record<number, string>> = {
-  401: "the registry has no such image, or needs 'docker login'",
-  403: "the registry has no such image, or needs 'docker login'",
-  404: "the registry has no such image or tag",
+  401: `${NO_SUCH_IMAGE}, or needs 'docker login'`,
+  403: `${NO_SUCH_IMAGE}, or needs 'docker login'`,
+  404: `${NO_SUCH_IMAGE} or tag`,
   429: "the registry's rate limit is reached",
 };
 

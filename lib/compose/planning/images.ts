@@ -15,21 +15,20 @@ export class ServiceImages {
   /**
    * @param project folder of the cdktf project
    * @param composeFiles paths that a build gets only if its Dockerfile names them
+   * @param composeName the name of the Compose project, after which Compose names an image that has no name of its own
    */
   constructor(
     private readonly services: readonly ComposeService[],
     private readonly project: string,
     private readonly composeFiles: readonly string[],
+    private readonly composeName?: string,
   ) {}
 
   /** The service that builds the image of this one: itself, or one that gives its result this name. */
   public builderOf(service: ComposeService): ComposeService | undefined {
-    const tagged = (image = "") => image.replace(/:latest$/, "");
     const { build, image } = service.keys;
     if (build !== undefined) return service;
-    return image
-      ? this.services.find(({ keys }) => keys.build && tagged(keys.image) === tagged(image))
-      : undefined;
+    return image ? this.services.find((one) => this.builtNames(one).includes(untagged(image))) : undefined;
   }
 
   public imageOf(service: ComposeService): string | undefined {
@@ -37,7 +36,21 @@ export class ServiceImages {
     const image = builder === undefined ? (service.options.image ?? service.keys.image) : this.build(builder);
     if (builder === undefined && !image && !service.isRefused("image") && !service.isRefused("build"))
       service.report("refused", [], "has neither image nor build; add one");
+    const isLocal = ["never", "build"].includes(String(find(service.tree, "pull_policy")?.value));
+    if (builder === undefined && service.keys.image && isLocal)
+      service.report(
+        "warning",
+        ["pull_policy"],
+        "agents do not have the images of your computer, so they pull this one; push it to a registry, or add build",
+      );
     return image || undefined;
+  }
+
+  /** The names of the image that a service builds. Compose 1 used an underscore. */
+  private builtNames({ name, keys: { build, image } }: ComposeService): string[] {
+    if (build === undefined) return [];
+    if (image) return [untagged(image)];
+    return this.composeName ? ["-", "_"].map((sign) => `${this.composeName}${sign}${name}`) : [];
   }
 
   private build(service: ComposeService): string | undefined {
@@ -71,6 +84,10 @@ export class ServiceImages {
       this.built.set(key, TaskImage.fromFolder(context, { ...options, name: service.taskName }));
     return this.built.get(key);
   }
+}
+
+function untagged(image: string): string {
+  return image.replace(/:latest$/, "");
 }
 
 /** The Dockerfile of a service with `build`. It is empty if it cannot be read, which the check of the image reports. */
