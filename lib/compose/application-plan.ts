@@ -15,6 +15,7 @@ import { ComposeMount } from "./planning/compose-service-options";
 import { ImageCatalog } from "./image-lookup/image-catalog";
 import { isLeftOut } from "./planning/choice";
 import { withDataFolders } from "./planning/data-folders";
+import { reportMailServers } from "./planning/mail-servers";
 import { type PlannedService, type PlanOptions, planServices } from "./planning/plan";
 import { reportMissingAddress } from "./planning/resources";
 import { type Finding, Findings } from "./reading/findings";
@@ -70,12 +71,12 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     project: folder,
     guesses,
     buildsSeeComposeFiles: version < DefaultsVersion.V11,
+    alwaysBuilds: version < DefaultsVersion.V11,
     catalog,
     ...fromCluster(props),
   };
   const services = withDataFolders(read ? planServices(read, settings, found) : [], props.dataFolders);
-  if (!defaultFixedAddress({ cluster: props.cluster }))
-    for (const { service, isJob } of services) if (!isJob) reportMissingAddress(service);
+  reportClusterLimits(services, props);
   return {
     applicationName,
     folder,
@@ -86,6 +87,12 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     hide,
     findings: () => found.all.filter((one) => !isLeftOut(one, options)),
   };
+}
+
+function reportClusterLimits(services: PlannedService[], { cluster }: ComposeApplicationProps): void {
+  if (!(cluster instanceof HostCluster)) reportMailServers(services);
+  if (!defaultFixedAddress({ cluster }))
+    for (const { service, isJob } of services) if (!isJob) reportMissingAddress(service);
 }
 
 function hasData({ imageVolumes, mounts }: PlannedService): boolean {

@@ -153,7 +153,11 @@ export class ImageCatalog {
         );
       return [
         fullName(name),
-        { ...configurationOf(volumes, ports), ...(addsVolumes === true && { addsVolumes }), ...(isLocal === true && { isLocal }) },
+        {
+          ...configurationOf(volumes, ports),
+          ...(addsVolumes === true && { addsVolumes }),
+          ...(isLocal === true && { isLocal }),
+        },
       ];
     });
   }

@@ -22,7 +22,9 @@ export function hostIn(text: string): string {
 /** The variables of a service that have a value, and that the program does not replace. */
 export function variablesOf({ keys, options }: ComposeService): [name: string, value: string][] {
   return Object.entries(keys.environment ?? {}).flatMap<[string, string]>(([name, value]) =>
-    value && (own(options.environment, name) ?? own(options.secrets, name)) === undefined ? [[name, value]] : [],
+    value && (own(options.environment, name) ?? own(options.secrets, name)) === undefined
+      ? [[name, value]]
+      : [],
   );
 }
 

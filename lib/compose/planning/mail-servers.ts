@@ -12,7 +12,10 @@ export function reportMailServers(services: readonly PlannedService[]): void {
     const [mail] =
       variablesOf(service).find(
         ([name, value]) =>
-          MAIL_SERVER.test(name) && !/user|pass/i.test(name) && !/^https?:/.test(value) && isOutside(hostIn(value)),
+          MAIL_SERVER.test(name) &&
+          !/user|pass/i.test(name) &&
+          !/^https?:/.test(value) &&
+          isOutside(hostIn(value)),
       ) ?? [];
     if (mail !== undefined)
       service.report(

@@ -6,6 +6,7 @@ import { mapServices } from "../reading/files";
 import type { Findings } from "../reading/findings";
 import type { Project } from "../reading/model";
 import type { ReadProject } from "../reading/project";
+import { NAME_VARIABLE } from "../reading/project-name";
 import { find, membersOf, own, plain, type Tree } from "../reading/tree";
 import { chosen, reportFates } from "./choice";
 import { composeFilesOf } from "./compose-files";
@@ -25,6 +26,7 @@ import { type PlannedMount, ServiceMounts, tmpfsOf } from "./mounts";
 import { listeningPorts, namesOf, reportNetwork, separates } from "./network";
 import { restartsOf, ServiceOrder } from "./order";
 import { healthOf, processOf } from "./process";
+import { withoutUnusedBuilds } from "./pull-policy";
 import { replicasOf, rightsOf, scalingOf, sizeOf } from "./resources";
 import { secretsOf } from "./secrets";
 import { ComposeService, defined, type Properties } from "./service";
@@ -59,6 +61,8 @@ export interface PlanOptions {
   readonly guesses: boolean;
   /** Whether its Compose files count as a part of its images, as before `V11`. */
   readonly buildsSeeComposeFiles: boolean;
+  /** Whether `build` always wins over `image`, and only `image` names its result, as before `V11`. */
+  readonly alwaysBuilds: boolean;
   readonly catalog: ImageCatalog;
   readonly volume: VolumeSource;
 }
@@ -78,13 +82,12 @@ const PLAIN_KEYS = [
 
 /** Plans the services of a project that are to run, and reports all that a user must know about them. */
 export function planServices(read: ReadProject, options: PlanOptions, findings: Findings): PlannedService[] {
-  const tree = chosen(read.tree, options.services);
+  const tree = withoutUnusedBuilds(chosen(read.tree, options.services), options, findings);
   const project = plain(tree) as Project;
   const { services, skipped, proxies } = divided(read, tree, options, findings);
   const order = new ServiceOrder(services, skipped, read.inactive);
   const secretsFor = secretsOf(services);
-  const leftOut = options.buildsSeeComposeFiles ? [] : composeFilesOf(read);
-  const images = new ServiceImages(services, options.project, leftOut);
+  const images = imagesOf(services, read, options);
   const configurations = imageConfigurations(services, images, options.catalog);
   const mounts = new ServiceMounts(services, project, read.folder, {
     ...options,
@@ -142,6 +145,12 @@ function divided(
   const services = wanted.filter((one) => !proxies.replaced.has(one));
   const skipped = [...all.keys()].filter((name) => !services.some((one) => one.name === name));
   return { services, skipped, proxies };
+}
+
+function imagesOf(services: ComposeService[], read: ReadProject, options: PlanOptions): ServiceImages {
+  const leftOut = options.buildsSeeComposeFiles ? [] : composeFilesOf(read);
+  const composeName = options.alwaysBuilds ? undefined : read.lookup(NAME_VARIABLE);
+  return new ServiceImages(services, options.project, leftOut, composeName);
 }
 
 function warnOfNetworks(tree: Tree, findings: Findings): void {

@@ -27,7 +27,8 @@ export function withoutUnusedBuilds(
     const report = (level: Level, key: string, text: string) =>
       findings.add(level, (find(service, key) ?? service).at, ["services", name, key], text);
     if (alwaysBuilds) {
-      if (hasPolicy) report("no effect", "pull_policy", "before DefaultsVersion.V11, the image is always built");
+      if (hasPolicy)
+        report("no effect", "pull_policy", "before DefaultsVersion.V11, the image is always built");
       return service;
     }
     const reason = reasonToBuild(images.get(textAt(service, "image")), hasPolicy);

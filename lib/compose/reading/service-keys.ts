@@ -257,6 +257,7 @@ export const SERVICE: Shape = object({
     build,
     "an [image from a folder](../images.md), with `context`, `dockerfile`, `dockerfile_inline`, `target` and `args`",
   ),
+  pull_policy: carried(anything, "[the choice between `image` and `build`](compose.md#images)"),
   command: carried(command, "`args`"),
   entrypoint: carried(command, "`command`"),
   environment: carried(variables, "`environment` and [`secrets`](../compose.md#secrets)"),
@@ -318,10 +319,7 @@ export const SERVICE: Shape = object({
   ...idle("tty stdin_open", "a task has no terminal, so a shell that waits for input ends at once", flag),
   ...idle("init", "Mesos collects ended processes", flag),
   ...idle("develop", "it is for development"),
-  ...idle(
-    "pull_policy pull_refresh_after",
-    "a tag stays at its digest until you run cdktf-mesos deploy --pull",
-  ),
+  ...idle("pull_refresh_after", "a tag stays at its digest until you run cdktf-mesos deploy --pull"),
   ...idle(
     "cpus cpu_count cpu_percent cpu_shares cpu_quota cpu_period cpu_rt_period cpu_rt_runtime cpuset blkio_config storage_opt",
     "a task may use all that is idle",
