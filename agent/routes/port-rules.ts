@@ -1,6 +1,6 @@
 /** Published ports, and the rules of nftables by which the kernel forwards them: https://www.netfilter.org/projects/nftables/manpage.html */
 import type { Rows } from "../../launcher/feed/table";
-import { DNS_PORT, WEAVE_INTERFACES } from "../../lib/mesos/node/ports";
+import { DNS_PORT, ROUTER_PORTS, WEAVE_INTERFACES } from "../../lib/mesos/node/ports";
 import type { DeclaredPort, RouterSettings, Service } from "./routes";
 
 export interface ForwardedPort extends DeclaredPort {
@@ -14,6 +14,8 @@ export interface ForwardedPort extends DeclaredPort {
 export const TABLE = "cdktf_mesos";
 /** The label of our connections. Unlike a mark, it is one bit, which other programs leave alone. */
 const OWN = 97;
+/** The label of connections from tasks to a proxy that has the ports of the routers. */
+const FROM_TASK = 98;
 const FROM_WEAVE = `iifname ${WEAVE_INTERFACES}`;
 
 export function forwardedPorts(
@@ -50,20 +52,37 @@ function targetsOf(port: DeclaredPort, declared: ReadonlySet<string>, replicas: 
   });
 }
 
+/**
+ * Leaves the ports that keep the client's address only the replicas on this agent. Any other would answer through its own agent.
+ *
+ * @param local the addresses of this agent's containers
+ */
+export function withLocalTargets(ports: readonly ForwardedPort[], local: readonly string[]): ForwardedPort[] {
+  const isLocal = (target: string) => local.some((address) => target.startsWith(`${address}:`));
+  return ports.map((one) => (one.keepClientAddress ? { ...one, targets: one.targets.filter(isLocal) } : one));
+}
+
 /** The kernel changes all rules at once, and remembers the replica of each open connection. */
-export function portRules(ports: readonly ForwardedPort[]): string {
+export function portRules(ports: readonly ForwardedPort[], masters: readonly string[] = []): string {
+  const web = ports.filter(({ port }) => ROUTER_PORTS.some((one) => one.port === port));
   return [
     `table ip ${TABLE}`,
     `flush table ip ${TABLE}`,
     `table ip ${TABLE} {`,
-    // Tasks still reach the agent itself, which answers their DNS queries on port 53.
     chain("arriving", "nat hook prerouting priority -110", [
-      `${FROM_WEAVE} accept`,
       "fib daddr type != local accept",
+      // Masters ask the router for its state.
+      ...(web.length > 0 ? masters : []).map((master) => `ip saddr ${master} tcp dport 80 accept`),
+      ...web.flatMap(fromTasks),
+      // Tasks still reach the agent itself, which answers their DNS queries on port 53.
+      `${FROM_WEAVE} accept`,
       ...ports.flatMap(arriving),
     ]),
-    // The answer must come back through this agent.
-    chain("leaving", "nat hook postrouting priority 90", [`ct label ${OWN} masquerade`]),
+    chain("leaving", "nat hook postrouting priority 90", [
+      ...ports.filter((one) => one.keepClientAddress).map(keepingAddress),
+      // The answer must come back through this agent.
+      ...[OWN, FROM_TASK].map((label) => `ct label ${label} masquerade`),
+    ]),
     // Ends the open connections of a port or a network that was removed.
     chain("passing", "filter hook forward priority -10", [
       `ct label & ${OWN} != ${OWN} accept`,
@@ -88,9 +107,26 @@ function arriving({ protocol, agentPort, cidrs, targets }: ForwardedPort): strin
   return [
     `ip saddr != { ${cidrs.join(", ")} } accept`,
     `ct label set ${OWN}`,
-    ...targets.map((target, index) => `numgen inc mod ${targets.length - index} 0 dnat to ${target}`),
+    ...inTurn(targets),
     "drop",
   ].map((rule) => `${protocol} dport ${agentPort} ${rule}`);
+}
+
+function inTurn(targets: readonly string[]): string[] {
+  return targets.map((target, index) => `numgen inc mod ${targets.length - index} 0 dnat to ${target}`);
+}
+
+/** Tasks may call their own public URL, as they may with routes. */
+function fromTasks({ protocol, port, targets }: ForwardedPort): string[] {
+  return inTurn(targets).map((rule) => `${FROM_WEAVE} ${protocol} dport ${port} ct label set ${FROM_TASK} ${rule}`);
+}
+
+/**
+ * Weave masquerades every packet that enters its network: see `exposeNAT` in its net/expose.go. Only the first translation of a
+ * connection counts, so one that changes nothing prevents that.
+ */
+function keepingAddress({ protocol, agentPort }: ForwardedPort): string {
+  return `ct label ${OWN} ct protocol ${protocol} ct original proto-dst ${agentPort} snat to ip saddr`;
 }
 
 function passing({ protocol, agentPort, cidrs }: ForwardedPort): string {

@@ -1,4 +1,5 @@
-import { type ForwardedPort, portRules, staleFlows, TABLE } from "./port-rules";
+import { ALIASES_FOLDER } from "../names/paths";
+import { type ForwardedPort, portRules, staleFlows, TABLE, withLocalTargets } from "./port-rules";
 import { outputOf, type Router } from "./router";
 
 /** Seconds between two checks that no reload of the host's firewall has removed the rules of published ports. */
@@ -6,7 +7,7 @@ const CHECK_SEC = 10;
 
 /** Has the kernel forward the published ports to their replicas. */
 export class PublishedPorts {
-  /** The ports that the kernel has, as JSON. */
+  /** The ports that the kernel has, with their rules. */
   private loaded?: string;
   private isCheckDue = false;
   private cancelCheck?: () => void;
@@ -17,17 +18,19 @@ export class PublishedPorts {
   ) {}
 
   public async forward(ports: readonly ForwardedPort[]): Promise<void> {
-    const { files, paths, clock } = this.router;
+    const { files, paths, clock, masters } = this.router;
     if (ports.length === 0 && !files.exists(paths.ports)) return;
-    const text = JSON.stringify(ports);
+    const reached = ports.some((one) => one.keepClientAddress) ? withLocalTargets(ports, this.localAddresses()) : ports;
+    const [listed, rules] = [JSON.stringify(ports), portRules(reached, masters)];
+    const text = listed + rules;
     if (text === this.loaded && !this.isCheckDue) return;
     if (text !== this.loaded || !(await this.hasRules())) {
       this.loaded = undefined;
       // Node makes standard input a socket, which nft may refuse to read.
-      files.write(`${paths.ports}.nft`, portRules(ports));
+      files.write(`${paths.ports}.nft`, rules);
       await outputOf(this.router, `nft --file ${paths.ports}.nft`);
-      files.write(paths.ports, `${text}\n`);
-      await this.forgetFlows(ports);
+      files.write(paths.ports, `${listed}\n`);
+      await this.forgetFlows(reached);
       this.loaded = text;
     }
     this.isCheckDue = false;
@@ -37,6 +40,13 @@ export class PublishedPorts {
       this.isCheckDue = true;
       this.wake();
     });
+  }
+
+  /** A container is listed there before its task starts. */
+  private localAddresses(): string[] {
+    const { files, root } = this.router;
+    const folder = `${root}${ALIASES_FOLDER}/tasks`;
+    return files.list(folder).flatMap((id) => files.read(`${folder}/${id}`)?.split(/\s/)[1] ?? []);
   }
 
   private async hasRules(): Promise<boolean> {

@@ -47,6 +47,7 @@ export interface DeclaredPort {
   readonly protocol: string;
   readonly taskPort: number;
   readonly cidrs: readonly string[];
+  readonly keepClientAddress?: boolean;
 }
 
 export interface Service {

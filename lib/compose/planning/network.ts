@@ -8,9 +8,6 @@ import { own } from "../reading/tree";
 /** A task lists at most these ports. Others can reach the rest too. */
 const MOST_PORTS = 32;
 
-/** Variables that name a mail server. */
-const MAIL_SERVER = /smtp.{0,20}(?:host|server|url|uri|addr)|mail.{0,10}(?:host|server|dsn|url)/i;
-
 /** The names that Docker would give a service, also by the `links` of others. */
 export function aliasesOf(service: ComposeService, all: readonly ComposeService[]): string[] {
   const { container_name, hostname, networks = {} } = service.keys;
@@ -60,14 +57,9 @@ export function listeningPorts({ keys: { ports = [], expose = [] } }: ComposeSer
 
 /** Reports what a service cannot have of Docker's networks. */
 export function reportNetwork(service: ComposeService, project: Project): void {
-  const { network_mode: mode, networks = {}, environment = {} } = service.keys;
-  if (mode === "host")
-    service.report(
-      "refused",
-      ["network_mode"],
-      "a task has a network of its own; remove it, and open its ports with the property routes or publishedPorts",
-    );
-  else if (mode && mode !== "bridge" && mode !== "default")
+  const { network_mode: mode, networks = {} } = service.keys;
+  // `refuseHostNetwork` has the advice for `host`.
+  if (mode && !["bridge", "default", "host"].includes(mode))
     service.report(
       "refused",
       ["network_mode"],
@@ -81,16 +73,6 @@ export function reportNetwork(service: ComposeService, project: Project): void {
         "the file does not declare this network; add it under networks: at the top",
       );
   }
-  const isOutside = (value: string | null) => value?.includes(".") === true;
-  const mail = Object.keys(environment).find(
-    (name) => MAIL_SERVER.test(name) && isOutside(own(environment, name) ?? null),
-  );
-  if (mail !== undefined)
-    service.report(
-      "warning",
-      ["environment", mail],
-      "on AWS, tasks reach only the ports 80 and 443 outside; to send mail, add its port to the cluster's property outbound",
-    );
 }
 
 /** The networks of a service. One that names none is on `default`. */

@@ -3,6 +3,7 @@ import type { Construct } from "constructs";
 import type { Firewall } from "../firewall/firewall";
 import { countForEach } from "../firewall/inbound-rules";
 import { DNS_PORT } from "../../node/ports";
+import { isWebPort } from "../../workloads/task-properties/published-port";
 import type { Routers } from "./routers";
 
 /**
@@ -14,6 +15,8 @@ import type { Routers } from "./routers";
 export function openPublishedPorts(cluster: Construct, routers: Routers, firewall: Firewall): void {
   routers.published.each(({ id, port, protocol, cidrs, why }) => {
     if (port === DNS_PORT) return;
+    // AWS refuses a second rule for the same port and network, so that of the routers takes these networks.
+    if (protocol === "tcp" && isWebPort({ port }) && routers.options?.cidrs.length) return;
     const networks = () => (routers.hasNetworkBalancer ? [] : cidrs);
     const rule = firewall.allowFromCidrs("agents", id, port, cidrs, why, protocol);
     rule?.addOverride("for_each", Lazy.anyValue({ produce: () => Fn.toset(networks()) }));

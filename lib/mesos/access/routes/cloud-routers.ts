@@ -33,10 +33,10 @@ export function openRouters(cluster: Construct, routers: Routers, firewall: Fire
   // Routers and tasks depend on the removal, so the rule is there from the first route to the last.
   routers.removal.dependsOn?.push(dependable(fromMasters));
   if (cidrs.length === 0) return;
-  // A load balancer comes later. cdktf cannot resolve a lazy list of literals inside a function, so the whole argument is lazy.
-  const networks = () => (routers.balancer === undefined ? cidrs : []);
-  const direct = Lazy.anyValue({ produce: () => Fn.toset(networks()) });
   for (const { id, port, why } of ROUTER_PORTS) {
+    // Load balancers and tasks come later. cdktf cannot resolve a lazy list of literals inside a function, so the whole argument is lazy.
+    const networks = () => (routers.balancer === undefined ? (routers.published.find(port, "tcp")?.cidrs ?? cidrs) : []);
+    const direct = Lazy.anyValue({ produce: () => Fn.toset(networks()) });
     const rule = firewall.allowFromCidrs("agents", id, port, cidrs, why);
     rule?.addOverride("for_each", direct);
     if (rule !== undefined) countForEach(rule, networks);

@@ -58,7 +58,17 @@ export class PublishedPorts {
     }
   }
 
-  private find(port: number, protocol: string): ClusterPort | undefined {
+  /** The use that the machines of this cluster have for a port, beside those of every cluster. */
+  public purposeOf(port: number, protocol: string): string | undefined {
+    if (protocol !== "tcp") return undefined;
+    if (this.sshPorts().includes(port)) return "SSH";
+    if (port === FEED_PORT && this.onMasters()) return "the feed of masters that run tasks";
+    const holder = this.hostPorts.get(port);
+    return holder && `'hostPorts' of the task "${holder}"`;
+  }
+
+  /** The published port with this number, if a task has it. */
+  public find(port: number, protocol: string): ClusterPort | undefined {
     return this.all.find((one) => one.port === port && one.protocol === protocol);
   }
 
@@ -82,11 +92,7 @@ export class PublishedPorts {
           "publish another port, and give the task's own as 'taskPort'",
       );
     }
-    if (protocol !== "tcp") return;
-    if (this.sshPorts().includes(port)) throw machinePortError(scope, port, "SSH");
-    if (port === FEED_PORT && this.onMasters())
-      throw machinePortError(scope, port, "the feed of masters that run tasks");
-    const holder = this.hostPorts.get(port);
-    if (holder !== undefined) throw machinePortError(scope, port, `'hostPorts' of the task "${holder}"`);
+    const purpose = this.purposeOf(port, protocol);
+    if (purpose !== undefined) throw machinePortError(scope, port, purpose);
   }
 }

@@ -120,6 +120,11 @@ export class Routers extends Construct {
     return this.props.masters.some((master) => this.agents.has(master));
   }
 
+  /** The number of agents that have a router so far. */
+  public get agentCount(): number {
+    return this.agents.size;
+  }
+
   /** The load balancer in front of them, if there is one. */
   public get balancer(): RouterBalancer | undefined {
     return this.front?.balancer;

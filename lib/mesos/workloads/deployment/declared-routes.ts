@@ -7,6 +7,7 @@ import { isRouted } from "../task-definitions/route-upload";
 import { hasPublicName, hostOf, type TaskRoute, titleOf } from "../task-properties/task-route";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { redirectLoop } from "./redirect-loop";
+import { directPortWarnings, webPortProblems } from "../../access/routes/direct-ports";
 import type { Routers } from "../../access/routes/routers";
 
 /** A route, and the task that declares it. */
@@ -38,9 +39,9 @@ export class DeclaredRoutes {
     inApp.set(root, [...(inApp.get(root) ?? []), this]);
     // A load balancer may be added after the tasks.
     cluster.node.addValidation({
-      validate: () => [...this.loops(inApp.get(root) ?? []), ...this.problems()],
+      validate: () => [...this.loops(inApp.get(root) ?? []), ...this.problems(), ...(routers ? webPortProblems(routers, [...this.routes.values()][0]?.taskName) : [])],
     });
-    Aspects.of(cluster).add({ visit: (node) => node === cluster && this.warnOfPasswords(cluster) });
+    Aspects.of(cluster).add({ visit: (node) => node === cluster && this.warn(cluster) });
   }
 
   /**
@@ -115,6 +116,11 @@ export class DeclaredRoutes {
     }
     this.routes.set(title, declared);
     this.hosts.set(host, first);
+  }
+
+  private warn(cluster: IConstruct): void {
+    for (const text of this.routers ? directPortWarnings(this.routers) : []) Annotations.of(cluster).addWarning(text);
+    this.warnOfPasswords(cluster);
   }
 
   private warnOfPasswords(cluster: IConstruct): void {

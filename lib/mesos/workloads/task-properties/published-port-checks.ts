@@ -5,14 +5,15 @@ import { refuseUnknown, validateKind } from "../../../private/property-kinds";
 import { validateWholeNumber } from "../../../private/whole-number";
 import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS, SSH_PORT, usedFor } from "../../node/ports";
 import { HealthCheck } from "./health-check";
-import { forwardings, PortProtocol, type PublishedPort, publishedTaskPorts } from "./published-port";
+import { forwardings, FROM_FILE, isWebPort, PortProtocol, type PublishedPort, publishedTaskPorts } from "./published-port";
 
-const MOST_PORTS = 100;
+/** The most published ports of a task. */
+export const MOST_PORTS = 100;
 
 /** Port at which a machine gets its address. */
 const DHCP_PORT = 68;
 
-const PROPERTIES: readonly (keyof PublishedPort)[] = ["port", "cidrs", "taskPort", "protocol"];
+const PROPERTIES: readonly (keyof PublishedPort)[] = ["port", "cidrs", "taskPort", "protocol", "keepClientAddress"];
 
 /** @throws ValidationError when a port is not valid or is one of the machines, or nobody may connect to it */
 export function validatePublishedPorts(scope: Construct, property: string, ports: PublishedPort[]): void {
@@ -29,12 +30,14 @@ export function validatePublishedPorts(scope: Construct, property: string, ports
       throw refuse(
         `.protocol' must be PortProtocol.TCP or PortProtocol.UDP, got ${JSON.stringify(protocol)}`,
       );
+    validateKind(scope, `${property}.keepClientAddress`, published.keepClientAddress, { kind: "flag" });
     validateKind(scope, `${property}.cidrs`, cidrs, { kind: "texts", isRequired: true });
     validateNetworks(scope, `${property}.cidrs`, cidrs);
     if (cidrs.length === 0)
       throw refuse(`.cidrs' must hold a network, got [] for port ${port}; "0.0.0.0/0" is everyone`);
   }
-  for (const { port, protocol } of forwardings({ publishedPorts: ports })) {
+  for (const { port, protocol, keepClientAddress } of forwardings({ publishedPorts: ports })) {
+    if (keepClientAddress && isWebPort({ port })) continue;
     const purpose = purposeOf(port, protocol);
     if (purpose !== undefined) throw machinePortError(scope, port, purpose);
   }
@@ -45,11 +48,13 @@ export function machinePortError(scope: Construct, port: number, purpose: string
   return new ValidationError(
     scope,
     `'publishedPorts.port' must not be one that the machines use, got ${port} (${purpose}); ` +
-      "publish another port, and give the task's own as 'taskPort'",
+      "publish another port, and give the task's own as 'taskPort'" +
+ (isWebPort({ port }) ? ", or for a proxy of your own set 'keepClientAddress'" : ""),
   );
 }
 
-function purposeOf(port: number, protocol: string): string | undefined {
+/** The use that the machines of every cluster have for a port. */
+export function purposeOf(port: number, protocol: string): string | undefined {
   // Only packets from outside are forwarded, and none of them is for the agent's name server.
   if (port === DNS_PORT) return undefined;
   if (port === BALANCED_DNS_PORT) return "port 53 of a network load balancer";
@@ -62,6 +67,7 @@ function purposeOf(port: number, protocol: string): string | undefined {
 /** The properties of a task that its published ports depend on or change. */
 interface PublishingTask {
   readonly publishedPorts: PublishedPort[];
+  readonly application?: string;
   readonly ports: number[];
   readonly hostPorts: number[];
   readonly healthCheck?: HealthCheck;
@@ -70,7 +76,7 @@ interface PublishingTask {
 /**
  * Gives a task the TCP ports and the health check that follow from its published ports.
  *
- * @throws ValidationError when it has host ports
+ * @throws ValidationError when it has host ports, or lacks an application
  */
 export function withPublishedPorts<Task extends PublishingTask>(scope: Construct, task: Task): Task {
   if (task.publishedPorts.length === 0) return task;
@@ -81,8 +87,17 @@ export function withPublishedPorts<Task extends PublishingTask>(scope: Construct
         "the agents reach a task on the Weave network, so publish those ports too",
     );
   }
+  // Agents list their own containers only for applications.
+  if (task.application === undefined && task.publishedPorts.some((one) => one.keepClientAddress)) {
+    throw new ValidationError(
+      scope,
+      `'publishedPorts.keepClientAddress' must come with an 'application', got none; name one, like application: "proxy"`,
+    );
+  }
+  // A Compose file may publish a port at which nothing listens.
+  const publishedPorts = task.publishedPorts.filter((one) => !(FROM_FILE in one));
   // Without a check, a new replica would get connections before it listens. UDP has no such check.
-  const first = forwardings(task).find(({ protocol }) => protocol === "tcp");
+  const first = forwardings({ publishedPorts }).find(({ protocol }) => protocol === "tcp");
   return {
     ...task,
     ports: [...new Set([...task.ports, ...publishedTaskPorts(task, "tcp")])],

@@ -1,3 +1,5 @@
+import { ROUTER_PORTS } from "../../node/ports";
+
 /** Protocol of a published port. */
 export enum PortProtocol {
   /** Connections, as of databases, SSH and MQTT. */
@@ -10,7 +12,7 @@ export enum PortProtocol {
  * A port of the cluster that forwards to a port of a task, wherever it runs.
  *
  * Every agent with a router accepts it, and passes new connections to the healthy replicas in turn, or to all if the checks of all fail.
- * While none runs, clients get no answer. The task sees the agent's address, not the client's. Other tasks use its `hostName` instead.
+ * While none runs, clients get no answer. Without `keepClientAddress`, the task sees the agent's address. Other tasks use its `hostName` instead.
  *
  * A TCP connection lasts as long as its replica and that agent. It may be idle for 5 days, or for 6000 seconds behind a
  * `NetworkLoadBalancer` (350 if UDP has the same port). A UDP client keeps its replica while that serves and packets come at least every
@@ -20,8 +22,8 @@ export interface PublishedPort {
   /**
    * Port at which the cluster accepts connections, from 1 to 65535.
    *
-   * It must not be one that the machines use: SSH, 80, 443, those of Mesos and Weave, or one in `hostPorts`. Port 53 is allowed, on AWS only
-   * with a `NetworkLoadBalancer`.
+   * It must not be one that the machines use: SSH, those of Mesos and Weave, or one in `hostPorts`. Port 53 is allowed, on AWS only
+   * with a `NetworkLoadBalancer`. Ports 80 and 443 need `keepClientAddress`, and a cluster without routes or a load balancer.
    */
   readonly port: number;
   /** Networks that may connect, like `203.0.113.0/24`, from 1 to 1000; `0.0.0.0/0` is everyone. Removing one ends its connections. */
@@ -38,6 +40,26 @@ export interface PublishedPort {
    * @default PortProtocol.TCP
    */
   readonly protocol?: PortProtocol;
+  /**
+   * Whether the task sees the client's address. The port then answers only on the agents that run a replica. The task must have an
+   * `application`, as all services of a Compose file do.
+   *
+   * @default false
+   */
+  readonly keepClientAddress?: boolean;
+}
+
+/** Marks a port from the `ports` of a Compose file. */
+export const FROM_FILE = Symbol("from a file");
+
+/** A published port that may come from a Compose file. */
+export interface FilePort extends PublishedPort {
+  readonly [FROM_FILE]?: { readonly hosts: readonly string[] };
+}
+
+/** Whether a port is one at which the routers would serve routes. */
+export function isWebPort({ port }: { readonly port: number }): boolean {
+  return ROUTER_PORTS.some((one) => one.port === port);
 }
 
 /** A published port with its defaults, as the routers get it. */
@@ -47,22 +69,27 @@ export interface Forwarding {
   readonly protocol: string;
   readonly taskPort: number;
   readonly cidrs: string[];
+  readonly keepClientAddress?: boolean;
+  /** The host names that a proxy is known to serve there. Commands print their URLs. */
+  readonly hosts?: readonly string[];
 }
 
 /** The properties of a task that name its ports. */
 interface ListeningTask {
   readonly ports: readonly number[];
   readonly hostPorts: readonly number[];
-  readonly publishedPorts?: readonly PublishedPort[];
+  readonly publishedPorts?: readonly FilePort[];
 }
 
 /** The published ports of a task, with their defaults. */
 export function forwardings({ publishedPorts = [] }: Pick<ListeningTask, "publishedPorts">): Forwarding[] {
-  return publishedPorts.map(({ port, protocol, taskPort = port, cidrs }) => ({
+  return publishedPorts.map(({ port, protocol, taskPort = port, cidrs, keepClientAddress, [FROM_FILE]: file }) => ({
     port,
     protocol: protocol === PortProtocol.UDP ? "udp" : "tcp",
     taskPort,
     cidrs,
+    ...(keepClientAddress && { keepClientAddress }),
+    ...(file !== undefined && file.hosts.length > 0 && { hosts: file.hosts }),
   }));
 }
 

@@ -1,0 +1,94 @@
+/** Opens the `ports` of a Compose file to the application's `portCidrs`. */
+import {
+  type FilePort,
+  forwardings,
+  FROM_FILE,
+  isWebPort,
+  PortProtocol,
+} from "../../mesos/workloads/task-properties/published-port";
+import { MOST_PORTS } from "../../mesos/workloads/task-properties/published-port-checks";
+import type { PlannedService } from "../planning/plan";
+import type { ComposeService } from "../planning/service";
+import type { Tree } from "../reading/tree";
+import { type Closure, closureOf, hostPortOf, type PortContext } from "./closed-ports";
+import { type ProxySettings, proxySettingsOf } from "./proxy-settings";
+
+/** A port that a file publishes. */
+export interface PlannedPort {
+  readonly port: number;
+  readonly taskPort: number;
+  readonly protocol: string;
+  /** None if it opens. */
+  readonly closure?: Closure;
+}
+
+/** A service with the plan for its ports. */
+export interface ServiceWithPorts extends PlannedService {
+  /** Empty without `portCidrs`, or if `publishedPorts` replace them. */
+  readonly filePorts?: readonly PlannedPort[];
+  readonly proxy?: ProxySettings;
+}
+
+/** Whether a service has routes, from its properties or from its labels. */
+export function hasRoutes({ service, routes }: PlannedService): boolean {
+  return (service.options.routes ?? routes).length > 0;
+}
+
+/** Gives the services `publishedPorts` for the ports that open. */
+export function withPorts(
+  services: readonly PlannedService[],
+  project: Tree,
+  settings: Omit<PortContext, "hasRoutes">,
+): ServiceWithPorts[] {
+  const context = { ...settings, hasRoutes: services.some(hasRoutes) };
+  const given = new Set(services.flatMap(({ service }) => forwardings(service.options)).map(keyOf));
+  return services.map((planned) => {
+    const { service, isJob, properties } = planned;
+    if (isJob || !(service.keys.ports?.length || hasRoutes(planned))) return planned;
+    const proxy = proxySettingsOf(service, project);
+    const opens = context.cidrs.length > 0 && service.options.publishedPorts === undefined;
+    const filePorts = opens ? portsOf(service, context, given) : [];
+    const publishedPorts = filePorts
+      .filter(({ closure }) => closure === undefined)
+      .map((port) => published(port, context, proxy));
+    // Without a route, there are no requests to wait for before a stop.
+    const added = publishedPorts.length > 0 && { publishedPorts, ...(!hasRoutes(planned) && { drainSec: 0 }) };
+    return { ...planned, filePorts, proxy, properties: { ...properties, ...added } };
+  });
+}
+
+function keyOf({ protocol, port }: PlannedPort): string {
+  return `${protocol}/${port}`;
+}
+
+/** @param given the ports in the `publishedPorts` of all services */
+function portsOf(service: ComposeService, context: PortContext, given: ReadonlySet<string>): PlannedPort[] {
+  const [open, closed] = [new Map<string, PlannedPort>(), new Map<string, PlannedPort>()];
+  // Long ranges are mostly UDP, and must not crowd out a page.
+  const tcpFirst = [...(service.keys.ports ?? [])].sort((one, other) => one.protocol.localeCompare(other.protocol));
+  for (const written of tcpFirst) {
+    const { target: taskPort, protocol } = written;
+    const port = { port: hostPortOf(written) || taskPort, taskPort, protocol };
+    const key = keyOf(port);
+    let closure = closureOf(service, written, context);
+    if (given.has(key)) closure ??= { reason: "another service has it in publishedPorts" };
+    if (open.size === MOST_PORTS)
+      closure ??= { reason: `a service can publish at most ${MOST_PORTS} ports`, fix: "use a shorter range" };
+    (closure === undefined ? open : closed).set(key, { ...port, closure });
+  }
+  // A file may list a port once for each address.
+  return [...new Map([...closed, ...open]).values()];
+}
+
+function published(planned: PlannedPort, { cidrs, routers }: PortContext, proxy?: ProxySettings): FilePort {
+  const { port, taskPort, protocol } = planned;
+  const sites = protocol === "tcp" && isWebPort(planned) ? (proxy?.sites ?? []) : [];
+  const hosts = sites.filter(({ isHttps }) => isHttps === (port === 443)).map(({ host }) => host);
+  return {
+    ...{ port, taskPort, cidrs: [...cidrs] },
+    protocol: protocol === "udp" ? PortProtocol.UDP : PortProtocol.TCP,
+    // With several agents, most services are better off with a port that answers on all of them.
+    keepClientAddress: isWebPort(planned) || proxy?.hasAddressRules === true || routers?.agentCount === 1,
+    [FROM_FILE]: { hosts: [...new Set(hosts)] },
+  };
+}

@@ -1,0 +1,56 @@
+/** Reports the ports that stay closed, and the risks of a proxy that runs as a service. */
+import { Token } from "cdktf";
+import { knownMounts } from "../planning/image-volumes";
+import { hostPortOf } from "./closed-ports";
+import { hasRoutes, type ServiceWithPorts } from "./planned-ports";
+import { CHALLENGE_ADVICE, ownProxyOf, portList } from "./summary";
+
+const GO_DIRECT = "to give it the ports of the file, remove the application's routes and set its property portCidrs";
+
+/** @param cidrs the application's `portCidrs` */
+export function reportPorts(services: readonly ServiceWithPorts[], cidrs: readonly string[]): void {
+  const ownProxy = ownProxyOf(services);
+  for (const planned of services) {
+    reportClosed(planned);
+    if (hasRoutes(planned)) warnOfRouter(planned);
+    if (ownProxy?.service === planned.service.name && ownProxy.needsChallenge) warnOfCertificates(planned, cidrs);
+  }
+}
+
+function reportClosed({ service, filePorts = [] }: ServiceWithPorts): void {
+  const fixes = new Map(filePorts.flatMap(({ closure }) => (closure ? [[closure.reason, closure.fix] as const] : [])));
+  for (const [reason, fix] of fixes) {
+    const ports = filePorts.filter(({ closure }) => closure?.reason === reason);
+    const text = `${ports.length > 1 ? "each of" : "port"} ${portList(ports)} stays closed, because ${reason}`;
+    service.report(fix ? "warning" : "decided", ["ports"], fix ? `${text}; ${fix}` : text);
+  }
+}
+
+function warnOfRouter({ service, proxy }: ServiceWithPorts): void {
+  // With routes from labels, it is behind a proxy under Docker too.
+  if (service.options.routes === undefined) return;
+  const endsHttps =
+    service.keys.ports?.some((port) => hostPortOf(port) === 443) || proxy?.sites.some(({ isHttps }) => isHttps);
+  if (!endsHttps && !proxy?.hasAddressRules) return;
+  const loop = ". It also gets only HTTP, so a redirect to HTTPS never ends";
+  service.report(
+    "warning",
+    ["ports"],
+    "behind the cluster's router, it sees the router's private address instead of the visitor's, so a rule that admits only " +
+      `private addresses admits everyone${endsHttps ? loop : ""}; ${GO_DIRECT}, or move such rules to the route's cidrs`,
+  );
+}
+
+function warnOfCertificates({ service, proxy, mounts, imageVolumes }: ServiceWithPorts, cidrs: readonly string[]): void {
+  if (!cidrs.some((cidr) => cidr === "0.0.0.0/0" || Token.isUnresolved(cidr)))
+    service.report("warning", ["ports"], CHALLENGE_ADVICE);
+  if (proxy?.program !== "caddy") return;
+  const folder = `${service.keys.environment?.XDG_DATA_HOME ?? "/data"}/caddy/`;
+  const kept = [...mounts, ...knownMounts(imageVolumes), ...(service.options.volumes ?? [])];
+  if (!kept.some(({ path }) => folder.startsWith(`${path}/`)))
+    service.report(
+      "warning",
+      ["volumes"],
+      "without a volume, Caddy orders its certificates again after each restart, and Let's Encrypt issues only 5 a week; mount one at /data",
+    );
+}

@@ -1,0 +1,124 @@
+/** Skims the settings of a proxy that runs as a service. The results give advice and URLs, and never decide who may connect. */
+import { hasPublicName } from "../../mesos/workloads/task-properties/task-route";
+import type { ComposeService } from "../planning/service";
+import { imageWithFiles } from "../proxies/built-proxy";
+import { MountedFiles } from "../proxies/mounted-files";
+import { Refusal } from "../proxies/settings";
+import type { Project } from "../reading/model";
+import { entriesOf, find, plain, type Tree } from "../reading/tree";
+
+/** A host name that a proxy serves. */
+export interface ProxySite {
+  readonly host: string;
+  readonly isHttps: boolean;
+}
+
+/** The known facts about a proxy. */
+export interface ProxySettings {
+  readonly program: string;
+  /** Without the names that come from variables, which are secrets. */
+  readonly sites: readonly ProxySite[];
+  /** Whether it admits or limits visitors by their addresses. */
+  readonly hasAddressRules: boolean;
+  /** Whether it orders certificates for which the authority must connect to it. */
+  readonly needsChallenge: boolean;
+}
+
+/** The folders with the settings of each program. */
+const FOLDERS: Readonly<Record<string, readonly string[]>> = {
+  caddy: ["/etc/caddy"],
+  nginx: ["/etc/nginx"],
+  openresty: ["/etc/nginx", "/usr/local/openresty/nginx/conf"],
+  haproxy: ["/usr/local/etc/haproxy"],
+  httpd: ["/usr/local/apache2/conf"],
+  traefik: ["/etc/traefik"],
+};
+
+const SETTINGS_FILE = /caddyfile[^/]*$|\.(?:caddy|conf|cfg|template|json|ya?ml|toml)$|\/sites-\w+\//i;
+const ADDRESS_RULE =
+  /\b(?:remote_ip|client_ip|limit_(?:req|conn)_zone|require ip|ip(?:allow|white)list)\b|\b(?:allow|deny|src)[ \t]{1,20}[\da-f]{0,4}[.:]/i;
+const CADDY_WITHOUT_CHALLENGE =
+  /\b(?:local_certs|acme_dns|internal-certs|auto_https (?:off|disable_certs)|tls (?:internal|\/))|^[ \t]{0,20}dns /m;
+const HOST = /^(?=.{1,253}$)(?:[a-z\d-]{1,63}\.)+[a-z][a-z\d-]{0,62}$/i;
+const MOST_SITES = 20;
+
+/** The settings of a service; none unless it runs a well-known proxy. */
+export function proxySettingsOf(service: ComposeService, project: Tree): ProxySettings | undefined {
+  const program = programOf(service);
+  if (program === undefined) return undefined;
+  const command = ["entrypoint", "command"].map((key) => writtenText(find(service.tree, key))).join(" ");
+  const text = filesOf(service, project, program, command).replace(/(^|\s)#.*/g, "$1");
+  const all = `${command}\n${text}`;
+  const sites = program === "caddy" ? caddySites(text, command) : nginxSites(text);
+  const mayBePublic = ({ host, isHttps }: ProxySite) =>
+    isHttps && (host.includes("$") || (HOST.test(host) && hasPublicName({ host })));
+  return {
+    program,
+    sites: sites.filter(({ host }) => HOST.test(host) && !host.endsWith(".localhost")).slice(0, MOST_SITES),
+    hasAddressRules: ADDRESS_RULE.test(all),
+    needsChallenge:
+      program === "caddy"
+        ? sites.some(mayBePublic) && !CADDY_WITHOUT_CHALLENGE.test(all)
+        : /acme-challenge|(?:http|tls)challenge/i.test(all),
+  };
+}
+
+function programOf({ keys, name }: ComposeService): string | undefined {
+  const built = keys.build && (imageWithFiles(keys.build)?.base ?? name);
+  const words = [keys.entrypoint?.[0], keys.command?.[0], keys.image, built].flatMap(
+    (text = "") => text.slice(text.lastIndexOf("/") + 1).split(/[-_:@]/, 1),
+  );
+  return Object.keys(FOLDERS).find((program) => words.includes(program));
+}
+
+/** A text or a command as the file has it, without the values of variables. */
+function writtenText(tree: Tree | undefined): string {
+  if (tree === undefined) return "";
+  if (tree.variables?.length) return tree.template ?? "";
+  return typeof tree.value === "string" ? tree.value : entriesOf(tree).map(writtenText).join(" ");
+}
+
+function filesOf(service: ComposeService, project: Tree, program: string, command: string): string {
+  const files = new MountedFiles([service], project, plain(project) as Project);
+  const named = /\s(?:--config|-c|-f)[ =](\/\S+)/.exec(command)?.slice(1) ?? [];
+  const usual = (FOLDERS[program] ?? []).flatMap((folder) => ifReadable(() => files.names(folder)) ?? []);
+  return [...new Set([...named, ...usual.filter((path) => SETTINGS_FILE.test(path))])]
+    .flatMap((path) => ifReadable(() => files.read(path)) ?? [])
+    .map(({ text, tree }) => (tree.value === null ? text : writtenText(tree)))
+    .join("\n");
+}
+
+function ifReadable<Result>(read: () => Result): Result | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof Refusal) return undefined;
+    throw error;
+  }
+}
+
+/** Addresses come before the outermost blocks. A file with one site may leave its braces out. */
+function caddySites(text: string, command: string): ProxySite[] {
+  const addresses = /--(?:from|domain)[ =](\S+)/.exec(command)?.slice(1) ?? [];
+  let depth = 0;
+  for (const line of text.split("\n").map((one) => one.trim())) {
+    const words = line.split(/[\s,]+/);
+    if (depth === 0 && line !== "" && words[0] !== "import") {
+      addresses.push(...words);
+      if (!/[{,]$/.test(line)) break;
+    }
+    depth += Number(line.endsWith("{")) - Number(words[0] === "}");
+  }
+  return addresses.flatMap((address) => {
+    const [, scheme, host, port] = /^(?:(https?):\/\/)?([^/]+?)(?::(80|443))?\/?$/.exec(address) ?? [];
+    return host === undefined ? [] : { host, isHttps: scheme !== "http" && port !== "80" };
+  });
+}
+
+function nginxSites(text: string): ProxySite[] {
+  return text.split(/\bserver\s{0,20}\{/).flatMap((block) => {
+    const isHttps = /\blisten\s[^;]{0,100}\bssl\b/.test(block);
+    const names = /(?<![\w$])server_name\s([^;]{1,2000});/.exec(block)?.[1]?.split(/\s+/) ?? [];
+    return names.map((host) => ({ host, isHttps }));
+  });
+}

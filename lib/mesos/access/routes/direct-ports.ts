@@ -1,0 +1,28 @@
+/** The checks of published ports with `keepClientAddress`. They run at the synth, when all agents and load balancers are known. */
+import { isWebPort } from "../../workloads/task-properties/published-port";
+import type { Routers } from "./routers";
+
+/**
+ * Error messages for a task that takes port 80 or 443 from the routers while they need it.
+ *
+ * @param routedTask the name of any task with routes
+ */
+export function webPortProblems({ published, balancer }: Routers, routedTask?: string): string[] {
+  const taken = published.all.find(isWebPort);
+  if (taken === undefined) return [];
+  const rule = `${taken.path}: 'publishedPorts' and 'portCidrs' must not open port ${taken.port} on a cluster with`;
+  const fix = `give "${taken.taskName}" a route instead`;
+  if (balancer !== undefined) return [`${rule} a load balancer, which needs the routers there; remove it, or ${fix}`];
+  if (routedTask === undefined) return [];
+  return [`${rule} routes, got those of the task "${routedTask}", which no visitor would reach; remove them, or ${fix}`];
+}
+
+/** Warnings for ports that some agents do not answer. */
+export function directPortWarnings({ published, agentCount }: Routers): string[] {
+  const direct = agentCount > 1 ? published.all.filter((one) => one.keepClientAddress) : [];
+  return [...new Set(direct.map(({ taskName }) => taskName))].map(
+    (task) =>
+      `the task "${task}" sees its clients' addresses, so its published ports answer only on the agents that run it, and the cluster ` +
+      `has ${agentCount}; keep it on one agent with a volume or 'agentGroup', and point your host names to that agent`,
+  );
+}
