@@ -68,6 +68,15 @@ export const COMPOSE_TEXTS: Record<string, Case<string>> = {
     like: ["blog-data/volumes/old7"],
     put: (stack, name) => void application(stack, { abandonedData: [name] }),
   },
+  "ComposeApplicationProps.portCidrs": {
+    like: ["198.18.7.0/24"],
+    put: (stack, cidr) =>
+      void new ComposeApplication(stack, "Blog", {
+        cluster: testCluster(stack, { router: { cidrs: [] } }),
+        files: [FILE],
+        portCidrs: [cidr],
+      }),
+  },
   "ComposeApplicationProps.profiles": {
     like: ["other7"],
     put: (stack, name) => void application(stack, { profiles: [name] }),

@@ -118,7 +118,9 @@ function inTurn(targets: readonly string[]): string[] {
 
 /** Tasks may call their own public URL, as they may with routes. */
 function fromTasks({ protocol, port, targets }: ForwardedPort): string[] {
-  return inTurn(targets).map((rule) => `${FROM_WEAVE} ${protocol} dport ${port} ct label set ${FROM_TASK} ${rule}`);
+  return inTurn(targets).map(
+    (rule) => `${FROM_WEAVE} ${protocol} dport ${port} ct label set ${FROM_TASK} ${rule}`,
+  );
 }
 
 /**

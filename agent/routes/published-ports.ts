@@ -20,7 +20,9 @@ export class PublishedPorts {
   public async forward(ports: readonly ForwardedPort[]): Promise<void> {
     const { files, paths, clock, masters } = this.router;
     if (ports.length === 0 && !files.exists(paths.ports)) return;
-    const reached = ports.some((one) => one.keepClientAddress) ? withLocalTargets(ports, this.localAddresses()) : ports;
+    const reached = ports.some((one) => one.keepClientAddress)
+      ? withLocalTargets(ports, this.localAddresses())
+      : ports;
     const [listed, rules] = [JSON.stringify(ports), portRules(reached, masters)];
     const text = listed + rules;
     if (text === this.loaded && !this.isCheckDue) return;

@@ -2,6 +2,8 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { statsOf } from "../private/file-stats";
 import { ValidationError } from "../errors";
+import { validateNetworks } from "../network/cidr-checks";
+import { Launcher } from "../mesos/workloads/deployment/launcher";
 import { validateKnown, validateKnownList } from "../private/known-at-synth";
 import { validateDefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import { validateProtection } from "../mesos/workloads/task-properties/protection-checks";
@@ -24,6 +26,7 @@ const PROPS: PropertyKinds<ComposeApplicationProps> = {
   files: "texts",
   applicationName: "text",
   services: "object",
+  portCidrs: "texts",
   volume: "object",
   volumeHost: "text",
   dataFolders: "object",
@@ -114,6 +117,7 @@ export function validateProps(scope: Construct, props: ComposeApplicationProps):
   refuseUnknown(scope, "props", props, ["cluster", ...Object.keys(PROPS)]);
   if (props.protection !== undefined) validateProtection(scope, "protection", props.protection);
   if (props.defaultsVersion !== undefined) validateDefaultsVersion(scope, props.defaultsVersion);
+  validatePortCidrs(scope, props);
   validateKnown(scope, "applicationName", props.applicationName);
   for (const property of ["files", "envFiles", "profiles", "abandonedData"] as const) {
     validateKnownList(scope, property, props[property]);
@@ -144,6 +148,18 @@ export function validateProps(scope: Construct, props: ComposeApplicationProps):
       `'${name}.mounts' must have ComposeMount.VOLUME, .UPLOAD, .FILES or .NONE, got ${got}`,
     );
   }
+}
+
+function validatePortCidrs(scope: Construct, { cluster, portCidrs }: ComposeApplicationProps): void {
+  validateNetworks(scope, "portCidrs", portCidrs);
+  const { routers } = Launcher.of(cluster);
+  if (!portCidrs?.length || routers?.options !== undefined) return;
+  throw new ValidationError(
+    scope,
+    routers === undefined
+      ? "'portCidrs' must be in the stack that creates the cluster, got an imported cluster; move the application there, or use 'routes'"
+      : "'portCidrs' must be on a cluster with 'router', got one without; add router: { cidrs: [] } to the cluster",
+  );
 }
 
 /** @throws ValidationError if a file is missing */

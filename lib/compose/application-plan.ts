@@ -18,6 +18,10 @@ import { withDataFolders } from "./planning/data-folders";
 import { reportMailServers } from "./planning/mail-servers";
 import { type PlannedService, type PlanOptions, planServices } from "./planning/plan";
 import { reportMissingAddress } from "./planning/resources";
+import { refuseHostNetwork } from "./ports/host-network";
+import { type ServiceWithPorts, withPorts } from "./ports/planned-ports";
+import { reportPorts } from "./ports/port-findings";
+import type { ReadProject } from "./reading/project";
 import { type Finding, Findings } from "./reading/findings";
 import { find, membersOf } from "./reading/tree";
 import type { VariableUse } from "./reading/used-variables";
@@ -27,7 +31,7 @@ export interface ApplicationPlan {
   readonly applicationName: string;
   /** Folder from which messages name files. */
   readonly folder: string;
-  readonly services: readonly PlannedService[];
+  readonly services: readonly ServiceWithPorts[];
   /** Whether a service has data, or the file declares a volume, whose service may come back. */
   readonly keepsData: boolean;
   /** Has the results of its lookups of images, which only a synth saves. */
@@ -75,7 +79,10 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     catalog,
     ...fromCluster(props),
   };
-  const services = withDataFolders(read ? planServices(read, settings, found) : [], props.dataFolders);
+  const services = withDataFolders(
+    read ? planWithPorts(read, settings, found, props) : [],
+    props.dataFolders,
+  );
   reportClusterLimits(services, props);
   return {
     applicationName,
@@ -93,6 +100,22 @@ function reportClusterLimits(services: PlannedService[], { cluster }: ComposeApp
   if (!(cluster instanceof HostCluster)) reportMailServers(services);
   if (!defaultFixedAddress({ cluster }))
     for (const { service, isJob } of services) if (!isJob) reportMissingAddress(service);
+}
+
+function planWithPorts(
+  read: ReadProject,
+  settings: PlanOptions,
+  found: Findings,
+  { cluster, portCidrs: cidrs = [] }: ComposeApplicationProps,
+): ServiceWithPorts[] {
+  const context = { cidrs, isOnAws: cluster instanceof MesosCluster, routers: Launcher.of(cluster).routers };
+  const services = withPorts(planServices(read, settings, found), read.tree, context);
+  refuseHostNetwork(
+    services.map(({ service }) => service),
+    read.tree,
+  );
+  reportPorts(services, cidrs);
+  return services;
 }
 
 function hasData({ imageVolumes, mounts }: PlannedService): boolean {

@@ -31,6 +31,15 @@ export interface ComposeApplicationProps {
    */
   readonly services?: Record<string, ComposeServiceOptions>;
   /**
+   * Networks that may connect to the `ports` of the file, like `203.0.113.0/24`; `0.0.0.0/0` is everyone. Ports of databases and of
+   * 127.0.0.1 stay closed. If no service has a route, ports 80 and 443 go straight to their service, such as Caddy or nginx.
+   *
+   * The cluster must be in the same stack, and have `router`, whose `cidrs` do not apply to these ports.
+   *
+   * @default - `ports` opens nothing
+   */
+  readonly portCidrs?: string[];
+  /**
    * The volume that keeps all its data, with a folder for each volume of the file.
    *
    * @default - `APPLICATION-data` on `volumeHost`, if a service keeps data or the file declares a volume; on AWS a disk of 20 GiB

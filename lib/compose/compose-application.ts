@@ -19,8 +19,7 @@ import { findingLines, type Level } from "./reading/findings";
  * The services of a Compose file, as tasks and jobs on a cluster. Each synth reads the file, which stays their source.
  *
  * Values from `.env`, `env_file` and the shell are secrets, and since `DefaultsVersion.V10` so are all values of `environment`.
- * `ports` opens nothing: give a service
- * `routes` or `publishedPorts`.
+ * Its `ports` open only to `portCidrs`.
  */
 export class ComposeApplication extends Construct {
   /** Name of the application, with which the names of its tasks begin. */

@@ -8,6 +8,8 @@ export interface PortState {
   readonly task: string;
   readonly taskPort: number;
   readonly cidrs: readonly string[];
+  /** The host names that a proxy is known to serve there. */
+  readonly hosts?: readonly string[];
   /** Number of replicas that get new connections. */
   readonly copies: number;
 }

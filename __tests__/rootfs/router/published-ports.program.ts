@@ -84,7 +84,7 @@ async function answerUdp(
 }
 
 beforeAll(async () => {
-  agent = await PrivateNetwork.create("haproxy", "nft", "conntrack");
+  agent = await PrivateNetwork.create("haproxy", "nft", "conntrack", "iptables");
   outside = await agent.neighbour("eth1", AGENT, ...[OFFICE, HOME, STRANGER].map((one) => `${one}/24`));
   tasks = await agent.neighbour("weave", ON_WEAVE, `${ONE}/12`, `${TWO}/12`);
   machine = new RouterMachine(agent, {});
@@ -208,6 +208,54 @@ describe("published ports, with the real kernel and HAProxy", () => {
     await machine.output("nft flush ruleset");
 
     await becomes(newConnections, [`${ONE}:5432`]);
+  });
+
+  describe("that keep the client's address", () => {
+    const HTTP = { ...DB, port: 80, keepClientAddress: true };
+
+    beforeAll(async () => {
+      machine.write("run/cdktf-mesos-aliases/tasks/container", `blog ${ONE} proxy\n`);
+      // as the real Weave does
+      await machine.output("iptables -t nat -A POSTROUTING ! -s 10.32.0.0/12 -d 10.32.0.0/12 -j MASQUERADE");
+      const ports = [
+        DB,
+        HTTP,
+        { ...HTTP, port: 443 },
+        { ...DNS, port: 443, taskPort: 443, keepClientAddress: true },
+      ];
+      await publish(
+        ports,
+        [ONE, TWO].map((one) => `${one} 0,tcp/5432,udp/443`),
+      );
+    });
+
+    it("take ports 80 and 443 from the router, for the replicas on this agent", async () => {
+      for (const port of [80, 80, 443, 443])
+        expect(await ask(await connect(HOME, port))).toBe(`${ONE}:5432 ${HOME}`);
+      expect(await ask(await connect())).toMatch(` ${ON_WEAVE}`);
+    });
+
+    it("do so for UDP too", async () => {
+      const [server, client] = [await tasks.bindUdp(ONE, 443), await outside.bindUdp(HOME)];
+      server.on("message", (_, { address, port }) => server.send(address, port, address));
+      client.send("?", 443, AGENT);
+
+      expect(String((await once(client, "message"))[0])).toBe(HOME);
+    });
+
+    it("leave strangers to the router, which has no route", async () => {
+      const socket = await connect(STRANGER, 80);
+      socket.write("GET / HTTP/1.0\r\n\r\n");
+
+      expect(String(await once(socket, "data"))).toMatch(/^HTTP\S+ 404/);
+    });
+
+    it("let a task call its public URL", async () => {
+      const socket = await tasks.connect(443, TWO, AGENT);
+      sockets.push(socket.on("error", () => undefined));
+
+      expect(await ask(socket)).toBe(`${ONE}:5432 ${ON_WEAVE}`);
+    });
   });
 
   it("are refused by a master if Terraform gives something else for a network", async () => {

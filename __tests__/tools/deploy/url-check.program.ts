@@ -7,6 +7,7 @@ import * as https from "node:https";
 import { type AddressInfo, connect, isIPv4, type Server } from "node:net";
 import { join } from "node:path";
 import { decode } from "dns-packet";
+import { proxySites } from "../../../tools/cluster-client/urls";
 import { checkUrls } from "../../../tools/deploy/url-check";
 import { allowedNetwork, curl, lookUp, type Network } from "../../../tools/deploy/url-check/network";
 import type { Site } from "../../../tools/deploy/url-check/site";
@@ -111,6 +112,25 @@ function site(routes: string, more: Partial<Site> = {}): Site {
 }
 
 const MINE = ["198.51.100.0/24"];
+
+it.each<[string, number[], RegExp]>([
+  ["blog.test", [80], /^$/],
+  ["blog.test", [443], /198.51.100.4 is in portCidrs, .* open TCP port 443/],
+  ["new.test", [], /caddy answers, but has no certificate .* only if portCidrs has 0.0.0.0/],
+  ["cdn.test", [], /router answers in place of caddy. Check that portCidrs has 198.51.100.4/],
+])("checks %s at a file's own proxy, with the ports %j blocked", async (host, blocked, warning) => {
+  const routes = proxySites(
+    [80, 443].map((port) => ({ port, protocol: "tcp", task: "caddy", cidrs: MINE, hosts: [host] })),
+  );
+  const real = network(blocked);
+  // a proxy lacks the router's own paths
+  const request: Network["request"] = (url, options) =>
+    real.request(host === "cdn.test" ? url : new URL(url).origin, options);
+  const { warnings, hints } = await checkUrls(site("", { routes }), { ...real, request });
+
+  expect(warnings.join()).toMatch(warning);
+  expect(hints.join()).toContain("add that address to portCidrs");
+});
 
 it("is silent if the application answers, also behind a CDN", async () => {
   const routes = "blog.test cdn.test *.blog.test */login */away */large";

@@ -180,9 +180,9 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
    */
   readonly routes?: TaskRoute[];
   /**
-   * TCP and UDP ports of the cluster that lead to it.
+   * TCP and UDP ports of the cluster that lead to it. They replace its `ports` in the file, so `[]` closes those.
    *
-   * @default - none: `ports` in the file opens nothing
+   * @default - its `ports`, if the application has `portCidrs`
    */
   readonly publishedPorts?: PublishedPort[];
   /**

@@ -12,15 +12,25 @@ export function refuseHostNetwork(services: readonly ComposeService[], project: 
     const others = services.filter((one) => one !== service);
     const peers = others.filter((one) => replacementsFor(one).length > 0);
     const replacements = [...new Set(peers.flatMap(replacementsFor))];
-    const networks = [...new Set(peers.map(networksOf).map((all) => (all.includes("default") ? "default" : all[0])))];
+    const networks = [
+      ...new Set(peers.map(networksOf).map((all) => (all.includes("default") ? "default" : all[0]))),
+    ];
     const steps = [
       "remove it",
-      proxySettingsOf(service, project) ? 'add ports: ["80:80", "443:443"]' : "list the ports at which it listens under ports",
+      proxySettingsOf(service, project)
+        ? 'add ports: ["80:80", "443:443"]'
+        : "list the ports at which it listens under ports",
       ...(networks.some((name) => name !== "default") ? [`add networks: [${networks.join(", ")}]`] : []),
     ];
-    const named = replacements.slice(0, MOST_NAMED).join(", ") + (replacements.length > MOST_NAMED ? " and so on" : "");
-    const rename = named && `. In its command, variables and settings, replace ${named} (the same for 127.0.0.1)`;
-    service.report("refused", ["network_mode"], `a task has a network of its own; ${steps.join(", and ")}${rename}`);
+    const named =
+      replacements.slice(0, MOST_NAMED).join(", ") + (replacements.length > MOST_NAMED ? " and so on" : "");
+    const rename =
+      named && `. In its command, variables and settings, replace ${named} (the same for 127.0.0.1)`;
+    service.report(
+      "refused",
+      ["network_mode"],
+      `a task has a network of its own; ${steps.join(", and ")}${rename}`,
+    );
   }
 }
 

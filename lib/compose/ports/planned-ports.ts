@@ -52,7 +52,10 @@ export function withPorts(
       .filter(({ closure }) => closure === undefined)
       .map((port) => published(port, context, proxy));
     // Without a route, there are no requests to wait for before a stop.
-    const added = publishedPorts.length > 0 && { publishedPorts, ...(!hasRoutes(planned) && { drainSec: 0 }) };
+    const added = publishedPorts.length > 0 && {
+      publishedPorts,
+      ...(!hasRoutes(planned) && { drainSec: 0 }),
+    };
     return { ...planned, filePorts, proxy, properties: { ...properties, ...added } };
   });
 }
@@ -65,7 +68,9 @@ function keyOf({ protocol, port }: PlannedPort): string {
 function portsOf(service: ComposeService, context: PortContext, given: ReadonlySet<string>): PlannedPort[] {
   const [open, closed] = [new Map<string, PlannedPort>(), new Map<string, PlannedPort>()];
   // Long ranges are mostly UDP, and must not crowd out a page.
-  const tcpFirst = [...(service.keys.ports ?? [])].sort((one, other) => one.protocol.localeCompare(other.protocol));
+  const tcpFirst = [...(service.keys.ports ?? [])].sort((one, other) =>
+    one.protocol.localeCompare(other.protocol),
+  );
   for (const written of tcpFirst) {
     const { target: taskPort, protocol } = written;
     const port = { port: hostPortOf(written) || taskPort, taskPort, protocol };

@@ -5,7 +5,8 @@ import { hostPortOf } from "./closed-ports";
 import { hasRoutes, type ServiceWithPorts } from "./planned-ports";
 import { CHALLENGE_ADVICE, ownProxyOf, portList } from "./summary";
 
-const GO_DIRECT = "to give it the ports of the file, remove the application's routes and set its property portCidrs";
+const GO_DIRECT =
+  "to give it the ports of the file, remove the application's routes and set its property portCidrs";
 
 /** @param cidrs the application's `portCidrs` */
 export function reportPorts(services: readonly ServiceWithPorts[], cidrs: readonly string[]): void {
@@ -13,12 +14,15 @@ export function reportPorts(services: readonly ServiceWithPorts[], cidrs: readon
   for (const planned of services) {
     reportClosed(planned);
     if (hasRoutes(planned)) warnOfRouter(planned);
-    if (ownProxy?.service === planned.service.name && ownProxy.needsChallenge) warnOfCertificates(planned, cidrs);
+    if (ownProxy?.service === planned.service.name && ownProxy.needsChallenge)
+      warnOfCertificates(planned, cidrs);
   }
 }
 
 function reportClosed({ service, filePorts = [] }: ServiceWithPorts): void {
-  const fixes = new Map(filePorts.flatMap(({ closure }) => (closure ? [[closure.reason, closure.fix] as const] : [])));
+  const fixes = new Map(
+    filePorts.flatMap(({ closure }) => (closure ? [[closure.reason, closure.fix] as const] : [])),
+  );
   for (const [reason, fix] of fixes) {
     const ports = filePorts.filter(({ closure }) => closure?.reason === reason);
     const text = `${ports.length > 1 ? "each of" : "port"} ${portList(ports)} stays closed, because ${reason}`;
@@ -30,7 +34,8 @@ function warnOfRouter({ service, proxy }: ServiceWithPorts): void {
   // With routes from labels, it is behind a proxy under Docker too.
   if (service.options.routes === undefined) return;
   const endsHttps =
-    service.keys.ports?.some((port) => hostPortOf(port) === 443) || proxy?.sites.some(({ isHttps }) => isHttps);
+    service.keys.ports?.some((port) => hostPortOf(port) === 443) ||
+    proxy?.sites.some(({ isHttps }) => isHttps);
   if (!endsHttps && !proxy?.hasAddressRules) return;
   const loop = ". It also gets only HTTP, so a redirect to HTTPS never ends";
   service.report(
@@ -41,7 +46,10 @@ function warnOfRouter({ service, proxy }: ServiceWithPorts): void {
   );
 }
 
-function warnOfCertificates({ service, proxy, mounts, imageVolumes }: ServiceWithPorts, cidrs: readonly string[]): void {
+function warnOfCertificates(
+  { service, proxy, mounts, imageVolumes }: ServiceWithPorts,
+  cidrs: readonly string[],
+): void {
   if (!cidrs.some((cidr) => cidr === "0.0.0.0/0" || Token.isUnresolved(cidr)))
     service.report("warning", ["ports"], CHALLENGE_ADVICE);
   if (proxy?.program !== "caddy") return;

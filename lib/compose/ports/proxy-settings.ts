@@ -65,8 +65,8 @@ export function proxySettingsOf(service: ComposeService, project: Tree): ProxySe
 
 function programOf({ keys, name }: ComposeService): string | undefined {
   const built = keys.build && (imageWithFiles(keys.build)?.base ?? name);
-  const words = [keys.entrypoint?.[0], keys.command?.[0], keys.image, built].flatMap(
-    (text = "") => text.slice(text.lastIndexOf("/") + 1).split(/[-_:@]/, 1),
+  const words = [keys.entrypoint?.[0], keys.command?.[0], keys.image, built].flatMap((text = "") =>
+    text.slice(text.lastIndexOf("/") + 1).split(/[-_:@]/, 1),
   );
   return Object.keys(FOLDERS).find((program) => words.includes(program));
 }

@@ -44,7 +44,8 @@ export function portSummary(services: readonly ServiceWithPorts[], getsRoute = f
 /** The service that ends HTTPS itself, or that judges the visitors of port 80 by their addresses. */
 export function ownProxyOf(services: readonly ServiceWithPorts[]): OwnProxy | undefined {
   const found =
-    services.find((one) => opens(one, 443)) ?? services.find((one) => opens(one, 80) && one.proxy?.hasAddressRules);
+    services.find((one) => opens(one, 443)) ??
+    services.find((one) => opens(one, 80) && one.proxy?.hasAddressRules);
   if (found === undefined) return undefined;
   const { sites = [], needsChallenge = false } = found.proxy ?? {};
   const secure = new Set(sites.filter(({ isHttps }) => isHttps).map(({ host }) => host));
@@ -65,6 +66,9 @@ export function portList(ports: readonly Pick<PlannedPort, "port" | "protocol">[
     else ranges.push({ first: port, last: port, protocol });
   }
   return ranges
-    .map(({ first, last, protocol }) => `${first}${last > first ? `-${last}` : ""}${protocol === "tcp" ? "" : `/${protocol}`}`)
+    .map(
+      ({ first, last, protocol }) =>
+        `${first}${last > first ? `-${last}` : ""}${protocol === "tcp" ? "" : `/${protocol}`}`,
+    )
     .join(", ");
 }

@@ -275,7 +275,7 @@ export const SERVICE: Shape = object({
   tmpfs: carried(oneOrMore(texts), "`tmpfs`"),
   shm_size: carried(bytes, "`sharedMemoryMiB`"),
   read_only: carried(flag, "`readOnlyRoot`"),
-  ports: carried(ports, "`ports`, which [opens nothing](../compose.md#ports)"),
+  ports: carried(ports, "`ports`, and [with `portCidrs`](compose-ports.md) also `publishedPorts`"),
   expose: carried(texts, "`ports`, which [opens nothing](../compose.md#ports)"),
   depends_on: carried(
     orList(mappingOf(needing("condition", dependency)), (name) => [name, { condition: "service_started" }]),

@@ -1,6 +1,7 @@
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { portStates } from "../../cluster-client/published-ports";
 import { type RouterReport, routeStates } from "../../cluster-client/routes";
-import { isAwsInstance } from "../../cluster-client/urls";
+import { isAwsInstance, proxySites } from "../../cluster-client/urls";
 import { checkUrls } from "../../deploy/url-check";
 import { allowedNetwork, CHECK_VARIABLE } from "../../deploy/url-check/network";
 import { ownAddress } from "../../deploy/url-check/own-address";
@@ -19,10 +20,13 @@ export async function checkRoutes(cluster: DeployedCluster, reports: readonly Ro
     );
   const lacking = reports.flatMap(({ uncertified = [] }) => uncertified);
   const site = {
-    routes: routeStates(reports).map(({ route, certificate }) => ({
-      route,
-      hasCertificate: certificate !== "none",
-    })),
+    routes: [
+      ...routeStates(reports).map(({ route, certificate }) => ({
+        route,
+        hasCertificate: certificate !== "none",
+      })),
+      ...proxySites(portStates(reports)),
+    ],
     fronts: cluster.fronts,
     hasFront: cluster.hasFront,
     agents: cluster.agents,

@@ -1,9 +1,10 @@
 import { Command, Option } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { portStates } from "../../cluster-client/published-ports";
 import { askReplicas } from "../../cluster-client/replicas";
 import { askRouters, routeStates } from "../../cluster-client/routes";
-import { urlsOf } from "../../cluster-client/urls";
+import { proxySites, urlsOf } from "../../cluster-client/urls";
 import { clusterHelp } from "../../command-line/help";
 import { portNumber } from "../../command-line/parsers";
 import { IS_SHOP_ALIAS } from "../../sock-shop/alias";
@@ -46,12 +47,15 @@ async function openRoutes(cluster: DeployedCluster, check = false): Promise<void
   const reports = await askRouters(cluster, replicas);
   const routes = routeStates(reports);
   const { urls, note } = urlsOf(
-    routes.map(({ route, certificateEnd }) => ({ route, hasCertificate: certificateEnd !== null })),
+    [
+      ...routes.map(({ route, certificateEnd }) => ({ route, hasCertificate: certificateEnd !== null })),
+      ...proxySites(portStates(reports)),
+    ],
     cluster,
   );
   if (urls.length === 0) {
     throw new Error(
-      replicas.some(({ routed }) => routed)
+      replicas.some(({ routed }) => routed) && portStates(reports).length === 0
         ? "no agent could be asked for its routes; run this with the stack that creates the cluster, and see that an agent is up"
         : "no task has a route; give one 'routes' and the cluster 'router', and deploy",
     );

@@ -4,7 +4,7 @@ import {
   hasDeclared,
   type StackOutputs,
 } from "../../cluster-client/outputs/cluster-outputs";
-import { frontsOf, isAwsInstance, type KnownRoute, urlsOf } from "../../cluster-client/urls";
+import { frontsOf, isAwsInstance, type KnownRoute, proxySites, urlsOf } from "../../cluster-client/urls";
 import { clusterSummaries, type Task } from "../../stacks/cluster-summary";
 import { allResourcesOf, blocksOf, type Template } from "../../stacks/template";
 import { givenUrl } from "../../terminal/cluster-url";
@@ -32,6 +32,7 @@ interface DeclaredRoute {
   readonly route: string;
   readonly certificate: string;
   readonly task: string;
+  readonly proxy?: string;
   readonly cidrs?: readonly string[];
 }
 
@@ -50,7 +51,7 @@ export function servingClusters(
   for (const used of chosen.flatMap(clustersOf)) {
     const [same, ...others] = used.isImported ? created.filter(({ name }) => name === used.name) : [];
     const { stack, path, template, routerCidrs } = same === undefined || others.length > 0 ? used : same;
-    const routes = (used.tasks ?? []).flatMap((task) => routesOf(task, used.template));
+    const routes = (used.tasks ?? []).flatMap((task) => [...routesOf(task, used.template), ...sitesOf(task)]);
     if (!used.tasks?.length || (routes.length === 0 && !mayHaveFront(template))) continue;
     serving.set(path, {
       stack,
@@ -70,6 +71,18 @@ function mayHaveFront({ output = {} }: Template): boolean {
   return (
     hasDeclared(output) ||
     Object.values(output).some(({ value }) => (value as { urls?: unknown[] } | null)?.urls?.length)
+  );
+}
+
+function sitesOf({ name: task, publishedPorts = [] }: Task): DeclaredRoute[] {
+  return proxySites(publishedPorts.map((port) => ({ ...port, task }))).map(
+    ({ route, hasCertificate, cidrs }) => ({
+      route,
+      task,
+      proxy: task,
+      cidrs: literalCidrs(cidrs),
+      certificate: hasCertificate ? "own" : "none",
+    }),
   );
 }
 

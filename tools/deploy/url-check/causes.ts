@@ -7,7 +7,7 @@ import { isLimited, type Page, type Site } from "./site";
 const STATE_PATH = "/.well-known/cdktf-mesos/state";
 
 /** Exit codes of curl: https://curl.se/libcurl/c/libcurl-errors.html */
-const CURL = { unresolved: [6], unreachable: [7, 28], untrusted: [51, 60] };
+const CURL = { unresolved: [6], unreachable: [7, 28], untrusted: [51, 60], handshake: [35] };
 
 const STATUS = "npx cdktf-mesos status";
 
@@ -18,6 +18,10 @@ export async function causesOf({ url, route }: Page, site: Site, network: Networ
   const isOwnName = !site.fronts.some((one) => new URL(one).hostname === target.hostname);
   const [reply, state] = await Promise.all([network.request(url), probe(target.origin, network)]);
   const isRouter = /\r\n\r\n(?:router \S+ |This router closes)/.test(state.text);
+  if (isRouter && site.proxy !== undefined) {
+    const address = (await site.ownAddress()) ?? "your address";
+    return [`The cluster's router answers in place of ${site.proxy}. Check that portCidrs has ${address}.`];
+  }
   const answered = () => answerCauses(reply, site);
   if (reply.status !== undefined && (isRouter || !isOwnName || route === undefined)) return answered();
 
@@ -25,9 +29,12 @@ export async function causesOf({ url, route }: Page, site: Site, network: Networ
   // If the name points elsewhere, the cluster's own ports are tried, so that all problems show at once.
   const isAstray = dns.length > 0 && !isRouter;
   const host = isAstray ? front.host : target.host;
-  const origins = [...new Set(["http:", target.protocol])].map((scheme) => `${scheme}//${host}`);
+  const schemes = site.proxy === undefined ? ["http:", target.protocol] : [target.protocol];
+  const origins = [...new Set(schemes)].map((scheme) => `${scheme}//${host}`);
   const causes = [...dns, ...(await portCauses(origins, site, network))];
-  if (is(reply, "untrusted") && !isAstray) causes.push(certificateCause(target.hostname, reply, site));
+  // without a certificate, Caddy breaks off the handshake
+  const lacksCertificate = is(reply, "untrusted") || (site.proxy !== undefined && is(reply, "handshake"));
+  if (lacksCertificate && !isAstray) causes.push(certificateCause(target.hostname, reply, site));
   if (causes.length > 0) return causes;
   if (reply.status !== undefined) return answered();
   return isRouter
@@ -109,16 +116,19 @@ async function portCauses(origins: readonly string[], site: Site, network: Netwo
   if (closed.length < origins.length || site.cidrs?.includes("0.0.0.0/0"))
     return [`${fact} Most likely, ${firewall}`];
   const address = await site.ownAddress();
+  const property = site.proxy === undefined ? "router.cidrs" : "portCidrs";
   if (address === undefined || !isLimited(site.cidrs)) {
     const cidrs =
       site.routes.length > 0
         ? "the cidrs of the router or load balancer"
         : "the port's cidrs (in the demo shop, TF_VAR_shop_cidrs)";
-    return [`${fact} Check that ${cidrs} allow ${address ?? "your address"}. If they do, ${firewall}`];
+    return [
+      `${fact} Check that ${site.proxy === undefined ? cidrs : property} allow ${address ?? "your address"}. If they do, ${firewall}`,
+    ];
   }
   return allows(site.cidrs, address)
-    ? [`${fact} Your address ${address} is in router.cidrs, so most likely ${firewall}`]
-    : [`${fact} Your address ${address} is not in router.cidrs. To open the site from here, add it.`];
+    ? [`${fact} Your address ${address} is in ${property}, so most likely ${firewall}`]
+    : [`${fact} Your address ${address} is not in ${property}. To open the site from here, add it.`];
 }
 
 function allows(cidrs: readonly string[], address: string): boolean {
@@ -128,7 +138,16 @@ function allows(cidrs: readonly string[], address: string): boolean {
   return list.check(address);
 }
 
-function certificateCause(name: string, { error }: Reply, { uncertified }: Site): string {
+function certificateCause(name: string, { error }: Reply, { uncertified, proxy, cidrs }: Site): string {
+  if (proxy !== undefined) {
+    const why = isLimited(cidrs)
+      ? "Let's Encrypt can reach it only if portCidrs has 0.0.0.0/0"
+      : "A new one may still be on order";
+    return (
+      `${proxy} answers, but has no certificate that this computer accepts (${error}). That is normal if it signs its own. ` +
+      `${why}; see npx cdktf-mesos logs ${proxy}.`
+    );
+  }
   const reason = uncertified.get(name);
   return reason === undefined
     ? `This computer does not accept the certificate (${error}). A new one may still be on order; see ${STATUS}.`

@@ -24,7 +24,12 @@ export async function checkUrls(site: Site, network: Network): Promise<Findings>
     lookUp: once((name) => network.lookUp(name)),
   };
   const pages = pagesOf(site, network);
-  const causes = await Promise.all(pages.map((page) => causesOf(page, { ...site, ownAddress }, shared)));
+  const siteOf = ({ route }: Page): Site => ({
+    ...site,
+    ownAddress,
+    ...(route?.proxy !== undefined && { proxy: route.proxy, cidrs: route.cidrs }),
+  });
+  const causes = await Promise.all(pages.map((page) => causesOf(page, siteOf(page), shared)));
   const texts = causes.map((lines) => lines.map((line) => `\n  ${printable(line)}`).join(""));
   const urlsWith = (text: string) =>
     printable(
@@ -44,6 +49,8 @@ export async function checkUrls(site: Site, network: Network): Promise<Findings>
 function pagesOf(site: Site, { isSimulated }: Network): Page[] {
   const ofRoutes = site.routes
     .filter(({ route }) => !route.startsWith("*."))
+    // a simulation forwards only to the router
+    .filter(({ proxy }) => proxy === undefined || !isSimulated)
     .map((route) => ({ ...route, hasCertificate: route.hasCertificate && !isSimulated }))
     .flatMap((route) => urlsOf([route], site).urls.map((url, rank) => ({ url, route, rank })))
     // each route once, before any is requested from a second agent
@@ -54,10 +61,15 @@ function pagesOf(site: Site, { isSimulated }: Network): Page[] {
 
 /** A page that works here may still fail in the browser. */
 function browserHint(pages: readonly Page[], site: Site): string[] {
-  const cidrs = pages.flatMap(({ route }) => (route ? [route.cidrs, site.cidrs] : [])).find(isLimited);
+  const hasProxy = pages.some(({ route }) => route?.proxy);
+  const cidrs = pages
+    .flatMap(({ route }) => (route ? [route.cidrs, hasProxy ? undefined : site.cidrs] : []))
+    .find(isLimited);
   if (cidrs === undefined) return [];
   const [property, symptom] =
-    cidrs === site.cidrs ? ["router.cidrs", "times out"] : ["the route's cidrs", "gets 403"];
+    hasProxy || cidrs === site.cidrs
+      ? [hasProxy ? "portCidrs" : "router.cidrs", "times out"]
+      : ["the route's cidrs", "gets 403"];
   return [
     `If your browser ${symptom}, it may use another address than ssh, as with iCloud Private Relay or a VPN. ` +
       `Turn that off, or add that address to ${property}.`,

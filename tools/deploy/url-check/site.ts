@@ -18,6 +18,8 @@ export interface Site {
   readonly isOnAws: boolean;
   /** Its `router.cidrs`, if they are known. */
   readonly cidrs?: readonly string[];
+  /** Set while the page of a task that has ports 80 and 443 itself is checked. `cidrs` are then those of its port. */
+  readonly proxy?: string;
   /** The masters' reasons why host names have no certificate. */
   readonly uncertified: ReadonlyMap<string, string>;
   /** Asks a machine for the IPv4 address from which this computer connects. */

@@ -35,7 +35,8 @@ export function openRouters(cluster: Construct, routers: Routers, firewall: Fire
   if (cidrs.length === 0) return;
   for (const { id, port, why } of ROUTER_PORTS) {
     // Load balancers and tasks come later. cdktf cannot resolve a lazy list of literals inside a function, so the whole argument is lazy.
-    const networks = () => (routers.balancer === undefined ? (routers.published.find(port, "tcp")?.cidrs ?? cidrs) : []);
+    const networks = () =>
+      routers.balancer === undefined ? (routers.published.find(port, "tcp")?.cidrs ?? cidrs) : [];
     const direct = Lazy.anyValue({ produce: () => Fn.toset(networks()) });
     const rule = firewall.allowFromCidrs("agents", id, port, cidrs, why);
     rule?.addOverride("for_each", direct);

@@ -12,9 +12,12 @@ export function webPortProblems({ published, balancer }: Routers, routedTask?: s
   if (taken === undefined) return [];
   const rule = `${taken.path}: 'publishedPorts' and 'portCidrs' must not open port ${taken.port} on a cluster with`;
   const fix = `give "${taken.taskName}" a route instead`;
-  if (balancer !== undefined) return [`${rule} a load balancer, which needs the routers there; remove it, or ${fix}`];
+  if (balancer !== undefined)
+    return [`${rule} a load balancer, which needs the routers there; remove it, or ${fix}`];
   if (routedTask === undefined) return [];
-  return [`${rule} routes, got those of the task "${routedTask}", which no visitor would reach; remove them, or ${fix}`];
+  return [
+    `${rule} routes, got those of the task "${routedTask}", which no visitor would reach; remove them, or ${fix}`,
+  ];
 }
 
 /** Warnings for ports that some agents do not answer. */

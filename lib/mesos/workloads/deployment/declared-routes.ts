@@ -39,7 +39,11 @@ export class DeclaredRoutes {
     inApp.set(root, [...(inApp.get(root) ?? []), this]);
     // A load balancer may be added after the tasks.
     cluster.node.addValidation({
-      validate: () => [...this.loops(inApp.get(root) ?? []), ...this.problems(), ...(routers ? webPortProblems(routers, [...this.routes.values()][0]?.taskName) : [])],
+      validate: () => [
+        ...this.loops(inApp.get(root) ?? []),
+        ...this.problems(),
+        ...(routers ? webPortProblems(routers, [...this.routes.values()][0]?.taskName) : []),
+      ],
     });
     Aspects.of(cluster).add({ visit: (node) => node === cluster && this.warn(cluster) });
   }
@@ -119,7 +123,8 @@ export class DeclaredRoutes {
   }
 
   private warn(cluster: IConstruct): void {
-    for (const text of this.routers ? directPortWarnings(this.routers) : []) Annotations.of(cluster).addWarning(text);
+    for (const text of this.routers ? directPortWarnings(this.routers) : [])
+      Annotations.of(cluster).addWarning(text);
     this.warnOfPasswords(cluster);
   }
 

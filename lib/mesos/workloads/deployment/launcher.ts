@@ -375,6 +375,11 @@ export class Launcher extends Construct implements ClusterLauncher {
     return this.tasks.specs.some(({ defaultsVersion }) => defaultsVersion === undefined);
   }
 
+  /** The routers, unless the cluster is imported. */
+  public get routers(): Routers | undefined {
+    return this.props.routers;
+  }
+
   /** Whether the cluster is known to have no routers. Of an imported one, only its masters know. */
   public get lacksRouter(): boolean {
     return this.props.routers !== undefined && this.props.routers.options === undefined;

@@ -5,7 +5,14 @@ import { refuseUnknown, validateKind } from "../../../private/property-kinds";
 import { validateWholeNumber } from "../../../private/whole-number";
 import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS, SSH_PORT, usedFor } from "../../node/ports";
 import { HealthCheck } from "./health-check";
-import { forwardings, FROM_FILE, isWebPort, PortProtocol, type PublishedPort, publishedTaskPorts } from "./published-port";
+import {
+  forwardings,
+  FROM_FILE,
+  isWebPort,
+  PortProtocol,
+  type PublishedPort,
+  publishedTaskPorts,
+} from "./published-port";
 
 /** The most published ports of a task. */
 export const MOST_PORTS = 100;
@@ -13,7 +20,13 @@ export const MOST_PORTS = 100;
 /** Port at which a machine gets its address. */
 const DHCP_PORT = 68;
 
-const PROPERTIES: readonly (keyof PublishedPort)[] = ["port", "cidrs", "taskPort", "protocol", "keepClientAddress"];
+const PROPERTIES: readonly (keyof PublishedPort)[] = [
+  "port",
+  "cidrs",
+  "taskPort",
+  "protocol",
+  "keepClientAddress",
+];
 
 /** @throws ValidationError when a port is not valid or is one of the machines, or nobody may connect to it */
 export function validatePublishedPorts(scope: Construct, property: string, ports: PublishedPort[]): void {
@@ -49,7 +62,7 @@ export function machinePortError(scope: Construct, port: number, purpose: string
     scope,
     `'publishedPorts.port' must not be one that the machines use, got ${port} (${purpose}); ` +
       "publish another port, and give the task's own as 'taskPort'" +
- (isWebPort({ port }) ? ", or for a proxy of your own set 'keepClientAddress'" : ""),
+      (isWebPort({ port }) ? ", or for a proxy of your own set 'keepClientAddress'" : ""),
   );
 }
 

@@ -83,14 +83,16 @@ interface ListeningTask {
 
 /** The published ports of a task, with their defaults. */
 export function forwardings({ publishedPorts = [] }: Pick<ListeningTask, "publishedPorts">): Forwarding[] {
-  return publishedPorts.map(({ port, protocol, taskPort = port, cidrs, keepClientAddress, [FROM_FILE]: file }) => ({
-    port,
-    protocol: protocol === PortProtocol.UDP ? "udp" : "tcp",
-    taskPort,
-    cidrs,
-    ...(keepClientAddress && { keepClientAddress }),
-    ...(file !== undefined && file.hosts.length > 0 && { hosts: file.hosts }),
-  }));
+  return publishedPorts.map(
+    ({ port, protocol, taskPort = port, cidrs, keepClientAddress, [FROM_FILE]: file }) => ({
+      port,
+      protocol: protocol === PortProtocol.UDP ? "udp" : "tcp",
+      taskPort,
+      cidrs,
+      ...(keepClientAddress && { keepClientAddress }),
+      ...(file !== undefined && file.hosts.length > 0 && { hosts: file.hosts }),
+    }),
+  );
 }
 
 /** The ports of a protocol at which a task listens for its published ones. They are sorted, so another order restarts nothing. */
