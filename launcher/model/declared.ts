@@ -14,7 +14,7 @@
 import type { Host } from "../system/ports";
 import { type Completion, readCompletion } from "./completion";
 import { isDamaged } from "./damage";
-import { COMPLETE_VARIABLE, labelOf, parseJson, type TaskInfo } from "./definition";
+import { COMPLETE_VARIABLE, labelOf, parseJson, RESTART_LABEL, type TaskInfo, valueIn } from "./definition";
 import { parseTaskId, type TaskId } from "./ids";
 import { readScale, type Scale } from "./scale";
 import type { View } from "./view";
@@ -37,6 +37,8 @@ export interface Installed extends TaskId {
   /** Only present if an exit with 0 completes its replica. */
   readonly mayComplete?: true;
   readonly completion?: Completion;
+  /** Only present if it restarts as in Docker: the greatest number of restarts after failures. */
+  readonly restartLimit?: number;
 }
 
 export interface Wanted extends TaskId {
@@ -183,6 +185,7 @@ function installedOf(host: Reader, id: TaskId, definition: TaskInfo | undefined)
   const mayComplete = definition?.command?.environment?.variables?.some(
     ({ name }) => name === COMPLETE_VARIABLE,
   );
+  const limit = valueIn(definition?.labels?.labels, RESTART_LABEL);
   return {
     ...id,
     hash: labelOf(definition, "definition") ?? "-",
@@ -192,6 +195,7 @@ function installedOf(host: Reader, id: TaskId, definition: TaskInfo | undefined)
     restarts: labelOf(definition, "restarts")?.split(" ") ?? [],
     names: labelOf(definition, "names")?.split(" "),
     isRouted: labelOf(definition, "routes") !== undefined || undefined,
+    ...(limit !== undefined && { restartLimit: limit === "unlimited" ? Infinity : Number(limit) }),
     ...(mayComplete && { mayComplete, completion: readCompletion(host, id.id) }),
   };
 }

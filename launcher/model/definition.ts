@@ -5,6 +5,7 @@ import {
   type TaskInfo,
 } from "../../lib/mesos/workloads/task-definitions/definition-format";
 
+export * from "../../lib/mesos/workloads/task-definitions/lifecycle-format";
 export * from "../../lib/mesos/workloads/task-definitions/definition-format";
 
 /** Undefined for a text that is missing or damaged. */
@@ -20,7 +21,11 @@ export function labelIn(
   labels: readonly Partial<Label>[] | undefined,
   name: keyof typeof LABELS,
 ): string | undefined {
-  return labels?.find(({ key }) => key === LABELS[name])?.value;
+  return valueIn(labels, LABELS[name]);
+}
+
+export function valueIn(labels: readonly Partial<Label>[] | undefined, key: string): string | undefined {
+  return labels?.find((label) => label.key === key)?.value;
 }
 
 export function labelOf(definition: TaskInfo | undefined, name: keyof typeof LABELS): string | undefined {

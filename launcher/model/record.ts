@@ -18,9 +18,12 @@ export interface TaskRecord {
   /** The quick failures in a row, and when the next try may begin, in seconds since 1970. */
   readonly failures: number;
   readonly retryAt: number;
+  /** Only with Docker's restart policy: the failures of its program so far, and the last pause in seconds. */
+  readonly crashes?: number;
+  readonly pauseSec?: number;
   /** Why the task cannot start without a change by the user. */
   readonly refusal?: string;
-  /** Whether Mesos has refused the definition, so that there are no more tries. */
+  /** Whether there are no more tries, because Mesos has refused the definition, or by its restart policy. */
   readonly isGivenUp: boolean;
   /** The next step in restarting the services that follow this task, if this master has started it. */
   readonly restarts?: Restarts;
@@ -56,5 +59,6 @@ export function readRecord(host: Reader, task: string): TaskRecord {
 
 /** The record of a task that is restarted on purpose: its last failures do not delay it. */
 export function withoutFailures(record: TaskRecord): TaskRecord {
-  return { ...record, failures: 0, retryAt: 0, refusal: undefined, isGivenUp: false };
+  const policy = { crashes: undefined, pauseSec: undefined };
+  return { ...record, ...policy, failures: 0, retryAt: 0, refusal: undefined, isGivenUp: false };
 }

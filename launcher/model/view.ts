@@ -1,5 +1,5 @@
 import { VISITS_LABEL } from "../../lib/mesos/workloads/task-definitions/policy-format";
-import { labelIn } from "./definition";
+import { labelIn, LISTENS_LABEL, valueIn } from "./definition";
 import { FAILOVER_SEC, MOVING_LABEL, MOVING_NAME } from "./framework-info";
 import { parseTaskId, type TaskId } from "./ids";
 import {
@@ -85,6 +85,8 @@ export interface Task extends TaskId {
   readonly isHealthy: boolean;
   /** The result of its last health check. */
   readonly checkPassed?: boolean;
+  /** Only present while it does not listen on this port, and has no check that the user wrote. */
+  readonly closedPort?: string;
   /** Whether it is to end once another task runs its replica. */
   readonly isMoving: boolean;
   /** Only present if it is the run of a job. */
@@ -222,6 +224,7 @@ function taskOf(id: TaskId, json: TaskJson, owner: Framework, isReachable: boole
     isLive: isLive(state),
     isHealthy,
     checkPassed: last?.healthy,
+    closedPort: last?.healthy ? undefined : valueIn(json.labels, LISTENS_LABEL),
     isMoving: owner.isMoving,
     isRun: labelIn(json.labels, "job") !== undefined || undefined,
     mayGrow: json.limits !== undefined || undefined,

@@ -9,6 +9,7 @@ import { pinned } from "../pins/pins";
 import { withStoredSecrets } from "./preparation";
 import type { Recorder } from "./recorder";
 import { withNextTry } from "./backoff";
+import { withRetries } from "./check-retries";
 import { withOwnImageVolumes } from "./image-volumes";
 import { fillDefinition, fillScript, forAgent, volumeRefusal, withMounts } from "./volume-mounts";
 import { notEnded, volumesObstacle } from "./volumes";
@@ -63,7 +64,8 @@ export class Attempt {
   }
 
   private async launchWithSecrets(definition: TaskInfo): Promise<Outcome> {
-    const fetched = await withStoredSecrets(this.launcher.host, this.task.id, definition);
+    const { host } = this.launcher;
+    const fetched = await withStoredSecrets(host, this.task.id, withRetries(host, definition));
     if ("problem" in fetched) return this.lackSecret(fetched.problem);
     return this.launch(fetched.definition);
   }

@@ -78,8 +78,11 @@ export function backOff(
   // A task that had come up may have been killed by chance, so it gets one try at once.
   if (failures === 0 && ranSec >= periods.STABLE_SEC) return { failures: 1, retryAt: 0 };
   const delay = Math.min(periods.BACKOFF_SEC * 2 ** Math.min(failures, 16), periods.BACKOFF_MOST_SEC);
-  const line = `quick failures in a row: ${failures + 1}; the next try is in ${delay}s`;
-  return { failures: failures + 1, retryAt: now + delay, line };
+  return { failures: failures + 1, retryAt: now + delay, line: pauseLine(failures + 1, delay) };
+}
+
+export function pauseLine(failures: number, seconds: number): string {
+  return `quick failures in a row: ${failures}; the next try is in ${seconds}s`;
 }
 
 /** The seconds until the next try may begin. If they are more than any wait can be, the clock has been set back. */

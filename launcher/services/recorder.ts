@@ -2,7 +2,8 @@ import type { Launcher, Update } from "../daemon/part";
 import type { TaskId } from "../model/ids";
 import { isLive } from "../model/mesos-json";
 import { readRecord, recordFile, type TaskRecord } from "../model/record";
-import { backOff, detailsOf, type Failed, refusalIn, withLines, withState } from "./backoff";
+import { backOff, detailsOf, type Failed, pauseLine, refusalIn, withLines, withState } from "./backoff";
+import { afterExit, type Exit } from "./restart-policy";
 
 const PROGRESS = ["TASK_STAGING", "TASK_STARTING", "TASK_RUNNING", "TASK_KILLING"];
 
@@ -77,11 +78,17 @@ export class Recorder {
   }
 
   /** Ends a try, and delays the next one if this one has failed quickly. */
-  public fail(failed: Failed): void {
+  public fail(failed: Failed | Exit): void {
     const { clock, periods } = this.launcher.host;
     const { line, ...wait } = backOff(this.record, failed, clock.now(), periods);
-    this.set({ ...wait, earlier: [] });
+    const own = "limit" in failed ? afterExit(this.record, failed, clock.now()) : {};
+    this.set({ ...wait, ...own, earlier: [] });
+    if (own.refusal !== undefined) this.tell(own.refusal);
     if (line === undefined || this.record.isGivenUp) return;
+    this.tell(own.pauseSec === undefined ? line : pauseLine(wait.failures, own.pauseSec));
+  }
+
+  private tell(line: string): void {
     this.say(line);
     this.launcher.hinder(this.task, line);
   }

@@ -95,9 +95,16 @@ export class ServiceRunner implements Part {
     if (!definition || !recorder?.note(update) || !isOver || update.isFill) return;
     if (this.complete(definition, recorder, update) || task?.isMoving) return;
     const ranSec = task?.startedAt ? (task.isLive ? host.clock.now() : task.since) - task.startedAt : 0;
-    recorder.fail({ ranSec, message: update.message });
+    const { restartLimit: limit } = definition;
+    const failed = { ...update, ranSec };
+    recorder.fail(limit === undefined ? failed : { ...failed, limit, isOnTrial: this.isOnTrial(definition) });
     // Before the update is acknowledged, as it does not come again.
     recorder.save();
+  }
+
+  private isOnTrial({ id, service: name }: Installed): boolean {
+    const service = this.launcher.services.get(name);
+    return service?.hasPrevious === true && service.wanted.some((one) => one.id === id);
   }
 
   /** Records an exit with 0, and returns whether it has completed the replica. */
@@ -185,6 +192,8 @@ export class ServiceRunner implements Part {
   }
 
   private startOrWait(definition: Installed): Decision {
+    const record = this.slots.get(definition.id)?.recorder.record;
+    if (record?.isGivenUp && record.crashes) return `wait ${record.refusal}`;
     if (!this.removals.isCurrent) return "wait another master may know that it was removed";
     if (this.starts.has(definition.replica)) return "start";
     const pending = (): Installed[] => [...this.starts.values()].map(({ slot }) => slot.definition);

@@ -96,10 +96,11 @@ export class VolumeRoom {
     return reached.has(other);
   }
 
-  /** The unhealthy ones first. A task without `mayMove` may be a database with its data in the container, so it stays. */
+  /** The unhealthy ones first. A task without `mayMove` may be a database with its data in the container, so it stays. So does one that may be migrating. */
   private movableOn(agent: Agent): Movable[] {
     return this.launcher.view.tasks
       .filter((task) => task.isLive && task.agent === agent.id && task.hostPorts === undefined)
+      .filter(({ closedPort }) => closedPort === undefined)
       .filter(({ service }) => parseJson<Amendment>(amendmentText(this.context, service))?.mayMove)
       .sort((a, b) => Number(a.isHealthy) - Number(b.isHealthy))
       .flatMap((task) => {

@@ -22,6 +22,7 @@ import {
   wantedDefinitions,
   writesToVolume,
 } from "./service";
+import { SLOW_SEC, slowStarter } from "./slow-start";
 
 /** The fate of a service after a failure. */
 export interface Outcome {
@@ -62,13 +63,30 @@ export function beginDeploy(
           if (name !== next) await repeatUpdate(context, name, version, deploy);
         });
       const jobs = whole?.jobs.filter((name) => name !== whole?.failed) ?? [];
-      whole = { deploy, versions, removed, jobs, added: whole?.added };
+      whole = { deploy, versions, removed, jobs, added: whole?.added, deferred: whole?.deferred };
+      writeApplication(context, application, whole);
+    }
+    if (whole.deferred?.[next] !== undefined) {
+      whole = { ...whole, deferred: { ...whole.deferred, [next]: undefined } };
       writeApplication(context, application, whole);
     }
     if (names.includes(next)) return noteService(context, application, whole, next);
     if (!isJob(context, next)) return;
     requireNoFailure(context, next, application);
     writeApplication(context, application, { ...whole, jobs: [...new Set([...whole.jobs, next])] });
+  });
+}
+
+/** Leaves the wait for a service's health to later steps. Terraform counts it as deployed, so the masters must undo and repeat it. */
+export function deferWait(host: Host, application: string, name: string, limitSec: number): Promise<void> {
+  return changingApplication(host, application, async () => {
+    const whole = readApplication(host, application);
+    if (whole === undefined) return;
+    writeApplication(host, application, { ...whole, deferred: { ...whole.deferred, [name]: limitSec } });
+    await changing(host, name, async () => {
+      const update = currentUpdate(host, readService(host, name));
+      if (update !== undefined) writeUpdate(host, name, { ...update, isRepeated: true });
+    });
   });
 }
 
@@ -104,7 +122,7 @@ export function endDeploy(host: Host, application: string): Promise<void> {
     }
     for (const name of names)
       await changing(host, name, async () => host.files.remove(updateFile(host, name)));
-    writeApplication(host, application, { ...whole, jobs: [], added: [], removed: [] });
+    writeApplication(host, application, { ...whole, jobs: [], added: [], removed: [], deferred: undefined });
   });
 }
 
@@ -123,7 +141,10 @@ export function undoDeploy(
     if (whole === undefined || whole.deploy !== deploy) return [];
     const own = await changing(context, failed, async () => giveUp(context, failed, whole));
     if (whole.failed !== undefined && whole.failed !== failed) return own;
-    const common = own.length > 0 ? `${failed} cannot roll back` : commonObstacle(context, whole, failed);
+    const common =
+      own.length > 0
+        ? `${failed} cannot roll back`
+        : (commonObstacle(context, whole, failed) ?? (await startObstacle(context, whole, failed)));
     if (common === undefined) writeApplication(context, application, { ...whole, failed });
     // An update that the masters have repeated has no other step that would undo it.
     const isLeft = own.length > 0 || !readUpdate(context, failed)?.isRepeated;
@@ -167,6 +188,20 @@ function commonObstacle(host: Host, whole: ApplicationUpdate, failed: string): s
   const job = [...jobs, ...completed].find((name) => name !== failed);
   if (job !== undefined) return `${job} may have migrated the data`;
   return removed.length === 0 ? undefined : `the previous one may need ${removed[0]}, which is removed`;
+}
+
+/** The service that has failed may only have lacked the tables that another one is still creating. */
+async function startObstacle(
+  context: Context,
+  whole: ApplicationUpdate,
+  failed: string,
+): Promise<string | undefined> {
+  const wanted = Object.keys(whole.versions)
+    .filter((name) => name !== failed && readUpdate(context, name)?.deploy === whole.deploy)
+    .flatMap((name) => readService(context, name).wanted);
+  const { tasks } = await context.launcher.view(context.periods.VIEW_SEC);
+  const slow = slowStarter(tasks, wanted, context.clock.now(), SLOW_SEC);
+  return slow && `${slow.service} does not listen yet, and may be migrating the data`;
 }
 
 /** A service with a writable volume stays even if it is not healthy yet, because it may be converting its data. */

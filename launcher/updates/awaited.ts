@@ -1,21 +1,35 @@
 import { changing, Failure } from "../commands/command";
 import { pausedFile, previousFile, wantedFile } from "../commands/services/service-files";
 import type { Service } from "../model/declared";
+import { labelOf } from "../model/definition";
+import { readRecord } from "../model/record";
+import type { View } from "../model/view";
 import type { Host } from "../system/ports";
 import { readUpdate, type ServiceUpdate, writeUpdate } from "./records";
-import { currentUpdate } from "./service";
+import { currentUpdate, wantedDefinitions } from "./service";
+import { hasRunFor, SLOW_SEC, slowStarter } from "./slow-start";
 
 /** Exit code if another deploy with the same generation has won. With 1, this deploy would roll back the winner's version. */
 const REPLACED = 3;
+
+/** Exit code if the time is over while a replica may be migrating its data. The deploy fails without a rollback. */
+const STILL_STARTING = 4;
+
+/** Exit code with `--started` if the service runs, and is not healthy yet. `applications.sh` knows it. */
+const ONLY_STARTED = 5;
 
 /** The update of a service for which a command waits, if it has one. */
 export class AwaitedUpdate {
   private readonly update?: ServiceUpdate;
 
-  /** @param service as it was when the wait began */
+  /**
+   * @param service as it was when the wait began
+   * @param isStartEnough whether other services wait only for its start, and may be needed for its health
+   */
   constructor(
     private readonly host: Host,
     private readonly service: Service,
+    private readonly isStartEnough = false,
   ) {
     this.update = currentUpdate(host, service);
   }
@@ -42,6 +56,37 @@ export class AwaitedUpdate {
     const cause = readUpdate(host, name)?.cause;
     if (cause !== undefined)
       throw new Failure(`${name}: it returns to its previous version, because ${cause}`);
+  }
+
+  /** @throws Failure if the wait must end without a rollback, although a replica is not healthy */
+  public leaveIfStarting({ tasks }: View, isLate: boolean): void {
+    const { host } = this;
+    const { name, wanted } = this.service;
+    const now = host.clock.now();
+    const started =
+      this.isStartEnough &&
+      tasks.find((task) => !task.isHealthy && hasRunFor(task, wanted, now, host.periods.STABLE_SEC));
+    if (started && !this.hasNewUploads())
+      throw new Failure(
+        `${started.replica} has started; the deploy waits for its health later`,
+        ONLY_STARTED,
+      );
+    if (!isLate) return;
+    const hasCrashed = wanted.some(({ id }) => readRecord(host, id).failures > 0);
+    const slow = slowStarter(tasks, wanted, now, hasCrashed ? SLOW_SEC : 0);
+    if (slow === undefined) return;
+    throw new Failure(
+      `${name}: ${slow.replica} does not listen on port ${slow.closedPort} yet. It may be migrating its data, so it keeps running, ` +
+        "and gets requests once it listens; deploy again to go on waiting, or correct the port",
+      STILL_STARTING,
+    );
+  }
+
+  /** Only the service's own step of a deploy can undo an upload, so that step must see the update to its end. */
+  private hasNewUploads(): boolean {
+    if (!this.update?.hasServed) return false;
+    const [definition] = wantedDefinitions(this.host, this.service);
+    return labelOf(this.update.before[0], "uploads") !== labelOf(definition, "uploads");
   }
 
   /** A deploy may report success a few seconds before the launcher forgets the previous version. */

@@ -1,10 +1,13 @@
 /** The commands with which a deploy updates an application as a whole. `applications.sh` calls each on all masters. */
 import { type Command, type Commands, requireName } from "../commands/command";
 import { pausedFile } from "../commands/services/service-files";
-import { beginDeploy, endDeploy, undoDeploy } from "./application";
-import { readUpdate } from "./records";
+import { beginDeploy, deferWait, endDeploy, undoDeploy } from "./application";
+import { readApplication, readUpdate } from "./records";
 
-/** Runs before each service and job, and with `.` at the end. Prints `repeated NAME TIMEOUT_SEC` for each update that the masters have repeated. */
+/**
+ * Runs before each service and job, and with `.` at the end. Prints `repeated NAME TIMEOUT_SEC` for each update that the masters have
+ * repeated, and the same with `deferred` for each service after `defer-wait`.
+ */
 const beginUpdate: Command = {
   usage: "SERVICE|JOB|. APPLICATION DEPLOY [SERVICE=VERSION]...",
   accepts: (args) => args.length >= 3,
@@ -13,10 +16,12 @@ const beginUpdate: Command = {
     const pairs = words.map((word) => word.split("="));
     const versions = Object.fromEntries(pairs.map(([name, version = ""]) => [requireName(name), version]));
     await beginDeploy(context, requireName(application), { deploy, versions }, next);
+    const { deferred = {} } = readApplication(context, requireName(application)) ?? {};
     for (const [name, version] of Object.entries(versions)) {
       if (context.files.exists(pausedFile(context, name))) continue;
       const update = readUpdate(context, name);
-      if (update?.isRepeated && update.version === version && update.cause === undefined)
+      if (deferred[name] !== undefined) context.print(`deferred ${name} ${deferred[name]}\n`);
+      else if (update?.isRepeated && update.version === version && update.cause === undefined)
         context.print(`repeated ${name} ${update.limitSec}\n`);
     }
   },
@@ -33,6 +38,14 @@ const failUpdate: Command = {
   },
 };
 
+const defer: Command = {
+  usage: "SERVICE APPLICATION TIMEOUT_SEC",
+  accepts: (args) => args.length === 3 && /^\d+$/.test(args[2] ?? ""),
+  isHosted: () => true,
+  run: (context, [name, application, limit]) =>
+    deferWait(context, requireName(application), requireName(name), Number(limit)),
+};
+
 const endUpdate: Command = {
   usage: "APPLICATION",
   accepts: (args) => args.length === 1,
@@ -42,6 +55,7 @@ const endUpdate: Command = {
 
 export const UPDATE_COMMANDS: Commands = {
   "begin-update": beginUpdate,
+  "defer-wait": defer,
   "end-update": endUpdate,
   "fail-update": failUpdate,
 };

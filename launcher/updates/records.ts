@@ -28,7 +28,7 @@ export interface ServiceUpdate {
   readonly wasHealthy?: boolean;
   /** Its own definitions, once it is undone. Terraform's state has them as deployed, so the masters install them again in the next deploy. */
   readonly undone?: readonly TaskInfo[];
-  /** Whether they have done so. No resource of the service waits for it then. */
+  /** Whether they have done so, or its wait was deferred. No resource of the service waits for it then. */
   readonly isRepeated?: boolean;
 }
 
@@ -44,6 +44,8 @@ export interface ApplicationUpdate {
   readonly jobs: readonly string[];
   /** The services that deploys have added since then. */
   readonly added?: readonly string[];
+  /** The services whose resources have waited only for their start, each with its time limit. Later steps wait for their health. */
+  readonly deferred?: Readonly<Record<string, number | undefined>>;
   /** The service or job whose failure has rolled it back. */
   readonly failed?: string;
 }

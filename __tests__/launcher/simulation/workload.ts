@@ -23,6 +23,7 @@ export interface ServiceSpec {
   readonly autoscaling?: string;
   /** @default 1 */
   readonly cpus?: number;
+  readonly labels?: Readonly<Record<string, string>>;
   readonly isSpread?: boolean;
   readonly mayComplete?: boolean;
   readonly volume?: string;
@@ -128,7 +129,7 @@ export function serviceUpload(spec: ServiceSpec): string {
     ranges: { range: [{ begin: number, end: number }] },
   };
   const labels = { [LABELS.update]: spec.update, ...(spec.isConcurrent && { [LABELS.concurrent]: SHARED }) };
-  const info = infoOf(name, version, labels, spec.volume, spec.cpus);
+  const info = infoOf(name, version, { ...labels, ...spec.labels }, spec.volume, spec.cpus);
   const volumes = info.container.volumes?.flatMap(
     (mount) =>
       spec.subPaths?.map((path) => ({ ...mount, container_path: `/${path}`, sub_path: path })) ?? [mount],

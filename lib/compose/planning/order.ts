@@ -1,5 +1,5 @@
 /** Which services are jobs, what each waits for, and when it starts again. */
-import type { TaskLink } from "../../mesos/workloads/task-properties/task-link";
+import { startsAfter, type TaskLink } from "../../mesos/workloads/task-properties/task-link";
 import { isJobByName, reportEndlessRestarts } from "../guesses/jobs-by-name";
 import { find, own, plain, type Path } from "../reading/tree";
 import { listeningPorts, networksOf } from "./network";
@@ -114,6 +114,18 @@ function dependenciesOf({ keys }: ComposeService): Dependency[] {
   ];
 }
 
+/** The task names of the dependencies whose start is enough for a service: all without a stricter condition. */
+export function startedBefore(service: ComposeService, all: readonly ComposeService[]): string[] {
+  const { keys, options } = service;
+  const names = dependenciesOf(service)
+    .map(({ name }) => name)
+    .filter((name) => (own(keys.depends_on, name)?.condition ?? "service_started") === "service_started");
+  return all
+    .filter(({ name }) => names.includes(name))
+    .map(({ taskName }) => taskName)
+    .filter((name) => !options.links?.some((link) => link.taskName === name && startsAfter(link)));
+}
+
 /** The names of the tasks and jobs that have `restart: true` in its `depends_on`, if there are any. */
 function followedBy(service: ComposeService, awaited: readonly ComposeService[]): string[] | undefined {
   const followed = awaited.filter(({ name }) => own(service.keys.depends_on, name)?.restart);
@@ -141,6 +153,15 @@ const CONDITIONS: Readonly<Record<string, RestartPolicy["condition"]>> = {
   ...{ always: "any", "unless-stopped": "any", any: "any" },
 };
 
+/** The greatest number of restarts after failures, if the file sets one. A server without any policy should not stay down. */
+export function restartLimitOf({ keys }: ComposeService): number | undefined {
+  // `restartsOf` has made the reports.
+  const silent = { keys, guesses: false, report: () => undefined };
+  const { condition, retries, path } = policyOfDeploy(silent) ?? policyOfRestart(silent);
+  if (path === undefined || condition === "any") return undefined;
+  return condition === "none" ? 0 : retries || undefined;
+}
+
 /** Checks `restart` and `deploy.restart_policy`, which overrides it. They become `mayComplete` of a task, or the `tries` of a job. */
 export function restartsOf(service: ComposeService, isJob: boolean): Properties {
   const short = policyOfRestart(service);
@@ -165,7 +186,7 @@ function taskRestarts(service: ComposeService, { condition, retries, path }: Res
     service.report(
       "decided",
       path,
-      "it stays ended once it exits with 0, but starts again after every failure; to limit its tries, set the property job",
+      "after its last failure, it stays down only until the leading master reboots or changes; to run it once, set the property job",
     );
   const input = find(service.tree, "stdin_open");
   if (input !== undefined && [true, "true"].includes(plain(input) as string))
@@ -182,7 +203,9 @@ function triesOf({ condition, retries }: RestartPolicy): number | undefined {
   return retries === undefined ? TRIES_ON_FAILURE : Math.min(retries + 1, 100);
 }
 
-function policyOfRestart(service: ComposeService): RestartPolicy {
+type PolicySource = Pick<ComposeService, "keys" | "guesses" | "report">;
+
+function policyOfRestart(service: PolicySource): RestartPolicy {
   const { restart } = service.keys;
   if (!restart) return { condition: "none" };
   const [, word = "", retries] =
@@ -193,7 +216,7 @@ function policyOfRestart(service: ComposeService): RestartPolicy {
 }
 
 /** Its shape is checked only here, because versions before `V10` accept anything. */
-function policyOfDeploy(service: ComposeService): RestartPolicy | undefined {
+function policyOfDeploy(service: PolicySource): RestartPolicy | undefined {
   const given = service.keys.deploy?.restart_policy;
   if (!given) return undefined;
   const path = ["deploy", "restart_policy"];

@@ -9,7 +9,10 @@ import { type StatedMemory, statedMemory } from "./stated-memory";
 /** Hardly any service declares its size, so it gets little for certain, and may grow. */
 const RESERVED = { cpus: 0.1, memoryMiB: 128 };
 const LEAST_LIMIT_MIB = 2048;
+
+/** The least that Mesos takes. */
 const LEAST_MIB = 32;
+const LEAST_CPUS = 0.01;
 
 /** Capabilities that tasks lack, but without which most programs go on. Docker gives the first four to every container. */
 const DISPENSABLE = [
@@ -48,10 +51,21 @@ export function sizeOf(service: ComposeService): Properties {
       "its memory limit leaves too little room for its heap or cache, so it may be killed",
     );
   return {
-    cpus: cpus ? Math.max(cpus, 0.01) : RESERVED.cpus,
+    cpus: cpus ? Math.max(cpus, LEAST_CPUS) : RESERVED.cpus,
     ...memory,
     sharedMemoryMiB: mebibytes(keys.shm_size),
     ulimits: (keys.ulimits ?? options.ulimits) && { ...keys.ulimits, ...options.ulimits },
+  };
+}
+
+/** The least reservations in place of those that `sizeOf` has guessed, which could keep another service from starting. */
+export function withoutGuesses({ keys, options }: ComposeService): Properties {
+  const { cpus, memory } = keys.deploy?.resources?.reservations ?? {};
+  const memoryMiB = options.memoryMiB ?? mebibytes(memory ?? keys.mem_reservation);
+  return {
+    // The target of `autoscaling` is a share of the reserved CPUs.
+    ...(!cpus && options.cpus === undefined && !options.autoscaling && { cpus: LEAST_CPUS }),
+    ...(memoryMiB === undefined && { memoryMiB: LEAST_MIB }),
   };
 }
 

@@ -21,6 +21,7 @@ import { replicaNames, taskInfo } from "./task-definitions/task-info";
 import { routeSecrets, routeUpload } from "./task-definitions/route-upload";
 import { DefaultsVersion } from "./task-properties/defaults-version";
 import { warnOfLittleMemory } from "./task-properties/image-memory";
+import { withHarmlessCheck } from "./task-properties/implied-check";
 import { awaitedBy, linkTo, type TaskLink, type TaskLinkOptions } from "./task-properties/task-link";
 import type { MesosTaskProps } from "./task-properties/mesos-task-props";
 import { type Forwarding, forwardings, listenedPorts } from "./task-properties/published-port";
@@ -53,7 +54,7 @@ export class MesosTask extends Construct {
   constructor(scope: Construct, id: string, props: MesosTaskProps) {
     super(scope, id);
     warnOfUnknownProperties(this, "MesosTaskProps", props);
-    const spec = withMounts(this, taskSpec(this, props));
+    const spec = specOf(this, props);
     warnOfLittleMemory(this, spec);
     const launcher = Launcher.of(props.cluster);
     const rendered = render(this, spec);
@@ -102,7 +103,7 @@ export class MesosTask extends Construct {
    * @internal
    */
   public [REDEFINE](props: MesosTaskProps): void {
-    const spec = withMounts(this, taskSpec(this, props));
+    const spec = specOf(this, props);
     const rendered = render(this, spec);
     const resource = this.node.defaultChild as NullResource;
     const triggers = definitionTriggers(rendered.definitions, definitionTokens(rendered.info));
@@ -126,6 +127,13 @@ interface Rendered {
   readonly definitions: string;
   readonly upload?: object;
   readonly routes?: string;
+}
+
+function specOf(scope: Construct, props: MesosTaskProps): CompleteTask {
+  const spec = withMounts(scope, taskSpec(scope, props));
+  // The services of a Compose file name an earlier version, and belong to such an update since V11.
+  const isOfCompose = ApplicationUpdate.of(scope) !== undefined;
+  return isOfCompose || hasV11(props) ? withHarmlessCheck(spec, props, isOfCompose) : spec;
 }
 
 function render(scope: Construct, spec: CompleteTask): Rendered {

@@ -129,6 +129,7 @@ export class Executor {
     else if (task.version.startsWith("ending")) this.next(random.period(0.001, 8), finish);
     else if (task.version.startsWith("crashing")) this.next(random.period(0.05, 8), () => this.crash());
     else if (task.version.startsWith("unhealthy")) this.failChecks();
+    else if (task.version.startsWith("slow")) this.next(300, () => this.serve());
     else this.next(task.info.health_check === undefined ? 0 : random.period(2, 10), () => this.serve());
   }
 

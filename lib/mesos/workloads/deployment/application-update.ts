@@ -25,12 +25,19 @@ export class ApplicationUpdate extends Construct {
   /** The variables that `applications.sh` reads. */
   private readonly environment: Readonly<Record<string, string>>;
 
-  /** @param patient the services whose `startTimeoutSec` the user has set */
+  /**
+   * @param patient the services whose `startTimeoutSec` the user has set
+   * @param afterStart for each service and job, the services whose start is enough for it
+   */
   constructor(
     scope: Construct,
-    private readonly launcher: LauncherAccess & { readonly policies: TaskPolicies },
+    private readonly launcher: LauncherAccess & {
+      readonly policies: TaskPolicies;
+      waitingFor(taskName: string): string[];
+    },
     private readonly name: string,
     private readonly patient: ReadonlySet<string>,
+    private readonly afterStart: ReadonlyMap<string, readonly string[]>,
   ) {
     super(scope, ID);
     const versions = Lazy.stringValue({ produce: () => this.versions() });
@@ -47,7 +54,15 @@ export class ApplicationUpdate extends Construct {
 
   /** The variables for the script that starts a service or runs a job. */
   public environmentOf(spec: TaskSpec): Record<string, string> {
-    return { ...this.environment, MESOS_AWAITED: awaitedBy(spec).join(" ") };
+    const started = (): string[] => [
+      ...(this.afterStart.get(spec.taskName) ?? []),
+      ...(this.defersHealth(spec) ? [spec.taskName] : []),
+    ];
+    return {
+      ...this.environment,
+      MESOS_AWAITED: awaitedBy(spec).join(" "),
+      MESOS_STARTED: Lazy.stringValue({ produce: () => started().join(" ") }),
+    };
   }
 
   /** Registers the resource that starts a service. */
@@ -66,6 +81,13 @@ export class ApplicationUpdate extends Construct {
       provisioners: [{ ...run, environment: { ...run.environment, ...own } }],
     });
     this.launcher.policies.keepLinksUntil(last);
+  }
+
+  /** Whether its resource may end once it has started. Only the steps of this application can wait for its health by themselves. */
+  private defersHealth({ taskName, healthCheck }: TaskSpec): boolean {
+    if (healthCheck === undefined) return false;
+    const others = this.launcher.waitingFor(taskName).map((name) => this.afterStart.get(name));
+    return !others.includes(undefined) && others.some((names) => names?.includes(taskName));
   }
 
   private versions(): string {

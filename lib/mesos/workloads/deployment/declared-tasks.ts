@@ -6,7 +6,7 @@ import { capacityProblems, tooLarge } from "../placement/capacity";
 import type { Demand } from "../placement/demand";
 import { masterLoadWarning } from "../placement/master-load";
 import { listenedPorts } from "../task-properties/published-port";
-import { linkProblems } from "../task-properties/task-link";
+import { awaitedBy, linkProblems } from "../task-properties/task-link";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { UpdateStrategy } from "../task-properties/update-strategy";
 import { unplacedWarning } from "../placement/first-fit";
@@ -66,6 +66,13 @@ export class DeclaredTasks {
   /** Names of the jobs declared so far. */
   public get jobNames(): readonly string[] {
     return this.jobs.map(({ spec }) => spec.taskName);
+  }
+
+  /** Names of the services and jobs that start after this one. */
+  public waitingFor(taskName: string): string[] {
+    return [...this.tasks, ...this.jobs].flatMap(({ spec }) =>
+      awaitedBy(spec).includes(taskName) ? spec.taskName : [],
+    );
   }
 
   private problems(): string[] {

@@ -2,7 +2,7 @@
  * The level of the agents that this release sets up. Raise it when agents learn something that tasks can ask for, and name the new
  * level in `agent-needs.ts`. Agents of earlier releases have level 0.
  */
-export const AGENT_LEVEL = 5;
+export const AGENT_LEVEL = 6;
 
 /**
  * Name of the resource that agents of this level and higher ones offer. A task that needs it never starts on an older agent, whenever

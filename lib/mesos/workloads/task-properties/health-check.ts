@@ -178,6 +178,28 @@ export class HealthCheck {
   }
 
   /**
+   * Its port, if it is a TCP check.
+   *
+   * @internal
+   */
+  public _tcpPort(): number | undefined {
+    return this.question.type === "TCP" ? this.question.tcp.port : undefined;
+  }
+
+  /**
+   * The check for a task that is unhealthy only after `consecutiveFailures`, and that number. Undefined if Mesos counts them to restart it.
+   *
+   * @internal
+   */
+  public _withRetries(): { check: HealthCheck; retries: number } | undefined {
+    const { graceSec = 0, intervalSec = 0, consecutiveFailures: retries = 1 } = this.options;
+    if (this.options.restartWhenUnhealthy !== false || retries === 1) return undefined;
+    // Until the first success, only the grace period can hide a failure.
+    const longer = Math.max(graceSec, Math.min(graceSec + retries * intervalSec, 86400));
+    return { check: new HealthCheck(this.question, { ...this.options, graceSec: longer }), retries };
+  }
+
+  /**
    * Validates the check.
    *
    * @param scope the task, which errors name

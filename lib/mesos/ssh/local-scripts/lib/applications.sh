@@ -2,9 +2,13 @@
 # Updates the services of an application as a whole; launcher/updates has the rules. Sourced; holds functions.
 #
 # MESOS_APPLICATION has the application's name, a word for this deploy, and SERVICE=VERSION for each service. It is empty for other tasks.
+# MESOS_STARTED names the services whose start is enough for this step. It may include the step's own.
 
 # shellcheck source=masters.sh
 source "${BASH_SOURCE[0]%/*}/masters.sh"
+
+# Exit code of `wait-service --started` for a service that runs, and is not healthy yet.
+readonly ONLY_STARTED=5
 
 # Runs a command on all masters, and adds their answers to a file. Another stack may have installed a launcher that lacks it.
 tell_masters() { # COMMAND ARGUMENTS FILE
@@ -12,15 +16,31 @@ tell_masters() { # COMMAND ARGUMENTS FILE
   DEFINITIONS=- ask_everywhere "if [ -x $root/$1 ]; then sudo $root/$1 $2; fi" "$3"
 }
 
-# Has the masters repeat the updates that an earlier deploy has undone, and waits for some of them.
+# Prints the option of wait-service for such a service, as a text for the master's shell: an earlier launcher would refuse it.
+started_option() { # NAME
+  if [[ " ${MESOS_STARTED:-} " == *" $1 "* ]]; then echo " \$([ ! -x $root/defer-wait ] || echo --started)"; fi
+}
+
+# Leaves the wait for the health of a service to the steps that need it, and to the last one.
+defer_wait() { # NAME TIMEOUT_SEC
+  tell_masters defer-wait "$1 ${MESOS_APPLICATION%% *} $2" /dev/null
+}
+
+# Has the masters repeat the updates that an earlier deploy has undone. Waits for some of those, and of the deferred ones.
 begin_update() { # NAME AWAITED_SERVICES
-  local word service timeout
+  local word service timeout option
   if [[ -z ${MESOS_APPLICATION:-} ]]; then return; fi
   tell_masters begin-update "$1 $MESOS_APPLICATION" "$scratch/repeated"
   while read -r word service timeout <&3; do
-    if [[ $word != repeated || " $2 " != *" $service "* ]]; then continue; fi
-    echo "$service was rolled back by the last deploy, and gets its new version again" >&2
-    await_quietly "$service" "$timeout" || give_up "$service" $?
+    if [[ ($word != repeated && $word != deferred) || " $2 " != *" $service "* ]]; then continue; fi
+    option=$(started_option "$service")
+    if [[ $word == repeated ]]; then
+      echo "$service was rolled back by the last deploy, and gets its new version again" >&2
+    elif [[ -z $option ]]; then
+      echo "waiting until $service is healthy" >&2
+    fi
+    await_quietly "$service" "$timeout$option" || give_up "$service" $?
+    grep 'warning: ' "$scratch/awaited" >&2 || true
   done 3< <(sort -u "$scratch/repeated")
 }
 
@@ -67,6 +87,7 @@ await_quietly() { # NAME TIMEOUT_SEC
   local status=0
   if ((${#masters[@]} > 1)); then install_everywhere true || true; fi
   ask_any "sudo $root/wait-service $1 $2" "${masters[@]}" 2>"$scratch/awaited" || status=$?
+  if ((status == ONLY_STARTED)); then return 0; fi
   if ((status != 0)); then cat "$scratch/awaited" >&2; fi
   return "$status"
 }

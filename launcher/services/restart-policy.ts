@@ -1,0 +1,39 @@
+/**
+ * Restarts a program as Docker does.
+ *
+ * @see https://docs.docker.com/reference/cli/docker/container/run/#restart
+ */
+import type { Update } from "../daemon/part";
+import type { TaskRecord } from "../model/record";
+
+/** The first pause, which doubles with each exit, the longest one, and the time to run after which they begin again. In seconds. */
+const PAUSE = { first: 0.1, most: 60, reset: 10 };
+
+const OWN_EXIT = /^Command (?:exited with status|terminated with signal) /;
+
+/** The results of a SIGTERM, which a machine sends when it reboots for updates. */
+const STOPPED = /(?:status 143|signal Terminated)$/;
+
+export interface Exit extends Pick<Update, "state" | "reason" | "message"> {
+  readonly ranSec: number;
+  /** The greatest number of restarts after failures. */
+  readonly limit: number;
+  /** Whether it is the new version in an update. That keeps the longer pauses, in which a deploy decides on its rollback. */
+  readonly isOnTrial: boolean;
+}
+
+/** The changes to a record after a task has ended. There are none unless its program has ended it, unlike a failed pull or a lost agent. */
+export function afterExit(record: TaskRecord, exit: Exit, now: number): Partial<TaskRecord> {
+  const { state, reason, message = "", ranSec, limit } = exit;
+  const isOwn = OWN_EXIT.test(message) || reason === "REASON_CONTAINER_LIMITATION_MEMORY";
+  if (!isOwn || state === "TASK_KILLED") return {};
+  const crashes = (record.crashes ?? 0) + Number(state === "TASK_FAILED" && !STOPPED.test(message));
+  if (crashes > limit) {
+    const refusal = `it has failed, and its restart policy allows no ${limit > 0 ? "further " : ""}restart`;
+    return { crashes, refusal, isGivenUp: true };
+  }
+  if (exit.isOnTrial) return { crashes };
+  const last = ranSec < PAUSE.reset ? record.pauseSec : undefined;
+  const pauseSec = last === undefined ? PAUSE.first : Math.min(2 * last, PAUSE.most);
+  return { crashes, pauseSec, retryAt: now + pauseSec };
+}

@@ -1,0 +1,26 @@
+/** Since `V11`, a service starts, is checked, restarts and is updated as under Docker. */
+import { RESTART_LABEL, RETRIES_LABEL } from "../mesos/workloads/task-definitions/lifecycle-format";
+import { UpdateStrategy } from "../mesos/workloads/task-properties/update-strategy";
+import { restartLimitOf } from "./planning/order";
+import type { PlannedService } from "./planning/plan";
+import { withoutGuesses } from "./planning/resources";
+import { defined, type Properties } from "./planning/service";
+
+/** @param properties those of earlier versions, with the user's options */
+export function withDockerLifecycle({ service, isJob }: PlannedService, properties: Properties): Properties {
+  const sized = { ...properties, ...withoutGuesses(service) };
+  if (isJob) return sized;
+  const { healthCheck, updateStrategy, routes = [], labels } = properties;
+  const counted = service.options.healthCheck === undefined ? healthCheck?._withRetries() : undefined;
+  return defined({
+    ...sized,
+    healthCheck: counted?.check ?? healthCheck,
+    // Two schedulers would do each job twice. Only requests gain from an overlap.
+    updateStrategy: updateStrategy ?? (routes.length === 0 ? UpdateStrategy.STOP_FIRST : undefined),
+    labels: {
+      ...labels,
+      [RESTART_LABEL]: `${restartLimitOf(service) ?? "unlimited"}`,
+      ...(counted && { [RETRIES_LABEL]: `${counted.retries}` }),
+    },
+  });
+}

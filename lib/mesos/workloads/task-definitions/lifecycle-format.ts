@@ -1,0 +1,10 @@
+/** The labels for the checks and restarts of `V11`. This file is part of the launcher's bundle, so it imports nothing. */
+
+/** Marks a TCP check that the user did not write. It only decides where requests go. The value is its port. */
+export const LISTENS_LABEL = "cdktf-mesos:listens";
+
+/** The number of failed checks in a row after which a healthy task is unhealthy. Mesos alone would say so after the first. */
+export const RETRIES_LABEL = "cdktf-mesos:retries";
+
+/** Marks a task that restarts at Docker's pace. The value is its greatest number of restarts after failures, or `unlimited`. */
+export const RESTART_LABEL = "cdktf-mesos:restart";

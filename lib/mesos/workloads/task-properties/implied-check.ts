@@ -1,0 +1,26 @@
+import { LISTENS_LABEL } from "../task-definitions/lifecycle-format";
+import { HealthCheck } from "./health-check";
+import type { MesosTaskProps } from "./mesos-task-props";
+import type { CompleteTask } from "./task-rules";
+import { UpdateStrategy } from "./update-strategy";
+
+/**
+ * Lets the check that follows from `routes` or `publishedPorts` decide only where requests go, as since `V11`.
+ *
+ * @param isOfCompose whether it comes from a Compose file, which may publish a port on which nothing ever listens
+ */
+export function withHarmlessCheck(
+  task: CompleteTask,
+  given: MesosTaskProps,
+  isOfCompose: boolean,
+): CompleteTask {
+  const port = given.healthCheck === undefined ? task.healthCheck?._tcpPort() : undefined;
+  if (port === undefined) return task;
+  const isAlone = task.replicas === 1 && task.updateStrategy === UpdateStrategy.STOP_FIRST;
+  if (isOfCompose && isAlone && task.routes.length === 0) return { ...task, healthCheck: undefined };
+  return {
+    ...task,
+    healthCheck: HealthCheck.tcp(port, { restartWhenUnhealthy: false }),
+    labels: { ...task.labels, [LISTENS_LABEL]: `${port}` },
+  };
+}
