@@ -15,6 +15,7 @@ import type { IVolume } from "../mesos/workloads/volumes/volume";
 import type { ApplicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { volumeOf } from "./default-volume";
+import { startedBefore } from "./planning/order";
 import type { PlannedService } from "./planning/plan";
 import type { ComposeService, Properties } from "./planning/service";
 import { knownDataFolder } from "./planning/undeclared-data";
@@ -83,7 +84,7 @@ export function declareApplication(
       image: NO_IMAGE,
       application: plan.applicationName,
       protection: props.protection,
-      ...serviceProps(planned, secretFiles, volume),
+      ...serviceProps(planned, secretFiles, volume, isBeforeV11),
     };
     const declared = passesRules(scope, service, common)
       ? attempt(service, () =>
@@ -119,7 +120,9 @@ function updateAsWhole(scope: Construct, launcher: Launcher, plan: ApplicationPl
   const patient = plan.services.flatMap(({ service }) =>
     service.options.startTimeoutSec === undefined ? [] : service.taskName,
   );
-  new ApplicationUpdate(scope, launcher, plan.applicationName, new Set(patient));
+  const all = plan.services.map(({ service }) => service);
+  const afterStart = new Map(all.map((one) => [one.taskName, startedBefore(one, all)]));
+  new ApplicationUpdate(scope, launcher, plan.applicationName, new Set(patient), afterStart);
 }
 
 function validateRouter(scope: Construct, cluster: IMesosCluster, { services }: ApplicationPlan): void {

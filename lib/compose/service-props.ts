@@ -4,6 +4,7 @@ import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-ver
 import { TaskFile } from "../mesos/workloads/task-properties/task-file";
 import type { TaskVolume } from "../mesos/workloads/task-properties/task-volume";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
+import { withDockerLifecycle } from "./lifecycle";
 import { ComposeMount, type ComposeServiceOptions } from "./planning/compose-service-options";
 import type { PlannedFile } from "./planning/contents";
 import type { PlannedService } from "./planning/plan";
@@ -28,6 +29,7 @@ export function serviceProps(
   planned: PlannedService,
   secretFiles: SecretFiles,
   volume: IVolume | undefined,
+  isBeforeV11: boolean,
 ): Properties {
   const { service, properties, mounts } = planned;
   const { options } = service;
@@ -45,7 +47,7 @@ export function serviceProps(
   const given = Object.entries(defined(options)).filter(
     ([name]) => !PLANNED.includes(name as keyof ComposeServiceOptions),
   );
-  return defined({
+  const all = defined({
     // A newer version must not restart the services of a file that has not changed.
     defaultsVersion: DefaultsVersion.V7,
     secretsVersion: secretFiles.versionOf(service),
@@ -60,6 +62,7 @@ export function serviceProps(
       ...(options.volumes ?? []),
     ],
   });
+  return isBeforeV11 ? all : withDockerLifecycle(planned, all);
 }
 
 function taskFile(

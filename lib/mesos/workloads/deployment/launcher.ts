@@ -385,6 +385,11 @@ export class Launcher extends Construct implements ClusterLauncher {
     return this.props.routers !== undefined && this.props.routers.options === undefined;
   }
 
+  /** Names of the services and jobs that start after this one. */
+  public waitingFor(taskName: string): string[] {
+    return this.tasks.waitingFor(taskName);
+  }
+
   /** The services declared so far. */
   public get specs(): readonly TaskSpec[] {
     return this.tasks.specs;
