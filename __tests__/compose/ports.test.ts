@@ -8,8 +8,11 @@ import {
   MesosTask,
   NetworkLoadBalancer,
 } from "../../lib";
+import { applicationPlan } from "../../lib/compose/application-plan";
+import { portList, portSummary } from "../../lib/compose/ports/summary";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { forwardings } from "../../lib/mesos/workloads/task-properties/published-port";
+import { servingClusters } from "../../tools/deploy/progress/urls";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { allResources } from "../support/template";
 import { type Files, writeProject } from "./projects";
@@ -62,6 +65,7 @@ describe("portCidrs", () => {
   it.each([
     ['image: a, ports: ["127.0.0.1:81:80", "[::1]:82:80", "10.0.0.5:83:80", "84", "85:85/sctp"]', ""],
     ['image: a, ports: ["15432:5432", "9229:9229", "22:22", "2200:22", "5050:80", "2222:22"]', "2222:22/tcp"],
+    ['image: "php:8-fpm", ports: ["9000:9000"]', ""],
     ['image: "bitnami/redis:7", ports: ["7000:7000"]', ""],
     ['image: mongo-express, ports: ["0.0.0.0:81:80", "[::]:81:80", "90-95:90"]', "81:80/tcp 90:90/tcp"],
   ])("of %s opens '%s'", (keys, open) => {
@@ -118,6 +122,11 @@ describe("a file's own proxy", () => {
   });
 
   it.each([
+    [
+      'image: nginx-own, pull_policy: build, build: {dockerfile_inline: "FROM nginx:1\\nRUN true"}',
+      "",
+      /admits everyone/,
+    ],
     [CADDY, "", /admits everyone. It also gets only HTTP/],
     [`${NGINX}, ports: ["80:80"]`, "allow 10.0.0.0/8; deny all;", /admits everyone; to give it/],
     [`${NGINX}, ports: ["80:80"]`, "# allow 10.0.0.0/8;", /^(?![^]*admits everyone)/],
@@ -128,6 +137,33 @@ describe("a file's own proxy", () => {
 
     expect(open).toBe("");
     expect(messages).toMatch(warning);
+  });
+
+  it("is known to new and deploy by its command, whatever its image is", () => {
+    const folder = project(
+      `image: a, command: caddy run, ports: ["80:80", "443:443", "127.0.0.1:81:81"], ${CADDYFILE}`,
+      { conf: "a.org {\n}\nhttp://b.org {\n}" },
+    );
+    const { stack, cluster } = onHosts(folder);
+    const { services } = applicationPlan(stack, {
+      cluster,
+      applicationName: "app",
+      files: [folder],
+      portCidrs: MINE,
+    });
+    const { open, closed, ownProxy } = portSummary(services);
+    const stacks = [{ name: "home", template: stack.toTerraform() }];
+
+    expect([portList(open), portList(closed)]).toEqual(["80, 443", "81"]);
+    expect(ownProxy).toEqual({
+      service: "web",
+      urls: ["https://a.org", "http://b.org"],
+      needsChallenge: true,
+    });
+    expect(servingClusters(stacks, stacks)[0]?.routes).toMatchObject([
+      { route: "b.org", certificate: "none" },
+      { route: "a.org", certificate: "own", proxy: "app-web", cidrs: MINE },
+    ]);
   });
 
   it("answers only on its own agent, unlike other ports", () => {

@@ -40,6 +40,8 @@ const DATABASE_IMAGES = new Set(
 /** Of Delve, Docker, Java and Node.js. Anyone who connects can run code. */
 const DEBUG_PORTS = new Set([2345, 2375, 5005, 5858, 9229, 9230]);
 
+const FASTCGI_PORT = 9000;
+
 /** The port of the host; 0 if Docker would choose one. Of a range, Docker takes the first that is free. */
 export function hostPortOf({ published = "0" }: Port): number {
   return Number.parseInt(published, 10) || 0;
@@ -52,6 +54,8 @@ export function closureOf(service: ComposeService, port: Port, context: PortCont
   if (isDatabase(service) || (protocol === "tcp" && DATABASE_PORTS.has(target)))
     return { reason: "it belongs to a database" };
   if (protocol === "tcp" && DEBUG_PORTS.has(target)) return { reason: "it belongs to a debugger" };
+  if (target === FASTCGI_PORT && /fpm|\bphp\b/.test(`${service.name} ${service.keys.image}`))
+    return { reason: "anyone who reaches PHP-FPM can run code" };
   if (!isEverywhere(address)) return { reason: "the file publishes it on one address only" };
   if (hostPortOf(port) === 0) return { reason: "the file gives it no fixed port of the host" };
   if (protocol !== "tcp" && protocol !== "udp") return { reason: "only TCP and UDP can be published" };
@@ -60,7 +64,8 @@ export function closureOf(service: ComposeService, port: Port, context: PortCont
   return takenBy(hostPortOf(port), protocol, context);
 }
 
-function isDatabase({ keys, options }: ComposeService): boolean {
+/** Whether a service has the image of a well-known database, cache or queue. */
+export function isDatabase({ keys, options }: ComposeService): boolean {
   const image = options.image ?? keys.image ?? "";
   const [name = ""] = image.slice(image.lastIndexOf("/") + 1).split(/[:@]/, 1);
   return DATABASE_IMAGES.has(name.replace(/-server$/, ""));

@@ -1,6 +1,7 @@
 /** Reports the ports that stay closed, and the risks of a proxy that runs as a service. */
 import { Token } from "cdktf";
 import { knownMounts } from "../planning/image-volumes";
+import { imageWithFiles } from "../proxies/built-proxy";
 import { hostPortOf } from "./closed-ports";
 import { hasRoutes, type ServiceWithPorts } from "./planned-ports";
 import { CHALLENGE_ADVICE, ownProxyOf, portList } from "./summary";
@@ -36,7 +37,9 @@ function warnOfRouter({ service, proxy }: ServiceWithPorts): void {
   const endsHttps =
     service.keys.ports?.some((port) => hostPortOf(port) === 443) ||
     proxy?.sites.some(({ isHttps }) => isHttps);
-  if (!endsHttps && !proxy?.hasAddressRules) return;
+  const { build } = service.keys;
+  const isUnread = proxy !== undefined && build !== undefined && imageWithFiles(build) === undefined;
+  if (!endsHttps && !proxy?.hasAddressRules && !isUnread) return;
   const loop = ". It also gets only HTTP, so a redirect to HTTPS never ends";
   service.report(
     "warning",
