@@ -186,3 +186,32 @@ describe("enter-task", () => {
     expect(await once(child, "exit")).toEqual([129, null]);
   });
 });
+
+describe("enter-task for exec -d and kill", () => {
+  itAsRoot("leaves a detached command running, and reports a missing program", async () => {
+    const framework = await start("");
+
+    expect(enterWith({ DETACH: "yes" }, framework, "sleep", "99")).toEqual({
+      status: 0,
+      stdout: "",
+      stderr: "",
+    });
+    expect(enter(framework, "sh", "-c", "cat /proc/[0-9]*/comm").stdout).toContain("sleep\n");
+    expect(enterWith({ DETACH: "yes" }, framework, "absent")).toMatchObject({
+      status: 127,
+      stderr: expect.stringContaining("cannot run absent"),
+    });
+  });
+
+  itAsRoot("sends a signal to the program, and not to its supervisor", async () => {
+    const framework = await start(
+      "$SIG{USR1} = sub { syswrite STDOUT, q(got); sleep 100 }",
+      undefined,
+      SUPERVISOR,
+    );
+    const printed = once(executors.at(-1)?.stdout as NodeJS.ReadableStream, "data");
+
+    expect(spawnSync("perl", ["-e", SCRIPT, "--", "--signal", framework, "10"]).status).toBe(0);
+    expect(String(await printed)).toBe("got");
+  });
+});

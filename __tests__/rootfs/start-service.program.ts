@@ -59,6 +59,16 @@ describe("start-service", () => {
     expect(asked().slice(3)).toEqual([["ubuntu@10.0.0.5", readableLine(WAIT)]]);
   });
 
+  it("with --no-start, has every master create the service, and neither updates its application nor waits", async () => {
+    Object.assign(env, { DEPLOY_OPTIONS: "--limit=5 --no-start", MESOS_APPLICATION: "shop 1 web=a" });
+    installEnds({});
+
+    expect(await run()).toMatchObject({ code: 0 });
+    expect(asked().map(([, line]) => line)).toEqual(
+      HOSTS.map(() => expect.stringContaining("/create-service web ")),
+    );
+  });
+
   it("passes the newest pin of any master to all, with the digest of a pull", async () => {
     env.MESOS_PINS = "my-web=a.pulled.1 web=a.pulled.2";
     const answers =

@@ -12,7 +12,14 @@ import { updateFile } from "../updates/records";
 import { type Context, Failure } from "./command";
 import { dropJob, removeJobFiles } from "./jobs/remove-job";
 import { isOwn, type Kind, otherOwner, type Owner, readClaims } from "./owners";
-import { isJob, pausedFile, previousFile, wantedFile, wantedReplicas } from "./services/service-files";
+import {
+  isJob,
+  pausedFile,
+  previousFile,
+  unstartedFile,
+  wantedFile,
+  wantedReplicas,
+} from "./services/service-files";
 import { dropService } from "./services/stop-service";
 
 /** Whether a stack is the only one that has a name as this kind. */
@@ -50,7 +57,7 @@ export async function giveUpService(context: Context, name: string, owner: Owner
 export async function clearService(context: Context, name: string): Promise<void> {
   const service = readService(context, name);
   for (const replica of wantedReplicas(context, name)) context.files.remove(wantedFile(context, replica));
-  for (const fileOf of [previousFile, pausedFile, scaleFile, updateFile])
+  for (const fileOf of [previousFile, pausedFile, unstartedFile, scaleFile, updateFile])
     context.files.remove(fileOf(context, name));
   await installRoutes(context, name);
   await dropService(context, service);

@@ -21,6 +21,8 @@ export interface DeployOptions {
   readonly givesUp?: boolean;
   /** `--application=NAME`: the service is updated together with the others of that application. */
   readonly application?: string;
+  /** `--no-start`: the service, or the schedule of the job, stays stopped. */
+  readonly staysStopped?: boolean;
 }
 
 export function deployOptions(words: readonly string[]): DeployOptions {
@@ -34,6 +36,7 @@ export function deployOptions(words: readonly string[]): DeployOptions {
     limitSec: Number(valueOf("limit")) || undefined,
     givesUp: words.includes("--gives-up"),
     application: valueOf("application"),
+    staysStopped: words.includes("--no-start"),
     pin: valueOf("pin"),
     pulls: valueOf("pull")?.split(","),
   };

@@ -1,6 +1,7 @@
 import { linkAsset } from "../commands/assets";
 import { changing, type Command, type Context, Failure, requireName } from "../commands/command";
 import { isJob, pausedFile, requireCurrent, requireUndamaged } from "../commands/services/service-files";
+import { releaseRoutes } from "../commands/services/wanted";
 import { COMPLETIONS_ASSET, sharedFile } from "../completions/shared-file";
 import { readDefinition, readService, replicaCount, type Service } from "../model/declared";
 import { secondsOf } from "../model/ids";
@@ -62,9 +63,11 @@ export const scaleServices: Command = {
           ...choiceOf(service, Number(replicas), 0, "by hand"),
           at: Number(time),
         });
-        if (scale !== undefined) await applyScale(context, service, scale);
-        else if (replicaCount(service) !== Number(replicas))
+        if (scale === undefined && replicaCount(service) !== Number(replicas))
           throw new Failure(`${name} was deployed or scaled meanwhile; try again`);
+        // First, because the new number changes them.
+        if (Number(replicas) > 0) await releaseRoutes(context, name);
+        if (scale !== undefined) await applyScale(context, service, scale);
         if (Number(replicas) > 0) context.files.remove(pausedFile(context, name));
         await context.launcher.reload(
           name,

@@ -63,6 +63,14 @@ export function variablesIn({ variables }: Findings): Map<string, VariableUse> {
   );
 }
 
+/** The services of other profiles that the command `run` needs of an application; see `tools/deploy/other-profiles.ts`. */
+export function addedServices(application: string): string[] {
+  const words = ownEnvironment().SYNTH_ADDED_SERVICES?.split(" ") ?? [];
+  return words.flatMap((word) =>
+    word.startsWith(`${application}/`) ? word.slice(application.length + 1) : [],
+  );
+}
+
 function ownEnvironment(): Environment {
   // eslint-disable-next-line no-restricted-properties -- the variables of the shell are a part of every Compose file
   return process.env;

@@ -9,11 +9,11 @@ import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-ver
 import { Protection } from "../mesos/workloads/task-properties/protection-options";
 import { defaultFixedAddress, defaultProtection } from "../mesos/workloads/task-properties/task-rules";
 import { applicationNameOf, validateFiles, validateNames, validateProps } from "./application-checks";
-import { readApplication, variablesIn } from "./application-files";
+import { addedServices, readApplication, variablesIn } from "./application-files";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount } from "./planning/compose-service-options";
 import { ImageCatalog } from "./image-lookup/image-catalog";
-import { isLeftOut } from "./planning/choice";
+import { isLeftOut, withJobs } from "./planning/choice";
 import { withDataFolders } from "./planning/data-folders";
 import { reportMailServers } from "./planning/mail-servers";
 import { type PlannedService, type PlanOptions, planServices } from "./planning/plan";
@@ -25,6 +25,7 @@ import type { ReadProject } from "./reading/project";
 import { type Finding, Findings } from "./reading/findings";
 import { find, membersOf } from "./reading/tree";
 import type { VariableUse } from "./reading/used-variables";
+import { type OutlinedService, outlineOf } from "./service-outline";
 
 /** The plan for an application, made from its files and its properties. */
 export interface ApplicationPlan {
@@ -32,6 +33,8 @@ export interface ApplicationPlan {
   /** Folder from which messages name files. */
   readonly folder: string;
   readonly services: readonly ServiceWithPorts[];
+  /** These and the services of other profiles, for the command `run`. */
+  readonly outline: readonly OutlinedService[];
   /** Whether a service has data, or the file declares a volume, whose service may come back. */
   readonly keepsData: boolean;
   /** Has the results of its lookups of images, which only a synth saves. */
@@ -53,6 +56,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   validateProps(scope, props);
   const { files = ["."], envFiles, profiles, services: options = {} } = props;
   const applicationName = applicationNameOf(scope, props);
+  const added = addedServices(applicationName);
   // The copy of a project that a rehearsal makes has no .env.
   const folder = originalProject(scope) ?? resolve();
   const absolute = (file: string) => resolve(folder, file);
@@ -65,13 +69,13 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   found.hidden.allow(applicationName);
   const hide = (text: string) => found.hidden.hide(text);
   const read = readApplication(
-    { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, guesses },
+    { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, added, guesses },
     found,
   );
   if (read !== undefined && !found.hasRefusals) validateNames(scope, options, read, hide);
   const settings = {
     applicationName,
-    services: options,
+    services: withJobs(options, added),
     project: folder,
     guesses,
     buildsSeeComposeFiles: version < DefaultsVersion.V11,
@@ -89,6 +93,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     folder,
     services,
     catalog,
+    outline: read ? outlineOf(read, services, props, applicationName) : [],
     keepsData: services.some(hasData) || membersOf(find(read?.tree, "volumes")).size > 0,
     variables: variablesIn(found),
     hide,

@@ -14,6 +14,7 @@ import { keepVariables } from "./live-rules/kept-variables";
 import { serviceData } from "./live-rules/service-data";
 import { unusedKeys } from "./planning/data-folders";
 import { findingLines, type Level } from "./reading/findings";
+import { OutlineComment } from "./service-outline";
 
 /**
  * The services of a Compose file, as tasks and jobs on a cluster. Each synth reads the file, which stays their source.
@@ -37,6 +38,7 @@ export class ComposeApplication extends Construct {
     report(this, plan);
     warnOfUnusedKeys(this, props, plan);
     keepLiveData(this, props, plan, volume);
+    new OutlineComment(this, plan.outline);
     plan.catalog.save();
     this.applicationName = plan.applicationName;
     this.volume = volume;

@@ -38,11 +38,15 @@ export async function resume(cluster: DeployedCluster, service: string): Promise
  * Waits until all replicas of a service are healthy, and shows their steps. The exit code is 1 if they are not healthy
  * in time.
  */
-export async function becomesHealthy(cluster: DeployedCluster, service: string): Promise<boolean> {
+export async function becomesHealthy(
+  cluster: DeployedCluster,
+  service: string,
+  output: NodeJS.WriteStream | "inherit" = "inherit",
+): Promise<boolean> {
   const command = loginShellLine(launcherScript("wait-service", service, String(HEALTHY_SEC)));
   for (const master of cluster.masters) {
     const ssh = spawn("ssh", ["-n", ...sshArgs(cluster, master), command], {
-      stdio: ["ignore", "inherit", "pipe"],
+      stdio: ["ignore", output, "pipe"],
     });
     const [[status]] = await Promise.all([once(ssh, "close"), showSteps(ssh.stderr)]);
     if (status === SSH_COULD_NOT_CONNECT) continue;

@@ -29,6 +29,7 @@ const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summar
     ["scale", "cluster", "Change the number of replicas of services"],
     ["stop", "cluster", "Stop services"],
     ["start", "cluster", "Start stopped services"],
+    ["kill", "cluster", "Send a signal to services"],
     ["connect", "cluster", "Forward a local port to a service"],
     ["images", "cluster", "List the versions of images"],
     ["rollback", "cluster", "Return to an earlier version of an image"],

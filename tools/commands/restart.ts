@@ -16,6 +16,9 @@ import { restartOrder } from "../cluster-client/restart-order";
 import { becomesHealthy, onLaunchers, resume, printDependents } from "../cluster-client/service-control";
 import { membersOf, serviceName, serviceNames } from "../cluster-client/service-names";
 import { clusterHelp } from "../command-line/help";
+import { declarationsOn } from "../deploy/summary/masters";
+import { labelOf } from "../deploy/summary/settings";
+import { COMMAND } from "../terminal/command-name";
 import { print, progress, warn } from "../terminal/print";
 
 /** How long the old task of a replica may take to end, in seconds. Normally it ends within its grace period. */
@@ -24,7 +27,8 @@ const END_SEC = 60;
 export const command: Command = new Command("restart")
   .description(
     "Restart services, one replica at a time, each once the one before is healthy. " +
-      "A stopped or completed service starts if you name it. The services that restart with one follow it.",
+      "A stopped or completed service starts if you name it. The services that restart with one follow it. " +
+      "Edits of files and variables need a deploy.",
   )
   .argument("[service...]", "or applications (default: all, except those that are stopped or have completed)")
   .option("--no-deps", "leave out the services that restart with them")
@@ -49,6 +53,7 @@ async function restart(
   if (chosen.length === 0)
     print(typed.length === 0 ? "no service runs" : `no service of ${typed.join(" or ")} runs`);
   const order = restartOrder(all, ...chosen).filter((name) => withFollowers || chosen.includes(name));
+  await mentionFiles(cluster, order);
   for (const [index, next] of order.entries()) {
     if (!chosen.includes(next))
       print(
@@ -57,6 +62,21 @@ async function restart(
     if (await restartReplicas(cluster, next, replicasAmong(all, next))) continue;
     if (index + 1 < order.length) warn(`not restarted: ${order.slice(index + 1).join(", ")}`);
     return;
+  }
+}
+
+/** Under Docker, a restart reads mounted files again. Here they are copies, which only a deploy replaces. */
+async function mentionFiles(cluster: DeployedCluster, services: readonly string[]): Promise<void> {
+  const declarations = await declarationsOn(cluster);
+  for (const service of services) {
+    const definition = declarations?.get(service)?.definition;
+    const hasFiles = definition?.command?.environment?.variables.some(
+      ({ name }) => name === "CDKTF_MESOS_FILES",
+    );
+    if (hasFiles || labelOf(definition, "uploads") !== undefined)
+      warn(
+        `${service} keeps the files of its last deploy; if you have edited one, run: npx ${COMMAND} deploy ${service}`,
+      );
   }
 }
 

@@ -31,7 +31,8 @@ export const command: Command = new Command("stop")
     else for (const service of serviceNames(typed, declaredReplicas(deployed))) await stop(deployed, service);
   });
 
-async function stop(cluster: DeployedCluster, service: string): Promise<void> {
+/** Stops a service on all masters, and reports the result. */
+export async function stop(cluster: DeployedCluster, service: string): Promise<void> {
   const missed = await onLaunchers(cluster, launcherScript("pause-service", service));
   print(`${service} is stopped`);
   warnOfMissed(missed, service);

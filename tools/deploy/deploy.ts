@@ -1,11 +1,14 @@
 import { withPins } from "../cluster-client/pins";
 import { COMMAND } from "../terminal/command-name";
+import { progress } from "../terminal/print";
 import { shellWord } from "../terminal/shell-word";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
 import { type Choice, readChoice } from "./chosen-services";
+import { commandLine } from "./failure";
 import { refuseBlankHosts } from "./failure/lost-hosts";
 import { JobRoom } from "./job-room";
 import { moveStates } from "./move-states";
+import { refuseMoreThanTasks, withOtherProfiles } from "./other-profiles";
 import { type PlanOptions, StackPlanner } from "./plan-stack";
 import { applyPreparedFirst, type PlanSteps } from "./prepare-first";
 import { Results } from "./progress/results";
@@ -21,6 +24,8 @@ const AFTER_STOP =
 /** Options of the command `deploy`. */
 export interface DeployOptions extends ApplyOptions, PlanOptions {
   readonly skipUrlCheck?: boolean;
+  /** Whether `run` has started it, for a service of another profile. Nobody confirms that plan. */
+  readonly forRun?: boolean;
   /** For a command that has asked already: whether a plan goes beyond what the user has confirmed. */
   readonly needsQuestion?: (planned: PlannedStack) => boolean;
 }
@@ -31,7 +36,18 @@ export interface DeployOptions extends ApplyOptions, PlanOptions {
  * @param names of stacks, services or jobs; none means all
  */
 export async function deploy(names: readonly string[], options: DeployOptions): Promise<void> {
-  const flags = (["pull", "repair"] as const).flatMap((flag) => (options[flag] ? `--${flag}` : []));
+  if (options.start !== false) return deployNamed(names, options);
+  await withOtherProfiles(names, () => deployNamed(names, options));
+  if (process.exitCode || options.forRun) return;
+  progress(
+    `\nNothing was started, and services that run were left as they are. Next:\n  npx ${COMMAND} run --deps SERVICE COMMAND\n` +
+      `  ${commandLine([], { ...options, start: true })}`,
+  );
+}
+
+async function deployNamed(names: readonly string[], options: DeployOptions): Promise<void> {
+  const flags: string[] = (["pull", "repair"] as const).flatMap((flag) => (options[flag] ? `--${flag}` : []));
+  if (options.start === false) flags.push("--no-start");
   const choice = readChoice(names);
   const words = ["deploy", ...(choice.services.size > 0 ? names.map(shellWord) : []), ...flags].join(" ");
   const afterStop = `${AFTER_STOP}\nTo continue, run npx ${COMMAND} ${words} again`;
@@ -67,6 +83,7 @@ export async function deployStacks(
       approve: async (part) => {
         await showPlan(part, options);
         await early.drop();
+        if (options.forRun) refuseMoreThanTasks(part, commandLine(names, options));
         if (options.needsQuestion?.(part) ?? true) await confirm(`Deploy ${runner.name}?`, options, signal);
       },
       apply: (part) => withPins(part.pins ?? [], () => applyPlan(session, runner, part, options, hear)),
@@ -92,6 +109,7 @@ export async function deployStacks(
   } finally {
     await early.drop();
   }
+  if (options.start === false) return;
   await checkServices({ ...session, names, options }, deployed);
   await results.print();
   if (!options.skipUrlCheck) await results.check([...choice.services.values()].flat());

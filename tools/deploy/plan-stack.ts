@@ -4,7 +4,7 @@ import type { Block, Template } from "../stacks/template";
 import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 import type { Choice } from "./chosen-services";
 import { refuseLostData } from "./kept-data";
-import { planPart } from "./part";
+import { planPart, planUnstarted } from "./part";
 import { withAwaited } from "./part/stack-part";
 import { findPulls } from "./pull";
 import type { Session } from "./session";
@@ -20,6 +20,8 @@ export interface PlanOptions {
   readonly pull?: boolean;
   /** Whether everything is installed again, as with a new value of `repair`. */
   readonly repair?: boolean;
+  /** False with `--no-start`. */
+  readonly start?: boolean;
 }
 
 /** Plans the stacks of one command. */
@@ -34,9 +36,9 @@ export class StackPlanner {
     this.moves = new UnfinishedMoves(session);
   }
 
-  /** Whether the command line names only some services of a stack. */
+  /** Whether the command line asks for only a part of a stack. */
   public isPart({ name }: StackRunner): boolean {
-    return this.choice.services.has(name);
+    return this.choice.services.has(name) || this.options.start === false;
   }
 
   /**
@@ -63,6 +65,8 @@ export class StackPlanner {
     const names = this.choice.services.get(runner.name);
     const named = [...tasks.services, ...tasks.jobs].filter(({ name }) => names?.includes(name) ?? true);
     const included = withAwaited(tasks, named);
+    if (this.options.start === false)
+      return planUnstarted(runner, { planned, changes, tasks, included }, session.stop.signal);
     const awaited = included.slice(named.length).filter(({ run }) => run !== undefined);
     const pulled = this.options.pull ? await findPulls(session, planned, named, awaited) : [];
     const added = [...(await this.moves.toReplace(planned)), ...pulled.flatMap((one) => one.replaced)];

@@ -1,5 +1,5 @@
 import { scalar } from "../../../launcher/commands/one-off/definition";
-import { BUSY, oneOffTask } from "../../../launcher/commands/one-off/one-off-task";
+import { BUSY, oneOffTask, UNFILLED } from "../../../launcher/commands/one-off/one-off-task";
 import { CANNOT_HOLD } from "../../../launcher/commands/one-off/placement";
 import {
   type CommandInfo,
@@ -159,5 +159,32 @@ describe("a one-off task", () => {
     expect(of("web").to).toEqual({ ports: ["10.32.0.2 . tcp . 5432"], whole: ["10.32.0.0", "10.32.0.1"] });
     expect(of("db").from.ports).toContain("10.32.0.1 . tcp . 5432");
     expect(of("other").from).toEqual({ ports: [], whole: [] });
+  });
+});
+
+describe("the volumes of a one-off task", () => {
+  it("are filled first only if its service has not started yet", async () => {
+    stop();
+    expect(await ask({ fill: "check" })).toMatchObject({ code: 0 });
+    host.files.put(`${host.paths.tasks}/web.unstarted`, "");
+    expect(await ask({ fill: "check" })).toMatchObject({ code: UNFILLED, stderr: "" });
+
+    const { task, claim } = await ask({ fill: "now", isHeld: false });
+
+    expect([claim, task?.command.arguments?.slice(-3)]).toEqual([VOLUME, ["/data", "", "own"]]);
+    runOnAgent(task?.task_id.value ?? "");
+    expect(await ask({}, "now")).toMatchObject({ code: BUSY });
+    runOnAgent();
+    expect(await ask()).toMatchObject({ code: 0, modes: "RW" });
+  });
+
+  it("are writable for a job, unless that is running", async () => {
+    host.files.put(`${host.paths.jobs}/setup.json`, host.files.read(`${host.paths.tasks}/${ID}.json`) ?? "");
+    host.files.put(`${host.paths.jobs}/setup.job`, "hash 1 1 60 60 UTC\n");
+
+    expect(await ask({ service: "setup", fill: "check" })).toMatchObject({ code: UNFILLED });
+    expect(await ask({ service: "setup" })).toMatchObject({ code: 0, modes: "RW" });
+    runOnAgent("setup-1-20261224030000");
+    expect(await ask({ service: "setup", fill: "check" }, "now")).toMatchObject({ modes: "RO" });
   });
 });

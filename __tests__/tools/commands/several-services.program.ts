@@ -31,6 +31,13 @@ const REPLICAS = [
   ...{ unit: "active", restarts: 0, state: "", mesos: [], ...rest },
 }));
 
+const DECLARATIONS = [
+  {
+    name: "blog-db",
+    definition: { command: { environment: { variables: [{ name: "CDKTF_MESOS_FILES" }] } } },
+  },
+];
+
 const { directory, remove } = temporaryDirectory();
 afterAll(remove);
 
@@ -48,6 +55,8 @@ beforeAll(() => {
     case $* in
       */bin/status*) echo '${JSON.stringify(REPLICAS)}' | sed "s/\\"F\\"/\\"F$(grep -c restart-copy calls)\\"/" ;;
       *192.0.2.7*NODE_ADDRESS*) echo 'Permission denied' >&2; exit 255 ;;
+      *task-log?blog-db?10*) seq -f 'blog-db-1 stdout | %g | x' 10 ;;
+      *list-declarations*) echo '${JSON.stringify(DECLARATIONS)}' ;;
       *kept-logs?blog-*) printf '%s\\n' '3 blog-web-1 stdout | third' '1 blog-web-1 stdout | first' '2 blog-db-1 stdout | second' ;;
     esac`,
   );
@@ -105,8 +114,17 @@ describe("logs", () => {
     const logs = (...args: string[]) =>
       start(...onTerminal(process.execPath, PROGRAM, "logs", ...args)).stdout;
 
-    expect(logs("web")).toContain("showing the last 10 lines of each log; for more, add --tail");
+    expect(logs("web")).toContain("showing the last 10 lines of each log, stdout before stderr");
     expect(logs("web", "--tail", "5")).not.toContain("showing");
+  });
+
+  it("prints only the text with --no-log-prefix, and reports a limit that was reached also in a pipe", () => {
+    const { stdout, stderr, calls } = run("logs", "--no-log-prefix", "db");
+
+    expect([stdout.slice(0, 12), calls("unit-log")]).toEqual(["1 | x\n2 | x\n", []]);
+    expect(stderr).toContain("add --tail all");
+    expect(run("logs", "--no-log-prefix", "-f", "db").stdout).toBe(stdout);
+    expect(run("logs", "--no-log-prefix", "-t", "db").stdout).toMatch(/^[\dT:-]+ first\n/);
   });
 
   it("follows several services over one connection, and still takes --lines", () => {
@@ -122,10 +140,11 @@ describe("logs", () => {
 
 describe("restart", () => {
   it("takes each service once, after those that it restarts with, and leaves a stopped one alone", () => {
-    const { calls, stdout } = run("restart");
+    const { calls, stdout, stderr } = run("restart");
 
     expect(calls("restart-copy")).toEqual(["blog-db-1", "blog-cache-1", "blog-web-1"]);
     expect(stdout).toContain("blog-mail stays stopped");
+    expect(stderr.match(/\S+ keeps the files/g)).toEqual(["blog-db keeps the files"]);
   });
 
   it("leaves the stopped services of an application alone", () => {
@@ -134,6 +153,23 @@ describe("restart", () => {
 
   it("leaves out those that follow with --no-deps", () => {
     expect(run("restart", "db", "--no-deps").calls("restart-copy")).toEqual(["blog-db-1"]);
+  });
+});
+
+describe("kill", () => {
+  it.each([
+    [[], 2, [], "use --all"],
+    [["-s", "HOP", "db"], 2, [], "a signal like HUP"],
+    [["-s", "sighup", "web"], 1, [], "blog-web-1 did not get the signal: cannot log in"],
+    [["db"], 0, ["blog-db"], "blog-db does not run"],
+  ])("%j exits with %d, and stops %j", (args, code, stopped, message) => {
+    const { status, calls, stderr } = run("kill", ...args);
+
+    expect([status, calls("pause-service"), stderr]).toEqual([
+      code,
+      stopped,
+      expect.stringContaining(message),
+    ]);
   });
 });
 

@@ -72,9 +72,10 @@ async function install(
   const installed = isDamaged(context, jobFile(context, job, "job")) ? undefined : readJob(context, job);
   const declaredAt =
     installed?.hash === hash ? installed.declaredAt : timeOfDeploy(context, generation, options);
+  if (options.staysStopped) files.write(jobFile(context, job, "paused"), `${context.clock.now()}\n`);
   files.write(jobFile(context, job, "json"), `${JSON.stringify(definition)}\n`);
   files.write(jobFile(context, job, "job"), `${hash} ${declaredAt} ${label}\n`);
-  files.remove(jobFile(context, job, "paused"));
+  if (!options.staysStopped) files.remove(jobFile(context, job, "paused"));
   for (const file of [jobFile(context, job, "asked"), jobFile(context, job, "runs")])
     if (isDamaged(context, file)) files.remove(file);
   files.remove(statusFiles(context).refusal(job));

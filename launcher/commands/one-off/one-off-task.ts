@@ -1,6 +1,5 @@
 import { randomBytes } from "crypto";
 import type { OneOffRequest } from "../../../lib/mesos/workloads/task-definitions/one-off-format";
-import { hasCompleted, readDefinition, readService, type Service } from "../../model/declared";
 import { parseJson, type TaskInfo } from "../../model/definition";
 import { oneOffId } from "../../model/one-off";
 import { withFiles } from "../../model/task-files";
@@ -8,16 +7,23 @@ import { isOfVolume, readVolumeUse } from "../../model/volume-use";
 import { pinned } from "../../pins/pins";
 import { withProtection } from "../../protection/policies";
 import { withStoredSecrets } from "../../services/preparation";
-import { forAgent, withMounts } from "../../services/volume-mounts";
+import { fillDefinition, fillScript, forAgent, withMounts } from "../../services/volume-mounts";
 import { volumesObstacle } from "../../services/volumes";
 import { type Command, Failure, requireName } from "../command";
 import { amendmentText, parseAmendment } from "../services/amendments";
 import { requireCurrent } from "../services/service-files";
 import { oneOffDefinition, withoutImageVolumes } from "./definition";
 import { placeOf, requireRoom } from "./placement";
+import { sourceOf } from "./source";
 
 /** Exit code if the service is stopped, but a task that may end soon still has its volumes. */
 export const BUSY = 4;
+
+/** Exit code if the volumes must be filled first. */
+export const UNFILLED = 5;
+
+/** Begins the last part of the id of the one-off task that fills them. */
+const FILL = "fill";
 
 /**
  * Prints the definition for `run SERVICE`, with its secrets and files. The caller must hold the lock on offers until it has submitted it,
@@ -30,46 +36,43 @@ export const oneOffTask: Command = {
     const request = parseJson<OneOffRequest>(await context.input());
     if (request === undefined) throw new Failure("the request must be JSON");
     const name = requireName(request.service);
-    const service = readService(context, name);
-    const [task] = service.wanted;
-    const installed = task && readDefinition(context, task.id);
-    if (task === undefined || installed === undefined)
-      throw new Failure(`the leading master has no definition of ${name}; deploy again`);
+    const { task, installed, wanted, isOff, mayBeUnfilled } = sourceOf(context, name);
     const view = await context.launcher.view(0);
     if (view.leader === undefined)
       throw new Failure("no leading Mesos master answers; see: npx cdktf-mesos status");
-    requireCurrent(context, service.wanted, view);
+    requireCurrent(context, wanted, view);
 
     const own = withoutImageVolumes(pinned(context, name, installed, view));
     const use = readVolumeUse(context, name, own);
     const exclusive = [...use].flatMap(([volume, sharers]) => (sharers.includes(name) ? [] : volume));
-    const mayBeAlone = exclusive.length > 0 && isOff(service);
+    const mayBeAlone = exclusive.length > 0 && isOff;
     const obstacle = mayBeAlone ? await volumesObstacle(context, view, task, use) : undefined;
     const isAlone = mayBeAlone && obstacle === undefined;
     const readOnly = isAlone || request.writeVolumes === true ? [] : exclusive;
-    if (obstacle !== undefined && readOnly.length > 0 && when === "soon") throw new Failure("", BUSY);
+    // An agent lists the task that has filled them until it has deleted its image, which is slow under load.
+    const mayWait = when === "soon" || obstacle?.includes(`.alone.${FILL}`);
+    if (obstacle !== undefined && readOnly.length > 0 && mayWait) throw new Failure("", BUSY);
+    if (request.fill === "check" && mayBeUnfilled && use.size > 0 && obstacle === undefined)
+      throw new Failure("", UNFILLED);
 
     const { agents, place } = placeOf(own, view.agents, { isHeld: request.isHeld, isAlone });
-    const id = oneOffId({ service: name, isAlone }, randomBytes(6).toString("hex"));
+    const fills = request.fill === "now";
+    const id = oneOffId({ service: name, isAlone }, `${fills ? FILL : ""}${randomBytes(6).toString("hex")}`);
     const { entrypointWords = 0 } = parseAmendment(name, amendmentText(context, name));
-    const definition = oneOffDefinition(forAgent(own, use, agents), request, {
-      id,
-      entrypointWords,
-      readOnly,
-      place,
-    });
+    const placed = forAgent(own, use, agents);
+    const definition = oneOffDefinition(placed, request, { id, entrypointWords, readOnly, place });
     requireRoom(definition, agents);
+    if (fills) {
+      const { task_id, resources, limits, labels } = definition;
+      const fill = fillDefinition(task, placed, fillScript(context));
+      return context.print(JSON.stringify({ ...fill, task_id, resources, limits, labels }));
+    }
     const fetched = await withStoredSecrets(context, id.replace(/\./g, "-"), withMounts(definition));
     if ("problem" in fetched) throw new Failure(fetched.problem);
     if (readOnly.length > 0) context.log(readOnlyNote(name, own, readOnly, obstacle));
     context.print(withFiles(context, name, withProtection(context, name, fetched.definition)));
   },
 };
-
-/** Whether the launcher starts none of its replicas. A service that crashes may start at any moment. */
-function isOff({ isPaused, installed }: Service): boolean {
-  return isPaused || installed.every(hasCompleted);
-}
 
 function readOnlyNote(
   name: string,

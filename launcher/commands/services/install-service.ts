@@ -20,6 +20,7 @@ import { dropAmendment } from "./amend-services";
 import { amended, type Amendment, amendmentText, parseAmendment } from "./amendments";
 import { keepPrevious, readPrevious } from "./previous";
 import { askForRuns, ranAsRoot, type Runs } from "../../legacy/root-tasks";
+import { pausedFile, unstartedFile } from "./service-files";
 import { kindOf } from "./stop-service";
 import { logStopped } from "./stop-task";
 import { installWanted, isOutranked, startTasks, taskFinder, type Wish } from "./wanted";
@@ -48,6 +49,12 @@ export const installService: Command = {
   },
 };
 
+/** The same for a service that stays stopped. It is a command of its own, because earlier launchers ignore options that they do not know. */
+export const createService: Command = {
+  ...installService,
+  run: (context, args) => installService.run(context, [...args, "--no-start"]),
+};
+
 /** A deploy repeats the command if its connection breaks. A failure could then undo a good update. */
 function hasInstalled(context: Context, name: string, generation: number): Promise<boolean> {
   return changing(context, name, async () => readService(context, name).wanted[0]?.declaredAt === generation);
@@ -62,6 +69,8 @@ async function install(
 ): Promise<void> {
   await giveUpJob(context, name, options.owner);
   const service = readService(context, name);
+  if (options.staysStopped && service.wanted.length > 0 && !service.isPaused)
+    throw new Failure(`${name} has been started, so --no-start leaves it as it is; deploy again`);
   const amendment = options.isUnamended ? {} : parseAmendment(name, amendmentText(context, name));
   const first = parseJson<TaskInfo>(upload.definition.split("\n", 1)[0]);
   const pin = chosenPin(context, name, first && amended(first, amendment), options);
@@ -90,10 +99,18 @@ async function install(
   }
   noteUpdate(context, service, generation, wishes[0]?.hash, options);
   installPin(context, name, pin);
+  if (options.staysStopped && !service.isPaused)
+    context.files.write(pausedFile(context, name), `${context.clock.now()}\n`);
   // In this order, no spare replica starts in between.
   if (options.autoscaling) await installPolicy(context, service, options.autoscaling, wishes.length);
   logStopped(context, await installWanted(context, service, wishes, generation));
   if (!options.autoscaling) writeScale(context, name, undefined);
+  if (options.staysStopped) {
+    // Its routes could take requests away from a service that runs.
+    context.files.write(unstartedFile(context, name), routes ?? "");
+    return context.launcher.reload(name);
+  }
+  context.files.remove(unstartedFile(context, name));
   await installRoutes(context, name, routes);
   await startTasks(
     context,

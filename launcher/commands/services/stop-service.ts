@@ -13,7 +13,7 @@ import { changing, type Command, type Context, Failure, requireName } from "../c
 import { awaitAllGone, stillRuns } from "../ending";
 import { removeJob } from "../jobs/remove-job";
 import { type Kind, removalOf, writeClaims } from "../owners";
-import { pausedFile, previousFile, wantedFile, wantedReplicas } from "./service-files";
+import { pausedFile, previousFile, unstartedFile, wantedFile, wantedReplicas } from "./service-files";
 import { logStopped, removeDefinitions } from "./stop-task";
 
 /**
@@ -103,7 +103,15 @@ export function mayStillRun(name: string): string {
 async function forget(context: Context, name: string): Promise<void> {
   for (const replica of wantedReplicas(context, name)) context.files.remove(wantedFile(context, replica));
   await installRoutes(context, name);
-  for (const fileOf of [amendmentFile, formerSharersFile, previousFile, pausedFile, scaleFile, updateFile])
+  for (const fileOf of [
+    amendmentFile,
+    formerSharersFile,
+    previousFile,
+    pausedFile,
+    unstartedFile,
+    scaleFile,
+    updateFile,
+  ])
     context.files.remove(fileOf(context, name));
   pruneArchives(context, name);
   writeClaims(context, name, []);

@@ -9,10 +9,11 @@ import {
 } from "../../model/declared";
 import { pruneArchives } from "../../model/task-files";
 import { isSettled, type Task, type View } from "../../model/view";
+import { installRoutes } from "../../routes/service-routes";
 import { heldDefinitions } from "../../updates/records";
 import type { Context } from "../command";
 import { readPrevious } from "./previous";
-import { definitionFile, pausedFile, wantedFile, wantedReplicas } from "./service-files";
+import { definitionFile, pausedFile, unstartedFile, wantedFile, wantedReplicas } from "./service-files";
 import { stopTasks } from "./stop-task";
 
 /** The task that is to run a replica. */
@@ -125,6 +126,15 @@ function servingIn({ agents }: View): (task: Task) => boolean {
 
 /** Makes the launcher start these tasks, even if the service was stopped by hand. Their last failures do not delay them. */
 export async function startTasks(context: Context, name: string, tasks: readonly string[]): Promise<void> {
+  await releaseRoutes(context, name);
   context.files.remove(pausedFile(context, name));
   await context.launcher.reload(name, tasks);
+}
+
+/** Gives a service that was only created its routes, because it is about to start. */
+export async function releaseRoutes(context: Context, name: string): Promise<void> {
+  const routes = context.files.read(unstartedFile(context, name));
+  if (routes === undefined) return;
+  await installRoutes(context, name, routes || undefined);
+  context.files.remove(unstartedFile(context, name));
 }

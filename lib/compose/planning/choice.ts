@@ -15,6 +15,23 @@ export function chosen(project: Tree, options: Options): Tree {
   );
 }
 
+/** The options that only a task can have. */
+const TASK_OPTIONS: readonly (keyof ComposeServiceOptions)[] = [
+  ...(["routes", "publishedPorts", "healthCheck", "restartWhenUnhealthy", "replicas"] as const),
+  ...(["autoscaling", "fixedAddress", "spread", "updateStrategy"] as const),
+];
+
+/** Makes jobs of the services that are added for the command `run`. So they reserve no room, open no port, and `start` leaves them alone. */
+export function withJobs(options: Options, added: readonly string[]): Options {
+  const jobs = added.map((name) => {
+    const kept = Object.entries(own(options, name) ?? {}).filter(
+      ([key]) => !TASK_OPTIONS.some((one) => one === key),
+    );
+    return [name, { ...Object.fromEntries(kept), job: true }] as const;
+  });
+  return { ...options, ...Object.fromEntries(jobs) };
+}
+
 /** Whether a finding is about something that the user leaves out. */
 export function isLeftOut({ path: [top, name, ...rest] }: Finding, options: Options): boolean {
   const given = top === "services" ? own(options, String(name)) : undefined;

@@ -206,7 +206,7 @@ function servicesOf(
 }
 
 /** `APP-SERVICE`, as a label for DNS. */
-function taskNameOf(application: string, service: string): string {
+export function taskNameOf(application: string, service: string): string {
   const name = [application, ...(service.toLowerCase().match(/[a-z0-9]+/g) ?? ["service"])].join("-");
   return name.length <= 63 ? name : `${name.slice(0, 54)}-${sha256(name).slice(0, 8)}`;
 }

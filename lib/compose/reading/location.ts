@@ -18,6 +18,8 @@ export interface ProjectSource {
   readonly envFiles?: readonly string[];
   /** The active profiles, instead of those in `COMPOSE_PROFILES`. */
   readonly profiles?: readonly string[];
+  /** Services that are active whatever their profiles are, with all that they require. */
+  readonly added?: readonly string[];
   /** The variables of the shell. */
   readonly shell: Lookup;
   /**

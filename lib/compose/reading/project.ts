@@ -7,6 +7,7 @@ import { completed, type FileReading, mapServices, parseFile, readFiles, withCon
 import { Fatal, type Findings } from "./findings";
 import { locate, type ProjectSource } from "./location";
 import type { Service } from "./model";
+import { type Need, needsIn, withRequired } from "./needs";
 import { declaredName, NAME_VARIABLE, normalizedName, withName } from "./project-name";
 import { entriesOf, find, membersOf, plain, type Tree, withMember } from "./tree";
 import type { Lookup } from "./variables";
@@ -25,6 +26,8 @@ export interface ReadProject {
   readonly folder: string;
   /** Names of the services of other profiles. */
   readonly inactive: readonly string[];
+  /** The dependencies of all services, also of those. */
+  readonly needs: ReadonlyMap<string, readonly Need[]>;
   readonly lookup: Lookup;
 }
 
@@ -70,8 +73,10 @@ function read(source: ProjectSource, findings: Findings): ReadProject {
     );
   const active = source.profiles ?? (lookup("COMPOSE_PROFILES") ?? "").split(",").map((one) => one.trim());
   if (!source.profiles) findings.variables.add("COMPOSE_PROFILES", lookup("COMPOSE_PROFILES"), true);
+  const needs = needsIn(whole);
+  const added = withRequired(source.added ?? [], needs);
   const tree = mapServices(whole, (service, name) =>
-    isActive(service, active) ? withVariables(service, name, reading) : undefined,
+    isActive(service, active) || added.has(name) ? withVariables(service, name, reading) : undefined,
   );
   reportAlteredValues(tree, reading);
   return {
@@ -80,6 +85,7 @@ function read(source: ProjectSource, findings: Findings): ReadProject {
     name: declared,
     folder,
     lookup,
+    needs,
     inactive: all.filter((name) => !find(tree, "services", name)),
   };
 }

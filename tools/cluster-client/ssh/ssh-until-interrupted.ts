@@ -1,4 +1,5 @@
 import { spawn } from "node:child_process";
+import { createInterface } from "node:readline";
 import { warnOfChangedKey } from "./changed-host-key";
 import { SSH_COULD_NOT_CONNECT } from "./ssh-args";
 
@@ -7,10 +8,16 @@ import { SSH_COULD_NOT_CONNECT } from "./ssh-args";
  *
  * Its standard input stays open all the time, because the remote script stops when its input ends.
  *
+ * @param onLine gets the lines of its output, which are otherwise printed
  * @returns the exit code: 0 after an interrupt or a success, 2 when ssh fails
  */
-export function sshUntilInterrupted(args: readonly string[]): Promise<number> {
-  const child = spawn("ssh", args, { stdio: ["pipe", "inherit", "inherit"] });
+export function sshUntilInterrupted(
+  args: readonly string[],
+  onLine?: (line: string) => void,
+): Promise<number> {
+  const child = spawn("ssh", args, { stdio: ["pipe", onLine ? "pipe" : "inherit", "inherit"] });
+  if (onLine && child.stdout)
+    createInterface({ input: child.stdout, crlfDelay: Infinity }).on("line", onLine);
   let interrupted = false;
   const interrupt = () => {
     interrupted = true;

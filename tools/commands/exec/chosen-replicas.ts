@@ -1,4 +1,11 @@
-import { replicaName, replicasAmong, type ReplicaStatus } from "../../cluster-client/replicas";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { findHost } from "../../cluster-client/nodes";
+import {
+  replicaName,
+  replicasAmong,
+  type ReplicaStatus,
+  type TaskStatus,
+} from "../../cluster-client/replicas";
 import { fullName } from "../../cluster-client/service-names";
 
 /**
@@ -15,4 +22,23 @@ export function chosenReplicas(all: readonly ReplicaStatus[], name: string, inde
   const chosen = replicas.filter((replica) => index === undefined || numberOf(replica) === index);
   if (chosen.length > 0) return chosen;
   throw new Error(`${name} has no replica ${index}; it has: ${replicas.map(numberOf).join(", ")}`);
+}
+
+/**
+ * The address at which to log in to the agent of a task.
+ *
+ * @throws Error if it accepts no login
+ */
+export async function loginHost(
+  deployed: DeployedCluster,
+  replica: ReplicaStatus,
+  task: TaskStatus,
+): Promise<string> {
+  const host = await findHost(deployed, task.agent);
+  if (host === undefined) {
+    throw new Error(
+      `${replicaName(replica)} runs on ${task.agent}, which accepts no login or is not in the stack's outputs, like agents that AWS manages`,
+    );
+  }
+  return host;
 }

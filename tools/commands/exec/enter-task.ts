@@ -26,6 +26,7 @@ export interface Entry {
   readonly user?: string;
   readonly workdir?: string;
   readonly hasTerminal: boolean;
+  readonly isDetached?: boolean;
   /** Changes the stream that has the errors, which with a terminal is the only one. */
   readonly filter?: (errors: AsyncIterable<Buffer>) => AsyncIterable<Buffer>;
 }
@@ -34,18 +35,16 @@ export interface Entry {
 export async function enterTask(cluster: DeployedCluster, host: string, entry: Entry): Promise<number> {
   const { args, variables, user = "", workdir = "", hasTerminal, filter = (errors) => errors } = entry;
   const settings = [
-    `COMMAND_NAME=${COMMAND}`,
     `AS_USER=${user}`,
     `IN_FOLDER=${workdir}`,
     `TERMINAL=${hasTerminal ? (process.env.TERM ?? "xterm") : ""}`,
+    ...(entry.isDetached ? ["DETACH=yes"] : []),
     `VARIABLES_FILE=${await sendVariables(cluster, host, variables)}`,
   ];
-  // The script travels in the command line, because the input is the command's.
-  const script = `"$(echo ${fs.readFileSync(SCRIPT).toString("base64")} | base64 -d)"`;
-  const line = `exec sudo env -i ${settings.map(shellWord).join(" ")} /usr/bin/perl -e ${script} -- ${args.map(shellWord).join(" ")}`;
+  const line = enterTaskLine(args, settings);
   const login = sshArgs(cluster, host);
   const words = hasTerminal ? ["-t", ...login, loginShellLine(line)] : ["-T", ...login, outputLine(line)];
-  const ssh = spawn("ssh", words, { stdio: ["inherit", "pipe", "pipe"] });
+  const ssh = spawn("ssh", words, { stdio: [entry.isDetached ? "ignore" : "inherit", "pipe", "pipe"] });
   let interrupt: number | undefined;
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
     process.on(signal, () => {
@@ -60,6 +59,13 @@ export async function enterTask(cluster: DeployedCluster, host: string, entry: E
   ]);
   if (interrupt === undefined && status === SSH_COULD_NOT_CONNECT) warnOfChangedKey(login);
   return interrupt ?? status ?? SSH_COULD_NOT_CONNECT;
+}
+
+/** The command line that runs the script on an agent. */
+export function enterTaskLine(args: readonly string[], settings: readonly string[] = []): string {
+  // The script travels in the command line, because the input is the command's.
+  const script = `"$(echo ${fs.readFileSync(SCRIPT).toString("base64")} | base64 -d)"`;
+  return `exec sudo env -i COMMAND_NAME=${COMMAND} ${settings.map(shellWord).join(" ")} /usr/bin/perl -e ${script} -- ${args.map(shellWord).join(" ")}`;
 }
 
 async function copy(from: AsyncIterable<Buffer>, to: NodeJS.WriteStream): Promise<void> {

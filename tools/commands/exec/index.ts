@@ -1,6 +1,5 @@
 import { cluster } from "../../cluster-client/chosen-cluster";
-import { findHost } from "../../cluster-client/nodes";
-import { askReplicas, readDefinition, replicaName, runningReplica } from "../../cluster-client/replicas";
+import { askReplicas, readDefinition, runningReplica } from "../../cluster-client/replicas";
 import {
   ContainerCommand,
   type ContainerOptions,
@@ -9,7 +8,7 @@ import {
 } from "../../command-line/container-command";
 import { wholeNumber } from "../../command-line/parsers";
 import { COMMAND } from "../../terminal/command-name";
-import { chosenReplicas } from "./chosen-replicas";
+import { chosenReplicas, loginHost } from "./chosen-replicas";
 import { enterTask } from "./enter-task";
 
 const SHELL = ["/bin/sh", "-c", "if command -v bash >/dev/null; then exec bash; else exec /bin/sh; fi"];
@@ -30,7 +29,7 @@ Examples:
   $ npx ${COMMAND} exec -u postgres db pg_dump -Fc app >app.dump
 
 Exit codes:
-  0    the command succeeded; other codes are the command's own, or:
+  0    the command succeeded, or has begun with -d; other codes are its own, or:
   2    it did not run
   126  its program cannot be run
   127  the image has no such program
@@ -39,27 +38,25 @@ Exit codes:
 
 interface ExecOptions extends ContainerOptions {
   readonly index?: number;
+  readonly detach?: boolean;
 }
 
 export const command: ContainerCommand = new ContainerCommand("exec")
   .description("Open a shell in a running container, or run a command there.")
   .argument("<service|replica>", "like web, or web-2 for one of its replicas")
   .argument("[command...]", "a program with its arguments (default: a shell)")
+  .option("-d, --detach", "run it in the background, without input or output")
   .option("--index <number>", "number of the replica (default: a healthy one)", wholeNumber)
   .addHelpText("after", HELP)
   .action(exec);
 
 async function exec(name: string, words: readonly string[], options: ExecOptions): Promise<void> {
-  const { index, user, workdir } = options;
+  const { index, user, workdir, detach } = options;
+  if (detach && words.length === 0) throw new Error("--detach needs a command");
   const variables = variablesOf(options);
   const deployed = await cluster();
   const { replica, task } = runningReplica(chosenReplicas(askReplicas(deployed), name, index), name);
-  const host = await findHost(deployed, task.agent);
-  if (host === undefined) {
-    throw new Error(
-      `${replicaName(replica)} runs on ${task.agent}, which accepts no login or is not in the stack's outputs, like agents that AWS manages`,
-    );
-  }
+  const host = await loginHost(deployed, replica, task);
   const declared = readDefinition(deployed, replica, VARIABLES) as string[];
   const args = [task.framework, declared.join(" "), ...(words.length > 0 ? words : SHELL)];
   process.exitCode = await enterTask(deployed, host, {
@@ -67,6 +64,7 @@ async function exec(name: string, words: readonly string[], options: ExecOptions
     variables,
     user,
     workdir,
-    hasTerminal: wantsTerminal(options),
+    isDetached: detach,
+    hasTerminal: !detach && wantsTerminal(options),
   });
 }

@@ -14,6 +14,7 @@ import { pastTime, wholeNumber } from "../../command-line/parsers";
 import { COMMAND } from "../../terminal/command-name";
 import { localTime } from "../../terminal/past-time";
 import { print, warn } from "../../terminal/print";
+import { longestLog, withoutPrefixes } from "./prefixes";
 import { keptLines, lastOfEach } from "./search-by-time";
 
 /** Options of the `logs` command. */
@@ -24,12 +25,19 @@ interface LogsOptions {
   /** The earlier name of `tail`. */
   readonly lines?: number;
   readonly timestamps?: boolean;
+  /** False with `--no-log-prefix`. */
+  readonly logPrefix: boolean;
   /** Number of a job's last runs to print. */
   readonly runs?: number;
   /** Prints what was written since this time instead, in seconds since 1970. */
   readonly since?: number;
   /** Prints what was written until this time instead. */
   readonly until?: number;
+}
+
+interface Printing extends LogsOptions {
+  /** Reports the default limit once: on a terminal, or if lines may be missing. */
+  readonly mentionLimit: (isCut: boolean) => void;
 }
 
 const DEFAULT_LINES = 10;
@@ -67,6 +75,7 @@ export const command: Command = new Command("logs")
   .option("--since <time>", "start, like 90m, 2h, 1d or 2026-12-21T10:00 in local time", pastTime)
   .addOption(new Option("--until <time>", "end (default: now)").argParser(pastTime).conflicts("follow"))
   .option("-t, --timestamps", "print the time of each earlier line")
+  .option("--no-log-prefix", "print only the text, without the names of replicas")
   .addOption(
     new Option("--runs <number>", "number of a job's last runs to print (default: 1)")
       .argParser(wholeNumber)
@@ -81,8 +90,19 @@ async function logs(cluster: DeployedCluster, typed: readonly string[], options:
   const hasPeriod = (options.since ?? options.until) !== undefined;
   const lines = options.tail ?? options.lines ?? (hasPeriod ? Infinity : DEFAULT_LINES);
   const readsKept = hasPeriod || options.timestamps || lines === Infinity;
-  if (readsKept) await printKept(cluster, typed, lines, options);
-  if (!readsKept || options.follow) await printLast(cluster, typed, readsKept ? 0 : lines, options);
+  // Docker prints all lines by default, so people may not expect a limit.
+  let mayNeedNote = (options.tail ?? options.lines) === undefined && !hasPeriod;
+  const mentionLimit = (isCut: boolean): void => {
+    if (!mayNeedNote || !(isCut || process.stderr.isTTY)) return;
+    mayNeedNote = false;
+    const order = readsKept ? "" : ", stdout before stderr";
+    warn(
+      `showing the last ${DEFAULT_LINES} lines of each log${order}; for all lines in the order of time, add --tail all`,
+    );
+  };
+  const printing = { ...options, mentionLimit };
+  if (readsKept) await printKept(cluster, typed, lines, printing);
+  if (!readsKept || options.follow) await printLast(cluster, typed, readsKept ? 0 : lines, printing);
 }
 
 /** Prints the output that agents keep. With full names, this also works for a removed service, and while no master answers. */
@@ -90,7 +110,7 @@ async function printKept(
   cluster: DeployedCluster,
   typed: readonly string[],
   count: number,
-  { since = 0, until = Math.ceil(Date.now() / 1000) }: LogsOptions,
+  { since = 0, until = Math.ceil(Date.now() / 1000), logPrefix, timestamps, mentionLimit }: Printing,
 ): Promise<void> {
   const read = (names: readonly string[]) =>
     names.length > 0 ? keptLines(cluster, names, { since, until }) : [];
@@ -103,10 +123,11 @@ async function printKept(
     names = orAll(full, replicas);
     if (names.join() !== typed.join()) lines = await read(names);
   }
-  mentionLimit(count);
+  const last = lastOfEach(lines, count);
+  mentionLimit(last.length < lines.length);
   if (lines.length === 0)
     warn(`${names.join(", ")} wrote nothing from ${localTime(since)} to ${localTime(until)}`);
-  else if (count > 0) print(lastOfEach(lines, count).join("\n"));
+  else if (count > 0) print(logPrefix ? last.join("\n") : withoutPrefixes(last.join("\n"), timestamps));
 }
 
 /** Prints the output of the last runs. For services, the records of all launchers that are not on standby come first. */
@@ -114,8 +135,9 @@ async function printLast(
   cluster: DeployedCluster,
   typed: readonly string[],
   lines: number,
-  { follow, runs }: LogsOptions,
+  options: Printing,
 ): Promise<void> {
+  const { follow, runs, logPrefix, mentionLimit } = options;
   const { jobs: states, master = "" } = await askJobs(cluster);
   const [replicas, jobs] = [declaredReplicas(cluster), states.map(({ job }) => job)];
   const names = orAll(
@@ -129,10 +151,10 @@ async function printLast(
     );
   if (follow && names.length > 1 && services.length < names.length)
     throw new Error("--follow takes either services or one job");
-  mentionLimit(lines);
+  mentionLimit(false);
   for (const job of names.filter((name) => jobs.includes(name))) {
     const command = launcherScript("job-log", job, String(lines), String(runs ?? 1));
-    await printLog({ ...cluster, masters: [master] }, command, follow);
+    await printLog({ ...cluster, masters: [master] }, command, options);
   }
   if (services.length === 0) return;
   const forEach = (script: string, some = services) =>
@@ -141,7 +163,7 @@ async function printLast(
   const explained = process.stdout.isTTY
     ? services.filter((name) => replicas.some((one) => one.service === name && !isHealthy(one)))
     : services;
-  const masters = explained.length > 0 ? cluster.masters : [];
+  const masters = logPrefix && explained.length > 0 ? cluster.masters : [];
   for (const { host, status, stdout, stderr } of await onEach(
     cluster,
     masters,
@@ -154,16 +176,10 @@ async function printLast(
   await printLog(
     cluster,
     follow ? launcherScript("task-log", services.join(","), String(lines)) : forEach("task-log"),
-    follow,
+    options,
   );
   if (process.exitCode && services.length > 1)
     warn("if the masters have an earlier release, deploy first, or follow one service");
-}
-
-/** Docker prints all lines by default, so people may not expect a limit. */
-function mentionLimit(lines: number): void {
-  if (lines === DEFAULT_LINES && process.stderr.isTTY)
-    warn(`showing the last ${DEFAULT_LINES} lines of each log; for more, add --tail 100 or --since 1h`);
 }
 
 function orAll(names: readonly string[], replicas: readonly ReplicaStatus[]): string[] {
@@ -172,11 +188,18 @@ function orAll(names: readonly string[], replicas: readonly ReplicaStatus[]): st
   return serviceNames([], replicas);
 }
 
-async function printLog(cluster: DeployedCluster, command: string, follow?: boolean): Promise<void> {
-  if (follow !== true) return void process.stdout.write(onMaster(cluster, command).stdout);
-  const { host } = onMaster(cluster, "true");
-  process.exitCode = await sshUntilInterrupted([
-    ...sshArgs(cluster, host),
-    loginShellLine(`${command} follow`),
-  ]);
+async function printLog(
+  cluster: DeployedCluster,
+  command: string,
+  { follow, logPrefix, mentionLimit }: Printing,
+): Promise<void> {
+  const { host, stdout } = onMaster(cluster, follow ? "true" : command);
+  if (!follow) {
+    mentionLimit(longestLog(stdout) >= DEFAULT_LINES);
+    return void process.stdout.write(logPrefix ? stdout : withoutPrefixes(stdout));
+  }
+  process.exitCode = await sshUntilInterrupted(
+    [...sshArgs(cluster, host), loginShellLine(`${command} follow`)],
+    logPrefix ? undefined : (line) => print(withoutPrefixes(line)),
+  );
 }

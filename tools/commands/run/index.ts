@@ -1,7 +1,5 @@
 import { cluster } from "../../cluster-client/chosen-cluster";
-import { jobNames } from "../../cluster-client/jobs";
-import { declaredReplicas } from "../../cluster-client/replicas";
-import { fullName, mistypedName, serviceName } from "../../cluster-client/service-names";
+import { mistypedName, serviceName } from "../../cluster-client/service-names";
 import {
   ContainerCommand,
   type ContainerOptions,
@@ -11,11 +9,12 @@ import {
 import { numberParser, parser } from "../../command-line/parsers";
 import { COMMAND } from "../../terminal/command-name";
 import { warn } from "../../terminal/print";
-import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { dependencySteps, mentionStopped, startDependencies } from "./dependencies";
 import { entrypointWords } from "./entrypoint-words";
 import { runImage } from "./run-image";
 import { runJob } from "./run-job";
 import { runService } from "./run-service";
+import { findTarget, type Target } from "./target";
 
 const HELP = `
 Put the options before the command.
@@ -26,7 +25,11 @@ It gets none of the service's requests. Volumes that allow only one writer are
 read-only, unless the service is stopped or you add --write-volumes. If the
 entrypoint fails on them, skip it with --entrypoint "".
 
-A job runs as it was deployed, and goes on after Ctrl-C.
+To run a command before a service's first start, use deploy --no-start. A
+Compose service whose profile is not active is installed by run itself.
+
+A job runs as it was deployed, and goes on after Ctrl-C. With a command or an
+option, a job of a Compose file gets a container as a service does.
 
 Any other name is an image, if it has ":" or "/" or a command follows. That
 command replaces the entrypoint, gets no input, and must print text. If the name
@@ -35,6 +38,7 @@ is one typo away from that of a service or a job, the image needs its tag.
 Examples:
   $ npx ${COMMAND} run web python manage.py migrate
   $ npx ${COMMAND} run --entrypoint sh web
+  $ npx ${COMMAND} run --deps setup
   $ npx ${COMMAND} run backup
   $ npx ${COMMAND} run -e PGPASSWORD postgres:17 -- psql -h DB -c 'select 1'
 
@@ -52,6 +56,8 @@ Exit codes:
 interface RunOptions extends ContainerOptions {
   readonly entrypoint?: readonly string[];
   readonly writeVolumes?: boolean;
+  /** Undefined without `--deps` and `--no-deps`. */
+  readonly deps?: boolean;
   readonly cpus?: number;
   readonly memory?: number;
   readonly timeLimit?: number;
@@ -84,7 +90,8 @@ export const command: ContainerCommand = new ContainerCommand("run")
   .option("--memory <MiB>", "memory limit (default: the service's, or 256)", between(32, 2 ** 24))
   .option("--time-limit <seconds>", "kill the command after this time", between(1, 604_800))
   .option("--rm", "no effect: the container is always removed")
-  .option("--no-deps", "no effect: no other service is ever started")
+  .option("--deps", "first start the services and jobs that it depends on")
+  .option("--no-deps", "start none (default), and do not mention stopped ones")
   .addHelpText("after", HELP)
   .action(async (name: string, words: string[], options: RunOptions) => {
     process.exitCode = await run(name, words, options);
@@ -96,10 +103,8 @@ async function run(name: string, words: string[], options: RunOptions): Promise<
   if (entrypoint?.length === 0 && words.length === 0)
     throw new Error("an empty --entrypoint needs a command");
   if (/[:/]/.test(name)) return image(name, words);
-  const deployed = await cluster();
-  const [replicas, jobs] = [declaredReplicas(deployed), await jobNames(deployed)];
-  const found = fullName(name, [...replicas, ...jobs]);
-  if (found !== undefined && jobs.includes(found)) return job(deployed, found, words);
+  const target = await findTarget(name);
+  const { deployed, replicas, jobs, name: found } = target;
   if (found === undefined && words.length > 0) {
     const meant = mistypedName(name, [...replicas, ...jobs]);
     if (meant !== undefined)
@@ -109,7 +114,12 @@ async function run(name: string, words: string[], options: RunOptions): Promise<
     warn(`no service is named ${name}, so this runs the image ${name}:latest`);
     return image(name, words);
   }
-  const service = serviceName(name, replicas);
+  const service = found ?? serviceName(name, replicas);
+  const isJob = runsAsJob(service, target, words);
+  const steps = dependencySteps(service, target.declared);
+  if (options.deps) await startDependencies(deployed, steps);
+  else if (options.deps === undefined) mentionStopped(steps, replicas);
+  if (isJob) return runJob(deployed, service);
   const request = {
     service,
     command: words,
@@ -124,19 +134,27 @@ async function run(name: string, words: string[], options: RunOptions): Promise<
   return runService(deployed, request, { variables, hasTerminal: wantsTerminal(options) });
 }
 
-function job(deployed: DeployedCluster, name: string, words: readonly string[]): Promise<number> {
+/**
+ * Whether the launcher runs it, and records the run. A job of a Compose file may also get a container, as a service does.
+ *
+ * @throws Error if another job is given a command or an option
+ */
+function runsAsJob(name: string, { jobs, declared }: Target, words: readonly string[]): boolean {
+  if (!jobs.includes(name)) return false;
+  const given = command.options.find(
+    (one) =>
+      !FOR_ALL.includes(one.attributeName()) && command.getOptionValueSource(one.attributeName()) === "cli",
+  );
+  const own = declared.find(({ service }) => service === name);
+  if (own?.isFromCompose) return !own.isInactive && words.length === 0 && given === undefined;
   if (words.length > 0)
     throw new Error(
       `${name} is a job, which runs as it was deployed; leave out the command, or run it in a service. ` +
         "If you mean an image, add its tag",
     );
-  const given = command.options.find(
-    (one) =>
-      !FOR_ALL.includes(one.attributeName()) && command.getOptionValueSource(one.attributeName()) === "cli",
-  );
   if (given !== undefined)
     throw new Error(`${given.long} is for images and services, and a job runs as it was deployed`);
-  return runJob(deployed, name);
+  return true;
 }
 
 async function image(name: string, typed: string[]): Promise<number> {
@@ -144,6 +162,7 @@ async function image(name: string, typed: string[]): Promise<number> {
   const options = command.opts<RunOptions>();
   const { entrypoint = [], cpus = 0.2, memory = 256 } = options;
   if (options.writeVolumes) throw new Error("--write-volumes is for services; an image has no volumes");
+  if (options.deps) throw new Error("--deps is for services and jobs; an image has no dependencies");
   return runImage(await cluster(), {
     ...options,
     image: name,

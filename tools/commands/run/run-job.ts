@@ -14,13 +14,19 @@ const HEAD_BYTES = 4096;
 
 /**
  * Runs a job now, prints its output, and returns 0, or 1 if the run fails. It goes on if this command is interrupted.
+ * For a dependency, an earlier success is enough, and the output goes to standard error.
  *
  * @throws Error if the connection to every master is lost before the run ends
  */
-export async function runJob(cluster: DeployedCluster, name: string): Promise<number> {
+export async function runJob(
+  cluster: DeployedCluster,
+  name: string,
+  { isDependency = false } = {},
+): Promise<number> {
   const { master = "" } = await askJobs(cluster);
   const others = cluster.masters.filter((other) => other !== master);
-  const time = onMaster({ ...cluster, masters: [master] }, launcherScript("ask-run", name)).stdout.trim();
+  const ask = launcherScript("ask-run", name, ...(isDependency ? ["once"] : []));
+  const time = onMaster({ ...cluster, masters: [master] }, ask).stdout.trim();
   // so that the run also happens if the leader fails now
   await onEach(cluster, others, launcherScript("ask-run", name, time));
   const wait = loginShellLine(launcherScript("wait-run", name, time));
@@ -31,7 +37,7 @@ export async function runJob(cluster: DeployedCluster, name: string): Promise<nu
     let head = "";
     ssh.stdout
       .on("data", (chunk: Buffer) => (head += chunk.toString("latin1", 0, HEAD_BYTES - head.length)))
-      .pipe(process.stdout);
+      .pipe(isDependency ? process.stderr : process.stdout);
     const [[status]] = await Promise.all([
       once(ssh, "close") as Promise<[number | null]>,
       showSteps(ssh.stderr),

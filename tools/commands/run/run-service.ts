@@ -4,17 +4,20 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { OneOffRequest } from "../../../lib/mesos/workloads/task-definitions/one-off-format";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { findHost } from "../../cluster-client/nodes";
-import { warn } from "../../terminal/print";
+import { progress, warn } from "../../terminal/print";
 import { COMMAND } from "../../terminal/command-name";
 import { enterTask, type Entry } from "../exec/enter-task";
 import { launchingMaster, OneRun } from "./one-run";
 import { StartLines } from "./start-lines";
 
-type Request = Omit<OneOffRequest, "isHeld">;
+type Request = Omit<OneOffRequest, "isHeld" | "fill">;
 type Session = Pick<Entry, "variables" | "hasTerminal">;
 
 /** Exit code of the launcher's `one-off-task` if the agents are too old to hold a container. */
 const CANNOT_HOLD = 3;
+
+/** Its exit code if the volumes must be filled first. */
+const UNFILLED = 5;
 
 /** Exit codes of a command that may have ended with its container, and how long Mesos may take to report why, in milliseconds. */
 const KILLED = [137, 143];
@@ -27,8 +30,17 @@ export async function runService(
   session: Session,
 ): Promise<number> {
   const master = await launchingMaster(cluster);
-  const start = (isHeld: boolean) => new OneRun(cluster, master, "--service", { ...request, isHeld });
-  const result = await attach(cluster, start(true), session);
+  const start = (more: Partial<OneOffRequest>) =>
+    new OneRun(cluster, master, "--service", { ...request, isHeld: false, ...more });
+  let run = start({ isHeld: true, fill: "check" });
+  let held = await heldLine(run);
+  if (held === undefined && (await run.ended) === UNFILLED) {
+    const status = await awaitFill(start({ fill: "now" }), request.service);
+    if (status !== 0) return status;
+    run = start({ isHeld: true });
+    held = await heldLine(run);
+  }
+  const result = await attach(cluster, run, held, session);
   if (typeof result === "number") return result;
   const input = fstatSync(0);
   if (input.isFile() || input.isFIFO())
@@ -40,13 +52,30 @@ export async function runService(
       `--env does not work, because ${result}; if the value is no secret, begin the command with: env NAME=VALUE`,
     );
   warn(`the command gets no input and no terminal, and its output must be text, because ${result}`);
-  return start(false).print();
+  return start({}).print();
+}
+
+/** Waits for the task that gives new volumes the files and owners of the image. Returns 0, or the exit code after Ctrl-C. */
+async function awaitFill(run: OneRun, service: string): Promise<number> {
+  progress(`${service}: preparing its volumes`);
+  run.output.resume();
+  const status = await run.ended;
+  if (status === 0 || run.isInterrupted) return status;
+  throw new Error(
+    `the volumes of ${service} could not be prepared (exit code ${status}); check that its image exists, ` +
+      `and that it mounts no folder on a file of the image. For the state of the volumes, run: npx ${COMMAND} status`,
+  );
 }
 
 /** Starts the command in the container that an agent holds. Returns its exit code, or why this is impossible. */
-async function attach(cluster: DeployedCluster, run: OneRun, session: Session): Promise<number | string> {
+async function attach(
+  cluster: DeployedCluster,
+  run: OneRun,
+  held: string | undefined,
+  session: Session,
+): Promise<number | string> {
   try {
-    const [, framework, agent] = (await heldLine(run))?.split(" ") ?? [];
+    const [, framework, agent] = held?.split(" ") ?? [];
     if (framework === undefined || agent === undefined) {
       const status = await run.ended;
       if (status === CANNOT_HOLD)

@@ -31,6 +31,7 @@ export interface Invocation {
     readonly verbose?: boolean;
     readonly pull?: boolean;
     readonly repair?: boolean;
+    readonly start?: boolean;
     /** More flags of the command, as the user would type them. */
     readonly flags?: readonly string[];
   };
@@ -45,6 +46,7 @@ export function commandLine(
   return [
     ...["npx", COMMAND, command, ...names.map(shellWord), ...(options.flags ?? [])],
     ...(["pull", "repair"] as const).flatMap((flag) => (options[flag] ? `--${flag}` : [])),
+    ...(options.start === false ? ["--no-start"] : []),
     // a value may be a secret
     ...(options.var ?? []).map((text) => `--var ${text.split("=")[0]}=…`),
     ...(options.varFile ?? []).map((file) => `--var-file ${shellWord(file)}`),

@@ -5,12 +5,14 @@ import type { Plan } from "../../terraform/plan";
 import type { PlannedStack, StackRunner } from "../../terraform/stack-runner";
 import { askMasters, type DeployPlan, summarize, type Summary } from "../summary";
 import { type Change, changesOf } from "../summary/changes";
+import type { Answers } from "../summary/declarations";
 import { nameList } from "../summary/name-list";
 import type { Item } from "../summary/summary";
 import { changedTriggers, type Job, type Tasks } from "../summary/tasks";
 import { removalsOf } from "./applications";
 import { blockOf } from "./dependencies";
 import { stackPart } from "./stack-part";
+import { isIdle, uploadNotes, uploadsUnder, withoutStarts } from "./unstarted";
 
 /** The plan of a whole stack, and the services and jobs to take from it. */
 export interface Whole {
@@ -20,6 +22,37 @@ export interface Whole {
   readonly included: readonly Job[];
   /** The applications of which all members are included. */
   readonly applications?: readonly string[];
+  /** From the masters, if they have been asked. */
+  readonly answers?: Answers;
+  /** False for `--no-start`. */
+  readonly starts?: boolean;
+}
+
+/**
+ * Plans `deploy --no-start`, which installs those of the included services and jobs that do not run.
+ *
+ * @throws Error if that needs a change that takes others down
+ */
+export async function planUnstarted(
+  runner: StackRunner,
+  whole: Whole,
+  signal: AbortSignal,
+): Promise<DeployPlan> {
+  const { planned, changes, tasks } = whole;
+  if (planned.plan === undefined) return planned;
+  const all = [...tasks.services, ...tasks.jobs];
+  const onlyCreates = changes.every(({ action = "create" }) => action === "create");
+  if (all.length === 0 && onlyCreates) return planned;
+  const answers = await askMasters(planned);
+  const live = all.filter((one) => !isIdle(one, tasks, answers));
+  const included = whole.included
+    .filter((one) => !live.includes(one))
+    .map((one) => ({ ...one, run: undefined }));
+  const held = uploadsUnder(live, planned.template, changes);
+  const template = withoutStarts(planned.template, included, held);
+  const idle = { planned: { ...planned, template }, changes, tasks, included, answers, starts: false };
+  const part = await planPart(runner, idle, [], signal);
+  return { ...part, notes: [...(part.notes ?? []), ...uploadNotes(held)] };
 }
 
 /**
@@ -28,11 +61,11 @@ export interface Whole {
  */
 export async function planPart(
   runner: StackRunner,
-  { planned, changes, tasks, included, applications = [] }: Whole,
+  { planned, changes, tasks, included, applications = [], answers: known, starts = true }: Whole,
   replaced: readonly string[],
   signal: AbortSignal,
 ): Promise<DeployPlan> {
-  const answers = await askMasters(planned);
+  const answers = known ?? (await askMasters(planned));
   const summary = summarize(planned, answers);
   const { leaving, orphans } = removalsOf(applications, changes, tasks, answers);
   const isOwn = (item: Item) =>
@@ -47,12 +80,15 @@ export async function planPart(
     included,
     waiting.length > 0,
     leaving,
+    starts,
   );
   const harm = harmOf(summary, [...tasks.services, ...tasks.jobs], new Set(targets));
   if (harm !== undefined) {
+    const refusal = starts
+      ? `${nameList(included.map(({ name }) => name))} cannot be deployed alone`
+      : "--no-start is not possible";
     throw new Error(
-      `${nameList(included.map(({ name }) => name))} cannot be deployed alone, because ${harm}; ` +
-        `deploy the whole stack: npx ${COMMAND} deploy ${planned.name}`,
+      `${refusal}, because ${harm}; deploy the whole stack: npx ${COMMAND} deploy ${planned.name}`,
     );
   }
   const scope = {
@@ -66,7 +102,10 @@ export async function planPart(
   );
   const rest = changes.filter(({ action, address }) => action !== undefined && !applied.has(address));
   const names = [...new Set(waiting.map(({ name }) => name))];
-  const pending = names.length > 0 || rest.length === 0 ? names : [plural(rest.length, "other resource")];
+  const pending =
+    names.length > 0 || rest.length === 0 || (!starts && included.length > 0)
+      ? names
+      : [plural(rest.length, "other resource")];
   const access = part.plan === undefined ? [] : summary.access.filter(isOwn);
   const staysOpen = names.length > 0 && access.some(({ detail }) => detail.includes("removes"));
   return {

@@ -55,6 +55,7 @@ export interface StackPart {
  * @param included from `withAwaited`
  * @param hasPending whether that plan changes other services or jobs
  * @param leaving the services and jobs that it removes
+ * @param starts false leaves out the steps that follow a start, such as the wait for the routes
  */
 export function stackPart(
   whole: Template,
@@ -63,6 +64,7 @@ export function stackPart(
   included: readonly Job[],
   hasPending: boolean,
   leaving: readonly Leaving[] = [],
+  starts = true,
 ): StackPart {
   const own = new Set(included.flatMap(resourcesOfTask));
   const others = new Set(
@@ -94,7 +96,7 @@ export function stackPart(
     if (ofOthers.has(blockOf(address))) return false;
     // This step records the links of all tasks as deployed.
     if (hasPending && "policies" in ((block?.triggers ?? {}) as Block)) return false;
-    if (type === "null_resource" && following.has(address)) return true;
+    if (type === "null_resource" && following.has(address)) return starts;
     return (action === "create" || action === "update") && (cluster !== undefined || FRONT.test(type));
   };
   const left = changes.filter(

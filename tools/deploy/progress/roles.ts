@@ -14,6 +14,8 @@ export interface Role extends Steps {
   readonly name: string;
   /** Name of the cluster, if it is known. */
   readonly cluster?: string;
+  /** Its last word, if that is not the usual one of its kind. */
+  readonly result?: string;
 }
 
 /** The step to show while a resource is created, changed or deleted. An action without a step takes no time. */
@@ -142,7 +144,9 @@ function scriptRole({ provisioner, triggers }: Block): Role | undefined {
     return { kind: "upload", name: String((triggers as Block).upload), create: "uploading" };
   for (const [pattern, kind, create] of SCRIPTS) {
     const name = pattern.exec(commands.join("\n"))?.[1];
-    if (name !== undefined) return { kind, name, create };
+    if (name === undefined) continue;
+    const isUnstarted = (triggers as Block | undefined)?.unstarted !== undefined;
+    return isUnstarted ? { kind, name, create: "installing", result: "created" } : { kind, name, create };
   }
   return undefined;
 }

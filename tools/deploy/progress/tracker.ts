@@ -103,7 +103,7 @@ export class Tracker {
     // An action without a step takes no time. The old objects of a resource count once.
     if ((role !== undefined && step === undefined) || this.work.has(`${action} ${address}`)) return;
     const subject = this.subjectOf(role);
-    if (role !== undefined && action === "create") subject.result = RESULTS[role.kind];
+    if (role !== undefined && action === "create") subject.result = role.result ?? RESULTS[role.kind];
     else if (role?.removes && action === "delete") subject.result ||= "removed";
     subject.left = ++subject.total;
     this.work.set(`${action} ${address}`, {

@@ -1,4 +1,4 @@
-import { byName, isTainted } from "./changes";
+import { byName, isTainted, triggersOf } from "./changes";
 import { withMasters } from "./comparison";
 import { arrival } from "./moves";
 import type { Summary } from "./summary";
@@ -35,10 +35,12 @@ function effectOf(job: Job, tasks: Tasks): Pick<JobItem, "action" | "detail"> {
   const declaration = isInstalled(job) ? declarations?.get(name) : undefined;
   const comparison = declaration && withMasters(job, declaration, tasks);
   const moves = arrival(declaration, tasks.teardownOf(name, resource.cluster));
+  const [before, after] = triggersOf(resource);
+  const resumption = before.unstarted ? "starts its schedule" : "ends its stop by hand";
   const reasons = [
     ...moves,
     ...(comparison?.reasons ?? []),
-    ...(declaration?.isPaused ? ["ends its stop by hand"] : []),
+    ...(declaration?.isPaused && !after.unstarted ? [resumption] : []),
   ];
   const detail = (outcome: string) => [reasons.join(", "), outcome].filter(Boolean).join("; ");
   if (run !== undefined && isInstalled({ resource: run }))

@@ -118,6 +118,9 @@ function effectOf(service: Task, tasks: Tasks, images: ReadonlyMap<string, strin
   const declarations = tasks.declaredOn(resource.cluster);
   const declaration = declarations?.get(name);
   const teardown = tasks.teardownOf(name, resource.cluster);
+  const [before, after] = triggersOf(resource);
+  if (after.unstarted) return { action: "create", reasons: [firstReplicas(service)], outcome: "not started" };
+  if (before.unstarted && declaration?.isPaused) return start(service, tasks);
   if (declaration?.isJob)
     return { action: "start", reasons: ["it was a job until now", firstReplicas(service)] };
   if (declaration === undefined && teardown?.before === undefined) return start(service, tasks);
@@ -225,7 +228,7 @@ function outageOf({ name, resource, old }: Task, { clusters, volumes }: Surround
 }
 
 function withOutage(own: Effect | undefined, outcome: string | undefined): Effect | undefined {
-  if (outcome === undefined || own?.action === "start") return own;
+  if (outcome === undefined || own?.action === "start" || own?.action === "create") return own;
   return { action: "restart", reasons: changesIn(own), outcome, hasDowntime: true };
 }
 

@@ -52,8 +52,12 @@ export interface Item<Action extends string = string> {
 export type MachineAction =
   "create" | "replace" | "resize" | "update" | "remove" | "set-up" | "clean" | "forget";
 
-/** `scale` starts or stops only the last replicas, and `check` only starts those that do not run as declared. `forget` leaves it running. */
-export type ServiceAction = "start" | "restart" | "may-restart" | "scale" | "check" | "stop" | "forget";
+/**
+ * `scale` starts or stops only the last replicas, and `check` only starts those that do not run as declared. `forget` leaves it running.
+ * `create` installs it without a start.
+ */
+export type ServiceAction =
+  "create" | "start" | "restart" | "may-restart" | "scale" | "check" | "stop" | "forget";
 
 /** A service that a plan changes. */
 export interface ServiceItem extends Item<ServiceAction> {

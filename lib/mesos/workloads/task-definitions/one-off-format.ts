@@ -1,5 +1,6 @@
 /** The request of `run SERVICE` to the launcher's `one-off-task`. It has no values of `--env`, which go straight to the agent. */
 export interface OneOffRequest {
+  /** A job will do too. */
   readonly service: string;
   /** Follows the entrypoint. If it is empty, the service's own command runs, unless `entrypoint` is given. */
   readonly command: readonly string[];
@@ -16,4 +17,6 @@ export interface OneOffRequest {
   readonly writeVolumes?: boolean;
   /** Whether the agent only prepares the container, and leaves the start of the command to `enter-task`. */
   readonly isHeld: boolean;
+  /** `check` fails if the volumes may not have been filled from the image yet, and `now` asks for the task that fills them instead. */
+  readonly fill?: "check" | "now";
 }

@@ -1,0 +1,44 @@
+import { readService } from "../../../launcher/model/declared";
+import { FIRST, Master, SECOND, SILENT, uploaded } from "./master";
+
+let master: Master;
+beforeEach(() => (master = new Master()));
+
+const create = (generation: string, version = "1") =>
+  master.command("create-service", ["web", "-", generation], `${uploaded("web-1", version)}\nend\n`);
+
+describe("create-service", () => {
+  it("installs a stopped service, which the next deploy starts", async () => {
+    expect(await create(FIRST)).toEqual(SILENT);
+    expect(readService(master, "web")).toMatchObject({ isPaused: true, wanted: [{ replica: "web-1" }] });
+
+    await master.deploy(SECOND, uploaded("web-1"));
+
+    expect(master.names().sort()).toEqual([`web-1-${FIRST}.json`, "web-1.wanted"]);
+  });
+
+  it("refuses a service that was started after the plan", async () => {
+    await master.deploy(FIRST, uploaded("web-1"));
+    const before = readService(master, "web");
+
+    expect(await create(SECOND, "2")).toMatchObject({ code: 1 });
+    expect(readService(master, "web")).toEqual(before);
+  });
+
+  it("leaves the routes to the start", async () => {
+    await create(FIRST);
+    master.put("web.unstarted", "web {}");
+
+    await master.command("resume-service", ["web"]);
+
+    expect([master.read("web.routes"), master.read("web.unstarted")]).toEqual(["web {}\n", ""]);
+  });
+
+  it("leaves no file after a removal", async () => {
+    master.serveSharedFile();
+    await create(FIRST);
+    await master.command("stop-service", ["web"]);
+
+    expect(master.names()).toEqual([]);
+  });
+});

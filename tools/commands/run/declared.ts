@@ -1,0 +1,42 @@
+/** The services and jobs of the program. The masters know neither their dependencies, nor those that are not deployed. */
+import type { OutlinedService } from "../../../lib/compose/service-outline";
+import type { Named } from "../../cluster-client/service-names";
+import { applicationOf } from "../../deploy/part/applications";
+import { type Job, tasksOf } from "../../deploy/summary/tasks";
+import { resourcesOf } from "../../deploy/unfinished-moves";
+import { composeServices } from "../../stacks/compose-services";
+import { readStack, stackFolder, stackNames } from "../../stacks/stack-files";
+import { whyUnusable } from "../../stacks/stale-stacks";
+import { listOf, type Template } from "../../stacks/template";
+
+export interface Declared extends Named, Pick<OutlinedService, "needs" | "isInactive"> {
+  readonly stack: string;
+  readonly cluster?: string;
+  readonly isFromCompose?: boolean;
+}
+
+/** Those of the last synth in the current folder. */
+export function readDeclared(): Declared[] {
+  if (whyUnusable(process.cwd()) !== undefined) return [];
+  return stackNames(".").flatMap((stack) => declaredIn(stack, readStack(stackFolder(".", stack))));
+}
+
+/** Those of one stack. */
+export function declaredIn(stack: string, template: Template): Declared[] {
+  const ofCompose = composeServices(template).map((one) => ({ ...one, stack, isFromCompose: true }));
+  const { services, jobs } = tasksOf(resourcesOf(template), [], new Map());
+  const all: Job[] = [...services, ...jobs];
+  const names = new Map(all.map(({ name, run, resource }) => [(run ?? resource).address, name]));
+  const others = all
+    .filter(({ name }) => !ofCompose.some(({ service }) => service === name))
+    .map(({ name, resource, definition }) => ({
+      stack,
+      cluster: resource.cluster,
+      service: name,
+      application: applicationOf(definition.info),
+      needs: listOf(resource.block?.depends_on)
+        .flatMap((address) => names.get(String(address)) ?? [])
+        .map((service) => ({ service, isAwaited: true })),
+    }));
+  return [...ofCompose, ...others];
+}
