@@ -83,10 +83,8 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     catalog,
     ...fromCluster(props),
   };
-  const services = withDataFolders(
-    read ? planWithPorts(read, settings, found, props) : [],
-    props.dataFolders,
-  );
+  const planned = read ? planWithPorts(read, settings, found, props) : [];
+  const services = withDataFolders(planned, props.dataFolders);
   reportClusterLimits(services, props);
   return {
     applicationName,
