@@ -216,8 +216,8 @@ describe("wait-service", () => {
   it.each([
     [["other", "1"], 1, logged("other: this master has no definition of it; deploy again")],
     [["../x", "1"], 1, logged("a task's name is a DNS label, got '../x'")],
-    [["web"], 2, "usage: wait-service NAME TIMEOUT_SEC\n"],
-    [["web", "soon"], 2, "usage: wait-service NAME TIMEOUT_SEC\n"],
+    [["web"], 2, "usage: wait-service NAME TIMEOUT_SEC [--started]\n"],
+    [["web", "soon"], 2, "usage: wait-service NAME TIMEOUT_SEC [--started]\n"],
   ])("refuses %j", async (args, code, stderr) => {
     expect(await host.run("wait-service", waitService, args)).toEqual({ code, stdout: "", stderr });
   });

@@ -16,7 +16,13 @@ const LOCK_SEC = 300;
 /** Time for which the command `ping` waits for the process. */
 export const START_SEC = 60;
 const SCRIPTS = ["bin/fetch-secrets", "bin/fill-volumes"];
-const LIBRARIES = ["lib/aws-signature.sh", "lib/launcher.sh", "lib/mesos.sh", "lib/sandbox.sh"];
+const LIBRARIES = [
+  "lib/aws-signature.sh",
+  "lib/count-failures",
+  "lib/launcher.sh",
+  "lib/mesos.sh",
+  "lib/sandbox.sh",
+];
 
 interface Installation {
   /** The folder that the deploy has uploaded. */

@@ -9,6 +9,7 @@ import { droppedOf, targetOf } from "../../protection/refusals";
 import { routesFile } from "../../routes/service-routes";
 import { AwaitedUpdate } from "../../updates/awaited";
 import { type Command, type Context, Failure, requireName } from "../command";
+import { withoutOptions } from "../deploy-options";
 import { endFrameworks } from "../ending";
 import { warnOfNoRoom } from "../jobs/job-room";
 import { awaitRoutes } from "../routes/await-routes";
@@ -35,8 +36,8 @@ const TOLD_FAILURES = 2;
  * The time limit begins again with each further replica that does.
  */
 export const waitService: Command = {
-  usage: "NAME TIMEOUT_SEC",
-  accepts: (args) => args.length === 2 && /^\d+$/.test(args[1] ?? ""),
+  usage: "NAME TIMEOUT_SEC [--started]",
+  accepts: (args) => withoutOptions(args).length === 2 && /^\d+$/.test(args[1] ?? ""),
   // The state of certificates belongs to another user.
   isHosted: (host, [name = ""]) => !host.files.exists(routesFile(host, name)),
   async run(context, args) {
@@ -45,7 +46,7 @@ export const waitService: Command = {
     const { wanted: all, scale } = service;
     const wanted = all.slice(0, scale?.replicas);
     if (all.length === 0) throw new Failure(`${name}: this master has no definition of it; deploy again`);
-    const update = new AwaitedUpdate(context, service);
+    const update = new AwaitedUpdate(context, service, args.includes("--started"));
     await new Wait(context, name, all, Number(args[1]), update).untilStarted();
     await update.confirm();
     await warnOfNoRoom(context, { beside: name });
@@ -133,6 +134,7 @@ class Wait {
       );
       const records = new Map(lacking.map((want) => [want, readRecord(context, want.id)]));
       await this.failIfRefused(view, records);
+      this.update.leaveIfStarting(view, verdict === "late");
       if (verdict === "late") return this.failLate(view, lacks);
       await this.failIfCrashing(view, records, deadline);
       await this.tellRepeatedEnd(view, records, deadline);

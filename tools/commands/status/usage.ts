@@ -15,6 +15,9 @@ const MIB = 2 ** 20;
 /** Memory that Mesos adds to the limit of a task for its executor, whose use is measured with the task's. */
 const EXECUTOR = 32 * MIB;
 
+/** The reservation of a Compose service that states none. */
+const LEAST = 32 * MIB;
+
 /** What a task uses, as its agent measures it. The fields have the same names in `status --usage --json`. */
 export interface TaskUsage {
   readonly framework: string;
@@ -98,7 +101,7 @@ const REMARKS: readonly [applies: (usage: ReplicaUsage) => boolean, remark: stri
   ],
   [
     ({ memory_bytes: used, memory_reserved_bytes: reserved = 0, memory_limit_bytes: limit }) =>
-      limit !== undefined && (used ?? 0) > reserved + EXECUTOR,
+      limit !== undefined && reserved > LEAST && (used ?? 0) > reserved + EXECUTOR,
     "more memory used than reserved, so Linux may kill it if its agent runs out; to prevent that, raise 'memoryMiB'",
   ],
   [

@@ -211,6 +211,10 @@ function labelEntries(key: string, value: string): Entry[] {
   switch (key.slice(LABEL.length)) {
     case "update":
       return [["updateStrategy", "name", value]];
+    case "restart":
+      return [["restarts after failures", "name", value]];
+    case "retries":
+      return [["healthCheck: retries", "number", value]];
     case "secrets": {
       // `lib/compose/secret-files.ts` appends a hash.
       const [given, hash] = value.split("#values:");
