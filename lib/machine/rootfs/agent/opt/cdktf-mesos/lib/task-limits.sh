@@ -70,9 +70,14 @@ follow_usage() {
   done
 }
 
-# Has Mesos set the ulimits and drop capabilities, as its last steps. A non-root user has its capabilities by now.
+# Has Mesos set the ulimits and the capabilities, as its last steps. A non-root user has its capabilities by now.
 limit_process() {
   local given limit name soft hard limits=''
+  if [[ -n ${settings[ADDED_CAPABILITIES]:-} ]]; then
+    # A definition can add no others to those of mesos-agent.service.
+    change_launch_info '(.bounding_capabilities | objects | .capabilities) += ["AUDIT_WRITE", "SETFCAP" | select(inside($added))]' \
+      --arg added "${settings[ADDED_CAPABILITIES]}"
+  fi
   if [[ -n ${settings[DROPPED_CAPABILITIES]:-} ]]; then
     change_launch_info '(.bounding_capabilities, .effective_capabilities | objects | .capabilities | arrays) -= ($dropped | split(" "))' \
       --arg dropped "${settings[DROPPED_CAPABILITIES]}"

@@ -4,7 +4,7 @@
 #
 # The settings come from process-info.ts in the library, and those named IMAGE_… from image-settings.jq.
 
-# A file system in memory that only this task's executor sees. check-task reads it.
+# A file system in memory that only this task's executor sees. task-rights.pl reads it.
 readonly TASK_STATE=/run/cdktf-mesos-task
 
 refuse() {
@@ -80,10 +80,10 @@ stop_signal() {
   echo "$number"
 }
 
-# Writes for check-task how the task runs, as texts that each end with NUL. Those of the image come last, as they may hold NUL.
-prepare_check() {
+# Writes for task-rights.pl how the task runs, as texts that each end with NUL. Those of the image come last, as they may hold NUL.
+save_settings() {
   local words=${settings[IMAGE_CHECK]:-[]} groups='' name
-  if [[ ${settings[HEALTH_CHECK]} == image && $words == '[]' ]]; then
+  if [[ ${settings[HEALTH_CHECK]:-} == image && $words == '[]' ]]; then
     refuse "the image has no HEALTHCHECK; use another 'healthCheck' than HealthCheck.fromImage"
   fi
   if ((uid > 0)); then groups=$(id --groups -- "$user_name"); fi
@@ -96,9 +96,18 @@ prepare_check() {
         .working_directory, ($words | length), $words[], (.environment.variables[] | "\(.name)=\(.value)")
       | "\(.)\u0000"' <<<"$MESOS_CONTAINERIZER_LAUNCH_INFO"
     for name in "${!settings[@]}"; do
-      if [[ $name == WORD_* ]]; then printf '%s\0' "CDKTF_MESOS_$name=${settings[$name]}"; fi
+      if [[ $name == WORD_* || $name == INIT || $name == SECCOMP ]]; then printf '%s\0' "CDKTF_MESOS_$name=${settings[$name]}"; fi
     done
   } >"$TASK_STATE/settings"
+}
+
+# Starts a task that sees only its own processes: start_isolated COMMAND…
+start_isolated() {
+  # These reap zombies themselves, and fail or warn unless they are process 1.
+  if [[ $program == /init || ${program##*/} =~ ^(tini|tini-static|dumb-init|catatonit|s6-svscan|my_init)$ ]]; then settings[INIT]=none; fi
+  save_settings
+  if [[ -n ${CDKTF_MESOS_HELD:-} ]]; then exec perl -e sleep held "$OWN/run-attached" "$@"; fi
+  exec "$OWN/supervise-task" "$(stop_signal)" own "$TASK_STATE/pid" "$@"
 }
 
 # Becomes the supervisor of the task: start_task COMMAND…
@@ -106,6 +115,7 @@ prepare_check() {
 # For a check with a command, Mesos enters the mounts of this process. Its own kind of check must find the container there. Ours must find
 # the agent, and enters the container by itself.
 start_task() {
+  if [[ -n ${settings[INIT]:-} ]]; then start_isolated "$@"; fi
   local supervise=("$OWN/supervise-task" "$(stop_signal)") unshare=(unshare --mount --cgroup --ipc)
   # The init of s6-overlay must have the process id 1. It keeps the /proc that is there, with other numbers: health checks with a command
   # enter the task's mounts, but not its process ids.
@@ -116,6 +126,6 @@ start_task() {
     exec perl -e sleep held "${unshare[@]}" "$@"
   fi
   [[ -n ${settings[HEALTH_CHECK]:-} ]] || exec "${unshare[@]}" "${supervise[@]}" '' "$@"
-  prepare_check
+  save_settings
   exec "${supervise[@]}" "$TASK_STATE/pid" "${unshare[@]}" "$@"
 }
