@@ -1,10 +1,16 @@
 /** The kernel sends a flow to the same replica for as long as its packets come. This finds the flows whose replica has ended. */
 import { ADDRESS_RANGE, type ServiceAddress } from "../../launcher/addresses/table";
+import { isInReplicaRange, REPLICA_RANGE } from "./replica-addresses";
 import type { Services } from "./rules";
 
 type Words = readonly [string, ...string[]];
 
-export const LIST_FLOWS: Words = ["conntrack", "--dump", "--family", "ipv4", "--orig-dst", ADDRESS_RANGE];
+/** The command that lists the flows to these services. conntrack takes only one range. */
+export function listFlows(services: Services): Words {
+  const list: Words = ["conntrack", "--dump", "--family", "ipv4", "--orig-dst"];
+  if (![...services.keys()].some(isInReplicaRange)) return [...list, ADDRESS_RANGE];
+  return ["sh", "-c", `"$@" ${ADDRESS_RANGE} && exec "$@" ${REPLICA_RANGE}`, "sh", ...list];
+}
 
 /** Ends the sockets that a filter on standard input selects. Those that the replica has closed may have unread data, and stay. */
 export const END_SOCKETS: Words = [
@@ -48,7 +54,7 @@ export interface StaleFlows {
   readonly lingers: boolean;
 }
 
-/** @param listing the output of `LIST_FLOWS` */
+/** @param listing the output of `listFlows` */
 export function staleFlows(listing: string, services: Services): StaleFlows {
   if (!listing.includes("src=")) return { filters: [], deletions: [], lingers: false };
   const byAddress = new Map([...services.values()].map((one) => [one.address, one]));

@@ -1,13 +1,13 @@
 /** Has the kernel translate the fixed addresses of services: in the network of each container, and in that of the agent. */
-import { ADDRESSES } from "../../launcher/addresses/table";
 import type { Tables } from "../../launcher/feed/table";
 import { MEMBERS } from "../../launcher/protection/tables";
 import type { Follower, StartFollower } from "../follower";
 import type { Machine } from "../machine";
 import { hasOwnNetwork, runIn } from "../network/containers";
 import { watchHostTables } from "../network/host-rules";
-import { END_SOCKETS, endsFlows, LIST_FLOWS, staleFlows } from "./flows";
+import { END_SOCKETS, endsFlows, listFlows, staleFlows } from "./flows";
 import { type Network, networksOf, type Result, runInEach } from "./networks";
+import { AllAddresses } from "./replica-addresses";
 import { addRoute, removeRoute } from "./route";
 import { allRules, changedRules, NO_RULES, type Services, TABLE_NAME } from "./rules";
 
@@ -19,6 +19,7 @@ const LOAD = ["nft", "--file", "-"];
 export const followAddresses: StartFollower = (machine, wake) => new Addresses(machine, wake);
 
 class Addresses implements Follower {
+  private readonly all = new AllAddresses();
   /** The services that each network has, where that is known. */
   private loaded = new Map<Network, Services>();
   /** The networks that had open connections to a replica that is being stopped. Listing flows takes the kernel about 10 ms for each. */
@@ -36,7 +37,7 @@ class Addresses implements Follower {
 
   public async apply(tables: Tables): Promise<void> {
     const { machine } = this;
-    const services = tables.get(ADDRESSES);
+    const services = this.all.of(tables);
     if (services === undefined) return;
     if (services.size === 0) return this.remove();
     this.isUsed = true;
@@ -107,7 +108,7 @@ class Addresses implements Follower {
 
   /** These commands fail for flows and containers that have ended meanwhile. */
   private async endFlows(networks: readonly Network[], services: Services): Promise<void> {
-    for (const { network, output } of await runInEach(this.machine, networks, LIST_FLOWS)) {
+    for (const { network, output } of await runInEach(this.machine, networks, listFlows(services))) {
       const { filters, deletions, lingers } = staleFlows(output, services);
       if (lingers) this.lingering.add(network);
       else this.lingering.delete(network);
@@ -122,7 +123,7 @@ class Addresses implements Follower {
       for (const filter of some) await runIn(this.machine, network, END_SOCKETS, filter);
     };
     await end(filters);
-    for (const { output } of await runInEach(this.machine, [network], LIST_FLOWS))
+    for (const { output } of await runInEach(this.machine, [network], listFlows(services)))
       await end(staleFlows(output, services).filters);
   }
 

@@ -9,7 +9,9 @@
  */
 import { ADDRESS_RANGE, type ServiceAddress } from "../../launcher/addresses/table";
 import type { Rows } from "../../launcher/feed/table";
+import { isInReplicaRange } from "./replica-addresses";
 
+/** By the name of a service, or by the address of a replica. */
 export type Services = Rows<ServiceAddress>;
 
 /** `forget.sh` knows this name too. */
@@ -31,18 +33,19 @@ export function allRules(services: Services, network: "agent" | "container"): st
   const numbers = Array.from({ length: depthOf(services) }, (_, index) => index + 1).reverse();
   // The owner of a host may use parts of the range on other links.
   const outward = network === "agent" ? 'oifname "weave"' : 'oifname != "lo"';
-  const toRange = `ip daddr ${ADDRESS_RANGE} ${outward}`;
+  const toOurs = (action: string): string[] => [ADDRESS_RANGE, "@replicas"].map((some) => `ip daddr ${some} ${outward} ${action}`);
   const lines = [
+    "set replicas { type ipv4_addr; }",
     ...numbers.map((number) => `map target_${number} { type ipv4_addr : ipv4_addr; }`),
     chain(
       "choose",
       numbers.map((n) => `${n === 1 ? "" : `numgen random mod ${n} 0 `}dnat to ip daddr map @target_${n}`),
     ),
-    chain("translate", ["type nat hook output priority -100", `${toRange} goto choose`]),
+    chain("translate", ["type nat hook output priority -100", ...toOurs("goto choose")]),
     chain("refuse", [
       "type filter hook output priority -90",
-      `${toRange} meta l4proto tcp reject with tcp reset`,
-      `${toRange} reject`,
+      ...toOurs("meta l4proto tcp reject with tcp reset"),
+      ...toOurs("reject"),
       // A packet that comes too late is not translated back, and its answer would reset the connection:
       // https://github.com/moby/libnetwork/issues/1090
       `${outward} tcp flags == rst ct state invalid drop`,
@@ -79,8 +82,10 @@ function changedElements(before: Services, after: Services): string {
         (maps[index] ??= []).push(verb === "add" ? `${address} : ${target}` : address);
       });
     }
+    const replicas = [...own.keys()].filter((key) => isInReplicaRange(key) && !other.has(key));
     return maps
       .map((all, index) => `${verb} element ${TABLE} target_${index + 1} { ${all.join(", ")} }\n`)
+      .concat(replicas.map((address) => `${verb} element ${TABLE} replicas { ${address} }\n`))
       .join("");
   };
   return commands("delete", before, after) + commands("add", after, before);

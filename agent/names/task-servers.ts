@@ -2,6 +2,7 @@
 import type { Rows } from "../../launcher/feed/table";
 import { groupBy } from "../../launcher/model/view";
 import type { Application, NamedTask } from "../../launcher/names/tables";
+import { namedReplicas } from "../addresses/replica-addresses";
 import type { Machine } from "../machine";
 import type { Fixed } from "./cluster";
 import { type Hosts, hostsFile, serverLines } from "./hosts";
@@ -46,15 +47,17 @@ export class TaskServers {
     // Made once, as they are nearly all the lines of each container.
     const common = linesOf(serviceHosts(tasks, fixed));
     const byApplication = groupBy(tasks, ({ names }) => names?.[0] ?? "");
+    const replicasOf = groupBy(namedReplicas(applications, tasks, fixed), ({ service }) => service);
     for (const id of containers) {
       const [name = "", address = "", ...aliases] =
         this.machine.files.read(`${this.folder}/tasks/${id}`)?.match(/\S+/g) ?? [];
       const [application, members = []] = [applications.get(name), byApplication.get(name)];
       if (application === undefined) continue;
-      const shared = aliasHosts(application, members, fixed);
+      const shared = aliasHosts(application, members, fixed, replicasOf);
       const service = members.find(({ addresses }) => addresses.includes(address))?.service;
+      const replicas = replicasOf.get(service ?? "");
       // Aliases come first, as dnsmasq gives an address the first of its names. They also win over services.
-      const own = new Map([...shared, ...ownHosts({ address, aliases, service }, shared, fixed)]);
+      const own = new Map([...shared, ...ownHosts({ address, aliases, service }, shared, fixed, replicas)]);
       const lines = linesOf(own).concat(common.filter((one) => !own.has(one.name)));
       for (const file of ["servers", "hosts"] as const)
         this.replace(id, file, lines.map((one) => one[file]).join(""));

@@ -459,6 +459,8 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
         "images/bin/supervise-task",
         "images/bin/check-task",
         "images/bin/task-command",
+        ...["images/bin/check-port", "images/bin/task-init", "images/bin/run-attached"],
+        ...["lib/task-identity.sh", "lib/task-namespaces.pl", "lib/task-rights.pl", "lib/seccomp.pl"],
         "lib/image-volumes.sh",
         "images/bin/follow-image",
         "images/bin/grant-access",

@@ -55,6 +55,7 @@ export interface Service {
   readonly ulimits?: Readonly<Record<string, { readonly soft: number; readonly hard?: number }>>;
   readonly cap_add?: readonly string[];
   readonly cap_drop?: readonly string[];
+  readonly init?: boolean;
   readonly security_opt?: readonly string[];
   readonly mem_limit?: number;
   readonly mem_reservation?: number;

@@ -2,6 +2,7 @@
 import { Protection } from "../task-properties/protection-options";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { ADDRESS_LEVEL } from "./address-format";
+import { CONTAINER_LEVEL, INIT_VARIABLE } from "./container-format";
 import { IMAGE_VOLUMES_PATH, needsWrapper, type TaskInfo, USER_VARIABLE } from "./definition-format";
 import { PROTECTION_LEVEL } from "./policy-format";
 import { volumeInfo } from "./volume-info";
@@ -25,6 +26,10 @@ const VARIABLES: Readonly<Record<string, AgentNeed>> = {
   [USER_VARIABLE]: { property: "user", level: 0 },
   CDKTF_MESOS_MAY_COMPLETE: { property: "mayComplete", level: 4 },
   CDKTF_MESOS_DROPPED_CAPABILITIES: { property: "capabilities", level: 1 },
+  // These come only with `INIT_VARIABLE`, which is listed below.
+  CDKTF_MESOS_OWN_NETWORK: { property: "defaultsVersion", level: 0 },
+  CDKTF_MESOS_CONTAINER_NAME: { property: "defaultsVersion", level: 0 },
+  CDKTF_MESOS_NUMBERED_FROM: { property: "defaultsVersion", level: 0 },
 };
 
 /** Properties that need a renewed agent, although they set no such variable. */
@@ -34,6 +39,7 @@ const OTHERS: readonly (AgentNeed & { isUsed(spec: TaskSpec): boolean })[] = [
     level: 4,
     isUsed: (spec) => spec.volumes.some(({ path }) => path === IMAGE_VOLUMES_PATH),
   },
+  { property: "defaultsVersion", level: CONTAINER_LEVEL, isUsed: (spec) => INIT_VARIABLE in spec.environment },
   { property: "application", level: 1, isUsed: (spec) => spec.application !== undefined },
   { property: "memoryLimitMiB", level: 1, isUsed: (spec) => (spec.memoryLimitMiB ?? 0) > spec.memoryMiB },
   // `withMounts` adds the variables of these four to the task's own.

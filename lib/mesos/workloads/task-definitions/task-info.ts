@@ -1,6 +1,7 @@
 import { GROUP_NEEDED, groupResource } from "../placement/groups";
 import { LEVEL_NEEDED, levelResource } from "../placement/level";
 import { agentNeeds } from "./agent-needs";
+import { atAnyAddress, identityVariables } from "./container-info";
 import { limitVariables, memoryLimit } from "./limit-info";
 import {
   type CommandInfo,
@@ -88,7 +89,7 @@ function infoAnywhere(spec: TaskSpec): TaskInfo {
       network_infos: onHost ? undefined : [networkInfo(spec)],
       volumes: spec.volumes.length > 0 ? spec.volumes.map(volumeInfo) : undefined,
     },
-    health_check: spec.healthCheck?._info(spec.followsDocker),
+    health_check: atAnyAddress(spec, spec.healthCheck?._info(spec.followsDocker)),
     kill_policy: killPolicy(spec.killGraceSec),
     labels: { labels },
     discovery: {
@@ -123,7 +124,7 @@ function scalar(name: string, value: number): Scalar {
 function commandInfo(spec: TaskSpec): CommandInfo {
   const { shellCommand, command, args, user, environment, secrets } = spec;
   const given = user === undefined ? environment : { ...environment, [USER_VARIABLE]: user };
-  const settings = { ...limitVariables(spec), ...hostVariables(spec), ...processVariables(spec) };
+  const settings = { ...limitVariables(spec), ...hostVariables(spec), ...processVariables(spec), ...identityVariables(spec) };
   const plain = Object.entries({ ...given, ...settings }).map(([name, value]) => ({ name, value }));
   // The launchers fill in the values.
   const secret = Object.entries(secrets).map(([name, { _stored }]) => ({

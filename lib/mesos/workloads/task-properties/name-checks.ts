@@ -6,7 +6,7 @@ import { validateKnown } from "../../../private/known-at-synth";
 import type { NameOptions } from "./name-options";
 import { validateTexts } from "./text-checks";
 
-const MOST_ALIASES = 32;
+export const MOST_ALIASES = 32;
 const MOST_HOSTS = 100;
 
 /** Limits of a name in DNS, and of the host name in Linux. */

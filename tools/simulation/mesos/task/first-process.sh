@@ -1,5 +1,7 @@
 #!/usr/bin/env bash
 # The first process of a container: runs its command as Mesos' executor does, and ends with its exit code.
+#
+# It also stands for the `mesos-containerizer launch` that is process 1 under the real Mesos: root with all capabilities, on the agent's files.
 set -uo pipefail
 
 # Sends SIGTERM to the command, and to all that can be reached from there by children and sessions, which include process groups.

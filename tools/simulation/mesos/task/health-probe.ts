@@ -19,12 +19,13 @@ export async function probeHealth(
   enter: Entrances,
 ): Promise<CheckResult> {
   const timeoutMs = Number(check.timeout_seconds ?? 20) * 1000;
-  if (check.tcp) {
+  // Mesos goes by the type, and ignores the fields of the others.
+  if (check.tcp && check.type !== "COMMAND") {
     const connect = `exec 3<>/dev/tcp/${LOOPBACK}/${Number(check.tcp.port)}`;
     const { code } = await run(enter.network(["bash", "-c", connect]), timeoutMs);
     return code === 0 ? {} : { error: "TCP connection failed" };
   }
-  if (check.http) {
+  if (check.http && check.type !== "COMMAND") {
     const { scheme = "http", port, path = "/" } = check.http;
     const url = `${scheme}://${LOOPBACK}:${port}${path}`;
     const args = ["-s", "-S", "-L", "-k", "-g", "-o", "/dev/null", "-w", "%{http_code}", url];

@@ -43,7 +43,7 @@ export function answerFromFiles(server: NameServer, message: Buffer): Buffer | u
 function addressesOf(server: NameServer, name: string): string[] {
   const hosts = read(server, "hosts", " ");
   const of = (asked: string) => hosts.flatMap(([address = "", own]) => (own === asked ? [address] : []));
-  const isFixed = (address: string) => /^2[45]\d\./.test(address);
+  const isFixed = (address: string) => /^(2[45]\d|10\.(19[2-9]|2\d\d))\./.test(address);
   return !server.hasFixedAddresses && of(name).some(isFixed) ? of(`tasks.${name}`) : of(name);
 }
 

@@ -1,0 +1,81 @@
+/** The container of a service: its process 1, its rights, and the names of its replicas. */
+import { type Init, INIT_VARIABLE, REPLICAS_PREFIX } from "../../mesos/workloads/task-definitions/container-format";
+import { capabilityName, DEFAULT_CAPABILITIES } from "../../mesos/workloads/task-properties/limit-checks";
+import { MOST_ALIASES } from "../../mesos/workloads/task-properties/name-checks";
+import { type ComposeService, defined, type Properties } from "./service";
+
+/** Docker's default capabilities that services have since `V11`. `NET_RAW` would bypass protection, and `MKNOD` would reach the disks. */
+const ADDED = ["AUDIT_WRITE", "SETFCAP"];
+
+/** Capabilities without which most programs go on. */
+const DISPENSABLE = [
+  ...[...ADDED, "NET_RAW", "MKNOD", "IPC_LOCK"],
+  ...["SYS_NICE", "SYS_RESOURCE", "SYS_PTRACE", "DAC_READ_SEARCH"],
+];
+
+/** An option that replaces Docker's own filter. */
+const OTHER_SECCOMP = /^seccomp[:=](?!builtin$)/;
+
+/**
+ * Adds those of the container to the properties of a service, and reports what a task cannot get.
+ *
+ * @param project its name under Compose; undefined before `V11`, whose definitions must stay as they are
+ */
+export function withContainer(service: ComposeService, project: string | undefined, given: Properties): Properties {
+  const { read_only, platform, security_opt = [] } = service.keys;
+  reportCapabilities(service, project === undefined ? [] : ADDED);
+  reportSecurityOptions(service, project !== undefined);
+  if (platform && !/^(?:linux\/)?(?:amd64|x86_64)(?:\/v\d)?$|^linux$/.test(platform))
+    service.report("refused", ["platform"], "agents are linux/amd64; remove it");
+  // Under Docker, ports below 1024 need no capability.
+  const kept = DEFAULT_CAPABILITIES.filter((name) => name === "NET_BIND_SERVICE" || keeps(service, name));
+  const capabilities = kept.length < DEFAULT_CAPABILITIES.length ? kept : undefined;
+  const properties = defined({ ...given, readOnlyRoot: read_only || undefined, capabilities });
+  if (project === undefined) return properties;
+  const added = ADDED.filter((name) => keeps(service, name));
+  const environment = {
+    ...given.environment,
+    [INIT_VARIABLE]: initOf(service),
+    ...(added.length > 0 && { CDKTF_MESOS_ADDED_CAPABILITIES: added.join(" ") }),
+    ...(!security_opt.some((option) => OTHER_SECCOMP.test(option)) && { CDKTF_MESOS_SECCOMP: "true" }),
+  };
+  return { ...properties, environment, aliases: withReplicaNames(service, project, given.aliases) };
+}
+
+function keeps({ keys: { cap_add = [], cap_drop = [] } }: ComposeService, name: string): boolean {
+  const dropped = cap_drop.map(capabilityName);
+  return cap_add.map(capabilityName).includes(name) || !(dropped.includes(name) || dropped.includes("ALL"));
+}
+
+function initOf({ keys: { init, healthcheck } }: ComposeService): Init {
+  if (init !== undefined) return init ? "stays" : "none";
+  // Such a check expects the program there.
+  return healthcheck?.test?.some((word) => /\/proc\/1\/(?!fd\/[12]|environ)/.test(word)) ? "none" : "follows";
+}
+
+function withReplicaNames({ name, taskName }: ComposeService, project: string, aliases: string[] = []): string[] {
+  if (aliases.length >= MOST_ALIASES) return aliases;
+  const usual = `${project}-${name}`.toLowerCase();
+  const isValid = usual.length < 60 && usual.split(".").every((label) => /^\w[\w-]*$/.test(label));
+  return [...aliases, REPLICAS_PREFIX + (isValid && !usual.endsWith(".localhost") ? usual : taskName)];
+}
+
+function reportCapabilities(service: ComposeService, added: readonly string[]): void {
+  service.keys.cap_add?.map(capabilityName).forEach((name, index) => {
+    if (DEFAULT_CAPABILITIES.includes(name) || added.includes(name)) return;
+    const path = ["cap_add", index];
+    if (DISPENSABLE.includes(name)) service.report("warning", path, `a task does not get ${name}; most programs run without it`);
+    else service.report("refused", path, `a task cannot get ${name}; remove it, or run this service elsewhere`);
+  });
+}
+
+function reportSecurityOptions(service: ComposeService, hasFilter: boolean): void {
+  service.keys.security_opt?.forEach((option, index) => {
+    const warn = (text: string): void => service.report("warning", ["security_opt", index], text);
+    if (/^no-new-privileges(?:[:=]true)?$/.test(option)) return;
+    if (!hasFilter) warn("has no effect: tasks have no profiles for seccomp or AppArmor, and never gain privileges");
+    else if (!option.startsWith("seccomp")) warn("has no effect: tasks have no profiles for AppArmor or SELinux, and never gain privileges");
+    else if (!/^seccomp[:=](?:unconfined|builtin)$/.test(option))
+      warn("the profile is not read, so the service runs without a filter; remove it to get the default one");
+  });
+}

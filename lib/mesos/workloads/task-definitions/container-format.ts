@@ -1,0 +1,18 @@
+/** How a definition asks for a container like Docker's. This file is part of the agent's bundle, so it imports nothing. */
+
+/** The level of the agents that carry this out. */
+export const CONTAINER_LEVEL = 6;
+
+/** Variable that gives a task process ids of its own, `HOSTNAME` and `/.dockerenv`. Its value is an `Init`. */
+export const INIT_VARIABLE = "CDKTF_MESOS_INIT";
+
+/** Process 1 is an init that `follows` the main process to another user, or `stays` with the task's. With `none`, it is the main process. */
+export type Init = "follows" | "stays" | "none";
+
+/** The alias `_replicas.NAME` gives the replicas of its service the names `NAME-1`, `NAME-2` and so on, and each an address that stays. */
+export const REPLICAS_PREFIX = "_replicas.";
+
+/** The `NAME` of that alias, if it is among these. */
+export function containerNameIn(aliases: readonly string[]): string | undefined {
+  return aliases.find((alias) => alias.startsWith(REPLICAS_PREFIX))?.slice(REPLICAS_PREFIX.length);
+}
