@@ -1,11 +1,13 @@
 /** The follower with the real nftables, conntrack and ss. */
 import { followAddresses } from "../../../agent/addresses/follower";
+import { AllAddresses } from "../../../agent/addresses/replica-addresses";
 import type { Follower } from "../../../agent/follower";
 import { ADDRESSES, type ServiceAddress } from "../../../launcher/addresses/table";
 import { Tables } from "../../../launcher/feed/table";
 import { addressesOf, permissionsOf } from "../../../launcher/protection/permissions";
 import type { Policy } from "../../../launcher/protection/policies";
 import { rulesOf } from "../../../launcher/protection/rules";
+import { replica, stateOf, tablesOf as namesOf } from "../names/states";
 import { type Request, SmallNetwork } from "./small-network";
 
 const CONTAINERS = { web: "10.32.0.2", db1: "10.32.0.3", db2: "10.32.0.4", other: "10.32.0.5" };
@@ -109,6 +111,28 @@ describe.each(["web", "agent"])("in the network of %s", (client) => {
     await serve({ targets: [db2] });
     expect(await askBoth("kept")).toEqual(["ECONNABORTED", "db2"]);
   });
+});
+
+it("the address of a replica follows it, and goes to the others while it does not run", async () => {
+  const tables = (running: string[], targets = running): Tables => {
+    const state = stateOf(running.map((address, index) => replica(`db-${index + 1}`, address)));
+    const row = { address: FIXED, targets, draining: running.filter((one) => !targets.includes(one)) };
+    return namesOf(state, { aliases: { db: "blog _replicas.shop-db" } }).with(ADDRESSES, new Map([["db", row]]));
+  };
+  const [, first = "", second = ""] = new AllAddresses().of(tables([db1, db2]))?.keys() ?? [];
+  const askBoth = async () => [await network.ask("web", first), await network.ask("web", second)];
+
+  await follower.apply(tables([db1, db2], [db1]));
+  expect(await askBoth()).toEqual(["db1", "db2"]);
+  expect(await network.ask("other", first)).toBe("silence");
+  await network.ask("web", first, { key: "replica" });
+
+  await follower.apply(tables([db2]));
+  expect(await askBoth()).toEqual(["db2", "db2"]);
+  expect(await network.ask("web", first, { key: "replica", onlyWaits: true })).toBe("ECONNABORTED");
+
+  await follower.apply(tables([]));
+  expect(await askBoth()).toEqual(["ECONNREFUSED", "ECONNREFUSED"]);
 });
 
 it("closes more sockets than fit into one filter", async () => {

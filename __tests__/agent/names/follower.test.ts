@@ -231,3 +231,41 @@ describe("without a feed", () => {
     expect(asked).toHaveBeenCalledTimes(times);
   });
 });
+
+describe("the replicas of a Compose service", () => {
+  const NAMES = "blog _replicas.shop-web www";
+  const PRIVATE = expect.stringMatching(/^10\.(19[2-9]|2\d\d)\.\d+\.\d+$/);
+  const run = (addresses: string[], declared: object = { fixed }) => {
+    const tasks = addresses.map((address, index) => replica(`web-${index + 1}`, address, NAMES));
+    return follower.apply(tablesOf(stateOf(tasks), { aliases: { web: NAMES }, ...declared }));
+  };
+
+  it("have private addresses that stay, and the service's name lists them", async () => {
+    const lookUp = container("client", "blog 10.32.0.9 client");
+    await run([]);
+    const first = lookUp("www");
+    await run(["10.32.0.2", "10.32.0.3"]);
+    const both = ["shop-web-1", "shop-web-2"].map(lookUp);
+    await run(["10.32.0.4", "10.32.0.5"]);
+
+    expect([first, both]).toEqual([PRIVATE, [first, PRIVATE]]);
+    expect(["web-1", "web-2"].map(lookUp)).toEqual(both);
+    expect(["www", "tasks.www", "shop-web-3"].map(lookUp)).toEqual([both.sort().join(), "10.32.0.4,10.32.0.5", ""]);
+  });
+
+  it("find themselves and their peers at their own addresses", async () => {
+    const lookUp = container("own", "blog 10.32.0.3 _replicas.shop-web www");
+    await run(["10.32.0.2"]);
+    expect(lookUp("www")).toBe("10.32.0.3");
+
+    await run(["10.32.0.2", "10.32.0.3"]);
+    expect(["www", "shop-web-2"].map(lookUp)).toEqual(["10.32.0.2,10.32.0.3", "10.32.0.3"]);
+  });
+
+  it("have names without a fixed address too", async () => {
+    const lookUp = container("client", "blog 10.32.0.9 client");
+    await run(["10.32.0.2", "10.32.0.3"], {});
+
+    expect(["www", "shop-web-2"].map(lookUp)).toEqual(["10.32.0.2,10.32.0.3", "10.32.0.3"]);
+  });
+});

@@ -2,6 +2,8 @@
 import { type Init, INIT_VARIABLE, REPLICAS_PREFIX } from "../../mesos/workloads/task-definitions/container-format";
 import { capabilityName, DEFAULT_CAPABILITIES } from "../../mesos/workloads/task-properties/limit-checks";
 import { MOST_ALIASES } from "../../mesos/workloads/task-properties/name-checks";
+import type { ReadProject } from "../reading/project";
+import { NAME_VARIABLE } from "../reading/project-name";
 import { type ComposeService, defined, type Properties } from "./service";
 
 /** Docker's default capabilities that services have since `V11`. `NET_RAW` would bypass protection, and `MKNOD` would reach the disks. */
@@ -16,10 +18,17 @@ const DISPENSABLE = [
 /** An option that replaces Docker's own filter. */
 const OTHER_SECCOMP = /^seccomp[:=](?!builtin$)/;
 
+/** The start of the names of containers. The folder's name counts only if the file uses it, so that another checkout restarts nothing. */
+export function containerPrefixOf(read: ReadProject, services: readonly ComposeService[], applicationName: string): string {
+  const project = read.lookup(NAME_VARIABLE) ?? applicationName;
+  const text = JSON.stringify(services.map(({ keys }) => keys));
+  return read.name ?? (services.some(({ name }) => text.includes(`${project}-${name}-`)) ? project : applicationName);
+}
+
 /**
  * Adds those of the container to the properties of a service, and reports what a task cannot get.
  *
- * @param project its name under Compose; undefined before `V11`, whose definitions must stay as they are
+ * @param project from `containerPrefixOf`; undefined before `V11`, whose definitions must stay as they are
  */
 export function withContainer(service: ComposeService, project: string | undefined, given: Properties): Properties {
   const { read_only, platform, security_opt = [] } = service.keys;

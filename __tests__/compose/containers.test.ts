@@ -1,0 +1,85 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { DefaultsVersion, HealthCheck } from "../../lib";
+import { AGENT_LEVEL } from "../../lib/mesos/workloads/placement/level";
+import { agentNeeds } from "../../lib/mesos/workloads/task-definitions/agent-needs";
+import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
+import { declare, inspect } from "./application";
+
+const V11 = { defaultsVersion: DefaultsVersion.V11 };
+
+const web = (keys: string): string => `services: {web: {image: app, ${keys}}}`;
+const caseOf = (name: string): string => readFileSync(join(__dirname, "cases", name, "compose.yaml"), "utf8");
+
+function settingsOf(yaml: string, service = "web", props = V11): Record<string, string | undefined> {
+  const { variables = [] } = taskInfo(declare(yaml, {}, props).spec(service), "any-1").command.environment ?? {};
+  return Object.fromEntries(variables.map(({ name, value }) => [name.replace("CDKTF_MESOS_", ""), value]));
+}
+
+it("gives a service Docker's container only with V11", () => {
+  const before = settingsOf(caseOf("hostname-variable"), "show", { defaultsVersion: DefaultsVersion.V10 });
+
+  expect(Object.keys(before).join()).not.toMatch(/INIT|SECCOMP|ADDED|NETWORK|NAME|NUMBERED/);
+  expect(settingsOf(caseOf("hostname-variable"), "show")).toMatchObject({
+    ...{ INIT: "follows", SECCOMP: "true", ADDED_CAPABILITIES: "AUDIT_WRITE SETFCAP" },
+    ...{ OWN_NETWORK: "true", NUMBERED_FROM: "1" },
+  });
+});
+
+it("needs an agent of this release", () => {
+  const spec = declare(web(""), {}, V11).spec("web");
+
+  expect(agentNeeds(spec, taskInfo(spec, "any-1"))).toContainEqual({ property: "defaultsVersion", level: 6 });
+  expect(AGENT_LEVEL).toBeGreaterThanOrEqual(6);
+});
+
+it.each([
+  ["init: true", "INIT", "stays"],
+  ["init: false", "INIT", "none"],
+  ["healthcheck: {test: grep -q postgres /proc/1/comm}", "INIT", "none"],
+  ["healthcheck: {test: check >/proc/1/fd/1}", "INIT", "follows"],
+  ["cap_drop: [ALL]", "ADDED_CAPABILITIES", undefined],
+  ["cap_drop: [ALL], cap_add: [cap_audit_write]", "ADDED_CAPABILITIES", "AUDIT_WRITE"],
+  ["security_opt: ['seccomp:unconfined']", "SECCOMP", undefined],
+  ["security_opt: [seccomp=builtin]", "SECCOMP", "true"],
+  ["hostname: mail", "NUMBERED_FROM", undefined],
+  ["volumes: [/data]", "NUMBERED_FROM", "2"],
+])("%s sets %s to %s", (keys, name, value) => {
+  expect(settingsOf(web(keys))[name]).toBe(value);
+});
+
+it("warns only of the rights that a service does not get", () => {
+  const keys = "cap_add: [SETFCAP, MKNOD], security_opt: [seccomp=unconfined, seccomp=chrome.json]";
+
+  expect(inspect(web(keys), {}, V11).findings.warning).toEqual([
+    expect.stringContaining("does not get MKNOD"),
+    expect.stringContaining("runs without a filter"),
+  ]);
+});
+
+it.each([
+  ["shop-db", caseOf("container-name")],
+  ["my_shop-db", "{name: my_shop, services: {db: {image: app}}}"],
+  ["blog-db", `{name: ${"long".repeat(20)}, services: {db: {image: app}}}`],
+  ["blog-db", "services: {db: {image: app}}"],
+])("names the replicas %s-N", (name, yaml) => {
+  expect(declare(yaml, {}, V11).spec("db").aliases).toEqual(["db", `_replicas.${name}`]);
+});
+
+it("names them after the folder if the file uses such a name", () => {
+  const yaml = web("environment: {SEED: '${COMPOSE_PROJECT_NAME}-web-1'}");
+
+  expect(settingsOf(yaml).CONTAINER_NAME).toMatch(/^(?!blog).+-web$/);
+});
+
+it.each([
+  [["3000"], HealthCheck.tcp(3000)],
+  [["3000", "/up"], HealthCheck.http(3000, "/up")],
+])("checks %j at whichever address the program listens", (words, healthCheck) => {
+  const spec = declare(web(""), {}, { ...V11, services: { web: { healthCheck } } }).spec("web");
+
+  expect(taskInfo(spec, "any-1").health_check).toMatchObject({
+    type: "COMMAND",
+    command: { arguments: [expect.any(String), "check-port", ...words] },
+  });
+});
