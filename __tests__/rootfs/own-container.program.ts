@@ -15,6 +15,8 @@ const OPT = join(REPOSITORY, "lib/machine/rootfs/agent/opt");
 const ENTER_TASK = fs.readFileSync(join(REPOSITORY, "tools/commands/exec/bin/enter-task"), "utf8");
 const ADDRESS = "10.32.0.7";
 const AGENT = `mount -t tmpfs tmpfs /run; ip link set lo up; ip address add ${ADDRESS} dev lo; exec "$@" >>stdout 2>&1`;
+/** Like `gosu app`. */
+const AS_APP = "nsenter -F -S 1234 -G 1234";
 const SETTINGS = {
   ...{ USER: "", DEFAULTS_VERSION: "7", INIT: "follows", SECCOMP: "true", OWN_NETWORK: "true" },
   ...{ ADDED_CAPABILITIES: "AUDIT_WRITE SETFCAP", CONTAINER_NAME: "shop-web", NUMBERED_FROM: "1" },
@@ -94,7 +96,7 @@ describeAsRoot("a container of V11", () => {
 
   beforeAll(async () => {
     const script = `echo first >/proc/1/fd/1; trap 'echo reloaded' HUP; trap 'exit 7' TERM
-      su app -c "httpd -p $HOSTNAME:80 -h /"; grep Seccomp: /proc/self/status; echo ready; while :; do sleep 100 & wait; done`;
+      ${AS_APP} httpd -p $HOSTNAME:80 -h /; grep Seccomp: /proc/self/status; echo ready; while :; do sleep 100 & wait; done`;
     task = start(script, {}, { COLOUR: "deep blue" });
     await task.prints("ready");
   }, 90_000);
@@ -132,7 +134,7 @@ describeAsRoot("a container of V11", () => {
   });
 
   it("gives exec the same container, where a signal to process 1 reaches the program", async () => {
-    const script = "kill -HUP 1; echo $HOSTNAME; grep -E 'CapEff|Seccomp:' /proc/self/status";
+    const script = "kill -HUP 1; grep -o 'blog-web-2$' /proc/$$/environ; grep -E 'CapEff|Seccomp:' /proc/self/status";
 
     expect(enter(task.framework, "", "sh", "-c", script).stdout).toBe("blog-web-2\nCapEff:\t00000000a00405fb\nSeccomp:\t2\n");
     await task.prints("reloaded");
@@ -148,7 +150,7 @@ describeAsRoot("a container of V11", () => {
 describeAsRoot("other containers", () => {
   it.each([
     ["a user writes to process 1", { USER: "app", NUMBERED_FROM: "" }, {}, "echo $HOSTNAME >/proc/1/fd/2", "blog-web"],
-    ["process 1 follows the program's user", {}, { HOSTNAME: "0.0.0.0" }, "exec su app -c 'until kill -0 1 2>&-; do sleep 0.1; done; echo $HOSTNAME'", "0.0.0.0"],
+    ["process 1 follows the program's user", {}, { HOSTNAME: "0.0.0.0" }, `exec ${AS_APP} sh -c 'until kill -0 1 2>&-; do sleep 0.1; done; echo $HOSTNAME'`, "0.0.0.0"],
     ["the program is process 1, without a filter", { INIT: "none", SECCOMP: "" }, {}, "echo $$ $(cat /proc/1/comm; grep Seccomp: /proc/1/status)", "1 sh Seccomp: 0"],
   ])("%s", async (_, settings, own, script, line) => {
     const task = start(script, settings, own);
