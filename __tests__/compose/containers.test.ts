@@ -12,7 +12,8 @@ const web = (keys: string): string => `services: {web: {image: app, ${keys}}}`;
 const caseOf = (name: string): string => readFileSync(join(__dirname, "cases", name, "compose.yaml"), "utf8");
 
 function settingsOf(yaml: string, service = "web", props = V11): Record<string, string | undefined> {
-  const { variables = [] } = taskInfo(declare(yaml, {}, props).spec(service), "any-1").command.environment ?? {};
+  const { variables = [] } =
+    taskInfo(declare(yaml, {}, props).spec(service), "any-1").command.environment ?? {};
   return Object.fromEntries(variables.map(({ name, value }) => [name.replace("CDKTF_MESOS_", ""), value]));
 }
 

@@ -81,7 +81,7 @@ describeTerraform("a rehearsal of the template for own hosts, with only the prog
     await edit("DefaultsVersion.V11", "DefaultsVersion.V6");
     expect(await kept.shell("npx cdktf-mesos deploy --auto-approve")).toMatchObject({ code: 0 });
     const age =
-      "sudo sed -i -e s/.level-1:1.level-2:1.level-3:1.level-4:1.level-5:1// -e /GENERATION/d /etc/cdktf-mesos/node.env /etc/cdktf-mesos/facts.env";
+      "sudo sed -i -e s/.level-1:1.level-2:1.level-3:1.level-4:1.level-5:1.level-6:1// -e /GENERATION/d /etc/cdktf-mesos/node.env /etc/cdktf-mesos/facts.env";
     await kept.shell(`npx cdktf-mesos ssh new -- '${age} && sudo systemctl restart mesos-agent'`);
     await edit('taskName: "web"', 'taskName: "web", memoryLimitMiB: 2048');
     await edit('jobName: "nightly"', 'jobName: "daily"');

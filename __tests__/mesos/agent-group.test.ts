@@ -45,19 +45,19 @@ describe("a group of agents", () => {
         "demo-agent-1",
         "t3.large",
         undefined,
-        "cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1",
+        "cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1;level-6:1",
       ],
       [
         "demo-agent-2",
         "t3.large",
         undefined,
-        "cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1",
+        "cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1;level-6:1",
       ],
       [
         "demo-agent-big-1",
         "m7i.2xlarge",
         { market_type: "spot" },
-        "cpus:8;mem:27648;ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1;group-Big:1",
+        "cpus:8;mem:27648;ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1;level-6:1;group-Big:1",
       ],
       ["demo-agent-big-2", "m7i.2xlarge", { market_type: "spot" }, expect.stringMatching(/;group-Big:1$/)],
     ]);

@@ -58,19 +58,33 @@ function start(script: string, settings: object = {}, own: object = {}) {
   const sandbox = join(directory, "frameworks", framework, "executors/blog-web-2-20270101000000/runs/1");
   makeImage(root);
   write(`${sandbox}/stdout`, "");
-  const variables = Object.entries({ ...SETTINGS, ...settings }).map(([name, value]) => ({ name: `CDKTF_MESOS_${name}`, value }));
-  const given = { PATH: "/usr/bin", ...own, ...Object.fromEntries(variables.map(({ name, value }) => [name, value])) };
+  const variables = Object.entries({ ...SETTINGS, ...settings }).map(([name, value]) => ({
+    name: `CDKTF_MESOS_${name}`,
+    value,
+  }));
+  const given = {
+    PATH: "/usr/bin",
+    ...own,
+    ...Object.fromEntries(variables.map(({ name, value }) => [name, value])),
+  };
   const { argv, env } = containerCommand(
     {
       ...{ root, kind: "whole", sandbox, mounts: [], hostname: "blog-web", network: "weave" },
-      ...{ isolators: ["namespaces/pid", "linux/nnp", "linux/capabilities"], capabilities: DEFAULT_CAPABILITIES },
+      ...{
+        isolators: ["namespaces/pid", "linux/nnp", "linux/capabilities"],
+        capabilities: DEFAULT_CAPABILITIES,
+      },
       task: { command: { environment: { variables } } } as unknown as TaskInfo,
       program: { argv: ["sh", "-c", script], env: given, workdir: "/" },
     },
     { programs, files: directory, launcherDir: directory },
   );
   const words = ["--mount", "--net", "sh", "-ec", AGENT, "agent", ...argv];
-  const child = spawn("unshare", words, { cwd: sandbox, env: { ...env, OF_EXECUTOR: "yes" }, stdio: "ignore" });
+  const child = spawn("unshare", words, {
+    cwd: sandbox,
+    env: { ...env, OF_EXECUTOR: "yes" },
+    stdio: "ignore",
+  });
   children.push(child);
   const lines = () => fs.readFileSync(`${sandbox}/stdout`, "utf8").trim().split("\n");
   const executor = () => firstProcessBelow(child.pid ?? 0) as number;
@@ -80,13 +94,16 @@ function start(script: string, settings: object = {}, own: object = {}) {
       await eventually(() => lines().includes(line) || child.exitCode !== null, 60_000);
       expect(lines()).toContain(line);
     },
-    check: (...args: string[]) => spawnSync("nsenter", ["--all", `--target=${executor()}`, wrapper, ...args], { encoding: "utf8" }),
+    check: (...args: string[]) =>
+      spawnSync("nsenter", ["--all", `--target=${executor()}`, wrapper, ...args], { encoding: "utf8" }),
   };
 }
 
 /** Runs the script of `exec` and `run`, which loads a file of the agent. */
 function enter(...args: string[]) {
-  return spawnSync("perl", ["-e", ENTER_TASK.replaceAll("'/opt/", `'${OPT}/`), "--", ...args], { encoding: "utf8" });
+  return spawnSync("perl", ["-e", ENTER_TASK.replaceAll("'/opt/", `'${OPT}/`), "--", ...args], {
+    encoding: "utf8",
+  });
 }
 
 const describeAsRoot = process.getuid?.() === 0 ? describe : describe.skip;
@@ -109,12 +126,28 @@ describeAsRoot("a container of V11", () => {
     ["its host name", "echo $HOSTNAME; hostname -f; cat /etc/hostname", "blog-web-2 blog-web-2 blog-web-2"],
     ["its own names", "tail -n 1 /etc/hosts", `${ADDRESS} blog-web-2 blog-web shop-web-2`],
     ["Docker's mark", "ls /.dockerenv", "/.dockerenv"],
-    ["Docker's capabilities but two", "grep -E 'CapEff|NoNew' /proc/2/status", "CapEff: 00000000a00405fb NoNewPrivs: 1"],
-    ["only its own variables in process 1", "xargs -0 </proc/1/environ", "PATH=/usr/bin COLOUR=deep blue HOSTNAME=blog-web-2 HOME=/"],
-    ["a process 1 without more rights", "grep -E 'CapPrm|NoNew|Seccomp:' /proc/1/status", "CapPrm: 00000000000000e0 NoNewPrivs: 1 Seccomp: 2"],
+    [
+      "Docker's capabilities but two",
+      "grep -E 'CapEff|NoNew' /proc/2/status",
+      "CapEff: 00000000a00405fb NoNewPrivs: 1",
+    ],
+    [
+      "only its own variables in process 1",
+      "xargs -0 </proc/1/environ",
+      "PATH=/usr/bin COLOUR=deep blue HOSTNAME=blog-web-2 HOME=/",
+    ],
+    [
+      "a process 1 without more rights",
+      "grep -E 'CapPrm|NoNew|Seccomp:' /proc/1/status",
+      "CapPrm: 00000000000000e0 NoNewPrivs: 1 Seccomp: 2",
+    ],
     ["a process 1 without the agent's files", "cd /proc/1; ls fd; readlink root; readlink cwd", "0 1 2 / /"],
     ["a read-only /proc/sys", "grep -c ' /proc/sys proc ro' /proc/mounts", "1"],
-    ["no zombies", "orphan=$(sleep 0.1 & echo $!); while [ -e /proc/$orphan ]; do sleep 0.1; done; echo gone", "gone"],
+    [
+      "no zombies",
+      "orphan=$(sleep 0.1 & echo $!); while [ -e /proc/$orphan ]; do sleep 0.1; done; echo gone",
+      "gone",
+    ],
     ["no user namespaces", "unshare -U true 2>&1 | grep -o 'not permitted'", "not permitted"],
   ])("has %s", (_, script, expected) => {
     const { stderr } = task.check("check-task", "sh", "-c", `echo $(${script}); false`);
@@ -129,14 +162,22 @@ describeAsRoot("a container of V11", () => {
     expect(Number(spawnSync("python3", ["-ISc", isReadOnly]).stdout)).toBe(1);
   });
 
-  it.each([["80", 0], ["80 /index.html", 0], ["80 /missing", 1], ["81", 1]])("listens only at HOSTNAME, and the check of %s exits with %d", (words, status) => {
+  it.each([
+    ["80", 0],
+    ["80 /index.html", 0],
+    ["80 /missing", 1],
+    ["81", 1],
+  ])("listens only at HOSTNAME, and the check of %s exits with %d", (words, status) => {
     expect(task.check("check-port", ...words.split(" "))).toMatchObject({ status });
   });
 
   it("gives exec the same container, where a signal to process 1 reaches the program", async () => {
-    const script = "kill -HUP 1; grep -o 'blog-web-2$' /proc/$$/environ; grep -E 'CapEff|Seccomp:' /proc/self/status";
+    const script =
+      "kill -HUP 1; grep -o 'blog-web-2$' /proc/$$/environ; grep -E 'CapEff|Seccomp:' /proc/self/status";
 
-    expect(enter(task.framework, "", "sh", "-c", script).stdout).toBe("blog-web-2\nCapEff:\t00000000a00405fb\nSeccomp:\t2\n");
+    expect(enter(task.framework, "", "sh", "-c", script).stdout).toBe(
+      "blog-web-2\nCapEff:\t00000000a00405fb\nSeccomp:\t2\n",
+    );
     await task.prints("reloaded");
   });
 
@@ -149,9 +190,27 @@ describeAsRoot("a container of V11", () => {
 
 describeAsRoot("other containers", () => {
   it.each([
-    ["a user writes to process 1", { USER: "app", NUMBERED_FROM: "" }, {}, "echo $HOSTNAME >/proc/1/fd/2", "blog-web"],
-    ["process 1 follows the program's user", {}, { HOSTNAME: "0.0.0.0" }, `exec ${AS_APP} sh -c 'until kill -0 1 2>&-; do sleep 0.1; done; echo $HOSTNAME'`, "0.0.0.0"],
-    ["the program is process 1, without a filter", { INIT: "none", SECCOMP: "" }, {}, "echo $$ $(cat /proc/1/comm; grep Seccomp: /proc/1/status)", "1 sh Seccomp: 0"],
+    [
+      "a user writes to process 1",
+      { USER: "app", NUMBERED_FROM: "" },
+      {},
+      "echo $HOSTNAME >/proc/1/fd/2",
+      "blog-web",
+    ],
+    [
+      "process 1 follows the program's user",
+      {},
+      { HOSTNAME: "0.0.0.0" },
+      `exec ${AS_APP} sh -c 'until kill -0 1 2>&-; do sleep 0.1; done; echo $HOSTNAME'`,
+      "0.0.0.0",
+    ],
+    [
+      "the program is process 1, without a filter",
+      { INIT: "none", SECCOMP: "" },
+      {},
+      "echo $$ $(cat /proc/1/comm; grep Seccomp: /proc/1/status)",
+      "1 sh Seccomp: 0",
+    ],
   ])("%s", async (_, settings, own, script, line) => {
     const task = start(script, settings, own);
 

@@ -33,7 +33,11 @@ function derivedAddress(service: string, number: number): string {
 }
 
 /** The running replicas of the services that ask for names. The first is always listed, so that its names resolve before it starts. */
-export function namedReplicas(applications: Rows<Application>, tasks: readonly NamedTask[], fixed: Rows<unknown>): Replica[] {
+export function namedReplicas(
+  applications: Rows<Application>,
+  tasks: readonly NamedTask[],
+  fixed: Rows<unknown>,
+): Replica[] {
   const named = new Map<string, string>();
   for (const [service = "", ...aliases] of [...applications.values()].flatMap(({ services }) => services)) {
     const name = containerNameIn(aliases);
@@ -75,7 +79,8 @@ export class AllAddresses {
     if (services === undefined) return undefined;
     if (inputs.every((input, index) => input === this.inputs[index])) return this.rows;
     const replicas = applications && tasks ? namedReplicas(applications, [...tasks.values()], services) : [];
-    for (const { address, service } of replicas) if (address !== undefined) this.serviceAt.set(address, service);
+    for (const { address, service } of replicas)
+      if (address !== undefined) this.serviceAt.set(address, service);
     const runningAt = new Map(replicas.map(({ address, running }) => [address, running]));
     const added = new Map<string, ServiceAddress>();
     for (const [address, name] of this.serviceAt) {

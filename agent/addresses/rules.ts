@@ -33,7 +33,8 @@ export function allRules(services: Services, network: "agent" | "container"): st
   const numbers = Array.from({ length: depthOf(services) }, (_, index) => index + 1).reverse();
   // The owner of a host may use parts of the range on other links.
   const outward = network === "agent" ? 'oifname "weave"' : 'oifname != "lo"';
-  const toOurs = (action: string): string[] => [ADDRESS_RANGE, "@replicas"].map((some) => `ip daddr ${some} ${outward} ${action}`);
+  const toOurs = (action: string): string[] =>
+    [ADDRESS_RANGE, "@replicas"].map((some) => `ip daddr ${some} ${outward} ${action}`);
   const lines = [
     "set replicas { type ipv4_addr; }",
     ...numbers.map((number) => `map target_${number} { type ipv4_addr : ipv4_addr; }`),

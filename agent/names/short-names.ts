@@ -1,6 +1,9 @@
 /** The names that a task in an application has besides those of its agent. */
 import type { Application, NamedTask } from "../../launcher/names/tables";
-import { containerNameIn, REPLICAS_PREFIX } from "../../lib/mesos/workloads/task-definitions/container-format";
+import {
+  containerNameIn,
+  REPLICAS_PREFIX,
+} from "../../lib/mesos/workloads/task-definitions/container-format";
 import { TASK_DOMAIN } from "../../lib/mesos/workloads/task-definitions/task-domain";
 import { isInReplicaRange, type Replica } from "../addresses/replica-addresses";
 import type { Fixed } from "./cluster";
@@ -24,17 +27,25 @@ export function serviceHosts(tasks: readonly NamedTask[], fixed: Fixed): Hosts {
 }
 
 /** The same for the aliases of an application, given its tasks, and for its replicas that have names. */
-export function aliasHosts(application: Application, tasks: readonly NamedTask[], fixed: Fixed, replicasOf: ReadonlyMap<string, readonly Replica[]>): Hosts {
+export function aliasHosts(
+  application: Application,
+  tasks: readonly NamedTask[],
+  fixed: Fixed,
+  replicasOf: ReadonlyMap<string, readonly Replica[]>,
+): Hosts {
   const hosts: Hosts = new Map();
   const declared = new Set(application.aliases);
   function add(aliases: readonly string[], service = "", replicas: readonly string[] = []): void {
     const stable = listedOf(replicasOf.get(service)) ?? fixedOf(fixed, service);
-    for (const alias of aliases) if (!alias.startsWith(REPLICAS_PREFIX)) addName(hosts, alias, stable, replicas, declared);
+    for (const alias of aliases)
+      if (!alias.startsWith(REPLICAS_PREFIX)) addName(hosts, alias, stable, replicas, declared);
   }
   add(application.aliases);
   for (const [service, ...aliases] of application.services) add(aliases, service);
   for (const { names = [], service, addresses } of tasks) add(names.slice(1), service, addresses);
-  for (const { names, address, running } of application.services.flatMap(([service = ""]) => replicasOf.get(service) ?? []))
+  for (const { names, address, running } of application.services.flatMap(
+    ([service = ""]) => replicasOf.get(service) ?? [],
+  ))
     for (const name of names.filter((one) => !declared.has(one) && !fixed.has(one)))
       addName(hosts, name, address === undefined ? undefined : [address], running, declared);
   return hosts;
@@ -65,7 +76,12 @@ function addName(
 }
 
 /** The names that differ for one task. Programs bind to their own names, so these have its address at once, and never a fixed one. */
-export function ownHosts({ address, aliases, service }: Member, ofApplication: Hosts, fixed: Fixed, replicas: readonly Replica[] = []): Hosts {
+export function ownHosts(
+  { address, aliases, service }: Member,
+  ofApplication: Hosts,
+  fixed: Fixed,
+  replicas: readonly Replica[] = [],
+): Hosts {
   const hosts: Hosts = new Map();
   const allFixed = new Set(fixed.values());
   const self = replicas.find(({ running }) => running.includes(address));
@@ -73,7 +89,8 @@ export function ownHosts({ address, aliases, service }: Member, ofApplication: H
   const peers = self === undefined ? [] : replicas.flatMap((one) => (one === self ? [] : one.running));
   const listsPeers = self !== undefined || containerNameIn(aliases) !== undefined;
   for (const name of self?.names ?? [])
-    if (self?.address !== undefined && ofApplication.get(name)?.has(self.address)) addHost(hosts, name, [address]);
+    if (self?.address !== undefined && ofApplication.get(name)?.has(self.address))
+      addHost(hosts, name, [address]);
   for (const alias of aliases.filter((one) => !one.startsWith(REPLICAS_PREFIX))) {
     const listed = [...(ofApplication.get(alias) ?? [])];
     const others = listsPeers && listed.some(isInReplicaRange) ? peers : listed;

@@ -78,7 +78,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     services: withJobs(options, added),
     project: folder,
     guesses,
-    buildsSeeComposeFiles: version < DefaultsVersion.V11,
+    isBeforeV11: version < DefaultsVersion.V11,
     alwaysBuilds: version < DefaultsVersion.V11,
     catalog,
     ...fromCluster(props),

@@ -117,7 +117,10 @@ it("the address of a replica follows it, and goes to the others while it does no
   const tables = (running: string[], targets = running): Tables => {
     const state = stateOf(running.map((address, index) => replica(`db-${index + 1}`, address)));
     const row = { address: FIXED, targets, draining: running.filter((one) => !targets.includes(one)) };
-    return namesOf(state, { aliases: { db: "blog _replicas.shop-db" } }).with(ADDRESSES, new Map([["db", row]]));
+    return namesOf(state, { aliases: { db: "blog _replicas.shop-db" } }).with(
+      ADDRESSES,
+      new Map([["db", row]]),
+    );
   };
   const [, first = "", second = ""] = new AllAddresses().of(tables([db1, db2]))?.keys() ?? [];
   const askBoth = async () => [await network.ask("web", first), await network.ask("web", second)];

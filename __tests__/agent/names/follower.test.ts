@@ -250,7 +250,11 @@ describe("the replicas of a Compose service", () => {
 
     expect([first, both]).toEqual([PRIVATE, [first, PRIVATE]]);
     expect(["web-1", "web-2"].map(lookUp)).toEqual(both);
-    expect(["www", "tasks.www", "shop-web-3"].map(lookUp)).toEqual([both.sort().join(), "10.32.0.4,10.32.0.5", ""]);
+    expect(["www", "tasks.www", "shop-web-3"].map(lookUp)).toEqual([
+      both.sort().join(),
+      "10.32.0.4,10.32.0.5",
+      "",
+    ]);
   });
 
   it("find themselves and their peers at their own addresses", async () => {

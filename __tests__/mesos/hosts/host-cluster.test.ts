@@ -67,7 +67,7 @@ describe("HostCluster", () => {
     expect(agent).toMatchObject({
       ...{ HOST_ADDRESS: "10.40.1.12", WEAVE_PEERS: "192.168.1.11" },
       MESOS_RESOURCES:
-        "ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1",
+        "ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1;level-6:1",
     });
   });
 

@@ -1,5 +1,9 @@
 /** The container of a service: its process 1, its rights, and the names of its replicas. */
-import { type Init, INIT_VARIABLE, REPLICAS_PREFIX } from "../../mesos/workloads/task-definitions/container-format";
+import {
+  type Init,
+  INIT_VARIABLE,
+  REPLICAS_PREFIX,
+} from "../../mesos/workloads/task-definitions/container-format";
 import { capabilityName, DEFAULT_CAPABILITIES } from "../../mesos/workloads/task-properties/limit-checks";
 import { MOST_ALIASES } from "../../mesos/workloads/task-properties/name-checks";
 import type { ReadProject } from "../reading/project";
@@ -19,10 +23,17 @@ const DISPENSABLE = [
 const OTHER_SECCOMP = /^seccomp[:=](?!builtin$)/;
 
 /** The start of the names of containers. The folder's name counts only if the file uses it, so that another checkout restarts nothing. */
-export function containerPrefixOf(read: ReadProject, services: readonly ComposeService[], applicationName: string): string {
+export function containerPrefixOf(
+  read: ReadProject,
+  services: readonly ComposeService[],
+  applicationName: string,
+): string {
   const project = read.lookup(NAME_VARIABLE) ?? applicationName;
   const text = JSON.stringify(services.map(({ keys }) => keys));
-  return read.name ?? (services.some(({ name }) => text.includes(`${project}-${name}-`)) ? project : applicationName);
+  return (
+    read.name ??
+    (services.some(({ name }) => text.includes(`${project}-${name}-`)) ? project : applicationName)
+  );
 }
 
 /**
@@ -30,7 +41,11 @@ export function containerPrefixOf(read: ReadProject, services: readonly ComposeS
  *
  * @param project from `containerPrefixOf`; undefined before `V11`, whose definitions must stay as they are
  */
-export function withContainer(service: ComposeService, project: string | undefined, given: Properties): Properties {
+export function withContainer(
+  service: ComposeService,
+  project: string | undefined,
+  given: Properties,
+): Properties {
   const { read_only, platform, security_opt = [] } = service.keys;
   reportCapabilities(service, project === undefined ? [] : ADDED);
   reportSecurityOptions(service, project !== undefined);
@@ -62,7 +77,11 @@ function initOf({ keys: { init, healthcheck } }: ComposeService): Init {
   return healthcheck?.test?.some((word) => /\/proc\/1\/(?!fd\/[12]|environ)/.test(word)) ? "none" : "follows";
 }
 
-function withReplicaNames({ name, taskName }: ComposeService, project: string, aliases: string[] = []): string[] {
+function withReplicaNames(
+  { name, taskName }: ComposeService,
+  project: string,
+  aliases: string[] = [],
+): string[] {
   if (aliases.length >= MOST_ALIASES) return aliases;
   const usual = `${project}-${name}`.toLowerCase();
   const isValid = usual.length < 60 && usual.split(".").every((label) => /^\w[\w-]*$/.test(label));
@@ -73,8 +92,10 @@ function reportCapabilities(service: ComposeService, added: readonly string[]): 
   service.keys.cap_add?.map(capabilityName).forEach((name, index) => {
     if (DEFAULT_CAPABILITIES.includes(name) || added.includes(name)) return;
     const path = ["cap_add", index];
-    if (DISPENSABLE.includes(name)) service.report("warning", path, `a task does not get ${name}; most programs run without it`);
-    else service.report("refused", path, `a task cannot get ${name}; remove it, or run this service elsewhere`);
+    if (DISPENSABLE.includes(name))
+      service.report("warning", path, `a task does not get ${name}; most programs run without it`);
+    else
+      service.report("refused", path, `a task cannot get ${name}; remove it, or run this service elsewhere`);
   });
 }
 
@@ -82,8 +103,10 @@ function reportSecurityOptions(service: ComposeService, hasFilter: boolean): voi
   service.keys.security_opt?.forEach((option, index) => {
     const warn = (text: string): void => service.report("warning", ["security_opt", index], text);
     if (/^no-new-privileges(?:[:=]true)?$/.test(option)) return;
-    if (!hasFilter) warn("has no effect: tasks have no profiles for seccomp or AppArmor, and never gain privileges");
-    else if (!option.startsWith("seccomp")) warn("has no effect: tasks have no profiles for AppArmor or SELinux, and never gain privileges");
+    if (!hasFilter)
+      warn("has no effect: tasks have no profiles for seccomp or AppArmor, and never gain privileges");
+    else if (!option.startsWith("seccomp"))
+      warn("has no effect: tasks have no profiles for AppArmor or SELinux, and never gain privileges");
     else if (!/^seccomp[:=](?:unconfined|builtin)$/.test(option))
       warn("the profile is not read, so the service runs without a filter; remove it to get the default one");
   });

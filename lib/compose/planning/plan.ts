@@ -10,6 +10,7 @@ import { NAME_VARIABLE } from "../reading/project-name";
 import { find, membersOf, own, plain, type Tree } from "../reading/tree";
 import { chosen, reportFates } from "./choice";
 import { composeFilesOf } from "./compose-files";
+import { containerPrefixOf, withContainer } from "./container";
 import { grantedFiles, type PlannedFile } from "./contents";
 import type { ImageCatalog } from "../image-lookup/image-catalog";
 import { imageConfigurations } from "./image-configurations";
@@ -27,9 +28,9 @@ import { listeningPorts, namesOf, reportNetwork, separates } from "./network";
 import { restartsOf, ServiceOrder } from "./order";
 import { healthOf, processOf } from "./process";
 import { withoutUnusedBuilds } from "./pull-policy";
-import { replicasOf, rightsOf, scalingOf, sizeOf } from "./resources";
+import { replicasOf, scalingOf, sizeOf } from "./resources";
 import { secretsOf } from "./secrets";
-import { ComposeService, defined, type Properties } from "./service";
+import { ComposeService, type Properties } from "./service";
 
 /** A service as a task or a job, apart from what needs a stack. */
 export interface PlannedService extends ServiceRoutes {
@@ -59,8 +60,8 @@ export interface PlanOptions {
   readonly isProtected: boolean;
   /** Whether it has a version before `V10`, which guess from names. */
   readonly guesses: boolean;
-  /** Whether its Compose files count as a part of its images, as before `V11`. */
-  readonly buildsSeeComposeFiles: boolean;
+  /** Before `V11`, its Compose files count as a part of its images, and its containers have no process 1 of their own. */
+  readonly isBeforeV11: boolean;
   /** Whether `build` always wins over `image`, and only `image` names its result, as before `V11`. */
   readonly alwaysBuilds: boolean;
   readonly catalog: ImageCatalog;
@@ -99,18 +100,18 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
   if (!options.isProtected && separates(services)) warnOfNetworks(tree, findings);
   const tasks = services.filter((one) => !order.isJob(one));
   const routesOf = proxies.routes(tasks, configurations);
+  const prefix = options.isBeforeV11 ? undefined : containerPrefixOf(read, services, options.applicationName);
   const planned = services.map((service) => {
     const [secrets, isJob] = [secretsFor(service), order.isJob(service)];
     secrets.reportPlain(PLAIN_KEYS.map((key) => [key]));
     reportNetwork(service, project);
-    const properties = defined({
+    const properties = withContainer(service, prefix, {
       image: images.imageOf(service),
       environment: Object.fromEntries(secrets.environment),
       tmpfs: tmpfsOf(service),
       ...(!isJob && loadSec > 0 && { startTimeoutSec: DEFAULT_START_TIMEOUT_SEC + loadSec }),
       ...processOf(service, secrets),
       ...sizeOf(service),
-      ...rightsOf(service),
       ...namesOf(service, services),
       ...order.waitsOf(service),
       ...restartsOf(service, isJob),
@@ -148,7 +149,7 @@ function divided(
 }
 
 function imagesOf(services: ComposeService[], read: ReadProject, options: PlanOptions): ServiceImages {
-  const leftOut = options.buildsSeeComposeFiles ? [] : composeFilesOf(read);
+  const leftOut = options.isBeforeV11 ? [] : composeFilesOf(read);
   const composeName = options.alwaysBuilds ? undefined : read.lookup(NAME_VARIABLE);
   return new ServiceImages(services, options.project, leftOut, composeName);
 }

@@ -1,6 +1,5 @@
-/** The size of a service, and its rights. */
+/** The size of a service, and its replicas. */
 import { neededMiB } from "../../mesos/workloads/task-properties/image-memory";
-import { capabilityName, DEFAULT_CAPABILITIES } from "../../mesos/workloads/task-properties/limit-checks";
 import { UpdateStrategy } from "../../mesos/workloads/task-properties/update-strategy";
 import { javaHeapMiB } from "../guesses/java-heap";
 import type { ComposeService, Properties } from "./service";
@@ -13,19 +12,6 @@ const LEAST_LIMIT_MIB = 2048;
 /** The least that Mesos takes. */
 const LEAST_MIB = 32;
 const LEAST_CPUS = 0.01;
-
-/** Capabilities that tasks lack, but without which most programs go on. Docker gives the first four to every container. */
-const DISPENSABLE = [
-  "NET_RAW",
-  "MKNOD",
-  "AUDIT_WRITE",
-  "SETFCAP",
-  "IPC_LOCK",
-  "SYS_NICE",
-  "SYS_RESOURCE",
-  "SYS_PTRACE",
-  "DAC_READ_SEARCH",
-];
 
 /** A size in whole MiB. For Compose, 0 and -1 mean that there is none. */
 export function mebibytes(bytes: number | undefined): number | undefined {
@@ -125,46 +111,4 @@ export function reportMissingAddress(service: ComposeService): void {
     ["deploy", "endpoint_mode"],
     "the cluster has no fixed addresses, so the service's address changes at each start; set the cluster's property fixedAddresses",
   );
-}
-
-/** The capabilities that a service keeps, and whether its root is read-only. It reports what a task cannot get. */
-export function rightsOf(service: ComposeService): Properties {
-  const { cap_add = [], cap_drop = [], security_opt = [], read_only, platform } = service.keys;
-  const [added, dropped] = [cap_add.map(capabilityName), cap_drop.map(capabilityName)];
-  added.forEach((name, index) => {
-    if (DEFAULT_CAPABILITIES.includes(name)) return;
-    if (DISPENSABLE.includes(name))
-      service.report(
-        "warning",
-        ["cap_add", index],
-        `a task does not get ${name}; most programs run without it`,
-      );
-    else
-      service.report(
-        "refused",
-        ["cap_add", index],
-        `a task cannot get ${name}; remove it, or run this service elsewhere`,
-      );
-  });
-  security_opt.forEach((option, index) => {
-    if (!/^no-new-privileges(?:[:=]true)?$/.test(option))
-      service.report(
-        "warning",
-        ["security_opt", index],
-        "has no effect: tasks have no profiles for seccomp or AppArmor, and never gain privileges",
-      );
-  });
-  if (platform && !/^(?:linux\/)?(?:amd64|x86_64)(?:\/v\d)?$|^linux$/.test(platform))
-    service.report("refused", ["platform"], "agents are linux/amd64; remove it");
-  // Under Docker, ports below 1024 need no capability.
-  const kept = DEFAULT_CAPABILITIES.filter(
-    (name) =>
-      name === "NET_BIND_SERVICE" ||
-      added.includes(name) ||
-      !(dropped.includes(name) || dropped.includes("ALL")),
-  );
-  return {
-    readOnlyRoot: read_only || undefined,
-    capabilities: kept.length < DEFAULT_CAPABILITIES.length ? kept : undefined,
-  };
 }

@@ -299,7 +299,11 @@ export const SERVICE: Shape = object({
   ulimits: carried(mappingOf(needing("soft", ulimit)), "`ulimits`"),
   cap_add: carried(texts, "`capabilities`; those that reach the agent are refused"),
   cap_drop: carried(texts, "`capabilities`; those that reach the agent are refused"),
-  security_opt: carried(texts, "`no-new-privileges` always holds; others have no effect"),
+  security_opt: carried(
+    texts,
+    "`no-new-privileges` always holds; `seccomp` turns [the filter](containers.md#system-calls) off",
+  ),
+  init: carried(flag, "with `V11`, chooses [process 1](containers.md#process-1)"),
   mem_limit: carried(bytes, "`memoryLimitMiB`"),
   mem_reservation: carried(bytes, "`memoryMiB`"),
   scale: carried(integer, "`replicas`"),
@@ -317,7 +321,6 @@ export const SERVICE: Shape = object({
   ...idle("annotations", "no tool reads them"),
   ...idle("logging attach", "the output goes to the agent's journal, and to cdktf-mesos logs"),
   ...idle("tty stdin_open", "a task has no terminal, so a shell that waits for input ends at once", flag),
-  ...idle("init", "Mesos collects ended processes", flag),
   ...idle("develop", "it is for development"),
   ...idle("pull_refresh_after", "a tag stays at its digest until you run cdktf-mesos deploy --pull"),
   ...idle(

@@ -39,7 +39,11 @@ const OTHERS: readonly (AgentNeed & { isUsed(spec: TaskSpec): boolean })[] = [
     level: 4,
     isUsed: (spec) => spec.volumes.some(({ path }) => path === IMAGE_VOLUMES_PATH),
   },
-  { property: "defaultsVersion", level: CONTAINER_LEVEL, isUsed: (spec) => INIT_VARIABLE in spec.environment },
+  {
+    property: "defaultsVersion",
+    level: CONTAINER_LEVEL,
+    isUsed: (spec) => INIT_VARIABLE in spec.environment,
+  },
   { property: "application", level: 1, isUsed: (spec) => spec.application !== undefined },
   { property: "memoryLimitMiB", level: 1, isUsed: (spec) => (spec.memoryLimitMiB ?? 0) > spec.memoryMiB },
   // `withMounts` adds the variables of these four to the task's own.

@@ -124,7 +124,12 @@ function scalar(name: string, value: number): Scalar {
 function commandInfo(spec: TaskSpec): CommandInfo {
   const { shellCommand, command, args, user, environment, secrets } = spec;
   const given = user === undefined ? environment : { ...environment, [USER_VARIABLE]: user };
-  const settings = { ...limitVariables(spec), ...hostVariables(spec), ...processVariables(spec), ...identityVariables(spec) };
+  const settings = {
+    ...limitVariables(spec),
+    ...hostVariables(spec),
+    ...processVariables(spec),
+    ...identityVariables(spec),
+  };
   const plain = Object.entries({ ...given, ...settings }).map(([name, value]) => ({ name, value }));
   // The launchers fill in the values.
   const secret = Object.entries(secrets).map(([name, { _stored }]) => ({

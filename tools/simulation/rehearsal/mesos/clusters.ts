@@ -12,7 +12,7 @@ const FAIL_OVER = { electionSec: 10, reregisterSec: 1, reregisterTimeoutSec: RER
 
 /** Resources of an agent that has no user-data: one of an existing cluster, or a machine that is a cluster of its own. */
 export const DEFAULT_RESOURCES = parseResources(
-  "cpus:16;mem:65536;disk:100000;ports:[80-80,31000-32000];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1",
+  "cpus:16;mem:65536;disk:100000;ports:[80-80,31000-32000];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1;level-6:1",
 );
 
 /** A machine's part in a cluster. */

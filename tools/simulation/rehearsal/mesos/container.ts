@@ -24,7 +24,10 @@ export const WORK_DIRECTORY = "/var/lib/mesos/agent";
 const NETWORKS = ["weave", "weave-aliases"];
 
 /** Settings of nearly all tasks that make no difference to a simulated image: it ends at any signal, and its health is not checked. */
-const WITHOUT_EFFECT = [...["DEFAULTS_VERSION", "HEALTH_CHECK", "INIT", "SECCOMP", "ADDED_CAPABILITIES"], ...["OWN_NETWORK", "CONTAINER_NAME", "NUMBERED_FROM"]].map((name) => `CDKTF_MESOS_${name}`);
+const WITHOUT_EFFECT = [
+  ...["DEFAULTS_VERSION", "HEALTH_CHECK", "INIT", "SECCOMP", "ADDED_CAPABILITIES"],
+  ...["OWN_NETWORK", "CONTAINER_NAME", "NUMBERED_FROM"],
+].map((name) => `CDKTF_MESOS_${name}`);
 
 /** A task that an agent launches. */
 export interface Launch extends NetworkMember {
