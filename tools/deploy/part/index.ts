@@ -95,8 +95,9 @@ export async function planPart(
     targets: [...targets, ...orphans],
     replaced: replaced.filter((address) => needed.has(address)),
   };
-  const hasWork = scope.replaced.length > 0 || planned.plan !== undefined;
-  const part = hasWork ? await runner.planVariant(template, scope, signal) : planned;
+  // Without targets, Terraform would plan everything.
+  const hasWork = scope.targets.length > 0 && (scope.replaced.length > 0 || planned.plan !== undefined);
+  const part = hasWork ? await runner.planVariant(template, scope, signal) : { ...planned, plan: undefined };
   const applied = new Set(
     changesOf(part.plan ?? {}, template).flatMap(({ action, address }) => (action ? address : [])),
   );
