@@ -19,6 +19,7 @@ const PROGRAMS = {
 const SHARED = [
   "workloads/task-definitions/address-format",
   "workloads/task-definitions/definition-format",
+  "workloads/task-definitions/lifecycle-format",
   "workloads/task-definitions/one-off-format",
   "workloads/task-definitions/policy-advice",
   "workloads/task-definitions/policy-format",
