@@ -18,6 +18,7 @@ const PROGRAMS = {
 /** The files of the library that the programs may import. */
 const SHARED = [
   "workloads/task-definitions/address-format",
+  "workloads/task-definitions/container-format",
   "workloads/task-definitions/definition-format",
   "workloads/task-definitions/lifecycle-format",
   "workloads/task-definitions/one-off-format",
