@@ -48,7 +48,7 @@ describe("restart", () => {
     ["restart: on-failure", false],
     ["", false],
   ])("says that failures restart only where the file asks otherwise: %j", (keys, isSaid) => {
-    expect(said(web(keys), V10).includes("starts again after every failure")).toBe(isSaid);
+    expect(said(web(keys), V10).includes("to run it once, set the property job")).toBe(isSaid);
   });
 
   test.each(["{condition: sometimes}", "{condition: {toString: 1}}", "never"])(

@@ -43,11 +43,8 @@ it("the masters learn which declarations have changed", () => {
   ]);
 });
 
-it("the step to V11 changes no definition", () => {
-  const [before, after] = [synth({ defaultsVersion: V10 }), synth({})];
-
-  expect(before).not.toMatch(/MESOS_APPLICATION|--gives-up/);
-  expect(after.match(/"definition": .*/g)).toEqual(before.match(/"definition": .*/g));
+it("before V11, each service is updated by itself", () => {
+  expect(synth({ defaultsVersion: V10 })).not.toMatch(/MESOS_APPLICATION|--gives-up/);
 });
 
 it("a service with its own startTimeoutSec gets all that time", () => {

@@ -1,4 +1,5 @@
 /** An application is updated as a whole, in simulated time. */
+import { LISTENS_LABEL } from "../../../launcher/model/definition";
 import { Story } from "./story";
 import { type ServiceSpec, SHARED } from "./workload";
 
@@ -6,6 +7,7 @@ const OPTIONS = ["--limit=45", "--application=shop"];
 
 const KINDS: Readonly<Record<string, Partial<ServiceSpec>>> = {
   db: { update: "STOP_FIRST", volume: "volume-db" },
+  site: { labels: { [LISTENS_LABEL]: "8000" } },
   schema: { mayComplete: true, isChecked: false },
   media: { replicas: 2, volume: SHARED, isConcurrent: true },
 };
@@ -268,3 +270,35 @@ describe("a service keeps its new version", () => {
       expect(deploy.said).toContain("stays worker media cannot roll back");
     }));
 });
+
+it("the failure of a worker does not end a service that may be migrating the data", () =>
+  Story.play(async (story) => {
+    await deployAll(story, { site: "good-0", worker: "good-0" });
+    const deploy = new Deploy(story, { site: "slow-1", worker: "crashing-1" });
+    await deploy.install("site");
+    await deploy.start("worker");
+
+    expect(deploy.said).toContain("stays site site does not listen yet, and may be migrating the data");
+    expect(story.running).toContain("site-1:slow-1");
+  }));
+
+it("a later step waits for a service that has only started, rolls it back, and the next deploy repeats it", () =>
+  Story.play(async (story) => {
+    await deployAll(story, { db: "good-0" });
+    const deploy = new Deploy(story, { db: "slow-1" });
+    await deploy.install("db");
+    expect((await story.master.run("wait-service", ["db", "45", "--started"])).code).toBe(5);
+    await deploy.onAll("defer-wait", "db", "shop", "45");
+    await deploy.begin(".");
+    expect(deploy.said).toContain("deferred db 45");
+
+    await deploy.fail("db");
+    await story.world.sleep(40);
+    expect(story.running).toEqual(["db-1:good-0"]);
+
+    const next = new Deploy(story, { db: "slow-1" });
+    await next.begin(".");
+    await story.world.sleep(40);
+    expect(next.said).toContain("deferred db 45");
+    expect(story.running).toEqual(["db-1:slow-1"]);
+  }));

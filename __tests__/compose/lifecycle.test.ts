@@ -1,0 +1,138 @@
+/** What we add to a Compose file must not harm it. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Testing } from "cdktf";
+import {
+  type ComposeServiceOptions,
+  DefaultsVersion,
+  HealthCheck,
+  MesosJob,
+  MesosTask,
+  UpdateStrategy,
+} from "../../lib";
+import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
+import {
+  LISTENS_LABEL,
+  RESTART_LABEL,
+  RETRIES_LABEL,
+} from "../../lib/mesos/workloads/task-definitions/lifecycle-format";
+import type { CompleteTask, TaskSpec } from "../../lib/mesos/workloads/task-properties/task-rules";
+import { testCluster, testStack } from "../support/stacks";
+import { declare, type Declared, web } from "./application";
+
+const { V10, V11 } = DefaultsVersion;
+const { START_FIRST, STOP_FIRST } = UpdateStrategy;
+const NEVER = 2 ** 32 - 1;
+const ROUTED = { routes: [{ port: 8000 }] };
+const PUBLISHED = { publishedPorts: [{ port: 1883, cidrs: ["192.0.2.0/24"] }] };
+
+const caseOf = (name: string): string => readFileSync(join(__dirname, "cases", name, "compose.yaml"), "utf8");
+
+const specOf = (yaml: string, options: ComposeServiceOptions = {}, defaultsVersion = V11): TaskSpec =>
+  declare(yaml, {}, { defaultsVersion, services: { web: options } }).spec("web");
+
+describe("a check", () => {
+  it.each([
+    ["of a route", ROUTED, V11, NEVER, "8000"],
+    ["of the published port of two replicas", { ...PUBLISHED, replicas: 2 }, V11, NEVER, "1883"],
+    ["of a live application", ROUTED, V10, 3, undefined],
+    ["that the user wrote", { ...ROUTED, healthCheck: HealthCheck.tcp(8000) }, V11, 3, undefined],
+    ["from a healthPath", { routes: [{ port: 8000, healthPath: "/" }] }, V11, 3, undefined],
+  ])("%s has the right number of failures before a kill", (_, options, version, failures, port) => {
+    const { healthCheck, labels } = specOf(caseOf("slow-first-start"), options, version);
+
+    expect(healthCheck?._info()).toMatchObject({ consecutive_failures: failures });
+    expect(labels[LISTENS_LABEL]).toBe(port);
+  });
+
+  it("of a MesosTask's route kills nothing either", () => {
+    const stack = testStack();
+    const cluster = testCluster(stack, { defaultsVersion: V11, router: { cidrs: [] } });
+    new MesosTask(stack, "Web", { cluster, taskName: "web", image: "web:1", ...ROUTED });
+
+    expect(Launcher.of(cluster).specs[0]?.healthCheck?._info()).toMatchObject({
+      consecutive_failures: NEVER,
+    });
+  });
+
+  it("is not added for the published port of a single replica", () => {
+    expect(specOf(web(""), PUBLISHED).healthCheck).toBeUndefined();
+  });
+
+  it.each([
+    ["interval: 2s, retries: 5, start_period: 7s", "5", 17],
+    ["interval: 30s", "9", 90],
+    ["interval: 2s, retries: 1", undefined, 0],
+  ])("with %s tolerates failures for as long as Docker does", (keys, retries, graceSec) => {
+    const { healthCheck, labels } = specOf(web(`healthcheck: {test: ok, ${keys}}`));
+
+    expect(labels[RETRIES_LABEL]).toBe(retries);
+    expect(healthCheck?._info()).toMatchObject({
+      grace_period_seconds: graceSec,
+      consecutive_failures: NEVER,
+    });
+  });
+});
+
+it.each([
+  ["", {}, V11, STOP_FIRST],
+  ["", PUBLISHED, V11, STOP_FIRST],
+  ["", ROUTED, V11, START_FIRST],
+  ["volumes: [/data]", ROUTED, V11, STOP_FIRST],
+  ["deploy: {update_config: {order: stop-first}}", ROUTED, V11, STOP_FIRST],
+  ["deploy: {update_config: {order: start-first}}", {}, V11, START_FIRST],
+  ["", { updateStrategy: START_FIRST }, V11, START_FIRST],
+  ["", {}, V10, START_FIRST],
+])("versions overlap only for a route, or on request: %j, %j, V%d", (keys, options, version, strategy) => {
+  expect(specOf(web(keys), options, version).updateStrategy).toBe(strategy);
+});
+
+it.each([
+  [caseOf("reserves-too-much").replace("web:", "front:").replace("app:", "web:"), {}, [0.01, 32, 2048]],
+  [web("command: java -Xmx6g"), {}, [0.01, 32, 12288]],
+  [web("mem_limit: 1g"), {}, [0.01, 32, 1024]],
+  [web("deploy: {resources: {reservations: {cpus: '0.5', memory: 300m}}}"), {}, [0.5, 300, 2048]],
+  [web(""), { cpus: 1, memoryMiB: 200 }, [1, 200, 2048]],
+])("only a declared reservation takes room (%#)", (yaml, options, size) => {
+  const { cpus, memoryMiB, memoryLimitMiB } = specOf(yaml, options);
+
+  expect([cpus, memoryMiB, memoryLimitMiB]).toEqual(size);
+});
+
+it.each([
+  ["", "unlimited"],
+  ['restart: "no"', "0"],
+  ["restart: on-failure:2", "2"],
+  ["restart: on-failure:0", "unlimited"],
+  ["restart: always\ndeploy: {restart_policy: {condition: on-failure, max_attempts: 4}}", "4"],
+])("%j allows %s restarts after failures", (keys, limit) => {
+  expect(specOf(web(keys)).labels[RESTART_LABEL]).toBe(limit);
+});
+
+describe("depends_on", () => {
+  const YAML = caseOf("started-is-not-healthy");
+  const declared = (yaml: string): Declared => declare(yaml, {}, { defaultsVersion: V11 });
+  /** For db, and then for init. */
+  const startIsEnough = ({ stack }: Declared) => Testing.synth(stack).match(/(?<="MESOS_STARTED": ")[^"]*/g);
+
+  it.each([
+    ["depends_on: [db]", "blog-db"],
+    ["links: ['db:sql']", "blog-db"],
+    ["depends_on: {db: {condition: service_healthy}}", ""],
+  ])("as %j waits only for the start of %j", (keys, names) => {
+    expect(startIsEnough(declared(YAML.replace("depends_on: [db]", keys)))).toEqual([names, names]);
+  });
+
+  it("lets no job outside the application start too early", () => {
+    const blog = declared(YAML);
+    const { cluster } = blog.spec("db") as CompleteTask;
+    new MesosJob(blog.stack, "Load", {
+      cluster,
+      jobName: "load",
+      image: "load:1",
+      startAfterTasks: ["blog-db"],
+    });
+
+    expect(startIsEnough(blog)).toEqual(["", "blog-db"]);
+  });
+});

@@ -1,0 +1,40 @@
+import { NEW_RECORD } from "../../../launcher/model/record";
+import { afterExit, type Exit } from "../../../launcher/services/restart-policy";
+
+const EXIT: Exit = {
+  state: "TASK_FAILED",
+  message: "Command exited with status 1",
+  ranSec: 1,
+  limit: 1,
+  isOnTrial: false,
+};
+
+it.each([
+  [undefined, 1, 0.1],
+  [0.1, 9, 0.2],
+  [51.2, 1, 60],
+  [60, 10, 0.1],
+])("after a pause of %s s and a run of %d s, the next pause is %d s", (last, ranSec, pauseSec) => {
+  expect(afterExit({ ...NEW_RECORD, pauseSec: last }, { ...EXIT, ranSec }, 100)).toEqual({
+    crashes: 1,
+    pauseSec,
+    retryAt: 100 + pauseSec,
+  });
+});
+
+it("the new version of an update keeps the usual pauses", () => {
+  expect(afterExit(NEW_RECORD, { ...EXIT, isOnTrial: true }, 0)).toEqual({ crashes: 1 });
+});
+
+it.each([
+  [{}, true],
+  [{ message: "Command terminated with signal Killed" }, true],
+  [{ message: undefined, reason: "REASON_CONTAINER_LIMITATION_MEMORY" }, true],
+  [{ message: "Command terminated with signal Terminated" }, undefined],
+  [{ message: "Command exited with status 143" }, undefined],
+  [{ message: "Failed to launch container" }, undefined],
+  [{ state: "TASK_KILLED" }, undefined],
+  [{ state: "TASK_FINISHED" }, undefined],
+])("only a failure of the program uses up its restarts: %j", (end, isGivenUp) => {
+  expect(afterExit({ ...NEW_RECORD, crashes: 1 }, { ...EXIT, ...end }, 0).isGivenUp).toBe(isGivenUp);
+});

@@ -1,0 +1,75 @@
+/** Slow starts and restart policies, in simulated time. A `slow` version listens after 300 seconds. */
+import { LISTENS_LABEL, RESTART_LABEL } from "../../../launcher/model/definition";
+import { Story } from "./story";
+import type { ServiceSpec } from "./workload";
+
+const WEB: ServiceSpec = {
+  name: "web",
+  replicas: 1,
+  version: "good-0",
+  update: "STOP_FIRST",
+  isChecked: true,
+};
+const IMPLIED = { [LISTENS_LABEL]: "8000" };
+
+function crash(story: Story): void {
+  for (const executor of story.agentOf("web-1").executors.values()) executor.crash();
+}
+
+it.each([
+  ["our own check", IMPLIED, "STOP_FIRST", "slow-1"],
+  ["our own check", IMPLIED, "START_FIRST", "slow-1"],
+  ["the user's check", {}, "STOP_FIRST", "good-0"],
+] as const)("a slow update with %s (%j, %s) ends in %s", (_, labels, update, version) =>
+  Story.play(async (story) => {
+    await story.operator.deploy({ ...WEB, labels, update }, false);
+    await story.operator.deploy({ ...WEB, labels, update, version: "slow-1" }, false);
+    await story.world.sleep(300);
+
+    expect(story.running).toEqual([`web-1:${version}`]);
+    expect([...story.judge.tasks].filter((task) => task.version === "slow-1")).toHaveLength(1);
+  }),
+);
+
+it("the deploy names the port, and the masters roll back if the slow version then crashes", () =>
+  Story.play(async (story) => {
+    await story.operator.deploy(WEB, false);
+    await story.operator.deploy({ ...WEB, labels: IMPLIED, version: "slow-1" }, true);
+    expect(await story.master.run("wait-service", ["web", "120"])).toMatchObject({
+      code: 4,
+      stderr: expect.stringContaining("web: web-1 does not listen on port 8000 yet"),
+    });
+    crash(story);
+    await story.world.sleep(60);
+
+    expect(story.running).toEqual(["web-1:good-0"]);
+  }));
+
+it("an update that keeps crashing is still undone early", () =>
+  Story.play(async (story) => {
+    const labels = { ...IMPLIED, [RESTART_LABEL]: "unlimited" };
+    await story.operator.deploy(WEB, false);
+    await story.operator.deploy({ ...WEB, labels, version: "crashing-1" }, true, 600);
+    await story.world.sleep(220);
+
+    expect(story.running).toEqual(["web-1:good-0"]);
+  }));
+
+it.each([
+  ["unlimited", [1, 1, 1, 1]],
+  ["2", [1, 1, 0]],
+  ["0", [0]],
+])("with %s restarts, %j tasks run soon after each crash, and one after a start by hand", (limit, counts) =>
+  Story.play(async (story) => {
+    await story.operator.deploy({ ...WEB, labels: { [RESTART_LABEL]: limit } }, false);
+    for (const count of counts) {
+      crash(story);
+      await story.world.sleep(count === 0 ? 100 : 15);
+      expect(story.running).toHaveLength(count);
+    }
+    for (const command of ["pause-service", "resume-service"]) await story.master.run(command, ["web"]);
+    await story.world.sleep(20);
+
+    expect(story.running).toHaveLength(1);
+  }),
+);
