@@ -23,7 +23,7 @@ function check(words: string[], timeoutSec = 60): ReturnType<Sandbox["run"]> {
   const definition = withRetries(host, { ...definitionOf("web"), labels, health_check: given });
   const { command } = definition.health_check as typeof given;
   const args = command.arguments.map((word) => (word.startsWith("/run/") ? sandbox.path("failures") : word));
-  return sandbox.run(command.value, args.slice(1));
+  return sandbox.run(sandbox.write("run", 'exec "$@"'), [command.value, ...args.slice(1)]);
 }
 
 it("a task is healthy from its first success until three failures in a row", async () => {
