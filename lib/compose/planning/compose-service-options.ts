@@ -128,13 +128,13 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
   /**
    * CPUs that are reserved for it. It may use more while they are idle.
    *
-   * @default - as in the file, or 0.1
+   * @default - as in the file; else 0.01, or 0.1 with `autoscaling` or before `V11`
    */
   readonly cpus?: number;
   /**
    * Memory that is reserved for it, in MiB.
    *
-   * @default - as in the file; else what a well-known image needs, or 128. The limit is then twice that, and at least 2048
+   * @default - as in the file; else 32. Before `V11`, what a well-known image needs, or 128
    */
   readonly memoryMiB?: number;
   /**
@@ -218,7 +218,7 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
   /**
    * Order in which an update starts the new version and stops the old one.
    *
-   * @default - as in the file, or as for `MesosTask`
+   * @default - as in the file, or as for `MesosTask`; since `V11`, STOP_FIRST without `routes`
    */
   readonly updateStrategy?: UpdateStrategy;
   /**

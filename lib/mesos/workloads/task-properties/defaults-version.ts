@@ -37,6 +37,7 @@ export enum DefaultsVersion {
    * As `V10`, and a `ComposeApplication` is updated as a whole: if one service fails, the others roll back with it. Its builds leave out
    * its Compose files, and its uploads keep the modes 640 and 750. Replicas may move to make room for a service with volumes.
    * The services of a Compose file restart in containers like Docker's, for which agents of earlier releases must be renewed first.
+   * Compose services start, restart and update as in Docker, and the check that a route or a published port adds kills nothing.
    * This version may change until 0.5.0 is released.
    */
   V11 = 11,

@@ -55,7 +55,7 @@ export interface MesosTaskProps extends ContainerOptions {
   readonly drainSec?: number;
   /**
    * Check that shows Mesos whether the task is healthy. The task counts as started once the check has passed, and is
-   * killed and restarted when it is unhealthy.
+   * killed and restarted when it is unhealthy. Since `DefaultsVersion.V11`, the default check of a port kills nothing.
    *
    * @default - that of `routes`, or else a connection to the first TCP port of `publishedPorts`; without any, a task is healthy as long as its process runs
    */
