@@ -1,6 +1,6 @@
 import { DefaultsVersion } from "../../lib";
 import { withNeeds, dependenciesOf } from "../../tools/deploy/part/dependencies";
-import { declare } from "./application";
+import { declare, inspect } from "./application";
 import type { Files } from "./projects";
 
 const Dockerfile = "FROM scratch\n# for compose.yaml\nCOPY . .\n";
@@ -45,4 +45,45 @@ it("changes no service, job or file of an application before all builds and the 
   expect([steps.length, changes.length]).toEqual([3, 5]);
   for (const one of changes)
     expect([...withNeeds(dependencies, [one])]).toEqual(expect.arrayContaining(steps));
+});
+
+describe("image and build", () => {
+  it.each([
+    ["app:1", "always", 11, "pulled"],
+    ["app:1", "", 11, "pulled"],
+    ["app:1", "never", 11, "built"],
+    ["app:1", "build", 11, "built"],
+    ["missing:1", "always", 11, "built"],
+    ["only-here:1", "", 11, "built"],
+    ["unreadable:1", "missing", 11, "pulled"],
+    ["unreadable:1", "", 11, "built"],
+    ["app:1", "always", 10, "built"],
+  ])("%s with the pull_policy %j and V%d is %s", (image, policy, defaultsVersion, result) => {
+    const yaml = `services: {web: {image: "${image}", build: ., pull_policy: "${policy}"}, job: {image: "${image}"}}`;
+    const { spec } = declare(yaml, { Dockerfile }, { defaultsVersion });
+
+    expect(spec("web").image === image ? "pulled" : "built").toBe(result);
+    expect(spec("job").image).toBe(spec("web").image);
+  });
+
+  it.each([
+    ["build: .", "write pull_policy: build"],
+    ["pull_policy: never", "push it to a registry"],
+  ])("warns of an image that is pulled in spite of %s", (key, advice) => {
+    expect(inspect(`services: {web: {image: app, ${key}}}`).findings.warning.join()).toContain(advice);
+  });
+
+  it.each([
+    ["name: shop", "shop-web", 11, true],
+    ["name: shop", "shop_web:latest", 11, true],
+    ["", "blog-web", 11, true],
+    ["name: shop", "shop-web:2", 11, false],
+    ["name: shop", "blog-web", 11, false],
+    ["name: shop", "shop-web", 10, false],
+  ])("with %j, %s is the build of web with V%d: %s", (name, image, defaultsVersion, isBuilt) => {
+    const yaml = `${name}\nservices: {worker: {image: "${image}"}, web: {build: .}}`;
+    const { spec } = declare(yaml, { Dockerfile }, { defaultsVersion });
+
+    expect(spec("worker").image).toBe(isBuilt ? spec("web").image : image);
+  });
 });

@@ -12,19 +12,44 @@ export interface Difference {
 /** The differences by their ids. `difference-signs.ts` finds the services that each one affects. */
 export const DIFFERENCES = {
   "no-new-privileges": {
-    here: "A program cannot gain rights, so `sudo`, `setcap` and a user's `crontab` fail.",
+    here: "A program cannot gain rights, so `sudo` and a user's `crontab` fail, and `setcap` grants nothing.",
     reason: "An intruder must not become root.",
     instead: "Start as root, and change the user with `gosu` or in `/etc/cron.d`.",
   },
   "no-raw-packets": {
     here: "Tasks cannot send raw packets or create devices, so the `ping` of BusyBox fails.",
-    reason: "A forged packet would pass the rules between tasks.",
+    reason: "They could bypass the rules between tasks, or read the disks.",
     instead: "Test a port with `nc -z` or `wget`.",
   },
   "closed-ports": {
-    here: "`ports` alone opens nothing.",
-    reason: "Files for development publish databases and debuggers.",
-    instead: "Keep the `routes` and `publishedPorts` that `new` writes, or use the command `connect`.",
+    here: "`ports` open only to `portCidrs` and over IPv4. Those of databases, debuggers and localhost stay closed.",
+    reason: "A server is on the internet.",
+    instead: "Use the command `connect`, or the property `publishedPorts`.",
+  },
+  "router-is-peer": {
+    here: "Behind a route, requests come from the router's private address.",
+    reason: "The router ends HTTPS and chooses a replica.",
+    instead: "Read `X-Forwarded-For`, or use `portCidrs` without a route.",
+  },
+  "translated-addresses": {
+    here: "A service's name resolves to other addresses than those from which it connects.",
+    reason: "They stay the same after an update, which nginx needs.",
+    instead: "Look up `tasks.NAME`, or set `deploy.endpoint_mode: dnsrr`.",
+  },
+  "overlapping-updates": {
+    here: "A service with a route and without data starts its new version before the old one stops.",
+    reason: "An update then loses no request.",
+    instead: "Set `deploy.update_config.order: stop-first`.",
+  },
+  "swarm-keys": {
+    here: "In `deploy`, `labels`, `update_config.order` and reserved `cpus` take effect, as in Swarm.",
+    reason: "They are meant for a cluster.",
+    instead: "Remove them.",
+  },
+  "init-process": {
+    here: "Process 1 is an init that forwards signals, as with `init: true`.",
+    reason: "It reaps zombies.",
+    instead: "Set `init: false`.",
   },
   "fresh-container": {
     here: "Each restart loses the files that a service wrote outside its volumes.",

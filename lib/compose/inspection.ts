@@ -3,18 +3,23 @@ import { App, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
 import { NEWEST_DEFAULTS } from "../mesos/workloads/task-properties/defaults-version";
-import { UpdateStrategy } from "../mesos/workloads/task-properties/update-strategy";
+import { neededMiB } from "../mesos/workloads/task-properties/image-memory";
+import { isWebPort } from "../mesos/workloads/task-properties/published-port";
 import { type ApplicationPlan, applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount } from "./planning/compose-service-options";
 import { declareApplication } from "./declaration";
 import { VOLUME_GIB } from "./default-volume";
+import { differencesIn, type FoundDifference } from "./difference-signs";
 import { knownMounts } from "./planning/image-volumes";
 import { NEEDS_CONSENT } from "./planning/kept-binds";
+import { reportMailServers } from "./planning/mail-servers";
 import type { PlannedService } from "./planning/plan";
+import { type PortSummary, portSummary } from "./ports/summary";
 import type { PlannedRoute } from "./proxies/planned-routes";
 import { findingLines, type Level, pathFrom } from "./reading/findings";
-import { webPortOf } from "./web-port";
+import { remediesFor, type Remedy } from "./remedies";
+import { type WebPort, webPortsOf } from "./web-port";
 
 /** The plan for a Compose file, without secret values. */
 export interface Inspection {
@@ -23,7 +28,15 @@ export interface Inspection {
   /** The proxy's mail address for certificates, unless it comes from a variable. */
   readonly acmeEmail?: string;
   /** The port that looks like that of the web page, if the file gives no routes. */
-  readonly web?: { readonly service: string; readonly port: number };
+  readonly web?: WebPort;
+  /** The other ports that may be the page. */
+  readonly otherPages: readonly WebPort[];
+  /** The file's ports in a new project, beside the route to its page. */
+  readonly ports: PortSummary;
+  /** The deliberate differences from Docker that affect it. */
+  readonly differences: readonly FoundDifference[];
+  /** For each refusal, the options of which one would lift it. */
+  readonly remedies: readonly (readonly Remedy[])[];
   /** Size of its volume on AWS, if it has one. */
   readonly volumeGiB?: number;
   /** Lines with file and line, by their level. */
@@ -41,6 +54,8 @@ export interface InspectedService {
   readonly cpus: number;
   readonly memoryMiB: number;
   readonly memoryLimitMiB: number;
+  /** Whether the file gives its memory, or the need of its image is known. */
+  readonly isMemoryKnown: boolean;
   /** Whether an update may need room for one more replica. */
   readonly startsFirst: boolean;
   /** Those that the file publishes. */
@@ -75,9 +90,11 @@ const HOSTS = {
 export function inspectCompose(
   options: Omit<ComposeApplicationProps, "cluster">,
   outdir: string,
+  mayBeOnAws = true,
 ): Inspection {
   const stack = new TerraformStack(new App({ outdir }), "compose");
   const props = {
+    portCidrs: ["0.0.0.0/0"],
     ...options,
     cluster: new HostCluster(stack, "Cluster", {
       clusterName: "compose",
@@ -89,10 +106,17 @@ export function inspectCompose(
   const scope = new Construct(stack, "Application");
   const plan = applicationPlan(scope, props);
   const { volume } = declareApplication(scope, props, plan);
+  if (mayBeOnAws) reportMailServers(plan.services);
+  return { ...inspectionOf(plan), volumeGiB: volume && VOLUME_GIB };
+}
+
+function inspectionOf(plan: ApplicationPlan): Inspection {
+  const { web, otherPages } = pagesOf(plan);
+  const ports = portsBeside(web, plan);
   const findings = plan
     .findings()
     .map((one) => (one.text.includes(NEEDS_CONSENT) ? { ...one, level: "warning" as const } : one));
-  const isRefused = findings.some(({ level }) => level === "refused");
+  const refusals = findings.filter(({ level }) => level === "refused");
   const lines = (level: Level) =>
     findingLines(
       findings.filter((one) => one.level === level),
@@ -101,11 +125,19 @@ export function inspectCompose(
   return {
     applicationName: plan.applicationName,
     services: plan.services
-      .map((planned) => inspected(planned, plan.folder))
-      .map((service) => (isRefused ? withoutValues(service, plan) : service)),
+      .map((planned) => inspected(planned, plan, web))
+      .map((service) => (refusals.length > 0 ? withoutValues(service, plan) : service)),
     acmeEmail: plan.services[0]?.acmeEmail,
-    web: webPortOf(plan.services),
-    volumeGiB: volume && VOLUME_GIB,
+    ...{ web, otherPages, ports },
+    differences: differencesIn(
+      plan.services.map((planned) => ({
+        ...planned,
+        hasRoute: planned.routes.length > 0 || planned.service.name === web?.service,
+        hasClosedPort: ports.closed.some(({ service }) => service === planned.service.name),
+        startsFirst: startsFirst(planned, web),
+      })),
+    ),
+    remedies: remediesFor(refusals, plan),
     findings: {
       refused: lines("refused"),
       warning: lines("warning"),
@@ -113,6 +145,38 @@ export function inspectCompose(
       "no effect": lines("no effect"),
     },
   };
+}
+
+/** A route in the options is the user's choice of the page. */
+function pagesOf({ services }: ApplicationPlan): Pick<Inspection, "web" | "otherPages"> {
+  const pages = webPortsOf(services);
+  const [web = pages[0]] = services.flatMap(({ service: { name, options } }) =>
+    (options.routes ?? []).flatMap(({ port }) => (port === undefined ? [] : { service: name, port })),
+  );
+  return { web, otherPages: pages.filter((one) => one.service !== web?.service || one.port !== web.port) };
+}
+
+/** The route takes ports 80 and 443. */
+function portsBeside(web: WebPort | undefined, { services }: ApplicationPlan): PortSummary {
+  const summary = portSummary(services);
+  if (web === undefined) return summary;
+  const { open, closed } = portSummary(services, true);
+  const taken = [...summary.open, ...summary.closed]
+    .filter((one) => isWebPort(one) && !(one.service === web.service && one.taskPort === web.port))
+    .map((one) => ({ reason: "the cluster's router serves the routes there", ...one }));
+  return { open, closed: [...closed, ...taken] };
+}
+
+function dataOf({ mounts, imageVolumes }: PlannedService): PlannedService["mounts"] {
+  return [...mounts, ...knownMounts(imageVolumes)].filter(({ kind }) => kind === ComposeMount.VOLUME);
+}
+
+/** The plan does not have the route to the page yet. */
+function startsFirst(planned: PlannedService, web: WebPort | undefined): boolean {
+  const { service, isJob, routes } = planned;
+  const order = service.keys.deploy?.update_config?.order;
+  const hasRoute = routes.length > 0 || service.name === web?.service;
+  return !isJob && (order ? order === "start-first" : hasRoute && dataOf(planned).length === 0);
 }
 
 /** The images and paths of a file that can run are in Terraform's configuration anyway. In a refused one, they may be misplaced secrets. */
@@ -126,14 +190,14 @@ function withoutValues(service: InspectedService, plan: ApplicationPlan): Inspec
   };
 }
 
-function inspected(
-  { service, isJob, properties, secrets, mounts, imageVolumes, files, routes }: PlannedService,
-  folder: string,
-): InspectedService {
+function inspected(planned: PlannedService, plan: ApplicationPlan, web: WebPort | undefined): InspectedService {
+  const { service, isJob, properties, secrets, files, routes } = planned;
   const { name, taskName, keys } = service;
   const { replicas = 1, cpus = 0, memoryMiB = 0, memoryLimitMiB = 0 } = properties;
-  const data = [...mounts, ...knownMounts(imageVolumes)].filter(({ kind }) => kind === ComposeMount.VOLUME);
-  const usualStrategy = data.length > 0 ? UpdateStrategy.STOP_FIRST : UpdateStrategy.START_FIRST;
+  const { limits, reservations } = keys.deploy?.resources ?? {};
+  const sizes = [keys.mem_limit, keys.mem_reservation, limits?.memory, reservations?.memory];
+  const builder = plan.services.find((one) => one.service.keys.build && one.properties.image === properties.image);
+  const build = keys.build ?? builder?.service.keys.build;
   const ports = new Map(
     (isJob ? [] : (keys.ports ?? [])).map(({ target: port, protocol }) => [
       `${port}/${protocol}`,
@@ -142,15 +206,16 @@ function inspected(
   );
   return {
     ...{ name, taskName, isJob, replicas, cpus, memoryMiB, memoryLimitMiB },
-    startsFirst: !isJob && (properties.updateStrategy ?? usualStrategy) === UpdateStrategy.START_FIRST,
-    image: keys.build ? `built from ${pathFrom(folder, keys.build.context)}` : (keys.image ?? ""),
+    startsFirst: startsFirst(planned, web),
+    isMemoryKnown: sizes.some(Boolean) || neededMiB(keys.image ?? "") > 0,
+    image: build ? `built from ${pathFrom(plan.folder, build.context)}` : (keys.image ?? ""),
     ports: [...ports.values()],
     routes: routes.map(({ url, effect, needsCertificate }) => ({ url, effect, needsCertificate })),
     secrets: [
       ...secrets.keys(),
       ...files.filter(({ content }) => "secret" in content).map(({ path }) => path),
     ],
-    data: data.map(({ path, source, unconfirmedMiB }) => ({
+    data: dataOf(planned).map(({ path, source, unconfirmedMiB }) => ({
       path,
       folder: source,
       isFragile: false,

@@ -1,4 +1,6 @@
 import type { PlannedService } from "./planning/plan";
+import { isDatabase } from "./ports/closed-ports";
+import { ownProxyOf } from "./ports/summary";
 import { own } from "./reading/tree";
 
 /** Ports of well-known programs that serve no web page: SSH, mail, DNS, databases, queues, games and debuggers. */
@@ -15,15 +17,24 @@ const FRONT = /proxy|nginx|caddy|front|web|gateway|dashboard|(?:^|[-_])(?:ui|app
 /** Tools beside an application, whose pages should not become its own. */
 const AIDE = /admin|mail|jaeger|zipkin|prometheus|grafana|minio|worker|socket|logstash|^db$|database/;
 
-/** The published port that looks most like that of the application's web page; none if a proxy's settings give routes. */
-export function webPortOf(
-  services: readonly PlannedService[],
-): { service: string; port: number } | undefined {
-  if (services.some(({ routes }) => routes.length > 0)) return undefined;
+const API = /(?:^|[-_])(?:api|backend)(?:$|[-_])/;
+
+/** A port in a container that serves a web page. */
+export interface WebPort {
+  readonly service: string;
+  readonly port: number;
+}
+
+/** The published ports that may be the application's web page, the likeliest first; none if the file's proxy decides. */
+export function webPortsOf(services: readonly PlannedService[]): WebPort[] {
+  if (services.some(({ routes }) => routes.length > 0) || ownProxyOf(services)) return [];
   const isNeeded = (name: string) =>
     services.some(({ service }) => own(service.keys.depends_on, name) !== undefined);
-  const candidates = services.flatMap(({ service: { name, keys }, isJob }) =>
-    (isJob ? [] : (keys.ports ?? []))
+  const servers = services.filter(
+    ({ service, isJob }) => !isJob && !isDatabase(service) && service.options.routes?.length !== 0,
+  );
+  const candidates = servers.flatMap(({ service: { name, keys } }) =>
+    (keys.ports ?? [])
       .filter(({ target, protocol }) => protocol === "tcp" && !NOT_WEB.has(target))
       .slice(0, 10)
       .map(({ target, published, host_ip }) => {
@@ -31,7 +42,9 @@ export function webPortOf(
           [AIDE.test(name), -5],
           [isNeeded(name), -3],
           [host_ip === "127.0.0.1", -2],
-          [published === "80", 2],
+          // The route takes port 80, which any other service would lose.
+          [published === "80", 10],
+          [API.test(name), -4],
           [FRONT.test(name), 2],
           [[80, 3000, 8000, 8080].includes(target), 1],
         ] as const;
@@ -42,6 +55,6 @@ export function webPortOf(
         };
       }),
   );
-  const [best] = candidates.sort((one, other) => other.score - one.score);
-  return best && { service: best.service, port: best.port };
+  candidates.sort((one, other) => other.score - one.score);
+  return [...new Map(candidates.map(({ service, port }) => [`${service}:${port}`, { service, port }])).values()];
 }

@@ -2,7 +2,6 @@ import { createRequire } from "node:module";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { collect } from "../command-line/parsers";
 import {
-  type ClusterOptions,
   type Destination,
   destination,
   domainName,
@@ -10,6 +9,8 @@ import {
   network,
   regionName,
 } from "../new-project/cluster-options";
+import type { SourceOptions } from "../new-project/compose-source";
+import { addServiceFlags } from "../new-project/service-flags";
 import { COMMAND } from "../terminal/command-name";
 import { print } from "../terminal/print";
 import { timedLine } from "../terminal/timed-line";
@@ -19,10 +20,13 @@ const require = createRequire(__filename);
 const HELP = `
 With --compose, the project runs the services of that file. The port that looks like the web page gets a route, which only your
 own address may use. A file for Traefik or nginx-proxy gets the routes of that proxy instead; if they need certificates from
-Let's Encrypt, everyone reaches them.
+Let's Encrypt, everyone reaches them. A proxy such as Caddy that publishes port 443 gets its ports itself, and no route.
 
-Without it, the project has a small web application in web/, PostgreSQL with backups, and a nightly job. Everyone reaches that
-application, unless you give --address or --domain. The cluster gets the name of the folder.
+The file's other ports open to your address too, or with --public to everyone. Those of databases and of 127.0.0.1 stay closed.
+If a part of the file is refused, the error names the options that leave it out.
+
+Without --compose, the project has a small web application in web/, PostgreSQL with backups, and a nightly job. Everyone reaches
+that application, unless you give --address or --domain. The cluster gets the name of the folder.
 
 With --domain, the page gets a certificate from Let's Encrypt once that name points to the server. Only your own address may open
 the page, unless you give --public.
@@ -85,13 +89,14 @@ export const command: Command = new Command("new")
     if (earlier === undefined) return domainName(text);
     throw new InvalidArgumentError("Give only one name here, and add routes for the others in main.ts.");
   })
-  .option("--public", "let everyone open the page")
+  .option("--public", "let everyone open the page and the file's ports")
+  .option("--page <service[:port]>", "the service with the web page (default: a guess, or a question on a terminal)")
   .option(
     "--backup <repository>",
     "back up the data every night, to a repository of restic like s3:s3.amazonaws.com/BUCKET",
   )
   .addHelpText("after", HELP)
-  .action(async (folder: string, options: ClusterOptions & { readonly compose?: string[] }) => {
+  .action(async (folder: string, options: SourceOptions & { readonly compose?: string[] }) => {
     print(timedLine(process.uptime(), "loading the library"));
     const { newProject } =
       require("../new-project/new-project") as typeof import("../new-project/new-project");
@@ -99,3 +104,5 @@ export const command: Command = new Command("new")
     for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => interrupt.abort());
     await newProject({ ...options, folder, print, signal: interrupt.signal });
   });
+
+addServiceFlags(command);

@@ -8,12 +8,20 @@ export interface Workload {
   readonly volumeGiB?: number;
   /** Whether everyone may use its routes. */
   readonly isPublic: boolean;
+  readonly ports?: PortAudience;
+  /** The services whose need for memory is a guess, with their images. */
+  readonly unknown?: readonly string[];
 }
+
+/** Who may use the ports of a Compose file: everyone, or the user's networks. */
+export type PortAudience = "public" | "private";
 
 interface CommonPlan {
   /** The user's networks. Without them, the template's placeholder stays. */
   readonly addresses?: readonly string[];
   readonly isPublic: boolean;
+  /** Absent if no port opens. */
+  readonly ports?: PortAudience;
   /** The page's host name. With it, the router is open to everyone, and the route limits the visitors. */
   readonly domain?: string;
   readonly backup?: BackupPlan;

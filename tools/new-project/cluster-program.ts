@@ -4,10 +4,22 @@ import type { Login } from "./ssh-login";
 
 const REMINDER = /^\/\/ Before you deploy.*\n/m;
 
+const PLACEHOLDER = ["203.0.113.7/32"];
+
 /** @param acmeEmail the address that a Compose file has for Let's Encrypt */
 export function clusterProgram(template: string, plan: ClusterPlan, acmeEmail?: string): string {
   const program = template.replace(/router: \{.*$/m, () => routerLine(plan, acmeEmail));
-  return plan.kind === "aws" ? onAws(program, plan) : onHosts(program, plan);
+  if (plan.kind === "aws") return onAws(program, plan);
+  const shared = plan.ports === "private" ? `const myAddresses = ${list(plan.addresses ?? PLACEHOLDER)};\n` : "";
+  return onHosts(program, plan).replace(/^const cluster/m, `${shared}$&`);
+}
+
+/** The property of a Compose application that opens the ports of its file. */
+export function portsLine({ ports }: ClusterPlan): string | undefined {
+  if (ports === undefined) return undefined;
+  return ports === "public"
+    ? `portCidrs: ["0.0.0.0/0"], // everyone reaches the file's ports, except those of databases and localhost`
+    : `portCidrs: myAddresses, // only these reach the file's ports; for everyone, write ["0.0.0.0/0"]`;
 }
 
 /** The source text that a domain adds to the page's route. */
@@ -24,8 +36,8 @@ export function domainRoute(plan: ClusterPlan): DomainRoute | undefined {
     : { properties: `${host}, cidrs: ${ownNetworks(plan)}`, comment: "// to let everyone in, remove cidrs" };
 }
 
-function ownNetworks({ kind, addresses = ["203.0.113.7/32"] }: ClusterPlan): string {
-  return kind === "aws" ? "myAddresses" : list(addresses);
+function ownNetworks({ kind, ports, addresses = PLACEHOLDER }: ClusterPlan): string {
+  return kind === "aws" || ports === "private" ? "myAddresses" : list(addresses);
 }
 
 function routerLine(plan: ClusterPlan, acmeEmail?: string): string {

@@ -1,20 +1,25 @@
 /** Fits the `main.ts` of a new project to its Compose file. */
 import type { Inspection } from "../../lib/compose/inspection";
-import type { DomainRoute } from "./cluster-program";
+import type { Remedy } from "../../lib/compose/remedies";
+import type { ClusterPlan } from "./cluster-plan";
+import { domainRoute, type DomainRoute, portsLine } from "./cluster-program";
+import { choicesFor } from "./service-flags";
 
 /** A Compose file for a new project. */
 export interface ComposeSource {
   /** From the project's folder. */
   readonly files: readonly string[];
   readonly inspection: Inspection;
+  /** Those that the user has chosen. */
+  readonly remedies?: readonly Remedy[];
 }
 
 /** Puts the application into the template's program. */
-export function composeProgram(template: string, source: ComposeSource, domain?: DomainRoute): string {
-  const application = applicationLines(source, template.includes("new MesosCluster("), domain).join("\n");
+export function composeProgram(template: string, source: ComposeSource, plan?: ClusterPlan): string {
+  const application = applicationLines(source, plan).join("\n");
   return template
     .replace(" ComposeApplication,", application.includes("ComposeMount.") ? "$& ComposeMount," : "$&")
-    .replace(" ComposeApplication,", domain ? " ClusterAccess,$&" : "$&")
+    .replace(" ComposeApplication,", plan?.domain ? " ClusterAccess,$&" : "$&")
     .replace(/^new ComposeApplication.*$/m, () => application);
 }
 
@@ -30,42 +35,62 @@ export function isPublic({ services }: Inspection): boolean {
   return services.some(({ routes }) => routes.some(({ needsCertificate }) => needsCertificate));
 }
 
-function applicationLines(
-  { files, inspection }: ComposeSource,
-  isOnAws: boolean,
-  domain?: DomainRoute,
-): string[] {
-  const { applicationName, volumeGiB, services, web } = inspection;
-  const volume = `cluster.addVolume("${applicationName}-data"${isOnAws ? `, { sizeGiB: ${volumeGiB} }` : ""})`;
-  const additions = services.flatMap(({ name, data }) => {
-    const key = propertyName(name);
-    const route = web?.service === name ? `routes: [{ port: ${web.port} }]` : undefined;
-    const hint = '// for HTTPS, add host: "www.example.com" to the route, and open router.cidrs';
-    const consent = consentLines(data);
-    const block = (lines: string[]) => [`    ${key}: {`, ...lines.map((line) => `      ${line}`), "    },"];
-    if (domain && web?.service === name)
-      return block([
-        `routes: [{ ${domain.properties}, port: ${web.port} }], ${domain.comment}`,
-        "clusterAccess: [ClusterAccess.ROUTES], // once the route has no cidrs, lets an application such as WordPress call its own URL",
-        ...consent,
-      ]);
-    if (consent.length === 0) return route === undefined ? [] : `    ${key}: { ${route} }, ${hint}`;
-    return block([...(route === undefined ? [] : [`${route}, ${hint}`]), ...consent]);
-  });
+function applicationLines(source: ComposeSource, plan?: ClusterPlan): string[] {
+  const { files, inspection, remedies = [] } = source;
+  const { applicationName, volumeGiB, services } = inspection;
+  const volume = `cluster.addVolume("${applicationName}-data"${plan?.kind === "aws" ? `, { sizeGiB: ${volumeGiB} }` : ""})`;
+  const names = new Set([...services.map(({ name }) => name), ...remedies.map(({ service }) => service)]);
+  const additions = [...names].flatMap((name) =>
+    member(name, optionLines(name, source, plan && domainRoute(plan))).map((line) => `    ${line}`),
+  );
+  const ports = plan && portsLine(plan);
   return [
     'new ComposeApplication(stack, "Application", {',
     "  cluster,",
     `  applicationName: "${applicationName}",`,
     `  files: [${files.map((file) => JSON.stringify(file)).join(", ")}],`,
     ...(volumeGiB === undefined ? [] : [`  volume: ${volume},`]),
+    ...(ports === undefined ? [] : [`  ${ports}`]),
     ...(additions.length === 0 ? [] : ["  services: {", ...additions, "  },"]),
     "});",
   ];
 }
 
+/** A service with a single option gets a single line. */
+function member(name: string, lines: readonly string[]): string[] {
+  const key = propertyName(name);
+  if (lines.length > 1) return [`${key}: {`, ...lines.map((line) => `  ${line}`), "},"];
+  return lines.map((line) => `${key}: { ${line.replace(/,(?= \/\/|$)/, " },")}`);
+}
+
+function optionLines(name: string, { inspection, remedies = [] }: ComposeSource, domain?: DomainRoute): string[] {
+  const { web, services } = inspection;
+  const { skip, skipRoutes, ignoreKeys, mounts } = choicesFor(name, remedies);
+  if (skip) return ["skip: true,"];
+  const noRoutes = skipRoutes ? ["routes: [], // write its routes here, with the password or cidrs that its proxy had"] : [];
+  const mountLines = [
+    ...[...mounts].map(([path, kind]) => `  ${JSON.stringify(path)}: ComposeMount.${kind},`),
+    ...consentLines(services.find((one) => one.name === name)?.data ?? []),
+  ];
+  return [
+    ...(web?.service === name ? pageLines(web.port, domain) : noRoutes),
+    ...(ignoreKeys.length > 0 ? [`ignoreKeys: [${ignoreKeys.map((key) => `"${key}"`).join(", ")}],`] : []),
+    ...(mountLines.length > 0 ? ["mounts: {", ...mountLines, "},"] : []),
+  ];
+}
+
+function pageLines(port: number, domain?: DomainRoute): string[] {
+  if (domain === undefined)
+    return [`routes: [{ port: ${port} }], // for HTTPS, add host: "www.example.com" to the route, and open router.cidrs`];
+  return [
+    `routes: [{ ${domain.properties}, port: ${port} }], ${domain.comment}`,
+    "clusterAccess: [ClusterAccess.ROUTES], // once the route has no cidrs, lets an application such as WordPress call its own URL",
+  ];
+}
+
 /** Only the user can consent to a large upload, so the choice is a comment, and the synth refuses until it is made. */
 function consentLines(data: Inspection["services"][number]["data"]): string[] {
-  const lines = data.flatMap(({ path, unconfirmedMiB: mib }) =>
+  return data.flatMap(({ path, unconfirmedMiB: mib }) =>
     mib === undefined
       ? []
       : [
@@ -74,7 +99,6 @@ function consentLines(data: Inspection["services"][number]["data"]): string[] {
           `  // ${JSON.stringify(path).replace(/[\u2028\u2029]/g, (sign) => `\\u${sign.charCodeAt(0).toString(16)}`)}: ComposeMount.UPLOAD,`,
         ],
   );
-  return lines.length === 0 ? [] : ["mounts: {", ...lines, "},"];
 }
 
 /** A service's name as a property in TypeScript. */

@@ -20,7 +20,7 @@ export function checkDomain(domain: string, compose?: Inspection): void {
   throw new Error(
     routeLines(compose).length > 0
       ? `the Compose file has its own routes for a proxy; put ${domain} into those, and leave out --domain`
-      : "--domain needs a web page, but no port of the Compose file looks like one; add its port to 'ports' of its service",
+      : "--domain needs a web page, but no port of the Compose file looks like one; add its port to 'ports' of its service, or name it with --page SERVICE:PORT",
   );
 }
 

@@ -2,8 +2,11 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import type { Inspection } from "../../lib/compose/inspection";
+import type { Remedy } from "../../lib/compose/remedies";
+import type { WebPort } from "../../lib/compose/web-port";
 import { applicationName, nameFromFolder } from "./application-name";
 import { fromLibrary } from "./library";
+import { choicesFor } from "./service-flags";
 
 export type { Inspection };
 
@@ -15,7 +18,7 @@ type Options = Parameters<Library["inspectCompose"]>[0];
  *
  * @throws Error if a file is missing, or the library is not installed
  */
-export function inspectCompose(options: Options): Inspection {
+export function inspectCompose(options: Options, mayBeOnAws = true): Inspection {
   const missing = [...(options.files ?? []), ...(options.envFiles ?? [])].find(
     (file) => !fs.existsSync(file),
   );
@@ -27,13 +30,36 @@ export function inspectCompose(options: Options): Inspection {
     return (fromLibrary("./lib/compose/inspection") as Library).inspectCompose(
       { ...options, applicationName: name },
       outdir,
+      mayBeOnAws,
     );
   } catch (error) {
     // These commands have no construct whose path could help.
-    throw new Error((error as Error).message.replace(/^compose\/Application: /, ""), { cause: error });
+    const message = (error as Error).message
+      .replace(/^compose\/Application: /, "")
+      .replace(/^'services'/, "the options")
+      .replace(/^'services\.(.*?)\.mounts'/, "the options for $1");
+    throw new Error(message, { cause: error });
   } finally {
     fs.rmSync(outdir, { recursive: true, force: true });
   }
+}
+
+/** The property `services` for the flags of a command. */
+export function serviceOptions(remedies: readonly Remedy[], page?: WebPort): Options["services"] {
+  const { ComposeMount } = fromLibrary(
+    "./lib/compose/planning/compose-service-options",
+  ) as typeof import("../../lib/compose/planning/compose-service-options");
+  const entries = [...remedies, ...(page ? [page] : [])].map(({ service }) => {
+    const { skip, skipRoutes, ignoreKeys, mounts } = choicesFor(service, remedies);
+    const options = {
+      ...{ skip, ignoreKeys },
+      mounts: Object.fromEntries([...mounts].map(([target, kind]) => [target, ComposeMount[kind]])),
+      ...(skipRoutes && { routes: [] }),
+      ...(page?.service === service && { routes: [{ port: page.port }] }),
+    };
+    return [service, options] as const;
+  });
+  return Object.fromEntries(entries);
 }
 
 /** Whether the files use the name of their project, and get it from their folder, which each clone may name differently. */

@@ -2,6 +2,7 @@
 import type { InspectedService } from "../../lib/compose/inspection";
 import type { Costs } from "../../lib/guard/costs";
 import type { MachineSize } from "../../lib/machine/instance-type";
+import type { Workload } from "./cluster-plan";
 import { fromLibrary } from "./library";
 
 const { Construct } = fromLibrary("constructs") as typeof import("constructs");
@@ -60,6 +61,15 @@ export function needsOf(services: readonly InspectedService[], hasBackup = false
     isJob ? 0 : Math.min(memoryLimitMiB, Math.max(memoryMiB, USUAL_MIB)),
   );
   return { cpus: thousandths(reserved("cpus")) / 1000, memoryMiB: Math.max(reserved("memoryMiB"), used) };
+}
+
+/** Names the services for which `needsOf` had to guess. */
+export function guessNotes({ unknown = [] }: Workload): string[] {
+  if (unknown.length === 0) return [];
+  return [
+    `The size is only an estimate, because we do not know how much memory these need: ${unknown.join(", ")}. ` +
+      "Check what their makers require.",
+  ];
 }
 
 /** The cheapest type in a region that offers this much to tasks. */

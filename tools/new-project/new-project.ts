@@ -3,21 +3,19 @@ import * as path from "node:path";
 import { isStray } from "../system/stray-files";
 import { shellWord } from "../terminal/shell-word";
 import { timedLine } from "../terminal/timed-line";
-import { applicationName, isGeneric } from "./application-name";
-import type { ClusterOptions } from "./cluster-options";
 import type { ClusterPlan } from "./cluster-plan";
-import { type ComposeSource, routeLines } from "./compose-program";
-import { inspectCompose, usesFolderName } from "./inspect-compose";
+import { composeSource, isBeside, type SourceOptions } from "./compose-source";
 import { copyInstalled, install } from "./install";
 import { findOrigin, type Origin, packOrigin, VENDOR } from "./packages";
 import { planCluster } from "./plan-cluster";
 import { SECRETS_FILE } from "./secrets";
+import { flagFor, remediesIn } from "./service-flags";
 import { inSteps } from "./steps";
 import { realSurroundings } from "./surroundings";
 import { writeTemplate } from "./template-files";
 
 /** Options for a new project. */
-export interface NewProjectOptions extends ClusterOptions {
+export interface NewProjectOptions extends SourceOptions {
   /** Its folder, as the user wrote it. It must be empty or missing. */
   readonly folder: string;
   /** Compose files whose services it runs, instead of the example. */
@@ -38,12 +36,15 @@ export async function newProject(options: NewProjectOptions): Promise<void> {
   const project = path.resolve(folder);
   const origin = findOrigin();
   const step = (text: string) => print(timedLine(process.uptime(), text));
+  const [flag = options.page && "--page"] = remediesIn(options).map(flagFor);
+  if (flag && !compose) throw new Error(`${flag} is for a Compose file; add --compose FILE`);
+  const around = realSurroundings(print, signal);
   if (compose) step(`reading ${compose.join(", ")}`);
-  const source = compose && composeSource(compose, project, print);
+  const source = compose && (await composeSource(compose, project, options, around));
   const undo = claim(project, folder);
   let plan: ClusterPlan;
   try {
-    plan = await planCluster(options, source?.inspection, realSurroundings(print, signal));
+    plan = await planCluster(options, source?.inspection, around);
     step(`writing ${source ? "main.ts" : "main.ts, web/ and new passwords"} to ${project}`);
     writeTemplate(project, plan, source);
     await addPackages(project, origin, options);
@@ -101,50 +102,6 @@ function printAdvice(
     ...(backup ? ["npx cdktf-mesos run backup        # makes the first backup now"] : []),
   ];
   for (const command of commands) print(`  ${command}`);
-}
-
-/** @throws Error with all that is refused in the files */
-function composeSource(
-  files: readonly string[],
-  project: string,
-  print: NewProjectOptions["print"],
-): ComposeSource {
-  const name = isGeneric(project) ? undefined : applicationName(project);
-  const inspection = inspectCompose({ files: [...files], applicationName: name });
-  const { refused, warning } = inspection.findings;
-  if (refused.length > 0) {
-    const advice = "no project was created; change the file, or override it with a second --compose";
-    throw new Error(
-      ["the Compose file cannot run here:", ...refused.map((line) => `  ${line}`), advice].join("\n"),
-    );
-  }
-  for (const line of warning) print(`warning: ${line}`);
-  if (usesFolderName(files))
-    print(
-      "warning: COMPOSE_PROJECT_NAME is the name of the Compose file's folder. Set it in .env, so that a clone with another name deploys the same.",
-    );
-  for (const line of routeLines(inspection)) print(`route: ${line}`);
-  return { inspection, files: files.map((file) => path.relative(realPath(project), placeOf(file))) };
-}
-
-/** Whether a project is within the folder of a Compose file. */
-function isBeside(file: string, project: string): boolean {
-  const folder = fs.statSync(file).isDirectory() ? file : path.dirname(file);
-  return realPath(project).startsWith(path.join(realPath(folder), "/"));
-}
-
-/** A path through a linked folder would leave the repository, and return by its name. The file itself may be a link. */
-function placeOf(file: string): string {
-  return fs.statSync(file).isDirectory()
-    ? realPath(file)
-    : path.join(realPath(path.dirname(file)), path.basename(file));
-}
-
-/** Also for a folder that does not exist yet. */
-function realPath(folder: string): string {
-  return fs.existsSync(folder)
-    ? fs.realpathSync(folder)
-    : path.join(realPath(path.dirname(folder)), path.basename(folder));
 }
 
 /** Creates the folder, or checks that it is empty. @returns a function that removes all that is put there afterwards */

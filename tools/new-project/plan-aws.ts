@@ -3,7 +3,7 @@ import { shellWord } from "../terminal/shell-word";
 import { type ClusterOptions, keyPairName, regionName } from "./cluster-options";
 import type { AwsPlan, Workload } from "./cluster-plan";
 import { agentKey, keyFile, keysAmong, projectKey, type ProjectKey } from "./key-file";
-import { cheapestType, DEFAULT_REGION, machineCosts, type MachineType } from "./machine-size";
+import { cheapestType, DEFAULT_REGION, guessNotes, machineCosts, type MachineType } from "./machine-size";
 import { publicAddress } from "./own-address";
 import { answerTo, type Surroundings } from "./surroundings";
 
@@ -48,7 +48,7 @@ export async function planAws(
     privateKeyFile: key?.privateKeyFile,
     masterType: machine.type,
     isPublic: workload.isPublic,
-    notes: [...machineNotes(machine, region, workload), freePlanNote(machine, region, workload), OUTAGES],
+    notes: [...machineNotes(machine, region, workload), freePlanNote(machine, region, workload), ...guessNotes(workload), OUTAGES],
     todos: todos.filter((todo) => todo !== undefined),
   };
 }

@@ -1,13 +1,16 @@
+import { printable } from "../terminal/printable";
 import { planBackup } from "./backup";
 import type { ClusterOptions } from "./cluster-options";
-import type { ClusterPlan } from "./cluster-plan";
+import type { ClusterPlan, Workload } from "./cluster-plan";
 import { isPublic, routeLines } from "./compose-program";
 import { checkDomain, domainAdvice } from "./domain";
 import { EXAMPLE } from "./example-program";
 import type { Inspection } from "./inspect-compose";
 import { needsOf } from "./machine-size";
+import { pageNotes } from "./page-choice";
 import { planAws } from "./plan-aws";
 import { planHosts } from "./plan-hosts";
+import { portAdvice } from "./port-advice";
 import type { Surroundings } from "./surroundings";
 
 /**
@@ -22,7 +25,8 @@ export async function planCluster(
   compose: Inspection | undefined,
   around: Surroundings,
 ): Promise<ClusterPlan> {
-  const { domain } = options;
+  // The file's own proxy serves the domain without a route.
+  const domain = compose?.ports.ownProxy ? undefined : options.domain;
   if (domain !== undefined) checkDomain(domain, compose);
   const isOnAws = !options.host && !options.hosts;
   const backup = options.backup === undefined ? undefined : planBackup(options.backup, isOnAws, around.env);
@@ -30,14 +34,12 @@ export async function planCluster(
     throw new Error(
       "the Compose file keeps no data to back up; give a service a volume, or leave out --backup",
     );
-  const workload = {
-    ...(compose
-      ? { needs: needsOf(compose.services, backup !== undefined), volumeGiB: compose.volumeGiB }
-      : EXAMPLE),
-    isPublic: options.public ?? (compose ? isPublic(compose) : (options.address ?? domain) === undefined),
-  };
+  const workload: Workload = compose
+    ? workloadOf(compose, options)
+    : { ...EXAMPLE, isPublic: options.public ?? (options.address ?? domain) === undefined };
   const planMachines = isOnAws ? planAws : planHosts;
-  const plan = { ...(await planMachines(options, workload, around)), domain, backup };
+  const plan = { ...(await planMachines(options, workload, around)), domain, backup, ports: workload.ports };
+  const ports = compose && portAdvice(plan, compose.ports, options.domain);
   const { notes, todos } = domainAdvice(plan);
   const unused =
     plan.kind === "hosts" && options.public && options.address
@@ -45,14 +47,27 @@ export async function planCluster(
       : [];
   return {
     ...plan,
-    notes: [...plan.notes, ...notes, ...unused, ...(backup?.notes ?? []), audience(plan, compose)],
-    todos: [...plan.todos, ...todos, ...(backup?.todos ?? [])],
+    notes: [...plan.notes, ...notes, ...unused, ...(backup?.notes ?? []), ...(compose ? pageNotes(compose) : []), ...(compose?.ports.ownProxy && !plan.isPublic ? [] : [audience(plan, compose)]), ...(ports?.notes ?? [])],
+    todos: [...plan.todos, ...todos, ...(ports?.todos ?? []), ...(backup?.todos ?? [])],
+  };
+}
+
+/** Routes may be public because they need certificates. That is no reason to open the other ports to everyone. */
+function workloadOf(compose: Inspection, options: ClusterOptions): Workload {
+  const { services, volumeGiB, ports } = compose;
+  const visitors = options.public ? "public" : "private";
+  return {
+    needs: needsOf(services, options.backup !== undefined),
+    volumeGiB,
+    isPublic: options.public ?? isPublic(compose),
+    ports: ports.open.length > 0 ? visitors : undefined,
+    unknown: services.flatMap(({ name, image, isMemoryKnown }) => (isMemoryKnown ? [] : printable(`${name} (${image})`))),
   };
 }
 
 function audience(plan: ClusterPlan, compose?: Inspection): string {
-  if (compose && !compose.web && routeLines(compose).length === 0)
-    return "No port of the file looks like a web page, so there is no URL. To get one, give a service routes in main.ts.";
+  if (compose && !compose.web && !compose.ports.ownProxy && routeLines(compose).length === 0)
+    return "No port of the file looks like a web page, so there is no URL. To get one, give a service routes in main.ts, or create the project with --page SERVICE:PORT.";
   if (!plan.isPublic && !plan.addresses?.includes("0.0.0.0/0"))
     return `Only ${plan.addresses?.join(", ") ?? "your address"} may open the page. To change that, edit ${plan.domain ? "the route's cidrs" : "router.cidrs"} in main.ts.`;
   if (!compose) return "Everyone may open the page.";

@@ -1,6 +1,6 @@
 import type { ClusterOptions } from "./cluster-options";
 import type { HostsPlan, Workload } from "./cluster-plan";
-import { cheapestType } from "./machine-size";
+import { cheapestType, guessNotes } from "./machine-size";
 import { isPrivate, PRIVATE_NETWORKS, publicAddress } from "./own-address";
 import { type Login, loginTo, type SshTarget, sshTarget, visit, type Visit } from "./ssh-login";
 import type { Surroundings } from "./surroundings";
@@ -31,7 +31,7 @@ export async function planHosts(
   const targets = await Promise.all((options.host ?? []).map((one) => sshTarget(one, options.key, around)));
   refuseTwins(targets);
   const { isPublic } = workload;
-  const needsAddress = !isPublic && options.address === undefined;
+  const needsAddress = (!isPublic || workload.ports === "private") && options.address === undefined;
   const visits = await Promise.all(
     targets.map(async (one): Promise<Visit> =>
       needsAddress || one.keys.length > 1 ? visit(one, around) : { key: one.keys[0] },
@@ -44,7 +44,7 @@ export async function planHosts(
     const todos = [
       `In main.ts, put in your machines, your user and your key${needsAddress ? ", and your own address" : ""}.`,
     ];
-    return { ...plan, notes: [requirements(workload), FIREWALL], todos };
+    return { ...plan, notes: [requirements(workload), ...guessNotes(workload), FIREWALL], todos };
   }
   const bastion = await bastionOf(targets, around);
   const addresses = needsAddress ? await ownNetworks(targets, visits, around) : options.address;
@@ -60,6 +60,7 @@ export async function planHosts(
     ...roles,
     ...(isGuess ? [GUESSED_KEY] : []),
     requirements(workload),
+...guessNotes(workload),
     outages(logins.length),
     FIREWALL,
   ];
@@ -106,7 +107,7 @@ async function ownNetworks(
 function requirements({ needs }: Workload): string {
   const gib = cheapestType({ ...needs, cpus: 0 }).memoryMiB / 1024;
   const cpus = Math.ceil(needs.cpus);
-  return `A host needs Debian or Ubuntu for x86-64, and sudo without a password. All services fit on one with ${cpus} vCPU and ${gib} GiB.`;
+  return `A host needs Debian or Ubuntu for x86-64, and sudo without a password. We estimate that all services together need one with at least ${cpus} vCPU and ${gib} GiB.`;
 }
 
 function outages(hosts: number): string {

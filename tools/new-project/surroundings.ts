@@ -27,7 +27,7 @@ export function realSurroundings(print: Surroundings["print"], signal: AbortSign
     const lines = createInterface({ input: process.stdin, output: process.stdout, terminal: false });
     return new Promise<string>((resolve, reject) => {
       lines.once("close", () => reject(new Error("the question got no answer")));
-      lines.question(question, { signal }).then(resolve, reject);
+      lines.question(question, { signal }).then(resolve, () => reject(new Error("interrupted")));
     }).finally(() => lines.close());
   };
   return { env: process.env, print, run, ask: process.stdin.isTTY && process.stdout.isTTY ? ask : undefined };

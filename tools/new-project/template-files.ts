@@ -4,7 +4,7 @@ import { isStray } from "../system/stray-files";
 import { hostClusterName, projectName } from "./application-name";
 import { backupProgram } from "./backup";
 import type { ClusterPlan } from "./cluster-plan";
-import { clusterProgram, domainRoute } from "./cluster-program";
+import { clusterProgram } from "./cluster-program";
 import { type ComposeSource, composeProgram } from "./compose-program";
 import { exampleProgram } from "./example-program";
 import { newPassword, writeSecrets } from "./secrets";
@@ -22,7 +22,7 @@ export function writeTemplate(folder: string, plan: ClusterPlan, compose?: Compo
   const { kind, backup } = plan;
   const program = (template: string): string => {
     const text = clusterProgram(template, plan, compose?.inspection.acmeEmail);
-    const whole = compose ? composeProgram(text, compose, domainRoute(plan)) : exampleProgram(text, plan);
+    const whole = compose ? composeProgram(text, compose, plan) : exampleProgram(text, plan);
     return backup ? backupProgram(whole, backup) : whole;
   };
   const name = projectName(folder);

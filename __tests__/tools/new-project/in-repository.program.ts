@@ -80,9 +80,10 @@ it("can be planned from the application's folder", () => {
     require.resolve("../../../tools/new-project/machine-size"),
   ];
 
-  expect(
-    sh(repository, `node -r '${tsx}' -p 'require("${sizes}").cheapestType({ cpus: 0, memoryMiB: 0 }).type'`),
-  ).toBe("t3.small\n");
+  const code = `const { cheapestType, machineCosts } = require("${sizes}");
+    machineCosts(cheapestType({ cpus: 0, memoryMiB: 0 }).type, "eu-west-1").monthly`;
+
+  expect(parseFloat(sh(repository, `FORCE_COLOR=0 node -r '${tsx}' -p '${code}'`))).toBeGreaterThan(0);
 });
 
 it("refuses to destroy an application", () => {

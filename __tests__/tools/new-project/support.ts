@@ -6,6 +6,7 @@ import { readPage } from "../../../development/package/project";
 import type { Inspection } from "../../../lib/compose/inspection";
 import { command } from "../../../tools/commands/new";
 import type { ClusterPlan } from "../../../tools/new-project/cluster-plan";
+import type { SourceOptions } from "../../../tools/new-project/compose-source";
 import { planCluster } from "../../../tools/new-project/plan-cluster";
 import type { Surroundings } from "../../../tools/new-project/surroundings";
 import { writeTemplate } from "../../../tools/new-project/template-files";
@@ -14,7 +15,7 @@ import { writeProject } from "../../compose/projects";
 import { linkModules } from "../simulation/rehearsal/small-project";
 
 /** No terminal, and no host answers. The public address is 198.51.100.4. */
-const AROUND: Surroundings = {
+export const AROUND: Surroundings = {
   env: {},
   print: () => undefined,
   run: async (program) => ({ stdout: program === "curl" ? "198.51.100.4\n" : "", stderr: "" }),
@@ -26,9 +27,14 @@ export async function planFor(
   inspection?: Inspection,
   around: Partial<Surroundings> = {},
 ): Promise<ClusterPlan> {
+  return planCluster(optionsOf(args), inspection, { ...AROUND, ...around });
+}
+
+/** The options of `new`, as it parses them. */
+export function optionsOf(args: readonly string[]): SourceOptions {
   const parser = new Command().exitOverride().configureOutput({ writeErr: () => undefined });
   for (const option of command.options) parser.addOption(option);
-  return planCluster(parser.parse(args, { from: "user" }).opts(), inspection, { ...AROUND, ...around });
+  return parser.parse(args, { from: "user" }).opts();
 }
 
 /** Its `main.ts`. */

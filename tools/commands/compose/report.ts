@@ -1,16 +1,17 @@
+import type { Remedy } from "../../../lib/compose/remedies";
 import { propertyName, routeLines } from "../../new-project/compose-program";
 import type { Inspection } from "../../new-project/inspect-compose";
+import { portLines } from "../../new-project/port-advice";
+import { flagFor, remedyLines } from "../../new-project/service-flags";
 import { COMMAND } from "../../terminal/command-name";
 import { plural } from "../../terminal/plural";
 import { printable } from "../../terminal/printable";
 import { shellWord } from "../../terminal/shell-word";
 import { textTable } from "../../terminal/text-table";
 
-/** A range may have thousands. */
-const MOST_PORTS = 8;
-
-/** The options of the command that `new` lacks. */
+/** The options of the command. */
 interface Choices {
+  readonly remedies?: readonly Remedy[];
   readonly envFiles?: readonly string[];
   readonly profiles?: readonly string[];
 }
@@ -22,17 +23,16 @@ export function reportLines(
   choices: Choices = {},
 ): string[] {
   const { findings } = inspection;
-  const routed = routeLines(inspection);
+  const flags = [...files.map((file) => `--compose ${shellWord(file)}`), ...(choices.remedies ?? []).map(flagFor)];
   const sections: [string, readonly string[]][] = [
     ["Runs", runs(inspection)],
-    ["Routes, on the cluster's router", routed],
-    [
-      `Open: nothing${routed.length > 0 ? " else" : ""}, until you add a route or a published port`,
-      ports(inspection),
-    ],
+    ["Routes, on the cluster's router", routeLines(inspection)],
+    ["Open in a new project, to the addresses that you allow", openPorts(inspection)],
+    [`Closed, except to npx ${COMMAND} connect`, portLines(inspection.ports.closed)],
     [`Kept in the volume ${inspection.applicationName}-data`, data(inspection)],
     ["Secret", secrets(inspection)],
-    ["Decided", findings.decided],
+    ["Unlike in Docker (docs/reference/compose-differences.md has the reasons)", differences(inspection)],
+    ["Decided", findings.decided.filter((line) => !line.includes(" stays closed, because "))],
     ["No effect", findings["no effect"]],
     ["Warnings", findings.warning],
     ["Refused", findings.refused],
@@ -40,13 +40,13 @@ export function reportLines(
   const verdict =
     findings.refused.length > 0
       ? `It cannot run, for ${plural(findings.refused.length, "reason")}. Change the file, or override it with a second one.`
-      : `It can run. To make a project for it: npx ${COMMAND} new FOLDER ${files.map((file) => `--compose ${shellWord(file)}`).join(" ")}`;
+      : `It can run. To make a project for it: npx ${COMMAND} new FOLDER ${flags.join(" ")}`;
   return [
     ...sections.flatMap(([title, lines]) =>
       lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`), ""],
     ),
     verdict,
-    ...(findings.refused.length > 0 ? [] : choiceLines(choices)),
+    ...(findings.refused.length > 0 ? remedyLines(inspection.remedies) : choiceLines(choices)),
   ].map(printable);
 }
 
@@ -71,24 +71,22 @@ function runs({ services }: Inspection): string[] {
   return rows.length === 0 ? [] : textTable(["NAME", "AS", "MEMORY", "IMAGE"], rows);
 }
 
-function ports({ services, web, findings }: Inspection): string[] {
-  const lines = services.flatMap(({ name, taskName, ports: all }) => [
-    ...all.slice(0, MOST_PORTS).map(({ port, protocol }) => {
-      const way =
-        protocol === "tcp"
-          ? `you reach it with: npx ${COMMAND} connect ${taskName} ${port}`
-          : "needs publishedPorts";
-      return `${name} ${port}/${protocol}: ${way}`;
-    }),
-    ...(all.length > MOST_PORTS ? [`${name}: ${all.length - MOST_PORTS} more`] : []),
-  ]);
+function openPorts({ ports, web, findings }: Inspection): string[] {
   // A refusal may be about a login, which the proposed route would lack.
-  if (findings.refused.length > 0 || services.some(({ routes }) => routes.length > 0)) return lines;
-  if (web === undefined) return lines.length > 0 ? lines : ["the file publishes no port"];
+  if (findings.refused.length > 0) return [];
+  const { open, ownProxy } = ports;
   return [
-    ...lines,
-    `for the web page, write in services: ${propertyName(web.service)}: { routes: [{ port: ${web.port} }] }`,
+    ...(web ? [`the web page, with this in services: ${propertyName(web.service)}: { routes: [{ port: ${web.port} }] }`] : []),
+    ...portLines(open).map((line) => `${line}, with portCidrs`),
+    ...(ownProxy ? [`${ownProxy.service} serves ${ownProxy.urls.join(", ") || "the web page"} itself`] : []),
   ];
+}
+
+function differences({ differences: found, services: all }: Inspection): string[] {
+  return found.map(({ services, here, instead }) => {
+    const names = all.length > 1 && services.length === all.length ? "all services" : services.join(", ");
+    return `${names}: ${here} ${instead}`;
+  });
 }
 
 function data({ services }: Inspection): string[] {

@@ -1,0 +1,51 @@
+/** Finds the options of a service that would lift a refusal. The commands `compose` and `new` have a flag for each. */
+import type { ApplicationPlan } from "./application-plan";
+import type { ComposeService } from "./planning/service";
+import type { Finding } from "./reading/findings";
+import { find } from "./reading/tree";
+
+/** A way to run a refused file without editing it. */
+export interface Remedy {
+  readonly kind: "skip" | "skipMount" | "skipKey" | "skipRoutes" | "upload";
+  readonly service: string;
+  /** The mount's path in the container, or the key. */
+  readonly part?: string;
+}
+
+/** Without one of these keys, a service would not work, lose its data, or be more open. */
+const ESSENTIAL =
+  /^(?:image|build|command|entrypoint|env|extends|volumes|secrets|configs|ports|user$|network_mode|networks(?:\.[^.]+)?$|(?:deploy\.)?label|$)/;
+
+/** For each refusal that has any, its remedies from the mildest on. One of them is enough. */
+export function remediesFor(refusals: readonly Finding[], plan: ApplicationPlan): Remedy[][] {
+  const services = plan.services.map(({ service }) => service);
+  const all = refusals.flatMap((refusal): Remedy[][] => {
+    const service = services.find(({ name }) => refusal.path[0] === "services" && refusal.path[1] === name);
+    if (/give the services .*the property routes/.test(refusal.text))
+      return services.filter(isProxied).map(({ name }) => [{ kind: "skipRoutes", service: name }]);
+    if (service === undefined) return [];
+    // A part with the value of a variable must not be printed.
+    const milder = withinService(refusal, service).filter(({ part = "" }) => plan.hide(part) === part);
+    return [services.length > 1 ? [...milder, { kind: "skip", service: service.name }] : milder];
+  });
+  return [...new Map(all.filter((one) => one.length > 0).map((one) => [JSON.stringify(one), one])).values()];
+}
+
+function isProxied({ tree, keys }: ComposeService): boolean {
+  const labels = find(tree, "labels") ?? find(tree, "deploy", "labels") ?? find(tree, "label_file");
+  return labels !== undefined || Object.keys(keys.environment ?? {}).some((one) => /^VIRTUAL_HOST/.test(one));
+}
+
+function withinService({ path, text }: Finding, { name: service, keys, tree }: ComposeService): Remedy[] {
+  const steps = path.slice(2);
+  const mount = steps[0] === "volumes" ? keys.volumes?.[Number(steps[1])] : undefined;
+  // A mount that cannot be read is missing from the list, so the others have moved up.
+  if (mount?.type === "bind" && steps.length === 2 && !text.startsWith("must be")) {
+    const skip: Remedy = { kind: "skipMount", service, part: mount.target };
+    return text.includes("ComposeMount.UPLOAD") ? [{ ...skip, kind: "upload" }, skip] : [skip];
+  }
+  if (text.includes("give the service the property routes")) return [{ kind: "skipRoutes", service }];
+  const [key = ""] = steps.join(".").split(/\.\d+(?:\.|$)/);
+  const isPresent = find(tree, ...key.split(".")) !== undefined;
+  return isPresent && !ESSENTIAL.test(key) ? [{ kind: "skipKey", service, part: key }] : [];
+}

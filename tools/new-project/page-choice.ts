@@ -1,0 +1,56 @@
+/** Chooses the port that gets the route of a new project. */
+import type { WebPort } from "../../lib/compose/web-port";
+import { routeLines } from "./compose-program";
+import type { Inspection } from "./inspect-compose";
+import { answerTo, type Surroundings } from "./surroundings";
+
+const nameOf = ({ service, port }: WebPort): string => `${service}:${port}`;
+
+/**
+ * The page from `--page`, or else from a question if there are several.
+ *
+ * @returns undefined if the inspection's own choice stays
+ * @throws Error if the file has no such page
+ */
+export async function choosePage(
+  given: string | undefined,
+  inspection: Inspection,
+  around: Surroundings,
+): Promise<WebPort | undefined> {
+  if (given !== undefined) return readPage(given, inspection);
+  const { web, otherPages } = inspection;
+  if (web === undefined || otherPages.length === 0) return undefined;
+  const question = `Which is the web page: ${[web, ...otherPages].map(nameOf).join(", ")}`;
+  const answer = await answerTo(question, nameOf(web), (text) => nameOf(readPage(text, inspection)), around);
+  return answer === nameOf(web) ? undefined : readPage(answer, inspection);
+}
+
+/** Names the choice, and how to change it. */
+export function pageNotes({ web, otherPages }: Inspection): string[] {
+  if (web === undefined) return [];
+  const flags = otherPages.map((one) => `--page ${nameOf(one)}`).join(" or ") || "--page SERVICE:PORT";
+  return [
+    `The page is port ${web.port} of ${web.service}. For another one, move the route in main.ts, or create the project with ${flags}.`,
+  ];
+}
+
+function readPage(text: string, inspection: Inspection): WebPort {
+  const { web, otherPages, services, ports } = inspection;
+  if (routeLines(inspection).length > 0)
+    throw new Error("the Compose file has its own routes for a proxy; change those, and leave out --page");
+  const [, service = "", digits] = /^([^:]+)(?::([1-9]\d{0,4}))?$/.exec(text) ?? [];
+  const tasks = services.filter(({ isJob }) => !isJob);
+  const task = tasks.find(({ name }) => name === service);
+  if (task === undefined || Number(digits) > 65_535)
+    throw new Error(
+      `the page must be SERVICE or SERVICE:PORT, got ${JSON.stringify(text)}; the services are ${tasks.map(({ name }) => name).join(", ")}`,
+    );
+  const inner = task.ports.filter(({ protocol }) => protocol === "tcp").map(({ port }) => port);
+  const usual = [web, ...otherPages].find((one) => one?.service === service)?.port ?? inner[0];
+  const port = digits === undefined ? usual : Number(digits);
+  if (port === undefined)
+    throw new Error(`${service} publishes no TCP port; name the one at which it listens, as in ${service}:8000`);
+  // Of "8080:80", the user may name either number.
+  const outer = [...ports.open, ...ports.closed].find((one) => one.service === service && one.port === port);
+  return { service, port: inner.includes(port) ? port : (outer?.taskPort ?? port) };
+}
