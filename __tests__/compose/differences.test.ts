@@ -14,10 +14,15 @@ it("the manual has the table", () => {
   );
   const text = `\n| id | here | reason | what to do instead |\n|---|---|---|---|\n${rows.join("")}\n`;
   if (process.env.UPDATE_GOLDEN === "1")
-    writeFileSync(PAGE, readFileSync(PAGE, "utf8").replace(BETWEEN_MARKS, () => text));
+    writeFileSync(
+      PAGE,
+      readFileSync(PAGE, "utf8").replace(BETWEEN_MARKS, () => text),
+    );
 
   expect(BETWEEN_MARKS.exec(readFileSync(PAGE, "utf8"))?.[0]).toBe(text);
 });
+
+const FILES = { "start.sh": "sudo cron", Dockerfile: "FROM scratch\nHEALTHCHECK CMD ls" };
 
 const EXAMPLES: Record<DifferenceId, [affected: string, unaffected: string]> = {
   "no-new-privileges": ["volumes: [./start.sh:/start.sh:ro]", "command: gosu app sudoku"],
@@ -29,7 +34,9 @@ const EXAMPLES: Record<DifferenceId, [affected: string, unaffected: string]> = {
   "swarm-keys": ["deploy: {update_config: {order: start-first}}", "deploy: {replicas: 2}"],
   "init-process": ["command: sh -c 'exec /init'", "command: sh -c 'exec /init'\ninit: false"],
   "fresh-container": ["", "read_only: true"],
-  "always-restarts": ["restart: 'no'", "restart: always"],
+  "always-restarts": ["", "restart: always"],
+  "waits-for-health": ["healthcheck: {test: ls}", "ports: [80:80]"],
+  "image-healthcheck": ["build: .\npull_policy: build", ""],
   "copied-mounts": ["volumes: [./start.sh:/start.sh]", "volumes: [./data:/data]"],
   "memory-limit": ["", "mem_limit: 1g"],
   "pinned-tags": ["pull_policy: always", "pull_policy: missing"],
@@ -37,7 +44,7 @@ const EXAMPLES: Record<DifferenceId, [affected: string, unaffected: string]> = {
 
 it.each(Object.entries(EXAMPLES))("compose names %s only where it applies", (id, examples) => {
   const { here, instead } = DIFFERENCES[id as DifferenceId];
-  const reports = examples.map((keys) => reportLines(inspect(web(keys), { "start.sh": "sudo cron" }), []));
+  const reports = examples.map((keys) => reportLines(inspect(web(keys), FILES), []));
 
   expect(reports.map((lines) => lines.includes(`  web: ${here} ${instead}`))).toEqual([true, false]);
 });

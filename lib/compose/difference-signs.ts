@@ -21,17 +21,23 @@ export interface RunningService extends PlannedService {
   readonly startsFirst: boolean;
 }
 
-const SIGNS: Readonly<Record<DifferenceId, (service: RunningService, all: readonly RunningService[]) => boolean>> = {
+const SIGNS: Readonly<
+  Record<DifferenceId, (service: RunningService, all: readonly RunningService[]) => boolean>
+> = {
   "no-new-privileges": (one) => /\b(?:sudo|sudoers|doas|setcap|crontab)\b/.test(scriptsOf(one)),
   "no-raw-packets": (one) =>
     /NET_RAW|MKNOD/i.test(`${one.service.keys.cap_add}`) ||
-    /(?:^|[;&|(]|\b(?:until|while|if|do|exec|CMD|CMD-SHELL)| -c) ?ping\s|\b(?:arping|tcpdump|mknod)\s/m.test(scriptsOf(one)),
+    /(?:^|[;&|(]|\b(?:until|while|if|do|exec|CMD|CMD-SHELL)| -c) ?ping\s|\b(?:arping|tcpdump|mknod)\s/m.test(
+      scriptsOf(one),
+    ),
   "closed-ports": ({ hasClosedPort }) => hasClosedPort,
   "router-is-peer": ({ hasRoute }) => hasRoute,
   "overlapping-updates": ({ startsFirst, hasRoute }) => startsFirst && hasRoute,
   "translated-addresses": ({ service }, all) =>
     variablesOf(service)
-      .flatMap(([name, value]) => (/trusted.?prox|(?:allow|white).{0,6}ips?$|real.?ip/i.test(name) ? value.split(/[^\w.-]/) : []))
+      .flatMap(([name, value]) =>
+        /trusted.?prox|(?:allow|white).{0,6}ips?$|real.?ip/i.test(name) ? value.split(/[^\w.-]/) : [],
+      )
       .some((word) => all.some(({ properties }) => properties.aliases?.includes(word))),
   "init-process": (one) =>
     find(one.service.tree, "init") === undefined && /\bexec (?:\/sbin)?\/init\b/.test(scriptsOf(one)),
@@ -40,9 +46,17 @@ const SIGNS: Readonly<Record<DifferenceId, (service: RunningService, all: readon
       find(tree, "deploy", ...path),
     ),
   "fresh-container": ({ isJob, service }) => !isJob && !service.keys.read_only,
-  "always-restarts": ({ properties }) => properties.mayComplete === true,
+  "always-restarts": ({ isJob, service: { keys } }) =>
+    !isJob && !keys.restart && !keys.deploy?.restart_policy,
+  "waits-for-health": ({ properties }) => properties.healthCheck !== undefined,
+  "image-healthcheck": (one) =>
+    !one.isJob &&
+    !one.service.keys.healthcheck &&
+    !one.properties.healthCheck &&
+    /^HEALTHCHECK (?!NONE)/im.test(scriptsOf(one)),
   "copied-mounts": ({ mounts, files }) =>
-    files.length > 0 || mounts.some(({ kind, upload }) => kind === ComposeMount.FILES || upload?.files.length),
+    files.length > 0 ||
+    mounts.some(({ kind, upload }) => kind === ComposeMount.FILES || upload?.files.length),
   "memory-limit": ({ service: { keys } }) => !(keys.mem_limit ?? keys.deploy?.resources?.limits?.memory),
   "pinned-tags": ({ service: { keys, tree } }) =>
     !keys.build && /^(?:always|daily|weekly|every_|refresh)/.test(String(find(tree, "pull_policy")?.value)),

@@ -57,9 +57,19 @@ export const DIFFERENCES = {
     instead: "Mount a volume there.",
   },
   "always-restarts": {
-    here: "A service starts again after a failure or a reboot, whatever its `restart` says.",
+    here: "A service without `restart` starts again after a failure, and any failed one after a reboot.",
     reason: "The cluster also moves tasks and reboots machines.",
-    instead: "Give it the property `job`.",
+    instead: 'Write `restart: "no"` or `on-failure:N`.',
+  },
+  "waits-for-health": {
+    here: "A deploy waits for health, like `up --wait`, and checks run at least every 10 seconds.",
+    reason: "An update that stays unhealthy is rolled back.",
+    instead: "Raise the property `startTimeoutSec`, or disable the check.",
+  },
+  "image-healthcheck": {
+    here: "An image's `HEALTHCHECK` runs only if another service waits for it.",
+    reason: "Mesos needs the check before it pulls the image.",
+    instead: "Write `healthcheck.test`.",
   },
   "copied-mounts": {
     here: "An edit of a mounted file arrives with the next deploy, not at once or at `restart`.",

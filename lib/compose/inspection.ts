@@ -190,13 +190,19 @@ function withoutValues(service: InspectedService, plan: ApplicationPlan): Inspec
   };
 }
 
-function inspected(planned: PlannedService, plan: ApplicationPlan, web: WebPort | undefined): InspectedService {
+function inspected(
+  planned: PlannedService,
+  plan: ApplicationPlan,
+  web: WebPort | undefined,
+): InspectedService {
   const { service, isJob, properties, secrets, files, routes } = planned;
   const { name, taskName, keys } = service;
   const { replicas = 1, cpus = 0, memoryMiB = 0, memoryLimitMiB = 0 } = properties;
   const { limits, reservations } = keys.deploy?.resources ?? {};
   const sizes = [keys.mem_limit, keys.mem_reservation, limits?.memory, reservations?.memory];
-  const builder = plan.services.find((one) => one.service.keys.build && one.properties.image === properties.image);
+  const builder = plan.services.find(
+    (one) => one.service.keys.build && one.properties.image === properties.image,
+  );
   const build = keys.build ?? builder?.service.keys.build;
   const ports = new Map(
     (isJob ? [] : (keys.ports ?? [])).map(({ target: port, protocol }) => [

@@ -1,5 +1,4 @@
-import type { PlannedService } from "./planning/plan";
-import { isDatabase } from "./ports/closed-ports";
+import type { ServiceWithPorts } from "./ports/planned-ports";
 import { ownProxyOf } from "./ports/summary";
 import { own } from "./reading/tree";
 
@@ -26,17 +25,21 @@ export interface WebPort {
 }
 
 /** The published ports that may be the application's web page, the likeliest first; none if the file's proxy decides. */
-export function webPortsOf(services: readonly PlannedService[]): WebPort[] {
+export function webPortsOf(services: readonly ServiceWithPorts[]): WebPort[] {
   if (services.some(({ routes }) => routes.length > 0) || ownProxyOf(services)) return [];
   const isNeeded = (name: string) =>
     services.some(({ service }) => own(service.keys.depends_on, name) !== undefined);
-  const servers = services.filter(
-    ({ service, isJob }) => !isJob && !isDatabase(service) && service.options.routes?.length !== 0,
-  );
-  const candidates = servers.flatMap(({ service: { name, keys } }) =>
+  const servers = services.filter(({ service, isJob }) => !isJob && service.options.routes?.length !== 0);
+  const candidates = servers.flatMap(({ service: { name, keys }, filePorts = [] }) =>
     (keys.ports ?? [])
       .filter(({ target, protocol }) => protocol === "tcp" && !NOT_WEB.has(target))
       .slice(0, 10)
+      .filter(
+        ({ target }) =>
+          !filePorts.some(
+            (one) => one.taskPort === target && /database|debugger/.test(one.closure?.reason ?? ""),
+          ),
+      )
       .map(({ target, published, host_ip }) => {
         const merits = [
           [AIDE.test(name), -5],
@@ -56,5 +59,7 @@ export function webPortsOf(services: readonly PlannedService[]): WebPort[] {
       }),
   );
   candidates.sort((one, other) => other.score - one.score);
-  return [...new Map(candidates.map(({ service, port }) => [`${service}:${port}`, { service, port }])).values()];
+  return [
+    ...new Map(candidates.map(({ service, port }) => [`${service}:${port}`, { service, port }])).values(),
+  ];
 }

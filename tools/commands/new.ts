@@ -90,7 +90,10 @@ export const command: Command = new Command("new")
     throw new InvalidArgumentError("Give only one name here, and add routes for the others in main.ts.");
   })
   .option("--public", "let everyone open the page and the file's ports")
-  .option("--page <service[:port]>", "the service with the web page (default: a guess, or a question on a terminal)")
+  .option(
+    "--page <service[:port]>",
+    "the service with the web page (default: a guess, or a question on a terminal)",
+  )
   .option(
     "--backup <repository>",
     "back up the data every night, to a repository of restic like s3:s3.amazonaws.com/BUCKET",

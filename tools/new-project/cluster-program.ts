@@ -10,7 +10,8 @@ const PLACEHOLDER = ["203.0.113.7/32"];
 export function clusterProgram(template: string, plan: ClusterPlan, acmeEmail?: string): string {
   const program = template.replace(/router: \{.*$/m, () => routerLine(plan, acmeEmail));
   if (plan.kind === "aws") return onAws(program, plan);
-  const shared = plan.ports === "private" ? `const myAddresses = ${list(plan.addresses ?? PLACEHOLDER)};\n` : "";
+  const shared =
+    plan.ports === "private" ? `const myAddresses = ${list(plan.addresses ?? PLACEHOLDER)};\n` : "";
   return onHosts(program, plan).replace(/^const cluster/m, `${shared}$&`);
 }
 

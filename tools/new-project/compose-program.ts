@@ -63,11 +63,17 @@ function member(name: string, lines: readonly string[]): string[] {
   return lines.map((line) => `${key}: { ${line.replace(/,(?= \/\/|$)/, " },")}`);
 }
 
-function optionLines(name: string, { inspection, remedies = [] }: ComposeSource, domain?: DomainRoute): string[] {
+function optionLines(
+  name: string,
+  { inspection, remedies = [] }: ComposeSource,
+  domain?: DomainRoute,
+): string[] {
   const { web, services } = inspection;
   const { skip, skipRoutes, ignoreKeys, mounts } = choicesFor(name, remedies);
   if (skip) return ["skip: true,"];
-  const noRoutes = skipRoutes ? ["routes: [], // write its routes here, with the password or cidrs that its proxy had"] : [];
+  const noRoutes = skipRoutes
+    ? ["routes: [], // write its routes here, with the password or cidrs that its proxy had"]
+    : [];
   const mountLines = [
     ...[...mounts].map(([path, kind]) => `  ${JSON.stringify(path)}: ComposeMount.${kind},`),
     ...consentLines(services.find((one) => one.name === name)?.data ?? []),
@@ -81,7 +87,9 @@ function optionLines(name: string, { inspection, remedies = [] }: ComposeSource,
 
 function pageLines(port: number, domain?: DomainRoute): string[] {
   if (domain === undefined)
-    return [`routes: [{ port: ${port} }], // for HTTPS, add host: "www.example.com" to the route, and open router.cidrs`];
+    return [
+      `routes: [{ port: ${port} }], // for HTTPS, add host: "www.example.com" to the route, and open router.cidrs`,
+    ];
   return [
     `routes: [{ ${domain.properties}, port: ${port} }], ${domain.comment}`,
     "clusterAccess: [ClusterAccess.ROUTES], // once the route has no cidrs, lets an application such as WordPress call its own URL",

@@ -39,7 +39,11 @@ export async function composeSource(
       "warning: COMPOSE_PROJECT_NAME is the name of the Compose file's folder. Set it in .env, so that a clone with another name deploys the same.",
     );
   for (const line of routeLines(inspection)) around.print(`route: ${line}`);
-  return { inspection, remedies, files: files.map((file) => path.relative(realPath(project), placeOf(file))) };
+  return {
+    inspection,
+    remedies,
+    files: files.map((file) => path.relative(realPath(project), placeOf(file))),
+  };
 }
 
 function accepted(inspection: Inspection): Inspection {
@@ -73,4 +77,3 @@ function realPath(folder: string): string {
     ? fs.realpathSync(folder)
     : path.join(realPath(path.dirname(folder)), path.basename(folder));
 }
-

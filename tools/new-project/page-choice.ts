@@ -49,7 +49,9 @@ function readPage(text: string, inspection: Inspection): WebPort {
   const usual = [web, ...otherPages].find((one) => one?.service === service)?.port ?? inner[0];
   const port = digits === undefined ? usual : Number(digits);
   if (port === undefined)
-    throw new Error(`${service} publishes no TCP port; name the one at which it listens, as in ${service}:8000`);
+    throw new Error(
+      `${service} publishes no TCP port; name the one at which it listens, as in ${service}:8000`,
+    );
   // Of "8080:80", the user may name either number.
   const outer = [...ports.open, ...ports.closed].find((one) => one.service === service && one.port === port);
   return { service, port: inner.includes(port) ? port : (outer?.taskPort ?? port) };

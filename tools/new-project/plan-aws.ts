@@ -48,7 +48,12 @@ export async function planAws(
     privateKeyFile: key?.privateKeyFile,
     masterType: machine.type,
     isPublic: workload.isPublic,
-    notes: [...machineNotes(machine, region, workload), freePlanNote(machine, region, workload), ...guessNotes(workload), OUTAGES],
+    notes: [
+      ...machineNotes(machine, region, workload),
+      freePlanNote(machine, region, workload),
+      ...guessNotes(workload),
+      OUTAGES,
+    ],
     todos: todos.filter((todo) => todo !== undefined),
   };
 }

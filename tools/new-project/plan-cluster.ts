@@ -47,7 +47,15 @@ export async function planCluster(
       : [];
   return {
     ...plan,
-    notes: [...plan.notes, ...notes, ...unused, ...(backup?.notes ?? []), ...(compose ? pageNotes(compose) : []), ...(compose?.ports.ownProxy && !plan.isPublic ? [] : [audience(plan, compose)]), ...(ports?.notes ?? [])],
+    notes: [
+      ...plan.notes,
+      ...notes,
+      ...unused,
+      ...(backup?.notes ?? []),
+      ...(compose ? pageNotes(compose) : []),
+      ...(compose?.ports.ownProxy && !plan.isPublic ? [] : [audience(plan, compose)]),
+      ...(ports?.notes ?? []),
+    ],
     todos: [...plan.todos, ...todos, ...(ports?.todos ?? []), ...(backup?.todos ?? [])],
   };
 }
@@ -61,7 +69,9 @@ function workloadOf(compose: Inspection, options: ClusterOptions): Workload {
     volumeGiB,
     isPublic: options.public ?? isPublic(compose),
     ports: ports.open.length > 0 ? visitors : undefined,
-    unknown: services.flatMap(({ name, image, isMemoryKnown }) => (isMemoryKnown ? [] : printable(`${name} (${image})`))),
+    unknown: services.flatMap(({ name, image, isMemoryKnown }) =>
+      isMemoryKnown ? [] : printable(`${name} (${image})`),
+    ),
   };
 }
 

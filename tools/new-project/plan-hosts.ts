@@ -60,7 +60,7 @@ export async function planHosts(
     ...roles,
     ...(isGuess ? [GUESSED_KEY] : []),
     requirements(workload),
-...guessNotes(workload),
+    ...guessNotes(workload),
     outages(logins.length),
     FIREWALL,
   ];

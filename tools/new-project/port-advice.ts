@@ -6,7 +6,9 @@ import { fromLibrary } from "./library";
 
 /** A line for each service, and for each reason why its ports stay closed. */
 export function portLines(ports: readonly (ListedPort & { readonly reason?: string })[]): string[] {
-  const { portList } = fromLibrary("./lib/compose/ports/summary") as typeof import("../../lib/compose/ports/summary");
+  const { portList } = fromLibrary(
+    "./lib/compose/ports/summary",
+  ) as typeof import("../../lib/compose/ports/summary");
   const groups = new Map(ports.map((one) => [`${one.service} ${one.reason}`, one]));
   return [...groups.values()].map(({ service, reason }) => {
     const list = portList(ports.filter((one) => one.service === service && one.reason === reason));
@@ -22,10 +24,13 @@ export function portAdvice(
 ): { notes: string[]; todos: string[] } {
   const isPublic = plan.ports === "public" || plan.addresses?.includes("0.0.0.0/0");
   const visitors = isPublic ? "to everyone" : `only to ${plan.addresses?.join(", ") ?? "your address"}`;
-  const section = (title: string, lines: string[]) => (lines.length > 0 ? [[title, ...lines].join("\n  ")] : []);
+  const section = (title: string, lines: string[]) =>
+    lines.length > 0 ? [[title, ...lines].join("\n  ")] : [];
   const notes = [
     ...section(`These ports open ${visitors}. To change that, edit portCidrs in main.ts.`, portLines(open)),
-    ...(open.length > 0 && plan.kind === "hosts" ? ["If your server's provider has a firewall, open them there too."] : []),
+    ...(open.length > 0 && plan.kind === "hosts"
+      ? ["If your server's provider has a firewall, open them there too."]
+      : []),
     ...section(
       `These ports stay closed. Reach one with npx ${COMMAND} connect, or give its service publishedPorts in main.ts.`,
       portLines(closed),

@@ -13,7 +13,9 @@ const FORMS = {
   "service:key": /^([^:]+):([\w.-]+)$/,
 };
 
-const FLAGS: Readonly<Record<Remedy["kind"], readonly [flag: string, form: keyof typeof FORMS, help: string]>> = {
+const FLAGS: Readonly<
+  Record<Remedy["kind"], readonly [flag: string, form: keyof typeof FORMS, help: string]>
+> = {
   skip: ["--skip", "service", "leave out this service"],
   skipMount: ["--skip-mount", "service:path", "leave out its mount at this path in the container"],
   skipKey: ["--skip-key", "service:key", "leave out one of its keys, such as privileged"],

@@ -43,7 +43,13 @@ describe("ports", () => {
     ["public-url-with-port", "--public", [`3000/tcp ${ALL}`], 1, "open to everyone"],
     ["public-url-with-port", "--domain a.example.com", [`3000/tcp ${ME}`], 1, `open only to ${ME}`],
     ["own-https", "", [`80/tcp ${ME}`, `443/tcp ${ME}`], 0, "as --public does"],
-    ["own-https", "--public --domain b.example.com", [`80/tcp ${ALL}`, `443/tcp ${ALL}`], 0, "caddy have b.example.com"],
+    [
+      "own-https",
+      "--public --domain b.example.com",
+      [`80/tcp ${ALL}`, `443/tcp ${ALL}`],
+      0,
+      "caddy have b.example.com",
+    ],
     ["own-https", "--page caddy", [], 1, "admits everyone"],
   ])("of %s %s", async (name, flags, ports, routes, text) => {
     const result = await create(known(name), flags);
@@ -60,7 +66,9 @@ describe("ports", () => {
     const { ports, output } = await create(folder, "--public");
 
     expect(ports).toEqual([`2222/tcp ${ALL}`]);
-    expect(output).toMatch(/stay closed.*\n {2}web 9000, because .*localhost\n {2}db 5433, because .*database/);
+    expect(output).toMatch(
+      /stay closed.*\n {2}web 9000, because .*localhost\n {2}db 5433, because .*database/,
+    );
   });
 
   it("of a database never become the page", async () => {
@@ -68,7 +76,8 @@ describe("ports", () => {
   });
 
   it("stay private if only Let's Encrypt makes the routes public", async () => {
-    const folder = written(`proxy: {image: nginxproxy/nginx-proxy, ports: [80:80, 443:443], volumes: [/var/run/docker.sock:/tmp/docker.sock]},
+    const folder =
+      written(`proxy: {image: nginxproxy/nginx-proxy, ports: [80:80, 443:443], volumes: [/var/run/docker.sock:/tmp/docker.sock]},
       git: {image: a, ports: [2222:22], environment: [VIRTUAL_HOST=a.example.com, VIRTUAL_PORT=80, LETSENCRYPT_HOST=a.example.com]}`);
 
     expect(await create(folder)).toMatchObject({
@@ -115,7 +124,10 @@ describe("a refusal", () => {
     [["--skip-mount healer:/var/run/docker.sock", "--skip healer"], known("advice-needs-project")],
     [["--skip-key x:privileged", "--skip x"], beside("privileged: true")],
     [["--skip-key x:cap_add", "--skip x"], beside("cap_add: [NET_ADMIN, SYS_ADMIN]")],
-    [["--upload x:/a.conf", "--skip-mount x:/a.conf", "--skip x"], beside(`volumes: ["${outside}:/a.conf:ro"]`)],
+    [
+      ["--upload x:/a.conf", "--skip-mount x:/a.conf", "--skip x"],
+      beside(`volumes: ["${outside}:/a.conf:ro"]`),
+    ],
     [["--skip-routes x", "--skip x"], written(login)],
     [["--skip caddy"], known("host-network-proxy")],
   ])("advises %j, and each of them works", async (flags, folder) => {

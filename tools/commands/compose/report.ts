@@ -23,7 +23,10 @@ export function reportLines(
   choices: Choices = {},
 ): string[] {
   const { findings } = inspection;
-  const flags = [...files.map((file) => `--compose ${shellWord(file)}`), ...(choices.remedies ?? []).map(flagFor)];
+  const flags = [
+    ...files.map((file) => `--compose ${shellWord(file)}`),
+    ...(choices.remedies ?? []).map(flagFor),
+  ];
   const sections: [string, readonly string[]][] = [
     ["Runs", runs(inspection)],
     ["Routes, on the cluster's router", routeLines(inspection)],
@@ -76,7 +79,11 @@ function openPorts({ ports, web, findings }: Inspection): string[] {
   if (findings.refused.length > 0) return [];
   const { open, ownProxy } = ports;
   return [
-    ...(web ? [`the web page, with this in services: ${propertyName(web.service)}: { routes: [{ port: ${web.port} }] }`] : []),
+    ...(web
+      ? [
+          `the web page, with this in services: ${propertyName(web.service)}: { routes: [{ port: ${web.port} }] }`,
+        ]
+      : []),
     ...portLines(open).map((line) => `${line}, with portCidrs`),
     ...(ownProxy ? [`${ownProxy.service} serves ${ownProxy.urls.join(", ") || "the web page"} itself`] : []),
   ];
