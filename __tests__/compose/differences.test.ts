@@ -40,6 +40,7 @@ const EXAMPLES: Record<DifferenceId, [affected: string, unaffected: string]> = {
   "copied-mounts": ["volumes: [./start.sh:/start.sh]", "volumes: [./data:/data]"],
   "memory-limit": ["", "mem_limit: 1g"],
   "pinned-tags": ["pull_policy: always", "pull_policy: missing"],
+  "command-defaults": ["depends_on: {db: {condition: service_started, required: false}}", ""],
 };
 
 it.each(Object.entries(EXAMPLES))("compose names %s only where it applies", (id, examples) => {

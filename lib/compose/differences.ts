@@ -86,6 +86,11 @@ export const DIFFERENCES = {
     reason: "Replicas, restarts and rollbacks must run the same image.",
     instead: "Run `deploy --pull`.",
   },
+  "command-defaults": {
+    here: "`run` starts no dependencies, `logs` prints 10 lines, and `kill` needs a name.",
+    reason: "Scripts rely on it, and `run` must not undo a `stop`.",
+    instead: "Use `run --deps`, `logs --tail all` and `kill --all`.",
+  },
 } as const satisfies Record<string, Difference>;
 
 /** The name of a row in the table. */
