@@ -182,7 +182,9 @@ describe("new for AWS", () => {
     ["image: neo4j", "t3a.large"],
     ["image: a, deploy: { resources: { reservations: { cpus: '1.5' } } }", "t3a.xlarge"],
   ])("chooses for { %s } a %s", (keys, type) => {
-    expect(cheapestType(needsOf(inspect(`services: { web: { ${keys}, ports: [80] } }`).services)).type).toBe(type);
+    expect(cheapestType(needsOf(inspect(`services: { web: { ${keys}, ports: [80] } }`).services)).type).toBe(
+      type,
+    );
   });
 
   it.each([
