@@ -5,6 +5,7 @@ import { AGENT_LEVEL } from "../../lib/mesos/workloads/placement/level";
 import { agentNeeds } from "../../lib/mesos/workloads/task-definitions/agent-needs";
 import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { declare, inspect } from "./application";
+import { writeProject } from "./projects";
 
 const V11 = { defaultsVersion: DefaultsVersion.V11 };
 
@@ -67,10 +68,15 @@ it.each([
   expect(declare(yaml, {}, V11).spec("db").aliases).toEqual(["db", `_replicas.${name}`]);
 });
 
-it("names them after the folder if the file uses such a name", () => {
-  const yaml = web("environment: {SEED: '${COMPOSE_PROJECT_NAME}-web-1'}");
+it.each([
+  ["my_site-web-1", "my_site-web"],
+  ["web", "blog-web"],
+])("uses the folder's name only if the file does: %s", (seed, name) => {
+  const folder = writeProject({ "my_site/compose.yaml": web(`environment: {SEED: ${seed}}`) });
 
-  expect(settingsOf(yaml).CONTAINER_NAME).toMatch(/^(?!blog).+-web$/);
+  expect(declare("", {}, { ...V11, files: [join(folder, "my_site")] }).spec("web").aliases).toContain(
+    `_replicas.${name}`,
+  );
 });
 
 it.each([

@@ -113,7 +113,7 @@ describeAsRoot("a container of V11", () => {
 
   beforeAll(async () => {
     const script = `echo first >/proc/1/fd/1; trap 'echo reloaded' HUP; trap 'exit 7' TERM
-      ${AS_APP} httpd -p $HOSTNAME:80 -h /; grep Seccomp: /proc/self/status; echo ready; while :; do sleep 100 & wait; done`;
+      ${AS_APP} httpd -p $(hostname -i):80 -h /; grep Seccomp: /proc/self/status; echo ready; while :; do sleep 100 & wait; done`;
     task = start(script, {}, { COLOUR: "deep blue" });
     await task.prints("ready");
   }, 90_000);
@@ -173,7 +173,7 @@ describeAsRoot("a container of V11", () => {
 
   it("gives exec the same container, where a signal to process 1 reaches the program", async () => {
     const script =
-      "kill -HUP 1; grep -o 'blog-web-2$' /proc/$$/environ; grep -E 'CapEff|Seccomp:' /proc/self/status";
+      "kill -HUP 1; xargs -0n1 </proc/$$/environ | sed -n s/^HOSTNAME=//p; grep -E 'CapEff|Seccomp:' /proc/self/status";
 
     expect(enter(task.framework, "", "sh", "-c", script).stdout).toBe(
       "blog-web-2\nCapEff:\t00000000a00405fb\nSeccomp:\t2\n",

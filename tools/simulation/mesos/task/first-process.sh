@@ -36,10 +36,6 @@ setsid "$@" &
 task=$!
 trap 'signal_tree 2>/dev/null' TERM
 # Unlike Mesos, bash would report a killed command in its output.
+while kill -0 "$task"; do wait "$task"; done 2>/dev/null
+# The last wait may have ended for the signal, and the command during the trap.
 wait "$task" 2>/dev/null
-code=$?
-while kill -0 "$task" 2>/dev/null; do
-  wait "$task" 2>/dev/null
-  code=$?
-done
-exit "$code"
