@@ -79,6 +79,7 @@ const LAYERS = {
     "real-provider",
     "drills",
     "kernel-agent",
+    "docker",
     "bench",
     "pictures",
   ],

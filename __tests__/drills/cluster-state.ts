@@ -14,7 +14,7 @@ export interface MesosTaskState {
   readonly name: string;
   readonly slave_id: string;
   readonly state: string;
-  readonly resources?: { readonly mem: number };
+  readonly resources?: { readonly mem: number; readonly cpus?: number };
   readonly limits?: { readonly mem?: number };
   readonly container?: {
     readonly mesos?: { readonly image?: { readonly docker: { readonly name: string } } };

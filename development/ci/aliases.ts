@@ -51,6 +51,7 @@ export const ALIASES: Aliases = {
     "everyday",
     "servers",
     "disasters",
+    "docker",
   ],
   "test:machines": ["programs", "simulated-machines"],
   "test:real-provider": ["real-provider", "real-provider-defaults"],

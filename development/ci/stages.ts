@@ -339,6 +339,13 @@ export const STAGES: readonly Stage[] = [
     steps: [clusters("disasters", 1, drillsIn("disasters"))],
   },
   {
+    name: "docker",
+    tier: "clusters",
+    proves: "Compose files behave as under a real Docker engine, apart from the deliberate differences",
+    covers: [...SERVICES, "lib/compose", "tools/new-project", "development/docker"],
+    steps: [clusters("docker", 2, ["drills/docker/docker.cluster.ts", ...drillsIn("docker")])],
+  },
+  {
     name: "real-mesos",
     tier: "clusters",
     proves: "the drills that no simulated Mesos can play",

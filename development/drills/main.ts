@@ -34,6 +34,7 @@ Parts, each a folder of Jest tests in __tests__/drills:
   one-server runs WordPress and MariaDB on one host that is master and agent, reboots and renews it, and adds hosts
   rented     always on Debian 13: runs the README's blog and the shop with a key in ssh-agent, and deploys to a host with uutils during an upgrade
   disasters  loses the laptop, the server and both, and recovers PostgreSQL from backups in a real S3 server
+  docker     runs the same Compose files under a private Docker engine and on one server, and compares what containers and visitors see
   saved-artifacts
              saves Mesos and Weave after their sources have vanished, and sets up a host and a machine on AWS from that folder
   addresses  updates and kills services behind nginx and PgBouncer, which look names up once, and counts failed requests

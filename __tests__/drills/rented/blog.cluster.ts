@@ -7,14 +7,12 @@ import { WEB_ADDRESS } from "../../../tools/simulation/lab/vpc-services";
 import { within } from "../../../tools/simulation/lab/within";
 import { forwardPort } from "../../../tools/simulation/project/forward-port";
 import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
-import { readCdktfJson } from "../../../tools/stacks/cdktf-json";
 import { Browser } from "../applications/browser";
 import { buildImages } from "../applications/images/build-images";
-import { npmSetting } from "../everyday/upgrade";
 import { WORDPRESS } from "../applications/sites/wordpress";
 import { describeStory, type RunOptions, type Steps } from "../harness";
 import { reboot } from "../recovery/recoveries";
-import { changeContext } from "../edit-project";
+import { newProject } from "../new-project";
 import { bootHost } from "../one-server/server-stack";
 import { requireText } from "../require-text";
 import { PASSWORD } from "../volumes/declared";
@@ -92,19 +90,15 @@ async function readmeBlog(place: LabPlace, { print }: RunOptions): Promise<Steps
   };
 }
 
-/** Runs `new` in the lab's copy of the clone. The new project then takes its place, as only that folder can be deployed. */
-async function createProject({ project }: SimulatedProject, type: Shell, host: string): Promise<void> {
-  const { context = {} } = readCdktfJson(project);
-  writeComposeFile(project);
-  const npm = (await Promise.all(["cache", "userconfig"].map(npmSetting))).join(" ");
-  const output = await type(
-    `${npm} cdktf-mesos new ../blog-cluster --compose ../blog/compose.yaml --host admin@${host}`,
+async function createProject(project: SimulatedProject, type: Shell, host: string): Promise<void> {
+  writeComposeFile(project.project);
+  const output = await newProject(
+    project,
+    type,
+    "blog-cluster",
+    `--compose ../blog/compose.yaml --host admin@${host}`,
   );
   if (output.includes("Before you deploy")) throw new Error("new must leave nothing to do before the deploy");
-  fs.rmSync(project, { recursive: true });
-  fs.renameSync(path.join(project, "../blog-cluster"), project);
-  // the lab's sources of programs and images
-  changeContext({ project }, context);
   // The lab takes `~` for its own home, and would put its own key there.
   await type('sed --in-place "s|~/|$HOME/|" main.ts');
 }

@@ -28,7 +28,7 @@ export const TRUST = `printf %s "$1" >${TRUSTED} && update-ca-certificates`;
  * @returns the root of the certificates that it issues, in PEM
  */
 export async function startAuthority(
-  lab: Lab,
+  lab: Pick<Lab, "network" | "addName">,
   masters: readonly LabMachine[],
   { directory, print }: { readonly directory: string; readonly print: (line: string) => void },
   lifeSec = CERTIFICATE_SEC,

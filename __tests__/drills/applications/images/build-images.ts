@@ -50,7 +50,7 @@ export async function buildImages(
 }
 
 /** Gives buildah a store of its own, so that these images never replace the official ones on this computer. Returns the file. */
-function writeBuilderSettings(folder: string): string {
+export function writeBuilderSettings(folder: string): string {
   const file = path.join(folder, "storage.conf");
   const [graph, run] = ["storage", "run"].map((name) => JSON.stringify(path.join(folder, name)));
   fs.mkdirSync(folder, { recursive: true });

@@ -55,6 +55,7 @@ export class Overlay {
     if (!run("iptables-nft-save").includes(":WEAVE "))
       run("iptables-nft", "--wait", "-t", "nat", "-N", "WEAVE");
     rule("nat", "POSTROUTING", "-j", "WEAVE");
+    rule("nat", "WEAVE", "!", "-s", subnet, "-d", subnet, "-j", "MASQUERADE");
     rule("nat", "WEAVE", "-s", subnet, "!", "-d", subnet, "-j", "MASQUERADE");
   }
 

@@ -1,0 +1,4 @@
+import { describeComparison } from "./describe-comparison";
+import { PROBES } from "./probes";
+
+describeComparison(PROBES);

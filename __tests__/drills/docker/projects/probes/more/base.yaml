@@ -1,0 +1,4 @@
+services:
+  base:
+    image: example/probe:1
+    environment: { INHERITED: base }

@@ -1,0 +1,27 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import type { SimulatedProject } from "../../tools/simulation/project/simulated-project";
+import { readCdktfJson } from "../../tools/stacks/cdktf-json";
+import { changeContext } from "./edit-project";
+import { npmSetting } from "./everyday/upgrade";
+import type { Shell } from "./rented/shell";
+
+/**
+ * Runs `new` in the lab's copy of the clone, and returns its output. The new project then takes the copy's place, as only that folder can
+ * be deployed.
+ */
+export async function newProject(
+  { project }: SimulatedProject,
+  type: Shell,
+  name: string,
+  options: string,
+): Promise<string> {
+  const { context = {} } = readCdktfJson(project);
+  const npm = (await Promise.all(["cache", "userconfig"].map(npmSetting))).join(" ");
+  const output = await type(`${npm} cdktf-mesos new ../${name} ${options}`);
+  fs.rmSync(project, { recursive: true });
+  fs.renameSync(path.join(project, "..", name), project);
+  // the lab's sources of programs and images
+  changeContext({ project }, context);
+  return output;
+}
