@@ -134,7 +134,7 @@ const launcherImports = (...patterns) => ({
       patterns: [
         {
           regex:
-            "^(?:\\.\\./)+(?:lib/(?!mesos/(?:workloads/task-definitions/(?:(?:address|definition|lifecycle|one-off)-format|task-domain|policy-(?:advice|format))|workloads/volumes/uploads/(?:databases|file-digest|upload-format)|node/ports)$)|tools/|development/)",
+            "^(?:\\.\\./)+(?:lib/(?!mesos/(?:workloads/task-definitions/(?:(?:address|container|definition|lifecycle|one-off)-format|task-domain|policy-(?:advice|format))|workloads/volumes/uploads/(?:databases|file-digest|upload-format)|node/ports)$)|tools/|development/)",
           message: "the launcher shares only formats, advice and ports with the library",
         },
         { regex: "^node:", message: "Node 12 has no such prefix" },

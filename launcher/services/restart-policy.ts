@@ -29,7 +29,8 @@ export function afterExit(record: TaskRecord, exit: Exit, now: number): Partial<
   if (!isOwn || state === "TASK_KILLED") return {};
   const crashes = (record.crashes ?? 0) + Number(state === "TASK_FAILED" && !STOPPED.test(message));
   if (crashes > limit) {
-    const refusal = `it has failed, and its restart policy allows no ${limit > 0 ? "further " : ""}restart`;
+    const cause = OWN_EXIT.test(message) ? message : "Memory limit exceeded";
+    const refusal = `${cause}, and its restart policy allows no more tries; to try again, use the command restart`;
     return { crashes, refusal, isGivenUp: true };
   }
   if (exit.isOnTrial) return { crashes };

@@ -192,8 +192,6 @@ export class ServiceRunner implements Part {
   }
 
   private startOrWait(definition: Installed): Decision {
-    const record = this.slots.get(definition.id)?.recorder.record;
-    if (record?.isGivenUp && record.crashes) return `wait ${record.refusal}`;
     if (!this.removals.isCurrent) return "wait another master may know that it was removed";
     if (this.starts.has(definition.replica)) return "start";
     const pending = (): Installed[] => [...this.starts.values()].map(({ slot }) => slot.definition);

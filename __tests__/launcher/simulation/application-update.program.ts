@@ -302,3 +302,11 @@ it("a later step waits for a service that has only started, rolls it back, and t
     expect(next.said).toContain("deferred db 45");
     expect(story.running).toEqual(["db-1:slow-1"]);
   }));
+
+it("a deploy of named services may have no later step, so it waits for the health of an update at once", () =>
+  Story.play(async (story) => {
+    await deployAll(story, { db: "good-0" });
+    await new Deploy(story, { db: "slow-1" }, "part-").install("db");
+
+    expect((await story.master.run("wait-service", ["db", "45", "--started"])).code).toBe(1);
+  }));

@@ -145,7 +145,7 @@ it.each([
 );
 
 it("a deploy warns of a larger backup, and a stack without jobs asks only if it has taken the room", async () => {
-  const template = blog(onHost, { memoryMiB: 400 });
+  const template = blog(onHost, { memoryMiB: 500 });
   runOn(RENTED, template);
   const other = synthesized(
     (stack) =>
@@ -156,7 +156,7 @@ it("a deploy warns of a larger backup, and a stack without jobs asks only if it 
   const warning = await warnings(template);
 
   expect(warning).toContain(
-    "the job backup has no room to run: it needs 400 MiB, but 10.0.1.1 has 240 of 1200 MiB left",
+    "the job backup has no room to run: it needs 500 MiB, but 10.0.1.1 has 432 of 1200 MiB left",
   );
   expect(definitionsIn(template).backup?.limits).toBeUndefined();
   const room = new JobRoom();
@@ -165,7 +165,7 @@ it("a deploy warns of a larger backup, and a stack without jobs asks only if it 
 });
 
 it("a smaller reservation of the monitoring makes room, and keeps its limit", async () => {
-  const template = blog(onHost, { memoryMiB: 400, memoryLimitMiB: 600 }, { memoryMiB: 256 });
+  const template = blog(onHost, { memoryMiB: 500, memoryLimitMiB: 600 }, { memoryMiB: 256 });
   runOn(RENTED, template);
 
   expect(await warnings(template)).toBe("");
