@@ -1,5 +1,6 @@
 import type { ServiceWithPorts } from "./ports/planned-ports";
 import { ownProxyOf } from "./ports/summary";
+import { isEverywhere } from "./proxies/recognition";
 import { own } from "./reading/tree";
 
 /** Ports of well-known programs that serve no web page: SSH, mail, DNS, databases, queues, games and debuggers. */
@@ -46,7 +47,7 @@ export function webPortsOf(services: readonly ServiceWithPorts[]): WebPort[] {
           [isNeeded(name), -3],
           [host_ip === "127.0.0.1", -2],
           // The route takes port 80, which any other service would lose.
-          [published === "80", 10],
+          [published === "80", isEverywhere(host_ip ?? "") ? 10 : 2],
           [API.test(name), -4],
           [FRONT.test(name), 2],
           [[80, 3000, 8000, 8080].includes(target), 1],

@@ -16,12 +16,25 @@ export function portLines(ports: readonly (ListedPort & { readonly reason?: stri
   });
 }
 
+/** The file is inspected before the machines are known. The library leaves their ports closed. */
+function onMachines(summary: PortSummary, plan: ClusterPlan): PortSummary {
+  const isTaken = ({ port, protocol }: ListedPort) =>
+    plan.kind === "aws" ? port === 53 : protocol === "tcp" && plan.logins.some((one) => one.port === port);
+  const reason = `the machines use it (${plan.kind === "aws" ? "DNS" : "SSH"})`;
+  return {
+    ...summary,
+    open: summary.open.filter((one) => !isTaken(one)),
+    closed: [...summary.closed, ...summary.open.filter(isTaken).map((one) => ({ ...one, reason }))],
+  };
+}
+
 /** @param domain that of `--domain` */
 export function portAdvice(
   plan: ClusterPlan,
-  { open, closed, ownProxy }: PortSummary,
+  summary: PortSummary,
   domain?: string,
 ): { notes: string[]; todos: string[] } {
+  const { open, closed, ownProxy } = onMachines(summary, plan);
   const isPublic = plan.ports === "public" || plan.addresses?.includes("0.0.0.0/0");
   const visitors = isPublic ? "to everyone" : `only to ${plan.addresses?.join(", ") ?? "your address"}`;
   const section = (title: string, lines: string[]) =>

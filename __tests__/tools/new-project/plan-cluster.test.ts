@@ -179,7 +179,7 @@ describe("new for AWS", () => {
     ["image: a, scale: 2", "t3.small"],
     ["image: a, scale: 8", "t3a.medium"],
     ["image: neo4j, volumes: [./data:/data]", "t3a.medium"],
-    ["image: neo4j", "t3a.large"],
+    ["image: a, mem_reservation: 2g", "t3a.large"],
     ["image: a, deploy: { resources: { reservations: { cpus: '1.5' } } }", "t3a.xlarge"],
   ])("chooses for { %s } a %s", (keys, type) => {
     expect(cheapestType(needsOf(inspect(`services: { web: { ${keys}, ports: [80] } }`).services)).type).toBe(
