@@ -79,7 +79,6 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     project: folder,
     guesses,
     isBeforeV11: version < DefaultsVersion.V11,
-    alwaysBuilds: version < DefaultsVersion.V11,
     catalog,
     ...fromCluster(props),
   };

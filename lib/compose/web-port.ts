@@ -1,3 +1,4 @@
+import { isDatabase } from "./ports/closed-ports";
 import type { ServiceWithPorts } from "./ports/planned-ports";
 import { ownProxyOf } from "./ports/summary";
 import { isEverywhere } from "./proxies/recognition";
@@ -10,6 +11,7 @@ const NOT_WEB = new Set([
     5672, 6379,
   ],
   ...[7233, 7687, 8443, 9042, 9092, 9200, 9229, 9230, 9300, 11211, 25565, 26257, 27017],
+  ...[1521, 2345, 2375, 2379, 5858, 5984, 6432],
 ]);
 
 const FRONT = /proxy|nginx|caddy|front|web|gateway|dashboard|(?:^|[-_])(?:ui|app|server)$/;
@@ -30,17 +32,13 @@ export function webPortsOf(services: readonly ServiceWithPorts[]): WebPort[] {
   if (services.some(({ routes }) => routes.length > 0) || ownProxyOf(services)) return [];
   const isNeeded = (name: string) =>
     services.some(({ service }) => own(service.keys.depends_on, name) !== undefined);
-  const servers = services.filter(({ service, isJob }) => !isJob && service.options.routes?.length !== 0);
-  const candidates = servers.flatMap(({ service: { name, keys }, filePorts = [] }) =>
+  const servers = services.filter(
+    ({ service, isJob }) => !isJob && !isDatabase(service) && service.options.routes?.length !== 0,
+  );
+  const candidates = servers.flatMap(({ service: { name, keys } }) =>
     (keys.ports ?? [])
       .filter(({ target, protocol }) => protocol === "tcp" && !NOT_WEB.has(target))
       .slice(0, 10)
-      .filter(
-        ({ target }) =>
-          !filePorts.some(
-            (one) => one.taskPort === target && /database|debugger/.test(one.closure?.reason ?? ""),
-          ),
-      )
       .map(({ target, published, host_ip }) => {
         const merits = [
           [AIDE.test(name), -5],

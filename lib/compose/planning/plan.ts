@@ -62,8 +62,6 @@ export interface PlanOptions {
   readonly guesses: boolean;
   /** Before `V11`, its Compose files count as a part of its images, and its containers have no process 1 of their own. */
   readonly isBeforeV11: boolean;
-  /** Whether `build` always wins over `image`, and only `image` names its result, as before `V11`. */
-  readonly alwaysBuilds: boolean;
   readonly catalog: ImageCatalog;
   readonly volume: VolumeSource;
 }
@@ -150,7 +148,7 @@ function divided(
 
 function imagesOf(services: ComposeService[], read: ReadProject, options: PlanOptions): ServiceImages {
   const leftOut = options.isBeforeV11 ? [] : composeFilesOf(read);
-  const composeName = options.alwaysBuilds ? undefined : read.lookup(NAME_VARIABLE);
+  const composeName = options.isBeforeV11 ? undefined : read.lookup(NAME_VARIABLE);
   return new ServiceImages(services, options.project, leftOut, composeName);
 }
 
