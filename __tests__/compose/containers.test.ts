@@ -90,3 +90,15 @@ it.each([
     command: { arguments: [expect.any(String), "check-port", ...words] },
   });
 });
+
+it.each([
+  ["mode=700,uid=999", DefaultsVersion.V11, "mode=700,uid=999,gid=0"],
+  ["mode=770,gid=33", DefaultsVersion.V11, "mode=770,uid=0,gid=33"],
+  ["mode=700,uid=app", DefaultsVersion.V11, "mode=1777"],
+  ["mode=700", DefaultsVersion.V11, "mode=700"],
+  ["mode=700,uid=999", DefaultsVersion.V10, "mode=1777"],
+])("a tmpfs with %s and %s is mounted with %s", (options, defaultsVersion, wanted) => {
+  const settings = settingsOf(web(`tmpfs: "/run:${options}"`), "web", { defaultsVersion });
+
+  expect(settings.MOUNTS).toContain(`\t${wanted}\t/run`);
+});

@@ -499,6 +499,11 @@ export const TEXTS: Places<string> = {
     put: (stack, mode) => task(stack, { tmpfs: [{ path: "/tmp", mode }] }),
     named: "tmpfs.mode",
   },
+  "TaskTmpfs.owner": {
+    like: ["777"],
+    put: (stack, owner) => task(stack, { tmpfs: [{ path: "/tmp", owner }] }),
+    named: "tmpfs.owner",
+  },
   "TaskVolume.path": {
     like: ["/var/lib/seven"],
     put: (stack, path) => {

@@ -60,7 +60,7 @@ export const PROPERTY_NAMES = {
   TaskLink: "taskName port protocol inOtherStack startAfter restartAfter",
   TaskLinkOptions: "port protocol startAfter restartAfter",
   TaskRoute: "host path pathMatch taskPath port healthPath redirectTo redirects:RouteRedirect* cidrs password user htpasswd requestHeaders responseHeaders compress unavailablePage certificate",
-  TaskTmpfs: "path sizeMiB mode",
+  TaskTmpfs: "path sizeMiB mode owner",
   TaskUlimit: "soft hard",
   TaskVolume: "volume path readOnly subPath allowConcurrentWriters",
   VolumeBackupProps: "volume schedule timeZone keep repository password environment secrets heartbeatUrl secretsVersion links:TaskLink* jobName timeLimitSec tries cpus memoryMiB memoryLimitMiB",

@@ -6,6 +6,7 @@ import { declaredReplicas } from "../cluster-client/replicas";
 import { onLaunchers } from "../cluster-client/service-control";
 import { serviceNames } from "../cluster-client/service-names";
 import { clusterHelp } from "../command-line/help";
+import { dependentsFirst, readDeclared } from "../deploy/declared-services";
 import { declarationsOn } from "../deploy/summary/masters";
 import { leftBy } from "../deploy/summary/moves";
 import { print, warn } from "../terminal/print";
@@ -28,8 +29,18 @@ export const command: Command = new Command("stop")
       throw new Error("name the services to stop, or use --all");
     const deployed = await cluster();
     if (options.remove) for (const name of typed) await remove(deployed, name);
-    else for (const service of serviceNames(typed, declaredReplicas(deployed))) await stop(deployed, service);
+    else for (const service of inOrder(deployed, typed)) await stop(deployed, service);
   });
+
+/** As under Docker Compose, a service can still use its database while it shuts down. */
+function inOrder(cluster: DeployedCluster, typed: readonly string[]): string[] {
+  const services = serviceNames(typed, declaredReplicas(cluster));
+  if (services.length < 2) return services;
+  return dependentsFirst(
+    services,
+    readDeclared().filter(({ isFromCompose }) => isFromCompose),
+  );
+}
 
 /** Stops a service on all masters, and reports the result. */
 export async function stop(cluster: DeployedCluster, service: string): Promise<void> {

@@ -1,7 +1,7 @@
 /** `deploy --no-start`. The real Terraform plans and applies it, without the scripts. The tests build on each other. */
 import { TerraformStack } from "cdktf";
 import { ComposeApplication, DefaultsVersion, HostCluster } from "../../../lib";
-import { declaredIn } from "../../../tools/commands/run/declared";
+import { declaredIn } from "../../../tools/deploy/declared-services";
 import { dependencySteps } from "../../../tools/commands/run/dependencies";
 import { choiceOf } from "../../../tools/deploy/chosen-services";
 import { refuseMoreThanTasks } from "../../../tools/deploy/other-profiles";

@@ -1,6 +1,7 @@
 /** The volumes, files and folders in memory of services. */
 import { homedir } from "node:os";
 import { posix, relative } from "node:path";
+import { OWNER } from "../../mesos/workloads/task-properties/mount-checks";
 import type { TaskTmpfs } from "../../mesos/workloads/task-properties/mount-options";
 import { statsOf } from "../../private/file-stats";
 import { ComposeMount } from "./compose-service-options";
@@ -230,28 +231,30 @@ function anonymous(
   return posix.join("services", service.name, path);
 }
 
-/** Folders in memory, from `tmpfs` and from mounts of that type. */
-export function tmpfsOf(service: ComposeService): TaskTmpfs[] {
+/** Folders in memory, from `tmpfs` and from mounts of that type. Before `V11`, they all belong to root. */
+export function tmpfsOf(service: ComposeService, allowsOwner = false): TaskTmpfs[] {
   const { tmpfs = [], volumes = [] } = service.keys;
   const short = tmpfs.map((entry, index): TaskTmpfs => {
     const [path = "", text = ""] = entry.split(":");
     const { size, mode, ...others } = Object.fromEntries(
       text.split(",").map((option) => `${option}=`.split("=")),
     );
-    const unused = Object.keys(others).filter(
-      (name) => !["", "rw", "exec", "nosuid", "nodev"].includes(name),
-    );
+    const owner = `${others.uid ?? 0}:${others.gid ?? 0}`;
+    const hasOwner = allowsOwner && OWNER.test(owner);
+    const known = ["", "rw", "exec", "nosuid", "nodev", ...(hasOwner ? ["uid", "gid"] : [])];
+    const unused = Object.keys(others).filter((name) => !known.includes(name));
     if (unused.length > 0)
       service.report(
         "no effect",
         ["tmpfs", index],
-        `of its options only size and mode count, not ${unused.join(", ")}`,
+        `of its options only ${allowsOwner ? "size, mode and numbers for uid and gid" : "size and mode"} count, not ${unused.join(", ")}`,
       );
     // Without an owner, only these permissions let that user in.
     return {
       path: path.replace(/(?<=.)\/$/, ""),
       sizeMiB: mebibytes(parseBytes(size ?? "")),
-      mode: "uid" in others ? undefined : mode,
+      mode: unused.includes("uid") ? undefined : mode,
+      ...(hasOwner && owner !== "0:0" && { owner }),
     };
   });
   const long = volumes.filter(({ type }) => type === "tmpfs");

@@ -106,7 +106,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
     const properties = withContainer(service, prefix, {
       image: images.imageOf(service),
       environment: Object.fromEntries(secrets.environment),
-      tmpfs: tmpfsOf(service),
+      tmpfs: tmpfsOf(service, !options.isBeforeV11),
       ...(!isJob && loadSec > 0 && { startTimeoutSec: DEFAULT_START_TIMEOUT_SEC + loadSec }),
       ...processOf(service, secrets),
       ...sizeOf(service),

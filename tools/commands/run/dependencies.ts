@@ -13,7 +13,7 @@ import { jobNames } from "../../cluster-client/jobs";
 import { becomesHealthy, resume } from "../../cluster-client/service-control";
 import { COMMAND } from "../../terminal/command-name";
 import { progress, warn } from "../../terminal/print";
-import type { Declared } from "./declared";
+import type { Declared } from "../../deploy/declared-services";
 import { runJob } from "./run-job";
 
 type Step = Declared["needs"][number];

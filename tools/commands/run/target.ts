@@ -10,7 +10,7 @@ import { synthesizeOnce } from "../../stacks/current-stacks";
 import { wasEdited } from "../../stacks/stale-stacks";
 import { notingEdits } from "../../stacks/unasked-edits";
 import { progress, warn } from "../../terminal/print";
-import { type Declared, readDeclared } from "./declared";
+import { type Declared, readDeclared } from "../../deploy/declared-services";
 import { notDeployed } from "./dependencies";
 
 const PROGRAM = path.join(__dirname, "../../bin/cdktf-mesos.js");

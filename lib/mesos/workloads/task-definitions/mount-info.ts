@@ -66,8 +66,11 @@ function fileSteps(files: Files, archive: FilesArchive | undefined): MountStep[]
   }));
 }
 
-function tmpfsStep({ path, sizeMiB, mode = "1777" }: TaskTmpfs): MountStep {
-  return { kind: "tmpfs", detail: `mode=${mode}${sizeMiB === undefined ? "" : `,size=${sizeMiB}m`}`, path };
+function tmpfsStep({ path, sizeMiB, mode = "1777", owner }: TaskTmpfs): MountStep {
+  const [uid, gid] = owner?.split(":").map(Number) ?? [];
+  const options = Object.entries({ mode, size: sizeMiB && `${sizeMiB}m`, uid, gid });
+  const detail = options.flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`)).join();
+  return { kind: "tmpfs", detail, path };
 }
 
 /** Outer paths come first, as in Docker. Mesos has mounted the volumes before, so an agent mounts those again that it has hidden. */

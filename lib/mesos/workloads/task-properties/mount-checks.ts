@@ -59,14 +59,14 @@ function validateFile(scope: Construct, property: string, file: TaskFile): void 
 }
 
 /** Linux' highest number has ten digits. */
-const OWNER = /^[0-3]?\d{1,9}(?::[0-3]?\d{1,9})?$/;
+export const OWNER = /^[0-3]?\d{1,9}(?::[0-3]?\d{1,9})?$/;
 
 /** @throws ValidationError naming the property, the value and the rule */
 export function validateTmpfs(scope: Construct, property: string, folders: TaskTmpfs[]): void {
   validateCount(scope, property, folders, "mount a folder above them");
   for (const folder of folders) {
-    refuseUnknown(scope, property, folder, ["path", "sizeMiB", "mode"]);
-    const { path, sizeMiB, mode } = folder;
+    refuseUnknown(scope, property, folder, ["path", "sizeMiB", "mode", "owner"]);
+    const { path, sizeMiB, mode, owner } = folder;
     if (path === "/dev/shm") {
       throw new ValidationError(
         scope,
@@ -77,6 +77,7 @@ export function validateTmpfs(scope: Construct, property: string, folders: TaskT
     validateKind(scope, `${property}.sizeMiB`, sizeMiB, { kind: "number" });
     if (sizeMiB !== undefined) validateMemorySize(scope, `${property}.sizeMiB`, sizeMiB);
     validateForm(scope, `${property}.mode`, mode, /^0?[0-7]{3,4}$/, 'octal digits like "1777"');
+    validateForm(scope, `${property}.owner`, owner, OWNER, 'numbers like "999" or "999:999"');
   }
 }
 

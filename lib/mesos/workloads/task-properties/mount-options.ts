@@ -16,6 +16,12 @@ export interface TaskTmpfs {
    * @default "1777"
    */
   readonly mode?: string;
+  /**
+   * Owner, as numbers: `UID` or `UID:GID`.
+   *
+   * @default - root
+   */
+  readonly owner?: string;
 }
 
 /** Additions to a task's file system, other than volumes. */

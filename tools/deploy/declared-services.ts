@@ -1,13 +1,13 @@
 /** The services and jobs of the program. The masters know neither their dependencies, nor those that are not deployed. */
-import type { OutlinedService } from "../../../lib/compose/service-outline";
-import type { Named } from "../../cluster-client/service-names";
-import { applicationOf } from "../../deploy/part/applications";
-import { type Job, tasksOf } from "../../deploy/summary/tasks";
-import { resourcesOf } from "../../deploy/unfinished-moves";
-import { composeServices } from "../../stacks/compose-services";
-import { readStack, stackFolder, stackNames } from "../../stacks/stack-files";
-import { whyUnusable } from "../../stacks/stale-stacks";
-import { listOf, type Template } from "../../stacks/template";
+import type { OutlinedService } from "../../lib/compose/service-outline";
+import type { Named } from "../cluster-client/service-names";
+import { applicationOf } from "./part/applications";
+import { type Job, tasksOf } from "./summary/tasks";
+import { resourcesOf } from "./unfinished-moves";
+import { composeServices } from "../stacks/compose-services";
+import { readStack, stackFolder, stackNames } from "../stacks/stack-files";
+import { whyUnusable } from "../stacks/stale-stacks";
+import { listOf, type Template } from "../stacks/template";
 
 export interface Declared extends Named, Pick<OutlinedService, "needs" | "isInactive"> {
   readonly stack: string;
@@ -39,4 +39,19 @@ export function declaredIn(stack: string, template: Template): Declared[] {
         .map((service) => ({ service, isAwaited: true })),
     }));
   return [...ofCompose, ...others];
+}
+
+/** Sorts services so that each comes before all that it depends on, directly or not. */
+export function dependentsFirst(
+  services: readonly string[],
+  declared: readonly Pick<Declared, "service" | "needs">[],
+): string[] {
+  const seen = new Set<string>();
+  const withDependents = (name: string): string[] => {
+    if (seen.has(name)) return [];
+    seen.add(name);
+    const dependents = declared.filter(({ needs }) => needs.some(({ service }) => service === name));
+    return [...dependents.flatMap(({ service }) => withDependents(service)), name];
+  };
+  return services.flatMap(withDependents).filter((name) => services.includes(name));
 }
