@@ -1,6 +1,6 @@
 /** Updates the services of an application as a whole. Each master does the same with its own files. */
 import { changing, type Context, Failure, holding } from "../commands/command";
-import { isJob } from "../commands/services/service-files";
+import { isJob, unstartedFile } from "../commands/services/service-files";
 import { hasCompleted, readService, type Service } from "../model/declared";
 import { labelOf } from "../model/definition";
 import type { Host } from "../system/ports";
@@ -100,10 +100,15 @@ function continues({ deploy, versions }: Deploy, last: Deploy): boolean {
 function noteService(host: Host, application: string, whole: ApplicationUpdate, name: string): void {
   const { installed } = readService(host, name);
   const including = (names: readonly string[] = []): string[] => [...new Set([...names, name])];
-  if (installed.length === 0)
+  if (installed.length === 0 || host.files.exists(unstartedFile(host, name)))
     writeApplication(host, application, { ...whole, added: including(whole.added) });
   else if (whole.failed === undefined && installed.some(hasCompleted))
     writeApplication(host, application, { ...whole, jobs: including(whole.jobs) });
+}
+
+export function requireNotUndone(host: Host, name: string): void {
+  const { undone, cause } = readUpdate(host, name) ?? {};
+  if (undone) throw new Failure(`${name} was rolled back, because ${cause}; fix that, and deploy again`);
 }
 
 /**
@@ -116,10 +121,7 @@ export function endDeploy(host: Host, application: string): Promise<void> {
     const whole = readApplication(host, application);
     if (whole === undefined) return;
     const names = Object.keys(whole.versions);
-    for (const name of names) {
-      const { undone, cause } = readUpdate(host, name) ?? {};
-      if (undone) throw new Failure(`${name} was rolled back, because ${cause}; fix that, and deploy again`);
-    }
+    for (const name of names) requireNotUndone(host, name);
     for (const name of names)
       await changing(host, name, async () => host.files.remove(updateFile(host, name)));
     writeApplication(host, application, { ...whole, jobs: [], added: [], removed: [], deferred: undefined });

@@ -66,7 +66,7 @@ export class AwaitedUpdate {
     const started =
       this.isStartEnough &&
       tasks.find((task) => !task.isHealthy && hasRunFor(task, wanted, now, host.periods.STABLE_SEC));
-    if (started && !this.needsOwnStep())
+    if (started && !this.hasNewUploads())
       throw new Failure(
         `${started.replica} has started; the deploy waits for its health later`,
         ONLY_STARTED,
@@ -82,9 +82,8 @@ export class AwaitedUpdate {
     );
   }
 
-  /** Whether no later step can finish the update: a deploy of named services may have none, and none can undo an upload. */
-  private needsOwnStep(): boolean {
-    if (this.update?.deploy?.startsWith("part-")) return true;
+  /** No later step could undo an upload. */
+  private hasNewUploads(): boolean {
     if (!this.update?.hasServed) return false;
     const [definition] = wantedDefinitions(this.host, this.service);
     return labelOf(this.update.before[0], "uploads") !== labelOf(definition, "uploads");

@@ -1,7 +1,7 @@
 /** The commands with which a deploy updates an application as a whole. `applications.sh` calls each on all masters. */
 import { type Command, type Commands, requireName } from "../commands/command";
 import { pausedFile } from "../commands/services/service-files";
-import { beginDeploy, deferWait, endDeploy, undoDeploy } from "./application";
+import { beginDeploy, deferWait, endDeploy, requireNotUndone, undoDeploy } from "./application";
 import { readApplication, readUpdate } from "./records";
 
 /**
@@ -46,11 +46,15 @@ const defer: Command = {
     deferWait(context, requireName(application), requireName(name), Number(limit)),
 };
 
+/** With services, it only checks those, and the update goes on. */
 const endUpdate: Command = {
-  usage: "APPLICATION",
-  accepts: (args) => args.length === 1,
+  usage: "APPLICATION [SERVICE]...",
+  accepts: (args) => args.length >= 1,
   isHosted: () => true,
-  run: (context, [application]) => endDeploy(context, requireName(application)),
+  async run(context, [application, ...only]) {
+    if (only.length === 0) await endDeploy(context, requireName(application));
+    for (const name of only) requireNotUndone(context, requireName(name));
+  },
 };
 
 export const UPDATE_COMMANDS: Commands = {

@@ -1,11 +1,16 @@
 import { readService } from "../../../launcher/model/declared";
+import { writeApplication } from "../../../launcher/updates/records";
 import { FIRST, Master, SECOND, SILENT, uploaded } from "./master";
 
 let master: Master;
 beforeEach(() => (master = new Master()));
 
 const create = (generation: string, version = "1") =>
-  master.command("create-service", ["web", "-", generation], `${uploaded("web-1", version)}\nend\n`);
+  master.command(
+    "create-service",
+    ["web", "-", generation, "--application=shop"],
+    `${uploaded("web-1", version)}\nend\n`,
+  );
 
 describe("create-service", () => {
   it("installs a stopped service, which the next deploy starts", async () => {
@@ -23,6 +28,21 @@ describe("create-service", () => {
 
     expect(await create(SECOND, "2")).toMatchObject({ code: 1 });
     expect(readService(master, "web")).toEqual(before);
+  });
+
+  it("installs the fix for a stopped service after a deploy that has failed", async () => {
+    await master.deploy(FIRST, uploaded("web-1"));
+    master.put("web.paused", "");
+    writeApplication(master, "shop", { deploy: "1", versions: {}, removed: [], jobs: [], failed: "web" });
+
+    expect(await create(SECOND, "2")).toMatchObject({ code: 0 });
+  });
+
+  it("leaves no version for a rollback, because it has never served", async () => {
+    await create(FIRST);
+    await master.deploy(SECOND, uploaded("web-1", "2"));
+
+    expect(master.names()).not.toContain("web.previous");
   });
 
   it("leaves the routes to the start", async () => {

@@ -303,10 +303,31 @@ it("a later step waits for a service that has only started, rolls it back, and t
     expect(story.running).toEqual(["db-1:slow-1"]);
   }));
 
-it("a deploy of named services may have no later step, so it waits for the health of an update at once", () =>
+it("the last step of a deploy of named services reports a rollback by the masters", () =>
   Story.play(async (story) => {
     await deployAll(story, { db: "good-0" });
-    await new Deploy(story, { db: "slow-1" }, "part-").install("db");
+    const deploy = new Deploy(story, { db: "slow-1" }, "part-");
+    await deploy.install("db");
+    expect((await story.master.run("wait-service", ["db", "45", "--started"])).code).toBe(5);
+    await deploy.onAll("defer-wait", "db", "shop", "45");
+    await story.world.sleep(120);
 
-    expect((await story.master.run("wait-service", ["db", "45", "--started"])).code).toBe(1);
+    expect((await story.master.run("end-update", ["shop", "db"])).stderr).toContain("db was rolled back");
+  }));
+
+it("a new service that completes may be a migration, also after --no-start", () =>
+  Story.play(async (story) => {
+    await deployAll(story, OLD);
+    const deploy = new Deploy(story, { ...BROKEN, schema: "ending-0" });
+    const spec = {
+      name: "schema",
+      version: "ending-0",
+      replicas: 1,
+      update: "START_FIRST",
+      ...KINDS.schema,
+    } as ServiceSpec;
+    await story.operator.install(spec, story.operator.nextGeneration(), [...OPTIONS, "--no-start"]);
+    await deploy.start("schema", "worker", "web");
+
+    expect(deploy.said).toContain("stays worker schema may have migrated the data");
   }));

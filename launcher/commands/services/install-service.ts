@@ -79,7 +79,9 @@ async function install(
     throw new Failure(
       `${name}: another deploy has changed it meanwhile, and its version stays; to replace that, deploy again`,
     );
-  if (isUpdate(service, wishes)) requireNoFailure(context, name, options.application);
+  // `--no-start` begins no deploy on the masters, so the failure that they know is that of an earlier one.
+  if (isUpdate(service, wishes) && !options.staysStopped)
+    requireNoFailure(context, name, options.application);
   const routes = await prepareRoutes(context, name, upload);
   installFiles(context, name, first, upload);
   takeOver(context, name, "service", options.owner);

@@ -12,7 +12,7 @@ import { groupBy, isSteady, type Task, type View } from "../../model/view";
 import { areAllDone, stagesOf } from "../../services/turn";
 import type { Host } from "../../system/ports";
 import { readUpdate } from "../../updates/records";
-import { definitionFile, previousFile } from "./service-files";
+import { definitionFile, previousFile, unstartedFile } from "./service-files";
 
 /**
  * Keeps the wanted version before the next one is installed, unless none of its replicas served when the deploy began. One that was
@@ -33,6 +33,8 @@ export function keepPrevious(
   // `move-data` stops a service once its data is in the new volume. The old version would start empty.
   if (service.isPaused && gainsMount(readDefinition(host, service.wanted[0]?.id ?? ""), next))
     return host.files.remove(previousFile(host, service.name));
+  // `--no-start` has installed this version, so it has never served.
+  if (host.files.exists(unstartedFile(host, service.name))) return;
   // A deploy counts a checked task as started after this time.
   const stableSec = Math.min(host.periods.CHECKED_SEC, host.periods.STABLE_SEC);
   const stages = stagesOf(inUse(service), view.tasks, host.clock.now(), stableSec);

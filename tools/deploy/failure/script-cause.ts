@@ -36,8 +36,8 @@ export function scriptCause(
   { hasSeveralClusters }: FailedCommand,
 ): Cause | undefined {
   if (address === undefined || !summary.endsWith(" provisioner error")) return undefined;
-  const role = roles.of(address);
   const { isRemoval = false, lines = [] } = scripts.get(address) ?? {};
+  const role = awaitedRole(lines, roles) ?? roles.of(address);
   const cluster =
     hasSeveralClusters && role?.cluster !== undefined ? ` --cluster ${shellWord(role.cluster)}` : "";
   const step = isRemoval ? role?.delete : role?.create;
@@ -54,6 +54,14 @@ export function scriptCause(
     ),
     isScript: true,
   };
+}
+
+/** The service for which a step has waited in vain before its own work. `applications.sh` announces each such wait. */
+function awaitedRole(lines: readonly string[], roles: Roles): Role | undefined {
+  const [name] = lines.flatMap((line) => /^wait-service: (?!warning:)(\S+): /.exec(line)?.[1] ?? []);
+  const isAwaited =
+    lines.includes(`waiting until ${name} is healthy`) || lines.includes(`waiting until ${name} has started`);
+  return isAwaited ? roles.ofService(name) : undefined;
 }
 
 /** The launcher's verdict, with the parts of its report that explain it; undefined if the script has failed before that. */
@@ -131,7 +139,8 @@ function commandsFor({ kind, name }: Role, lines: readonly string[]): string[] {
   // without a verdict, it has not reached the launcher, and neither would these commands
   const hasRun = lines.some((line) => /^wait-(?:service|run): /.test(line));
   // the last lines are now those of the previous version; a rehearsal keeps no older ones
-  const wasUndone = lines.some((line) => line.startsWith(`${name}: the update has failed`));
+  const signs = [`${name}: the update has failed`, `${name}: ${name} runs its previous version`];
+  const wasUndone = lines.some((line) => signs.some((sign) => line.startsWith(sign)));
   const since = wasUndone && !process.env[SIMULATED_VARIABLE] ? " --since 30m" : "";
   if (kind === "service" || kind === "job")
     return hasRun ? [`logs ${word}${since}`, `events ${word}`, "status"] : [];

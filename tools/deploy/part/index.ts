@@ -11,6 +11,7 @@ import type { Item } from "../summary/summary";
 import { changedTriggers, type Job, type Tasks } from "../summary/tasks";
 import { removalsOf } from "./applications";
 import { blockOf } from "./dependencies";
+import { addLastSteps } from "./last-steps";
 import { stackPart } from "./stack-part";
 import { isIdle, uploadNotes, uploadsUnder, withoutStarts } from "./unstarted";
 
@@ -61,11 +62,12 @@ export async function planUnstarted(
  */
 export async function planPart(
   runner: StackRunner,
-  { planned, changes, tasks, included, applications = [], answers: known, starts = true }: Whole,
+  whole: Whole,
   replaced: readonly string[],
   signal: AbortSignal,
 ): Promise<DeployPlan> {
-  const answers = known ?? (await askMasters(planned));
+  const { planned, changes, tasks, included, applications = [], starts = true } = whole;
+  const answers = whole.answers ?? (await askMasters(planned));
   const summary = summarize(planned, answers);
   const { leaving, orphans } = removalsOf(applications, changes, tasks, answers);
   const isOwn = (item: Item) =>
@@ -83,16 +85,10 @@ export async function planPart(
     starts,
   );
   const harm = harmOf(summary, [...tasks.services, ...tasks.jobs], new Set(targets));
-  if (harm !== undefined) {
-    const refusal = starts
-      ? `${nameList(included.map(({ name }) => name))} cannot be deployed alone`
-      : "--no-start is not possible";
-    throw new Error(
-      `${refusal}, because ${harm}; deploy the whole stack: npx ${COMMAND} deploy ${planned.name}`,
-    );
-  }
+  if (harm !== undefined) throw refusal(whole, harm);
+  const last = starts ? addLastSteps({ template, targets }, changes, included, replaced) : [];
   const scope = {
-    targets: [...targets, ...orphans],
+    targets: [...targets, ...last, ...orphans],
     replaced: replaced.filter((address) => needed.has(address)),
   };
   // Without targets, Terraform would plan everything.
@@ -116,6 +112,13 @@ export async function planPart(
     pending,
     notes: staysOpen ? ["removed links stay open until you deploy the whole stack"] : [],
   };
+}
+
+function refusal({ planned, included, starts = true }: Whole, harm: string): Error {
+  const fact = starts
+    ? `${nameList(included.map(({ name }) => name))} cannot be deployed alone`
+    : "--no-start is not possible";
+  return new Error(`${fact}, because ${harm}; deploy the whole stack: npx ${COMMAND} deploy ${planned.name}`);
 }
 
 /** A plan with targets lacks the outputs that it does not write. The summary finds the machines in those. */

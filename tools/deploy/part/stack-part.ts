@@ -7,7 +7,7 @@
 import { createHash } from "node:crypto";
 import { allResourcesOf, type Block, blocksOf, listOf, type Template } from "../../stacks/template";
 import { uploadsAmendments } from "../summary/amendments";
-import { type Change, isTainted, scriptCall } from "../summary/changes";
+import { type Change, isTainted, scriptCall, triggersOf } from "../summary/changes";
 import { isImage } from "../summary/images";
 import { labelOf } from "../summary/settings";
 import { changedTriggers, type Job, type Leaving, stoppedBy, type Tasks } from "../summary/tasks";
@@ -22,7 +22,7 @@ const resourcesOfTask = ({ resource, version, run }: Job): string[] =>
 
 /**
  * Some services or jobs, and those without which they cannot start as declared: the jobs that they wait for, the services in their
- * `restartWith`, and those that they start after if these are not deployed yet.
+ * `restartWith`, and those that they start after if these are not deployed yet, or only with `--no-start`.
  */
 export function withAwaited(tasks: Tasks, named: readonly Job[]): Job[] {
   const all: Job[] = [...tasks.services, ...tasks.jobs];
@@ -37,7 +37,8 @@ export function withAwaited(tasks: Tasks, named: readonly Job[]): Job[] {
       const isNew = [other.resource, tasks.teardownOf(other.name, resource.cluster)].some(
         (one) => one?.action === "create",
       );
-      if (other.run !== undefined || isFollowed || isNew) included.add(other);
+      const [{ unstarted }] = triggersOf(other.resource);
+      if (other.run !== undefined || isFollowed || isNew || unstarted) included.add(other);
     }
   return [...included];
 }

@@ -106,6 +106,10 @@ export class Roles {
     return `${this.paths.get(block)?.replace(/\/Resource$/, "") ?? block}${address.slice(block.length)}`;
   }
 
+  public ofService(service: string | undefined): Role | undefined {
+    return [...this.scripts.values()].find(({ kind, name }) => kind === "service" && name === service);
+  }
+
   /** @param before its attributes, which identify a machine that is no longer declared */
   public of(address: string, before?: Values | null): Role | undefined {
     const [block = ""] = address.split("[");

@@ -29,6 +29,7 @@ export const NO_ROOM = /\b(?:install-job|wait-service): warning: the job \S+ has
 /** Lines that only tell the step. `$1` is the pattern's group. */
 const STEPS: readonly (readonly [RegExp, string])[] = [
   [/^waiting for \S+ at \S+(?: port \d+)?: (.*)$/, "waiting for SSH: $1"],
+  [/^(waiting until \S+ has started)$/, "$1"],
   [/^\S+: (uploading layer \d+, .*)$/, "$1"],
   [/^.+: (uploading, \S+ \w+ of \S+ \w+)$/, "$1"],
   [/^leave-routes: the routers stop using .*$/, "waiting until it gets no more requests"],

@@ -80,6 +80,15 @@ Next:
   deploy`);
   });
 
+  it("names the service for which a step has waited, and not that step", () => {
+    const run = at("Migrate/Run");
+    const output = script(run, "waiting until web is healthy", "wait-service: web: web-1 is not healthy");
+
+    expect(explanation(error("local-exec provisioner error", LOCAL, run), output)).toContain(
+      "\n\nweb: web-1 is not healthy\n\nNext:\n  npx cdktf-mesos logs web\n",
+    );
+  });
+
   it("says what a failed job means for its services", () => {
     const run = at("Migrate/Run");
     const output = script(

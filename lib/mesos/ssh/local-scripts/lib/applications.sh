@@ -38,6 +38,8 @@ begin_update() { # NAME AWAITED_SERVICES
       echo "$service was rolled back by the last deploy, and gets its new version again" >&2
     elif [[ -z $option ]]; then
       echo "waiting until $service is healthy" >&2
+    else
+      echo "waiting until $service has started" >&2
     fi
     await_quietly "$service" "$timeout$option" || give_up "$service" $?
     grep 'warning: ' "$scratch/awaited" >&2 || true

@@ -1,0 +1,73 @@
+import { Testing } from "cdktf";
+import { DefaultsVersion } from "../../../lib";
+import { dependenciesOf, withNeeds } from "../../../tools/deploy/part/dependencies";
+import { addLastSteps } from "../../../tools/deploy/part/last-steps";
+import { stackPart, withAwaited } from "../../../tools/deploy/part/stack-part";
+import { type Change, scriptCall } from "../../../tools/deploy/summary/changes";
+import { tasksOf } from "../../../tools/deploy/summary/tasks";
+import { resourcesOf } from "../../../tools/deploy/unfinished-moves";
+import type { Template } from "../../../tools/stacks/template";
+import { declare } from "../../compose/application";
+
+const YAML = `services:
+  db: {image: db, healthcheck: {test: "true"}}
+  init: {image: init, depends_on: [db]}
+  other: {image: other}`;
+
+const WHOLE = JSON.parse(
+  Testing.synth(declare(YAML, {}, { defaultsVersion: DefaultsVersion.V11 }).stack),
+) as Template;
+
+/** @param triggers those that the edited services have in the state */
+function deploy(named: string, edited = "db|init|other", triggers = {}) {
+  const changes = resourcesOf(WHOLE).map((one): Change =>
+    new RegExp(`Blog_(?:${edited}|Wholeupdate)_[0-9A-F]{8}$`).test(one.address)
+      ? {
+          ...one,
+          type: "null_resource",
+          action: "replace",
+          planned: { ...one.planned, change: { actions: ["delete", "create"], before: { triggers } } },
+        }
+      : { ...one, action: undefined },
+  );
+  const tasks = tasksOf(changes, [], new Map());
+  const included = withAwaited(
+    tasks,
+    tasks.services.filter(({ name }) => new RegExp(named).test(name)),
+  );
+  const part = stackPart(WHOLE, changes, tasks, included, true);
+  const added = addLastSteps(part, changes, included, []);
+  const all = withNeeds(dependenciesOf(part.template), [...part.targets, ...added]);
+  const calls = (script: string) =>
+    resourcesOf(part.template).flatMap((one) => (all.has(one.address) && scriptCall(one, script)) || []);
+  return {
+    started: Object.fromEntries(
+      calls("start-service").map(({ args, environment }) => [args[0], environment.MESOS_STARTED]),
+    ),
+    last: calls("end-update").map(({ environment }) => environment.MESOS_AWAITED ?? "all"),
+  };
+}
+
+describe("a deploy of named services", () => {
+  const TOGETHER = { started: { "blog-db": "blog-db", "blog-init": "blog-db" }, last: ["blog-db"] };
+
+  it("starts a dependent before the health of its dependency, and waits for that at the end", () => {
+    expect(deploy("db|init")).toEqual(TOGETHER);
+  });
+
+  it("keeps the usual last step if nothing stays pending", () => {
+    expect(deploy("db|init", "db|init").last).toEqual(["all"]);
+  });
+
+  it("lets a service without dependents wait in its own step", () => {
+    expect(deploy("db").started).toEqual({ "blog-db": "" });
+  });
+
+  it("adds no step for an unchanged service", () => {
+    expect(deploy("db", "other").last).toEqual([]);
+  });
+
+  it("starts a dependency that --no-start has only installed", () => {
+    expect(deploy("init", "db|init|other", { unstarted: "yes" })).toEqual(TOGETHER);
+  });
+});
