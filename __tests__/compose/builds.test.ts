@@ -86,4 +86,24 @@ describe("image and build", () => {
 
     expect(spec("worker").image).toBe(isBuilt ? spec("web").image : image);
   });
+
+  it.each([
+    ["blog-web", "", { web: { skip: true } }],
+    ["base", "image: base, pull_policy: build, scale: 0", {}],
+  ])("builds %s although its builder does not run", (image, keys, services) => {
+    const yaml = `services: {worker: {image: ${image}}, web: {build: ., ${keys}}}`;
+
+    expect(inspect(yaml, { Dockerfile }, { services }).services).toMatchObject([
+      { name: "worker", image: expect.stringMatching(/^built from/) },
+    ]);
+  });
+
+  it.each([
+    ["image: blog-web", "profiles: [a]", "the profile of web is not active"],
+    ["build: {dockerfile_inline: FROM blog-web}", "", "stages of one Dockerfile"],
+  ])("warns that %s does not get the build of web", (worker, keys, text) => {
+    const yaml = `services: {worker: {${worker}}, web: {build: ., ${keys}}}`;
+
+    expect(inspect(yaml, { Dockerfile }).findings.warning.join()).toContain(text);
+  });
 });

@@ -66,6 +66,11 @@ describe("portCidrs", () => {
     ['image: a, ports: ["127.0.0.1:81:80", "[::1]:82:80", "10.0.0.5:83:80", "84", "85:85/sctp"]', ""],
     ['image: a, ports: ["15432:5432", "9229:9229", "22:22", "2200:22", "5050:80", "2222:22"]', "2222:22/tcp"],
     ['image: "php:8-fpm", ports: ["9000:9000"]', ""],
+    ['build: {dockerfile_inline: "FROM php:8-fpm"}, ports: ["9000:9000"]', ""],
+    ['build: {dockerfile_inline: "FROM timescale/timescaledb-ha"}, ports: ["6000:6000"]', ""],
+    ['image: a, command: redis-server --port 7000, ports: ["7000:7000"]', ""],
+    ['image: a, command: python -m debugpy, ports: ["5678:5678", "81:80"]', "81:80/tcp"],
+    ['image: n8nio/n8n, ports: ["5678:5678"]', "5678:5678/tcp"],
     ['image: "bitnami/redis:7", ports: ["7000:7000"]', ""],
     ['image: mongo-express, ports: ["0.0.0.0:81:80", "[::]:81:80", "90-95:90"]', "81:80/tcp 90:90/tcp"],
   ])("of %s opens '%s'", (keys, open) => {

@@ -15,6 +15,7 @@ import { ComposeMount } from "./planning/compose-service-options";
 import { ImageCatalog } from "./image-lookup/image-catalog";
 import { isLeftOut, withJobs } from "./planning/choice";
 import { withDataFolders } from "./planning/data-folders";
+import { withLentBuilds } from "./planning/lent-builds";
 import { reportMailServers } from "./planning/mail-servers";
 import { type PlannedService, type PlanOptions, planServices } from "./planning/plan";
 import { reportMissingAddress } from "./planning/resources";
@@ -82,7 +83,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     catalog,
     ...fromCluster(props),
   };
-  const planned = read ? planWithPorts(read, settings, found, props) : [];
+  const planned = read ? planWithPorts(withLentBuilds(read, settings, found), settings, found, props) : [];
   const services = withDataFolders(planned, props.dataFolders);
   reportClusterLimits(services, props);
   return {

@@ -15,9 +15,10 @@ import { knownMounts } from "./planning/image-volumes";
 import { NEEDS_CONSENT } from "./planning/kept-binds";
 import { reportMailServers } from "./planning/mail-servers";
 import type { PlannedService } from "./planning/plan";
-import { type PortSummary, portSummary } from "./ports/summary";
+import { warnOfRouter } from "./ports/port-findings";
+import { CHALLENGE_ADVICE, type PortSummary, portSummary } from "./ports/summary";
 import type { PlannedRoute } from "./proxies/planned-routes";
-import { findingLines, type Level, pathFrom } from "./reading/findings";
+import { type Finding, findingLines, type Level, pathFrom } from "./reading/findings";
 import { remediesFor, type Remedy } from "./remedies";
 import { type WebPort, webPortsOf } from "./web-port";
 
@@ -94,7 +95,7 @@ export function inspectCompose(
 ): Inspection {
   const stack = new TerraformStack(new App({ outdir }), "compose");
   const props = {
-    portCidrs: ["0.0.0.0/0"],
+    portCidrs: ["192.0.2.3/32"],
     ...options,
     cluster: new HostCluster(stack, "Cluster", {
       clusterName: "compose",
@@ -113,9 +114,7 @@ export function inspectCompose(
 function inspectionOf(plan: ApplicationPlan): Inspection {
   const { web, otherPages } = pagesOf(plan);
   const ports = portsBeside(web, plan);
-  const findings = plan
-    .findings()
-    .map((one) => (one.text.includes(NEEDS_CONSENT) ? { ...one, level: "warning" as const } : one));
+  const findings = findingsWith(web, plan);
   const refusals = findings.filter(({ level }) => level === "refused");
   const lines = (level: Level) =>
     findingLines(
@@ -145,6 +144,18 @@ function inspectionOf(plan: ApplicationPlan): Inspection {
       "no effect": lines("no effect"),
     },
   };
+}
+
+/** The findings of a project with a route to this page. `new` has its own advice on certificates and large uploads. */
+function findingsWith(web: WebPort | undefined, plan: ApplicationPlan): Finding[] {
+  const guessed = plan.services.find(
+    ({ service }) => service.name === web?.service && !service.options.routes,
+  );
+  if (guessed) warnOfRouter(guessed);
+  return plan
+    .findings()
+    .filter(({ text }) => ![CHALLENGE_ADVICE, plan.hide(CHALLENGE_ADVICE)].includes(text))
+    .map((one) => (one.text.includes(NEEDS_CONSENT) ? { ...one, level: "warning" as const } : one));
 }
 
 /** A route in the options is the user's choice of the page. */

@@ -1,17 +1,14 @@
-import { isDatabase } from "./ports/closed-ports";
+import type { ComposeService } from "./planning/service";
+import { dangerOf, isTool } from "./ports/known-programs";
 import type { ServiceWithPorts } from "./ports/planned-ports";
 import { ownProxyOf } from "./ports/summary";
 import { isEverywhere } from "./proxies/recognition";
+import type { Port } from "./reading/model";
 import { own } from "./reading/tree";
 
-/** Ports of well-known programs that serve no web page: SSH, mail, DNS, databases, queues, games and debuggers. */
+/** Ports of well-known programs that may open, but serve no web page over HTTP: SSH, mail, DNS, games and others. */
 const NOT_WEB = new Set([
-  ...[
-    22, 25, 53, 389, 443, 465, 587, 993, 1025, 1433, 1883, 2181, 2222, 3306, 4222, 4317, 5005, 5044, 5432,
-    5672, 6379,
-  ],
-  ...[7233, 7687, 8443, 9042, 9092, 9200, 9229, 9230, 9300, 11211, 25565, 26257, 27017],
-  ...[1521, 2345, 2375, 2379, 5858, 5984, 6432],
+  22, 25, 53, 389, 443, 465, 587, 993, 1025, 1883, 2222, 3478, 4317, 5044, 7233, 8443, 25565,
 ]);
 
 const FRONT = /proxy|nginx|caddy|front|web|gateway|dashboard|(?:^|[-_])(?:ui|app|server)$/;
@@ -32,20 +29,20 @@ export function webPortsOf(services: readonly ServiceWithPorts[]): WebPort[] {
   if (services.some(({ routes }) => routes.length > 0) || ownProxyOf(services)) return [];
   const isNeeded = (name: string) =>
     services.some(({ service }) => own(service.keys.depends_on, name) !== undefined);
-  const servers = services.filter(
-    ({ service, isJob }) => !isJob && !isDatabase(service) && service.options.routes?.length !== 0,
-  );
-  const candidates = servers.flatMap(({ service: { name, keys } }) =>
+  const servers = services.filter(({ service, isJob }) => !isJob && service.options.routes?.length !== 0);
+  const candidates = servers.flatMap(({ service, service: { name, keys } }) =>
     (keys.ports ?? [])
-      .filter(({ target, protocol }) => protocol === "tcp" && !NOT_WEB.has(target))
+      .filter((port) => mayBePage(service, port))
       .slice(0, 10)
-      .map(({ target, published, host_ip }) => {
+      .map((port) => {
+        const { target, published, host_ip } = port;
+        const isAide = AIDE.test(name) || isTool(service, port);
         const merits = [
-          [AIDE.test(name), -5],
+          [isAide, -5],
           [isNeeded(name), -3],
           [host_ip === "127.0.0.1", -2],
           // The route takes port 80, which any other service would lose.
-          [published === "80", isEverywhere(host_ip ?? "") ? 10 : 2],
+          [published === "80", isEverywhere(host_ip ?? "") && !isAide ? 10 : 2],
           [API.test(name), -4],
           [FRONT.test(name), 2],
           [[80, 3000, 8000, 8080].includes(target), 1],
@@ -61,4 +58,11 @@ export function webPortsOf(services: readonly ServiceWithPorts[]): WebPort[] {
   return [
     ...new Map(candidates.map(({ service, port }) => [`${service}:${port}`, { service, port }])).values(),
   ];
+}
+
+/** An application on localhost usually waits for a proxy of the host. A tool there is meant to stay private. */
+function mayBePage(service: ComposeService, port: Port): boolean {
+  const { target, protocol, host_ip: address = "" } = port;
+  if (protocol !== "tcp" || NOT_WEB.has(target) || dangerOf(service, port)) return false;
+  return isEverywhere(address) || !isTool(service, port);
 }

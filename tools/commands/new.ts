@@ -22,7 +22,8 @@ With --compose, the project runs the services of that file. The port that looks 
 own address may use. A file for Traefik or nginx-proxy gets the routes of that proxy instead; if they need certificates from
 Let's Encrypt, everyone reaches them. A proxy such as Caddy that publishes port 443 gets its ports itself, and no route.
 
-The file's other ports open to your address too, or with --public to everyone. Those of databases and of 127.0.0.1 stay closed.
+The file's other ports open to your address too, or with --public to everyone. Those of databases and of 127.0.0.1 stay closed,
+and with --public also those of well-known admin tools, such as Adminer and Mailpit.
 If a part of the file is refused, the error names the options that leave it out.
 
 Without --compose, the project has a small web application in web/, PostgreSQL with backups, and a nightly job. Everyone reaches

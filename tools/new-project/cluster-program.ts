@@ -19,7 +19,7 @@ export function clusterProgram(template: string, plan: ClusterPlan, acmeEmail?: 
 export function portsLine({ ports }: ClusterPlan): string | undefined {
   if (ports === undefined) return undefined;
   return ports === "public"
-    ? `portCidrs: ["0.0.0.0/0"], // everyone reaches the file's ports, except those of databases and localhost`
+    ? `portCidrs: ["0.0.0.0/0"], // everyone reaches the file's ports, except those of databases, well-known admin tools and localhost`
     : `portCidrs: myAddresses, // only these reach the file's ports; for everyone, write ["0.0.0.0/0"]`;
 }
 

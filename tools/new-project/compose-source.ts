@@ -26,9 +26,11 @@ export async function composeSource(
 ): Promise<ComposeSource> {
   const name = isGeneric(project) ? undefined : applicationName(project);
   const remedies = remediesIn(options);
+  const visitors =
+    options.public || options.address?.includes("0.0.0.0/0") ? { portCidrs: ["0.0.0.0/0"] } : {};
   const inspect = (page?: WebPort) => {
     const props = { files: [...files], applicationName: name, services: serviceOptions(remedies, page) };
-    return accepted(inspectCompose(props, !options.host && !options.hosts));
+    return accepted(inspectCompose({ ...props, ...visitors }, !options.host && !options.hosts));
   };
   const proposal = inspect();
   const page = await choosePage(options.page, proposal, around);

@@ -10,6 +10,12 @@ const { hasPublicName } = fromLibrary(
   "./lib/mesos/workloads/task-properties/task-route",
 ) as typeof import("../../lib/mesos/workloads/task-properties/task-route");
 
+/** Advice for a domain that the file's own proxy is not known to serve over HTTPS. */
+export function proxyDomainAdvice(domain: string, service: string): string {
+  const instead = ` For a certificate from the cluster's router instead, create the project with --page ${service}.`;
+  return `Make sure that the settings of ${service} have ${domain} and its certificate.${hasPublicName({ host: domain }) ? instead : ""}`;
+}
+
 /** @throws Error if the name can get no certificate, or the Compose file has no page for it */
 export function checkDomain(domain: string, compose?: Inspection): void {
   if (!hasPublicName({ host: domain }))

@@ -1,4 +1,5 @@
 /** Chooses the port that gets the route of a new project. */
+import type { ListedPort } from "../../lib/compose/ports/summary";
 import type { WebPort } from "../../lib/compose/web-port";
 import { routeLines } from "./compose-program";
 import type { Inspection } from "./inspect-compose";
@@ -26,11 +27,22 @@ export async function choosePage(
 }
 
 /** Names the choice, and how to change it. */
-export function pageNotes({ web, otherPages }: Inspection): string[] {
+export function pageNotes({ web, otherPages, ports }: Inspection): string[] {
   if (web === undefined) return [];
-  const flags = otherPages.map((one) => `--page ${nameOf(one)}`).join(" or ") || "--page SERVICE:PORT";
+  const isPage = ({ service, taskPort }: ListedPort) => service === web.service && taskPort === web.port;
+  const isLocal = ports.closed.some((one) => isPage(one) && /localhost|one address/.test(one.reason));
+  const flags =
+    otherPages
+      .slice(0, 3)
+      .map((one) => `--page ${nameOf(one)}`)
+      .join(" or ") || "--page SERVICE:PORT";
   return [
     `The page is port ${web.port} of ${web.service}. For another one, move the route in main.ts, or create the project with ${flags}.`,
+    ...(isLocal
+      ? [
+          "warning: the file publishes that port on one address only, but the route opens it. If it must stay private, remove the route.",
+        ]
+      : []),
   ];
 }
 

@@ -2,6 +2,7 @@
 import type { ListedPort, PortSummary } from "../../lib/compose/ports/summary";
 import { COMMAND } from "../terminal/command-name";
 import type { ClusterPlan } from "./cluster-plan";
+import { proxyDomainAdvice } from "./domain";
 import { fromLibrary } from "./library";
 
 /** A line for each service, and for each reason why its ports stay closed. */
@@ -51,11 +52,9 @@ export function portAdvice(
   ];
   if (ownProxy === undefined) return { notes, todos: [] };
   const { service, urls, needsChallenge } = ownProxy;
-  const names = urls.map((url) => url.replace(/^\w+:\/\//, ""));
+  const names = urls.map((url) => url.replace(/^\w+:\/\/|:\d+$/g, ""));
   const todos = [
-    domain !== undefined && !names.includes(domain)
-      ? `Make sure that the settings of ${service} have ${domain} and its certificate. For a certificate from the cluster's router instead, create the project with --page ${service}.`
-      : [],
+    domain !== undefined && !urls.includes(`https://${domain}`) ? proxyDomainAdvice(domain, service) : [],
     needsChallenge && !isPublic
       ? `${service} gets no certificate until Let's Encrypt can reach it. Set portCidrs in main.ts to ["0.0.0.0/0"], as --public does. To stay private, see docs/reference/compose-ports.md.`
       : [],

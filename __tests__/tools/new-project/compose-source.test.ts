@@ -72,8 +72,54 @@ describe("ports", () => {
     );
   });
 
-  it("of a database never become the page", async () => {
-    expect((await create(written("store: {image: redis, ports: [6380:6380]}"))).routes).toEqual([]);
+  it.each([
+    "store: {image: redis, ports: [7000:7000]}",
+    "shop-db: {image: a, ports: [7000:7000]}",
+    "app: {image: 'php:8-fpm', ports: [9000:9000]}",
+    "ui: {image: adminer, ports: [127.0.0.1:8080:8080]}",
+  ])("of %s never become the page", async (service) => {
+    expect(await create(written(service))).toMatchObject({ routes: [], ports: [] });
+  });
+
+  it.each([
+    ["", [`81/tcp ${ME}`, `443/tcp ${ME}`, `8025/tcp ${ME}`], "app gets no certificate until"],
+    ["--public", [`443/tcp ${ALL}`], "app 81, because it is for administrators"],
+  ])("of admin tools open only to the user, with %j", async (flags, ports, text) => {
+    const folder = written(
+      "app: {image: jc21/nginx-proxy-manager, ports: [81:81, 443:443]}, x: {image: axllent/mailpit, ports: [8025:8025]}",
+    );
+
+    expect(await create(folder, flags)).toMatchObject({ ports, output: expect.stringContaining(text) });
+  });
+
+  it("do not let everyone bypass the rules of a proxy's labels", async () => {
+    const folder =
+      written(`proxy: {image: nginxproxy/nginx-proxy, ports: [80:80], volumes: [/var/run/docker.sock:/tmp/docker.sock]},
+      x: {image: a, ports: [81:80], environment: [VIRTUAL_HOST=a.example.com, NETWORK_ACCESS=internal]}`);
+
+    expect((await create(folder, "--public")).ports).toEqual([]);
+  });
+
+  it("that two services publish go to the first", async () => {
+    const { output } = await create(written("a: {image: a, ports: [81:80]}, b: {image: a, ports: [81:80]}"));
+
+    expect(output).toContain("b 81, because another service has it");
+  });
+
+  it.each([
+    ["8080:80", "allow 10.0.0.0/8", "", 0, /serves http:..a.org:8080 itself.*\n.*point a.org to/],
+    ["8080:80, 8443:443", "listen 443 ssl", "", 0, /serves https:..a.org:8443 itself/],
+    ["127.0.0.1:8080:80", "allow 10.0.0.0/8", "", 1, /admits everyone[^]*but the route opens it/],
+    ["80:80, 443:443", "listen 80", "--domain a.org", 0, /have a.org and its certificate/],
+  ])("%s of nginx with %s keep their meaning, or get advice", async (ports, rule, flags, count, text) => {
+    const folder = writeProject({
+      "compose.yaml": `services: {web: {image: nginx, ports: [${ports}], volumes: [./conf:/etc/nginx/nginx.conf:ro]}}`,
+      conf: `server { server_name a.org; ${rule}; }`,
+    });
+
+    const { routes, output } = await create(folder, flags);
+
+    expect([routes.length, output]).toEqual([count, expect.stringMatching(text)]);
   });
 
   it("stay private if only Let's Encrypt makes the routes public", async () => {
@@ -107,11 +153,14 @@ describe("the page", () => {
     expect(output).toContain("the services are web, results, voice");
   });
 
-  it("is not an API that can keep its own port", async () => {
-    const folder = written("api: {image: a, ports: [8080:80]}, shop: {image: a, ports: [4000:4000]}");
+  it.each(["api: {image: a, ports: [8080:80]}", "pma: {image: phpmyadmin, ports: [80:80]}"])(
+    "is not %s",
+    async (other) => {
+      const folder = written(`${other}, shop: {image: a, ports: [4000:4000]}`);
 
-    expect((await create(folder)).routes).toEqual(["blog-shop:4000"]);
-  });
+      expect((await create(folder)).routes).toEqual(["blog-shop:4000"]);
+    },
+  );
 });
 
 describe("a refusal", () => {

@@ -1,8 +1,8 @@
 /** The configuration of each service's image, also of one that is yet to be built. */
-import { type DockerfileImage, readDockerfile } from "../../mesos/workloads/images/dockerfile";
+import type { DockerfileImage } from "../../mesos/workloads/images/dockerfile";
 import type { ImageCatalog } from "../image-lookup/image-catalog";
 import { configurationOf, type ImageConfiguration, unread } from "../image-lookup/image-configuration";
-import { dockerfileText, type ServiceImages } from "./images";
+import { dockerfileOf, type ServiceImages } from "./images";
 import type { ComposeService } from "./service";
 
 /** Gives the configuration of a service's image. */
@@ -44,15 +44,4 @@ function built(
     ...configurationOf([...base.volumes, ...volumes], [...base.ports, ...exposed]),
     unread: base.unread ?? (depends ? "only the build determines it" : undefined),
   };
-}
-
-/** The check of the image reports a Dockerfile that cannot be read. */
-function dockerfileOf(service: ComposeService): DockerfileImage | undefined {
-  const { target, args = {} } = service.keys.build ?? {};
-  const given = Object.entries(args).flatMap(([name, value]) => (value === null ? [] : [[name, value]]));
-  try {
-    return readDockerfile(dockerfileText(service), { target, buildArgs: Object.fromEntries(given) });
-  } catch {
-    return undefined;
-  }
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
+import { type DockerfileImage, readDockerfile } from "../../mesos/workloads/images/dockerfile";
 import { TaskImage } from "../../mesos/workloads/images/task-image";
 import { statsOf } from "../../private/file-stats";
 import { decodeText } from "../../private/text-file";
@@ -28,7 +29,7 @@ export class ServiceImages {
   public builderOf(service: ComposeService): ComposeService | undefined {
     const { build, image } = service.keys;
     if (build !== undefined) return service;
-    return image ? this.services.find((one) => this.builtNames(one).includes(untagged(image))) : undefined;
+    return image ? this.services.find((one) => builds(one, image, this.composeName)) : undefined;
   }
 
   public imageOf(service: ComposeService): string | undefined {
@@ -36,6 +37,7 @@ export class ServiceImages {
     const image = builder === undefined ? (service.options.image ?? service.keys.image) : this.build(builder);
     if (builder === undefined && !image && !service.isRefused("image") && !service.isRefused("build"))
       service.report("refused", [], "has neither image nor build; add one");
+    if (builder === service) this.reportBuiltBase(service);
     const isLocal = ["never", "build"].includes(String(find(service.tree, "pull_policy")?.value));
     if (builder === undefined && service.keys.image && isLocal)
       service.report(
@@ -46,11 +48,17 @@ export class ServiceImages {
     return image || undefined;
   }
 
-  /** The names of the image that a service builds. Compose 1 used an underscore. */
-  private builtNames({ name, keys: { build, image } }: ComposeService): string[] {
-    if (build === undefined) return [];
-    if (image) return [untagged(image)];
-    return this.composeName ? ["-", "_"].map((sign) => `${this.composeName}${sign}${name}`) : [];
+  /** Each image is built by itself, under a name of the cluster's. */
+  private reportBuiltBase(service: ComposeService): void {
+    const base = dockerfileOf(service)?.base ?? "";
+    const other = this.services.find((one) => one !== service && builds(one, base, this.composeName));
+    if (other !== undefined)
+      service.report(
+        "warning",
+        ["build"],
+        `its FROM does not get the image that this deploy builds for ${other.name}, so it fails or takes an older one; ` +
+          "make both stages of one Dockerfile, and choose them with build.target",
+      );
   }
 
   private build(service: ComposeService): string | undefined {
@@ -86,7 +94,19 @@ export class ServiceImages {
   }
 }
 
-function untagged(image: string): string {
+/** Whether a service of this Compose project builds an image. */
+export function builds({ name, keys }: ComposeService, image: string, project?: string): boolean {
+  const names = keys.image ? [untagged(keys.image)] : implicitNames(name, project);
+  return keys.build !== undefined && names.includes(untagged(image));
+}
+
+/** The names of the image of a service without `image`. Compose 1 used an underscore. */
+export function implicitNames(service: string, project?: string): string[] {
+  return project ? ["-", "_"].map((sign) => `${project}${sign}${service}`) : [];
+}
+
+/** An image's name without the default tag. */
+export function untagged(image: string): string {
   return image.replace(/:latest$/, "");
 }
 
@@ -100,6 +120,17 @@ export function dockerfileText({ keys }: ComposeService): string {
     return inline ?? decodeText(readFileSync(files.find((file) => statsOf(file)?.isFile()) ?? ""));
   } catch {
     return "";
+  }
+}
+
+/** The result of a service's Dockerfile. The check of the image reports a Dockerfile that cannot be read. */
+export function dockerfileOf(service: ComposeService): DockerfileImage | undefined {
+  const { target, args = {} } = service.keys.build ?? {};
+  const given = Object.entries(args).flatMap(([name, value]) => (value === null ? [] : [[name, value]]));
+  try {
+    return readDockerfile(dockerfileText(service), { target, buildArgs: Object.fromEntries(given) });
+  } catch {
+    return undefined;
   }
 }
 

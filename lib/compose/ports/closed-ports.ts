@@ -3,9 +3,12 @@ import type { Routers } from "../../mesos/access/routes/routers";
 import { DNS_PORT } from "../../mesos/node/ports";
 import { isWebPort } from "../../mesos/workloads/task-properties/published-port";
 import { purposeOf } from "../../mesos/workloads/task-properties/published-port-checks";
-import type { ComposeService } from "../planning/service";
+import type { TaskRoute } from "../../mesos/workloads/task-properties/task-route";
+import { isLoopback } from "../planning/local-urls";
+import type { PlannedService } from "../planning/plan";
 import { isEverywhere } from "../proxies/recognition";
 import type { Port } from "../reading/model";
+import { dangerOf, isTool } from "./known-programs";
 
 /** The facts beside a service that decide on its ports. */
 export interface PortContext {
@@ -24,23 +27,7 @@ export interface Closure {
   readonly fix?: string;
 }
 
-/** Of databases, caches, queues and search engines, which files publish for the tools of their developers. */
-const DATABASE_PORTS = new Set([
-  ...[1433, 1521, 2181, 2379, 2380, 3306, 4222, 5432, 5672, 5984, 6333, 6334, 6379, 6432, 7687, 8529],
-  ...[9042, 9092, 9200, 9300, 11211, 19530, 26257, 26379, 27017, 28015, 29092, 33060],
-]);
-const DATABASE_IMAGES = new Set(
-  (
-    "arangodb cassandra clickhouse cockroach couchbase couchdb cp-kafka cp-zookeeper dragonfly elasticsearch etcd influxdb kafka " +
-    "keydb mariadb meilisearch memcached milvus mongo mongodb mysql neo4j opensearch percona pgbouncer pgvector postgis postgres " +
-    "postgresql qdrant redis redis-stack rethinkdb scylla solr surrealdb timescaledb typesense valkey weaviate zookeeper"
-  ).split(" "),
-);
-
-/** Of Delve, Docker, Java and Node.js. Anyone who connects can run code. */
-const DEBUG_PORTS = new Set([2345, 2375, 5005, 5858, 9229, 9230]);
-
-const FASTCGI_PORT = 9000;
+const EVERYONE = "0.0.0.0/0";
 
 /** The port of the host; 0 if Docker would choose one. Of a range, Docker takes the first that is free. */
 export function hostPortOf({ published = "0" }: Port): number {
@@ -48,34 +35,37 @@ export function hostPortOf({ published = "0" }: Port): number {
 }
 
 /** Why a port stays closed; undefined if it opens. */
-export function closureOf(service: ComposeService, port: Port, context: PortContext): Closure | undefined {
+export function closureOf(planned: PlannedService, port: Port, context: PortContext): Closure | undefined {
   const { target, protocol, host_ip: address = "" } = port;
-  if (/^(?:127\.|\[?::1\]?$)/.test(address)) return { reason: "the file publishes it only on localhost" };
-  if (isDatabase(service) || (protocol === "tcp" && DATABASE_PORTS.has(target)))
-    return { reason: "it belongs to a database" };
-  if (protocol === "tcp" && DEBUG_PORTS.has(target)) return { reason: "it belongs to a debugger" };
-  if (target === FASTCGI_PORT && /fpm|\bphp\b/.test(`${service.name} ${service.keys.image}`))
-    return { reason: "anyone who reaches PHP-FPM can run code" };
+  if (isLoopback(address)) return { reason: "the file publishes it only on localhost" };
+  const danger = dangerOf(planned.service, port);
+  if (danger !== undefined) return { reason: danger };
   if (!isEverywhere(address)) return { reason: "the file publishes it on one address only" };
   if (hostPortOf(port) === 0) return { reason: "the file gives it no fixed port of the host" };
   if (protocol !== "tcp" && protocol !== "udp") return { reason: "only TCP and UDP can be published" };
-  if (protocol === "tcp" && isGuarded(service, target, context.cidrs))
+  if (protocol === "tcp" && isGuarded(planned, target, context.cidrs))
     return { reason: "it would bypass the password or the cidrs of a route" };
-  return takenBy(hostPortOf(port), protocol, context);
+  const taken = takenBy(hostPortOf(port), protocol, context);
+  if (taken || !context.cidrs.includes(EVERYONE) || !isTool(planned.service, port)) return taken;
+  return {
+    reason: "it is for administrators, and portCidrs admits everyone",
+    fix: "publish it on 127.0.0.1 and use the command connect, or give the service publishedPorts",
+  };
 }
 
-/** Whether a service has the image of a well-known database, cache or queue. */
-export function isDatabase({ keys, options }: ComposeService): boolean {
-  const image = options.image ?? keys.image ?? "";
-  const [name = ""] = image.slice(image.lastIndexOf("/") + 1).split(/[:@]/, 1);
-  return DATABASE_IMAGES.has(name.replace(/-server$/, ""));
-}
-
-function isGuarded({ options }: ComposeService, target: number, networks: readonly string[]): boolean {
-  return (options.routes ?? []).some(({ port = target, password, htpasswd, cidrs = networks }) => {
-    const admitsAll = cidrs.includes("0.0.0.0/0") || networks.every((one) => cidrs.includes(one));
-    return port === target && ((password ?? htpasswd) !== undefined || !admitsAll);
-  });
+/** A file may publish a port beside its proxy's login on purpose, but hardly for everyone. */
+function isGuarded(
+  { service, routes }: PlannedService,
+  target: number,
+  networks: readonly string[],
+): boolean {
+  const fromLabels: TaskRoute[] = networks.includes(EVERYONE) ? routes.map(({ route }) => route) : [];
+  return (service.options.routes ?? fromLabels).some(
+    ({ port = target, password, htpasswd, cidrs = networks }) => {
+      const admitsAll = cidrs.includes(EVERYONE) || networks.every((one) => cidrs.includes(one));
+      return port === target && ((password ?? htpasswd) !== undefined || !admitsAll);
+    },
+  );
 }
 
 function takenBy(port: number, protocol: string, context: PortContext): Closure | undefined {

@@ -8,7 +8,6 @@ import {
 } from "../../mesos/workloads/task-properties/published-port";
 import { MOST_PORTS } from "../../mesos/workloads/task-properties/published-port-checks";
 import type { PlannedService } from "../planning/plan";
-import type { ComposeService } from "../planning/service";
 import type { Tree } from "../reading/tree";
 import { type Closure, closureOf, hostPortOf, type PortContext } from "./closed-ports";
 import { type ProxySettings, proxySettingsOf } from "./proxy-settings";
@@ -41,13 +40,14 @@ export function withPorts(
   settings: Omit<PortContext, "hasRoutes">,
 ): ServiceWithPorts[] {
   const context = { ...settings, hasRoutes: services.some(hasRoutes) };
-  const given = new Set(services.flatMap(({ service }) => forwardings(service.options)).map(keyOf));
+  const taken = new Set(services.flatMap(({ service }) => forwardings(service.options)).map(keyOf));
   return services.map((planned) => {
     const { service, isJob, properties } = planned;
     if (isJob || !(service.keys.ports?.length || hasRoutes(planned))) return planned;
     const proxy = proxySettingsOf(service, project);
     const opens = context.cidrs.length > 0 && service.options.publishedPorts === undefined;
-    const filePorts = opens ? portsOf(service, context, given) : [];
+    const filePorts = opens ? portsOf(planned, context, taken) : [];
+    for (const port of filePorts) if (!port.closure) taken.add(keyOf(port));
     const publishedPorts = filePorts
       .filter(({ closure }) => closure === undefined)
       .map((port) => published(port, context, proxy));
@@ -64,19 +64,20 @@ function keyOf({ protocol, port }: PlannedPort): string {
   return `${protocol}/${port}`;
 }
 
-/** @param given the ports in the `publishedPorts` of all services */
-function portsOf(service: ComposeService, context: PortContext, given: ReadonlySet<string>): PlannedPort[] {
+/** @param taken the `publishedPorts` of all services, and the open ports of earlier ones */
+function portsOf(planned: PlannedService, context: PortContext, taken: ReadonlySet<string>): PlannedPort[] {
   const [open, closed] = [new Map<string, PlannedPort>(), new Map<string, PlannedPort>()];
   // Long ranges are mostly UDP, and must not crowd out a page.
-  const tcpFirst = [...(service.keys.ports ?? [])].sort((one, other) =>
+  const tcpFirst = [...(planned.service.keys.ports ?? [])].sort((one, other) =>
     one.protocol.localeCompare(other.protocol),
   );
   for (const written of tcpFirst) {
     const { target: taskPort, protocol } = written;
     const port = { port: hostPortOf(written) || taskPort, taskPort, protocol };
     const key = keyOf(port);
-    let closure = closureOf(service, written, context);
-    if (given.has(key)) closure ??= { reason: "another service has it in publishedPorts" };
+    let closure = closureOf(planned, written, context);
+    if (taken.has(key))
+      closure ??= { reason: "another service has it", fix: "publish it at another port of the host" };
     if (open.size === MOST_PORTS)
       closure ??= { reason: `a service can publish at most ${MOST_PORTS} ports`, fix: "use a shorter range" };
     (closure === undefined ? open : closed).set(key, { ...port, closure });

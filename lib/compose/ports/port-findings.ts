@@ -3,7 +3,7 @@ import { Token } from "cdktf";
 import { knownMounts } from "../planning/image-volumes";
 import { imageWithFiles } from "../proxies/built-proxy";
 import { hostPortOf } from "./closed-ports";
-import { hasRoutes, type ServiceWithPorts } from "./planned-ports";
+import type { ServiceWithPorts } from "./planned-ports";
 import { CHALLENGE_ADVICE, ownProxyOf, portList } from "./summary";
 
 const GO_DIRECT =
@@ -14,7 +14,8 @@ export function reportPorts(services: readonly ServiceWithPorts[], cidrs: readon
   const ownProxy = ownProxyOf(services);
   for (const planned of services) {
     reportClosed(planned);
-    if (hasRoutes(planned)) warnOfRouter(planned);
+    // With routes from labels, it is behind a proxy under Docker too.
+    if (planned.service.options.routes?.length) warnOfRouter(planned);
     if (ownProxy?.service === planned.service.name && ownProxy.needsChallenge)
       warnOfCertificates(planned, cidrs);
   }
@@ -31,9 +32,8 @@ function reportClosed({ service, filePorts = [] }: ServiceWithPorts): void {
   }
 }
 
-function warnOfRouter({ service, proxy }: ServiceWithPorts): void {
-  // With routes from labels, it is behind a proxy under Docker too.
-  if (service.options.routes === undefined) return;
+/** Warns if a route changes the meaning of a proxy's settings. */
+export function warnOfRouter({ service, proxy }: ServiceWithPorts): void {
   const endsHttps =
     service.keys.ports?.some((port) => hostPortOf(port) === 443) ||
     proxy?.sites.some(({ isHttps }) => isHttps);

@@ -39,6 +39,7 @@ const ADDRESS_RULE =
   /\b(?:remote_ip|client_ip|limit_(?:req|conn)_zone|require ip|ip(?:allow|white)list)\b|\b(?:allow|deny|src)[ \t]{1,20}[\da-f]{0,4}[.:]/i;
 const CADDY_WITHOUT_CHALLENGE =
   /\b(?:local_certs|acme_dns|internal-certs|auto_https (?:off|disable_certs)|tls (?:internal|\/))|^[ \t]{0,20}dns /m;
+const ORDERS_CERTIFICATES = /nginx-(?:proxy-manager|certbot)/;
 const HOST = /^(?=.{1,253}$)(?:[a-z\d-]{1,63}\.)+[a-z][a-z\d-]{0,62}$/i;
 const MOST_SITES = 20;
 
@@ -59,7 +60,8 @@ export function proxySettingsOf(service: ComposeService, project: Tree): ProxySe
     needsChallenge:
       program === "caddy"
         ? sites.some(mayBePublic) && !CADDY_WITHOUT_CHALLENGE.test(all)
-        : /acme-challenge|(?:http|tls)challenge/i.test(all),
+        : /acme-challenge|(?:http|tls)challenge/i.test(all) ||
+          ORDERS_CERTIFICATES.test(service.keys.image ?? ""),
   };
 }
 

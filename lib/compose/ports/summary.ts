@@ -1,13 +1,13 @@
 /** The plan for the ports of an application, for the commands `new` and `compose`. */
 import { isWebPort } from "../../mesos/workloads/task-properties/published-port";
-import type { PlannedPort, ServiceWithPorts } from "./planned-ports";
+import { hasRoutes, type PlannedPort, type ServiceWithPorts } from "./planned-ports";
 
 /** A port that a service publishes in its file. */
 export interface ListedPort extends Omit<PlannedPort, "closure"> {
   readonly service: string;
 }
 
-/** A service that must have ports 80 and 443 itself, because it would not work behind the router. */
+/** A service that must have its ports itself, because it would not work behind the router. */
 export interface OwnProxy {
   readonly service: string;
   /** Those that its settings name. */
@@ -41,20 +41,35 @@ export function portSummary(services: readonly ServiceWithPorts[], getsRoute = f
   };
 }
 
-/** The service that ends HTTPS itself, or that judges the visitors of port 80 by their addresses. */
+/** The service that ends HTTPS itself, or that judges visitors by their addresses. At other ports, it counts only if port 80 is unused. */
 export function ownProxyOf(services: readonly ServiceWithPorts[]): OwnProxy | undefined {
-  const found =
-    services.find((one) => opens(one, 443)) ??
-    services.find((one) => opens(one, 80) && one.proxy?.hasAddressRules);
-  if (found === undefined) return undefined;
+  const at = (number: number) => services.find((one) => openTcp(one).some(({ port }) => port === number));
+  const plain = at(80);
+  const found = at(443) ?? (plain ? [plain] : services).find(needsVisitors);
+  if (found === undefined || services.some(hasRoutes)) return undefined;
   const { sites = [], needsChallenge = false } = found.proxy ?? {};
+  const ports = openTcp(found);
   const secure = new Set(sites.filter(({ isHttps }) => isHttps).map(({ host }) => host));
-  const urls = sites.map(({ host }) => `${secure.has(host) ? "https" : "http"}://${host}`);
-  return { service: found.service.name, urls: [...new Set(urls)], needsChallenge };
+  const urls = sites.flatMap(({ host }) => {
+    const [url, usual] = secure.has(host) ? [`https://${host}`, 443] : [`http://${host}`, 80];
+    if (ports.some(({ port }) => port === usual)) return url;
+    return ports.filter(({ taskPort }) => taskPort === usual).map(({ port }) => `${url}:${port}`);
+  });
+  return {
+    service: found.service.name,
+    urls: [...new Set(urls)],
+    needsChallenge: needsChallenge && ports.some(isWebPort),
+  };
 }
 
-function opens({ filePorts = [] }: ServiceWithPorts, number: number): boolean {
-  return filePorts.some(({ port, protocol, closure }) => port === number && protocol === "tcp" && !closure);
+function needsVisitors(planned: ServiceWithPorts): boolean {
+  const { hasAddressRules = false, sites = [] } = planned.proxy ?? {};
+  const hasHttps = sites.some(({ isHttps }) => isHttps);
+  return openTcp(planned).some(({ taskPort }) => hasAddressRules || (hasHttps && taskPort === 443));
+}
+
+function openTcp({ filePorts = [] }: ServiceWithPorts): PlannedPort[] {
+  return filePorts.filter(({ protocol, closure }) => protocol === "tcp" && !closure);
 }
 
 /** A text like `80, 443/udp, 7000-7010`. */

@@ -1,0 +1,41 @@
+/** Keeps an image available although the service that builds it does not run. */
+import { mapServices } from "../reading/files";
+import type { Findings } from "../reading/findings";
+import type { ReadProject } from "../reading/project";
+import { NAME_VARIABLE } from "../reading/project-name";
+import { find, membersOf, own, withMember } from "../reading/tree";
+import { builds, implicitNames, untagged } from "./images";
+import type { PlanOptions } from "./plan";
+import { mostReplicasOf } from "./resources";
+import { ComposeService } from "./service";
+
+/** Gives the `build` of a service that is skipped, or has no replicas, to the services that run its image. */
+export function withLentBuilds(read: ReadProject, options: PlanOptions, findings: Findings): ReadProject {
+  if (options.isBeforeV11) return read;
+  const project = read.lookup(NAME_VARIABLE);
+  const services = [...membersOf(find(read.tree, "services"))].map(
+    ([name, keys]) =>
+      new ComposeService(name, name, keys, own(options.services, name) ?? {}, findings, false),
+  );
+  const runs = (one: ComposeService) => !one.options.skip && mostReplicasOf(one) > 0;
+  const tree = mapServices(read.tree, (keys, name) => {
+    const service = services.find((one) => one.name === name) as ComposeService;
+    const { image, build } = service.keys;
+    if (!image || build) return keys;
+    const inactive = read.inactive.find((one) => implicitNames(one, project).includes(untagged(image)));
+    if (inactive !== undefined)
+      service.report(
+        "warning",
+        ["image"],
+        `the profile of ${inactive} is not active, so its image is looked for in a registry; replace this key with the build of ${inactive}`,
+      );
+    const builders = services.filter((one) => builds(one, image, project));
+    const [builder] = builders;
+    if (builder === undefined || builders.some(runs)) return keys;
+    return ["build", "image", "pull_policy"].reduce(
+      (all, key) => withMember(all, key, find(builder.tree, key)),
+      keys,
+    );
+  });
+  return { ...read, tree };
+}
