@@ -10,6 +10,7 @@ export type Fate = "start" | "restart" | "scale" | "stop" | "nothing";
 
 /** The fates that make each action true. */
 const TRUE_IF: Readonly<Record<ServiceItem["action"], readonly Fate[]>> = {
+  create: ["nothing"],
   start: ["start"],
   restart: ["restart"],
   "may-restart": ["restart", "scale", "nothing"],
