@@ -49,10 +49,11 @@ function makeImage(root: string): void {
   write(`${root}/etc/passwd`, "root:x:0:0::/:/usr/bin/sh\napp:x:1234:1234::/:/usr/bin/sh\n");
   write(`${root}/index.html`, "hello");
   spawnSync("busybox", ["--install", "-s", `${root}/usr/bin`]);
+  fs.symlinkSync("usr/bin", `${root}/bin`);
 }
 
 /** Starts the second replica of `blog-web`. */
-function start(script: string, settings: object = {}, own: object = {}) {
+function start(script: string, settings: object = {}, own: object = {}, isQuick = false) {
   const framework = `own-${process.pid}-${children.length}`;
   const root = join(directory, framework);
   const sandbox = join(directory, "frameworks", framework, "executors/blog-web-2-20270101000000/runs/1");
@@ -77,7 +78,7 @@ function start(script: string, settings: object = {}, own: object = {}) {
       task: { command: { environment: { variables } } } as unknown as TaskInfo,
       program: { argv: ["sh", "-c", script], env: given, workdir: "/" },
     },
-    { programs, files: directory, launcherDir: directory },
+    { programs, files: directory, launcherDir: isQuick ? undefined : directory },
   );
   const words = ["--mount", "--net", "sh", "-ec", AGENT, "agent", ...argv];
   const child = spawn("unshare", words, {
@@ -142,6 +143,7 @@ describeAsRoot("a container of V11", () => {
       "CapPrm: 00000000000000e0 NoNewPrivs: 1 Seccomp: 2",
     ],
     ["a process 1 without the agent's files", "cd /proc/1; ls fd; readlink root; readlink cwd", "0 1 2 / /"],
+    ["no variables in the arguments of process 1", "xargs -0 </proc/1/cmdline", "task-init"],
     ["a read-only /proc/sys", "grep -c ' /proc/sys proc ro' /proc/mounts", "1"],
     [
       "no zombies",
@@ -163,12 +165,14 @@ describeAsRoot("a container of V11", () => {
   });
 
   it.each([
-    ["80", 0],
-    ["80 /index.html", 0],
-    ["80 /missing", 1],
-    ["81", 1],
-  ])("listens only at HOSTNAME, and the check of %s exits with %d", (words, status) => {
-    expect(task.check("check-port", ...words.split(" "))).toMatchObject({ status });
+    ["80", 0, ""],
+    ["80 /index.html", 0, ""],
+    ["80 /missing", 1, "health check: /missing answered with 404\n"],
+    ["81", 1, ""],
+    ["81 /", 1, "health check: nothing listens at port 81\n"],
+    ["80 /\t", 1, expect.stringMatching(/^health check: curl: .*\n$/)],
+  ])("listens only at HOSTNAME, and the check of %j exits with %d", (words, status, stderr) => {
+    expect(task.check("check-port", ...words.split(" "))).toMatchObject({ status, stderr });
   });
 
   it("gives exec the same container, where a signal to process 1 reaches the program", async () => {
@@ -215,6 +219,15 @@ describeAsRoot("other containers", () => {
     const task = start(script, settings, own);
 
     expect([await task.ended, task.lines()]).toEqual([[0, null], [line]]);
+  });
+
+  it("exec needs no file of the agent for a placeholder of a rehearsal", async () => {
+    const task = start("echo ready; exec sleep 100", {}, {}, true);
+    await task.prints("ready");
+
+    expect(
+      spawnSync("perl", ["-e", ENTER_TASK, task.framework, "", "true"], { encoding: "utf8" }),
+    ).toMatchObject({ status: 0, stderr: "" });
   });
 
   it("run has a process 1 too, and the command's exit code", async () => {

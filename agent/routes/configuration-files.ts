@@ -32,11 +32,12 @@ export class ConfigurationFiles {
     const { files, paths, options, keys, secret } = this.router;
     const routes = orderedRoutes(services, options);
     const list = await writeCertificates(this.router, routes, certificates);
-    const { trustedProxies = [] } = options;
+    const { trustedProxies = [], routeCidrs } = options;
     const around = {
       id: "@ID@",
       paths,
       trustedProxies,
+      routeCidrs,
       thumbprint: keys.thumbprint,
       certified: new Set(list.keys()),
     };

@@ -13,6 +13,7 @@ export interface Surroundings {
   readonly id: string;
   readonly paths: RouterPaths;
   readonly trustedProxies: readonly string[];
+  readonly routeCidrs?: readonly string[];
   /** Of the account with which the masters order certificates. */
   readonly thumbprint: string;
   /** The hosts that have a certificate. */
@@ -67,6 +68,7 @@ export function haproxyConfiguration(routes: readonly Route[], around: Surroundi
     FORWARDED,
     ...challenges(routes, around.thumbprint),
     ...ambiguousPaths(routes),
+    ...strangers(around.routeCidrs),
     ...routes.map((route, index) => `  use_backend ${backendName(route, index)} if ${requestTest(route)}`),
     NO_ROUTE,
     ...routes.flatMap((route, index) => [
@@ -137,6 +139,11 @@ frontend web
   http-request set-var(txn.path) path,url_dec,regsub('/+','/',g)
   http-request set-var(txn.client) src
   http-request set-var(txn.scheme) ssl_fc,iif(https,http)`;
+}
+
+function strangers(cidrs?: readonly string[]): string[] {
+  if (cidrs === undefined) return [];
+  return [...acl("admitted src", ["127.0.0.1", ...cidrs]), "  use_backend none unless admitted"];
 }
 
 function proxies(trusted: readonly string[]): string[] {

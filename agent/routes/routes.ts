@@ -6,6 +6,8 @@ export interface RouterSettings {
   /** Whether a load balancer ends HTTPS. */
   readonly behindHttps?: boolean;
   readonly trustedProxies?: readonly string[];
+  /** The only networks that get routes. By default, the firewall decides. */
+  readonly routeCidrs?: readonly string[];
   readonly acmeServer?: string;
   readonly keyVersion?: string;
   /** The port to which a load balancer sends what it gets at port 53. */

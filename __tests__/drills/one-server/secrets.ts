@@ -9,6 +9,8 @@ const UPLOAD = "/var/tmp/drill-upload";
 
 /** The arguments of a start last too briefly for `ps`, so the wrapper saves its own. */
 const SAVE_STARTS = `: >${UPLOAD}/starts; sed -i '1a echo "$*" >>${UPLOAD}/starts' ${WRAPPER}`;
+/** The wrapper of 0.4.0 lacks the check that Compose services have since `V11`. */
+const CHECK_PORT = `sed -i '1a [[ $1 != check-port ]] || exec env -i PATH=/usr/bin:/bin ${UPLOAD}/images/bin/"$@"' ${WRAPPER}.old`;
 const AS_NOBODY = "setpriv --reuid=65534 --regid=65534 --clear-groups";
 const ARGUMENTS = `${AS_NOBODY} cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' '\\n'`;
 const RECORDS = `find /run/mesos /var/lib/mesos/agent/meta -type f -exec ${AS_NOBODY} cat {} + 2>/dev/null || true`;
@@ -39,7 +41,7 @@ export async function checkHiddenSecrets(stack: ServerStack): Promise<void> {
   await run(`mkdir ${UPLOAD} && cp -r /opt/cdktf-mesos/{bin,lib,images} ${UPLOAD}`);
   try {
     await run(
-      `printf %s "$1" >${WRAPPER}.old; chmod 755 ${WRAPPER}.old; mv ${WRAPPER}{.old,}; ${SAVE_STARTS}`,
+      `printf %s "$1" >${WRAPPER}.old; ${CHECK_PORT}; chmod 755 ${WRAPPER}.old; mv ${WRAPPER}{.old,}; ${SAVE_STARTS}`,
       released,
     );
     await restart();

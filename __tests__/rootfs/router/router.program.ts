@@ -57,7 +57,7 @@ async function outcomes(url: string): Promise<string[]> {
 
 beforeAll(async () => {
   network = await PrivateNetwork.create("haproxy", "lego");
-  router = new RunningRouter(network, { trustedProxies: ["127.0.9.0/24"] });
+  router = new RunningRouter(network, { trustedProxies: ["127.0.9.0/24"], routeCidrs: ["127.0.0.0/9"] });
   ({ machine } = router);
   pair = selfSigned(machine, "DNS:own.lan,DNS:*.own.lan");
   const asOnWindows = (text: string) => `\ufeff${text.replaceAll("\n", "\r\n")}`;
@@ -114,6 +114,11 @@ afterAll(() => {
 });
 
 describe("the router", () => {
+  it("has no routes for networks that may only reach a task's own proxy", async () => {
+    expect(await outcome("http://any.lan/", { from: "127.100.0.1" })).toBe("rest");
+    expect(await outcome("http://any.lan/", { from: "127.200.0.1" })).toBe("404");
+  });
+
   it.each([
     ["http://www.shop.lan/", "web"],
     ["http://WWW.Shop.lan.:80/", "web"],

@@ -25,7 +25,7 @@ export function directPortWarnings({ published, agentCount }: Routers): string[]
   const direct = agentCount > 1 ? published.all.filter((one) => one.keepClientAddress) : [];
   return [...new Set(direct.map(({ taskName }) => taskName))].map(
     (task) =>
-      `the task "${task}" sees its clients' addresses, so its published ports answer only on the agents that run it, and the cluster ` +
-      `has ${agentCount}; keep it on one agent with a volume or 'agentGroup', and point your host names to that agent`,
+      `the task "${task}" sees its clients' addresses, so its published ports answer only on the agents that run it, and never in a ` +
+      "scaling group; keep it on one agent with a volume or 'agentGroup', and point your host names to that agent",
   );
 }

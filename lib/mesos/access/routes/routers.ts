@@ -13,6 +13,7 @@ import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { bundledLibrary } from "../../../machine/programs";
 import { scriptDirectory } from "../../../machine/script-directory";
+import { parseCidr } from "../../../network/cidr";
 import { resolvedOnce } from "../../../private/resolved-once";
 import { TerraformData } from "../../../private/terraform-data";
 import type { Join } from "../../cluster/common/join";
@@ -20,6 +21,7 @@ import { nodeJsArguments } from "../../node/node-artifacts";
 import { BALANCED_DNS_PORT, DNS_PORT } from "../../node/ports";
 import type { RouterOptions } from "../../node/router-options";
 import { onNode, uploadDirectory, UPLOADS } from "../../ssh/connection";
+import { isWebPort } from "../../workloads/task-properties/published-port";
 import { machineList, sshEnvironment } from "../../ssh/host-keys";
 import { localScript } from "../../ssh/local-scripts";
 import type { MesosHost } from "../../ssh/mesos-host";
@@ -120,9 +122,9 @@ export class Routers extends Construct {
     return this.props.masters.some((master) => this.agents.has(master));
   }
 
-  /** The number of agents that have a router so far. */
+  /** The number of agents so far. It is unlimited with a scaling group, whose agents run tasks too, but have no router. */
   public get agentCount(): number {
-    return this.agents.size;
+    return this.props.scaledGroups?.().length ? Infinity : this.agents.size;
   }
 
   /** The load balancer in front of them, if there is one. */
@@ -276,9 +278,19 @@ export class Routers extends Construct {
     const { all } = this.published;
     return {
       ...{ ...common, trustedProxies, sharedAddress, peers: sharedAddress && this.props.peers },
-      ...(all.length > 0 && { publishesPorts: true }),
+      ...(all.length > 0 && { publishesPorts: true, routeCidrs: this.routeCidrs(options) }),
       ...(networkBalancer && all.some(({ port }) => port === DNS_PORT) && { dnsPort: BALANCED_DNS_PORT }),
     };
+  }
+
+  /**
+   * The networks to which the routers must limit their routes themselves, because a firewall opens their ports to more for a task. That
+   * happens before the task takes the ports, and also if its deploy fails.
+   */
+  private routeCidrs({ cidrs }: RouterOptions): string[] | undefined {
+    const opened = this.published.all.filter(isWebPort).flatMap((one) => one.cidrs);
+    if (opened.every((one) => cidrs.includes(one))) return undefined;
+    return cidrs.filter((one) => parseCidr(one) !== undefined);
   }
 
   /** JSON with the secret from which machines derive the keys, and for masters the variables of the DNS provider in base64. */

@@ -40,13 +40,15 @@ export function hostTraffic(
   router?: RouterOptions,
   ports: readonly ClusterPort[] = [],
 ): string {
+  // A task may have taken a port of the router. A rule that lets it in then says nothing about its forwarding.
+  const own = open.filter(({ port }) => !ports.some((one) => one.port === port && one.protocol === "tcp"));
   const traffic = [
     ...(plan.masters.includes(host) ? masterTraffic(host, plan) : []),
     ...(plan.agents.includes(host)
       ? [
           ...trafficWithMasters(plan.masters.filter((master) => master !== host)),
           ...taskTraffic(plan),
-          ...open.map(published),
+          ...own.map(published),
           ...ports.map(forwarded),
           ...sharedAddress(host, plan, router),
         ]

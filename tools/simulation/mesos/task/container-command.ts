@@ -56,7 +56,8 @@ export function containerCommand(
   container: Container,
   { programs, files, launcherDir }: StartFolders,
 ): { readonly argv: Argv; readonly env: Readonly<Record<string, string>> } {
-  const { root, kind = "", sandbox, program, isolators, network, hostname } = container;
+  const { root, kind = "", sandbox, isolators, network, hostname } = container;
+  const program = launcherDir === undefined ? withoutFilter(container.program) : container.program;
   const own = (name: string) => path.posix.join(programs, name);
   // `exec` reads these flags of the executor, which Mesos takes from arguments or variables.
   const environment = JSON.stringify(environmentOf(program));
@@ -95,6 +96,12 @@ export function containerCommand(
       PATH: SYSTEM_PATH,
     },
   };
+}
+
+/** A shell loads no seccomp filter. With this setting, `exec` would look for one among the agent's files, which may still be packed. */
+function withoutFilter(program: ContainerProgram): ContainerProgram {
+  const kept = Object.entries(program.env).filter(([name]) => name !== "CDKTF_MESOS_SECCOMP");
+  return { ...program, env: Object.fromEntries(kept) };
 }
 
 /** A real executor passes on all variables of the definition, but none of the image. Our agents read only these. */
