@@ -100,7 +100,7 @@ describe("image and build", () => {
 
   it.each([
     ["image: blog-web", "profiles: [a]", "the profile of web is not active"],
-    ["build: {dockerfile_inline: FROM blog-web}", "", "stages of one Dockerfile"],
+    ["build: {dockerfile_inline: FROM blog-web}", "scale: 0", "stages of one Dockerfile"],
   ])("warns that %s does not get the build of web", (worker, keys, text) => {
     const yaml = `services: {worker: {${worker}}, web: {build: ., ${keys}}}`;
 

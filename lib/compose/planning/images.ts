@@ -37,7 +37,6 @@ export class ServiceImages {
     const image = builder === undefined ? (service.options.image ?? service.keys.image) : this.build(builder);
     if (builder === undefined && !image && !service.isRefused("image") && !service.isRefused("build"))
       service.report("refused", [], "has neither image nor build; add one");
-    if (builder === service) this.reportBuiltBase(service);
     const isLocal = ["never", "build"].includes(String(find(service.tree, "pull_policy")?.value));
     if (builder === undefined && service.keys.image && isLocal)
       service.report(
@@ -46,19 +45,6 @@ export class ServiceImages {
         "agents do not have the images of your computer, so they pull this one; push it to a registry, or add build",
       );
     return image || undefined;
-  }
-
-  /** Each image is built by itself, under a name of the cluster's. */
-  private reportBuiltBase(service: ComposeService): void {
-    const base = dockerfileOf(service)?.base ?? "";
-    const other = this.services.find((one) => one !== service && builds(one, base, this.composeName));
-    if (other !== undefined)
-      service.report(
-        "warning",
-        ["build"],
-        `its FROM does not get the image that this deploy builds for ${other.name}, so it fails or takes an older one; ` +
-          "make both stages of one Dockerfile, and choose them with build.target",
-      );
   }
 
   private build(service: ComposeService): string | undefined {

@@ -1,10 +1,10 @@
-/** Keeps an image available although the service that builds it does not run. */
+/** Images that one service builds for another, where `ServiceImages` cannot share them. */
 import { mapServices } from "../reading/files";
 import type { Findings } from "../reading/findings";
 import type { ReadProject } from "../reading/project";
 import { NAME_VARIABLE } from "../reading/project-name";
 import { find, membersOf, own, withMember } from "../reading/tree";
-import { builds, implicitNames, untagged } from "./images";
+import { builds, dockerfileOf, implicitNames, untagged } from "./images";
 import type { PlanOptions } from "./plan";
 import { mostReplicasOf } from "./resources";
 import { ComposeService } from "./service";
@@ -21,6 +21,7 @@ export function withLentBuilds(read: ReadProject, options: PlanOptions, findings
   const tree = mapServices(read.tree, (keys, name) => {
     const service = services.find((one) => one.name === name) as ComposeService;
     const { image, build } = service.keys;
+    if (build) reportBuiltBase(service, services, project);
     if (!image || build) return keys;
     const inactive = read.inactive.find((one) => implicitNames(one, project).includes(untagged(image)));
     if (inactive !== undefined)
@@ -38,4 +39,17 @@ export function withLentBuilds(read: ReadProject, options: PlanOptions, findings
     );
   });
   return { ...read, tree };
+}
+
+/** Each image is built by itself, and gets another name than under Compose. */
+function reportBuiltBase(service: ComposeService, all: readonly ComposeService[], project?: string): void {
+  const base = dockerfileOf(service)?.base ?? "";
+  const other = all.find((one) => one !== service && builds(one, base, project));
+  if (other !== undefined)
+    service.report(
+      "warning",
+      ["build"],
+      `its FROM does not get the build of ${other.name}, so it fails or takes an older image; ` +
+        "make both stages of one Dockerfile, and choose them with build.target",
+    );
 }
