@@ -34,8 +34,9 @@ export PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/bin
 mount -t proc proc /proc
 setsid "$@" &
 task=$!
-trap 'signal_tree 2>/dev/null' TERM
 # Unlike Mesos, bash would report a killed command in its output.
-while kill -0 "$task"; do wait "$task"; done 2>/dev/null
+exec 2>/dev/null
+trap signal_tree TERM
+while kill -0 "$task"; do wait "$task"; done
 # The last wait may have ended for the signal, and the command during the trap.
-wait "$task" 2>/dev/null
+wait "$task"
