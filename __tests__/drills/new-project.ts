@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { SimulatedProject } from "../../tools/simulation/project/simulated-project";
+import { ORIGINAL_PROJECT, type SimulatedProject } from "../../tools/simulation/project/simulated-project";
 import { readCdktfJson } from "../../tools/stacks/cdktf-json";
 import { changeContext } from "./edit-project";
 import { npmSetting } from "./everyday/upgrade";
@@ -21,7 +21,7 @@ export async function newProject(
   const output = await type(`${npm} cdktf-mesos new ../${name} ${options}`);
   fs.rmSync(project, { recursive: true });
   fs.renameSync(path.join(project, "..", name), project);
-  // the lab's sources of programs and images
-  changeContext({ project }, context);
+  // It needs the lab's sources of programs and images, but its paths start at its own folder.
+  changeContext({ project }, { ...context, [ORIGINAL_PROJECT]: undefined });
   return output;
 }

@@ -67,7 +67,7 @@ function problemOf(step: Action | Observation, docker?: Result, ours?: Result): 
 
 function show(result?: Result): string {
   if (result === undefined) return "not reached";
-  return "error" in result ? result.error : JSON.stringify(result.value);
+  return "error" in result ? result.error : String(JSON.stringify(result.value)).slice(0, 3000);
 }
 
 /**
