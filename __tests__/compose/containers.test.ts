@@ -102,3 +102,13 @@ it.each([
 
   expect(settings.MOUNTS).toContain(`\t${wanted}\t/run`);
 });
+
+it.each([
+  ["a", DefaultsVersion.V11, "0444"],
+  ["{source: a, mode: 0400}", DefaultsVersion.V11, "0400"],
+  ["a", DefaultsVersion.V10, undefined],
+])("the config %s has, with %s, the mode %s", (grant, defaultsVersion, mode) => {
+  const yaml = `${web(`configs: [${grant}]`)}\nconfigs: {a: {content: text}}`;
+
+  expect(declare(yaml, {}, { defaultsVersion }).spec("web").files?.["/a"]?._options).toEqual({ mode });
+});

@@ -35,6 +35,8 @@ const EXAMPLES: Record<DifferenceId, [affected: string, unaffected: string]> = {
   "init-process": ["command: sh -c 'exec /init'", "command: sh -c 'exec /init'\ninit: false"],
   "fresh-container": ["", "read_only: true"],
   "always-restarts": ["", "restart: always"],
+  "stays-completed": ["restart: on-failure", "restart: always"],
+  "mesos-additions": ["cap_drop: [ALL]", "cap_drop: [ALL]\ncap_add: [NET_BIND_SERVICE]"],
   "waits-for-health": ["healthcheck: {test: ls}", "ports: [80:80]"],
   "image-healthcheck": ["build: .\npull_policy: build", ""],
   "copied-mounts": ["volumes: [./start.sh:/start.sh]", "volumes: [./data:/data]"],

@@ -81,6 +81,7 @@ const OWN = "10.32.0.9 my-db my-db.mesos-executeinstance.weave.local\n";
 it.each([
   ["my-db-2", "", OWN],
   ["my-db-2", "192.0.2.1 a,192.0.2.2 b", `192.0.2.1 a\n192.0.2.2 b\n${OWN}`],
+  ["my-db-2", "10.32.0.9 my-db", "10.32.0.9 my-db\n10.32.0.9 my-db.mesos-executeinstance.weave.local\n"],
   ["db-1", "192.0.2.1 a", "192.0.2.1 a\n"],
 ])(
   "/etc/hosts has the own names of %s only if its service has a fixed address: %j",

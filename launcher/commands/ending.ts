@@ -10,6 +10,8 @@ const AT_ONCE = 16;
 const LEADERS_TURN_SEC = 3;
 const QUICK_LOOK_SEC = 0.125;
 const SLOW_LOOK_SEC = 1;
+/** How long a command waits for the grace period of a task. */
+const SHUTDOWN_SEC = 900;
 
 /**
  * Tears frameworks down, whichever host leads, after the routers have stopped using their tasks. A failure is only logged.
@@ -67,6 +69,19 @@ export function stillRuns(name: string, frameworks: readonly string[]): string {
  */
 export async function awaitGone(context: Context, name: string): Promise<string[] | undefined> {
   return (await awaitAllGone(context, [name]))?.map(({ framework }) => framework);
+}
+
+/** Waits until the tasks of a service that have left the leader have also ended on their agents. */
+export async function awaitShutdown(context: Context, name: string): Promise<void> {
+  for (let waited = 0; ; waited += SLOW_LOOK_SEC) {
+    const { stopping = [] } = await context.launcher.view(context.periods.VIEW_SEC, name);
+    if (stopping.length === 0) return;
+    if (waited >= SHUTDOWN_SEC)
+      throw new Failure(
+        `${name} is still shutting down after ${SHUTDOWN_SEC}s; its agent kills it when its grace period ends`,
+      );
+    await context.clock.sleep(SLOW_LOOK_SEC);
+  }
 }
 
 export interface Remainder {

@@ -1,5 +1,5 @@
 import { VISITS_LABEL } from "../../lib/mesos/workloads/task-definitions/policy-format";
-import { labelIn, LISTENS_LABEL, valueIn } from "./definition";
+import { labelIn, LISTENS_LABEL, RESTART_LABEL, valueIn } from "./definition";
 import { FAILOVER_SEC, MOVING_LABEL, MOVING_NAME } from "./framework-info";
 import { parseTaskId, type TaskId } from "./ids";
 import {
@@ -31,6 +31,8 @@ export interface View {
   readonly tasks: readonly Task[];
   /** The tasks with other ids that run, such as those of `cdktf-mesos run`, if there are any. */
   readonly visitors?: readonly Visitor[];
+  /** The tasks with `isLikeDocker` that the leader has forgotten, and that are still shutting down, if there are any. */
+  readonly stopping?: readonly Task[];
 }
 
 export interface Visitor extends Pick<Task, "agent" | "address" | "container" | "startedAt"> {
@@ -91,6 +93,8 @@ export interface Task extends TaskId {
   readonly isMoving: boolean;
   /** Only present if it is the run of a job. */
   readonly isRun?: true;
+  /** Only present if it is a service of a Compose file, with `V11` or later. */
+  readonly isLikeDocker?: true;
   /** Only present if it has a memory limit above its reservation. */
   readonly mayGrow?: true;
   /** The hash of its definition, or `-`. */
@@ -227,6 +231,7 @@ function taskOf(id: TaskId, json: TaskJson, owner: Framework, isReachable: boole
     closedPort: last?.healthy ? undefined : valueIn(json.labels, LISTENS_LABEL),
     isMoving: owner.isMoving,
     isRun: labelIn(json.labels, "job") !== undefined || undefined,
+    isLikeDocker: valueIn(json.labels, RESTART_LABEL) !== undefined || undefined,
     mayGrow: json.limits !== undefined || undefined,
     hash: labelIn(json.labels, "definition") ?? "-",
     since: last?.timestamp ?? now,
@@ -265,5 +270,10 @@ export function groupBy<T>(items: Iterable<T>, keyOf: (item: T) => string): Map<
 export function onlyService(view: View, name: string | undefined): View {
   if (name === undefined) return view;
   const isOwn = ({ service }: Framework | Task): boolean => service === name;
-  return { ...view, frameworks: view.frameworks.filter(isOwn), tasks: view.tasks.filter(isOwn) };
+  return {
+    ...view,
+    frameworks: view.frameworks.filter(isOwn),
+    tasks: view.tasks.filter(isOwn),
+    stopping: view.stopping?.filter(isOwn),
+  };
 }

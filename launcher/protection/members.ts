@@ -29,10 +29,11 @@ export const isOnHost = ({ agent, address }: Member): boolean => address === age
 export const isAddress = (text = ""): boolean => /^\d{1,3}(\.\d{1,3}){3}$/.test(text);
 
 /** The containers of a view. Those of lost agents are left out, as other tasks may get their addresses. */
-export function membersOf({ agents, tasks, visitors }: View): Member[] {
+export function membersOf({ agents, tasks, stopping, visitors }: View): Member[] {
   const addresses = new Map(agents.map(({ id, endpoint }) => [id, hostOf(endpoint)]));
   const all = [
-    ...tasks
+    // A worker needs its database to finish its last job.
+    ...(stopping?.concat(tasks) ?? tasks)
       .filter(({ isLive }) => isLive)
       .map((task) => ({ ...task, routed: task.route?.ports.match(/\d+/g)?.map(Number), visits: undefined })),
     // Stryker disable next-line ArrayDeclaration: a text in place of a missing list has no container

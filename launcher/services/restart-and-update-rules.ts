@@ -16,6 +16,8 @@ import { areAllDone, awaitedReplicas, stagesOf } from "./turn";
 export interface Circumstances {
   /** Undefined if no leading master answers. */
   readonly leader?: Leader;
+  /** The tasks that are shutting down, of all services. */
+  readonly stopping?: readonly Task[];
   /** Whether this host starts and ends tasks. */
   readonly leads: boolean;
   /** Whether the leader knows all tasks that run. */
@@ -230,7 +232,7 @@ function isBetter(one: Task, other: Task): boolean {
 function decide(
   definition: Installed,
   replica: Replica,
-  { leader, leads, isSettled, mayLackCompletions }: Circumstances,
+  { leader, leads, isSettled, mayLackCompletions, stopping }: Circumstances,
 ): Decision {
   const { wanted, live, awaited } = replica;
   // Without a leader it is unknown which tasks run, so nothing may change.
@@ -248,8 +250,9 @@ function decide(
   if (justUp !== undefined) return `wait ${justUp.id} has just come up`;
   if (isWanted && awaited !== undefined) return `wait ${awaited} must be updated first`;
   // Such a service never has two tasks of one replica.
-  const [other] = definition.stopsFirst || replica.definition.stopsFirst ? others : [];
-  if (other !== undefined) return `wait ${other.id} must end first`;
+  const other = others[0] ?? stopping?.find((task) => task.replica === wanted.replica);
+  if (other !== undefined && (definition.stopsFirst || replica.definition.stopsFirst))
+    return `wait ${other.id} must end first`;
   // One failed check must not bring an old version back.
   const later = others.find((task) => isLaterThan(wanted, task));
   if (later !== undefined) return `standby ${later.id} runs a later version`;

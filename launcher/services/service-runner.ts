@@ -127,6 +127,7 @@ export class ServiceRunner implements Part {
     const tasksOf = groupBy(tasks, ({ service }) => service);
     const at = {
       leader: view.leader,
+      stopping: view.stopping,
       leads,
       isSettled: isSettled(view, now, periods),
       mayLackCompletions: !this.completions.isCurrent,

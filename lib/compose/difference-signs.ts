@@ -48,6 +48,9 @@ const SIGNS: Readonly<
   "fresh-container": ({ isJob, service }) => !isJob && !service.keys.read_only,
   "always-restarts": ({ isJob, service: { keys } }) =>
     !isJob && !keys.restart && !keys.deploy?.restart_policy,
+  "stays-completed": ({ isJob, service: { keys } }) => isJob || /^(?:no|on-failure)/.test(`${keys.restart}`),
+  "mesos-additions": ({ service: { keys } }) =>
+    /ALL|NET_BIND/i.test(`${keys.cap_drop}`) && !/NET_BIND/i.test(`${keys.cap_add}`),
   "waits-for-health": ({ properties }) => properties.healthCheck !== undefined,
   "image-healthcheck": (one) =>
     !one.isJob &&

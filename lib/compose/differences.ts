@@ -51,6 +51,11 @@ export const DIFFERENCES = {
     reason: "It reaps zombies.",
     instead: "Set `init: false`.",
   },
+  "mesos-additions": {
+    here: "A container also has Mesos' variables, such as `MESOS_SANDBOX`, and always `NET_BIND_SERVICE`.",
+    reason: "Mesos sets them, and low ports need no right under Docker either.",
+    instead: "Ignore them.",
+  },
   "fresh-container": {
     here: "Each restart loses the files that a service wrote outside its volumes.",
     reason: "Mesos creates a new container for each start.",
@@ -60,6 +65,11 @@ export const DIFFERENCES = {
     here: "A service without `restart` starts again after a failure, and any failed one after a reboot.",
     reason: "The cluster also moves tasks and reboots machines.",
     instead: 'Write `restart: "no"` or `on-failure:N`.',
+  },
+  "stays-completed": {
+    here: "A service that has completed runs again only if a deploy changes it.",
+    reason: "A deploy without changes does nothing.",
+    instead: "Use the command `restart`, or `run` for a job.",
   },
   "waits-for-health": {
     here: "A deploy waits for health, like `up --wait`, and checks run at least every 10 seconds.",
@@ -87,7 +97,7 @@ export const DIFFERENCES = {
     instead: "Run `deploy --pull`.",
   },
   "command-defaults": {
-    here: "`run` starts no dependencies, `logs` prints 10 lines, and `kill` needs a name.",
+    here: "`run` and `start` ignore `depends_on`, `logs` prints 10 lines, and `kill` needs a name.",
     reason: "Scripts rely on it, and `run` must not undo a `stop`.",
     instead: "Use `run --deps`, `logs --tail all` and `kill --all`.",
   },

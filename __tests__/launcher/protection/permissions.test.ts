@@ -211,3 +211,15 @@ test("a cluster needs rules as soon as one task is protected", () => {
   expect(isAnyProtected(new Map([open]))).toBe(false);
   expect(isAnyProtected(new Map([open, ["db", { mode: "report" }]]))).toBe(true);
 });
+
+it("a task that shuts down stays a member, until another one has its address", () => {
+  const old = { container: "old", agent: "A-1", address: "10.32.0.2", isLive: true, startedAt: 1 };
+  const view = { agents: [{ id: "A-1", endpoint: `${AGENT}:5051` }], stopping: [old] };
+  const beside = (address: string): string[] => {
+    const tasks = [{ ...old, container: "new", address, startedAt: 2 }];
+    return membersOf({ ...view, tasks } as unknown as View).map(({ container }) => container);
+  };
+
+  expect(beside("10.32.0.3")).toEqual(["old", "new"]);
+  expect(beside(old.address)).toEqual(["new"]);
+});

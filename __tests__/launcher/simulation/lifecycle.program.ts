@@ -12,6 +12,9 @@ const WEB: ServiceSpec = {
 };
 const IMPLIED = { [LISTENS_LABEL]: "8000" };
 
+/** The longest pull of an image by a simulated agent. */
+const PULL_SEC = 40;
+
 function crash(story: Story): void {
   for (const executor of story.agentOf("web-1").executors.values()) executor.crash();
 }
@@ -65,11 +68,47 @@ it.each([
     for (const count of counts) {
       crash(story);
       await story.world.sleep(count === 0 ? 100 : 15);
+      expect(story.cluster.agents.flatMap(({ executors }) => [...executors])).toHaveLength(count);
+      await story.world.sleep(PULL_SEC);
       expect(story.running).toHaveLength(count);
     }
     for (const command of ["pause-service", "resume-service"]) await story.master.run(command, ["web"]);
-    await story.world.sleep(20);
+    await story.world.sleep(20 + PULL_SEC);
 
     expect(story.running).toHaveLength(1);
   }),
 );
+
+describe("a Compose service that takes a minute to shut down", () => {
+  const labels = { [RESTART_LABEL]: "unlimited" };
+  const play = (steps: (story: Story) => Promise<void>): Promise<void> =>
+    Story.play(async (story) => {
+      await story.operator.deploy({ ...WEB, labels }, false);
+      for (const executor of story.agentOf("web-1").executors.values()) executor.graceSec = () => 60;
+      await steps(story);
+    });
+
+  it("ends before its successor starts", () =>
+    play(async (story) => {
+      await story.operator.deploy({ ...WEB, labels, version: "good-1" }, true, 600);
+      await story.world.sleep(50);
+      expect(story.running).toEqual(["web-1:good-0"]);
+      await story.world.sleep(30 + PULL_SEC);
+      expect(story.running).toEqual(["web-1:good-1"]);
+    }));
+
+  it("has ended when stop returns", () =>
+    play(async (story) => {
+      expect(await story.master.run("pause-service", ["web"])).toMatchObject({ code: 0 });
+      expect(story.running).toEqual([]);
+    }));
+
+  it("holds nothing up once its agent is lost", () =>
+    play(async (story) => {
+      await story.operator.deploy({ ...WEB, labels, version: "good-1" }, true, 600);
+      await story.world.sleep(20);
+      story.agentOf("web-1").switchOff();
+      await story.world.sleep(300);
+      expect(story.running).toEqual(["web-1:good-1"]);
+    }));
+});

@@ -5,7 +5,7 @@ import { leads, readService } from "../../model/declared";
 import { writeScale } from "../../model/scale";
 import { choiceOf } from "../../scaling/choices";
 import { changing, type Command, Failure, requireName } from "../command";
-import { awaitGone, endIfLeading, stillRuns } from "../ending";
+import { awaitGone, awaitShutdown, endIfLeading, stillRuns } from "../ending";
 import { isJob, pausedFile, requireCurrent, requireUndamaged } from "./service-files";
 import { mayStillRun } from "./stop-service";
 import { startTasks } from "./wanted";
@@ -34,6 +34,7 @@ export const pauseService: Command = {
       if (left === undefined) throw new Failure(mayStillRun(name));
       if (left.length > 0) throw new Failure(stillRuns(name, left));
     });
+    await awaitShutdown(context, name);
   },
 };
 

@@ -21,18 +21,24 @@ export interface PlannedFile {
   readonly options: TaskFileOptions;
 }
 
-/** The files for the secrets and configs of a service. Those that the user replaces are left out. */
+/**
+ * The files for the secrets and configs of a service. Those that the user replaces are left out.
+ *
+ * @param mode the default for all but configs from files, which keep theirs
+ */
 export function grantedFiles(
   service: ComposeService,
   secrets: ServiceSecrets,
   project: ReadProject,
+  mode?: number,
 ): PlannedFile[] {
   return (["secrets", "configs"] as const).flatMap((kind) =>
     (service.keys[kind] ?? []).flatMap((grant, index) => {
       const path = posix.resolve(kind === "secrets" ? "/run/secrets" : "/", grant.target || grant.source);
       if (own(service.options.files, path) !== undefined) return [];
       const content = service.attempt([kind, index], () => contentOf(kind, grant.source, secrets, project));
-      return content === undefined ? [] : [{ path, content, options: optionsOf(grant) }];
+      if (content === undefined) return [];
+      return [{ path, content, options: optionsOf("source" in content ? grant : { mode, ...grant }) }];
     }),
   );
 }

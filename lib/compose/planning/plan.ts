@@ -116,7 +116,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
       ...(!isJob && { ports: listeningPorts(service), ...scalingOf(service) }),
       ...(!isJob && healthOf(service, secrets, order.isAwaited(service, "service_healthy"), loadSec)),
     });
-    const files = grantedFiles(service, secrets, read);
+    const files = grantedFiles(service, secrets, read, options.isBeforeV11 ? undefined : 0o444);
     const hidden = { secrets: secrets.values, literals: secrets.literals };
     return { service, isJob, properties, mounts: mounts.of(service), files, ...hidden, ...routesOf(service) };
   });

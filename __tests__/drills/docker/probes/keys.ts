@@ -35,7 +35,12 @@ const PROCESSES: Scene = [
   {
     what: "the variables",
     keys: ["environment", "env_file", "extends", "/name"],
-    look: inside("tuned", "sort -z /proc/$PPID/environ | tr '\\0' '|'"),
+    look: inside("tuned", "sort -z /proc/$PPID/environ | grep -zvE '^(MESOS|LIBPROCESS)_' | tr '\\0' '|'"),
+  },
+  {
+    what: "a variable of Mesos",
+    look: works("tuned", "printenv MESOS_SANDBOX"),
+    deliberate: ["mesos-additions", "works"],
   },
   { what: "the user and the folder", keys: ["user", "working_dir"], look: inside("tuned", "id; pwd; umask") },
   {
@@ -54,9 +59,14 @@ const PROCESSES: Scene = [
     look: inside("store", "grep -E '^Cap(Prm|Eff|Bnd)' /proc/$PPID/status"),
   },
   {
-    what: "the rights of a user",
+    what: "the ban on new privileges",
     keys: ["security_opt"],
-    look: inside("tuned", "grep -E '^(NoNewPrivs|CapEff|CapAmb)' /proc/$PPID/status"),
+    look: inside("tuned", "grep NoNewPrivs /proc/$PPID/status"),
+  },
+  {
+    what: "the capabilities of a user",
+    look: inside("tuned", "grep CapEff /proc/$PPID/status"),
+    deliberate: ["mesos-additions", "CapEff:\t0000000000000400"],
   },
   {
     what: "the memory that the engine grants",
@@ -135,6 +145,7 @@ const FILES: Scene = [
 
 const NETWORK: Scene = [
   { what: "the host name", keys: ["hostname"], look: inside("tuned", "hostname; cat /etc/hostname") },
+  { what: "the addresses of a host name", look: inside("store", "hostname -i | wc -w") },
   { what: "an added host", keys: ["extra_hosts"], look: inside("tuned", "getent hosts printer") },
   {
     what: "other names of a service",

@@ -55,5 +55,6 @@ export const UPDATE: Scene = [
   {
     what: "whether completed services run again",
     look: async (side) => (await countRuns(side)) !== side.notes.get("runs"),
+    deliberate: ["stays-completed", false],
   },
 ];

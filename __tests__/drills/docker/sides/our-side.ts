@@ -4,6 +4,7 @@ import { cacheDirectory } from "../../../../tools/simulation/lab/cache";
 import { bootPlainMachine } from "../../../../tools/simulation/lab/plain-machine";
 import type { LabPlace } from "../../../../tools/simulation/lab/run-lab";
 import { shellWord } from "../../../../tools/terminal/shell-word";
+import { takeAddresses } from "../../hosts/footprint";
 import { LabCluster } from "../../lab-cluster";
 import { newProject } from "../../new-project";
 import { shellOf } from "../../rented/shell";
@@ -18,7 +19,7 @@ export async function ourSide(place: LabPlace, folder: string, print: (line: str
   const { lab, standIns, startProject } = place;
   const application = path.basename(folder);
   const names = { name: "home1-master-agent-1", dnsName: "server.home.arpa" };
-  await bootPlainMachine(lab, {
+  const machine = await bootPlainMachine(lab, {
     ...names,
     number: 1,
     address: SERVER,
@@ -66,6 +67,7 @@ export async function ourSide(place: LabPlace, folder: string, print: (line: str
       );
     },
     sizes: async (service) => {
+      await takeAddresses([{ machine }]);
       const { limits, resources } = await new LabCluster(lab).taskOf(`${application}-${service}`);
       const { mem = 0, cpus = 0 } = resources ?? {};
       return { limitBytes: (limits?.mem ?? mem) * MIB, reservedBytes: mem * MIB, reservedCpus: cpus };

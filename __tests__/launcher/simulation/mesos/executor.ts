@@ -140,7 +140,7 @@ export class Executor {
   }
 
   /** A process that waits for its disk outlasts any signal. */
-  private graceSec(): number {
+  public graceSec(): number {
     return this.task.hasProcesses ? this.agent.world.random.period(0.05, 25) : 0;
   }
 

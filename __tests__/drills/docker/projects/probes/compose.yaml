@@ -24,11 +24,12 @@ services:
       traefik.http.routers.hub.rule: Host(`hub.example.com`)
       traefik.http.services.hub.loadbalancer.server.port: "8000"
 
-  # Shows the defaults.
+  # Shows the defaults. It takes longer to shut down than its successor needs to start.
   plain:
     image: example/probe:1
     expose: [8000]
-    environment: { PROBE: plain, VERSION: $VERSION, LINGER: 2 }
+    environment: { PROBE: plain, VERSION: $VERSION, LINGER: 20 }
+    stop_grace_period: 1m
 
   tuned:
     extends: { file: more/base.yaml, service: base }
@@ -75,7 +76,7 @@ services:
     environment: { PROBE: store, VERSION: $VERSION, LINGER: 2 }
     networks: { back: { aliases: [database] } }
     cap_drop: [ALL]
-    cap_add: [CHOWN, DAC_OVERRIDE]
+    cap_add: [CHOWN, DAC_OVERRIDE, NET_BIND_SERVICE]
     secrets: [{ source: from-variable, target: token, uid: "1000", gid: "1000", mode: 0440 }]
     configs: [from-variable, inline]
     volumes:

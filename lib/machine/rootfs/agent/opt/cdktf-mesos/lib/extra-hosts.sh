@@ -23,7 +23,9 @@ add_extra_hosts() {
   (
     open_in_root hosts "$root" /etc/hosts file
     umask 022
-    { awk 1 "$hosts" && printf '%s\n' "${lines//,/$'\n'}"; } >.hosts
+    # If two lines had the host name, `hostname -i` would print the address twice.
+    awk '{ if (own != "" && $0 == own && seen[$1, $2]) $0 = $1 " " $3; for (i = 2; i <= NF; i++) seen[$1, $i] = 1 } 1' own="$own" \
+      "$hosts" - <<<"${lines//,/$'\n'}" >.hosts
     mount --no-canonicalize --bind "$PWD/.hosts" "$hosts"
   )
 }

@@ -1,0 +1,55 @@
+import { type AgentState, isLive } from "../model/mesos-json";
+import { groupBy, type Task, type View } from "../model/view";
+import type { Host } from "../system/ports";
+
+/** The pause between two questions to an agent, in seconds. */
+const ASK_SEC = 0.5;
+
+/** An agent that fails to answer this often in a row holds nothing up any longer. */
+const MOST_MISSES = 3;
+
+/**
+ * Follows the tasks that are shutting down. The leader forgets a task at the teardown of its framework, when its grace period only begins.
+ * From then on, only its agent knows whether it runs.
+ */
+export class Shutdowns {
+  /** The live tasks of the last view that had a leader. */
+  private listed: readonly Task[] = [];
+  private readonly stopping = new Set<Task>();
+
+  /** @param ended called when `addTo` would list fewer tasks */
+  constructor(
+    private readonly host: Pick<Host, "clock" | "mesos">,
+    private readonly ended: () => void,
+  ) {}
+
+  /** Adds `stopping` to a view. Call it with each new one. */
+  public addTo(view: View): View {
+    if (view.leader === undefined) return view;
+    const frameworks = new Set(view.frameworks.map(({ id }) => id));
+    const gone = this.listed.filter(({ framework }) => !frameworks.has(framework));
+    for (const [agent, tasks] of groupBy(gone, (task) => task.agent)) {
+      const endpoint = view.agents.find(({ id, isReachable }) => id === agent && isReachable)?.endpoint;
+      if (endpoint !== undefined) void this.follow(tasks, endpoint);
+    }
+    for (const task of this.stopping) if (frameworks.has(task.framework)) this.stopping.delete(task);
+    this.listed = view.tasks.filter((task) => task.isLikeDocker && task.isLive && !task.isFill);
+    return this.stopping.size === 0 ? view : { ...view, stopping: [...this.stopping] };
+  }
+
+  private async follow(tasks: readonly Task[], endpoint: string): Promise<void> {
+    const { clock, mesos } = this.host;
+    for (const task of tasks) this.stopping.add(task);
+    for (let misses = 0; tasks.some((task) => this.stopping.has(task)); await clock.sleep(ASK_SEC)) {
+      const state = await mesos.agentState(endpoint);
+      misses = state === undefined ? misses + 1 : 0;
+      if (misses > 0 && misses < MOST_MISSES) continue;
+      for (const task of tasks) if (!runs(task, state) && this.stopping.delete(task)) this.ended();
+    }
+  }
+}
+
+function runs({ framework }: Task, agent: AgentState | undefined): boolean {
+  const executors = agent?.frameworks?.find(({ id }) => id === framework)?.executors ?? [];
+  return executors.some(({ tasks = [] }) => tasks.some(({ state }) => isLive(state)));
+}
