@@ -59,7 +59,8 @@ const SSH_PORT = 22;
 
 const SWITCH_ON_TIMEOUT_MS = 60_000;
 const POWER_OFF_TIMEOUT_MS = 60_000;
-const UNPLUG_TIMEOUT_MS = 30_000;
+/** The last process unmounts overlays, which flushes the whole file system of the host, with the writes of other programs. */
+const UNPLUG_TIMEOUT_MS = 180_000;
 
 /** A machine with a real systemd as its first process, a disk and a network of its own. */
 export class LabMachine implements CloudMachine {
@@ -154,7 +155,7 @@ export class LabMachine implements CloudMachine {
   /**
    * Cuts the power: kills every process at once.
    *
-   * @throws Error when it is still on after half a minute
+   * @throws Error when it is still on after three minutes
    */
   public async pullPlug(): Promise<void> {
     // a machine that reboots has no first process for a moment
