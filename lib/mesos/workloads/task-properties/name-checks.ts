@@ -6,6 +6,7 @@ import { validateKnown } from "../../../private/known-at-synth";
 import type { NameOptions } from "./name-options";
 import { validateTexts } from "./text-checks";
 
+/** The largest number of aliases that a task may have. */
 export const MOST_ALIASES = 32;
 const MOST_HOSTS = 100;
 
