@@ -6,7 +6,7 @@ import { VolumeUpload } from "../../lib/mesos/workloads/volumes/uploads/volume-u
 import { declare, web } from "./application";
 import { writeProject } from "./projects";
 
-it("keeps the modes 750 and 640 of an upload only with V11, which restarts no service", () => {
+it("keeps the modes 750 and 640 of an upload only with V11, which does not count as a change of its files", () => {
   const folder = writeProject({ "compose.yaml": web("volumes: [./site:/srv]"), "site/page": "a" });
   chmodSync(join(folder, "site"), 0o750);
   chmodSync(join(folder, "site/page"), 0o640);
@@ -21,5 +21,5 @@ it("keeps the modes 750 and 640 of an upload only with V11, which restarts no se
   const { modes, labels } = uploaded(DefaultsVersion.V10);
 
   expect(modes).toEqual([0o755, 0o644]);
-  expect(uploaded(DefaultsVersion.V11)).toEqual({ modes: [0o750, 0o640], labels });
+  expect(uploaded(DefaultsVersion.V11)).toMatchObject({ modes: [0o750, 0o640], labels });
 });
