@@ -21,7 +21,7 @@ import { replicaNames, taskInfo } from "./task-definitions/task-info";
 import { routeSecrets, routeUpload } from "./task-definitions/route-upload";
 import { DefaultsVersion } from "./task-properties/defaults-version";
 import { warnOfLittleMemory } from "./task-properties/image-memory";
-import { withHarmlessCheck } from "./task-properties/implied-check";
+import { withHarmlessCheck } from "./task-definitions/implied-check";
 import { awaitedBy, linkTo, type TaskLink, type TaskLinkOptions } from "./task-properties/task-link";
 import type { MesosTaskProps } from "./task-properties/mesos-task-props";
 import { type Forwarding, forwardings, listenedPorts } from "./task-properties/published-port";

@@ -7,7 +7,7 @@ import { isRouted } from "../task-definitions/route-upload";
 import { hasPublicName, hostOf, type TaskRoute, titleOf } from "../task-properties/task-route";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { redirectLoop } from "./redirect-loop";
-import { directPortWarnings, webPortProblems } from "../../access/routes/direct-ports";
+import { directPortWarnings, webPortProblems } from "./direct-ports";
 import type { Routers } from "../../access/routes/routers";
 
 /** A route, and the task that declares it. */

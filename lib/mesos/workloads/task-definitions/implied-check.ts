@@ -1,8 +1,8 @@
-import { LISTENS_LABEL } from "../task-definitions/lifecycle-format";
-import { HealthCheck } from "./health-check";
-import type { MesosTaskProps } from "./mesos-task-props";
-import type { CompleteTask } from "./task-rules";
-import { UpdateStrategy } from "./update-strategy";
+import { LISTENS_LABEL } from "./lifecycle-format";
+import { HealthCheck } from "../task-properties/health-check";
+import type { MesosTaskProps } from "../task-properties/mesos-task-props";
+import type { CompleteTask } from "../task-properties/task-rules";
+import { UpdateStrategy } from "../task-properties/update-strategy";
 
 /**
  * Lets the check that follows from `routes` or `publishedPorts` decide only where requests go, as since `V11`.

@@ -1,6 +1,6 @@
 /** The checks of published ports with `keepClientAddress`. They run at the synth, when all agents and load balancers are known. */
-import { isWebPort } from "../../workloads/task-properties/published-port";
-import type { Routers } from "./routers";
+import { isWebPort } from "../task-properties/published-port";
+import type { Routers } from "../../access/routes/routers";
 
 /**
  * Error messages for a task that takes port 80 or 443 from the routers while they need it.
