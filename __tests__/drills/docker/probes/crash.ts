@@ -9,7 +9,7 @@ async function isStoreHealthy(side: Side): Promise<boolean> {
 
 /** Programs that exit. */
 export const CRASH: Scene = [
-  inside("store", "touch /data/before-crash /root/before-crash"),
+  inside("store", "touch /data/before-crash /etc/before-crash"),
   mark,
   // These come first, so that they have had time to restart when the others are back.
   compose("exec built sh -c 'kill -USR1 1'"),
@@ -31,7 +31,7 @@ export const CRASH: Scene = [
   { what: "a file in a volume", look: works("store", "rm /data/before-crash") },
   {
     what: "a file outside the volumes",
-    look: works("store", "rm /root/before-crash"),
+    look: works("store", "rm /etc/before-crash"),
     deliberate: ["fresh-container", "fails"],
   },
   (side) => until("the route", () => curl(side, WEB)),

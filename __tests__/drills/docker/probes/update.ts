@@ -14,7 +14,7 @@ const countRuns = inside("store", "cat /data/migrations /data/unlocked | wc -l")
 
 /** A changed variable, and then a deploy without changes. */
 export const UPDATE: Scene = [
-  inside("store", "echo kept | tee /data/row /site/upload /root/scratch"),
+  inside("store", "echo kept | tee /data/row /site/upload /etc/scratch"),
   mark,
   raiseVersion,
   ({ folder }) => fs.appendFileSync(path.join(folder, ".env"), "MIGRATION_SEC=0\n"),
