@@ -1,4 +1,4 @@
-/** What we add to a Compose file must not harm it. */
+/** Our own checks, overlaps and reservations must not harm the services of a Compose file. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Testing } from "cdktf";
