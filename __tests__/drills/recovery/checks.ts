@@ -1,6 +1,7 @@
 import { TASK_DOMAIN } from "../../../lib/mesos/workloads/task-definitions/task-domain";
 import { SOCK_SHOP_SERVICES } from "../../../lib/sock-shop/services";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
+import { changedLines } from "../changed-lines";
 import type { MesosTaskState } from "../cluster-state";
 import type { Drill } from "../harness";
 import {
@@ -19,12 +20,15 @@ import { acceptsOnlyKeys, installsUpdates, hidesMetadata } from "./hardening";
 /** Ports and paths of masters that must not answer without a password. */
 const CLOSED = ["5050/state", "5050/api/v1", "5050/teardown", "5050/master/flags"];
 
-/** Prints checksums of files and start times of services, which a second run of the boot command must not change. */
+/**
+ * Prints checksums of files and start times of services, which a second run of the boot command must not change. Running services
+ * write the launcher's events and the router's tables at any time: the router does so at least once a minute.
+ */
 const FOOTPRINT = `
 find /etc /opt/cdktf-mesos /var/lib/cdktf-mesos -xdev -type f ! -path '/var/lib/cdktf-mesos/verdict.json' \\
-  ! -path '/opt/cdktf-mesos/launcher/events/*' -exec sha256sum {} + | sort -k 2 | sha256sum
+  ! -path '/opt/cdktf-mesos/launcher/events/*' ! -path '/var/lib/cdktf-mesos/router/tables/*' -exec sha256sum {} +
 for unit in weave zookeeper mesos-master mesos-dns mesos-agent; do
-  systemctl show --property=Id,ExecMainStartTimestampMonotonic "$unit"
+  systemctl show --property=Id,ExecMainStartTimestampMonotonic "$unit" | paste -s
 done`;
 
 /** Checks of a running cluster. */
@@ -66,8 +70,9 @@ export const CHECKS: readonly Drill<LabCluster>[] = [
         const before = await runScript(machine, FOOTPRINT);
         await mustSucceed(machine, "/opt/cdktf-mesos/bin/boot-node");
         const after = await runScript(machine, FOOTPRINT);
-        if (after !== before)
-          throw new Error(`${machine.address} must be as it was:\n${before}\ngot:\n${after}`);
+        const changed = changedLines(before.split("\n"), after.split("\n"));
+        if (changed.length > 0)
+          throw new Error(`${machine.address} must be as it was, got:\n${changed.join("\n")}`);
       }
     },
   ),
