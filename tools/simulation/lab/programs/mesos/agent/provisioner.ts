@@ -63,5 +63,6 @@ export async function removeProvisioned(folder: string): Promise<void> {
   const mounts = fs.readFileSync("/proc/mounts", "utf8").match(/(?<=^overlay )\S+/gm) ?? [];
   for (const mount of mounts.filter((one) => [one, path.dirname(one)].includes(folder)))
     await runProgram("umount", ["--lazy", mount]);
-  fs.rmSync(folder, { recursive: true, force: true });
+  // In another process, as in Mesos: the agent must go on answering.
+  if (fs.existsSync(folder)) await removeFiles([folder], []);
 }
