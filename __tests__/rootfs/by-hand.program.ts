@@ -21,7 +21,7 @@ const COPIES = ["web", "queue"].map((service) => ({
   mesos: [{ state: "TASK_RUNNING", agent: "10.0.0.4" }],
 }));
 
-/** A launcher whose only sandbox is the project's folder. */
+/** A launcher whose only sandbox is the project's folder. Its agent misses as many requests as the task's variable `MISSED` says. */
 const LAUNCHER = `LAUNCHER_ROOT=$HOME LAUNCHER_SECRETS=$HOME LAUNCHER_RUN=$HOME/run
 launcher_lock_offers() { :; }
 launcher_unlock_offers() { :; }
@@ -29,10 +29,13 @@ mesos_end_frameworks() { :; }
 sandbox_url() { echo "./$2"; }
 mesos_read() {
   local file offset length
+  echo >>requests
+  (($(wc -l <requests) > $(jq -r '.command.environment.variables | from_entries | .MISSED // 0' task.json))) || return 28
   IFS='&' read -r file offset length <<<"$1"
   if [[ $2 == .offset ]]; then wc -c <"$file"; else tail -c "+$((\${offset#*=} + 1))" "$file" | head -c "\${length#*=}"; fi
 }`;
 
+const NEVER_ANSWERS = "MISSED=1000";
 const LOG = "I1224 03:00:00.000000     7 executor.cpp:740]";
 const SUBSCRIBED = "Subscribed with ID F-1\n";
 
@@ -79,6 +82,7 @@ function sockShop(log: string, ...args: string[]) {
       HOME: folder,
       PATH: `${folder}:${process.env.PATH}`,
       OFFER_SEC: "1",
+      OUTPUT_SEC: args.includes(NEVER_ANSWERS) ? "0" : undefined,
       TOKEN: "s3cret",
     },
   });
@@ -140,6 +144,18 @@ describe("sock-shop run IMAGE", () => {
       status,
       stderr: expect.stringContaining(words),
     });
+  });
+
+  it("waits for the last output while the agent is busy", () => {
+    const run = sockShop(ended("TASK_FINISHED", ""), "run", "-e", "MISSED=4", "alpine:3");
+
+    expect(run).toMatchObject({ status: 0, stdout: "out\nno end", stderr: "err\n" });
+  });
+
+  it("warns if the agent never hands over the output", () => {
+    const run = sockShop(ended("TASK_FINISHED", ""), "run", "-e", NEVER_ANSWERS, "alpine:3");
+
+    expect(run).toMatchObject({ status: 0, stderr: expect.stringContaining("output may be missing") });
   });
 
   it("refuses its options for a job", () => {
