@@ -35,12 +35,12 @@ export async function sockShop(
   );
 }
 
-/** Runs `sock-shop` in a shell that has sourced the project's environment, and returns its exit code and output. */
+/** Runs `sock-shop` in a shell that has sourced the project's environment, and returns its exit code, all its output, and stdout alone. */
 export async function trySockShop(
   project: SimulatedProject<Lab>,
   args: readonly string[],
   { env, print }: SockShopOptions = {},
-): Promise<CommandRun> {
+): Promise<CommandRun & { readonly stdout: string }> {
   const environment = path.join(project.project, "..", "environment");
   // The shell of another command may be reading it.
   project.writeEnvironment(`${environment}.new`, env);
@@ -50,5 +50,8 @@ export async function trySockShop(
     cwd: project.project,
     stdio: ["ignore", "pipe", "pipe"],
   });
-  return outputOf(child, print);
+  let stdout = "";
+  child.stdout.setEncoding("utf8").on("data", (text: string) => (stdout += text));
+  const run = await outputOf(child, print);
+  return { ...run, stdout };
 }

@@ -106,7 +106,7 @@ export class JobStack {
   }
 
   /** Runs the command `sock-shop`. */
-  public sockShop(...args: string[]): Promise<CommandRun> {
+  public sockShop(...args: string[]): ReturnType<typeof trySockShop> {
     return trySockShop(this.project, args);
   }
 

@@ -114,8 +114,9 @@ async function backup(stack: JobStack): Promise<void> {
     expectOutput(await stack.sockShop("run", "backup"), 0, checksum, new RegExp(line));
   expectOutput(await stack.sockShop("logs", "backup", "--runs", "2"), 0, new RegExp(lines.join("[^]*")));
   const run = stack.count("backup", earlier + 2).at(-1) as SeenRun;
-  const { output } = await stack.sockShop("status", "--jobs", "--json");
-  const { last, next } = (JSON.parse(output) as JobState[]).find(({ job }) => job === "backup") ?? {};
+  // After a deploy of another drill, stderr reports the upload of the state.
+  const { output, stdout } = await stack.sockShop("status", "--jobs", "--json");
+  const { last, next } = (JSON.parse(stdout) as JobState[]).find(({ job }) => job === "backup") ?? {};
   if (last?.task !== run.task || last.exitCode !== 0 || clockTime(next ?? 0) !== stack.declared.backupAt)
     throw new Error(`the status must have ${run.task} and the next run, got ${output}`);
   await expectMetric(stack, "succeeded_timestamp_seconds", "backup", (value) => value >= dueOf(run));
