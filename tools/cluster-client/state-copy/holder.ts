@@ -13,8 +13,9 @@ function place(): string {
   return createHash("sha256").update(facts).digest("hex").slice(0, 16);
 }
 
-export function ownToken(): string {
-  return `${place()}-${process.pid}`;
+/** @param isBrief whether it locks only for an upload, for which `guard-masters` waits */
+export function ownToken(isBrief: boolean): string {
+  return `${place()}-${process.pid}${isBrief ? "-brief" : ""}`;
 }
 
 /** The name for people. */

@@ -5,6 +5,7 @@ import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
 import { runTerraform } from "../../terraform/run-terraform";
 import { withKeyAgents } from "../ssh/key-agent";
 import { type DeclaredCluster, declaredClusters, type LoginOptions } from "./declared-clusters";
+import { ownToken } from "./holder";
 import { LocalCopy } from "./local-copy";
 import { Master } from "./master";
 import { refuseOtherProject } from "./other-project";
@@ -63,7 +64,7 @@ export class StateCopies {
     );
     const writes = stacks.length > 0 && (purpose === "change" || this.isPending);
     process.once("exit", this.release);
-    for (const cluster of this.clusters) await this.connect(cluster, writes);
+    for (const cluster of this.clusters) await this.connect(cluster, purpose, writes);
     this.warnOfSilence(purpose);
     this.warnOfOtherName();
     await this.checkFirstFetch(stacks);
@@ -138,12 +139,16 @@ export class StateCopies {
     });
   }
 
-  private async connect(cluster: DeclaredCluster, locks: boolean): Promise<void> {
+  private async connect(cluster: DeclaredCluster, purpose: Purpose, locks: boolean): Promise<void> {
     const [declared, known = []] = [cluster.login(), this.masters.get(cluster)];
     // Terraform may have computed other addresses.
     const added = declared?.masters.filter((host) => !known.some((one) => one.host === host)) ?? [];
     const login = declared && added.length > 0 ? await withKeyAgents(declared) : undefined;
-    const masters = [...known, ...(login ? added.map((host) => new Master(cluster, login, host)) : [])];
+    const token = ownToken(purpose !== "change");
+    const masters = [
+      ...known,
+      ...(login ? added.map((host) => new Master(cluster, login, host, token)) : []),
+    ];
     this.masters.set(cluster, masters);
     // in turn, so that of two commands, one gets all locks
     if (locks) for (const master of masters) await master.change(["report"]);
@@ -151,7 +156,7 @@ export class StateCopies {
   }
 
   private async reconnect(): Promise<void> {
-    for (const cluster of this.clusters) await this.connect(cluster, true);
+    for (const cluster of this.clusters) await this.connect(cluster, "change", true);
   }
 
   /** It comes before the fetch, because with the state even plain cdktf could remove the other project's services. */

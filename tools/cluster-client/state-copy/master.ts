@@ -11,7 +11,7 @@ import { ownOutput, readableLine } from "../ssh/login-shell";
 import { scriptCommand } from "../ssh/run";
 import { recordsFolder, sshArgs } from "../ssh/ssh-args";
 import type { DeclaredCluster } from "./declared-clusters";
-import { hasEnded, ownName, ownToken } from "./holder";
+import { hasEnded, ownName } from "./holder";
 import type { Kept } from "./rules";
 
 const REFUSED = 3;
@@ -33,6 +33,7 @@ export class Master {
     public readonly cluster: DeclaredCluster,
     public readonly login: DeployedCluster,
     public readonly host: string,
+    private readonly token: string,
   ) {
     this.script = fs.readFileSync(cluster.script, "utf8");
     this.record = machineLogin(login, host).record;
@@ -99,7 +100,7 @@ export class Master {
 
   /** The same under the lock, which it takes or renews. Each of these actions ends with a report. */
   public async change(args: readonly string[], data?: string): Promise<boolean> {
-    const isDone = this.hear(await this.ask(["lock", ownToken(), ownName(), ...args], data));
+    const isDone = this.hear(await this.ask(["lock", this.token, ownName(), ...args], data));
     this.isHeld ||= isDone;
     return isDone;
   }
@@ -111,7 +112,7 @@ export class Master {
 
   /** Renews the lock. It leaves the report alone, which a later request may have overtaken. */
   public async renew(): Promise<void> {
-    if (this.isHeld) await this.ask(["lock", ownToken(), ownName(), "report"]);
+    if (this.isHeld) await this.ask(["lock", this.token, ownName(), "report"]);
   }
 
   /** Records the host key that it has shown, unless one is recorded. */
@@ -127,7 +128,7 @@ export class Master {
   /** Releases the lock. It is synchronous, so that it works while the process exits. */
   public close(): void {
     if (this.isHeld)
-      spawnSync("ssh", this.sshArguments(["unlock", ownToken()]), { input: `${this.script}.` });
+      spawnSync("ssh", this.sshArguments(["unlock", this.token]), { input: `${this.script}.` });
     this.isHeld = false;
     fs.rmSync(fileOf(this.draft), { force: true });
   }

@@ -390,6 +390,22 @@ describe("a plain apply", () => {
     expect(begin("a", 1, "claim")).toMatch(/^warning: .* was set up for the cluster earlier/);
   });
 
+  it.each([
+    ["waits for", "read", /^$/],
+    ["is refused by", "change", /is locked by/],
+  ] as const)("%s the lock of a command that wants to %s the state", async (_, purpose, refusal) => {
+    write("a/mesos.tfstate.pending");
+    jest.spyOn(Master.prototype, "close").mockImplementation();
+    await command("a", purpose);
+    // The lock goes during the first pause.
+    write("bin/sleep", `#!/bin/sh\n[ "$1" != 1 ] || rm "$MASTERS/${HOSTS[0]}/${LOCK}"\n`);
+    fs.chmodSync(join(root, "bin/sleep"), 0o755);
+    process.env.PATH = `${join(root, "bin")}:${process.env.PATH}`;
+
+    expect(begin("a", 1)).toMatch(refusal);
+    expect(fs.existsSync(join(root, HOSTS[0], LOCK))).toBe(purpose === "change");
+  });
+
   it("leaves no mark on an agent", () => {
     write(`${HOSTS[0]}/etc/cdktf-mesos/node.env`, 'CLUSTER_NAME="home"\nNODE_ROLE="agent"\n');
 
