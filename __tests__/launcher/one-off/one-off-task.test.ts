@@ -1,6 +1,5 @@
 import { scalar } from "../../../launcher/commands/one-off/definition";
-import { BUSY, oneOffTask, UNFILLED } from "../../../launcher/commands/one-off/one-off-task";
-import { CANNOT_HOLD } from "../../../launcher/commands/one-off/placement";
+import { BUSY, oneOffTask } from "../../../launcher/commands/one-off/one-off-task";
 import {
   type CommandInfo,
   IMAGE_VOLUMES_PATH,
@@ -13,7 +12,11 @@ import { membersOf } from "../../../launcher/protection/members";
 import { servicesWithOneOffs, withOwnNetworks } from "../../../launcher/protection/one-offs";
 import { permissionsOf } from "../../../launcher/protection/permissions";
 import type { Policy } from "../../../launcher/protection/policies";
-import type { OneOffRequest } from "../../../lib/mesos/workloads/task-definitions/one-off-format";
+import {
+  CANNOT_HOLD,
+  type OneOffRequest,
+  UNFILLED,
+} from "../../../lib/mesos/workloads/task-definitions/one-off-format";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 

@@ -1,5 +1,5 @@
 import { randomBytes } from "crypto";
-import type { OneOffRequest } from "../../../lib/mesos/workloads/task-definitions/one-off-format";
+import { type OneOffRequest, UNFILLED } from "../../../lib/mesos/workloads/task-definitions/one-off-format";
 import { parseJson, type TaskInfo } from "../../model/definition";
 import { oneOffId } from "../../model/one-off";
 import { withFiles } from "../../model/task-files";
@@ -18,9 +18,6 @@ import { sourceOf } from "./source";
 
 /** Exit code if the service is stopped, but a task that may end soon still has its volumes. */
 export const BUSY = 4;
-
-/** Exit code if the volumes must be filled first. */
-export const UNFILLED = 5;
 
 /** Begins the last part of the id of the one-off task that fills them. */
 const FILL = "fill";

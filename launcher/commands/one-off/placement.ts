@@ -1,12 +1,10 @@
 /** Decides on which agents a one-off task may run. `mesos-execute` chooses one only by its resources. */
+import { CANNOT_HOLD } from "../../../lib/mesos/workloads/task-definitions/one-off-format";
 import { type Scalar, sharedResource, type TaskInfo } from "../../model/definition";
 import { hasRoom } from "../../model/room";
 import type { Agent } from "../../model/view";
 import { Failure } from "../command";
 import { LITTLE, scalar } from "./definition";
-
-/** Exit code if the agents cannot hold a container, but could run its command without input. */
-export const CANNOT_HOLD = 3;
 
 /**
  * The agents that could run a service, and the resources that lead a one-off task to them.

@@ -1,23 +1,17 @@
 import { fstatSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { OneOffRequest } from "../../../lib/mesos/workloads/task-definitions/one-off-format";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { findHost } from "../../cluster-client/nodes";
 import { progress, warn } from "../../terminal/print";
 import { COMMAND } from "../../terminal/command-name";
 import { enterTask, type Entry } from "../exec/enter-task";
+import { CANNOT_HOLD, type OneOffRequest, UNFILLED } from "./one-off-format";
 import { launchingMaster, OneRun } from "./one-run";
 import { StartLines } from "./start-lines";
 
 type Request = Omit<OneOffRequest, "isHeld" | "fill">;
 type Session = Pick<Entry, "variables" | "hasTerminal">;
-
-/** Exit code of the launcher's `one-off-task` if the agents are too old to hold a container. */
-const CANNOT_HOLD = 3;
-
-/** Its exit code if the volumes must be filled first. */
-const UNFILLED = 5;
 
 /** Exit codes of a command that may have ended with its container, and how long Mesos may take to report why, in milliseconds. */
 const KILLED = [137, 143];

@@ -1,3 +1,5 @@
+/** The request and the exit codes of a one-off task. The commands have a link to this file, so it imports nothing. */
+
 /** The request of `run SERVICE` to the launcher's `one-off-task`. It has no values of `--env`, which go straight to the agent. */
 export interface OneOffRequest {
   /** A job will do too. */
@@ -20,3 +22,9 @@ export interface OneOffRequest {
   /** `check` fails if the volumes may not have been filled from the image yet, and `now` asks for the task that fills them instead. */
   readonly fill?: "check" | "now";
 }
+
+/** Exit code of `one-off-task` if the agents are too old to hold a container, but could run its command without input. */
+export const CANNOT_HOLD = 3;
+
+/** Its exit code if the volumes must be filled first. */
+export const UNFILLED = 5;

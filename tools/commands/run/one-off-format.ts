@@ -1,0 +1,1 @@
+../../../lib/mesos/workloads/task-definitions/one-off-format.ts
