@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
+import { holdingStarts } from "../cluster-client/hold-starts";
 import {
   askReplicas,
   replicaName,
@@ -60,6 +61,8 @@ async function kill(
 ): Promise<void> {
   // An empty variable in a script must not kill everything.
   if ((typed.length === 0) !== all) throw new Error("name the services that get the signal, or use --all");
+  const number = typed.find((word) => /^-\d+$/.test(word));
+  if (number !== undefined) throw new Error(`write -s ${number.slice(1)} instead of ${number}`);
   const deployed = await cluster();
   const replicas = askReplicas(deployed);
   for (const service of serviceNames(typed, replicas)) {
@@ -69,12 +72,16 @@ async function kill(
         .map((task) => ({ replica, task })),
     );
     if (running.length === 0) warn(`${service} does not run`);
-    for (const { replica, task } of running)
-      await send(deployed, replica, task, signal).catch((error: Error) => {
-        warn(`${replicaName(replica)} did not get the signal: ${error.message}`);
-        process.exitCode = 1;
-      });
-    if (signal === KILL) await stop(deployed, service);
+    const deliver = async (): Promise<void> => {
+      for (const { replica, task } of running)
+        await send(deployed, replica, task, signal).catch((error: Error) => {
+          warn(`${replicaName(replica)} did not get the signal: ${error.message}`);
+          process.exitCode = 1;
+        });
+      if (signal === KILL) await stop(deployed, service);
+    };
+    // Otherwise the launcher would restart a replica between its end and the stop.
+    await (signal === KILL && running.length > 0 ? holdingStarts(deployed, deliver) : deliver());
   }
 }
 

@@ -56,6 +56,7 @@ beforeAll(() => {
       */bin/status*) echo '${JSON.stringify(REPLICAS)}' | sed "s/\\"F\\"/\\"F$(grep -c restart-copy calls)\\"/" ;;
       *192.0.2.7*NODE_ADDRESS*) echo 'Permission denied' >&2; exit 255 ;;
       *task-log?blog-db?10*) seq -f 'blog-db-1 stdout | %g | x' 10 ;;
+      *offers.lock*) sleep 0.2; echo HELD >>calls; echo held; cat; echo RELEASED >>calls ;;
       *list-declarations*) echo '${JSON.stringify(DECLARATIONS)}' ;;
       *kept-logs?blog-*) printf '%s\\n' '3 blog-web-1 stdout | third' '1 blog-web-1 stdout | first' '2 blog-db-1 stdout | second' ;;
     esac`,
@@ -157,9 +158,20 @@ describe("restart", () => {
 });
 
 describe("kill", () => {
+  it("lets no task start from before it goes to the agent until the service is stopped", () => {
+    run("kill", "web");
+
+    expect(
+      readFileSync(join(directory, "calls"), "utf8")
+        .match(/HELD|192\.0\.2\.7|pause-service|RELEASED/g)
+        ?.join(" "),
+    ).toMatch(/^HELD (192\S+ )+pause-service RELEASED$/);
+  });
+
   it.each([
     [[], 2, [], "use --all"],
     [["-s", "HOP", "db"], 2, [], "a signal like HUP"],
+    [["-9", "db"], 2, [], "write -s 9 instead of -9"],
     [["-s", "sighup", "web"], 1, [], "blog-web-1 did not get the signal: cannot log in"],
     [["db"], 0, ["blog-db"], "blog-db does not run"],
   ])("%j exits with %d, and stops %j", (args, code, stopped, message) => {
