@@ -1,4 +1,5 @@
 import { fullName, membersOf, type Named } from "../cluster-client/service-names";
+import { composeServices } from "../stacks/compose-services";
 import { readManifest } from "../stacks/manifest";
 import { readStack, stackFolder } from "../stacks/stack-files";
 import type { Template } from "../stacks/template";
@@ -53,7 +54,8 @@ export function choiceOf(
     const known = declared.filter(({ stack }) => (within ?? stack) === stack);
     const members = membersOf(short, known);
     const name = members.length > 0 ? short : fullName(short, known);
-    if (name === undefined) throw new Error(unknownName(typed, stacks, declared));
+    if (name === undefined)
+      throw new Error(inactiveName(short, stacks.map(templateOf)) ?? unknownName(typed, stacks, declared));
     const meant = members.length > 0 ? members : known.filter(({ service }) => service === name);
     const choices = new Set(meant.map(({ stack }) => `${stack}/${short}`));
     if (choices.size > 1) throw new Error(`several stacks have ${name}; name ${[...choices].join(" or ")}`);
@@ -61,6 +63,16 @@ export function choiceOf(
     for (const { stack } of members) add(applications, stack, name);
   }
   return { stacks: [...whole, ...services.keys()], services, ...(applications.size > 0 && { applications }) };
+}
+
+function inactiveName(typed: string, templates: readonly Template[]): string | undefined {
+  const inactive = templates.flatMap(composeServices).filter(({ isInactive }) => isInactive);
+  const name = fullName(typed, inactive);
+  if (name === undefined) return undefined;
+  return (
+    `${name} is in a profile that is not active. To deploy it, add that to 'profiles' of its ComposeApplication. ` +
+    `To run it once: npx ${COMMAND} run --deps ${name}`
+  );
 }
 
 function unknownName(typed: string, stacks: readonly string[], declared: readonly Declared[]): string {

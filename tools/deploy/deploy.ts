@@ -8,7 +8,7 @@ import { commandLine } from "./failure";
 import { refuseBlankHosts } from "./failure/lost-hosts";
 import { JobRoom } from "./job-room";
 import { moveStates } from "./move-states";
-import { refuseMoreThanTasks, withOtherProfiles } from "./other-profiles";
+import { ofOtherProfiles, refuseMoreThanTasks, withOtherProfiles } from "./other-profiles";
 import { type PlanOptions, StackPlanner } from "./plan-stack";
 import { applyPreparedFirst, type PlanSteps } from "./prepare-first";
 import { Results } from "./progress/results";
@@ -39,10 +39,16 @@ export async function deploy(names: readonly string[], options: DeployOptions): 
   if (options.start !== false) return deployNamed(names, options);
   await withOtherProfiles(names, () => deployNamed(names, options));
   if (process.exitCode || options.forRun) return;
-  progress(
-    `\nNothing was started, and services that run were left as they are. Next:\n  npx ${COMMAND} run --deps SERVICE COMMAND\n` +
-      `  ${commandLine([], { ...options, start: true })}`,
-  );
+  const heading = "\nNothing was started, and services that run were left as they are. Next:";
+  progress([heading, ...nextCommands(names, options)].join("\n  "));
+}
+
+/** The commands that follow `deploy --no-start`. They deploy no more than the user has named. */
+export function nextCommands(names: readonly string[], options: DeployOptions): string[] {
+  const run = `npx ${COMMAND} run --deps SERVICE COMMAND`;
+  const active = names.filter((name) => ofOtherProfiles([name]).length === 0);
+  if (names.length > 0 && active.length === 0) return [run];
+  return [run, commandLine(active, { ...options, start: true })];
 }
 
 async function deployNamed(names: readonly string[], options: DeployOptions): Promise<void> {
@@ -50,7 +56,8 @@ async function deployNamed(names: readonly string[], options: DeployOptions): Pr
   if (options.start === false) flags.push("--no-start");
   const choice = readChoice(names);
   const words = ["deploy", ...(choice.services.size > 0 ? names.map(shellWord) : []), ...flags].join(" ");
-  const afterStop = `${AFTER_STOP}\nTo continue, run npx ${COMMAND} ${words} again`;
+  const again = options.forRun ? "your command" : `npx ${COMMAND} ${words}`;
+  const afterStop = `${AFTER_STOP}\nTo continue, run ${again} again`;
   await inSession(names, { ...options, stacks: choice.stacks }, afterStop, (session) =>
     deployStacks(session, session.chosen.map(session.runnerOf), options, names, choice),
   );

@@ -1,4 +1,5 @@
 /** `deploy --no-start SERVICE` also installs a Compose service whose profile is not active, so that `run` can use it. */
+import type { OutlinedService } from "../../lib/compose/service-outline";
 import { fullName } from "../cluster-client/service-names";
 import { composeServices } from "../stacks/compose-services";
 import { readManifest } from "../stacks/manifest";
@@ -6,15 +7,20 @@ import { readStack, stackFolder } from "../stacks/stack-files";
 import { synthesize } from "../stacks/synthesize";
 import { type DeployPlan, summarize } from "./summary";
 
-/** Does some work while the stacks have the named services of other profiles. */
-export async function withOtherProfiles(names: readonly string[], work: () => Promise<void>): Promise<void> {
+/** The services of other profiles that these names on a command line mean. */
+export function ofOtherProfiles(names: readonly string[]): OutlinedService[] {
   const project = process.cwd();
   const stacks = readManifest(project).map(({ name }) => name);
   const all = stacks.flatMap((stack) => composeServices(readStack(stackFolder(project, stack))));
   const named = names.flatMap((name) =>
     stacks.includes(name) ? [] : fullName(name.replace(/.*\//, ""), all),
   );
-  const added = all.filter(({ service, isInactive }) => isInactive && named.includes(service));
+  return all.filter(({ service, isInactive }) => isInactive && named.includes(service));
+}
+
+/** Does some work while the stacks have the named services of other profiles. */
+export async function withOtherProfiles(names: readonly string[], work: () => Promise<void>): Promise<void> {
+  const [project, added] = [process.cwd(), ofOtherProfiles(names)];
   if (added.length === 0) return work();
   const words = added.map(({ application, name }) => `${application}/${name}`);
   try {

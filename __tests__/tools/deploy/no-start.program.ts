@@ -4,6 +4,7 @@ import { ComposeApplication, DefaultsVersion, HostCluster } from "../../../lib";
 import { declaredIn } from "../../../tools/deploy/declared-services";
 import { dependencySteps } from "../../../tools/commands/run/dependencies";
 import { choiceOf } from "../../../tools/deploy/chosen-services";
+import { nextCommands } from "../../../tools/deploy/deploy";
 import { refuseMoreThanTasks } from "../../../tools/deploy/other-profiles";
 import { StackPlanner } from "../../../tools/deploy/plan-stack";
 import type { Session } from "../../../tools/deploy/session";
@@ -127,7 +128,10 @@ it("changes and removes nothing that runs, and adds a service of another profile
   expect(all.pending).toEqual(["shop-web", "shop-worker1"]);
   expect([callsOf(all, "upload-files"), all.notes]).toEqual([
     [],
-    [expect.stringContaining("site are left out")],
+    [
+      expect.stringContaining("site are left out"),
+      expect.stringContaining("run still uses the deployed version of shop-web;"),
+    ],
   ]);
   expect(actions(named)).toEqual(["create queue", "add setup"]);
   expect(() => refuseMoreThanTasks(named, "deploy")).not.toThrow();
@@ -139,4 +143,22 @@ it("gives run the dependencies of that service in their order, and awaits only t
   expect(
     steps.map(({ service, isAwaited }) => `${isAwaited ? "await" : "start"} ${service.slice(5)}`).join(", "),
   ).toBe("start db, await db, start migrate, await migrate, start web, start queue");
+});
+
+it("explains why a normal deploy does not take a service of another profile", () => {
+  expect(() => choiceOf(["setup"], ["test"], () => first)).toThrow(/not active.* run --deps shop-setup$/);
+});
+
+it("advises a next deploy of only what was named, without services of other profiles", () => {
+  const folder = writeProject({
+    "cdktf.out/manifest.json": JSON.stringify({ stacks: { test: { name: "test", dependencies: [] } } }),
+    "cdktf.out/stacks/test/cdk.tf.json": JSON.stringify(first),
+  });
+  const cwd = jest.spyOn(process, "cwd").mockReturnValue(folder);
+  const advice = [[], ["test"], ["web", "setup"], ["setup"]].map(
+    (names) => nextCommands(names, { start: false })[1],
+  );
+  cwd.mockRestore();
+
+  expect(advice).toEqual([...["", " test", " web"].map((end) => `npx cdktf-mesos deploy${end}`), undefined]);
 });

@@ -13,7 +13,7 @@ import { removalsOf } from "./applications";
 import { blockOf } from "./dependencies";
 import { addLastSteps } from "./last-steps";
 import { stackPart } from "./stack-part";
-import { isIdle, uploadNotes, uploadsUnder, withoutStarts } from "./unstarted";
+import { isIdle, oldVersionNotes, uploadNotes, uploadsUnder, withoutStarts } from "./unstarted";
 
 /** The plan of a whole stack, and the services and jobs to take from it. */
 export interface Whole {
@@ -53,7 +53,8 @@ export async function planUnstarted(
   const template = withoutStarts(planned.template, included, held);
   const idle = { planned: { ...planned, template }, changes, tasks, included, answers, starts: false };
   const part = await planPart(runner, idle, [], signal);
-  return { ...part, notes: [...(part.notes ?? []), ...uploadNotes(held)] };
+  const outdated = whole.included.filter((one) => live.includes(one) && part.pending?.includes(one.name));
+  return { ...part, notes: [...(part.notes ?? []), ...uploadNotes(held), ...oldVersionNotes(outdated)] };
 }
 
 /**

@@ -47,6 +47,17 @@ export function uploadNotes(held: readonly Change[]): string[] {
     );
 }
 
+/** A note for the running services whose update is left out, because a migration with `run` would use their old code. */
+export function oldVersionNotes(outdated: readonly Job[]): string[] {
+  const names = outdated
+    .filter(({ resource }) => scriptCall(resource, "start-service") !== undefined)
+    .map(({ name }) => name);
+  if (names.length === 0) return [];
+  return [
+    `run still uses the deployed version of ${names.join(", ")}; for the new one, stop the service and repeat this deploy`,
+  ];
+}
+
 /** A copy of a stack in which these services and jobs are installed without a start, and do not wait for the held uploads. */
 export function withoutStarts(whole: Template, idle: readonly Job[], held: readonly Change[]): Template {
   const template = JSON.parse(JSON.stringify(whole)) as Template;
