@@ -10,10 +10,10 @@ import { outputFolder, stackFolder, stackNames } from "./stack-files";
 const markOf = (project: string): string => join(outputFolder(project), "unasked-edits");
 
 /** Runs a synth that the user did not ask for, and notes if it changes a stack. The note stays, so a second try is refused too. */
-export function notingEdits(project: string, synth: () => unknown): void {
+export function notingEdits<Result>(project: string, synth: () => Result): Result {
   const before = stacksHash(project);
   try {
-    synth();
+    return synth();
   } finally {
     if (existsSync(outputFolder(project)) && stacksHash(project) !== before)
       writeFileSync(markOf(project), "");

@@ -44,10 +44,20 @@ export function dependencySteps(
 
 /** Names the dependencies that are stopped, which Docker Compose would start. */
 export function mentionStopped(steps: readonly Step[], replicas: readonly ReplicaStatus[]): void {
-  const needed = replicas.filter((one) => steps.some(({ service }) => service === one.service));
-  const names = [...new Set(needed.filter(isStopped).map(({ service }) => service))];
+  const names = neededAmong(steps, replicas.filter(isStopped));
   if (names.length > 0)
     warn(`these dependencies are stopped: ${names.join(", ")}; to start them, add --deps`);
+}
+
+/** Names the dependencies that have completed, such as a database after SIGTERM. Not even `--deps` repeats them. */
+export function mentionCompleted(steps: readonly Step[], replicas: readonly ReplicaStatus[]): void {
+  for (const name of neededAmong(steps, replicas.filter(hasCompleted)))
+    warn(`the dependency ${name} has exited with 0; if it must run: npx ${COMMAND} restart ${name}`);
+}
+
+function neededAmong(steps: readonly Step[], replicas: readonly ReplicaStatus[]): string[] {
+  const names = new Set(replicas.map(({ service }) => service));
+  return [...names].filter((name) => steps.some(({ service }) => service === name));
 }
 
 /**

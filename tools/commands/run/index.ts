@@ -9,7 +9,7 @@ import {
 import { numberParser, parser } from "../../command-line/parsers";
 import { COMMAND } from "../../terminal/command-name";
 import { warn } from "../../terminal/print";
-import { dependencySteps, mentionStopped, startDependencies } from "./dependencies";
+import { dependencySteps, mentionCompleted, mentionStopped, startDependencies } from "./dependencies";
 import { entrypointWords } from "./entrypoint-words";
 import { runImage } from "./run-image";
 import { runJob } from "./run-job";
@@ -104,19 +104,16 @@ async function run(name: string, words: string[], options: RunOptions): Promise<
     throw new Error("an empty --entrypoint needs a command");
   if (/[:/]/.test(name)) return image(name, words);
   const target = await findTarget(name);
-  const { deployed, replicas, jobs, name: found } = target;
+  const { deployed, replicas, name: found } = target;
+  if (found === undefined) refuseTypo(name, target, words);
   if (found === undefined && words.length > 0) {
-    const meant = mistypedName(name, [...replicas, ...jobs]);
-    if (meant !== undefined)
-      throw new Error(
-        `no service is named ${name}; did you mean ${meant}? If you mean an image, add its tag`,
-      );
     warn(`no service is named ${name}, so this runs the image ${name}:latest`);
     return image(name, words);
   }
   const service = found ?? serviceName(name, replicas);
   const isJob = runsAsJob(service, target, words);
   const steps = dependencySteps(service, target.declared);
+  if (options.deps !== false) mentionCompleted(steps, replicas);
   if (options.deps) await startDependencies(deployed, steps);
   else if (options.deps === undefined) mentionStopped(steps, replicas);
   if (isJob) return runJob(deployed, service);
@@ -132,6 +129,14 @@ async function run(name: string, words: string[], options: RunOptions): Promise<
     writeVolumes,
   };
   return runService(deployed, request, { variables, hasTerminal: wantsTerminal(options) });
+}
+
+/** Without a command, another error lists the services and jobs that are deployed. */
+function refuseTypo(name: string, { replicas, jobs, declared }: Target, words: readonly string[]): void {
+  const live = words.length > 0 ? [...replicas, ...jobs] : [];
+  const meant = mistypedName(name, [...live, ...declared.filter(({ isInactive }) => isInactive)]);
+  if (meant !== undefined)
+    throw new Error(`no service is named ${name}; did you mean ${meant}? If you mean an image, add its tag`);
 }
 
 /**

@@ -9,7 +9,7 @@ import { onEach } from "../../cluster-client/ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../../cluster-client/ssh/ssh-args";
 
 /** Exit code of a shell whose command got Ctrl-C. */
-const INTERRUPTED = 130;
+export const INTERRUPTED = 130;
 
 /** Interval of the empty lines by which the master knows that this computer is still there, in milliseconds. */
 const HEARTBEAT_MS = 10_000;

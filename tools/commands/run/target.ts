@@ -12,6 +12,7 @@ import { notingEdits } from "../../stacks/unasked-edits";
 import { progress, warn } from "../../terminal/print";
 import { type Declared, readDeclared } from "../../deploy/declared-services";
 import { notDeployed } from "./dependencies";
+import { INTERRUPTED } from "./one-run";
 
 const PROGRAM = path.join(__dirname, "../../bin/cdktf-mesos.js");
 
@@ -86,9 +87,10 @@ function install({ stack, service }: Declared): void {
   // The deploy gets Ctrl-C too, and must have time to write its state.
   const ignore = (): void => undefined;
   process.on("SIGINT", ignore);
-  notingEdits(process.cwd(), () => {
-    const { status } = spawnSync(process.execPath, [PROGRAM, ...words], { stdio: ["ignore", 2, 2] });
-    if (status !== 0) throw new Error(`${service} was not installed, so the command did not run`);
-  });
+  const { status, signal } = notingEdits(process.cwd(), () =>
+    spawnSync(process.execPath, [PROGRAM, ...words], { stdio: ["ignore", 2, 2] }),
+  );
   process.off("SIGINT", ignore);
+  if (status === INTERRUPTED || signal === "SIGINT") process.exit(INTERRUPTED);
+  if (status !== 0) throw new Error(`${service} was not installed, so the command did not run`);
 }

@@ -17,13 +17,25 @@ const CLUSTER = {
 };
 const OUTPUTS = { mesos_cluster_home_0123abcd: { value: CLUSTER } };
 
-const OUTLINE = ["web", "db", "new"].map((name) => ({
+const OUTLINE = ["web", "db", "cache", "new", "setup"].map((name) => ({
   ...{ name, service: `shop-${name}`, application: "shop", cluster: "home" },
-  needs: name === "web" ? [{ service: "shop-db", isAwaited: true }] : [],
+  needs: name === "web" ? [{ service: "shop-db", isAwaited: true }, { service: "shop-cache" }] : [],
+  isInactive: name === "setup",
 }));
 
+const COMPLETED = {
+  service: "shop-cache",
+  task: "shop-cache-1",
+  unit: "inactive",
+  mesos: [],
+  completed: "F",
+};
+
 const replicas = (unit: string, mesos: object[]) =>
-  JSON.stringify(OUTLINE.slice(0, 2).map(({ service }) => ({ service, task: `${service}-1`, unit, mesos })));
+  JSON.stringify([
+    COMPLETED,
+    ...OUTLINE.slice(0, 2).map(({ service }) => ({ service, task: `${service}-1`, unit, mesos })),
+  ]);
 
 const SSH = `${BEGINS}
 case $* in
@@ -53,10 +65,16 @@ function run(outputs: object, ...args: string[]) {
     terraform: `#!/bin/bash\necho '${JSON.stringify(outputs)}'`,
     ssh: `#!/bin/bash\n${SSH}`,
     calls: "",
+    "interrupt.js": 'if (process.argv.includes("--for-run")) process.exit(130);',
   };
   for (const [name, text] of Object.entries(files))
     writeFileSync(join(directory, name), text, { mode: 0o755 });
-  const env = { ...process.env, HOME: directory, PATH: `${directory}:${process.env.PATH}` };
+  const env = {
+    ...process.env,
+    HOME: directory,
+    PATH: `${directory}:${process.env.PATH}`,
+    NODE_OPTIONS: "--require ./interrupt.js",
+  };
   const { status, stdout, stderr } = spawnSync(process.execPath, [PROGRAM, "run", ...args], {
     cwd: directory,
     env,
@@ -86,6 +104,18 @@ it("starts them with --deps, and leaves the output and the exit code to the comm
   expect(run(OUTPUTS, "--deps", "web", "true")).toMatchObject({
     status: 7,
     stdout: "output\n",
+    stderr: expect.stringContaining("if it must run: npx cdktf-mesos restart shop-cache"),
     calls: "start\nawait\nfill\nenter\n",
   });
+});
+
+it("runs no image for a typo in a service of another profile", () => {
+  expect(run(OUTPUTS, "setpu", "true")).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining("did you mean shop-setup?"),
+  });
+});
+
+it("exits with 130 if Ctrl-C stops the deploy that installs such a service", () => {
+  expect(run(OUTPUTS, "setup")).toMatchObject({ status: 130, calls: "" });
 });
