@@ -4,7 +4,7 @@ import { leadingNode, MASTER_NODE, MasterInfo } from "../../zookeeper/master-inf
 import type { ZkUrl } from "../../zookeeper/zk-url";
 import { Zoo } from "../../zookeeper/zoo";
 import { Fatal, log } from "../program";
-import { isReadable, nextStatus, RegisteredAgent, Replica, ReplicaStatus } from "./registry";
+import { isReadable, newestNodes, nextStatus, RegisteredAgent, Replica, ReplicaStatus } from "./registry";
 
 /** Options of a master that shares a ZooKeeper with others. */
 export interface ContenderOptions {
@@ -61,7 +61,9 @@ export class Contender {
     const { info, replica } = this.options;
     reportDelay();
     await zoo.makePath(REPLICAS).catch(refuse);
-    const ownNode = await zoo.join(`${REGISTRY}/replica_`, replica.status).catch(refuse);
+    const ownNode = await zoo
+      .join(`${REGISTRY}/${info.address.ip}:${info.port}_`, replica.status)
+      .catch(refuse);
     zoo.watch(REPLICAS, (names) => void this.learn(zoo, ownNode, names).catch(this.options.fail));
     this.own = await zoo.join(MASTER_NODE, JSON.stringify(info)).catch(refuse);
     zoo.watch("", (names) => void this.elect(zoo, names).catch(this.options.fail));
@@ -70,14 +72,14 @@ export class Contender {
   /** Reads the status of all replicas of the registry, and fills this master's replica when that is allowed. */
   private async learn(zoo: Zoo, ownNode: string, names: readonly string[]): Promise<void> {
     const { replica, quorum } = this.options;
-    const all = await Promise.all(names.map((name) => readStatus(zoo, name)));
+    const all = await readStatuses(zoo, names);
     const before = replica.status;
     if (before === "EMPTY" && nextStatus(before, all, quorum) === "VOTING") {
       replica.fill();
       log("I", "recover.cpp:568", "Updating replica status to VOTING");
       await zoo.write(ownNode, replica.status);
     }
-    this.replicas = await Promise.all(names.map((name) => readStatus(zoo, name)));
+    this.replicas = await readStatuses(zoo, names);
     if (isReadable(this.replicas, quorum)) {
       this.read?.();
       if (replica.status === "VOTING") return;
@@ -106,7 +108,7 @@ export class Contender {
     log("I", "master.cpp:2187", "Elected as the leading master!");
     // The replica of an earlier process has gone with its leadership, and must not count.
     const names = await this.zoo.names(REPLICAS);
-    this.replicas = await Promise.all(names.map((name) => readStatus(this.zoo, name)));
+    this.replicas = await readStatuses(this.zoo, names);
     const readable = new Promise<true>((resolve) => {
       this.read = () => resolve(true);
       if (isReadable(this.replicas, quorum)) resolve(true);
@@ -139,8 +141,8 @@ function refuse(error: Error): never {
   throw new Fatal(error.message);
 }
 
-/** Status of a replica of the registry. A replica that has just disappeared counts as empty. */
-async function readStatus(zoo: Zoo, name: string): Promise<ReplicaStatus> {
-  const status = await zoo.read(`${REGISTRY}/${name}`).catch(() => "EMPTY");
-  return status === "VOTING" ? "VOTING" : "EMPTY";
+/** Status of each replica of the registry. A replica that has just disappeared counts as empty. */
+async function readStatuses(zoo: Zoo, names: readonly string[]): Promise<ReplicaStatus[]> {
+  const reads = newestNodes(names).map((name) => zoo.read(`${REGISTRY}/${name}`).catch(() => "EMPTY"));
+  return (await Promise.all(reads)).map((status) => (status === "VOTING" ? "VOTING" : "EMPTY"));
 }

@@ -22,6 +22,14 @@ export function nextStatus(own: ReplicaStatus, all: readonly ReplicaStatus[], qu
   return voting >= quorum || empty >= 2 * quorum - 1 ? "VOTING" : "EMPTY";
 }
 
+/**
+ * The newest of each replica's ZooKeeper nodes, which are named `ADDRESS_SEQUENCE`. A restarted master has two until its old
+ * session expires, and Mesos counts it once: https://github.com/apache/mesos/blob/1.11.0/src/log/network.hpp
+ */
+export function newestNodes(names: readonly string[]): string[] {
+  return [...new Map([...names].sort().map((name) => [name.split("_")[0], name])).values()];
+}
+
 /** An agent's entry in the registry. */
 export type RegisteredAgent = Pick<
   Agent,

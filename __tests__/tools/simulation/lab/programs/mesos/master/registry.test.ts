@@ -1,6 +1,7 @@
 import {
   awaitedAgent,
   isReadable,
+  newestNodes,
   nextStatus,
   registeredAgents,
   ReplicaStatus,
@@ -27,6 +28,11 @@ describe("a replica of the registry", () => {
   });
 
   it("keeps its vote", () => expect(nextStatus("VOTING", replicas(1, 0), 2)).toBe("VOTING"));
+
+  it("counts once after a restart, while the old session still has its node", () => {
+    const nodes = ["10.0.0.4:5050_0000000002", "10.0.0.5:5050_0000000001", "10.0.0.4:5050_0000000000"];
+    expect(newestNodes(nodes)).toEqual(nodes.slice(0, 2));
+  });
 
   it("can be read only with a quorum", () => {
     expect(isReadable(replicas(1, 2), 2)).toBe(false);
