@@ -27,6 +27,7 @@ export const RULE_FILES: readonly RuleFile[] = [
   { file: "removals/rules.ts", test: "removals/rules.test.ts" },
   { file: "services/turn.ts", test: "services/restart-and-update-rules.test.ts" },
   { file: "services/backoff.ts", test: "services/restart-order.test.ts" },
+  { file: "services/restart-policy.ts", test: "services/restart-policy.test.ts" },
   { file: "services/precedence.ts", test: "services/restart-order.test.ts" },
   { file: "services/room-rules.ts", test: "services/room-rules.test.ts" },
   { file: "services/followers.ts", test: "services/restart-order.test.ts" },

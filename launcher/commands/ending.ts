@@ -1,5 +1,6 @@
 /** Ends tasks for commands. No task depends on a process, so it ends only when its framework is torn down. */
 import { leads } from "../model/declared";
+import { nextLookSec } from "../model/periods";
 import { isSettled, type Leader, type Task, type View } from "../model/view";
 import { leaveRoutes } from "../routes/leaving";
 import { type Context, Failure } from "./command";
@@ -73,14 +74,14 @@ export async function awaitGone(context: Context, name: string): Promise<string[
 
 /** Waits until the tasks of a service that have left the leader have also ended on their agents. */
 export async function awaitShutdown(context: Context, name: string): Promise<void> {
-  for (let waited = 0; ; waited += SLOW_LOOK_SEC) {
+  for (let waited = 0; ; waited += nextLookSec(waited, SLOW_LOOK_SEC)) {
     const { stopping = [] } = await context.launcher.view(context.periods.VIEW_SEC, name);
     if (stopping.length === 0) return;
     if (waited >= SHUTDOWN_SEC)
       throw new Failure(
         `${name} is still shutting down after ${SHUTDOWN_SEC}s; its agent kills it when its grace period ends`,
       );
-    await context.clock.sleep(SLOW_LOOK_SEC);
+    await context.clock.sleep(nextLookSec(waited, SLOW_LOOK_SEC));
   }
 }
 

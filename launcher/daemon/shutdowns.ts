@@ -1,8 +1,9 @@
 import { type AgentState, isLive } from "../model/mesos-json";
+import { nextLookSec } from "../model/periods";
 import { groupBy, type Task, type View } from "../model/view";
 import type { Host } from "../system/ports";
 
-/** The pause between two questions to an agent, in seconds. */
+/** The longest pause between two questions to an agent, in seconds. */
 const ASK_SEC = 0.5;
 
 /** An agent that fails to answer this often in a row holds nothing up any longer. */
@@ -40,7 +41,11 @@ export class Shutdowns {
   private async follow(tasks: readonly Task[], endpoint: string): Promise<void> {
     const { clock, mesos } = this.host;
     for (const task of tasks) this.stopping.add(task);
-    for (let misses = 0; tasks.some((task) => this.stopping.has(task)); await clock.sleep(ASK_SEC)) {
+    const began = clock.elapsed();
+    // Quick misses in a row would not show that the agent is gone.
+    const pause = (misses: number): Promise<void> =>
+      clock.sleep(misses > 0 ? ASK_SEC : nextLookSec(clock.elapsed() - began, ASK_SEC));
+    for (let misses = 0; tasks.some((task) => this.stopping.has(task)); await pause(misses)) {
       const state = await mesos.agentState(endpoint);
       misses = state === undefined ? misses + 1 : 0;
       if (misses > 0 && misses < MOST_MISSES) continue;

@@ -27,6 +27,8 @@ export const DEFAULT_PERIODS = {
   STABLE_SEC: 5,
   /** The shorter time that is enough for a deploy if a health check has passed. */
   CHECKED_SEC: 2,
+  /** The same for a restart by hand, if the check had passed before it too. */
+  RESTARTED_SEC: 1,
   /** A task that ran for this long did not fail quickly. */
   STEADY_SEC: 60,
   /** Time for which a command retries a call that the leading master does not answer in time. */
@@ -72,6 +74,11 @@ export const DEFAULT_PERIODS = {
 };
 
 export type Periods = Readonly<typeof DEFAULT_PERIODS>;
+
+/** The pause between two looks for something that sends no event, and mostly happens within moments. It grows with the wait. */
+export function nextLookSec(waitedSec: number, mostSec: number): number {
+  return Math.min(Math.max(waitedSec / 5, 0.05), mostSec);
+}
 
 /**
  * Reads `etc/periods`. A shell used to read it, so it may have quotes, comments, `export` and several settings on a line.

@@ -1,6 +1,7 @@
 import type { Launcher } from "../daemon/part";
 import type { Installed } from "../model/declared";
 import { volumeResources } from "../model/definition";
+import { nextLookSec } from "../model/periods";
 import { Attempt, fits, type Outcome } from "./attempt";
 import type { Decision } from "./restart-and-update-rules";
 import { Recorder } from "./recorder";
@@ -9,7 +10,7 @@ import { lacksShares } from "./volumes";
 
 const NO_ROOM = "no sufficient offer: no agent has room for it";
 
-/** Seconds until an agent is asked again whether the volumes are free. */
+/** The most seconds until an agent is asked again whether the volumes are free. */
 const VOLUMES_SEC = 1;
 
 /** The state that the process keeps for one installed definition between steps. Times are by `Clock.elapsed`. */
@@ -21,6 +22,8 @@ export class Slot {
   public obstacle?: string;
   /** When it first let another replica go first. */
   private yieldedAt?: number;
+  /** Since when its volumes have not been free. */
+  private blockedAt = 0;
   private pausedUntil = 0;
 
   constructor(
@@ -87,8 +90,11 @@ export class Slot {
     const outcome = await new Attempt(launcher, definition, recorder, leader, isStillWanted).run();
     const obstacle = outcome.kind === "blocked" ? outcome.why : undefined;
     if (obstacle !== undefined && obstacle !== this.obstacle) launcher.hinder(definition, obstacle);
+    const now = launcher.host.clock.elapsed();
+    if (this.obstacle === undefined) this.blockedAt = now;
     this.obstacle = obstacle;
-    const pauseSec = outcome.kind === "over" ? outcome.pauseSec : obstacle === undefined ? 0 : VOLUMES_SEC;
+    const lookSec = obstacle === undefined ? 0 : nextLookSec(now - this.blockedAt, VOLUMES_SEC);
+    const pauseSec = outcome.kind === "over" ? outcome.pauseSec : lookSec;
     this.pause(pauseSec);
     if (pauseSec > 0) this.yieldedAt = undefined;
     return outcome;

@@ -1,4 +1,5 @@
 import { waitService } from "../../../launcher/commands/reports/wait-service";
+import { restartReplica } from "../../../launcher/commands/services/by-hand";
 import type { TaskInfo } from "../../../launcher/model/definition";
 import type { AgentJson, TaskJson } from "../../../launcher/model/mesos-json";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
@@ -66,6 +67,48 @@ describe("wait-service", () => {
       ),
     });
     expect(host.clock.elapsed()).toBeCloseTo(1.1 + seconds, 1);
+  });
+
+  it.each([
+    [0.5, 3.5],
+    [10, 2],
+  ])(
+    "watches a task that its first check finds ready after %d s for %d s more",
+    async (readySec, seconds) => {
+      const check = {
+        delay_seconds: 2,
+        grace_period_seconds: 60,
+        command: { arguments: ["", "check-port"] },
+      };
+      host.install(definitionOf(TASK, {}, { health_check: check }));
+      const statuses = [
+        { state: "TASK_STARTING", timestamp: host.clock.now() - readySec },
+        { state: "TASK_RUNNING", timestamp: host.clock.now(), healthy: true },
+      ];
+      runs(taskJson(TASK, { healthy: true, statuses }));
+
+      expect((await wait(60)).code).toBe(0);
+      expect(host.clock.elapsed()).toBeCloseTo(seconds, 1);
+    },
+  );
+
+  it.each<[string, number, string, boolean, () => unknown]>([
+    ["the last replica", 1, "web-2", true, () => undefined],
+    ["an earlier replica", 2, "web-1", true, () => undefined],
+    ["an unhealthy replica", 2, "web-2", false, () => undefined],
+    ["a replica that then crashes", 2, "web-2", true, () => record(host, SECOND, { failures: 1 })],
+    ["a minute ago", 2, "web-2", true, () => host.clock.pass(61)],
+    ["an earlier wait", 2, "web-2", true, () => wait(0)],
+  ])("after the restart of %s, it watches for %d s", async (_, seconds, replica, healthy, meanwhile) => {
+    for (const id of [TASK, SECOND]) host.install(definitionOf(id, {}, { health_check: {} }));
+    runs(taskJson(TASK, { healthy }), taskJson(SECOND, { healthy }));
+    await host.run("restart-copy", restartReplica, [replica]);
+    await meanwhile();
+    const since = host.clock.now();
+    runs(...[TASK, SECOND].map((id) => taskJson(id, { healthy: true, since })));
+
+    expect((await wait(60)).code).toBe(0);
+    expect(host.clock.now() - since).toBeCloseTo(seconds, 1);
   });
 
   it("restarts its time limit for each replica, and lists those that wait for their turn", async () => {

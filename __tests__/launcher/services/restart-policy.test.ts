@@ -22,6 +22,20 @@ it.each([
   });
 });
 
+it.each([
+  [{}, "Command exited with status 1"],
+  [{ message: "MEMORY STATISTICS", reason: "REASON_CONTAINER_LIMITATION_MEMORY" }, "Memory limit exceeded"],
+])("the last failure names its cause: %j", (end, cause) => {
+  expect(afterExit(NEW_RECORD, { ...EXIT, ...end, limit: 0 }, 0).refusal).toContain(
+    `${cause}, and its restart policy`,
+  );
+});
+
+it.each([{ state: "TASK_KILLED" }, { message: "Failed to fetch: Command exited with status 1" }])(
+  "an end that the program has not caused keeps the usual pauses: %j",
+  (end) => expect(afterExit(NEW_RECORD, { ...EXIT, ...end }, 0)).toEqual({}),
+);
+
 it("the new version of an update keeps the usual pauses", () => {
   expect(afterExit(NEW_RECORD, { ...EXIT, isOnTrial: true }, 0)).toEqual({ crashes: 1 });
 });

@@ -455,6 +455,25 @@ describe("a task with a volume", () => {
     expect(host.started).toEqual([WEB, FILL, DB]);
   });
 
+  it("goes on moments after a quick end of the old task", async () => {
+    executors = [{ id: "db-1-20261201000000" }];
+    await host.start(0.3);
+    expect(host.record(DB).decision).toContain("has not ended");
+    executors = [];
+    await host.pass(0.2);
+
+    expect(host.started).toContain(FILL);
+  });
+
+  it("asks its agent only once a second during a long wait", async () => {
+    executors = [{ id: "db-1-20261201000000" }];
+    await host.start(10);
+    const ask = jest.spyOn(host.mesos, "agentState");
+    await host.pass(10);
+
+    expect(ask).toHaveBeenCalledTimes(10);
+  });
+
   it("is not filled again if its agent is slow to clean up after the task that has filled it", async () => {
     await host.start(5);
     executors = [{ id: FILL }];

@@ -13,6 +13,8 @@ export interface Progress {
   readonly runs: string;
   /** When the last of them entered its state. */
   readonly since: number;
+  /** When the last of them started. */
+  readonly startedAt: number;
   /** Whether each wanted replica has a healthy task, or has completed. */
   readonly isNear: boolean;
   /** The tasks of replicas that are not wanted any more. */
@@ -64,6 +66,7 @@ export function progressOf(
             " ",
           ),
     since: healthy.reduce((last, { since }) => Math.max(last, since), 0),
+    startedAt: healthy.reduce((last, { startedAt }) => Math.max(last, startedAt), 0),
     isNear: healthy.length + completed.size === wanted.length,
     surplus: [...tasksOf.values()].flat(),
   };
@@ -85,10 +88,19 @@ export class Stability {
 
   constructor(private readonly stableSec: number) {}
 
-  /** @param ageSec for how long they have been running by their agents' clocks, which may be ahead */
-  public verdict(now: number, deadline: number, runs: string, ageSec: number): Verdict {
+  /**
+   * @param ageSec for how long they have been running by their agents' clocks, which may be ahead
+   * @param stableSec for how long they must run, if that is not the usual time
+   */
+  public verdict(
+    now: number,
+    deadline: number,
+    runs: string,
+    ageSec: number,
+    stableSec = this.stableSec,
+  ): Verdict {
     const hasChanged = runs !== this.runs;
-    if (hasChanged) [this.runs, this.stableAt] = [runs, now - Math.max(ageSec, 0) + this.stableSec];
+    if (hasChanged) [this.runs, this.stableAt] = [runs, now - Math.max(ageSec, 0) + stableSec];
     if (now >= deadline && (hasChanged || runs === "")) return "late";
     return this.secondsLeft(now) <= 0 ? "done" : "again";
   }

@@ -7,15 +7,17 @@ import { readScale } from "../../model/scale";
 import type { Task, View } from "../../model/view";
 import { droppedOf, targetOf } from "../../protection/refusals";
 import { routesFile } from "../../routes/service-routes";
+import { eagerSecOf } from "../../services/check-retries";
 import { AwaitedUpdate } from "../../updates/awaited";
 import { type Command, type Context, Failure, requireName } from "../command";
 import { withoutOptions } from "../deploy-options";
 import { endFrameworks } from "../ending";
 import { warnOfNoRoom } from "../jobs/job-room";
 import { awaitRoutes } from "../routes/await-routes";
+import { takeRestartMark } from "../services/restart-mark";
 import { requireCurrent } from "../services/service-files";
 import { isHopeless } from "./crash-loop";
-import { NOT_RUNNING, progressOf, Stability } from "./progress";
+import { NOT_RUNNING, type Progress, progressOf, Stability } from "./progress";
 import { lastEnd, refusalOfImage, reportOn } from "./report";
 
 const COMPLETED = "has completed: it exited with 0, and does not start again";
@@ -47,7 +49,14 @@ export const waitService: Command = {
     const wanted = all.slice(0, scale?.replicas);
     if (all.length === 0) throw new Failure(`${name}: this master has no definition of it; deploy again`);
     const update = new AwaitedUpdate(context, service, args.includes("--started"));
-    await new Wait(context, name, all, Number(args[1]), update).untilStarted();
+    await new Wait(
+      context,
+      name,
+      all,
+      Number(args[1]),
+      update,
+      takeRestartMark(context, service),
+    ).untilStarted();
     await update.confirm();
     await warnOfNoRoom(context, { beside: name });
     if (wanted.length === 0 || !context.files.exists(routesFile(context, name))) return;
@@ -74,6 +83,7 @@ type Records = ReadonlyMap<Wanted, TaskRecord>;
 
 class Wait {
   private readonly stableSec: number;
+  private readonly isEager: boolean;
   /** The last state that was logged, by replica. */
   private readonly logged = new Map<string, string>();
   /** When the output of a failed task may be searched for its cause again. That asks the agent, so it is done less often. */
@@ -88,10 +98,14 @@ class Wait {
     private readonly all: readonly Wanted[],
     private readonly timeoutSec: number,
     private readonly update: AwaitedUpdate,
+    /** The task that was healthy until its restart by hand, if this wait is for that. */
+    private readonly restarted: string | undefined,
   ) {
     const { CHECKED_SEC, STABLE_SEC } = context.periods;
     const haveChecks = all.every(({ id }) => readDefinition(context, id)?.health_check !== undefined);
     this.stableSec = haveChecks ? Math.min(CHECKED_SEC, STABLE_SEC) : STABLE_SEC;
+    const first = all[0] && readDefinition(context, all[0].id);
+    this.isEager = first !== undefined && eagerSecOf(first) > 0;
   }
 
   public async untilStarted(): Promise<void> {
@@ -114,16 +128,18 @@ class Wait {
       if (running > mostRunning && lacking.length > 0)
         [mostRunning, deadline] = [running, clock.elapsed() + this.timeoutSec];
       const lacks = this.withQueued(progress.lacks, lacking);
+      const stableSec = this.stableSecOf(progress);
       const verdict = stability.verdict(
         clock.elapsed(),
         deadline,
         progress.runs,
         clock.now() - progress.since,
+        stableSec,
       );
       this.logChanges(lacks, completed, isFirst ? "runs as declared" : "is TASK_RUNNING");
       // A service that ran from the start needs no further message.
       if (verdict === "done" && !isFirst && completed.size < wanted.length)
-        context.log(`${name} has been TASK_RUNNING for ${this.stableSec} s`);
+        context.log(`${name} has been TASK_RUNNING for ${Math.min(stableSec, this.stableSec)} s`);
       if (verdict === "done") return;
       // The later version may have reached this master since the wait began.
       if (lacking.length > 0 && firstOvertaken(this.all, view.tasks, clock.now(), context.periods.STABLE_SEC))
@@ -142,6 +158,15 @@ class Wait {
       await clock.sleep(Math.max(0.01, Math.min(pause, stability.secondsLeft(clock.elapsed()))));
       view = await launcher.view(pause, name);
     }
+  }
+
+  /** For how long these tasks must be healthy. */
+  private stableSecOf({ since, startedAt }: Progress): number {
+    const { context, restarted, stableSec } = this;
+    if (restarted !== undefined && readRecord(context, restarted).failures === 0)
+      return Math.min(stableSec, context.periods.RESTARTED_SEC);
+    // A program may listen at once, and crash while it goes on starting. An early check must not hide that.
+    return this.isEager ? Math.max(stableSec, 2 * stableSec - Math.max(since - startedAt, 0)) : stableSec;
   }
 
   /** Distinguishes the replicas that the update has not reached yet. */

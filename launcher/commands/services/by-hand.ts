@@ -2,11 +2,13 @@
 import { jobFile, statusFiles } from "../../jobs/job-files";
 import { revokeCompletion } from "../../model/completion";
 import { leads, readService } from "../../model/declared";
-import { writeScale } from "../../model/scale";
+import { isName } from "../../model/ids";
+import { readScale, writeScale } from "../../model/scale";
 import { choiceOf } from "../../scaling/choices";
 import { changing, type Command, Failure, requireName } from "../command";
 import { awaitGone, awaitShutdown, endIfLeading, stillRuns } from "../ending";
-import { isJob, pausedFile, requireCurrent, requireUndamaged } from "./service-files";
+import { markRestart } from "./restart-mark";
+import { isJob, pausedFile, requireCurrent, requireUndamaged, unstartedFile } from "./service-files";
 import { mayStillRun } from "./stop-service";
 import { startTasks } from "./wanted";
 
@@ -42,6 +44,12 @@ export const pauseService: Command = {
 export const resumeService: Command = {
   usage: "NAME",
   accepts: (args) => args.length === 1,
+  // Jobs, scales and new routes have files that the launcher's process may be unable to change.
+  isHosted: (host, [name = ""]) =>
+    isName(name) &&
+    !isJob(host, name) &&
+    readScale(host, name)?.replicas !== 0 &&
+    !host.files.exists(unstartedFile(host, name)),
   async run(context, [given]) {
     const name = requireName(given);
     await changing(context, name, async () => {
@@ -78,12 +86,14 @@ export const restartReplica: Command = {
       requireUndamaged(service);
       const own = service.installed.filter((one) => one.replica === replica);
       if (own.length === 0) throw unknown(replica);
-      requireCurrent(context, service.wanted, await context.launcher.view(0, name));
+      const before = await context.launcher.view(0, name);
+      requireCurrent(context, service.wanted, before);
       const why = "it was restarted by hand";
       const view = await endIfLeading(context, name, (task) => task.replica === replica, why);
       if (leads(context, view)) for (const { id } of own) revokeCompletion(context, id);
       if (view.leader === undefined)
         context.log(`no leading master answers, so this master has not ended ${replica}`);
+      markRestart(context, service, replica, before);
       // The launcher has seen the end by now, which must not count as a failure.
       await context.launcher.reload(
         name,

@@ -129,6 +129,11 @@ export function followPauses(entering: number, ended: Promise<unknown>): void {
   ended.then(end, end);
 }
 
+/** Whether a process has a session of its own. */
+export function leadsSession(pid: number): boolean {
+  return statOf(pid)?.session === pid;
+}
+
 /** Whether a signal has stopped a process. */
 export function isStopped(pid: number): boolean {
   return statOf(pid)?.state === "T";

@@ -1,6 +1,11 @@
 import * as fs from "node:fs";
-import { childrenOf, descendantsOf, orIfGone } from "../../aws/account/process-family";
+import { childrenOf, descendantsOf, leadsSession, orIfGone } from "../../aws/account/process-family";
 import type { Argv } from "../../mesos/task/task-command";
+
+/** Whether the process that stands in for the executor has started its child. Mesos makes no check before that. */
+export function hasForked(executor: number | undefined): boolean {
+  return executor !== undefined && childrenOf(executor).some(leadsSession);
+}
 
 /**
  * The command that enters the place where Mesos' executor runs a health check: the mounts of its child, as root with all capabilities. If
@@ -15,7 +20,8 @@ export function checkEntrance(executor: number, hasOwnPids = true): Argv {
   // The real Mesos moves all processes with the task's mounts to its root. The simulated one only moves the task.
   const moved = descendantsOf([executor]).find(
     (pid) =>
-      linkOf(pid, "ns/mnt") === linkOf(child, "ns/mnt") && linkOf(pid, "root") !== linkOf(executor, "root"),
+      linkOf(pid, "ns/mnt") === linkOf(child, "ns/mnt") &&
+      ![undefined, linkOf(executor, "root")].includes(linkOf(pid, "root")),
   );
   const target = `/proc/${moved ?? child}`;
   const files = [`--mount=${target}/ns/mnt`, `--root=${target}/root`, `--wd=${target}/root`];

@@ -6,6 +6,7 @@ import {
   childrenOf,
   descendantsOf,
   firstProcessBelow,
+  isRunning,
   isStopped,
   signalProcess,
 } from "../../aws/account/process-family";
@@ -24,7 +25,7 @@ import type { Machine } from "../machine";
 import type { MachineCommand } from "../machine-command";
 import { AgentImages } from "./agent-images";
 import { isOurAgent } from "./agent-programs";
-import { checkEntrance } from "./check-entrance";
+import { checkEntrance, hasForked } from "./check-entrance";
 
 /** The simulated `mesos-containerizer` needs it, and machines see only the host's `/usr`. */
 const PYTHON = "/usr/bin/python3";
@@ -188,8 +189,11 @@ export class OwnTask implements TaskProcess {
   }
 
   public async probe(check: HealthCheck, task: TaskInfo): ReturnType<TaskProcess["probe"]> {
-    const first = firstProcessBelow(this.command.child.pid ?? 0);
-    if (first === undefined) return { error: "the container has not started yet" };
+    const { pid = 0 } = this.command.child;
+    await this.released;
+    await eventually(() => !isRunning(pid) || hasForked(firstProcessBelow(pid)), Infinity);
+    const first = firstProcessBelow(pid);
+    if (first === undefined) return { error: "the container has ended" };
     // A backup stops the real executor with its task, so no checks begin meanwhile.
     await eventually(() => !descendantsOf([first]).some(isStopped), Infinity);
     const asRoot = ["nsenter", "--target", String(first), ...this.mode.network, "--"] as const;

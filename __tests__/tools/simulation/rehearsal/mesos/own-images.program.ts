@@ -5,6 +5,7 @@ import { modesFor } from "../../../../../tools/simulation/aws/account/namespace"
 import { OwnImages } from "../../../../../tools/simulation/rehearsal/mesos/own-images";
 import { within } from "../../../../../tools/simulation/lab/within";
 import { addImageArchive } from "../../../../../tools/simulation/mesos/registry/image-archive";
+import { launchedCheck } from "../../../../launcher/support/launched-check";
 import { shipped } from "../../../../rootfs/sandbox";
 import { OWN_IMAGE_SAYS, ownImage } from "../../mesos/own-image";
 import { NodeCluster } from "../node-cluster";
@@ -103,6 +104,22 @@ describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name"
     );
     const left = `ip -oneline link | grep ' veth' || true; ls ${MESOS}/provisioner/containers || true`;
     await within(20, "the end of the container", async () => expect(await onAgents(left)).toEqual(["", ""]));
+  });
+
+  it("passes its very first check as a Compose service, though that begins before it listens", async () => {
+    const settings = { CDKTF_MESOS_USER: "", CDKTF_MESOS_INIT: "none", SERVE: "yes" };
+    const environment = { variables: Object.entries(settings).map(([name, value]) => ({ name, value })) };
+    const check = { ...launchedCheck(["", "check-port", "8080", "/file"]), grace_period_seconds: 0 };
+    const { said } = await run(
+      "registry.example/me/web:1",
+      "healthy?",
+      undefined,
+      { environment },
+      undefined,
+      check,
+    );
+
+    expect(said.match(/healthy.*/)?.[0]).toBe("healthy?: 1");
   });
 
   it("gets no health checks while a backup has stopped it", async () => {

@@ -1,6 +1,8 @@
 import { ChildProcess, spawn } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { eventually } from "../../../../aws/account/eventually";
+import { childrenOf, isRunning } from "../../../../aws/account/process-family";
 import type { Outcome } from "../../../../mesos/status-update";
 import { containerCommand } from "../../../../mesos/task/container-command";
 import type { CheckResult } from "../../../../mesos/task/health-log";
@@ -8,7 +10,7 @@ import { probeHealth } from "../../../../mesos/task/health-probe";
 import { outcomeOf } from "../../../../mesos/task/launch-info";
 import type { TaskProcess } from "../../../../mesos/task/task-run";
 import type { HealthCheck, TaskInfo } from "../../../../mesos/task-info";
-import { checkEntrance } from "../../../../rehearsal/mesos/check-entrance";
+import { checkEntrance, hasForked } from "../../../../rehearsal/mesos/check-entrance";
 import type { ExecutorSettings } from "./settings";
 
 /** The processes of a task, in namespaces of their own. */
@@ -49,7 +51,9 @@ export class ContainerProcess implements TaskProcess {
   }
 
   /** Makes a health check, one with a command inside the container. */
-  public probe(check: HealthCheck, task: TaskInfo): Promise<CheckResult> {
+  public async probe(check: HealthCheck, task: TaskInfo): Promise<CheckResult> {
+    if (this.hasOwnPids)
+      await eventually(() => !isRunning(this.child.pid ?? 0) || hasForked(this.first), Infinity);
     return probeHealth(check, task, {
       // this process is in the task's network
       network: (argv) => argv,
@@ -70,14 +74,8 @@ export class ContainerProcess implements TaskProcess {
   /** Process id of the container's first process, which is a child of the process that created its namespaces. */
   private get first(): number | undefined {
     const { pid } = this.child;
-    return pid === undefined || !this.hasOwnPids ? pid : childOf(pid);
+    return pid === undefined || !this.hasOwnPids ? pid : (childrenOf(pid)[0] ?? pid);
   }
-}
-
-/** The first child of a process; itself if it has none. */
-function childOf(pid: number): number {
-  const [child] = fs.readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").trim().split(" ");
-  return child ? Number(child) : pid;
 }
 
 function openLog(sandbox: string, name: string): number {
