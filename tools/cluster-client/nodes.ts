@@ -1,6 +1,6 @@
 import type { DeployedCluster } from "./deployed-cluster";
 import type { ReplicaStatus } from "./replicas";
-import { onEach } from "./ssh/run";
+import { onEach, type RemoteRun } from "./ssh/run";
 
 /**
  * Shell command that prints the address at which other hosts of the cluster know this one. Our own nodes have noted theirs; on others, it
@@ -37,11 +37,17 @@ export async function findHost(cluster: DeployedCluster, node: string): Promise<
     hosts.find((host) => [host, names.get(host)].includes(node));
   if (found !== undefined) return found;
   // Mesos and status know machines by their private addresses
-  const answers = await onEach(cluster, hosts, PRIVATE_ADDRESS);
-  const answered = answers.find(({ stdout }) => stdout.trim() === node);
-  if (answered !== undefined) return answered.host;
   const [name, shown] = [namesByAddress(cluster).get(node), shownNames(cluster)];
-  const failed = answers.find(({ host, status }) => status !== 0 && shown.get(host) === name);
+  const expected = hosts.filter((host) => shown.get(host) === name);
+  if (hosts.length === 1 && expected.length === 1) return expected[0];
+  let failed: RemoteRun | undefined;
+  // An address may have changed since the last deploy.
+  for (const some of [expected, hosts.filter((host) => !expected.includes(host))]) {
+    const answers = await onEach(cluster, some, PRIVATE_ADDRESS);
+    const answered = answers.find(({ stdout }) => stdout.trim() === node);
+    if (answered !== undefined) return answered.host;
+    failed ??= answers.find(({ host, status }) => status !== 0 && expected.includes(host));
+  }
   if (failed !== undefined) throw new Error(`cannot log in to ${name}: ${failed.stderr}`);
   return undefined;
 }

@@ -24,8 +24,8 @@ export function startRunOnce(
   line = loginShellLine,
 ): ChildProcessByStdio<Writable, Readable, null> {
   const command = `sudo env COMMAND_NAME=${COMMAND} ${scriptCommand([])} ${LAUNCHER_DIRECTORY} ${args.map(shellWord).join(" ")}`;
-  // detached, so that Ctrl-C does not reach ssh before the script has ended the task
-  const child = spawn("ssh", [...sshArgs(cluster, master), line(command)], {
+  // detached and with its own login, so that Ctrl-C does not reach ssh before the script has ended the task
+  const child = spawn("ssh", [...sshArgs(cluster, master, "own"), line(command)], {
     stdio: ["pipe", "pipe", "inherit"],
     detached: true,
   });

@@ -4,6 +4,7 @@ import { print, warn } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
 import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
 import type { ReplicaStatus } from "./replicas";
+import { endingErrors } from "./ssh/end-errors";
 import { loginShellLine } from "./ssh/login-shell";
 import { onEach, onMaster } from "./ssh/run";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "./ssh/ssh-args";
@@ -48,6 +49,7 @@ export async function becomesHealthy(
     const ssh = spawn("ssh", ["-n", ...sshArgs(cluster, master), command], {
       stdio: ["ignore", output, "pipe"],
     });
+    endingErrors(ssh);
     const [[status]] = await Promise.all([once(ssh, "close"), showSteps(ssh.stderr)]);
     if (status === SSH_COULD_NOT_CONNECT) continue;
     if (status !== 0) process.exitCode = 1;

@@ -26,5 +26,5 @@ async function openConsole(cluster: DeployedCluster, port: number): Promise<void
   const { host, stdout } = onMaster(cluster, PAGES);
   print(`${stdout.trimEnd()}\nSOCKS proxy: localhost:${port}, until Ctrl-C`);
   const options = ["-N", "-D", `localhost:${port}`, "-o", "ExitOnForwardFailure=yes"];
-  process.exitCode = await sshUntilInterrupted([...options, ...sshArgs(cluster, host)]);
+  process.exitCode = await sshUntilInterrupted([...options, ...sshArgs(cluster, host, "own")]);
 }

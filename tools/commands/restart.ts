@@ -16,6 +16,7 @@ import { restartOrder } from "../cluster-client/restart-order";
 import { becomesHealthy, onLaunchers, resume, printDependents } from "../cluster-client/service-control";
 import { membersOf, serviceName, serviceNames } from "../cluster-client/service-names";
 import { clusterHelp } from "../command-line/help";
+import type { Declarations } from "../deploy/summary/declarations";
 import { declarationsOn } from "../deploy/summary/masters";
 import { labelOf } from "../deploy/summary/settings";
 import { COMMAND } from "../terminal/command-name";
@@ -23,6 +24,7 @@ import { print, progress, warn } from "../terminal/print";
 
 /** How long the old task of a replica may take to end, in seconds. Normally it ends within its grace period. */
 const END_SEC = 60;
+const POLL_MS = 200;
 
 export const command: Command = new Command("restart")
   .description(
@@ -53,21 +55,29 @@ async function restart(
   if (chosen.length === 0)
     print(typed.length === 0 ? "no service runs" : `no service of ${typed.join(" or ")} runs`);
   const order = restartOrder(all, ...chosen).filter((name) => withFollowers || chosen.includes(name));
-  await mentionFiles(cluster, order);
+  const declarations = declarationsOn(cluster).catch(() => undefined);
+  const mentioned = declarations.then((found) => mentionFiles(found, order));
+  let latest: readonly ReplicaStatus[] | undefined = all;
   for (const [index, next] of order.entries()) {
     if (!chosen.includes(next))
       print(
         `${next} restarts with ${chosen.filter((name) => restartOrder(all, name).includes(next)).join(", ")}`,
       );
-    if (await restartReplicas(cluster, next, replicasAmong(all, next))) continue;
-    if (index + 1 < order.length) warn(`not restarted: ${order.slice(index + 1).join(", ")}`);
-    return;
+    await Promise.all([resume(cluster, next), mentioned]);
+    const tasks = replicasAmong(all, next);
+    latest = await restartReplicas(cluster, next, tasks, latest);
+    if (latest === undefined) {
+      if (index + 1 < order.length) warn(`not restarted: ${order.slice(index + 1).join(", ")}`);
+      return;
+    }
+    const definition = (await declarations)?.get(next)?.definition;
+    if (definition === undefined || labelOf(definition, "restarts") !== undefined)
+      printDependents(cluster, tasks);
   }
 }
 
 /** Under Docker, a restart reads mounted files again. Here they are copies, which only a deploy replaces. */
-async function mentionFiles(cluster: DeployedCluster, services: readonly string[]): Promise<void> {
-  const declarations = await declarationsOn(cluster);
+function mentionFiles(declarations: Declarations | undefined, services: readonly string[]): void {
   for (const service of services) {
     const definition = declarations?.get(service)?.definition;
     const hasFiles = definition?.command?.environment?.variables.some(
@@ -80,25 +90,28 @@ async function mentionFiles(cluster: DeployedCluster, services: readonly string[
   }
 }
 
-/** Restarts replicas one by one, each when the one before is healthy. Returns false if one is late. */
+/**
+ * Restarts replicas one by one, each when the one before is healthy.
+ *
+ * @param latest the last status of all services
+ * @returns that status afterwards; undefined if a replica is late
+ */
 async function restartReplicas(
   cluster: DeployedCluster,
   service: string,
   tasks: readonly ReplicaStatus[],
-): Promise<boolean> {
+  latest: readonly ReplicaStatus[],
+): Promise<readonly ReplicaStatus[] | undefined> {
   const wasStopped = tasks.every((one) => one.unit === "inactive" && one.mesos.length === 0);
-  await resume(cluster, service);
   for (const replica of new Set(tasks.map(replicaName))) {
     const isComplete = (all: readonly ReplicaStatus[]) =>
       all.some((one) => replicaName(one) === replica && hasCompleted(one));
-    if (!wasStopped || isComplete(tasks)) await end(cluster, service, replica);
-    if (!(await becomesHealthy(cluster, service))) return false;
-    print(
-      `${replica} was restarted and ${isComplete(replicasOf(cluster, service)) ? "has completed" : "is healthy"}`,
-    );
+    if (!wasStopped || isComplete(tasks)) await end(cluster, service, replica, frameworksOf(latest, replica));
+    if (!(await becomesHealthy(cluster, service))) return undefined;
+    latest = declaredReplicas(cluster);
+    print(`${replica} was restarted and ${isComplete(latest) ? "has completed" : "is healthy"}`);
   }
-  printDependents(cluster, tasks);
-  return true;
+  return latest;
 }
 
 /** Ids of the frameworks that run a replica, or have completed it. A restarted task keeps its id, but its framework is new. */
@@ -108,10 +121,14 @@ function frameworksOf(replicas: readonly ReplicaStatus[], replica: string): stri
     .flatMap(({ mesos, completed }) => completed ?? mesos.map(({ framework }) => framework));
 }
 
-/** Ends the task of a replica, and waits until it is gone. */
-async function end(cluster: DeployedCluster, service: string, replica: string): Promise<void> {
+/** Ends the task of a replica, and waits until the frameworks that ran it are gone. */
+async function end(
+  cluster: DeployedCluster,
+  service: string,
+  replica: string,
+  before: readonly string[],
+): Promise<void> {
   progress(`  ${replica}: stopping`);
-  const before = frameworksOf(replicasOf(cluster, service), replica);
   await onLaunchers(cluster, launcherScript("restart-copy", replica));
   const deadline = Date.now() + END_SEC * 1_000;
   for (;;) {
@@ -121,6 +138,6 @@ async function end(cluster: DeployedCluster, service: string, replica: string): 
       throw new Error(
         `${replica} must end within ${END_SEC} s, but still runs in these frameworks: ${left.join(" ")}`,
       );
-    await sleep(500);
+    await sleep(POLL_MS);
   }
 }

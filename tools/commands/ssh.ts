@@ -3,7 +3,7 @@ import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { hostOf } from "../cluster-client/nodes";
-import { warnOfChangedKey } from "../cluster-client/ssh/changed-host-key";
+import { explainFailedSsh } from "../cluster-client/ssh/changed-host-key";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "../cluster-client/ssh/ssh-args";
 import { WHERE_TO_RUN } from "../command-line/help";
 
@@ -23,7 +23,8 @@ export const command: Command = new Command("ssh")
 /** Opens a shell on a node, or runs a command there; the exit code is that of ssh. */
 async function ssh(cluster: DeployedCluster, node: string, command: readonly string[]): Promise<void> {
   const host = await hostOf(cluster, node);
-  const { status } = spawnSync("ssh", [...sshArgs(cluster, host), ...command], { stdio: "inherit" });
-  if (status === SSH_COULD_NOT_CONNECT) warnOfChangedKey(sshArgs(cluster, host));
+  // The words may be options of ssh, such as -L.
+  const { status } = spawnSync("ssh", [...sshArgs(cluster, host, "own"), ...command], { stdio: "inherit" });
+  if (status === SSH_COULD_NOT_CONNECT) explainFailedSsh(sshArgs(cluster, host, "own"));
   process.exitCode = status ?? 2;
 }

@@ -152,6 +152,14 @@ describe("restart", () => {
     expect(run("restart", "blog").calls("restart-copy")).toEqual(["blog-db-1", "blog-cache-1", "blog-web-1"]);
   });
 
+  it("asks for the status only at the start, after the stop and at the end", () => {
+    run("restart", "db", "--no-deps");
+
+    expect(
+      readFileSync(join(directory, "calls"), "utf8").match(/status|restart-copy|wait-service|:restarts/g),
+    ).toEqual(["status", "restart-copy", "status", "wait-service", "status"]);
+  });
+
   it("leaves out those that follow with --no-deps", () => {
     expect(run("restart", "db", "--no-deps").calls("restart-copy")).toEqual(["blog-db-1"]);
   });

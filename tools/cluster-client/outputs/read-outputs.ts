@@ -1,11 +1,13 @@
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { localPaths } from "../../stacks/backend";
-import { BACKEND_RECORD, dataEnvironment, dataFolder } from "../../stacks/data-folder";
+import { backendOf, localPaths } from "../../stacks/backend";
+import { BACKEND_RECORD, dataEnvironment, dataFolder, recordedBackend } from "../../stacks/data-folder";
+import { outputsInLocalState } from "../../stacks/local-state";
 import { hasStack, readStack, stackFolder } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
 import { progress } from "../../terminal/print";
+import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
 import { provideTerraform, terraformToStart } from "../../terraform/provide-terraform";
 import { jsonIn } from "../../terraform/run-terraform";
 import { hasDeclared, ownOutputs, type StackOutputs } from "./cluster-outputs";
@@ -28,15 +30,38 @@ export function readOutputs(project: string, stack: string): StackOutputs {
   const folder = stackFolder(project, stack);
   // a private copy is installed only for a stack that was synthesized
   if (hasStack(folder)) provideTerraform();
+  const local = readWithoutTerraform(folder);
+  if (hasCluster(local)) return local;
   let first = terraform(folder, OUTPUT);
   // A running deploy empties a local state for a moment, each time that it saves it.
   for (let left = REREADS; left > 0 && isEmptyLocalState(folder, first); left--)
     first = terraform(folder, OUTPUT);
   const { status, stdout, stderr, error } = (first.status !== 0 && readWithoutProviders(folder)) || first;
   const outputs = status === 0 ? jsonIn<StackOutputs>(stdout.split("\n")) : {};
-  if (hasDeclared(outputs) || ownOutputs(outputs).length > 0) return outputs;
+  if (hasCluster(outputs)) return outputs;
 
   throw missingOutputs(project, stack, { status, printed: error?.message ?? stderr });
+}
+
+function hasCluster(outputs: StackOutputs): boolean {
+  return hasDeclared(outputs) || ownOutputs(outputs).length > 0;
+}
+
+/** The outputs in the state file that the stack declares; none if Terraform might read another state. */
+function readWithoutTerraform(folder: string): StackOutputs {
+  try {
+    const recorded = recordedBackend(dataFolder(folder));
+    // A simulation replaces the backend when Terraform runs.
+    const isDeclared =
+      recorded === undefined
+        ? !process.env[SIMULATED_VARIABLE]
+        : recorded.type === "local" &&
+          localPaths(folder, recorded).path === localPaths(folder, backendOf(readStack(folder))).path;
+    return ((isDeclared && outputsInLocalState(folder)) || {}) as StackOutputs;
+  } catch {
+    // Terraform explains missing and damaged files.
+    return {};
+  }
 }
 
 function isEmptyLocalState(folder: string, { status, stdout }: SpawnSyncReturns<string>): boolean {

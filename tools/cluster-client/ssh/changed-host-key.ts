@@ -3,9 +3,18 @@ import { spawnSync } from "node:child_process";
 import { COMMAND } from "../../terminal/command-name";
 import { warn } from "../../terminal/print";
 import { shellWord } from "../../terminal/shell-word";
+import { isClosed, socketIn } from "./sharing";
 
 /** Arguments with which ssh only checks the host key. */
-export const WITHOUT_LOGIN = ["-n", "-o", "PreferredAuthentications=none", "-o", "ClearAllForwardings=yes"];
+export const WITHOUT_LOGIN = [
+  "-n",
+  "-S",
+  "none",
+  "-o",
+  "PreferredAuthentications=none",
+  "-o",
+  "ClearAllForwardings=yes",
+];
 
 /** ssh names the record, which may be the bastion's. */
 const REFUSED = /ost key (?:is known )?for (\S+) (?:has changed )?and you have requested strict checking/;
@@ -23,11 +32,17 @@ export function explainedRefusal(stderr: string): string {
 }
 
 /**
- * Prints that explanation if it applies. Call it when an ssh whose errors went straight to the user has exited with 255.
+ * Prints that explanation if it applies, or that a shared connection has broken, which ssh does not report. Call it when an ssh whose
+ * errors went straight to the user has exited with 255.
  *
  * @param login the result of `sshArgs`
  */
-export function warnOfChangedKey(login: readonly string[]): void {
+export function explainFailedSsh(login: readonly string[]): void {
+  const socket = socketIn(login);
+  if (socket !== undefined) {
+    if (!isClosed(socket)) return;
+    warn("the connection to the machine was lost");
+  }
   const args = [...WITHOUT_LOGIN, "-o", "ConnectTimeout=3", ...login];
   const { error, stderr } = spawnSync("ssh", args, { encoding: "utf8", timeout: 15_000 });
   if (!error && REFUSED.test(stderr)) warn(explainedRefusal(stderr));

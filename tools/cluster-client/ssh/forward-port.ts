@@ -23,7 +23,7 @@ export async function forwardPort(
   const agent = firstToAnswer(cluster, cluster.agents);
   print(`${address}\nuntil Ctrl-C`);
   const options = ["-N", "-L", `localhost:${port}:${target}`, "-o", "ExitOnForwardFailure=yes"];
-  process.exitCode = await sshUntilInterrupted([...options, ...sshArgs(cluster, agent)]);
+  process.exitCode = await sshUntilInterrupted([...options, ...sshArgs(cluster, agent, "own")]);
 }
 
 /** Checks the port first, because ssh's own error is less clear, and comes after the URL. */

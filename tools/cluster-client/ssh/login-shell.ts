@@ -43,6 +43,11 @@ export function ownOutput({ status, stdout, stderr }: Run): Run {
   return { status: RAN_NOTHING, stdout: "", stderr: `${stderr}${NO_SHELL}` };
 }
 
+/** Whether a `readableLine` has started its command. */
+export function hasBegun({ stdout, stderr }: Run): boolean {
+  return stdout.includes(BEGIN) || stderr.includes(BEGIN);
+}
+
 function afterBegin(text: string): string | undefined {
   const at = text.indexOf(BEGIN);
   return at < 0 ? undefined : text.slice(at + BEGIN.length);

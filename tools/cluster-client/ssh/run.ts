@@ -1,10 +1,14 @@
 import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import * as fs from "node:fs";
 import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import { COMMAND } from "../../terminal/command-name";
 import { shellWord } from "../../terminal/shell-word";
 import type { DeployedCluster } from "../deployed-cluster";
-import { ownOutput, readableLine, type Run } from "./login-shell";
+import { endingErrors } from "./end-errors";
+import { hasBegun, ownOutput, readableLine, type Run } from "./login-shell";
+import { socketIn, stopSharing } from "./sharing";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "./ssh-args";
 
 /** Result of a command on a host. */
@@ -16,20 +20,81 @@ export interface RemoteRun {
   readonly stderr: string;
 }
 
-/** Runs a command on a host, with an optional input, and waits until it ends. */
-function runOn(cluster: DeployedCluster, host: string, command: string, input?: Buffer): RemoteRun {
-  const { error, ...run } = spawnSync("ssh", [...sshArgs(cluster, host), readableLine(command)], {
-    encoding: "utf8",
-    input: input ?? "",
-    maxBuffer: 64 * 1024 * 1024,
-  });
-  if (error) return { host, status: SSH_COULD_NOT_CONNECT, stdout: "", stderr: error.message };
-  return resultOn(host, run);
+/** The input of a command, and whether it must survive Ctrl-C. */
+interface SessionOptions {
+  readonly input?: string;
+  readonly detached?: boolean;
 }
 
-function resultOn(host: string, run: Run): RemoteRun {
+const NO_SOCKET = /^(?:unix_listener|muxserver_listen)/m;
+const PROXY_ENDED = /Connection closed by UNKNOWN|_exchange_identification: Connection closed/;
+
+/** The sockets that a session is opening. */
+const opening = new Set<string>();
+
+/** How long other sessions wait for such a socket, in milliseconds. If the machine is down, they should all time out together. */
+const LOGIN_MS = 3_000;
+const POLL_MS = 20;
+
+/** Runs a command on a host, with an optional input, and waits until it ends. */
+function runOn(cluster: DeployedCluster, host: string, command: string, input?: Buffer): RemoteRun {
+  const attempt = (login: readonly string[]): RemoteRun => {
+    const { error, ...run } = spawnSync("ssh", [...login, readableLine(command)], {
+      encoding: "utf8",
+      input: input ?? "",
+      maxBuffer: 64 * 1024 * 1024,
+    });
+    if (run.stderr && needsOwnLogin(login, run)) return attempt(sshArgs(cluster, host, "own"));
+    if (error) return { host, status: SSH_COULD_NOT_CONNECT, stdout: "", stderr: error.message };
+    return resultOn(host, login, run);
+  };
+  return attempt(sshArgs(cluster, host, "open"));
+}
+
+/** Runs a command on a host. If another session is logging in there, it waits for that connection. */
+export async function onHost(
+  cluster: DeployedCluster,
+  host: string,
+  command: string,
+  { input, detached }: SessionOptions = {},
+): Promise<RemoteRun> {
+  const attempt = async (login: readonly string[]): Promise<RemoteRun> => {
+    const args = [...(input === undefined ? ["-n"] : []), ...login, readableLine(command)];
+    const ssh = endingErrors(spawn("ssh", args, { detached }));
+    ssh.stdin.on("error", () => undefined).end(input);
+    const [stdout, stderr] = await Promise.all([text(ssh.stdout), text(ssh.stderr), once(ssh, "close")]);
+    const run = { status: ssh.exitCode, stdout, stderr };
+    return needsOwnLogin(login, run) ? attempt(sshArgs(cluster, host, "own")) : resultOn(host, login, run);
+  };
+  const login = sshArgs(cluster, host, detached ? "detached" : "open");
+  const socket = socketIn(login);
+  if (socket === undefined || fs.existsSync(socket)) return attempt(login);
+  if (opening.has(socket)) {
+    for (
+      let waited = 0;
+      waited < LOGIN_MS && opening.has(socket) && !fs.existsSync(socket);
+      waited += POLL_MS
+    )
+      await sleep(POLL_MS);
+    return attempt(login);
+  }
+  opening.add(socket);
+  return attempt(login).finally(() => opening.delete(socket));
+}
+
+/** Whether ssh has run nothing, because it could not create its socket, or because a proxy has failed whose reason it hides. */
+function needsOwnLogin(login: readonly string[], run: Run): boolean {
+  if (run.status !== SSH_COULD_NOT_CONNECT || hasBegun(run)) return false;
+  if (!login.some((arg) => arg.includes("ControlMaster=auto"))) return false;
+  if (NO_SOCKET.test(run.stderr)) stopSharing();
+  return NO_SOCKET.test(run.stderr) || PROXY_ENDED.test(run.stderr);
+}
+
+function resultOn(host: string, login: readonly string[], run: Run): RemoteRun {
   const { status, stdout, stderr } = ownOutput(run);
-  return { host, status: status ?? SSH_COULD_NOT_CONNECT, stdout, stderr: stderr.trim() };
+  // If a shared connection breaks, ssh gives no reason.
+  const reason = status === SSH_COULD_NOT_CONNECT && socketIn(login) ? "Connection closed" : "";
+  return { host, status: status ?? SSH_COULD_NOT_CONNECT, stdout, stderr: stderr.trim() || reason };
 }
 
 /**
@@ -67,19 +132,7 @@ export function onEach(
   hosts: readonly string[],
   command: string,
 ): Promise<RemoteRun[]> {
-  return Promise.all(
-    hosts.map(async (host) => {
-      const child = spawn("ssh", ["-n", ...sshArgs(cluster, host), readableLine(command)], {
-        stdio: ["ignore", "pipe", "pipe"],
-      });
-      const ended = new Promise<number>((resolve, reject) => {
-        child.once("error", reject);
-        child.once("close", (code) => resolve(code ?? SSH_COULD_NOT_CONNECT));
-      });
-      const [stdout, stderr, status] = await Promise.all([text(child.stdout), text(child.stderr), ended]);
-      return resultOn(host, { status, stdout, stderr });
-    }),
-  );
+  return Promise.all(hosts.map((host) => onHost(cluster, host, command)));
 }
 
 /**

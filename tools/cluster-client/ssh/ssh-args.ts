@@ -4,6 +4,7 @@ import * as path from "node:path";
 import type { DeployedCluster } from "../deployed-cluster";
 import { proxyOption } from "./bastion";
 import { bastionLogin, type Login, machineLogin } from "./login";
+import { type Sharing, sharingOptions } from "./sharing";
 import { takeTurn } from "./turns";
 
 /** Exit code of ssh itself; any other is the command's. */
@@ -14,8 +15,6 @@ export const SSH_COULD_NOT_CONNECT = 255;
  * taken from that configuration.
  */
 const OWN_OPTIONS = [
-  "ControlMaster=no",
-  "ControlPath=none",
   "RemoteCommand=none",
   "RequestTTY=auto",
   "PermitLocalCommand=no",
@@ -27,11 +26,22 @@ const OWN_OPTIONS = [
  * Arguments for ssh. Use them at once, because this waits for a turn if the host limits connections. The host's key is checked
  * against the one recorded by Terraform or at our first connection.
  */
-export function sshArgs(cluster: DeployedCluster, host: string): string[] {
-  const { bastion } = cluster;
-  const proxy =
-    bastion === undefined ? [] : [proxyOption(loginArgs(cluster, bastionLogin(cluster, bastion)))];
-  return loginArgs(cluster, machineLogin(cluster, host), proxy);
+export function sshArgs(cluster: DeployedCluster, host: string, sharing: Sharing = "join"): string[] {
+  const machine = machineLogin(cluster, host);
+  const bastion = cluster.bastion && bastionLogin(cluster, cluster.bastion);
+  const isDirect = bastion === undefined || isSameServer(bastion, machine);
+  return loginArgs(
+    cluster,
+    machine,
+    sharing,
+    isDirect ? [] : [proxyOption(loginArgs(cluster, bastion, sharing))],
+  );
+}
+
+/** An address on loopback means another machine on the bastion than here, and another user may be allowed only from inside. */
+function isSameServer(bastion: Login, { address, port, user }: Login): boolean {
+  const isLoopback = /^(?:localhost$|127\.|::1$)/.test(address);
+  return !isLoopback && bastion.address === address && bastion.port === port && bastion.user === user;
 }
 
 /** Folder of the recorded host keys, the same as in `lib/mesos/ssh/local-scripts/lib/host-keys.sh`. */
@@ -39,25 +49,34 @@ export function recordsFolder(): string {
   return path.join(os.homedir(), ".cdktf-mesos/known_hosts.d");
 }
 
-function loginArgs(cluster: DeployedCluster, login: Login, more: readonly string[] = []): string[] {
+function loginArgs(
+  cluster: DeployedCluster,
+  login: Login,
+  sharing: Sharing,
+  more: readonly string[] = [],
+): string[] {
   const { address, port, user, keyFile, record: name } = login;
   const agent = cluster.keyAgents?.get(keyFile);
   const records = recordsFolder();
   const record = path.join(records, name);
   fs.mkdirSync(records, { recursive: true });
-  takeTurn(records, name);
+  const isRecorded = fs.existsSync(record);
+  // Only a new login records a host key.
+  const shared = sharingOptions(login, isRecorded ? sharing : "own");
+  if (!shared.isOpen) takeTurn(records, name);
   const options = [
     "BatchMode=yes",
     // Without IdentitiesOnly, ssh tries the ssh-agent's key before key files.
     `IdentitiesOnly=${agent === undefined || agent.identity !== undefined ? "yes" : "no"}`,
     ...(agent === undefined ? [] : [`IdentityAgent="${agent.socket}"`]),
+    ...shared.options,
     ...OWN_OPTIONS,
     "ConnectTimeout=10",
     // a machine that loses power or reboots may not close its connections
     "ServerAliveInterval=15",
     "ServerAliveCountMax=4",
     "LogLevel=ERROR",
-    `StrictHostKeyChecking=${fs.existsSync(record) ? "yes" : "accept-new"}`,
+    `StrictHostKeyChecking=${isRecorded ? "yes" : "accept-new"}`,
     `UserKnownHostsFile="${record}"`,
     `HostKeyAlias=${name}`,
     ...more,

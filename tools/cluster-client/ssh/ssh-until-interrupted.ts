@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import { warnOfChangedKey } from "./changed-host-key";
+import { explainFailedSsh } from "./changed-host-key";
 import { SSH_COULD_NOT_CONNECT } from "./ssh-args";
 
 /**
@@ -27,7 +27,7 @@ export function sshUntilInterrupted(
   return new Promise((resolve, reject) => {
     child.once("error", reject);
     child.once("close", (code) => {
-      if (!interrupted && code === SSH_COULD_NOT_CONNECT) warnOfChangedKey(args);
+      if (!interrupted && code === SSH_COULD_NOT_CONNECT) explainFailedSsh(args);
       resolve(interrupted || code === 0 ? 0 : 2);
     });
   });

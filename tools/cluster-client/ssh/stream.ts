@@ -1,12 +1,14 @@
-import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
 import type { Writable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { shellWord } from "../../terminal/shell-word";
 import type { DeployedCluster } from "../deployed-cluster";
+import { endingErrors } from "./end-errors";
 import { ownBytes, ownErrors, readableLine } from "./login-shell";
+import { socketIn } from "./sharing";
 import { sshArgs } from "./ssh-args";
 
 /** A running program whose input or output may be too large for memory. */
@@ -43,7 +45,12 @@ export function streamOf(name: string, child: ChildProcessWithoutNullStreams): S
 
 /** Starts a command on a host. */
 export function streamOn(cluster: DeployedCluster, host: string, command: string): Stream {
-  const stream = streamOf(host, spawn("ssh", ["-T", ...sshArgs(cluster, host), readableLine(command)]));
+  return streamWith(sshArgs(cluster, host), host, command);
+}
+
+function streamWith(login: readonly string[], host: string, command: string): Stream {
+  const ssh = spawn("ssh", ["-T", ...login, readableLine(command)]);
+  const stream = streamOf(host, endingErrors(ssh));
   return { ...stream, output: ownBytes(stream.output, stream.ended) };
 }
 
@@ -51,7 +58,16 @@ export function streamOn(cluster: DeployedCluster, host: string, command: string
 export function startScript(cluster: DeployedCluster, host: string, file: string, ...args: string[]): Stream {
   const script = `eval "$(echo ${readFileSync(file).toString("base64")} | base64 -d)"`;
   const command = ["sudo", "bash", "-c", script, basename(file), ...args];
-  return streamOn(cluster, host, command.map(shellWord).join(" "));
+  return streamWith(openedLogin(cluster, host), host, command.map(shellWord).join(" "));
+}
+
+/** Opens the shared connection first, because a stream cannot be repeated. If that fails, the stream's own login shows why. */
+function openedLogin(cluster: DeployedCluster, host: string): string[] {
+  const login = sshArgs(cluster, host, "open");
+  const socket = socketIn(login);
+  if (socket === undefined) return login;
+  if (!existsSync(socket)) spawnSync("ssh", [...login, "true"], { stdio: "ignore" });
+  return sshArgs(cluster, host);
 }
 
 /** The user has pressed Ctrl-C, or this process was told to end. */

@@ -1,14 +1,12 @@
 /** Runs `keep-state` of the library on one master. */
-import { spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { text } from "node:stream/consumers";
 import { printable } from "../../terminal/printable";
 import type { DeployedCluster } from "../deployed-cluster";
 import { machineLogin } from "../ssh/login";
-import { ownOutput, readableLine } from "../ssh/login-shell";
-import { scriptCommand } from "../ssh/run";
+import { readableLine } from "../ssh/login-shell";
+import { onHost, scriptCommand } from "../ssh/run";
 import { recordsFolder, sshArgs } from "../ssh/ssh-args";
 import type { DeclaredCluster } from "./declared-clusters";
 import { hasEnded, ownName } from "./holder";
@@ -72,17 +70,14 @@ export class Master {
    * @throws Error if the master refuses
    */
   public async ask(args: readonly string[], data = ""): Promise<string | undefined> {
-    // in a session of its own, so that Ctrl-C does not end an upload
-    const child = spawn("ssh", this.sshArguments(args), { detached: true });
-    child.stdin.on("error", () => undefined).end(`${this.script}${data}.`);
-    const { status, stdout, stderr } = await Promise.all([
-      text(child.stdout),
-      text(child.stderr),
-      once(child, "close"),
-    ]).then(
-      ([stdout, stderr]) => ownOutput({ status: child.exitCode, stdout, stderr }),
-      (error: unknown) => ({ status: 1, stdout: "", stderr: (error as Error).message }),
-    );
+    // detached, so that Ctrl-C does not end an upload
+    const options = { input: `${this.script}${data}.`, detached: true };
+    const { status, stdout, stderr } = await onHost(
+      this.recordedLogin,
+      this.host,
+      this.command(args),
+      options,
+    ).catch((error: unknown) => ({ status: 1, stdout: "", stderr: (error as Error).message }));
     this.problem =
       status === 0 || status === REFUSED ? undefined : printable(stderr.trim().split("\n").at(-1) ?? "");
     if (status !== REFUSED) return status === 0 ? stdout : undefined;
@@ -127,8 +122,10 @@ export class Master {
 
   /** Releases the lock. It is synchronous, so that it works while the process exits. */
   public close(): void {
-    if (this.isHeld)
-      spawnSync("ssh", this.sshArguments(["unlock", this.token]), { input: `${this.script}.` });
+    if (this.isHeld) {
+      const line = readableLine(this.command(["unlock", this.token]));
+      spawnSync("ssh", [...sshArgs(this.recordedLogin, this.host), line], { input: `${this.script}.` });
+    }
     this.isHeld = false;
     fs.rmSync(fileOf(this.draft), { force: true });
   }
@@ -142,11 +139,12 @@ export class Master {
     return `.${process.pid}-${this.record}`;
   }
 
-  private sshArguments(args: readonly string[]): string[] {
-    const { login, host, cluster } = this;
-    const instanceIds = new Map([[host, this.isRecorded ? this.record : this.draft]]);
-    const command = `${AS_ROOT} ${scriptCommand([cluster.name, ...args])}`;
-    return [...sshArgs({ ...login, instanceIds }, host), readableLine(command)];
+  private get recordedLogin(): DeployedCluster {
+    return { ...this.login, instanceIds: new Map([[this.host, this.isRecorded ? this.record : this.draft]]) };
+  }
+
+  private command(args: readonly string[]): string {
+    return `${AS_ROOT} ${scriptCommand([this.cluster.name, ...args])}`;
   }
 
   private hear(report: string | undefined): boolean {

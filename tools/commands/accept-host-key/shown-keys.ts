@@ -42,7 +42,7 @@ export function* shownKeys(
       `HostKeyAlgorithms=${ALGORITHMS[kind]}`,
       "LogLevel=INFO",
     ].flatMap((option) => ["-o", option]);
-    const args = [...WITHOUT_LOGIN, ...options, ...sshArgs(cluster, host), "true"];
+    const args = [...WITHOUT_LOGIN, ...options, ...sshArgs(cluster, host, "own"), "true"];
     fs.writeFileSync(file, "");
     const { error, stderr } = spawnSync("ssh", args, { encoding: "utf8" });
     const [key] = recordedKeys(scratch);

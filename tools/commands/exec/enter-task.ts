@@ -6,7 +6,8 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { warnOfChangedKey } from "../../cluster-client/ssh/changed-host-key";
+import { explainFailedSsh } from "../../cluster-client/ssh/changed-host-key";
+import { endingErrors } from "../../cluster-client/ssh/end-errors";
 import { loginShellLine, outputLine } from "../../cluster-client/ssh/login-shell";
 import { printOutput } from "../../cluster-client/ssh/print-output";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "../../cluster-client/ssh/ssh-args";
@@ -45,6 +46,7 @@ export async function enterTask(cluster: DeployedCluster, host: string, entry: E
   const login = sshArgs(cluster, host);
   const words = hasTerminal ? ["-t", ...login, loginShellLine(line)] : ["-T", ...login, outputLine(line)];
   const ssh = spawn("ssh", words, { stdio: [entry.isDetached ? "ignore" : "inherit", "pipe", "pipe"] });
+  endingErrors(ssh);
   let interrupt: number | undefined;
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
     process.on(signal, () => {
@@ -57,7 +59,7 @@ export async function enterTask(cluster: DeployedCluster, host: string, entry: E
     hasTerminal && copy(filter(ssh.stdout), process.stdout),
     copy(hasTerminal ? ssh.stderr : filter(ssh.stderr), process.stderr),
   ]);
-  if (interrupt === undefined && status === SSH_COULD_NOT_CONNECT) warnOfChangedKey(login);
+  if (interrupt === undefined && status === SSH_COULD_NOT_CONNECT) explainFailedSsh(login);
   return interrupt ?? status ?? SSH_COULD_NOT_CONNECT;
 }
 

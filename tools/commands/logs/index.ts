@@ -164,19 +164,18 @@ async function printLast(
     ? services.filter((name) => replicas.some((one) => one.service === name && !isHealthy(one)))
     : services;
   const masters = logPrefix && explained.length > 0 ? cluster.masters : [];
-  for (const { host, status, stdout, stderr } of await onEach(
-    cluster,
-    masters,
-    forEach("unit-log", explained),
-  )) {
-    process.stdout.write(stdout);
-    if (status !== 0) warn(`${host}: ${stderr}`);
-  }
+  const records = onEach(cluster, masters, forEach("unit-log", explained)).then((runs) => {
+    for (const { host, status, stdout, stderr } of runs) {
+      process.stdout.write(stdout);
+      if (status !== 0) warn(`${host}: ${stderr}`);
+    }
+  });
   // A launcher of an earlier release takes one service at a time.
   await printLog(
     cluster,
     follow ? launcherScript("task-log", services.join(","), String(lines)) : forEach("task-log"),
     options,
+    records,
   );
   if (process.exitCode && services.length > 1)
     warn("if the masters have an earlier release, deploy first, or follow one service");
@@ -188,12 +187,15 @@ function orAll(names: readonly string[], replicas: readonly ReplicaStatus[]): st
   return serviceNames([], replicas);
 }
 
+/** @param earlier output that is read meanwhile, and comes first, also before an error */
 async function printLog(
   cluster: DeployedCluster,
   command: string,
   { follow, logPrefix, mentionLimit }: Printing,
+  earlier?: Promise<void>,
 ): Promise<void> {
-  const { host, stdout } = onMaster(cluster, follow ? "true" : command);
+  const read = async () => onMaster(cluster, follow ? "true" : command);
+  const { host, stdout } = await read().finally(() => earlier);
   if (!follow) {
     mentionLimit(longestLog(stdout) >= DEFAULT_LINES);
     return void process.stdout.write(logPrefix ? stdout : withoutPrefixes(stdout));

@@ -3,6 +3,7 @@ import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { relieve } from "../../cluster-client/machines/relieve";
 import { agentsFirst, nodeNames } from "../../cluster-client/nodes";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
+import { withOwnLogins } from "../../cluster-client/ssh/sharing";
 import { COMMAND } from "../../terminal/command-name";
 import { shellWord } from "../../terminal/shell-word";
 
@@ -58,7 +59,7 @@ export async function reboot(cluster: DeployedCluster, { host, name }: WaitingMa
   if (cluster.agents.includes(host)) await relieve(cluster, host);
   const command = statusAfterReboot(before.stdout.trim());
   for (const deadline = Date.now() + REBOOT_SEC * 1000; ;) {
-    const answer = await ask(command);
+    const answer = await withOwnLogins(() => ask(command));
     if (answer.status === 0) return;
     if (hasFailed(answer) || Date.now() > deadline) {
       throw new Error(

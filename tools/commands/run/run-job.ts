@@ -3,6 +3,7 @@ import { once } from "node:events";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { askJobs } from "../../cluster-client/jobs";
 import { launcherScript } from "../../cluster-client/launcher-directory";
+import { endingErrors } from "../../cluster-client/ssh/end-errors";
 import { loginShellLine } from "../../cluster-client/ssh/login-shell";
 import { onEach, onMaster } from "../../cluster-client/ssh/run";
 import { sshArgs } from "../../cluster-client/ssh/ssh-args";
@@ -34,6 +35,7 @@ export async function runJob(
     const ssh = spawn("ssh", ["-n", ...sshArgs(cluster, host), wait], {
       stdio: ["ignore", "pipe", "pipe"],
     });
+    endingErrors(ssh);
     let head = "";
     ssh.stdout
       .on("data", (chunk: Buffer) => (head += chunk.toString("latin1", 0, HEAD_BYTES - head.length)))

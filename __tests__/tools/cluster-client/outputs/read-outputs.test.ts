@@ -76,6 +76,27 @@ describe("readOutputs", () => {
     expect(readOutputs(project, "mesos")).toEqual(outputs);
   });
 
+  it("reads a local state itself, unless Terraform was initialized for another", () => {
+    const named = (name: string) => ({ mesos_cluster_blog_0123abcd: { value: { name } } });
+    const readAfterInit = (type: string, path: string) => {
+      mkdirSync(join(stack, ".terraform"), { recursive: true });
+      writeFileSync(
+        join(stack, ".terraform/terraform.tfstate"),
+        JSON.stringify({ backend: { type, config: { path } } }),
+      );
+      return readOutputs(project, "mesos");
+    };
+    synthesize("own.tfstate");
+    writeFileSync(join(stack, "own.tfstate"), JSON.stringify({ outputs: named("file") }));
+    terraformPrints(named("terraform"));
+
+    expect(readOutputs(project, "mesos")).toEqual(named("file"));
+    expect(readAfterInit("local", "own.tfstate")).toEqual(named("file"));
+    expect(readAfterInit("local", "other.tfstate")).toEqual(named("terraform"));
+    expect(readAfterInit("consul", "own.tfstate")).toEqual(named("terraform"));
+    rmSync(stack, { recursive: true });
+  });
+
   it("explains how a new clone reaches a state in S3, without a deploy", () => {
     rmSync(join(project, "cdktf.out"), { recursive: true });
     process.env.TERRAFORM_BINARY_NAME = "false";

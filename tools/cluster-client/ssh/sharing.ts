@@ -1,0 +1,110 @@
+/**
+ * The sessions of one command share a login to each machine, through OpenSSH's control sockets. If a connection is missing, full or
+ * broken, ssh logs in by itself. No connection outlives the command, so every command checks the keys again.
+ */
+import { spawn, spawnSync } from "node:child_process";
+import * as fs from "node:fs";
+import type { Socket } from "node:net";
+import * as path from "node:path";
+import type { Login } from "./login";
+
+/**
+ * - `own`: a login of its own.
+ * - `join`: uses the shared connection if that is open.
+ * - `open`: also opens it. ssh then hides the errors of a proxy, so the caller must be able to try again with its own login.
+ * - `detached`: the same for an ssh that must survive Ctrl-C. That ends the proxy of a connection from `open`, so it uses none of those.
+ */
+export type Sharing = "own" | "join" | "open" | "detached";
+
+/** Options with which ssh shares nothing. */
+const UNSHARED = ["ControlMaster=no", "ControlPath=none"];
+
+const CLOSE_LOGINS = path.join(__dirname, "../bin/close-logins");
+
+/** How long a connection without sessions stays open, in seconds. */
+const IDLE_SEC = 60;
+
+/** Paths of the sockets, by login and by the kind of ssh that opens them. */
+const sockets = new Map<string, string>();
+let folder: string | undefined;
+let isEnabled = true;
+
+/** The options of ssh for a session, and whether it needs no new login. */
+export function sharingOptions(login: Login, sharing: Sharing): { options: string[]; isOpen: boolean } {
+  if (sharing === "own" || !isEnabled) return { options: UNSHARED, isOpen: false };
+  const open = openSocket(login, sharing);
+  const socket = open ?? (sharing === "join" ? undefined : socketFor(login, sharing));
+  if (socket === undefined) return { options: UNSHARED, isOpen: false };
+  const role =
+    sharing === "join" ? ["ControlMaster=no"] : ["ControlMaster=auto", `ControlPersist=${IDLE_SEC}`];
+  return { options: [...role, `ControlPath=${socket}`], isOpen: open !== undefined };
+}
+
+/** The socket in the arguments of an ssh, if it shares its login. */
+export function socketIn(args: readonly string[]): string | undefined {
+  return [...sockets.values()].find((socket) => args.includes(`ControlPath=${socket}`));
+}
+
+/** Whether the connection of a socket has ended. */
+export function isClosed(socket: string): boolean {
+  return spawnSync("ssh", ["-F", "none", "-S", socket, "-O", "check", "any"]).status !== 0;
+}
+
+/** The socket of a login's connection, if that is open. */
+function openSocket(login: Login, sharing: Sharing): string | undefined {
+  const openers = sharing === "detached" ? ["detached"] : ["detached", "open"];
+  return openers.flatMap((opener) => sockets.get(`${opener} ${lineOf(login)}`) ?? []).find(fs.existsSync);
+}
+
+/** Gives all later sessions logins of their own. */
+export function stopSharing(): void {
+  isEnabled = false;
+}
+
+/** Closes all shared connections, and opens none during some work. After a reboot, ssh may need a minute to notice that one is dead. */
+export async function withOwnLogins<T>(work: () => Promise<T>): Promise<T> {
+  const wasEnabled = isEnabled;
+  stopSharing();
+  if (folder !== undefined) spawnSync("bash", [CLOSE_LOGINS, folder], { stdio: "ignore" });
+  folder = undefined;
+  sockets.clear();
+  try {
+    return await work();
+  } finally {
+    isEnabled = wasEnabled;
+  }
+}
+
+function lineOf({ address, record, user, port, keyFile }: Login): string {
+  return [address, record, user, port, keyFile].join("\t");
+}
+
+/** Chooses the path of a socket, and lists it for `lib/mesos/ssh/local-scripts/lib/sharing.sh`. Undefined if /tmp is not writable. */
+function socketFor(login: Login, opener: Sharing): string | undefined {
+  const key = `${opener} ${lineOf(login)}`;
+  if (sockets.has(key)) return sockets.get(key);
+  try {
+    folder ??= createFolder();
+    const [socket, list] = [`${folder}/${sockets.size}.socket`, `${folder}/logins`];
+    fs.appendFileSync(list, `${socket}\t${lineOf(login)}\n`);
+    process.env.CDKTF_MESOS_SSH_LOGINS = list;
+    sockets.set(key, socket);
+    return socket;
+  } catch {
+    return undefined;
+  }
+}
+
+function createFolder(): string {
+  // Not in TMPDIR or the home directory: the path of a socket has at most 104 bytes, and network drives have no sockets.
+  const created = fs.mkdtempSync("/tmp/cdktf-mesos-logins-");
+  // The pipe closes when this process ends, even if it is killed.
+  const closer = spawn("bash", [CLOSE_LOGINS, created], {
+    cwd: "/",
+    detached: true,
+    stdio: ["pipe", "ignore", "ignore"],
+  });
+  closer.on("error", stopSharing).unref();
+  (closer.stdin as Socket).unref();
+  return created;
+}
