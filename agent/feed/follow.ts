@@ -4,6 +4,7 @@ import { pathsOf } from "../../launcher/model/paths";
 import type { StartFollower } from "../follower";
 import type { Machine } from "../machine";
 import { Applier } from "./applier";
+import type { Drains } from "./drains";
 import { Received } from "./received";
 
 /** The pauses between two rounds of all masters, in seconds: while a launcher answers, and otherwise. */
@@ -11,7 +12,11 @@ const PAUSE = { shortSec: 0.25, longSec: 1 };
 /** For this long, a launcher that has answered may only be restarting or busy. Agents that poll would slow its master down further. */
 const ABSENT_SEC = 30;
 
-type CountRequests = (services: readonly string[]) => Promise<RequestCounts>;
+/** They answer the launcher's questions. */
+interface Reporters {
+  readonly count?: (services: readonly string[]) => Promise<RequestCounts>;
+  readonly drains?: Drains;
+}
 
 /**
  * Keeps followers up to date for as long as the program runs.
@@ -23,10 +28,11 @@ export function followFeed(
   topic: Topic,
   starts: readonly StartFollower[],
   keptFile?: string,
-  count?: CountRequests,
+  reporters: Reporters = {},
 ): void {
   const received = new Received(machine, keptFile);
-  void new Subscription(machine, topic, received, new Applier(machine, starts, received.tables), count).run();
+  const applier = new Applier(machine, starts, received.tables);
+  void new Subscription(machine, topic, received, applier, reporters).run();
 }
 
 /** It has one connection at a time, so nothing of an earlier leader can come after the news of a later one. */
@@ -43,7 +49,7 @@ class Subscription {
     private readonly topic: Topic,
     private readonly received: Received,
     private readonly applier: Applier,
-    private readonly count?: CountRequests,
+    private readonly reporters: Reporters,
   ) {}
 
   public async run(): Promise<void> {
@@ -83,8 +89,9 @@ class Subscription {
       { ...machine, paths: pathsOf("", machine.root) },
       {
         ...{ master, topic, first: { hello: { address, has, takesStandby } } },
-        message: ({ version, changes = [], elsewhere, counted }, reply) => {
-          if (counted) void this.count?.(counted).then((requests) => reply({ requests }));
+        message: ({ version, changes = [], elsewhere, counted, drain }, reply) => {
+          if (drain) this.reporters.drains?.watch(drain, () => reply({ drained: drain.id }));
+          if (counted) void this.reporters.count?.(counted).then((requests) => reply({ requests }));
           this.heardAt = clock.elapsed();
           if (elsewhere) [this.preferred, result] = [elsewhere, result ?? "standby"];
           if (version === undefined) return;

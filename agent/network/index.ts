@@ -1,9 +1,11 @@
 import { followAddresses } from "../addresses/follower";
+import { Drains } from "../feed/drains";
 import { followFeed } from "../feed/follow";
 import type { Machine } from "../machine";
 import { followNames } from "../names/follower";
 import { withProtection } from "../protection/follower";
 import { stateFolder } from "../protection/own-rules";
+import { idleTasks } from "./idle-tasks";
 
 /** Keeps the rules, the addresses of services and the names on this agent as the feed describes them. */
 export function followNetwork(machine: Machine): void {
@@ -12,5 +14,6 @@ export function followNetwork(machine: Machine): void {
     "network",
     withProtection([followAddresses, followNames]),
     `${stateFolder(machine)}/tables`,
+    { drains: new Drains(machine.clock, (all) => idleTasks(machine, all)) },
   );
 }

@@ -47,8 +47,11 @@ backend none
 const CHECKS =
   "check inter 10m fastinter 1s downinter 1s rise 1 fall 1 observe layer4 error-limit 3 on-error mark-down";
 
-/** For a process that a reload has replaced, once all replicas that it knew are gone; see `copies.lua`. */
-const DIRECT = `  http-request set-var(txn.copy) lua.copy if { stopping } { nbsrv eq 0 }
+/** For a process that a reload has replaced, once all replicas that it knew are gone, and for held requests; see `copies.lua`. */
+const direct = (
+  task: string,
+): string => `  http-request set-var(txn.copy) lua.copy if { stopping } { nbsrv eq 0 }
+  http-request lua.hold if { var(proc.held) -m sub /${task}/ }
   acl direct var(txn.copy) -m sub :
   http-request set-dst var(txn.copy),field(1,:) if direct
   http-request set-dst-port var(txn.copy),field(2,:) if direct
@@ -233,11 +236,11 @@ function* networkCheck(cidrs: readonly string[]): Iterable<string> {
   yield `  http-request deny unless ${tests.join(" || ")}`;
 }
 
-function* answers({ page, redirectTo, copies, port }: Route): Iterable<string> {
+function* answers({ page, redirectTo, copies, port, task }: Route): Iterable<string> {
   if (page !== undefined)
     yield `  http-error status 503 content-type "text/html; charset=utf-8" hdr Cache-Control no-store string ${quoted(page)}`;
   if (redirectTo !== undefined) yield `  http-request redirect prefix ${redirectTo} code 308`;
-  else yield* [`  server-template copy ${2 * copies + 2} 0.0.0.0:${port} disabled ${CHECKS}`, DIRECT];
+  else yield* [`  server-template copy ${2 * copies + 2} 0.0.0.0:${port} disabled ${CHECKS}`, direct(task)];
 }
 
 function* acl(nameAndTest: string, values: readonly string[]): Iterable<string> {

@@ -1,7 +1,9 @@
 import { get, type RequestOptions } from "http";
+import { Drains } from "../feed/drains";
 import { followFeed } from "../feed/follow";
 import type { Machine } from "../machine";
 import type { HaproxyState } from "./haproxy";
+import { withoutRequests } from "./open-requests";
 import { routerPaths, STATE_PATH } from "./paths";
 import { requestCounts } from "./request-counts";
 import { RoutesFollower } from "./routes-follower";
@@ -25,7 +27,11 @@ export function followRoutes(machine: Machine): void {
   ];
   const count = async (services: readonly string[]) =>
     requestCounts((await machine.processes.run("curl", statistics)).stdout, services);
-  followFeed(machine, "routes", [(_, wake) => new RoutesFollower(machine, wake, ask)], undefined, count);
+  const drains = new Drains(machine.clock, (all) => withoutRequests(machine, all));
+  followFeed(machine, "routes", [(_, wake) => new RoutesFollower(machine, wake, ask)], undefined, {
+    count,
+    drains,
+  });
 }
 
 /** Undefined if nothing answers, or another program does. */

@@ -1,11 +1,12 @@
 import type { Rows, Tables } from "../../launcher/feed/table";
 import { idOf } from "../../launcher/routes/router";
-import { CERTIFICATES, REPLICAS, ROUTES, rowsOfLines } from "../../launcher/routes/tables";
+import { CERTIFICATES, type Hold, HOLDS, REPLICAS, ROUTES, rowsOfLines } from "../../launcher/routes/tables";
 import type { Follower } from "../follower";
 import type { Machine } from "../machine";
 import { storeCertificates } from "./certificate-files";
 import type { Wanted } from "./configuration-files";
 import { type AskHaproxy, Haproxy } from "./haproxy";
+import { HoldLines } from "./hold-lines";
 import { type ForwardedPort, forwardedPorts } from "./port-rules";
 import { PublishedPorts } from "./published-ports";
 import { openRouter, type Router } from "./router";
@@ -30,6 +31,7 @@ export class RoutesFollower implements Follower {
   private readonly kernel: PublishedPorts;
   private readonly shared: SharedFiles;
   private readonly saved: SavedTables;
+  private readonly holds = new HoldLines();
   /** Used in place of the tables that no master has sent yet. */
   private restored?: Tables;
   /** The tables from which the fields below were made. */
@@ -63,7 +65,9 @@ export class RoutesFollower implements Follower {
     if (routes === undefined || replicas === undefined) return;
     if (tables === received) this.shared.note(tables);
     const { time } = this.shared;
-    if (replicas !== this.tables?.get(REPLICAS)) this.writeReplicas(replicas);
+    const holds = tables.get(HOLDS);
+    if (replicas !== this.tables?.get(REPLICAS) || holds !== this.tables?.get(HOLDS))
+      this.writeReplicas(replicas, holds);
     // This comes first, so that neither a slow reload nor a failure keeps requests going to a replica that ends.
     if (this.routes.size > 0) await this.haproxy.use(this.replicasId);
     if (tables !== this.tables) this.takeRoutes(routes, replicas);
@@ -99,9 +103,9 @@ export class RoutesFollower implements Follower {
     return tables;
   }
 
-  private writeReplicas(replicas: Rows<string>): void {
-    const { files, paths, secret } = this.router;
-    const text = textOfRows(replicas);
+  private writeReplicas(replicas: Rows<string>, holds?: Rows<Hold>): void {
+    const { clock, files, paths, secret } = this.router;
+    const text = textOfRows(replicas) + this.holds.of(holds, clock.now());
     files.write(paths.replicas, text, READABLE);
     this.replicasId = idOf(secret, text);
     this.writeState(this.appliedAt);

@@ -1,6 +1,6 @@
 import type { Host } from "../system/ports";
 import type { Channel } from "./channel";
-import { encode, type Hello, type RequestCounts } from "./messages";
+import { type Drain, encode, type Hello, type RequestCounts } from "./messages";
 import type { Outlet } from "./outlet";
 import { changeFrom, published, type PublishedTable } from "./published-table";
 import type { Rows, Table } from "./table";
@@ -42,10 +42,12 @@ export class Broadcast implements Outlet {
   private tables = new Map<string, PublishedTable>();
   private version = 0;
   private readonly open = new Set<Confirmation>();
+  /** By the id of each drain, the addresses of the agents that have not reported its end yet. */
+  private readonly drains = new Map<string, Set<string>>();
 
   /**
    * @param expected gives the addresses of the agents that should confirm
-   * @param completed called when the last agent has confirmed a version for which someone waits
+   * @param completed called when the last agent has confirmed a version for which someone waits, or reported the end of a drain
    */
   constructor(
     private readonly host: Pick<Host, "clock" | "periods">,
@@ -96,6 +98,28 @@ export class Broadcast implements Outlet {
     const confirmation = { version, sentAt, awaited };
     this.open.add(confirmation);
     return confirmation;
+  }
+
+  /**
+   * Whether agents have reported that a task has no connections left. The first call asks them.
+   *
+   * @param agent the address of the only one to ask
+   */
+  public isDrained(drain: Drain, agent?: string): boolean {
+    const known = this.drains.get(drain.id);
+    if (known !== undefined) return known.size === 0;
+    const awaited = new Set(agent === undefined ? this.expected() : [agent]);
+    if (awaited.size === 0) return false;
+    this.drains.set(drain.id, awaited);
+    this.host.clock.after(drain.seconds, () => this.drains.delete(drain.id));
+    const message = encode({ drain });
+    for (const one of awaited) this.subscribers.get(one)?.channel.send(message);
+    return false;
+  }
+
+  public noteDrained({ address }: Subscriber, id: string): void {
+    const awaited = this.drains.get(id);
+    if (awaited?.delete(address) && awaited.size === 0) this.completed();
   }
 
   /** @param messages the messages encoded so far, which agents with the same tables share */

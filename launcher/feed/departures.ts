@@ -1,9 +1,10 @@
 import type { Launcher } from "../daemon/part";
+import { hostOf } from "../model/mesos-json";
 import type { Task } from "../model/view";
 import type { Broadcast } from "./broadcast";
 import type { Topic, Wait } from "./messages";
 
-/** Takes tasks that are about to end out of the feed, and knows from the agents' confirmations when they may end. */
+/** Takes tasks that are about to end out of the feed, and knows from the agents' reports when they may end. */
 export class Departures {
   /** Since when each framework is left out, by `Clock.elapsed`. */
   private readonly leaving = new Map<string, number>();
@@ -45,10 +46,25 @@ export class Departures {
         : left.awaited.size === 0 || [...left.awaited].some(isFollowed);
     const forRouters = countsRouters ? this.secondsIn(routes, framework, drainSec) : 0;
     const forAddress = this.secondsIn(network, framework, drainSec);
+    const awaitsRouters = forRouters > 0 && !this.isDrained("routes", task, forRouters);
+    const awaitsAddress =
+      forAddress > 0 && this.hasSubstitute(task) && !this.isDrained("network", task, forAddress);
     return {
-      seconds: Math.max(forRouters, forAddress > 0 && this.hasSubstitute(task) ? forAddress : 0),
+      seconds: Math.max(awaitsRouters ? forRouters : 0, awaitsAddress ? forAddress : 0),
       coversRouters: left?.completedAt !== undefined,
     };
+  }
+
+  /** Whether all agents of a topic have confirmed that the task gets no new connections, and the last open one has closed since. */
+  private isDrained(topic: Topic, task: Task, seconds: number): boolean {
+    const { framework, address, container, route } = task;
+    const left = this.topics[topic].left.get(framework);
+    if (left?.completedAt === undefined || address === undefined) return false;
+    const drain = { id: `${framework} ${topic} ${left.version}`, address, container, seconds };
+    // The kernel forwards published ports, such as `tcp/5432`, so routers have no sockets for them.
+    if (topic === "routes" && !route?.ports.includes("/")) return this.topics.routes.isDrained(drain);
+    const agent = this.launcher.view.agents.find(({ id }) => id === task.agent);
+    return agent !== undefined && this.topics.network.isDrained(drain, hostOf(agent.endpoint));
   }
 
   /** Without another replica behind the service's address, a wait would only make the outage longer. */

@@ -57,7 +57,18 @@ export interface Wait {
 /** The number of requests that a router has answered for each service. It begins at 0 again with each reload. */
 export type RequestCounts = readonly (readonly [service: string, count: number])[];
 
+/** A task that gets no new connections. A router watches its own requests to it, and the task's agent all its clients. */
+export interface Drain {
+  readonly id: string;
+  readonly address: string;
+  readonly container?: string;
+  /** After this time, the task ends anyway. */
+  readonly seconds: number;
+}
+
 export interface ToLauncher {
+  /** The id of a `drain` whose last connection has closed. Agents of earlier releases never send it. */
+  readonly drained?: string;
   /** The answer to `counted`. */
   readonly requests?: RequestCounts;
   readonly hello?: Hello;
@@ -84,6 +95,7 @@ export interface FromLauncher {
   readonly answer?: Answer;
   /** Asks a router for the requests of these services. */
   readonly counted?: readonly string[];
+  readonly drain?: Drain;
 }
 
 /** Shorter messages are not worth compressing. */

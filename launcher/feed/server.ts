@@ -57,7 +57,8 @@ export class FeedServer {
       opened: (name) => (topic = handlers.topics[name]),
       message: (bytes) => {
         this.forgetStranger(channel);
-        const { hello, applied, question, requests } = decode(bytes);
+        const { hello, applied, question, requests, drained } = decode(bytes);
+        if (drained !== undefined && subscriber !== undefined) topic.noteDrained(subscriber, drained);
         if (requests !== undefined && subscriber !== undefined) subscriber.requests = requests;
         if (question !== undefined) void this.reply(channel, question);
         if (applied !== undefined && subscriber !== undefined) topic.confirm(subscriber, applied);

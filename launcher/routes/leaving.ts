@@ -10,8 +10,8 @@ import type { Host } from "../system/ports";
 import { changeMarks, readMarks, timesOfMarks } from "./marks";
 import { readShared } from "./router";
 
-/** How often a command asks the leader for the agents' confirmations, in seconds. */
-const ASK_SEC = 0.5;
+/** The pause before a command asks the leader again: a share of the time that it has waited, within limits in seconds. */
+const ASK = { share: 0.2, leastSec: 0.05, mostSec: 0.5 };
 
 /** Marks these tasks as leaving, and waits until they may end. */
 export async function leaveRoutes(context: Context, isLeaving: (task: Task) => boolean): Promise<void> {
@@ -33,8 +33,9 @@ export async function leaveRoutes(context: Context, isLeaving: (task: Task) => b
       const time = `${waits ? "at most " : ""}${Math.ceil(seconds)}s`;
       context.printError(`leave-routes: the routers stop using ${replicas}, which takes ${time}\n`);
     }
-    if (waits === undefined || seconds <= ASK_SEC) return clock.sleep(seconds);
-    await clock.sleep(ASK_SEC);
+    const pauseSec = Math.min(Math.max(ASK.share * (clock.elapsed() - began), ASK.leastSec), ASK.mostSec);
+    if (waits === undefined || seconds <= pauseSec) return clock.sleep(seconds);
+    await clock.sleep(pauseSec);
   }
 }
 

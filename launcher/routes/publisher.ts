@@ -7,11 +7,13 @@ import type { Outlet } from "../feed/outlet";
 import type { Host } from "../system/ports";
 import { ExpectedReplicas } from "./expected";
 import { FedTables } from "./fed-tables";
-import { changeMarks } from "./marks";
+import { Holds } from "./holds";
+import { changeMarks, leavingFrameworks } from "./marks";
 import { OtherMasters } from "./other-masters";
 import { ReplicaIndex } from "./replica-index";
 import { readShared, routerSecret } from "./router";
 import { publishingFile, routeLines, shareRoutes } from "./service-routes";
+import { HOLDS } from "./tables";
 
 /** The pause after a failure. */
 const AGAIN_SEC = 2;
@@ -30,6 +32,7 @@ class Publisher implements Part {
   private readonly tables: FedTables;
   private readonly others: OtherMasters;
   private readonly expected: ExpectedReplicas;
+  private readonly holds: Holds;
   /** The router for which the routes have been shared. */
   private current?: Router & { readonly index: ReplicaIndex };
   private hasLookedBack = false;
@@ -45,6 +48,7 @@ class Publisher implements Part {
     this.host = launcher.host;
     this.others = new OtherMasters(launcher);
     this.expected = new ExpectedReplicas(launcher.host.clock);
+    this.holds = new Holds(launcher);
   }
 
   public reload(name?: string): void {
@@ -52,10 +56,17 @@ class Publisher implements Part {
   }
 
   /** A replica has become healthy, or has failed: the routers should know before the next view is due. */
-  public update({ framework, state, healthy }: Update): void {
-    const task = this.outlet.isWanted && this.launcher.view.tasks.find((one) => one.framework === framework);
-    if (task && task.route && (task.state !== state || task.checkPassed !== healthy))
-      void this.launcher.refresh();
+  public update(update: Update): void {
+    const { service, framework, state, healthy } = update;
+    const { view, services } = this.launcher;
+    this.holds.note(update);
+    if (!this.outlet.isWanted) return;
+    const task = view.tasks.find((one) => one.framework === framework);
+    // A quick task runs before any view has it.
+    const isNews = task
+      ? task.route && (task.state !== state || task.checkPassed !== healthy)
+      : state === "TASK_RUNNING" && services.get(service)?.installed.some(({ isRouted }) => isRouted);
+    if (isNews) void this.launcher.refresh();
   }
 
   public step(): Haste | undefined {
@@ -86,7 +97,9 @@ class Publisher implements Part {
     const { index } = current;
     this.others.follow(index.tickSec);
     const { view, services } = this.launcher;
-    index.publish(view, this.expected.existIn(view, services), this.outlet.leaving);
+    const leaving = [...leavingFrameworks(host), ...this.outlet.leaving];
+    index.publish(view, this.expected.existIn(view, services), leaving);
+    this.outlet.set(HOLDS, index.lines && this.holds.rows(index.lines, new Set(leaving)));
     if (this.outlet.isWanted) this.tables.set(index.lines, view.tasks);
     this.lastError = "";
     // Until a replica is launched there is no hurry, as it takes some seconds to become healthy.

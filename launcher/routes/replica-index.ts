@@ -1,6 +1,5 @@
 import { isSettled, type View } from "../model/view";
 import type { Host } from "../system/ports";
-import { leavingFrameworks } from "./marks";
 import { readShared, share, writeShared } from "./router";
 import { servedLines } from "./served";
 
@@ -34,9 +33,9 @@ export class ReplicaIndex {
 
   /**
    * @param expectsReplica whether agents should ask as often as they may
-   * @param departing frameworks that are about to end, besides those with a mark
+   * @param leaving frameworks that are about to end
    */
-  public publish(view: View, expectsReplica: boolean, departing: Iterable<string>): void {
+  public publish(view: View, expectsReplica: boolean, leaving: readonly string[]): void {
     const { host } = this;
     // The leading master orders the certificates.
     writeShared(host, "leads", view.leader?.address === host.address ? "yes" : "");
@@ -44,7 +43,7 @@ export class ReplicaIndex {
     // A new leader knows the tasks of an agent only when that is back.
     const keepsEarlier = !isSettled(view, host.clock.now(), host.periods);
     if (keepsEarlier && this.lines === undefined) return;
-    this.shareReplicas(view, keepsEarlier, [...leavingFrameworks(host), ...departing]);
+    this.shareReplicas(view, keepsEarlier, leaving);
     this.tickSec = view.tasks.length > FEW_TASKS ? host.periods.VIEW_SEC : 1;
     const periodSec = Math.max(Math.ceil(view.agents.length / REQUESTS_PER_SEC), 1);
     // The longest time until every router knows of a change.

@@ -9,6 +9,17 @@ export const REPLICAS: Table<string> = "replicas";
 /** The line of each host name in the file `certificates`. */
 export const CERTIFICATES: Table<string> = "certificates";
 
+/** While a service restarts on purpose, its requests wait for a replica that listens. */
+export interface Hold {
+  /** Each restart has another one. */
+  readonly id: string;
+  /** The time limit, from when a router first sees this id. */
+  readonly seconds: number;
+}
+
+/** By service. No shared file has them. */
+export const HOLDS: Table<Hold> = "holds";
+
 /** The lines of a shared file, by their first word. */
 export function rowsOfLines(text: string): Rows<string> {
   const groups = groupBy(text.match(/[^\n]+/g) ?? [], (line) => line.split(" ", 1)[0] as string);

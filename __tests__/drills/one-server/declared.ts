@@ -9,7 +9,12 @@ export interface Declared extends HostAddresses, Pick<HostClusterProps, "rebootH
   readonly volumeHost?: string;
   /** Whether the replicas of `hello` run on different agents. */
   readonly spread?: boolean;
+  /** The version of the service `ledger`, if there is one. */
+  readonly ledger?: string;
 }
+
+/** The route of the service `ledger`, which has one replica and a volume. */
+export const LEDGER_URL = "http://ledger.example.com/";
 
 /** The route of the service `hello`, which has two replicas and no data. */
 export const HELLO_URL = "http://hello.example.com/";

@@ -15,12 +15,21 @@ import {
 } from "../../../lib";
 import { addHostCluster } from "../hosts/host-stack";
 import { AUTHORITY, AUTHORITY_PORT } from "../routes/declared";
-import { type Declared, HELLO_URL, PASSWORD, PROBES } from "./declared";
+import { type Declared, HELLO_URL, LEDGER_URL, PASSWORD, PROBES } from "./declared";
 
 /** Prints the master's files and processes that root in a task can see. */
 const LOOK = `all=/proc/*; ls -d /etc/cdktf-mesos /run/cdktf-mesos $all/root/etc/cdktf-mesos $all/cwd/../../../../../../../../../../../../etc/cdktf-mesos 2>/dev/null
 grep -hE 'mesos-master|java|node' /proc/*/comm
 env | grep -E 'SECRET|PASSWORD' | cut -d = -f 1`;
+
+/** Notes each of its starts and the body of each request in its volume, and answers with the number of starts. */
+const LEDGER = String.raw`set -e; cd /data; echo $VERSION >>starts; mkdir -p cgi-bin
+cat >cgi-bin/add <<'END'
+#!/bin/busybox sh
+read -r entry; echo $entry >>/data/entries
+printf 'Content-Type: text/plain\r\n\r\n'; wc -l </data/starts
+END
+chmod +x cgi-bin/add; exec httpd -f -p 8080 -h /data`;
 
 /** One stack on hosts of your own: a blog from a Compose file, and small tasks from a folder. */
 function main(): void {
@@ -37,8 +46,20 @@ function main(): void {
     files: [path.join(declared.folder, "blog")],
     volumeHost: declared.volumeHost,
   });
-  addSmallTasks(cluster, TaskImage.fromFolder(path.join(declared.folder, "busybox")), declared);
+  const image = TaskImage.fromFolder(path.join(declared.folder, "busybox"));
+  addSmallTasks(cluster, image, declared);
+  if (declared.ledger !== undefined) addLedger(cluster, image, declared.ledger);
   app.synth();
+}
+
+function addLedger(cluster: HostCluster, image: string, version: string): void {
+  new MesosTask(cluster, "Ledger", {
+    ...{ cluster, image, taskName: "ledger", user: "0", cpus: 0.05, memoryMiB: 64, ports: [8080] },
+    command: ["/bin/busybox", "sh", "-c", LEDGER],
+    environment: { VERSION: version },
+    volumes: [{ volume: cluster.addVolume("ledger", { deleteOnRemoval: true }), path: "/data" }],
+    routes: [{ host: new URL(LEDGER_URL).host, certificate: RouteCertificate.none() }],
+  });
 }
 
 function addSmallTasks(cluster: HostCluster, image: string, { spread }: Declared): void {

@@ -6,6 +6,7 @@ import { hoursAroundNow } from "../changes/night-reboots";
 import { requireText } from "../require-text";
 import { checkClosedMaster } from "./closed-master";
 import { addMasters, loseLeader, moveVolume } from "./growth";
+import { holdRequests } from "./held-requests";
 import { fillMemory, measureMemory } from "./memory";
 import { rebootForUpdates, renew } from "./reboots";
 import { checkHiddenSecrets } from "./secrets";
@@ -35,6 +36,7 @@ describeCluster(
     drill("server-secrets", "no other account can read the secrets of tasks", checkHiddenSecrets, {
       realMesos: true,
     });
+    drill("server-holds", "no request fails in an update and a restart with a volume", holdRequests);
     drill("server-filled", "a task fills the memory, and only it is killed", fillMemory);
     drill("server-closed", "no task reaches the master's ports or sees its files", checkClosedMaster);
     drill("server-restored", "a restore brings back exactly the posts of the backup", backUpAndRestore);

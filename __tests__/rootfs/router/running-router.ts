@@ -3,11 +3,19 @@ import { once } from "node:events";
 import * as http from "node:http";
 import type { Socket } from "node:net";
 import * as tls from "node:tls";
+import type { Machine } from "../../../agent/machine";
 import { askHaproxy } from "../../../agent/routes";
 import { RoutesFollower } from "../../../agent/routes/routes-follower";
 import { nodeMachine } from "../../../agent/system/node-machine";
 import { type Table, Tables } from "../../../launcher/feed/table";
-import { CERTIFICATES, REPLICAS, ROUTES, rowsOfLines } from "../../../launcher/routes/tables";
+import {
+  CERTIFICATES,
+  type Hold,
+  HOLDS,
+  REPLICAS,
+  ROUTES,
+  rowsOfLines,
+} from "../../../launcher/routes/tables";
 import type { Finished } from "../../../launcher/system/ports";
 import type { PrivateNetwork } from "./private-network";
 import { RouterMachine } from "./router-machine";
@@ -50,8 +58,9 @@ export class RunningRouter {
     return this.apply(ROUTES, routes);
   }
 
-  /** Gives it lines of copies. */
-  use(copies: readonly string[]): Promise<void> {
+  /** Gives it lines of copies, and the services whose requests must wait. */
+  use(copies: readonly string[], holds: Record<string, Hold> = {}): Promise<void> {
+    this.tables = this.tables.with(HOLDS, new Map(Object.entries(holds)));
     return this.apply(REPLICAS, copies.join("\n"));
   }
 
@@ -63,19 +72,23 @@ export class RunningRouter {
 
   /** Starts another follower, which reads the settings and the stored certificates. */
   restart(): Promise<void> {
-    const real = nodeMachine(this.machine.directory);
-    const run = (program: string, args: readonly string[]) =>
-      this.machine.begin([program, ...args].join(" ")).ended as Promise<Finished>;
     const ask = () =>
       this.net.connect(80).then(
         (socket) => askHaproxy({ createConnection: () => socket }),
         () => undefined,
       );
-    // Nothing wakes this follower, and its timers would outlive the test.
-    const clock = { ...real.clock, after: () => () => undefined };
-    const machine = { ...real, clock, processes: { ...real.processes, run }, log: () => undefined };
-    this.follower = new RoutesFollower(machine, () => undefined, ask);
+    this.follower = new RoutesFollower(this.agent, () => undefined, ask);
     return this.follower.apply(this.tables);
+  }
+
+  /** The machine as the agent's program sees it. */
+  get agent(): Machine {
+    const real = nodeMachine(this.machine.directory);
+    const run = (program: string, args: readonly string[]) =>
+      this.machine.begin([program, ...args].join(" ")).ended as Promise<Finished>;
+    // Nothing wakes the follower, and its timers would outlive the test.
+    const clock = { ...real.clock, after: () => () => undefined };
+    return { ...real, clock, processes: { ...real.processes, run }, log: () => undefined };
   }
 
   /** Starts a copy. It answers with the checksum of the request's body, and echoes on WebSockets. */

@@ -49,7 +49,8 @@ async function awaitRouters(context: Context, name: string): Promise<void> {
       );
       throw new Failure("", NOT_SERVED);
     }
-    await clock.sleep(1);
+    // The leader waits for confirmations itself, and a router that has just started is nearly there.
+    await clock.sleep(Math.min(0.1 + (clock.elapsed() - begin) / 5, 1));
   }
 }
 

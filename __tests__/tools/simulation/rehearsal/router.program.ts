@@ -148,6 +148,17 @@ describe("the simulated router", () => {
     }
   });
 
+  it("holds a request until a replica listens", async () => {
+    const hold = `web until ${Math.floor(Date.now() / 1000) + 60}\n`;
+    nodes.write(agent, `${RUN}/copies`, `web 192.0.2.9 3000 web-1\n${hold}`);
+    const answer = ask("notes.test", "/", "--data text");
+    expect(await ask("notes.test", "/", "--max-time 0.3")).toBe(" 000");
+
+    nodes.write(agent, `${RUN}/copies`, `web 192.0.2.1 3000 web-1\n${hold}`);
+
+    expect(await answer).toBe("192.0.2.1 / notes.test text 200");
+  });
+
   it("reloads on USR2, fails checks while it closes, and ends on USR1", async () => {
     configure("second", { web: [{ path: "", port: 3000 }] });
     expect(await ask("any", STATE)).toMatch(/^router first 77 \d+\n 200$/);

@@ -7,7 +7,8 @@ import type { Machine } from "../machine";
 import type { StandIn } from "../stand-in/stand-ins";
 import { isLoggedIn, redirectOf } from "./changes";
 import { forward, hasBody } from "./forward";
-import { findRoute, parseRoutes, type Route, type Target, targetsOf } from "./routes";
+import { Holds } from "./holds";
+import { findRoute, parseRoutes, type Route, targetsOf } from "./routes";
 
 /** The only port of a simulated router: it has no HTTPS. */
 export const ROUTER_PORT = 80;
@@ -23,7 +24,7 @@ const AVERAGED = 1024;
 const STATUS_CLASSES = [1, 2, 3, 4, 5];
 
 /** Opens a connection from the agent to a replica; undefined if tasks are not connected. */
-export type Dial = (...target: Target) => Socket | undefined;
+export type Dial = (address: string, port: number, protocol?: string) => Socket | undefined;
 
 /** The routes of one configuration of HAProxy. */
 interface Configuration {
@@ -39,6 +40,10 @@ interface Configuration {
 export class Router {
   private readonly server = http.createServer((request, response) => this.serve(request, response));
   private readonly sockets = new Set<Socket>();
+  private readonly holds = new Holds(
+    () => this.read("copies") ?? "",
+    (target) => this.dial(...target, "probe"),
+  );
   private configuration?: Configuration;
   private turn = 0;
   /** When a load balancer last asked, in milliseconds. */
@@ -152,7 +157,8 @@ export class Router {
     request: http.IncomingMessage,
     response: http.ServerResponse,
   ): Promise<void> {
-    const targets = targetsOf(route, routes, this.read("copies") ?? "");
+    const targets = await this.holds.targets(route.task, (replicas) => targetsOf(route, routes, replicas));
+    if (response.destroyed) return;
     const first = this.turn++ % targets.length;
     for (const target of [...targets.slice(first), ...targets.slice(0, first)]) {
       const socket = this.dial(...target);

@@ -41,8 +41,15 @@ function enter(from) {
     const [address, port, protocol] = data.subarray(0, end).toString().split(" ");
     from.unshift(data.subarray(end + 1));
     if (protocol === "udp") carryDatagrams(from, address, Number(port));
+    else if (protocol === "probe") probe(from, connect(address, Number(port)));
     else join(from, connect(address, Number(port)));
   });
+}
+
+/** Answers with a line if a connection opens, and closes both. */
+function probe(from, to) {
+  to.on("error", () => undefined).on("close", () => from.end());
+  to.on("connect", () => from.write("open\n", () => to.destroy()));
 }
 
 function connect(host, port) {

@@ -64,7 +64,10 @@ export class Relay {
     });
   }
 
-  /** Opens a connection in the machine's network. For `udp`, each line on it is a datagram in base64. */
+  /**
+   * Opens a connection in the machine's network. For `udp`, each line on it is a datagram in base64. For `probe`, it only brings a line if
+   * the port is open.
+   */
   public connect(address: string, port: number, protocol = "tcp"): net.Socket {
     const socket = net.connect(`/proc/${this.child.pid}/cwd/${SOCKET}`);
     socket.write(`${address} ${port} ${protocol}\n`);

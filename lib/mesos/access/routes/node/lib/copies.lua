@@ -5,7 +5,13 @@
 --
 -- From HAProxy 2.9 on, a replaced process ignores a new address of a server. So it only gives up servers, and reaches newer copies
 -- through the server "direct".
+--
+-- While a task restarts on purpose, the action "hold" lets its requests wait until a copy listens. Nothing of them is sent before.
 local RUN = "/run/mesos-router/"
+
+local MOST_HELD = 1000 -- of all tasks together; each request has a connection and a buffer
+local LOOK_MS = 40 -- between two looks of a held request
+local RELEASE_MS = 2 -- between two held requests, as a burst would overflow a short listen queue
 
 local time, copies_id = 0, nil -- of what was applied last
 local checked = os.time() -- when a load balancer last asked; one may have done so just before this process began
@@ -18,6 +24,26 @@ local function read(name)
   local text = file:read("a")
   file:close()
   return text
+end
+
+local latest = { copies = {}, holds = {}, held = "/" }
+
+-- The agent's files: their "id" and "time", by task its "copies" as text and its hold, and the "held" tasks between slashes.
+local function read_latest()
+  local its_time, id = (read("state") or ""):match("^(%d+) (%S+)\n")
+  if not id or (id == latest.id and its_time == latest.time) then return latest end
+  local text, new = read("copies") or "", { id = id, time = its_time, copies = {}, holds = {}, held = "/" }
+  for name, copy in text:gmatch("(%S+) (%S+ %S+) %S+\n") do
+    new.copies[name] = (new.copies[name] or "") .. copy .. "\n"
+  end
+  for name, ends in text:gmatch("(%S+) until (%d+)\n") do
+    local hold = latest.holds[name] or {}
+    if hold.ends ~= tonumber(ends) then hold = { ends = tonumber(ends), waiting = 0, released = 0 } end
+    if new.copies[name] ~= latest.copies[name] or not hold.probes then hold.probes = {} end
+    new.holds[name], new.held = hold, new.held .. name .. "/"
+  end
+  latest = new
+  return new
 end
 
 local function find_tasks()
@@ -78,14 +104,9 @@ local function follow(name, servers, wanted, is_replaced)
   for _, id in ipairs(gone) do free(id) end
 end
 
-local function follow_changed(is_replaced)
-  local lines = {}
-  for name, copy in (read("copies") or ""):gmatch("(%S+) (%S+ %S+) %S+\n") do
-    lines[name] = lines[name] or {}
-    table.insert(lines[name], copy)
-  end
+local function follow_changed(files, is_replaced)
   for name, task in pairs(tasks) do
-    local copies = table.concat(lines[name] or {}, "\n")
+    local copies = files.copies[name] or ""
     if copies ~= task.copies then
       for backend, port in pairs(task.backends) do
         follow(backend, core.backends[backend].servers, targets(copies, port, task.ports), is_replaced)
@@ -95,12 +116,77 @@ local function follow_changed(is_replaced)
   end
 end
 
-local function follow_all(has_started)
-  local its_time, id = (read("state") or ""):match("^(%d+) (%S+)\n")
-  if not id then return end
-  if id ~= copies_id then follow_changed(has_started and core.get_info().Stopping == 1) end
-  time, copies_id = its_time, id
+local function follow_all(files, has_started)
+  if not files.id then return end
+  if files.id ~= copies_id then follow_changed(files, has_started and core.get_info().Stopping == 1) end
+  time, copies_id = files.time, files.id
 end
+
+local function now_ms()
+  local now = core.now()
+  return now.sec * 1000 + now.usec // 1000
+end
+
+-- A copy without a health check is listed before it listens. One request at a time tries to connect, for all others.
+local function listens(probes, target)
+  probes[target] = probes[target] or { due = 0 }
+  local probe = probes[target]
+  if probe.listens or now_ms() < probe.due then return probe.listens end
+  probe.due = now_ms() + 1000
+  local socket, address, port = core.tcp(), target:match("^(.+):(%d+)$")
+  socket:settimeout(1)
+  if socket:connect(address, tonumber(port)) then probe.listens = true end
+  socket:close()
+  probe.due = now_ms() + LOOK_MS
+  return probe.listens
+end
+
+-- Returns the target of a request, if there is one, or else the hold for which it must wait.
+local function target_or_hold(name, port)
+  local copies, hold, all = latest.copies[name], latest.holds[name], {}
+  for target in pairs(targets(copies or "", port, tasks[name].ports)) do all[#all + 1] = target end
+  local target = #all > 0 and all[math.random(#all)] or nil
+  if not hold or os.time() >= hold.ends then return target end
+  if target and listens(hold.probes, target) and copies == latest.copies[name] then return target end
+  return nil, hold
+end
+
+local function has_room()
+  local count = 0
+  for _, hold in pairs(latest.holds) do count = count + hold.waiting end
+  return count < MOST_HELD
+end
+
+local read_at = 0
+
+-- Nobody notifies a process that a reload has replaced, so the held requests look at the files themselves.
+local function look_after(ms, name, port)
+  core.msleep(ms)
+  if now_ms() - read_at >= LOOK_MS // 4 then
+    read_at = now_ms()
+    read_latest()
+  end
+  return target_or_hold(name, port)
+end
+
+-- HAProxy may drop an action whose client has gone. That request then counts as waiting until its hold ends.
+core.register_action("hold", { "http-req" }, function(txn)
+  local name, port = txn.f:be_name():match("^(.+):(%d+):")
+  local target, hold = target_or_hold(name, port)
+  if hold and has_room() then
+    local first = hold
+    first.waiting = first.waiting + 1
+    while hold and os.time() < first.ends do
+      target, hold = look_after(LOOK_MS, name, port)
+      if target then
+        first.released = math.max(first.released + RELEASE_MS, now_ms())
+        target, hold = look_after(first.released - now_ms() + 1, name, port)
+      end
+    end
+    first.waiting = first.waiting - 1
+  end
+  txn:set_var("txn.copy", target or "none")
+end)
 
 -- From HAProxy 2.9 on, a server gets its new address a moment later. Its first check could come before that, and mark it as down.
 local unchecked = {}
@@ -108,7 +194,7 @@ local function lacks_address(server) return server:get_addr():match("^0%.0%.0%.0
 
 core.register_init(function() -- before the first request
   find_tasks()
-  follow_all(false)
+  follow_all(read_latest(), false)
   for backend, slot in pairs(slots) do
     for id in pairs(slot.used) do
       local server = core.backends[backend].servers[id]
@@ -128,8 +214,12 @@ core.register_task(function()
 end)
 
 -- Unlike a task or an action, a fetch is never interrupted by another one.
-core.register_fetches("follow", function()
-  follow_all(true)
+core.register_fetches("follow", function(txn)
+  local files = read_latest()
+  -- Other threads go on meanwhile, so a hold begins before the servers change, and ends afterwards.
+  txn:set_var("proc.held", (txn:get_var("proc.held") or "") .. files.held)
+  follow_all(files, true)
+  txn:set_var("proc.held", files.held)
   return copies_id or "none"
 end)
 core.register_fetches("copy", function(txn)

@@ -1,0 +1,143 @@
+import { Drains } from "../../../agent/feed/drains";
+import { followFeed } from "../../../agent/feed/follow";
+import { COMMANDS } from "../../../launcher/commands";
+import type { Command, LauncherClient } from "../../../launcher/commands/command";
+import type { Topic } from "../../../launcher/feed/messages";
+import type { Tables } from "../../../launcher/feed/table";
+import { LABELS } from "../../../launcher/model/definition";
+import { HOLDS, REPLICAS } from "../../../launcher/routes/tables";
+import { ProtectedAgent, SECRET_FILE } from "../../agent/protection/protected-agent";
+import { RunningLauncher } from "../daemon/running-launcher";
+import { RoutedHost } from "../routes/routed-host";
+import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
+
+const [OLD, NEW] = ["web-1-20260101000000", "web-1-20260102000000"];
+const DRAIN_SEC = 6;
+
+let host: RunningLauncher;
+let labels: Record<string, string>;
+/** What the router does with requests, after each change. */
+let history: string[];
+/** Until when the router and the task's agent see connections, by `Clock.elapsed`. */
+let busy: Record<Topic, number>;
+
+async function note(tables: Tables): Promise<void> {
+  const replicas = tables.get(REPLICAS);
+  const state = replicas?.get("web")?.includes(" ")
+    ? "serves"
+    : tables.get(HOLDS)?.has("web")
+      ? "holds"
+      : "503";
+  if (replicas !== undefined && history[history.length - 1] !== state) history.push(state);
+}
+
+async function start(ports = "80"): Promise<void> {
+  [host, history, busy] = [new RunningLauncher(), [], { routes: 0, network: 0 }];
+  labels = { [LABELS.routes]: `${DRAIN_SEC} ${ports}`, [LABELS.update]: "STOP_FIRST" };
+  RoutedHost.prototype.setUpRouter.call(host);
+  host.processes.run = async () => ({ code: 0, stdout: "", stderr: "" });
+  host.onExecute = () => undefined;
+  host.files.put(SECRET_FILE, "secret");
+  host.files.put(`${host.paths.tasks}/web.routes`, 'web {"routes":[]}\n');
+  host.files.put(`${host.paths.tasks}/web.amendment`, '{"address":{}}');
+  host.install(definitionOf(OLD, labels));
+  host.state = masterState([frameworkJson("old", taskJson(OLD, { healthy: true, labels }))], {
+    slaves: [agentJson(1, { resources: { "level-3": 1 } })],
+  });
+  const agent = new ProtectedAgent("10.0.1.1", host);
+  agent.files.put(`${host.paths.routerSettings}/secret`, "secret\n");
+  for (const topic of ["routes", "network"] as const) {
+    const drains = new Drains(host.clock, async (all) => (host.clock.elapsed() < busy[topic] ? [] : all));
+    followFeed(agent.machine(), topic, [() => ({ apply: note })], undefined, { drains });
+  }
+  await host.start(30);
+}
+
+/** Runs a command that notifies the launcher's process. */
+function run(name: string, ...args: string[]): Promise<unknown> {
+  const [command, launcher] = [COMMANDS[name] as Command, host.client as LauncherClient];
+  return host.run(name, { ...command, run: (context) => command.run({ ...context, launcher }, args) }, args);
+}
+
+const restart = () => run("restart-copy", "web-1");
+
+async function update(): Promise<void> {
+  host.install(definitionOf(NEW, { ...labels, [LABELS.definition]: "h2" }));
+  await host.client?.reload("web");
+  await host.clock.pass(60, () => host.tornDown.length > 0);
+}
+
+async function addTask(id: string, more: Parameters<typeof taskJson>[1]): Promise<void> {
+  host.add(frameworkJson("new", taskJson(id, { labels, address: "10.32.0.3", ...more })));
+  await host.pass(5);
+}
+
+/** How long something takes while connections stay open for these seconds. */
+async function secondsOf(work: () => Promise<unknown>, routes: number, network: number): Promise<number> {
+  const began = host.clock.elapsed();
+  busy = { routes: began + routes, network: began + network };
+  await work();
+  return Math.floor(host.clock.elapsed() - began);
+}
+
+describe.each([
+  ["an update", update, NEW, { hash: "h2" }],
+  ["a restart", restart, OLD, {}],
+])("%s", (_, change, next, version) => {
+  it.each([
+    ["for nothing without requests", "80", 0, 99, 0],
+    ["for the last request", "80", 2, 0, 2],
+    ["at most for drainSec", "80", 99, 0, DRAIN_SEC],
+    ["for the clients of a published port", "80,tcp/5432", 0, 3, 3],
+  ])("waits %s", async (_title, ports, routes, network, expected) => {
+    await start(ports);
+
+    expect([await secondsOf(change, routes, network), host.tornDown]).toEqual([expected, ["old"]]);
+  });
+
+  it("has the router hold requests until the next task serves", async () => {
+    await start();
+    await change();
+    await addTask(next, { ...version, healthy: true });
+
+    expect(history).toEqual(["serves", "holds", "serves"]);
+  });
+});
+
+test("a task waits for the clients of its fixed address if another replica takes new ones", async () => {
+  await start();
+  const other = "web-2-20260101000000";
+  host.install(definitionOf(other, labels));
+  await host.client?.reload("web");
+  await addTask(other, { healthy: true });
+
+  expect([await secondsOf(restart, 0, 3), history]).toEqual([3, ["serves"]]);
+});
+
+test.each([
+  ["the time is up", () => host.pass(35)],
+  ["the service is stopped", () => run("pause-service", "web")],
+  [
+    "the next task crashes",
+    () => addTask(OLD, { state: "TASK_STARTING" }).then(() => host.update("new", "TASK_FAILED")),
+  ],
+])("a hold ends when %s", async (_, happen) => {
+  await start();
+  await restart();
+  await happen();
+  await host.pass(1);
+
+  expect(history).toEqual(["serves", "holds", "503"]);
+});
+
+test.each([
+  ["crashes", async () => host.update("old", "TASK_FAILED")],
+  ["is stopped", () => run("pause-service", "web")],
+  ["is removed", () => run("stop-service", "web")],
+])("no request waits for a service that %s", async (_, happen) => {
+  await start();
+  await happen();
+  await host.pass(1);
+
+  expect(history).toEqual(["serves", "503"]);
+});

@@ -1,0 +1,164 @@
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { mkdirSync, symlinkSync } from "node:fs";
+import { createServer } from "node:net";
+import { dirname } from "node:path";
+import { networkFile } from "../../../agent/network/containers";
+import { idleTasks } from "../../../agent/network/idle-tasks";
+import { withoutRequests } from "../../../agent/routes/open-requests";
+import { nodeMachine } from "../../../agent/system/node-machine";
+import { PrivateNetwork } from "./private-network";
+import { becomes } from "./router-machine";
+import { RunningRouter, sha256 } from "./running-router";
+
+const port = 3000;
+/** In place of 1,000, which take seconds. */
+const MOST_HELD = 20;
+const LUA = "opt/cdktf-mesos/router/lib/copies.lua";
+const SITE = "http://web.lan";
+
+let network: PrivateNetwork;
+let router: RunningRouter;
+let count = 0;
+
+const newAddress = (): string => `127.0.1.${++count}`;
+const lineOf = (address: string): string[] => [`web ${address} ${port} web-1`];
+const newHold = (seconds = 60) => ({ web: { id: `${++count}`, seconds } });
+const post = (path = "/", body = Buffer.from("text")) => router.ask(SITE + path, { method: "POST", body });
+
+/** Each call has other routes. */
+function reload(): Promise<void> {
+  const line = (task: string, host: string) =>
+    `${task} ${JSON.stringify({ copies: 1, routes: [{ host, path: "", port, certificate: "none", page: "Back soon" }] })}\n`;
+  return router.serve(line("web", "web.lan") + line("we", "we.lan") + line("more", `${++count}.lan`));
+}
+
+/** Waits until the newest process has this many requests for `web`. */
+function untilWaiting(requests: number): Promise<void> {
+  const ask = `curl --silent --unix-socket "$ROUTER_RUN/private/statistics.sock" 'http://router/;csv'`;
+  const current = async () => /^web:.*?,BACKEND,\d+,\d+,(\d+)/m.exec(await router.machine.output(ask))?.[1];
+  return becomes(current, `${requests}`);
+}
+
+/** Starts a replica, and returns the list of the paths that it gets. */
+async function startReplica(address: string): Promise<string[]> {
+  const paths: string[] = [];
+  (await router.startCopy(address, address, port)).on("request", ({ url = "" }) => paths.push(url));
+  return paths;
+}
+
+beforeAll(async () => {
+  network = await PrivateNetwork.create("haproxy");
+  router = new RunningRouter(network, {});
+  router.machine.write(LUA, router.machine.read(LUA).replace("MOST_HELD = 1000", `MOST_HELD = ${MOST_HELD}`));
+  await reload();
+});
+afterAll(() => {
+  network.remove();
+  router.machine.remove();
+});
+
+test("requests wait through a reload until the next replica listens, which gets each once", async () => {
+  const [hold, address, large] = [newHold(), newAddress(), randomBytes(20e6)];
+  await router.use(["web"], hold);
+  const answers = [post("/a", large), post("/b")];
+  await untilWaiting(2);
+  await reload();
+  answers.push(router.ask(`${SITE}/c`));
+  await untilWaiting(1);
+  await router.use(lineOf(address), hold);
+  answers.push(post("/d"), post("/e"), post("/f"));
+  await untilWaiting(4);
+
+  const paths = await startReplica(address);
+
+  const all = await Promise.all(answers);
+  expect(all.map(({ status }) => status)).toEqual(Array(6).fill(200));
+  expect(all[0]?.body).toBe(sha256(large));
+  expect(paths.sort().join("")).toBe("/a/b/c/d/e/f");
+});
+
+test("requests get the page when their service is stopped, and those of other services never wait", async () => {
+  await router.use(["web"], newHold());
+  const answer = post();
+  await untilWaiting(1);
+  expect((await router.ask("http://we.lan")).status).toBe(503);
+
+  await router.use(["web"]);
+
+  expect(await answer).toMatchObject({ status: 503, body: "Back soon" });
+});
+
+test("a hold ends without the launcher", async () => {
+  await router.use(["web"], newHold(1));
+
+  expect([(await post()).status, (await post()).status]).toEqual([503, 503]);
+});
+
+test("only a limited number of requests wait", async () => {
+  const [hold, address] = [newHold(), newAddress()];
+  const paths = await startReplica(address);
+  await router.use(["web"], hold);
+  const answers = Array.from({ length: MOST_HELD }, (_, at) => post(`/${at}`));
+  await untilWaiting(MOST_HELD);
+
+  expect((await post()).status).toBe(503);
+  await router.use(lineOf(address), hold);
+
+  expect((await Promise.all(answers)).filter(({ status }) => status !== 200)).toEqual([]);
+  expect([paths.length, new Set(paths).size]).toEqual([MOST_HELD, MOST_HELD]);
+});
+
+test("a drain ends with the last open request, even that of a replaced process", async () => {
+  const drain = { id: "1", address: newAddress(), seconds: 5 };
+  await startReplica(drain.address);
+  await router.use(lineOf(drain.address));
+  const kept = await network.connect(80);
+  kept.write("GET / HTTP/1.1\r\nHost: web.lan\r\n\r\n");
+  await once(kept, "data");
+  const socket = await router.upgrade(SITE);
+  await reload();
+  await router.use(["web"]);
+
+  expect(await withoutRequests(router.agent, [drain])).toEqual([]);
+  socket.destroy();
+
+  await becomes(() => withoutRequests(router.agent, [drain]), [drain]);
+  kept.destroy();
+});
+
+test("a task is idle while it has no client and no port of UDP", async () => {
+  const task = await PrivateNetwork.create();
+  const agent = nodeMachine(router.machine.directory);
+  const [program = "", ...enter] = task.enter.split(" ");
+  const run: typeof agent.processes.run = (name, args, options) =>
+    agent.processes.run(program, [...enter, name, ...args], options);
+  const drains = ["own", "missing"].map((container) => ({
+    id: container,
+    container,
+    address: "",
+    seconds: 5,
+  }));
+  const idle = async () =>
+    (await idleTasks({ ...agent, processes: { ...agent.processes, run } }, drains)).map(({ id }) => id);
+  try {
+    mkdirSync(dirname(networkFile(agent, "own")), { recursive: true });
+    symlinkSync("/proc/self/ns/net", networkFile(agent, "own"));
+    await run("ip", ["address", "add", "192.0.2.2", "dev", "lo"]);
+    await task.serve(createServer(), "0.0.0.0", port);
+    const check = await task.connect(port);
+    expect(await idle()).toEqual(["own"]);
+    check.destroy();
+
+    const client = await task.connect(port, "192.0.2.2", "192.0.2.2");
+    expect(await idle()).toEqual([]);
+    client.destroy();
+    await becomes(idle, ["own"]);
+
+    const udp = await task.bindUdp("0.0.0.0");
+    expect(await idle()).toEqual([]);
+    udp.close();
+  } finally {
+    task.remove();
+  }
+});

@@ -1,0 +1,17 @@
+import type { Rows } from "../../launcher/feed/table";
+import type { Hold } from "../../launcher/routes/tables";
+
+/** Gives each hold an end by this agent's clock, so that it ends even if no launcher answers any more. */
+export class HoldLines {
+  /** By the ids of the holds, in seconds since 1970. */
+  private ends = new Map<string, number>();
+
+  /** The lines `SERVICE until TIME`, which `copies.lua` reads with the replicas. */
+  public of(holds: Rows<Hold> | undefined, now: number): string {
+    const all = [...(holds ?? [])];
+    this.ends = new Map(
+      all.map(([, { id, seconds }]) => [id, this.ends.get(id) ?? Math.ceil(now + seconds)]),
+    );
+    return all.map(([service, { id }]) => `${service} until ${this.ends.get(id)}\n`).join("");
+  }
+}
