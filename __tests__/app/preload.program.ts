@@ -10,7 +10,7 @@ const CACHE = "node_modules/.cache/cdktf-mesos-code";
 let project: string;
 beforeEach(() => {
   project = fs.mkdtempSync(join(tmpdir(), "cdktf-mesos-preload-"));
-  for (const file of ["preload", "stack-traces", "plain-packages", "code-cache"])
+  for (const file of ["preload", "stack-traces", "plain-packages", "cached-modules", "code-cache"])
     fs.cpSync(join(REPOSITORY, `lib/app/${file}.ts`), join(project, `lib/app/${file}.ts`));
   write(`${CDKTF}/package.json`, '{ "name": "cdktf", "main": "lib/index.js" }');
   write(`${CDKTF}/lib/index.js`, 'exports.word = require("./word");');

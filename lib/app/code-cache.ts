@@ -1,5 +1,14 @@
 import { createHash, type Hash, randomUUID } from "node:crypto";
-import { mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  accessSync,
+  constants,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { cachedDataVersionTag, deserialize, serialize } from "node:v8";
 import { Script } from "node:vm";
@@ -25,14 +34,16 @@ export class CodeCache {
 
   /**
    * @param packages the folder `node_modules`
+   * @param folder the name of the cache in it
    * @param compiler a text that changes whenever the same source would give other code
    */
   constructor(
     private readonly packages: string,
+    folder: string,
     compiler: string,
   ) {
     // V8's flags are part of the tag.
-    this.file = join(packages, ".cache/cdktf-mesos-code", `${process.version}-${cachedDataVersionTag()}`);
+    this.file = join(packages, ".cache", folder, `${process.version}-${cachedDataVersionTag()}`);
     this.compiler = createHash("sha256").update(compiler);
     this.entries = readEntries(this.file);
   }
@@ -56,14 +67,24 @@ export class CodeCache {
   /** Writes the file, if anything is new. Call this last, because V8 compiles a function only when it first runs. */
   public save(): void {
     try {
-      // After a run with sudo, root's files would keep the owner from installing packages.
-      if (this.unsaved.size === 0 || statSync(this.packages).uid !== (process.getuid?.() ?? 0)) return;
+      if (this.unsaved.size === 0 || !canCacheIn(this.packages)) return;
       mkdirSync(dirname(this.file), { recursive: true });
       for (const [entry, script] of this.unsaved) entry.bytecode = script.createCachedData();
       replaceFile(this.file, serialize(this.entries));
     } catch {
       // The folder is read-only, or the disk is full.
     }
+  }
+}
+
+/** Whether this process may save a cache in a folder `node_modules`. */
+export function canCacheIn(packages: string): boolean {
+  try {
+    accessSync(packages, constants.W_OK);
+    // After a run with sudo, root's files would keep the owner from installing packages.
+    return statSync(packages).uid === (process.getuid?.() ?? 0);
+  } catch {
+    return false;
   }
 }
 

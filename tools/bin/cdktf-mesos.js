@@ -1,4 +1,4 @@
 #!/usr/bin/env node
 // Runs the TypeScript sources directly, so there is no build that could be stale.
-require("tsx/cjs");
+require("../loader");
 require("./program.ts").main();

@@ -1,4 +1,4 @@
 #!/usr/bin/env node
 // An alias of cdktf-mesos.
-require("tsx/cjs");
+require("../loader");
 require("./program.ts").main();

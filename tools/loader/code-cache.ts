@@ -1,0 +1,1 @@
+../../lib/app/code-cache.ts

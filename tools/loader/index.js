@@ -1,0 +1,17 @@
+/** Lets Node load the TypeScript of the commands. Their compiled code is cached by a hash of each source, so it is never stale. */
+"use strict";
+const { join } = require("node:path");
+
+const TOOLS = join(__dirname, "../");
+const PACKAGES = join(require.resolve("tsx/package.json"), "../..");
+
+require("tsx/cjs");
+try {
+  // Without a place for that cache, tsx is faster, because it has one in the temporary folder.
+  if (require("./code-cache.ts").canCacheIn(PACKAGES))
+    require("./cached-modules.ts").cacheModules(PACKAGES, "cdktf-mesos-commands", (file) =>
+      file.startsWith(TOOLS) && file.endsWith(".ts") ? file.slice(TOOLS.length) : undefined,
+    );
+} catch {
+  // Those two files are links, which a clone from Windows lacks. The program must still start, to report such a clone.
+}
