@@ -9,6 +9,7 @@ import { sendRawLine } from "./progress/raw-lines";
 import type { Session, SessionOptions } from "./session";
 import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 import { askAgents, askMasters, summarize, summaryLines } from "./summary";
+import type { askCluster } from "./summary/masters";
 
 /** Options of commands that change something. */
 export interface ApplyOptions extends SessionOptions {
@@ -16,11 +17,16 @@ export interface ApplyOptions extends SessionOptions {
 }
 
 /** Prints a plan in our terms, after Terraform's own if the user has asked for that. */
-export async function showPlan(planned: PlannedStack, { verbose }: SessionOptions): Promise<void> {
+export async function showPlan(
+  planned: PlannedStack,
+  { verbose }: SessionOptions,
+  ask?: typeof askCluster,
+): Promise<void> {
   if (verbose) planned.lines.map(withConstructPaths(planned.template)).forEach(print);
-  summaryLines(planned.name, summarize(planned, await askMasters(planned), await askAgents(planned))).forEach(
-    print,
-  );
+  summaryLines(
+    planned.name,
+    summarize(planned, await askMasters(planned, ask), await askAgents(planned)),
+  ).forEach(print);
 }
 
 /** @throws Error unless the user answers yes */

@@ -88,19 +88,21 @@ export async function deployStacks(
     if (planned.plan === undefined) return showPlan(planned, options);
     const steps: PlanSteps = {
       approve: async (part) => {
-        await showPlan(part, options);
+        await showPlan(part, options, moves.askOnce);
         await early.drop();
         if (options.forRun) refuseMoreThanTasks(part, commandLine(names, options));
         if (options.needsQuestion?.(part) ?? true) await confirm(`Deploy ${runner.name}?`, options, signal);
       },
-      apply: (part) => withPins(part.pins ?? [], () => applyPlan(session, runner, part, options, hear)),
+      apply: async (part) => {
+        await withPins(part.pins ?? [], () => applyPlan(session, runner, part, options, hear));
+        moves.changed();
+      },
     };
     await steps.approve(planned);
     await (planner.isPart(runner)
       ? steps.apply(planned)
       : applyPreparedFirst(runner, planned, steps, signal));
     results.changed(runner.name);
-    moves.changed();
   };
   const deployed: DeployedStack[] = [];
   try {

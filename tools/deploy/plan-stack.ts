@@ -47,6 +47,7 @@ export class StackPlanner {
    * @throws Error if a service would lose its data
    */
   public async first(runner: StackRunner, signal = this.session.stop.signal): Promise<PlannedStack> {
+    if (this.options.start !== false) this.moves.askEarly(runner);
     const planned = await runner.plan(false, signal, [], this.isPart(runner) ? [] : this.repaired(runner));
     await refuseLostData(planned);
     return planned;

@@ -1,4 +1,5 @@
 /** The first steps of `deploy`, `diff` and `destroy`. This file imports little, so that the synth begins soon. */
+import { createRequire } from "node:module";
 import { useFolder } from "../stacks/folder-lock";
 import { outputFolder, stackFolder, stackNames } from "../stacks/stack-files";
 import { refuseRenamed } from "../stacks/stale-stacks";
@@ -9,6 +10,8 @@ import { awaitStopped } from "../terraform/interrupted-terraform";
 import type { ApplyOptions } from "./apply";
 import type { SessionOptions } from "./session";
 
+const require = createRequire(__filename);
+
 /** @throws Error if nobody could confirm a plan */
 export function requireTerminal({ autoApprove }: ApplyOptions): void {
   if (autoApprove || process.stdin.isTTY) return;
@@ -16,24 +19,29 @@ export function requireTerminal({ autoApprove }: ApplyOptions): void {
 }
 
 /**
- * Synthesizes the project in the current folder, and loads the rest of a command meanwhile.
+ * Synthesizes the project in the current folder, and meanwhile logs in and loads the rest of a command.
  *
  * @returns what `load` has returned
  * @throws Error with the program's output, if the synth fails
  */
-export async function afterSynth<T>({ skipSynth }: SessionOptions, load: () => T): Promise<T> {
+export async function afterSynth<T>(options: SessionOptions, load: () => T): Promise<T> {
   const project = process.cwd();
   requireSimulatedShell(project);
   // before the synth, which reads the states
   for (const name of stackNames(project)) await awaitStopped(stackFolder(project, name));
-  if (skipSynth) {
+  if (options.skipSynth) {
     refuseRenamed(project);
     settledProjects.add(project);
     useFolder(outputFolder(project));
     return load();
   }
   progress("synthesizing the stacks");
-  const [notes, loaded] = await Promise.all([synthesizeInBackground(project), Promise.resolve().then(load)]);
+  const meanwhile = async () => {
+    const { logInEarly } = require("./early-login") as typeof import("./early-login");
+    return { awaitLogins: await logInEarly(project, options), loaded: load() };
+  };
+  const [notes, { awaitLogins, loaded }] = await Promise.all([synthesizeInBackground(project), meanwhile()]);
   notes.forEach(progress);
+  await awaitLogins();
   return loaded;
 }

@@ -2,13 +2,16 @@
  * Finds the services and jobs whose move between stacks was undone or abandoned halfway, and the services that were scaled by hand.
  * No Terraform state shows that, so it asks the masters, even for a stack without changes.
  */
+import { clusterOf } from "../cluster-client/deployed-cluster";
 import { leftRemark } from "../cluster-client/left-tasks";
-import type { ClusterOutput } from "../cluster-client/outputs/cluster-outputs";
+import { ownOutputs, type StackOutputs } from "../cluster-client/outputs/cluster-outputs";
+import { outputsInLocalState } from "../stacks/local-state";
 import { hasStack, readStack, stackFolder } from "../stacks/stack-files";
 import { allResourcesOf, type Template } from "../stacks/template";
 import { progress } from "../terminal/print";
 import { shellWord } from "../terminal/shell-word";
 import { deployedClusters } from "./deployed-clusters";
+import { canLogInEarly } from "./early-login";
 import type { Session } from "./session";
 import type { PlannedStack } from "../terraform/stack-runner";
 import { uploadsAmendments } from "./summary/amendments";
@@ -67,22 +70,43 @@ export class UnfinishedMoves {
     for (const [key, text] of this.warnings) if (!this.stopped.has(key)) progress(`warning: ${text}`);
   }
 
+  /** Begins to ask the masters in a stack's local state, so that they answer while Terraform plans. */
+  public askEarly({ name, folder }: Pick<PlannedStack, "name" | "folder">): void {
+    const used = this.clustersOf(name);
+    if (used.length === 0) return;
+    try {
+      for (const output of ownOutputs((outputsInLocalState(folder) ?? {}) as StackOutputs))
+        if (used.includes(output.name) && canLogInEarly(clusterOf(output, folder)))
+          void this.askOnce(output, folder);
+    } catch {
+      // The plan reports a damaged state.
+    }
+  }
+
+  /** Asks the masters of a cluster, unless they were asked since the last apply. */
+  public readonly askOnce: typeof askCluster = (output, folder) => {
+    const masters = output.masters.map(({ host, instance_id: id }) => [host, id]);
+    const key = JSON.stringify([output.name, masters, output.bastion]);
+    const answer = this.asked.get(key) ?? askCluster(output, folder);
+    this.asked.set(key, answer);
+    return answer;
+  };
+
   private async ask({ name, folder, plan }: PlannedStack): Promise<Answers> {
-    // With `forget`, no resource contacts the masters at its end.
-    const used = (this.program.get(name) ?? []).filter((one) => scriptCall(one, "on-masters") !== undefined);
+    const used = this.clustersOf(name);
     if (used.length === 0) return new Map();
     const clusters = await deployedClusters({ folder, plan }, this.session.stop.signal);
     const answers = clusters
-      .filter((output) => used.some(({ cluster }) => cluster === output.name))
+      .filter((output) => used.includes(output.name))
       .map(async (output) => [output.name, await this.askOnce(output, folder)] as const);
     return new Map(await Promise.all(answers));
   }
 
-  private askOnce(output: ClusterOutput, folder: string): Promise<Declarations | undefined> {
-    const key = JSON.stringify([output.name, output.masters.map(({ host }) => host), output.bastion]);
-    const answer = this.asked.get(key) ?? askCluster(output, folder);
-    this.asked.set(key, answer);
-    return answer;
+  private clustersOf(stack: string): (string | undefined)[] {
+    // With `forget`, no resource contacts the masters at its end.
+    return (this.program.get(stack) ?? [])
+      .filter((one) => scriptCall(one, "on-masters") !== undefined)
+      .map(({ cluster }) => cluster);
   }
 }
 

@@ -13,9 +13,9 @@ import { changedTriggers, stoppedBy } from "./tasks";
 const COMMAND = `if [ -d ${LAUNCHER_DIRECTORY} ]; then ${launcherScript("list-declarations")}; else echo '[]'; fi`;
 
 /** Asks the masters of each cluster on which a plan changes services or jobs. It changes nothing there, and never fails. */
-export async function askMasters(planned: PlannedStack): Promise<Answers> {
+export async function askMasters(planned: PlannedStack, ask = askCluster): Promise<Answers> {
   const answers = clustersToAsk(planned).map(
-    async (output) => [output.name, await askCluster(output, planned.folder)] as const,
+    async (output) => [output.name, await ask(output, planned.folder)] as const,
   );
   return new Map(await Promise.all(answers));
 }
