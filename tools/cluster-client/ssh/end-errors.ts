@@ -1,5 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import type { Readable } from "node:stream";
+import { SSH_COULD_NOT_CONNECT } from "./ssh-args";
 
 const CHECK_MS = 100;
 
@@ -16,5 +17,7 @@ export function endingErrors<T extends ChildProcess & { readonly stderr: Readabl
   };
   // Node reads its pipes between timers and immediates.
   const later = (): void => void setTimeout(() => setImmediate(check), CHECK_MS).unref();
-  return ssh.once("exit", (code) => code === 0 || later());
+  return ssh.once("exit", (code) => {
+    if (code === null || code === SSH_COULD_NOT_CONNECT) later();
+  });
 }
