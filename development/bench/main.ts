@@ -5,6 +5,8 @@ import { ignoreClosedOutput } from "../../tools/terminal/closed-output";
 import { type Findings, verdictTable } from "./goal";
 import { measureAgents } from "./agents/agents";
 import { measureBoot } from "./boot/boot";
+import { measureCompose } from "./compose/compose";
+import { COMPOSE_OPTIONS, selectionOf } from "./compose/selection";
 import { measureIsolation } from "./isolation/isolation";
 import { measureJobs } from "./jobs/jobs";
 import { measureLaunch } from "./launch";
@@ -23,6 +25,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   launch: measureLaunch,
   launcher: measureLauncher,
   update: measureUpdate,
+  compose: () => measureCompose(selectionOf(process.argv)),
   boot: measureBoot,
   agents: measureAgents,
   jobs: measureJobs,
@@ -36,13 +39,15 @@ const ALIASES: Readonly<Record<string, string>> = { routes: "agents" };
 const USUAL = ["synth", "launch", "update"];
 
 async function main(args: readonly string[]): Promise<void> {
+  const ofCompose = args.includes("compose") ? COMPOSE_OPTIONS : [];
   const known = [
     ...Object.keys({ ...PARTS, ...ALIASES }),
     "--write",
     ...PROGRAM_OPTIONS.map((one) => `${one}PATH`),
+    ...ofCompose.map((one) => `${one}…`),
   ];
   const unknown = args.find(
-    (arg) => !known.includes(arg) && !PROGRAM_OPTIONS.some((one) => arg.startsWith(one)),
+    (arg) => !known.includes(arg) && ![...PROGRAM_OPTIONS, ...ofCompose].some((one) => arg.startsWith(one)),
   );
   if (unknown !== undefined) {
     throw new Error(`arguments must be of ${known.join(", ")}, got ${JSON.stringify(unknown)}`);

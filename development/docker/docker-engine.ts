@@ -12,7 +12,7 @@ import { type CommandRun, outputOf } from "../../tools/simulation/project/comman
 const INSTALL = "../../../development/docker/bin/install-engine";
 
 /** It exists only in the engine's namespaces, which have a /run of their own. */
-const SOCKET = "/run/private-docker/docker.sock";
+export const SOCKET = "/run/private-docker/docker.sock";
 
 const START_SEC = 120;
 
@@ -63,9 +63,9 @@ export class DockerEngine {
   ) {}
 
   /** Runs a line of Bash on its host, where `docker` and `docker compose` use this engine. */
-  public run(line: string, folder = this.directory): Promise<CommandRun> {
+  public run(line: string, folder = this.directory, onLine?: (line: string) => void): Promise<CommandRun> {
     const argv = ["env", "--chdir", folder, "bash", "-c", line];
-    return outputOf(this.network.start(argv, { env: this.env, stdio: ["ignore", "pipe", "pipe"] }));
+    return outputOf(this.network.start(argv, { env: this.env, stdio: ["ignore", "pipe", "pipe"] }), onLine);
   }
 
   /** Kills the engine and its containers, and removes their control groups and files. */

@@ -82,7 +82,7 @@ export async function deployUpdate(
 }
 
 /**
- * Runs a command through npx, as users do, and prints a dot as progress.
+ * Runs a command through npx, as users do.
  *
  * @throws Error with the end of its output, if it fails
  */
@@ -98,7 +98,6 @@ export async function deploy(project: RehearsedProject, command: readonly string
   const { code, output } = await outputOf(child);
   const end = Date.now();
   if (code !== 0) throw new Error(`${command.join(" ")} exited with ${code}:\n${output.slice(-4000)}`);
-  process.stderr.write(".");
   return { begin, end, created: resourceIds(project).filter((id) => !before.has(id)).length };
 }
 

@@ -35,6 +35,7 @@ async function deployInTurn(project: RehearsedProject): Promise<UpdateResults> {
     const name = version % 2 === 1 ? "ours" : "cdktf";
     const unchanged = await deployUnchanged(project, DEPLOYS[name]);
     times[name].push({ unchanged, ...(await deployUpdate(project, DEPLOYS[name], version)) });
+    process.stderr.write(".");
   }
   return { ours: medianOf(times.ours), cdktf: medianOf(times.cdktf) };
 }

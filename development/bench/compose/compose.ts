@@ -1,0 +1,92 @@
+import { spawnSync } from "node:child_process";
+import { requirePrograms } from "../../../tools/simulation/rehearsal/needed-programs";
+import type { Findings } from "../goal";
+import { Application, packBase } from "./application";
+import { composeFindings, type Sample } from "./compose-report";
+import { dockerSide } from "./docker-side";
+import { measureNpx } from "./npx";
+import { rehearsedSide } from "./rehearsed-side";
+import {
+  CHANGES,
+  GOAL_LATENCY,
+  GOAL_REQUESTS,
+  READS,
+  type Selection,
+  type SideName,
+  type SideStep,
+  VOLUME_STEPS,
+} from "./selection";
+import type { Side } from "./side";
+import { PLAYS } from "./steps";
+import { progress, Workspace } from "./workspace";
+
+/** Compares our commands with those of an earlier release, and with Docker Compose over SSH. */
+export async function measureCompose(selection: Selection): Promise<Findings> {
+  const { steps, sides, rounds } = selection;
+  requirePrograms();
+  // The home of a rehearsal is empty, so npx would ask its registry for a newer npm.
+  process.env.npm_config_update_notifier = "false";
+  const samples = steps.some((step) => step !== "npx")
+    ? await Workspace.use((workspace) => compareSides(workspace, selection))
+    : [];
+  const npx =
+    steps.includes("npx") && sides.includes("now")
+      ? await Workspace.use((workspace) => measureNpx(workspace, rounds))
+      : undefined;
+  return composeFindings(samples, npx);
+}
+
+/** The sides take turns at each step, so that a slow moment of the machine affects all of them alike. */
+async function compareSides(workspace: Workspace, selection: Selection): Promise<Sample[]> {
+  const sides = await startSides(workspace, selection.sides);
+  const isChosen = (step: SideStep): boolean => selection.steps.includes(step);
+  const play = async (
+    title: string,
+    steps: readonly SideStep[],
+    latency: number,
+    requests = 0,
+  ): Promise<Sample[]> => {
+    progress(`${title}, at ${latency} ms`);
+    const played: Sample[] = [];
+    for (const step of steps)
+      for (const [name, side] of sides) {
+        side.link.roundTripMs = latency;
+        side.link.connections = 0;
+        const outcome = await PLAYS[step]({ workspace, side, requests });
+        const logins = side.link.connections;
+        progress(`  ${step}, ${name}: ${outcome.seconds.toFixed(2)} s, logins: ${logins}`);
+        played.push({ side: name, step, latency, logins, ...outcome });
+      }
+    return played;
+  };
+  const samples = await play(
+    "the first deploy",
+    ["first"],
+    isChosen("first") ? Math.max(...selection.latencies) : 0,
+  );
+  await play("filling the caches", READS.filter(isChosen), 0);
+  for (const latency of selection.latencies) {
+    const hasGoals = latency === GOAL_LATENCY;
+    const rounds = selection.rounds ?? (hasGoals ? 2 : 1);
+    const requests = hasGoals ? Math.ceil(GOAL_REQUESTS / VOLUME_STEPS.length / rounds) : 0;
+    const steps = [...READS, ...CHANGES].filter(isChosen);
+    for (let round = 1; round <= rounds; round++)
+      samples.push(...(await play(`round ${round} of ${rounds}`, steps, latency, requests)));
+  }
+  return samples;
+}
+
+async function startSides(workspace: Workspace, names: readonly SideName[]): Promise<Map<SideName, Side>> {
+  if (process.getuid?.() !== 0) throw new Error("the part compose needs root; run it with sudo");
+  if (spawnSync("buildah", ["--version"]).status !== 0)
+    throw new Error("the part compose needs buildah; run: sudo apt-get install buildah");
+  const base = await packBase(workspace.folder("base"));
+  const sides = new Map<SideName, Side>();
+  for (const name of names) {
+    progress(`starting the side ${name}`);
+    const application = new Application(workspace.folder(`${name}-shop`), base);
+    if (name === "docker") sides.set(name, await dockerSide(workspace, application));
+    else sides.set(name, await rehearsedSide(workspace, application, name === "now" ? undefined : name));
+  }
+  return sides;
+}

@@ -1,0 +1,84 @@
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { stringify } from "yaml";
+import { fromConda } from "../../../__tests__/support/conda";
+import { makeKeyPair } from "../../../tools/simulation/aws/account/key-pair";
+import { within } from "../../../tools/simulation/lab/within";
+import { forwardPort, joinSockets } from "../../../tools/simulation/project/forward-port";
+import { findProgram } from "../../../tools/terminal/find-program";
+import { shellWord } from "../../../tools/terminal/shell-word";
+import { DockerEngine, SOCKET } from "../../docker/docker-engine";
+import { type Application, PORT, type Service } from "./application";
+import type { Side } from "./side";
+import { SlowLink } from "./slow-link";
+import { progress, verbose, type Workspace } from "./workspace";
+
+const RUN_SSHD = join(__dirname, "../../../__tests__/support/bin/run-sshd");
+
+/** This address and these ports exist only in the engine's own network. */
+const HOST = "192.0.2.11";
+const [LINK_PORT, SSHD_PORT] = [22, 2222];
+const PUBLISHED: Readonly<Record<Service, number>> = { web: 8081, store: 8082 };
+
+/** Starts a private engine behind a real sshd, for Docker Compose over `ssh://`. */
+export async function dockerSide(workspace: Workspace, application: Application): Promise<Side> {
+  const directory = workspace.folder("docker");
+  const engine = workspace.own(await DockerEngine.start({ directory, addresses: [HOST], print: progress }));
+  const home = workspace.folder("ssh");
+  writeSshFiles(home);
+  const link = await startSshd(workspace, engine, home);
+  const publish = (service: Service) => ({ ports: [`${PUBLISHED[service]}:${PORT}`] });
+  const services = { web: publish("web"), store: publish("store") };
+  fs.writeFileSync(join(application.folder, "compose.override.yaml"), stringify({ services }));
+  const urlOf = async (service: Service): Promise<string> => {
+    const dial = () => engine.network.connect(HOST, PUBLISHED[service]).catch(() => undefined);
+    return `${workspace.own(await forwardPort(dial)).url}/${service}`;
+  };
+  const compose = `PATH=${shellWord(home)}:$PATH DOCKER_HOST=ssh://machine@${HOST}${SOCKET} docker compose`;
+  return {
+    application,
+    link,
+    urls: { web: await urlOf("web"), store: await urlOf("store") },
+    deploy: "up --detach",
+    build: "up --detach --build web",
+    run: (words) =>
+      workspace.succeed(`docker compose ${words}`, () =>
+        engine.run(`${compose} ${words}`, application.folder, verbose),
+      ),
+  };
+}
+
+/** Writes the keys of both ends, and an `ssh` that uses them instead of the user's settings. */
+function writeSshFiles(home: string): void {
+  const [host, user] = [makeKeyPair(""), makeKeyPair("")];
+  const ssh = [findProgram("ssh"), "-Fnone", `-i${home}/user`, `-oUserKnownHostsFile=${home}/known_hosts`];
+  const files = {
+    host: host.private,
+    user: user.private,
+    "machine.keys": `${user.public}\n`,
+    known_hosts: `${HOST} ${host.public}\n`,
+    ssh: `#!/bin/sh\nexec ${ssh.map(shellWord).join(" ")} "$@"\n`,
+  };
+  for (const [name, text] of Object.entries(files)) fs.writeFileSync(join(home, name), text, { mode: 0o700 });
+}
+
+/** Starts an sshd that ends with the engine, and returns the link to it. */
+async function startSshd(workspace: Workspace, engine: DockerEngine, home: string): Promise<SlowLink> {
+  const sshd = fromConda("openssh", "openssh=10.5p1", "sshd");
+  const command = ["unshare", "-rm", RUN_SSHD, sshd, home, `${SSHD_PORT}`].map(shellWord).join(" ");
+  let log = "";
+  void engine.run(command, home, (line) => (log += `${line}\n`));
+  await within(30, "the start of sshd", () => {
+    if (!log.includes("Server listening")) throw new Error(log);
+  });
+  const link = new SlowLink();
+  workspace.own(await engine.network.listen(LINK_PORT)).on("connection", (client) =>
+    link.carry(client.setNoDelay(), (server) => {
+      engine.network.connect("127.0.0.1", SSHD_PORT).then(
+        (socket) => joinSockets(server, socket),
+        () => server.destroy(),
+      );
+    }),
+  );
+  return link;
+}

@@ -1,0 +1,94 @@
+import * as fs from "node:fs";
+import { createRequire } from "node:module";
+import type { Socket } from "node:net";
+import { join } from "node:path";
+import type * as projects from "../../../tools/simulation/project/simulated-project";
+import type * as rehearsals from "../../../tools/simulation/rehearsal";
+import { openFront } from "../../../tools/simulation/rehearsal/front";
+import { urlEnvironment } from "../../../tools/terminal/cluster-url";
+import { type Application, PORT } from "./application";
+import { copyProduct, writeProject } from "./product";
+import type { Side } from "./side";
+import { SlowLink } from "./slow-link";
+import { verbose, type Workspace } from "./workspace";
+
+const DEPLOY = "deploy --auto-approve";
+
+/** Each version gets its newest defaults, as a new project does. */
+const program = (folder: string): string => `import { App, TerraformStack } from "cdktf";
+import { ComposeApplication, DefaultsVersion, HostCluster } from "cdktf-mesos";
+
+const app = new App();
+const stack = new TerraformStack(app, "my-app");
+const server = { host: "192.0.2.11" };
+const cluster = new HostCluster(stack, "Mesos", {
+  clusterName: "my-app", masters: [server], agents: [server], defaultsVersion: Object.values(DefaultsVersion).at(-1),
+  ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" }, router: { cidrs: ["0.0.0.0/0"] },
+});
+new ComposeApplication(stack, "Shop", {
+  cluster, files: [${JSON.stringify(folder)}],
+  services: { web: { routes: [{ port: ${PORT} }] }, store: { routes: [{ port: ${PORT}, path: "/store" }] } },
+});
+app.synth();
+`;
+
+/**
+ * Starts a rehearsal of one server.
+ *
+ * @param commit whose library, commands and simulators are used, instead of those in the work tree
+ */
+export async function rehearsedSide(
+  workspace: Workspace,
+  application: Application,
+  commit?: string,
+): Promise<Side> {
+  const name = commit ?? "now";
+  const product = copyProduct(workspace.folder(`${name}-product`), commit);
+  const source = writeProject(workspace.folder(`${name}-source`), product);
+  fs.writeFileSync(join(source, "main.ts"), program(application.folder));
+
+  const load = createRequire(join(product, "tools/simulation/"));
+  const { startRehearsal } = load("./rehearsal/index.ts") as typeof rehearsals;
+  const { SimulatedProject } = load("./project/simulated-project.ts") as typeof projects;
+  const link = new SlowLink();
+  const folderImages = { build: true, print: verbose, env: ownBuilder(workspace.folder(`${name}-images`)) };
+  const project = await workspace.rehearsal(name, async (directory) => {
+    const account = behind(link, await startRehearsal({ directory, connected: true }));
+    return SimulatedProject.start(account, { source, directory, folderImages });
+  });
+  const { url } = workspace.own(await openFront(project.account));
+  const options = { env: urlEnvironment(url), onLine: verbose };
+  return {
+    application,
+    link,
+    urls: { web: `${url}/web`, store: `${url}/store` },
+    deploy: DEPLOY,
+    build: DEPLOY,
+    run: (words) =>
+      workspace.succeed(`cdktf-mesos ${words} (${name})`, () =>
+        project.cdktfMesos(words.split(" "), options),
+      ),
+  };
+}
+
+/** The same account, with its SSH servers at the far end of a link. */
+function behind(link: SlowLink, account: rehearsals.Rehearsal): rehearsals.Rehearsal {
+  return {
+    ...account,
+    sshServerAt: (...place) => {
+      const accept = account.sshServerAt(...place);
+      // the servers of a rehearsal take any stream
+      return accept && ((client) => link.carry(client, (server) => accept(server as Socket)));
+    },
+  };
+}
+
+/** Environment of a buildah that keeps its images in a folder. */
+function ownBuilder(folder: string): NodeJS.ProcessEnv {
+  const storage = join(folder, "storage.conf");
+  fs.writeFileSync(
+    storage,
+    `[storage]\ndriver = "vfs"\ngraphroot = "${folder}/images"\nrunroot = "${folder}/run"\n`,
+  );
+  return { ...process.env, CDKTF_MESOS_BUILDER: "buildah", CONTAINERS_STORAGE_CONF: storage, TMPDIR: folder };
+}
