@@ -298,7 +298,9 @@ it("a later step waits for a service that has only started, rolls it back, and t
 
     const next = new Deploy(story, { db: "slow-1" });
     await next.begin(".");
-    await story.world.sleep(40);
+    // The shutdown, the offers and the pulls take random times.
+    for (let waited = 0; waited < 120 && !story.running.includes("db-1:slow-1"); waited++)
+      await story.world.sleep(1);
     expect(next.said).toContain("deferred db 45");
     expect(story.running).toEqual(["db-1:slow-1"]);
   }));
