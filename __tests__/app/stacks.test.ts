@@ -451,7 +451,7 @@ describe("the stack sock-shop", () => {
     const cluster = "data.terraform_remote_state.State.outputs.cluster";
     const { sockShop: three } = appStacks({ CDKTF_MESOS_MASTER_COUNT: "3" });
     const launchers = Object.values(connectingById(three)).filter(({ triggers }) => "files" in triggers);
-    const logins = launchers.map(({ provisioner: [first] }) => connectionOf(first));
+    const logins = launchers.map(({ provisioner }) => connectionOf(provisioner.at(-1)));
 
     expect(logins.map(({ host, user }, index) => [host, user, launchers[index]?.triggers])).toEqual(
       [0, 1, 2].map((index) => [

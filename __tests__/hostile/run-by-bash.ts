@@ -38,12 +38,15 @@ function apart(script: string): string {
 }
 
 function inlineScripts({ provisioner = [] }: Block): string[] {
-  const scripts = (provisioner as Block[]).flatMap((each) => each["remote-exec"]?.inline?.join("\n") ?? []);
+  const scripts = (provisioner as Block[]).flatMap((each) => {
+    const { BEFORE, AFTER } = each["local-exec"]?.environment ?? {};
+    return [each["remote-exec"]?.inline?.join("\n"), BEFORE, AFTER].filter(Boolean);
+  });
   return scripts.map((script: string) =>
     script
       .replace(/\$\{(?:self\.[\w.]+|terraform_data\.\w+\.id)\}/g, "COMPUTED")
       // Nothing has created the folder of an upload.
-      .replace(/ >(?=\S+\/etc\/owner)/, " "),
+      .replace(/ >(?=\.cdktf-mesos\/)/g, " "),
   );
 }
 

@@ -63,8 +63,8 @@ describe("Join", () => {
               "set -eu",
               "find . -maxdepth 1 -name '.cdktf-mesos-*.sh' -mmin +60 -delete",
               "mkdir -p -m 700 .cdktf-mesos",
-              "grep -qs '\"errors\": \\[\\]' /run/cloud-init/result.json ||",
-              "  sudo timeout 900 cloud-init status --wait >/dev/null || [ $? -ne 1 ] || sudo /opt/cdktf-mesos/bin/boot-node",
+              "grep -qs '\"errors\": \\[\\]' /run/cloud-init/result.json || " +
+                "sudo timeout 900 cloud-init status --wait >/dev/null || [ $? -ne 1 ] || sudo /opt/cdktf-mesos/bin/boot-node",
             ],
           },
         },

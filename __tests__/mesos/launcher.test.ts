@@ -41,22 +41,19 @@ describe("Launcher", () => {
         depends_on: ["terraform_data.Cluster_Launcher_Teardown_Launcher_0346662B"],
         provisioner: [
           {
-            "remote-exec": {
-              connection: connectionTo(number),
-              inline: [
-                "set -eu",
-                "find . -maxdepth 1 -name '.cdktf-mesos-*.sh' -mmin +60 -delete",
-                "rm -rf .cdktf-mesos/launcher",
-                "mkdir -p -m 700 .cdktf-mesos .cdktf-mesos/launcher .cdktf-mesos/launcher/etc",
-                "echo --owner=${terraform_data.Cluster_Launcher_Teardown_Launcher_0346662B.id}/test >.cdktf-mesos/launcher/etc/owner",
-              ],
-            },
-          },
-          {
-            file: {
-              connection: connectionTo(number),
-              source: `assets/Cluster_Launcher_Files_240A2028/${FILES}/`,
-              destination: ".cdktf-mesos/launcher",
+            "local-exec": {
+              command: expect.stringContaining(
+                `/bin/on-node" "launcher=assets/Cluster_Launcher_Files_240A2028/${FILES}"`,
+              ),
+              environment: expect.objectContaining({
+                SSH_HOSTS: `198.51.100.${number}/i-${number}`,
+                BEFORE:
+                  "find . -maxdepth 1 -name '.cdktf-mesos-*.sh' -mmin +60 -delete; " +
+                  "rm -rf .cdktf-mesos/launcher; mkdir -p -m 700 .cdktf-mesos .cdktf-mesos/launcher",
+                AFTER:
+                  "mkdir -p -m 700 .cdktf-mesos/launcher/etc; " +
+                  "echo --owner=${terraform_data.Cluster_Launcher_Teardown_Launcher_0346662B.id}/test >.cdktf-mesos/launcher/etc/owner",
+              }),
             },
           },
           {
@@ -118,7 +115,7 @@ describe("Launcher", () => {
     const [upload] = uploads({ masterUrl: "zk://${x}:2181/%{y}" });
 
     expect(upload.triggers.master_url).toBe("zk://$${x}:2181/%%{y}");
-    expect(upload.provisioner[2].file.content).toBe("zk://$${x}:2181/%%{y}");
+    expect(upload.provisioner[1].file.content).toBe("zk://$${x}:2181/%%{y}");
   });
 
   it("follows a master's URL that Terraform knows", () => {
@@ -126,7 +123,7 @@ describe("Launcher", () => {
     importedCluster(stack, { masterUrl: new TerraformVariable(stack, "url", {}).stringValue });
     const [upload]: Block[] = Object.values(connectingById(stack));
 
-    expect([upload.triggers.master_url, upload.provisioner[2].file.content]).toEqual([
+    expect([upload.triggers.master_url, upload.provisioner[1].file.content]).toEqual([
       "${var.url}",
       "${var.url}",
     ]);
@@ -145,10 +142,10 @@ describe("Launcher", () => {
     };
 
     const [two, three] = [upload(), upload("other")];
-    expect(readTemplate(two.provisioner[3].file.content)).toBe(
+    expect(readTemplate(two.provisioner[2].file.content)).toBe(
       'api {"info":{"command":{"value":"\\u0024{x}"}}}\ndb {"restarts":"api"}\n',
     );
-    expect(three.provisioner[3].file.content).toContain("\nother {}\n");
+    expect(three.provisioner[2].file.content).toContain("\nother {}\n");
     expect(three.triggers).toEqual(two.triggers);
   });
 

@@ -81,6 +81,7 @@ describe("MesosTask", () => {
               LAUNCHER_ROOT: "/opt/cdktf-mesos/launcher",
               SSH_TIMEOUT_SEC: "900",
               DEFINITIONS: expect.stringMatching(/^\{"name":"web",/),
+              ROUTES: "",
               ONLY_DEFINITIONS: "yes",
               UPLOAD_SUFFIX: expect.stringMatching(`^${SUFFIX}$`),
               DEPLOY_OPTIONS: expect.stringMatching(

@@ -13,7 +13,7 @@ import {
 } from "../../lib";
 import { definitionsOf } from "../support/connecting";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
-import { allResources, type Block } from "../support/template";
+import { allResources, type Block, configurationOf } from "../support/template";
 
 const { UDP } = PortProtocol;
 const cidrs = ["192.0.2.0/24"];
@@ -246,7 +246,9 @@ describe("published ports on hosts of your own", () => {
 
     expect(checked).toHaveLength(2);
     expect(steps).toContain("set-up-router check tcp/5432 udp/53");
-    expect(steps).toContain("published to-task udp 53 0.0.0.0/0, udp 53 for a published port of the task db");
+    expect(JSON.stringify(configurationOf(stack).locals)).toContain(
+      "published to-task udp 53 0.0.0.0/0, udp 53 for a published port of the task db",
+    );
     expect(cluster.portsToOpen).toContainEqual(
       expect.stringMatching(/^agents: tcp 5432 from 192.0.2.0\/24, which is forwarded/),
     );

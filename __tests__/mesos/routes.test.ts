@@ -49,7 +49,9 @@ function partsOf(stack: TerraformStack, prefix: string): Record<string, Block> {
 function uploadsOf({ provisioner }: Block): Record<string, string> {
   const files = (provisioner as Block[]).flatMap(({ file }) => (file?.content === undefined ? [] : [file]));
   const json = definitionsOf({ provisioner });
+  const routes = provisioner.at(-1)?.["local-exec"]?.environment?.ROUTES;
   return Object.fromEntries([
+    ...(routes ? [["routes", routes]] : []),
     ...files.map(({ destination, content }) => [destination.replace(/^.*\/(?:web\..*\.)?/, ""), content]),
     ...(json === "" ? [] : [["json", json]]),
   ]);

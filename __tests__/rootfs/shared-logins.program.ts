@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import type { AddressInfo, Socket } from "node:net";
 
 import { type Connection, Server } from "ssh2";
@@ -86,7 +86,7 @@ describe("the steps of a deploy, with the real ssh", () => {
   const names = (count: number) => Array.from({ length: count }, (_, number) => `web${number}`);
   const installed = (list: string[]) => list.map((name) => sandbox.read(`there/${name}.installed`));
 
-  function deploy(steps: string[]) {
+  function deploy(steps: string[], env: Record<string, string> = {}) {
     const { pid, ended } = sandbox.start(sandbox.path("terraform"), steps, {
       ...{
         SSH_HOSTS: "127.0.0.1/i-1",
@@ -95,6 +95,7 @@ describe("the steps of a deploy, with the real ssh", () => {
         SSH_KEY_FILE: sandbox.path("key"),
       },
       ...{ SSH_TIMEOUT_SEC: "60", LAUNCHER_ROOT: sandbox.path("there") },
+      ...env,
     });
     folders.push(`/tmp/cdktf-mesos-ssh-${process.getuid?.()}-${pid}`);
     return ended;
@@ -174,10 +175,107 @@ describe("the steps of a deploy, with the real ssh", () => {
       ]);
     });
 
+    it("begin an update and install routes in those two sessions", async () => {
+      let sessions = 0;
+      onCommand = (command) => void (command.includes("ssh_host_") || sessions++);
+      const ROUTES = '{"page":"$HOME \\n %s \' "}';
+      sandbox.write("there/bin/next-generation", "#!/bin/sh\necho 20300101000000\n", 0o755);
+      sandbox.write(
+        "there/bin/install-service",
+        '#!/bin/sh\necho "$3" | cat - "$2" "${2%json}routes" >a.installed\n',
+        0o755,
+      );
+
+      expect(await deploy(["a"], { ROUTES, MESOS_APPLICATION: "shop today a=1" })).toMatchObject({
+        code: 0,
+        stderr: "",
+      });
+      expect([sessions, ...installed(["a"])]).toEqual([2, `20300101000000\nof a${ROUTES}`]);
+    });
+
+    it("install no part of the definitions", async () => {
+      sandbox.command("sync", 'truncate -s 2 "$1"');
+
+      expect(await deploy(["a"], { ROUTES: "{}" })).toMatchObject({
+        code: 1,
+        stderr: "a: the uploaded definition is damaged; deploy again\n",
+      });
+    });
+
     it("undo nothing if the installation fails", async () => {
       sandbox.write("there/bin/install-service", "#!/bin/sh\necho refused >&2; exit 1\n", 0o755);
 
       expect(await deploy(["a"])).toMatchObject({ code: 1, stderr: "refused\n" });
+    });
+  });
+
+  describe("on-node", () => {
+    beforeEach(() => {
+      sandbox.write(
+        "terraform",
+        `TERRAFORM_PID=$$ bash '${shipped("mesos/ssh/local-scripts/bin/on-node")}' "$@"; exit`,
+      );
+      sandbox.write("files/bin/a b", "E\n\0ü", 0o777);
+      sandbox.write("files/.empty", "");
+    });
+    const upload = (BEFORE: string) =>
+      deploy([`up=${sandbox.path("files")}`, `up/lib/c=${sandbox.path("files/bin/a b")}`], {
+        BEFORE,
+        AFTER: "cd .cdktf-mesos/up; cat bin/* .empty lib/c; exit 7",
+      });
+
+    it("uploads folders and files between its commands, also after a broken connection", async () => {
+      onCommand = (_, connection) => void (logins === 1 && connection.end());
+
+      expect(await upload("cat; echo first")).toMatchObject({ code: 7, stdout: "first\nE\n\0üE\n\0ü" });
+      expect(readdirSync(sandbox.path("there/.cdktf-mesos"))).toEqual(["up"]);
+      expect(statSync(sandbox.path("there/.cdktf-mesos/up/lib/c")).mode & 0o133).toBe(0);
+    });
+
+    it.each([
+      ["cannot be written", "mkdir -p .cdktf-mesos/up/lib/c", "Is a directory"],
+      ["ends early", 'scp() { head -n 1 | command scp "$@"; }', "the upload has failed"],
+    ])("stops if an upload %s", async (_, before, message) => {
+      expect(await upload(before)).toMatchObject({ code: 1, stdout: expect.stringContaining(message) });
+    });
+
+    it("borrows the command's connection only for the same key, and only while it lives", async () => {
+      const [socket, key] = [sandbox.path("s"), sandbox.path("key")];
+      const record = sandbox.write(".cdktf-mesos/known_hosts.d/i-1", "");
+      const options = [
+        "HostKeyAlias=i-1",
+        `UserKnownHostsFile=${record}`,
+        "StrictHostKeyChecking=accept-new",
+      ].map((one) => `-o${one}`);
+      const master = spawn("ssh", [
+        "-Fnone",
+        "-MN",
+        "-S",
+        socket,
+        "-i",
+        key,
+        `-p${port()}`,
+        ...options,
+        "ubuntu@127.0.0.1",
+      ]);
+      await eventually(() => existsSync(socket));
+      const list = sandbox.write(
+        "logins",
+        `${[socket, "127.0.0.1", "i-1", "ubuntu", port(), "~/key"].join("\t")}\n`,
+      );
+      const loginsAfter = async (SSH_KEY_FILE: string) => {
+        expect(await deploy([], { CDKTF_MESOS_SSH_LOGINS: list, SSH_KEY_FILE })).toMatchObject({
+          code: 0,
+          stderr: "",
+        });
+        return logins;
+      };
+
+      expect(await loginsAfter(key)).toBe(1);
+      expect(await loginsAfter(sandbox.write("new", makeKeyPair("").private, 0o600))).toBe(2);
+      master.kill("SIGKILL");
+      await once(master, "exit");
+      expect(await loginsAfter(key)).toBe(3);
     });
   });
 

@@ -14,18 +14,13 @@ function entrance(defaultsVersion: DefaultsVersion, props: ShopProps = {}) {
   const stack = testStack();
   const cluster = importedCluster(stack, { defaultsVersion });
   const { serviceNames } = new SockShop(stack, "Shop", { cluster, ...props });
-  const files: Block[] = resourcesOf(stack, NullResource).flatMap(({ provisioner }) =>
-    provisioner.flatMap(({ file }: Block) => (file?.destination.endsWith(".routes") ? file : [])),
+  const scripts: Block[] = resourcesOf(stack, NullResource)
+    .map(({ provisioner }) => provisioner.at(-1)["local-exec"])
+    .filter((script) => script?.environment.ROUTES);
+  expect(scripts.filter(({ command }) => !command.includes(" front-end "))).toEqual([]);
+  const routes: Block[] = scripts.flatMap(
+    ({ environment }) => JSON.parse(readTemplate(environment.ROUTES)).routes,
   );
-  expect(
-    files.filter(
-      ({ destination }) => !/\/front-end\.\$\{terraform_data\.\w+\.id\}\.routes$/.test(destination),
-    ),
-  ).toEqual([]);
-  // every master gets the same
-  const routes: Block[] = files
-    .slice(0, 1)
-    .flatMap(({ content }) => JSON.parse(readTemplate(content)).routes);
   return [
     ...routes.map(({ host, path, port }) => `${host ?? "*"}${path}:${port}`),
     ...serviceNames.filter((name) => name === "edge-router"),

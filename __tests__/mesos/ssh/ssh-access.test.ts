@@ -17,7 +17,7 @@ const NOBODY = `sk-ssh-ed25519@openssh.com ${Buffer.concat(
 
 function connection(ssh: SshAccess, stack = testStack()) {
   importedCluster(stack, { ssh });
-  return connectionOf(Object.values(connectingById(stack))[0]?.provisioner[0]);
+  return connectionOf(Object.values(connectingById(stack))[0]?.provisioner.at(-1));
 }
 
 /** The lines of known_hosts that a record is made into. */

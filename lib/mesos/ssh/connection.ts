@@ -9,6 +9,7 @@ import {
 import type { Construct } from "constructs";
 import { resolvedOnce } from "../../private/resolved-once";
 import { checkHostKeys, knownHosts } from "./host-keys";
+import { sharingScript } from "./local-scripts";
 import type { MesosHost } from "./mesos-host";
 import { agentIdentity, needsAgent, privateKey } from "./private-key";
 import type { ResolvedSshAccess } from "./ssh-access";
@@ -22,13 +23,40 @@ export const UPLOADS = ".cdktf-mesos";
  */
 export const REMOVE_OLD_SCRIPTS = "find . -maxdepth 1 -name '.cdktf-mesos-*.sh' -mmin +60 -delete";
 
-/** Provisioners that upload a local directory to a folder below `UPLOADS`, in place of an earlier upload. */
-export function uploadDirectory(source: string, folder: string): (FileProvisioner | RemoteExecProvisioner)[] {
-  const prepare = ["set -eu", REMOVE_OLD_SCRIPTS, `rm -rf ${folder}`, `mkdir -p -m 700 ${UPLOADS} ${folder}`];
-  return [
-    { type: "remote-exec", inline: prepare },
-    { type: "file", source: `${source}/`, destination: folder },
-  ];
+/**
+ * A step that needs no login of its own, unlike each of Terraform's: the script `on-node` runs it on a shared connection.
+ *
+ * It must have no secrets. Its commands are single lines of sh, and the first failure ends it. They must be safe to repeat, and to go on after
+ * Ctrl-C, because they have no terminal.
+ */
+export interface SharedStep {
+  readonly type: "shared";
+  readonly before?: readonly string[];
+  /** Files and folders in the stack's folder, with destinations below `UPLOADS`. */
+  readonly files?: readonly { readonly source: string; readonly destination: string }[];
+  readonly after?: readonly string[];
+}
+
+/** A step on a machine. */
+export type NodeStep = FileProvisioner | RemoteExecProvisioner | SharedStep;
+
+/** Commands that create a folder below `UPLOADS`, in place of an earlier upload. */
+export function emptyFolder(folder: string): string[] {
+  return [REMOVE_OLD_SCRIPTS, `rm -rf ${folder}`, `mkdir -p -m 700 ${UPLOADS} ${folder}`];
+}
+
+/** The step that uploads a local directory to such a folder, with more files and commands if there are any. */
+export function uploadDirectory(
+  source: string,
+  folder: string,
+  { files = [], after }: Pick<SharedStep, "files" | "after"> = {},
+): SharedStep {
+  return {
+    type: "shared",
+    before: emptyFolder(folder),
+    files: [{ source, destination: folder }, ...files],
+    after,
+  };
 }
 
 /**
@@ -81,18 +109,36 @@ function credentials(file: string, bastionFile: string): Partial<SSHProvisionerC
 /**
  * Provisioners for one node, with a check of its host keys before them.
  *
- * Each provisioner has its own connection. Terraform would read a connection of the whole resource before the check
+ * Each of Terraform's own has its connection. Terraform would read a connection of the whole resource before the check
  * too, and since 1.13 refuses the file with the host keys if the check then changes it.
  */
 export function onNode(
   scope: Construct,
   access: ResolvedSshAccess,
   machine: MesosHost,
-  provisioners: readonly (FileProvisioner | RemoteExecProvisioner)[],
+  steps: readonly NodeStep[],
 ): (FileProvisioner | LocalExecProvisioner | RemoteExecProvisioner)[] {
   const connection = sshConnection(access, machine);
+  const check = checkHostKeys(scope, access, [machine]);
   return [
-    checkHostKeys(scope, access, [machine]),
-    ...provisioners.map((provisioner) => ({ ...provisioner, connection })),
+    check,
+    ...steps.map((step) =>
+      step.type === "shared" ? byScript(scope, step, check.environment) : { ...step, connection },
+    ),
   ];
+}
+
+function byScript(
+  scope: Construct,
+  { before = [], files = [], after = [] }: SharedStep,
+  login: LocalExecProvisioner["environment"],
+): LocalExecProvisioner {
+  const words = files.map(
+    ({ source, destination }) => `"${destination.slice(UPLOADS.length + 1)}=${source}"`,
+  );
+  return {
+    type: "local-exec",
+    command: [sharingScript(scope, "on-node"), ...words].join(" "),
+    environment: { ...login, BEFORE: before.join("; "), AFTER: after.join("; ") },
+  };
 }

@@ -86,16 +86,27 @@ function sitesOf({ name: task, publishedPorts = [] }: Task): DeclaredRoute[] {
   );
 }
 
+/** The routes of a service, whether its script uploads them or Terraform does. */
+function routesText(name: string, template: Template): string {
+  const steps = allResourcesOf(template).flatMap(({ args }) => blocksOf(args.provisioner));
+  const file = steps
+    .flatMap((one) => blocksOf(one.file))
+    .find(({ destination }) => new RegExp(`/${name}(\\..+)?\\.routes$`).test(String(destination)));
+  const own = steps
+    .flatMap((one) => blocksOf(one["local-exec"]))
+    .filter(({ command }) => String(command).includes(`/bin/start-service" ${name} `))
+    .map(({ environment }) => blocksOf(environment)[0]?.ROUTES);
+  return String(file?.content ?? own.find(Boolean));
+}
+
 /** The kinds of certificates are only in the file that the masters get. It may contain expressions, so it need not be JSON. */
 function routesOf({ name, routes = [] }: Task, template: Template): DeclaredRoute[] {
   if (routes.length === 0) return [];
-  const file = allResourcesOf(template)
-    .flatMap(({ args }) => blocksOf(args.provisioner).flatMap((one) => blocksOf(one.file)))
-    .find(({ destination }) => new RegExp(`/${name}(\\..+)?\\.routes$`).test(String(destination)));
-  const values = (pattern: RegExp) => [...String(file?.content).matchAll(pattern)].map((match) => match[1]);
+  const text = routesText(name, template);
+  const values = (pattern: RegExp) => [...text.matchAll(pattern)].map((match) => match[1]);
   const [kinds, arePublic] = [values(/"certificate":"(\w+)"/g), values(/"isPublic":(\w+)/g)];
   // a route's networks come before its `isPublic`
-  const parts = String(file?.content).split(/"isPublic":\w/);
+  const parts = text.split(/"isPublic":\w/);
   return routes.map((route, index) => {
     const cidrs = literalCidrs(/"cidrs":\["(.*?)"\]/.exec(parts[index] ?? "")?.[1]?.split('","'));
     const kind = kinds[index] ?? "none";

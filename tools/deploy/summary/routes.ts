@@ -1,6 +1,6 @@
 import { networksText } from "../../cluster-client/published-ports";
 import type { ClusterSummary, Task as SummarizedTask } from "../../stacks/cluster-summary";
-import { triggersOf, uploadOf } from "./changes";
+import { type Change, scriptCall, triggersOf, uploadOf } from "./changes";
 import { areSameRoutes, parsed, withValues } from "./definitions";
 import { differences } from "./differences";
 import { type Routes, routeSettings } from "./settings";
@@ -39,8 +39,12 @@ function formerOwner(service: Task, tasks: Tasks): string | undefined {
   })?.name;
 }
 
+function routesUpload(resource: Change): string | undefined {
+  return scriptCall(resource, "start-service")?.environment.ROUTES || uploadOf(resource, ".routes");
+}
+
 function declaredRoutes({ resource }: Task): Routes {
-  const upload = uploadOf(resource, ".routes") ?? "";
+  const upload = routesUpload(resource) ?? "";
   return parsed<Routes>(withValues(upload, triggersOf(resource)[1], "route_value_")) ?? {};
 }
 
@@ -53,7 +57,7 @@ function detailOf({ routes = [], publishedPorts = [] }: Partial<SummarizedTask> 
 
 function effectOf(service: Task, tasks: Tasks): Effect | undefined {
   const { name, resource, old } = service;
-  const upload = uploadOf(resource, ".routes");
+  const upload = routesUpload(resource);
   const declarations = tasks.declaredOn(resource.cluster);
   const deployed = declarations?.get(name)?.routes;
   const isInState = old !== undefined && !isRenamed(service, tasks) && "routes" in triggersOf(old)[0];

@@ -81,6 +81,7 @@ export class Provisioners {
     const variables = environment as Environment;
     const options = variables.DEPLOY_OPTIONS?.split(" ") ?? [];
     if (CHECKS.includes(script) || String(command).startsWith("printf")) return true;
+    if (script === "on-node") return this.onNode(variables);
     if (script === "start-service") return this.startService(args, variables, options);
     if (script === "deploy-job") return this.deployJob(args, variables, options);
     if (script === "drop-former-links") return succeeded(await this.onAll(script, options));
@@ -94,14 +95,21 @@ export class Provisioners {
     );
   }
 
+  private async onNode({ SSH_HOSTS: entry = "", AFTER: commands = "" }: Environment): Promise<boolean> {
+    const master = this.masters[Number(entry.split(/[./]/)[3]) - 1];
+    for (const line of commands.split("; ")) await this.remote(line, master);
+    return true;
+  }
+
   private install(
     command: string,
     name: string,
-    { DEFINITIONS: text, UPLOAD_SUFFIX: suffix = "" }: Environment,
+    { DEFINITIONS: text, ROUTES: routes, UPLOAD_SUFFIX: suffix = "" }: Environment,
     args: readonly string[],
   ) {
     const path = `${UPLOADS}/${name}${suffix}.json`;
     if (text) for (const { disk } of this.masters) disk.put(path, text);
+    if (routes) for (const { disk } of this.masters) disk.put(path.replace(/json$/, "routes"), routes);
     return this.onAll(command, [name, path, ...args]).then(succeeded);
   }
 

@@ -1,14 +1,6 @@
 import { join } from "node:path";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import {
-  type FileProvisioner,
-  Fn,
-  type ITerraformDependable,
-  Lazy,
-  type RemoteExecProvisioner,
-  type TerraformAsset,
-  Token,
-} from "cdktf";
+import { Fn, type ITerraformDependable, Lazy, type TerraformAsset, Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { bundledLibrary } from "../../../machine/programs";
@@ -20,7 +12,7 @@ import type { Join } from "../../cluster/common/join";
 import { nodeJsArguments } from "../../node/node-artifacts";
 import { BALANCED_DNS_PORT, DNS_PORT } from "../../node/ports";
 import type { RouterOptions } from "../../node/router-options";
-import { onNode, uploadDirectory, UPLOADS } from "../../ssh/connection";
+import { type NodeStep, onNode, uploadDirectory, UPLOADS } from "../../ssh/connection";
 import { isWebPort } from "../../workloads/task-properties/published-port";
 import { machineList, sshEnvironment } from "../../ssh/host-keys";
 import { localScript } from "../../ssh/local-scripts";
@@ -206,7 +198,9 @@ export class Routers extends Construct {
         new NullResource(this, `Check-${id}`, {
           triggers: { instance_id: machine.instanceId as string, serves, published },
           dependsOn: [node],
-          provisioners: onNode(this, this.props.ssh, machine, [...this.upload(), setUp(check)]),
+          provisioners: onNode(this, this.props.ssh, machine, [
+            uploadDirectory(this.scripts().path, UPLOAD, { after: [setUp(check)] }),
+          ]),
         }),
     );
     return [new TerraformData(this, "Checked", { dependsOn: checks })];
@@ -224,14 +218,16 @@ export class Routers extends Construct {
     });
     this.programs ??= scriptDirectory(this, "Programs", join(bundledLibrary(), "machine/bundles"));
     this.libraries ??= scriptDirectory(this, "Libraries", join(__dirname, "../../launcher/lib"));
-    const steps = [
-      ...this.upload(),
-      { type: "file", source: `${this.programs.path}/`, destination: UPLOAD },
-      { type: "file", source: `${this.libraries.path}/node-js.sh`, destination: `${UPLOAD}/node-js.sh` },
+    const files = [
+      { source: this.programs.path, destination: UPLOAD },
+      { source: `${this.libraries.path}/node-js.sh`, destination: `${UPLOAD}/node-js.sh` },
+    ];
+    const steps: NodeStep[] = [
+      uploadDirectory(this.scripts().path, UPLOAD, { files }),
       { type: "file", content: settings, destination: `${UPLOAD}/settings.json` },
       { type: "file", content: this.secrets(isMaster), destination: `${UPLOAD}/secrets.json` },
-      setUp(["install", ...nodeJsArguments(this.props.mirror)].join(" ")),
-    ] as const;
+      { type: "remote-exec", inline: [setUp("install", ...nodeJsArguments(this.props.mirror))] },
+    ];
     const restore = {
       type: "local-exec",
       command: `${localScript(this, "on-router")} restore ${clusterName}`,
@@ -250,10 +246,6 @@ export class Routers extends Construct {
     });
     this.machines.set(id, machine);
     this.installed.push(resource);
-  }
-
-  private upload(): (FileProvisioner | RemoteExecProvisioner)[] {
-    return uploadDirectory(this.scripts().path, UPLOAD);
   }
 
   private scripts(): TerraformAsset {
@@ -322,6 +314,6 @@ export class Routers extends Construct {
   }
 }
 
-function setUp(step: string): RemoteExecProvisioner {
-  return { type: "remote-exec", inline: [`sudo bash ${UPLOAD}/bin/set-up-router ${step}`] };
+function setUp(...args: string[]): string {
+  return `sudo bash ${UPLOAD}/bin/set-up-router ${args.join(" ")}`;
 }

@@ -16,7 +16,7 @@ import { idOfRoles, type NodeRole, type NodeRoles, rolesOf } from "../../node/no
 import { hadNoKey, keyText } from "../../ssh/key-text";
 import { clusterSecret, handedSecrets } from "../../node/node-secrets";
 import type { NodeOptions } from "../../node/node-options";
-import { onNode, REMOVE_OLD_SCRIPTS, UPLOADS } from "../../ssh/connection";
+import { type NodeStep, onNode, REMOVE_OLD_SCRIPTS, UPLOADS } from "../../ssh/connection";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { FilesAsset } from "../../workloads/task-definitions/files-asset";
 import { bootWithArtifacts, type SavedArtifact, savedArtifacts } from "./artifact-upload";
@@ -31,7 +31,7 @@ export interface JoinProps {
   /** EC2 instances of the masters and agents; none for a cluster of existing hosts. */
   readonly machines: readonly Machine[];
   /**
-   * References to the files of machines, by their roles with a space between.
+   * Paths of the archives with the files of machines, by their roles with a space between.
    *
    * @default - those for machines on AWS
    */
@@ -174,14 +174,32 @@ export class Join extends Construct {
    * The files of a machine, of which all machines with its roles share one copy. It is a file, because Terraform parses each text of a stack
    * many times in a plan.
    */
-  private files(roles: readonly NodeRole[]): { content: string } | { source: string } {
-    if (this.props.files !== undefined) return { content: this.props.files[roles.join(" ")] as string };
+  private files(roles: readonly NodeRole[]): string {
     const name = `${idOfRoles(roles)}Files`;
     const archive = nodeArchive(roles);
     const asset =
       (this.node.tryFindChild(name) as FilesAsset | undefined) ??
       new FilesAsset(this, name, { hash: sha256(archive), gzipped: Buffer.from(archive, "base64") });
-    return { source: asset.path };
+    return asset.path;
+  }
+
+  /** Waits for the boot, and uploads secrets and files. A host of your own has a shared connection from its setup. */
+  private uploads(roles: readonly NodeRole[]): NodeStep[] {
+    const boot = awaitBoot(this.props.startTimeoutSec);
+    // The secrets have their own provisioner, because Terraform hides the output of one that contains a secret.
+    const secrets: NodeStep = {
+      type: "file",
+      content: this.handed(roles),
+      destination: `${UPLOADS}/join.env`,
+    };
+    const source = this.props.files?.[roles.join(" ")];
+    if (source !== undefined)
+      return [{ type: "shared", before: boot, files: [{ source, destination: NODE_FILES }] }, secrets];
+    return [
+      ...bootWithArtifacts(this.saved, { type: "remote-exec", inline: ["set -eu", ...boot] }),
+      secrets,
+      { type: "file", source: this.files(roles), destination: NODE_FILES },
+    ];
   }
 
   private join(
@@ -200,10 +218,7 @@ export class Join extends Construct {
         triggers: { instance_id: machine.instanceId as string, ...this.loginTriggers(roles) },
         dependsOn: [...after],
         provisioners: onNode(this, ssh, machine, [
-          ...bootWithArtifacts(this.saved, { type: "remote-exec", inline: awaitBoot(startTimeoutSec) }),
-          // The secrets have their own provisioner, because Terraform hides the output of one that contains a secret.
-          { type: "file", content: this.handed(roles), destination: `${UPLOADS}/join.env` },
-          { type: "file", ...this.files(roles), destination: NODE_FILES },
+          ...this.uploads(roles),
           {
             type: "remote-exec",
             inline: [
@@ -282,11 +297,10 @@ function keyChecksum(record: TerraformData, secret: string): string {
  */
 function awaitBoot(seconds: number): string[] {
   return [
-    "set -eu",
     REMOVE_OLD_SCRIPTS,
     `mkdir -p -m 700 ${UPLOADS}`,
-    `grep -qs '"errors": \\[\\]' /run/cloud-init/result.json ||`,
-    `  sudo timeout ${seconds} cloud-init status --wait >/dev/null || [ $? -ne 1 ] || sudo ${BIN}/boot-node`,
+    `grep -qs '"errors": \\[\\]' /run/cloud-init/result.json || ` +
+      `sudo timeout ${seconds} cloud-init status --wait >/dev/null || [ $? -ne 1 ] || sudo ${BIN}/boot-node`,
   ];
 }
 

@@ -1,19 +1,19 @@
 import { join } from "node:path";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import {
-  dependable,
-  type FileProvisioner,
-  Fn,
-  type ITerraformDependable,
-  type RemoteExecProvisioner,
-  type TerraformAsset,
-} from "cdktf";
+import { dependable, Fn, type ITerraformDependable, type TerraformAsset, TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
 import { scriptDirectory } from "../../../machine/script-directory";
 import { type SavedArtifact, uploadArtifacts } from "../common/artifact-upload";
 import { keepRoles } from "../live-cluster-rules/kept-roles";
 import type { NodeRole } from "../../node/node-roles";
-import { onNode, REMOVE_OLD_SCRIPTS, uploadDirectory, UPLOADS } from "../../ssh/connection";
+import {
+  emptyFolder,
+  type NodeStep,
+  onNode,
+  type SharedStep,
+  uploadDirectory,
+  UPLOADS,
+} from "../../ssh/connection";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import type { PlannedHost } from "./cluster-host";
 import { ROOT } from "./host-removal";
@@ -28,7 +28,7 @@ export interface HostSetupProps {
   readonly isAlone?: boolean;
   /** Text of the file with its settings. */
   readonly settings: string;
-  /** Reference to the archive with all its files. */
+  /** Path of the archive with all its files. */
   readonly files: string;
   /** Reference to the rules of its firewall. */
   readonly firewall: string;
@@ -95,17 +95,23 @@ export class HostSetup extends Construct {
     this.firewall.triggers = { ...this.firewall.triggersInput, published };
   }
 
-  private adoption(): (FileProvisioner | RemoteExecProvisioner)[] {
-    const { files, settings, saved, routerPorts = "" } = this.props;
+  private adoption(): NodeStep[] {
+    const { files, settings, saved = [], routerPorts = "" } = this.props;
     const env = `"$HOME/${UPLOAD}.env"`;
-    return runFromUpload(
-      { files, env: settings },
-      [
-        `bash ${UPLOAD}${ROOT}/bin/check-host ${env} ${routerPorts}`,
-        `bash ${UPLOAD}${ROOT}/bin/adopt-host "$HOME/${UPLOAD}.files" ${env}`,
-      ],
-      saved,
-    );
+    return [
+      uploadArchive(files),
+      { type: "file", content: settings, destination: `${UPLOAD}.env` },
+      ...uploadArtifacts(saved, `${UPLOAD}${ROOT}/saved`),
+      {
+        type: "remote-exec",
+        inline: [
+          "set -eu",
+          ...UNPACK,
+          `bash ${UPLOAD}${ROOT}/bin/check-host ${env} ${routerPorts}`,
+          `bash ${UPLOAD}${ROOT}/bin/adopt-host "$HOME/${UPLOAD}.files" ${env}`,
+        ],
+      },
+    ];
   }
 
   private createRepairs(after: NullResource[]): NullResource {
@@ -114,7 +120,7 @@ export class HostSetup extends Construct {
     return new NullResource(this, "Repairs", {
       triggers: { version: REPAIRS_VERSION },
       dependsOn: after,
-      provisioners: onNode(this, ssh, host.machine, runFromUpload({ files }, [repair])),
+      provisioners: onNode(this, ssh, host.machine, [uploadArchive(files, [...UNPACK, repair])]),
     });
   }
 
@@ -129,14 +135,15 @@ export class HostSetup extends Construct {
       triggers: { host: host.host, address: host.address, port: `${host.machine.port ?? ""}` },
       dependsOn: [node],
       provisioners: onNode(this, ssh, host.machine, [
-        ...uploadDirectory(files.path, UPLOAD),
+        uploadDirectory(files.path, UPLOAD),
         { type: "remote-exec", inline: ["set -eu", `trap 'rm -r ${UPLOAD}' EXIT`, follow] },
       ]),
     });
   }
 
   private createFirewall(after: NullResource[]): NullResource {
-    const { host, ssh, firewall: rules, traffic } = this.props;
+    const { host, ssh, firewall: rules } = this.props;
+    const traffic = new TerraformLocal(this, "Traffic", this.props.traffic).asString;
     return new NullResource(this, "Firewall", {
       triggers: {
         rules: Fn.sha256(rules),
@@ -144,50 +151,38 @@ export class HostSetup extends Construct {
         ...(this.props.isAlone && { alone: "true" }),
       },
       dependsOn: after,
-      provisioners: onNode(this, ssh, host.machine, [...check(traffic), ...load(rules)]),
+      provisioners: onNode(this, ssh, host.machine, load(rules, traffic)),
     });
   }
 }
 
-/**
- * Provisioners that unpack the files of a host into `UPLOAD`, run commands, and remove all uploads again.
- *
- * @param uploads the archive and other contents, by the extension that each gets after `UPLOAD`
- */
-function runFromUpload(
-  uploads: { readonly files: string; readonly env?: string },
-  commands: readonly string[],
-  saved: readonly SavedArtifact[] = [],
-): (FileProvisioner | RemoteExecProvisioner)[] {
-  const prepare = [REMOVE_OLD_SCRIPTS, `rm -rf ${UPLOAD}`, `mkdir -p -m 700 ${UPLOADS} ${UPLOAD}`];
-  const unpack = [
-    `trap 'rm -r ${UPLOAD} ${UPLOAD}.*' EXIT`,
-    `base64 -d ${UPLOAD}.files | tar -xz -C ${UPLOAD}`,
-  ];
-  return [
-    { type: "remote-exec", inline: ["set -eu", ...prepare] },
-    ...Object.entries(uploads).map(([extension, content]): FileProvisioner => ({
-      type: "file",
-      content,
-      destination: `${UPLOAD}.${extension}`,
-    })),
-    ...uploadArtifacts(saved, `${UPLOAD}${ROOT}/saved`),
-    { type: "remote-exec", inline: ["set -eu", ...unpack, ...commands] },
-  ];
+/** Commands that unpack the uploaded archive into `UPLOAD`. They remove all uploads when their script ends. */
+const UNPACK = [
+  `trap 'rm -r ${UPLOAD} ${UPLOAD}.*' EXIT`,
+  `base64 -d ${UPLOAD}.files | tar -xz -C ${UPLOAD}`,
+];
+
+function uploadArchive(source: string, after?: readonly string[]): SharedStep {
+  return {
+    type: "shared",
+    before: emptyFolder(UPLOAD),
+    files: [{ source, destination: `${UPLOAD}.files` }],
+    after,
+  };
+}
+
+/** Command that writes a Terraform value without secrets to a file. An address may be marked as sensitive, which would hide the script's output. */
+function write(reference: string, file: string): string {
+  return `echo '${Fn.nonsensitive(Fn.sensitive(Fn.base64encode(reference)))}' | base64 -d >${file} || exit`;
 }
 
 /** Stops the deploy if the owner's firewall blocks the cluster. Hosts that an earlier release has set up have no script for that. */
-function check(traffic: string): (FileProvisioner | RemoteExecProvisioner)[] {
+function check(traffic: string): string[] {
   const [file, script] = [`${UPLOADS}/traffic`, `${ROOT}/bin/check-firewall`];
   return [
-    { type: "file", content: traffic, destination: file },
-    {
-      type: "remote-exec",
-      inline: [
-        ...SILENCE_SWITCH,
-        `if [ -e ${script} ]; then sudo ${script} "$HOME/${file}"; else rm ${file}; fi`,
-      ],
-    },
+    write(traffic, file),
+    ...SILENCE_SWITCH,
+    `if [ -e ${script} ]; then sudo ${script} "$HOME/${file}" || exit; else rm ${file}; fi`,
   ];
 }
 
@@ -210,11 +205,13 @@ const SILENCE_SWITCH = [
 ];
 
 /** Each provisioner has its own connection: the second one proves that the new rules do not block SSH. */
-function load(rules: string): (FileProvisioner | RemoteExecProvisioner)[] {
+function load(rules: string, traffic: string): NodeStep[] {
   const file = `${UPLOADS}/firewall.nft`;
   return [
-    { type: "file", content: rules, destination: file },
-    { type: "remote-exec", inline: [`sudo ${ROOT}/bin/firewall try "$HOME/${file}"`] },
+    {
+      type: "remote-exec",
+      inline: [...check(traffic), write(rules, file), `sudo ${ROOT}/bin/firewall try "$HOME/${file}"`],
+    },
     { type: "remote-exec", inline: [`sudo ${ROOT}/bin/firewall keep "$HOME/${file}"`] },
   ];
 }

@@ -3,7 +3,7 @@ import type { Construct } from "constructs";
 import { resolvedOnce } from "../../../private/resolved-once";
 import { TerraformData } from "../../../private/terraform-data";
 import { sshEnvironment } from "../../ssh/host-keys";
-import { localScript } from "../../ssh/local-scripts";
+import { sharingScript } from "../../ssh/local-scripts";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { markNewCluster, passwordHashFile } from "../common/generated-secret";
@@ -85,7 +85,7 @@ export class MasterGuard {
     const { clusterName, ssh, masters } = this.props;
     return {
       type: "local-exec",
-      command: `${localScript(this.cluster, "guard-masters")} ${action}`,
+      command: `${sharingScript(this.cluster, "guard-masters")} ${action}`,
       environment: { ...sshEnvironment(ssh, masters), CLUSTER_NAME: clusterName, ...more },
     };
   }

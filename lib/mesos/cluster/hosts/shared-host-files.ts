@@ -1,12 +1,14 @@
 import { Lazy, TerraformLocal } from "cdktf";
 import type { Construct } from "constructs";
 import type { MachineFile } from "../../../machine/cloud-config";
+import { sha256 } from "../../../private/hash";
 import { archiveOf, nodeFiles } from "../../node/node-files";
 import { idOfRoles, type NodeRole } from "../../node/node-roles";
 import type { Role } from "../../node/ports";
+import { FilesAsset } from "../../workloads/task-definitions/files-asset";
 import { sourceUrlsFile } from "./source-urls";
 
-/** The files of a host, and references to their archive and to the rules of its firewall. */
+/** The files of a host, the path of their archive, and a reference to the rules of its firewall. */
 export interface HostFiles {
   readonly files: readonly MachineFile[];
   readonly archive: string;
@@ -24,7 +26,7 @@ export class SharedHostFiles {
     private readonly rulesOf: (roles: readonly Role[]) => string,
   ) {}
 
-  /** References to the archives so far, as `Join` takes them. */
+  /** Paths of the archives so far, as `Join` takes them. */
   public get archives(): Record<string, string> {
     return Object.fromEntries(Object.entries(this.made).map(([roles, { archive }]) => [roles, archive]));
   }
@@ -34,14 +36,15 @@ export class SharedHostFiles {
   }
 
   private create(roles: readonly NodeRole[]): HostFiles {
-    const refer = (id: string, text: string) =>
-      new TerraformLocal(this.cluster, `${idOfRoles(roles)}${id}`, text).asString;
+    const id = idOfRoles(roles);
     const files = [...nodeFiles(roles, "host"), this.artifacts, sourceUrlsFile(this.artifacts)];
     const produce = () => this.rulesOf(roles.map((role) => `${role}s` as const));
+    const archive = archiveOf(files);
+    const packed = { hash: sha256(archive), gzipped: Buffer.from(archive, "base64") };
     return {
       files,
-      archive: refer("Files", archiveOf(files)),
-      rules: refer("Rules", Lazy.stringValue({ produce })),
+      archive: new FilesAsset(this.cluster, `${id}Files`, packed).path,
+      rules: new TerraformLocal(this.cluster, `${id}Rules`, Lazy.stringValue({ produce })).asString,
     };
   }
 }

@@ -76,10 +76,15 @@ export interface Uploads {
 /** Linux allows 128 KiB in a variable of the environment, and macOS little more in all together. */
 const LARGEST_VARIABLE = 64 * 1024;
 
+/** The text if a script can get it in a variable; otherwise empty. */
+function forScript(text = ""): string {
+  return Token.isUnresolved(text) || text.length > LARGEST_VARIABLE ? "" : text;
+}
+
 /**
  * Uploads files to every launcher, and then runs the script that has them installed. If one cannot be reached, nothing changes.
  *
- * Each of Terraform's uploads is a login, so the script uploads the definitions itself, by its shared connections. Secrets and
+ * Each of Terraform's uploads is a login, so the script uploads the definitions and routes itself, by its shared connections. Secrets and
  * Terraform values are left to Terraform: it hides all output of a script that gets a sensitive one. If Terraform uploads nothing, the
  * script checks the host keys too.
  */
@@ -90,10 +95,17 @@ export function installOnLaunchers(
   { secrets, routes, archive, json, policy, options = "", environment }: Uploads,
   [script, args]: readonly [script: string, args: string],
 ): (FileProvisioner | LocalExecProvisioner)[] {
-  const byScript = !Token.isUnresolved(json) && json.length <= LARGEST_VARIABLE;
-  const isAll = byScript && secrets === undefined && routes === undefined && archive === undefined;
+  const definitions = forScript(json);
   const asset = archive && { source: new FilesAsset(scope, "Files", archive).path };
-  const files = { secrets, routes, files: asset, json: byScript ? undefined : json };
+  // The script uploads routes only together with definitions.
+  const scriptRoutes = definitions && forScript(routes);
+  const files = {
+    secrets,
+    routes: scriptRoutes ? undefined : routes,
+    files: asset,
+    json: definitions ? undefined : json,
+  };
+  const isAll = Object.values(files).every((file) => file === undefined);
   const uploads = isAll ? [] : uploadToLaunchers(scope, launcher, `${name}${launcher.uploadSuffix}`, files);
   const run = withLaunchers(scope, launcher, script, args);
   const unamended = Lazy.stringValue({
@@ -101,7 +113,8 @@ export function installOnLaunchers(
   });
   // An empty value overrides one that the user's own environment may have.
   const own = {
-    DEFINITIONS: byScript ? json : "",
+    DEFINITIONS: definitions,
+    ROUTES: scriptRoutes,
     ONLY_DEFINITIONS: isAll ? "yes" : "",
     UPLOAD_SUFFIX: launcher.uploadSuffix,
     DEPLOY_OPTIONS: `${launcher.ownerOption}${options}${unamended}${policy ? ` --autoscaling=${loadPolicyText(policy)}` : ""}`,

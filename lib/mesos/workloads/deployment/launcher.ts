@@ -1,12 +1,5 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import {
-  Aspects,
-  type FileProvisioner,
-  type ITerraformDependable,
-  Lazy,
-  type RemoteExecProvisioner,
-  TerraformStack,
-} from "cdktf";
+import { Aspects, type ITerraformDependable, Lazy, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { provideNullProvider } from "../../../private/null-provider";
@@ -29,7 +22,7 @@ import { Preparations } from "./preparations";
 import { warnOfNoProtection } from "./protection-warning";
 import { DeclaredRoutes } from "./declared-routes";
 import type { Routers } from "../../access/routes/routers";
-import { onNode, REMOVE_OLD_SCRIPTS, UPLOADS } from "../../ssh/connection";
+import { type NodeStep, onNode, uploadDirectory, UPLOADS } from "../../ssh/connection";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { instanceIdOf, type MesosHost } from "../../ssh/mesos-host";
 import { FollowedTasks } from "../task-definitions/followed-tasks";
@@ -433,23 +426,15 @@ export class Launcher extends Construct implements ClusterLauncher {
   }
 
   /** The steps that upload a folder with the launcher to a master, and install it. */
-  private installation(folder: string): (FileProvisioner | RemoteExecProvisioner)[] {
+  private installation(folder: string): NodeStep[] {
     const upload = `${UPLOADS}/launcher`;
     const args = [this.root, this.hosts.length, ...nodeJsArguments(this.props.mirror)].join(" ");
     const owner = `--owner=${this.teardown.owner}`;
     const jobs = Lazy.stringValue({ produce: () => ["", ...this.teardown.jobs].join(" ") });
     return [
-      {
-        type: "remote-exec",
-        inline: [
-          "set -eu",
-          REMOVE_OLD_SCRIPTS,
-          `rm -rf ${upload}`,
-          `mkdir -p -m 700 ${UPLOADS} ${upload} ${upload}/etc`,
-          `echo ${owner}${jobs} >${upload}/etc/owner`,
-        ],
-      },
-      { type: "file", source: `${folder}/`, destination: upload },
+      uploadDirectory(folder, upload, {
+        after: [`mkdir -p -m 700 ${upload}/etc`, `echo ${owner}${jobs} >${upload}/etc/owner`],
+      }),
       {
         type: "file",
         content: terraformLiteral(this.props.masterUrl),

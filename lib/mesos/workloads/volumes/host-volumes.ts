@@ -41,7 +41,7 @@ export class HostVolumes extends Volumes {
 
     const record = new TerraformData(volume, "Record", {
       dependsOn: [agent.scripts],
-      provisioners: agent.run(`create ${folder} ${firstData(props)} \${self.id}`),
+      provisioners: agent.createFolder(`${folder} ${firstData(props)} \${self.id}`),
     });
     keepValue(record, "host", JSON.stringify(host), (live) => movedFrom(volume, live));
     agent.add(volume);

@@ -69,8 +69,9 @@ export class VolumeHost extends Construct {
       triggers: instance,
       dependsOn: [...ready],
       provisioners: onNode(this, ssh, machine, [
-        ...uploadDirectory(files.path, UPLOAD),
-        remote(`sudo bash ${UPLOAD}/bin/volumes install`, `rm -r ${UPLOAD}`),
+        uploadDirectory(files.path, UPLOAD, {
+          after: [`sudo bash ${UPLOAD}/bin/volumes install`, `rm -r ${UPLOAD}`],
+        }),
       ]),
     });
     this.offered = new NullResource(this, "Offer", {
@@ -122,8 +123,9 @@ export class VolumeHost extends Construct {
       triggers: { instance_id: machine.instanceId ?? machine.host, files: files.assetHash },
       dependsOn: [this.scripts],
       provisioners: onNode(this, ssh, machine, [
-        ...uploadDirectory(files.path, upload),
-        { type: "file", source: `${libraries.path}/packages.sh`, destination: `${upload}/packages.sh` },
+        uploadDirectory(files.path, upload, {
+          files: [{ source: `${libraries.path}/packages.sh`, destination: `${upload}/packages.sh` }],
+        }),
         remote(`sudo bash ${upload}/bin/install-backups`, `rm -r ${upload}`),
       ]),
     });
@@ -139,6 +141,12 @@ export class VolumeHost extends Construct {
   public run(args: string): ReturnType<typeof onNode> {
     const { ssh, machine } = this.props;
     return onNode(this, ssh, machine, [remote(`sudo ${VolumeHost.ROOT}/bin/volumes ${args}`)]);
+  }
+
+  /** Provisioners that create the folder of a volume. */
+  public createFolder(args: string): ReturnType<typeof onNode> {
+    const after = [`sudo ${VolumeHost.ROOT}/bin/volumes create ${args}`];
+    return onNode(this, this.ssh, this.machine, [{ type: "shared", after }]);
   }
 }
 

@@ -11,9 +11,9 @@ source "${BASH_SOURCE[0]%/*}/masters.sh"
 readonly ONLY_STARTED=5
 
 # Runs a command on all masters, and adds their answers to a file. Another stack may have installed a launcher that lacks it.
-tell_masters() { # COMMAND ARGUMENTS FILE
+tell_masters() { # COMMAND ARGUMENTS FILE [NEXT_COMMAND]
   # With definitions, this waits for a master that is rebooting.
-  DEFINITIONS=- ask_everywhere "if [ -x $root/$1 ]; then sudo $root/$1 $2; fi" "$3"
+  DEFINITIONS=- ask_everywhere "if [ -x $root/$1 ]; then sudo $root/$1 $2; fi${4:+ && $4}" "$3"
 }
 
 # Prints the option of wait-service for such a service, as a text for the master's shell: an earlier launcher would refuse it.
@@ -27,10 +27,11 @@ defer_wait() { # NAME TIMEOUT_SEC
 }
 
 # Has the masters repeat the updates that an earlier deploy has undone. Waits for some of those, and of the deferred ones.
-begin_update() { # NAME AWAITED_SERVICES
+# A question in the same session saves two round trips. Its answers are in $scratch/repeated too.
+begin_update() { # NAME AWAITED_SERVICES [QUESTION]
   local word service timeout option
   if [[ -z ${MESOS_APPLICATION:-} ]]; then return; fi
-  tell_masters begin-update "$1 $MESOS_APPLICATION" "$scratch/repeated"
+  tell_masters begin-update "$1 $MESOS_APPLICATION" "$scratch/repeated" "${3:-}"
   while read -r word service timeout <&3; do
     if [[ ($word != repeated && $word != deferred) || " $2 " != *" $service "* ]]; then continue; fi
     option=$(started_option "$service")

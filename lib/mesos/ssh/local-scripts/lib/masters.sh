@@ -60,22 +60,27 @@ ask_any() { # COMMAND MACHINE…
   return "$status"
 }
 
-# Uploads DEFINITIONS to all masters at once, unless Terraform has uploaded them. If that fails on one, none may install them.
-upload_everywhere() { # NAME
+# Uploads DEFINITIONS and routes to all masters at once, unless Terraform has uploaded them. If that fails on one, none may install them.
+upload_everywhere() { # NAME [ROUTES]
   local machine uploading=() pid failed=0 ssh_input=${DEFINITIONS:-}
   if [[ -z $ssh_input ]]; then return; fi
   unset DEFINITIONS
+  if [[ -n ${2:-} ]]; then ssh_input=$2$'\n'$ssh_input; fi
   for machine in "${masters[@]}"; do
-    upload_to "$machine" "$1${UPLOAD_SUFFIX:-}" &
+    ask_patiently "$machine" "$(upload_command "$@")" &
     uploading+=($!)
   done
   for pid in "${uploading[@]}"; do wait "$pid" || failed=1; done
   return "$failed"
 }
 
-upload_to() { # MACHINE NAME
+# Prints the command that saves its input as definitions. With routes, those are its first line.
+upload_command() { # NAME [ROUTES]
+  local file=.cdktf-mesos/$1${UPLOAD_SUFFIX:-}
+  printf 'umask 077; [ -d .cdktf-mesos ] || mkdir -p .cdktf-mesos; '
+  if [[ -n ${2:-} ]]; then printf '%s' "IFS= read -r routes && printf %s \"\$routes\" >$file.routes && "; fi
   # A loss of power could leave only the first replicas of a service, and the installation would stop the others.
-  ask_patiently "$1" "umask 077; [ -d .cdktf-mesos ] || mkdir -p .cdktf-mesos; cat >.cdktf-mesos/$2.json && exec sync .cdktf-mesos/$2.json"
+  printf '%s' "cat >$file.json && exec sync $file.json${2:+ $file.routes}"
 }
 
 # Like Terraform's own uploads, it waits for a master that is rebooting.
@@ -130,6 +135,10 @@ ask_everywhere() { # COMMAND FILE
 # Has all masters install the definitions, and puts the one that leads first in $masters.
 install_everywhere() { # COMMAND
   local machine installing=() status failed=0 order=()
+  if ((${#masters[@]} == 1)); then
+    ask_machine "${masters[0]}" "$1" || return 1
+    return 0
+  fi
   for machine in "${masters[@]}"; do
     ask_machine "$machine" "$1; sudo $root/is-leading || exit $FOLLOWS" &
     installing+=($!)

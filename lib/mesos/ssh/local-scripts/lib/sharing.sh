@@ -4,12 +4,15 @@
 #
 # The sockets are in a folder that only this user can open, and only steps of the same Terraform process use it. So every run checks host
 # keys and private keys again.
+#
+# The command cdktf-mesos lends its own connections. CDKTF_MESOS_SSH_LOGINS names a file with a line for each, with tabs in between:
+# SOCKET ADDRESS RECORD USER PORT KEY. Steps neither open nor close those.
 
 # sshd allows 10 sessions on a connection (MaxSessions). A step has one at a time on each machine, and the last may still be closing.
 SHARING_STEPS=8
 
 # How long a connection without sessions stays open, in seconds.
-SHARING_IDLE_SEC=15
+SHARING_IDLE_SEC=60
 
 # The folder, which is empty where nothing is shared, and the number of the connection that this step uses on each machine.
 sharing_folder='' sharing_group=0
@@ -60,12 +63,28 @@ sharing_is_claimed() { # FILE
   read -r pid 2>/dev/null <"$1" && kill -0 "$pid" 2>/dev/null
 }
 
+# Sets $shared to the command's connection with exactly this login, and fails if there is none.
+# shellcheck disable=SC2034 # login_find sets them
+sharing_borrow() { # HOST NAME
+  local login_name login_user login_port login_key socket host record user port key
+  [[ $sharing_group == 0 && -O ${CDKTF_MESOS_SSH_LOGINS:-} && -s $KNOWN_HOSTS/$2 ]] || return 1
+  login_find "$2"
+  while IFS=$'\t' read -r socket host record user port key; do
+    if [[ "$host $record $user $port" != "$1 $2 $login_user ${login_port:-$SSH_PORT}" ]]; then continue; fi
+    if [[ ${key/#\~/$HOME} -ef ${login_key/#\~/$HOME} && -S $socket && -O $socket ]]; then
+      shared=$socket
+      return 0
+    fi
+  done <"$CDKTF_MESOS_SSH_LOGINS"
+  return 1
+}
+
 # Sets $shared, which the caller declares as local, to the socket for a login. It is empty where nothing is shared.
 # shellcheck disable=SC2034 # login_find and the caller need them
 sharing_find() { # HOST NAME
   local login_name login_user login_port login_key sum
   shared=''
-  if [[ -z $sharing_folder || ! -d $sharing_folder ]]; then return; fi
+  if [[ -z $sharing_folder || ! -d $sharing_folder ]] || sharing_borrow "$1" "$2"; then return; fi
   login_find "$2"
   # The name is that of the host keys, so a machine that replaces another at its address gets its own connection.
   sum=$(cksum <<<"$1 $2 $login_user ${login_port:-$SSH_PORT} $login_key ${SSH_BASTION:-} ${SSH_BASTION_PORT:-}")

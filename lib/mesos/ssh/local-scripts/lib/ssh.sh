@@ -44,7 +44,8 @@ ssh_to() { # HOST NAME COMMAND [RECORD]
     options+=(-o "ProxyCommand=$(ssh_proxy_command)")
   fi
   if [[ -n ${shared:-} ]]; then
-    options+=(-S "$shared" -o ControlMaster=auto -o "ControlPersist=$SHARING_IDLE_SEC")
+    options+=(-S "$shared")
+    if [[ ${shared%/*} == "$sharing_folder" ]]; then options+=(-o ControlMaster=auto -o "ControlPersist=$SHARING_IDLE_SEC"); fi
   fi
   login_shell_run "${greeting:-/dev/null}" ssh "${options[@]}" "$login_user@$host" "$(login_shell_line "$command")" || status=$?
   if [[ -n ${shared:-} ]]; then sharing_end "$shared" "$said"; fi
@@ -71,12 +72,13 @@ SSH_REFUSED_SEC=240
 # Logs in again where the machine turned the connection away. sshd does so at random, or answers late, when many come at once
 # (MaxStartups), and all services start or stop side by side. A firewall may refuse all but a few connections in 30 seconds, and counts
 # those too: only a pause helps. A machine that does not answer at all, or is in 'gone', gets one try. What ssh itself says goes to $said.
-ssh_again() { # HOST NAME COMMAND
-  local tries=5 refused_since='' status shared greeting=$said.begin has_begun
+ssh_again() { # HOST NAME COMMAND [RECORD]
+  local tries=5 refused_since='' status shared='' greeting=$said.begin has_begun
   while :; do
     status=0 has_begun=''
     : >"$said"
-    sharing_find "$1" "$2"
+    # Later steps trust a shared connection, so it must have passed the machine's own record.
+    if [[ -z ${4:-} || $4 == "$KNOWN_HOSTS/$2" ]]; then sharing_find "$1" "$2"; fi
     if [[ -n $shared ]]; then sharing_await "$shared"; fi
     if [[ ! -S $shared ]]; then turns_take "$2" 1; fi
     ssh_to "$@" < <(ssh_print_input) || status=$?
