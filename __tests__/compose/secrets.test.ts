@@ -19,7 +19,7 @@ function synthesized({ stack }: Declared): { configuration: string; secrets: str
     .filter((file) => fs.statSync(file).isFile());
   expect(paths.map((file) => fs.statSync(file).mode & 0o777)).toEqual(paths.map(() => 0o600));
   const configuration = fs.readFileSync(join(folder, "cdk.tf.json"), "utf8");
-  const read = [...configuration.matchAll(/filebase64\(\\"([^"]*(?<!\.cluster-)secrets[^"]*)\\"\)/g)];
+  const read = [...configuration.matchAll(/(secrets\/[\w-]+\/[\w-]+\.\w{16})/g)];
   expect(new Set(read.map(([, file = ""]) => join(folder, file)))).toEqual(new Set(paths));
   return { configuration, secrets: paths.map((file) => fs.readFileSync(file, "latin1")).sort() };
 }
@@ -215,9 +215,9 @@ describe("with V10", () => {
 
     expect(configuration).not.toMatch(/canary|Y2FuYXJ5/);
     expect(secrets).toEqual(["1", ...Object.values(variables)]);
-    const [, upload = ""] = /"content": (".*filebase64.*")/.exec(configuration) ?? [];
-    const uploaded = JSON.parse((JSON.parse(upload) as string).replace(/\$\{sensitive.*?\}/g, "")) as object;
-    expect(Object.keys(uploaded)).toEqual([...names, "ONE"]);
+    const [, list = ""] = /"SECRET_FILES": (".+")/.exec(configuration) ?? [];
+    const lines = (JSON.parse(list) as string).split("\n");
+    expect(lines.map((line) => JSON.parse(line.replace(/^\S+ /, "")) as string)).toEqual([...names, "ONE"]);
   });
 
   it("a value is secret where it is repeated, also in another service", () => {

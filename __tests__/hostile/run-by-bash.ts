@@ -44,7 +44,7 @@ function inlineScripts({ provisioner = [] }: Block): string[] {
   });
   return scripts.map((script: string) =>
     script
-      .replace(/\$\{(?:self\.[\w.]+|terraform_data\.\w+\.id)\}/g, "COMPUTED")
+      .replace(/\$\{(?:self\.[\w.]+|nonsensitive\([\w.()-]+|terraform_data\.\w+\.id)\}/g, "COMPUTED")
       // Nothing has created the folder of an upload.
       .replace(/ >(?=\.cdktf-mesos\/)/g, " "),
   );

@@ -82,6 +82,7 @@ describe("MesosTask", () => {
               SSH_TIMEOUT_SEC: "900",
               DEFINITIONS: expect.stringMatching(/^\{"name":"web",/),
               ROUTES: "",
+              SECRET_FILES: "",
               ONLY_DEFINITIONS: "yes",
               UPLOAD_SUFFIX: expect.stringMatching(`^${SUFFIX}$`),
               DEPLOY_OPTIONS: expect.stringMatching(

@@ -193,6 +193,24 @@ describe("the steps of a deploy, with the real ssh", () => {
       expect([sessions, ...installed(["a"])]).toEqual([2, `20300101000000\nof a${ROUTES}`]);
     });
 
+    it("upload secrets from files, in no argument or variable", async () => {
+      // too large for either
+      const value = "a\0\n".repeat(40_000);
+      const SECRET_FILES = `${sandbox.write("one", value)} "file 1"\n${sandbox.write("two", "")} "a\\"b"`;
+      sandbox.write("there/bin/install-service", '#!/bin/sh\nmv "${2%json}secrets" secrets\n', 0o755);
+
+      expect(await deploy(["a"], { ROUTES: "{}", SECRET_FILES })).toMatchObject({
+        code: 0,
+        stdout: "",
+        stderr: "",
+      });
+      expect(JSON.parse(sandbox.read("there/secrets"))).toEqual({ "file 1": btoa(value), 'a"b': "" });
+      expect(statSync(sandbox.path("there/secrets")).mode & 0o777).toBe(0o600);
+      expect(await deploy(["a"], { SECRET_FILES: `missing "A"\n${SECRET_FILES}` })).toMatchObject({
+        code: 1,
+      });
+    });
+
     it("install no part of the definitions", async () => {
       sandbox.command("sync", 'truncate -s 2 "$1"');
 

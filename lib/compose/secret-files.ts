@@ -18,7 +18,7 @@ interface SecretFile {
 }
 
 /**
- * The secrets that a synth has read, as files in the stack's folder that only their owner can read. Terraform reads them when it uploads
+ * The secrets that a synth has read, as files in the stack's folder that only their owner can read. A deploy reads them when it uploads
  * them, so that they are in neither the configuration, a plan nor the state.
  */
 export class SecretFiles extends Construct {

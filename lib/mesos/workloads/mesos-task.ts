@@ -9,7 +9,6 @@ import {
   KEEP_GENERATION,
   needsOf,
   renderDefinitions,
-  secretsText,
 } from "./deployment/installation";
 import { launcherTriggers } from "./deployment/launcher-access";
 import type { TaskInfo } from "./task-definitions/definition-format";
@@ -156,7 +155,7 @@ function installation(
   { definitions, routes }: Rendered,
 ): ReturnType<typeof installOnLaunchers> {
   const { cluster, taskName, startTimeoutSec, archive } = spec;
-  const secrets = secretsText({ ...spec.secrets, ...routeSecrets(spec) });
+  const secrets = { ...spec.secrets, ...routeSecrets(spec) };
   const whole = ApplicationUpdate.of(scope);
   const uploads = {
     secrets,

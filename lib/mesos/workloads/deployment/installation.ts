@@ -60,7 +60,7 @@ function secretRights(
 
 /** The texts that a launcher needs to install a service or a job, by the extension of their file. */
 export interface Uploads {
-  readonly secrets?: string;
+  readonly secrets?: Record<string, TaskSecret>;
   readonly routes?: string;
   /** The content of its `files`. */
   readonly archive?: FilesArchive;
@@ -84,7 +84,7 @@ function forScript(text = ""): string {
 /**
  * Uploads files to every launcher, and then runs the script that has them installed. If one cannot be reached, nothing changes.
  *
- * Each of Terraform's uploads is a login, so the script uploads the definitions and routes itself, by its shared connections. Secrets and
+ * Each of Terraform's uploads is a login, so the script uploads definitions, routes and secrets from files by its shared connections.
  * Terraform values are left to Terraform: it hides all output of a script that gets a sensitive one. If Terraform uploads nothing, the
  * script checks the host keys too.
  */
@@ -92,15 +92,16 @@ export function installOnLaunchers(
   scope: Construct,
   launcher: Launcher,
   name: string,
-  { secrets, routes, archive, json, policy, options = "", environment }: Uploads,
+  { secrets = {}, routes, archive, json, policy, options = "", environment }: Uploads,
   [script, args]: readonly [script: string, args: string],
 ): (FileProvisioner | LocalExecProvisioner)[] {
   const definitions = forScript(json);
   const asset = archive && { source: new FilesAsset(scope, "Files", archive).path };
-  // The script uploads routes only together with definitions.
+  // The script uploads these only together with definitions.
   const scriptRoutes = definitions && forScript(routes);
+  const secretFiles = definitions && forScript(secretFileList(secrets));
   const files = {
-    secrets,
+    secrets: secretFiles ? undefined : secretsText(secrets),
     routes: scriptRoutes ? undefined : routes,
     files: asset,
     json: definitions ? undefined : json,
@@ -115,6 +116,7 @@ export function installOnLaunchers(
   const own = {
     DEFINITIONS: definitions,
     ROUTES: scriptRoutes,
+    SECRET_FILES: secretFiles,
     ONLY_DEFINITIONS: isAll ? "yes" : "",
     UPLOAD_SUFFIX: launcher.uploadSuffix,
     DEPLOY_OPTIONS: `${launcher.ownerOption}${options}${unamended}${policy ? ` --autoscaling=${loadPolicyText(policy)}` : ""}`,
@@ -145,8 +147,19 @@ export function uploadToLaunchers(
   return [checkHostKeys(scope, ssh, hosts), ...hosts.flatMap(upload)];
 }
 
+/** The script starts a process for each secret, so a login is quicker for more than these. */
+const MOST_SECRET_FILES = 200;
+
+/** A line with the path and the name of each secret to upload, unless only Terraform knows one of them. */
+function secretFileList(secrets: Record<string, TaskSecret>): string | undefined {
+  const uploaded = Object.entries(secrets).filter(([, { _stored }]) => _stored === undefined);
+  if (uploaded.length > MOST_SECRET_FILES || uploaded.some(([, { _file }]) => _file === undefined))
+    return undefined;
+  return uploaded.map(([name, { _file }]) => `${_file} ${definitionText(name)}`).join("\n");
+}
+
 /** JSON object with the secrets whose values Terraform knows, by name. The values are in base64, as Mesos expects them. */
-export function secretsText(secrets: Record<string, TaskSecret>): string | undefined {
+function secretsText(secrets: Record<string, TaskSecret>): string | undefined {
   const members = Object.entries(secrets).flatMap(([name, { _value, _file }]) => {
     // An application may have thousands of files, and each call of `Fn` records a stack trace.
     if (_file !== undefined) return `${definitionText(name)}:"\${sensitive(filebase64("${_file}"))}"`;

@@ -9,7 +9,6 @@ import {
   KEEP_GENERATION,
   needsOf,
   renderDefinitions,
-  secretsText,
 } from "../deployment/installation";
 import { launcherTriggers, withLaunchers } from "../deployment/launcher-access";
 import { checkHostKeys } from "../../ssh/host-keys";
@@ -40,7 +39,7 @@ export function installJob(
     triggers: { ...definitionTriggers(definition, definitionTokens(info)), ...generationTrigger() },
     lifecycle: KEEP_GENERATION,
   });
-  const texts = { secrets: secretsText(task.secrets), archive: task.archive, json: definition };
+  const texts = { secrets: task.secrets, archive: task.archive, json: definition };
   const installed = new NullResource(scope, "Resource", {
     triggers: {
       version: version.id,

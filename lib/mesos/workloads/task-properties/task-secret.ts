@@ -60,7 +60,7 @@ export class TaskSecret {
   }
 
   /**
-   * The bytes of a file, which Terraform reads when it uploads them.
+   * The bytes of a file, which a deploy reads when it uploads them.
    *
    * @param path from the stack's folder, in which Terraform runs; only letters, digits and `_./-`
    * @param literal its text, if that is written in a Compose file
@@ -84,7 +84,7 @@ export class TaskSecret {
      */
     public readonly _stored?: StoredSecret,
     /**
-     * The file whose bytes Terraform uploads to the masters.
+     * The file whose bytes a deploy uploads to the masters.
      *
      * @internal
      */

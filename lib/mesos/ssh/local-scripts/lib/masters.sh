@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Runs scripts of the launcher on the masters, also while some of them reboot. Sourced; holds functions, constants and three variables.
+# Runs scripts of the launcher on the masters, also while some of them reboot. Sourced; holds functions, constants and variables.
 
 # shellcheck source=private-key.sh
 source "${BASH_SOURCE[0]%/*}/private-key.sh"
@@ -60,27 +60,52 @@ ask_any() { # COMMAND MACHINE…
   return "$status"
 }
 
-# Uploads DEFINITIONS and routes to all masters at once, unless Terraform has uploaded them. If that fails on one, none may install them.
-upload_everywhere() { # NAME [ROUTES]
+# The files that go with definitions: their extensions, and a line for each. They have secrets, so they must stay out of the environment.
+attached_kinds='' attached_lines=''
+
+# Sets these from ROUTES and SECRET_FILES, which has a line PATH "NAME" for each secret.
+attach_files() {
+  local secrets
+  if [[ -n ${ROUTES:-} ]]; then attached_kinds=routes attached_lines=$ROUTES$'\n'; fi
+  if [[ -z ${SECRET_FILES:-} ]]; then return; fi
+  secrets=$(secret_members | tr -d '\r\n')
+  attached_kinds+=' secrets' attached_lines+="{${secrets#,}}"$'\n'
+}
+
+# Prints the secrets as members of a JSON object, each after a comma.
+secret_members() {
+  local path name
+  while read -r path name; do
+    printf ',%s:"' "$name"
+    base64 <"$path" || return
+    printf '"'
+  done <<<"$SECRET_FILES"
+}
+
+# Uploads DEFINITIONS and those files to all masters at once, unless Terraform has uploaded them. If that fails on one, none may install them.
+upload_everywhere() { # NAME
   local machine uploading=() pid failed=0 ssh_input=${DEFINITIONS:-}
   if [[ -z $ssh_input ]]; then return; fi
   unset DEFINITIONS
-  if [[ -n ${2:-} ]]; then ssh_input=$2$'\n'$ssh_input; fi
+  ssh_input=$attached_lines$ssh_input
   for machine in "${masters[@]}"; do
-    ask_patiently "$machine" "$(upload_command "$@")" &
+    ask_patiently "$machine" "$(upload_command "$1")" &
     uploading+=($!)
   done
   for pid in "${uploading[@]}"; do wait "$pid" || failed=1; done
   return "$failed"
 }
 
-# Prints the command that saves its input as definitions. With routes, those are its first line.
-upload_command() { # NAME [ROUTES]
-  local file=.cdktf-mesos/$1${UPLOAD_SUFFIX:-}
+# Prints the command that saves its input as the attached files and the definitions.
+upload_command() { # NAME
+  local file=.cdktf-mesos/$1${UPLOAD_SUFFIX:-} kind others=''
   printf 'umask 077; [ -d .cdktf-mesos ] || mkdir -p .cdktf-mesos; '
-  if [[ -n ${2:-} ]]; then printf '%s' "IFS= read -r routes && printf %s \"\$routes\" >$file.routes && "; fi
+  for kind in $attached_kinds; do
+    printf '%s' "IFS= read -r line && printf %s \"\$line\" >$file.$kind && "
+    others+=" $file.$kind"
+  done
   # A loss of power could leave only the first replicas of a service, and the installation would stop the others.
-  printf '%s' "cat >$file.json && exec sync $file.json${2:+ $file.routes}"
+  printf '%s' "cat >$file.json && exec sync $file.json$others"
 }
 
 # Like Terraform's own uploads, it waits for a master that is rebooting.

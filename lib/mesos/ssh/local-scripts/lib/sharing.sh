@@ -71,12 +71,16 @@ sharing_borrow() { # HOST NAME
   login_find "$2"
   while IFS=$'\t' read -r socket host record user port key; do
     if [[ "$host $record $user $port" != "$1 $2 $login_user ${login_port:-$SSH_PORT}" ]]; then continue; fi
-    if [[ ${key/#\~/$HOME} -ef ${login_key/#\~/$HOME} && -S $socket && -O $socket ]]; then
+    if [[ -S $socket && -O $socket ]] && sharing_is_same_key "${key/#\~/$HOME}" "${login_key/#\~/$HOME}"; then
       shared=$socket
       return 0
     fi
   done <"$CDKTF_MESOS_SSH_LOGINS"
   return 1
+}
+
+sharing_is_same_key() { # FILE FILE
+  [[ $1 == "$2" ]] || cmp -s "$1" "$2" 2>/dev/null
 }
 
 # Sets $shared, which the caller declares as local, to the socket for a login. It is empty where nothing is shared.

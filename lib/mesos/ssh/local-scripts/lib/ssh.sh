@@ -22,8 +22,7 @@ logins_read
 
 SSH_COULD_NOT_CONNECT=255
 
-# The user's own configuration, keys and known hosts do not count. sntrup761 takes a tenth of a second of the processor for each login;
-# secrets travel by Terraform's own connections, except when an update is undone.
+# The user's own configuration, keys and known hosts do not count. sntrup761 takes a tenth of a second of the processor for each login.
 SSH_OWN_OPTIONS=(
   -o KexAlgorithms=-sntrup761x25519-sha512*
   -o IdentityFile=none -o GlobalKnownHostsFile=/dev/null
