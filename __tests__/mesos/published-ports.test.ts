@@ -13,7 +13,7 @@ import {
 } from "../../lib";
 import { definitionsOf } from "../support/connecting";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
-import { allResources, type Block, configurationOf } from "../support/template";
+import { allResources, type Block } from "../support/template";
 
 const { UDP } = PortProtocol;
 const cidrs = ["192.0.2.0/24"];
@@ -246,7 +246,7 @@ describe("published ports on hosts of your own", () => {
 
     expect(checked).toHaveLength(2);
     expect(steps).toContain("set-up-router check tcp/5432 udp/53");
-    expect(JSON.stringify(configurationOf(stack).locals)).toContain(
+    expect(JSON.stringify(stack.toTerraform().locals)).toContain(
       "published to-task udp 53 0.0.0.0/0, udp 53 for a published port of the task db",
     );
     expect(cluster.portsToOpen).toContainEqual(
