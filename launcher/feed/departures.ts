@@ -45,10 +45,12 @@ export class Departures {
         ? routes.subscribers.size > 0
         : left.awaited.size === 0 || [...left.awaited].some(isFollowed);
     const forRouters = countsRouters ? this.secondsIn(routes, framework, drainSec) : 0;
-    const forAddress = this.secondsIn(network, framework, drainSec);
+    const forClients = this.secondsIn(network, framework, drainSec);
+    // Without another replica behind the address, a wait makes the outage longer. So it never exceeds the routers' time limit.
+    const isLast = forClients > 0 && !this.hasSubstitute(task);
+    const forAddress = isLast ? Math.min(forClients, forRouters) : forClients;
     const awaitsRouters = forRouters > 0 && !this.isDrained("routes", task, forRouters);
-    const awaitsAddress =
-      forAddress > 0 && this.hasSubstitute(task) && !this.isDrained("network", task, forAddress);
+    const awaitsAddress = forAddress > 0 && !this.isDrained("network", task, forAddress, isLast);
     return {
       seconds: Math.max(awaitsRouters ? forRouters : 0, awaitsAddress ? forAddress : 0),
       coversRouters: left?.completedAt !== undefined,
@@ -56,18 +58,18 @@ export class Departures {
   }
 
   /** Whether all agents of a topic have confirmed that the task gets no new connections, and the last open one has closed since. */
-  private isDrained(topic: Topic, task: Task, seconds: number): boolean {
+  private isDrained(topic: Topic, task: Task, seconds: number, onlyBusy = false): boolean {
     const { framework, address, container, route } = task;
     const left = this.topics[topic].left.get(framework);
     if (left?.completedAt === undefined || address === undefined) return false;
-    const drain = { id: `${framework} ${topic} ${left.version}`, address, container, seconds };
+    const id = `${framework} ${topic} ${left.version} ${onlyBusy}`;
+    const drain = { id, address, container, onlyBusy, seconds };
     // The kernel forwards published ports, such as `tcp/5432`, so routers have no sockets for them.
     if (topic === "routes" && !route?.ports.includes("/")) return this.topics.routes.isDrained(drain);
     const agent = this.launcher.view.agents.find(({ id }) => id === task.agent);
     return agent !== undefined && this.topics.network.isDrained(drain, hostOf(agent.endpoint));
   }
 
-  /** Without another replica behind the service's address, a wait would only make the outage longer. */
   private hasSubstitute({ service, framework: own }: Task): boolean {
     // One that is not served yet takes over as soon as this one leaves.
     const serves = ({ framework, state }: Task): boolean =>

@@ -30,10 +30,16 @@ interface Check {
 const checksPort = ({ command }: Check): boolean => command?.arguments?.[1] === "check-port";
 const retriesOf = ({ labels }: TaskInfo): string | undefined => valueIn(labels?.labels, RETRIES_LABEL);
 
-/** For how long the first check keeps trying, or 0. A user's command may be costly, so it is repeated only if requests wait for it. */
+/** With published ports only, the label has 0 in place of the routes' ports. */
+const hasRoutes = (definition: TaskInfo): boolean => / [1-9]/.test(labelOf(definition, "routes") ?? "");
+
+/**
+ * For how long the first check keeps trying, or 0. A user's command is repeated only if web requests wait for it. It may be costly, and
+ * one like `pg_isready` would find the temporary server with which a database sets itself up.
+ */
 export function eagerSecOf(definition: TaskInfo): number {
   const check: Check = definition.health_check ?? {};
-  const isAwaited = retriesOf(definition) !== undefined && labelOf(definition, "routes") !== undefined;
+  const isAwaited = retriesOf(definition) !== undefined && hasRoutes(definition);
   const seconds = Math.min(check.grace_period_seconds ?? 0, EAGER_SEC.most);
   return (checksPort(check) || isAwaited) && seconds >= EAGER_SEC.least ? seconds : 0;
 }

@@ -18,8 +18,8 @@ let host: RunningLauncher;
 let labels: Record<string, string>;
 /** What the router does with requests, after each change. */
 let history: string[];
-/** Until when the router and the task's agent see connections, by `Clock.elapsed`. */
-let busy: Record<Topic, number>;
+/** Until when the router and the task's agent see connections, and the agent busy ones, by `Clock.elapsed`. */
+let busy: Record<Topic | "siblings", number>;
 
 async function note(tables: Tables): Promise<void> {
   const replicas = tables.get(REPLICAS);
@@ -32,7 +32,7 @@ async function note(tables: Tables): Promise<void> {
 }
 
 async function start(ports = "80"): Promise<void> {
-  [host, history, busy] = [new RunningLauncher(), [], { routes: 0, network: 0 }];
+  [host, history, busy] = [new RunningLauncher(), [], { routes: 0, network: 0, siblings: 0 }];
   labels = { [LABELS.routes]: `${DRAIN_SEC} ${ports}`, [LABELS.update]: "STOP_FIRST" };
   RoutedHost.prototype.setUpRouter.call(host);
   host.processes.run = async () => ({ code: 0, stdout: "", stderr: "" });
@@ -47,7 +47,9 @@ async function start(ports = "80"): Promise<void> {
   const agent = new ProtectedAgent("10.0.1.1", host);
   agent.files.put(`${host.paths.routerSettings}/secret`, "secret\n");
   for (const topic of ["routes", "network"] as const) {
-    const drains = new Drains(host.clock, async (all) => (host.clock.elapsed() < busy[topic] ? [] : all));
+    const drains = new Drains(host.clock, async (all) =>
+      all.filter(({ onlyBusy }) => host.clock.elapsed() >= busy[onlyBusy ? "siblings" : topic]),
+    );
     followFeed(agent.machine(), topic, [() => ({ apply: note })], undefined, { drains });
   }
   await host.start(30);
@@ -73,9 +75,14 @@ async function addTask(id: string, more: Parameters<typeof taskJson>[1]): Promis
 }
 
 /** How long something takes while connections stay open for these seconds. */
-async function secondsOf(work: () => Promise<unknown>, routes: number, network: number): Promise<number> {
+async function secondsOf(
+  work: () => Promise<unknown>,
+  routes: number,
+  network: number,
+  siblings = 0,
+): Promise<number> {
   const began = host.clock.elapsed();
-  busy = { routes: began + routes, network: began + network };
+  busy = { routes: began + routes, network: began + network, siblings: began + siblings };
   await work();
   return Math.floor(host.clock.elapsed() - began);
 }
@@ -93,6 +100,15 @@ describe.each([
     await start(ports);
 
     expect([await secondsOf(change, routes, network), host.tornDown]).toEqual([expected, ["old"]]);
+  });
+
+  it.each([
+    [3, 3],
+    [99, DRAIN_SEC],
+  ])("gives another task's request of %i s at the only replica %i s", async (siblings, expected) => {
+    await start();
+
+    expect(await secondsOf(change, 0, 99, siblings)).toBe(expected);
   });
 
   it("has the router hold requests until the next task serves", async () => {

@@ -73,6 +73,7 @@ it.each([
   ["check-port", {}, 2, 2, 60],
   ["check-task", ROUTED, 60, 0, 77],
   ["check-task", RETRIED, 60, 2, 65],
+  ["check-task", { ...RETRIED, [LABELS.routes]: "0 0,tcp/5432" }, 60, 2, 65],
   ["check-task", { [LABELS.routes]: "5 80" }, 60, 2, 60],
 ])(
   "%s with %j and a grace period of %i s begins after %i s, and may take %i s",

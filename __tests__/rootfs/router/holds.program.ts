@@ -1,8 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync, symlinkSync } from "node:fs";
-import { createServer } from "node:net";
+import { createServer, type Socket } from "node:net";
 import { dirname } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { networkFile } from "../../../agent/network/containers";
 import { idleTasks } from "../../../agent/network/idle-tasks";
 import { withoutRequests } from "../../../agent/routes/open-requests";
@@ -33,11 +34,15 @@ function reload(): Promise<void> {
   return router.serve(line("web", "web.lan") + line("we", "we.lan") + line("more", `${++count}.lan`));
 }
 
+/** A figure in the statistics of the newest process. */
+async function figureOf(pattern: RegExp): Promise<string | undefined> {
+  const ask = `curl --silent --unix-socket "$ROUTER_RUN/private/statistics.sock" 'http://router/;csv'`;
+  return pattern.exec(await router.machine.output(ask))?.[1];
+}
+
 /** Waits until the newest process has this many requests for `web`. */
 function untilWaiting(requests: number): Promise<void> {
-  const ask = `curl --silent --unix-socket "$ROUTER_RUN/private/statistics.sock" 'http://router/;csv'`;
-  const current = async () => /^web:.*?,BACKEND,\d+,\d+,(\d+)/m.exec(await router.machine.output(ask))?.[1];
-  return becomes(current, `${requests}`);
+  return becomes(() => figureOf(/^web:.*?,BACKEND,\d+,\d+,(\d+)/m), `${requests}`);
 }
 
 /** Starts a replica, and returns the list of the paths that it gets. */
@@ -89,10 +94,16 @@ test("requests get the page when their service is stopped, and those of other se
   expect(await answer).toMatchObject({ status: 503, body: "Back soon" });
 });
 
-test("a hold ends without the launcher", async () => {
-  await router.use(["web"], newHold(1));
+test("a hold ends without the launcher, and later requests go to the checked servers", async () => {
+  const [hold, address] = [newHold(1), newAddress()];
+  await startReplica(address);
+  await reload();
+  await router.use(["web"], hold);
 
   expect([(await post()).status, (await post()).status]).toEqual([503, 503]);
+  await router.use(lineOf(address), hold);
+  expect((await post()).copy).toBe(address);
+  expect(await figureOf(/^web:.*?,direct,\d+,\d+,\d+,\d+,\d*,(\d+)/m)).toBe("0");
 });
 
 test("only a limited number of requests wait", async () => {
@@ -127,30 +138,39 @@ test("a drain ends with the last open request, even that of a replaced process",
   kept.destroy();
 });
 
-test("a task is idle while it has no client and no port of UDP", async () => {
-  const task = await PrivateNetwork.create();
-  const agent = nodeMachine(router.machine.directory);
-  const [program = "", ...enter] = task.enter.split(" ");
-  const run: typeof agent.processes.run = (name, args, options) =>
-    agent.processes.run(program, [...enter, name, ...args], options);
-  const drains = ["own", "missing"].map((container) => ({
-    id: container,
-    container,
-    address: "",
-    seconds: 5,
-  }));
-  const idle = async () =>
-    (await idleTasks({ ...agent, processes: { ...agent.processes, run } }, drains)).map(({ id }) => id);
-  try {
-    mkdirSync(dirname(networkFile(agent, "own")), { recursive: true });
-    symlinkSync("/proc/self/ns/net", networkFile(agent, "own"));
+describe("a task", () => {
+  const server = createServer();
+  let task: PrivateNetwork;
+
+  function run(name: string, args: readonly string[], options?: { input?: string }) {
+    const [program = "", ...enter] = task.enter.split(" ");
+    return nodeMachine(router.machine.directory).processes.run(program, [...enter, name, ...args], options);
+  }
+
+  async function idle(onlyBusy = false): Promise<string[]> {
+    const { agent } = router;
+    const drains = ["own", "missing"].map((id) => ({ id, container: id, address: "", onlyBusy, seconds: 5 }));
+    const found = await idleTasks({ ...agent, processes: { ...agent.processes, run } }, drains);
+    return found.map(({ id }) => id);
+  }
+
+  const connect = (): Promise<Socket> => task.connect(port, "192.0.2.2", "192.0.2.2");
+
+  beforeAll(async () => {
+    task = await PrivateNetwork.create();
+    mkdirSync(dirname(networkFile(router.agent, "own")), { recursive: true });
+    symlinkSync("/proc/self/ns/net", networkFile(router.agent, "own"));
     await run("ip", ["address", "add", "192.0.2.2", "dev", "lo"]);
-    await task.serve(createServer(), "0.0.0.0", port);
+    await task.serve(server, "0.0.0.0", port);
+  });
+  afterAll(() => task.remove());
+
+  it("is idle while it has no client and no port of UDP", async () => {
     const check = await task.connect(port);
     expect(await idle()).toEqual(["own"]);
     check.destroy();
 
-    const client = await task.connect(port, "192.0.2.2", "192.0.2.2");
+    const client = await connect();
     expect(await idle()).toEqual([]);
     client.destroy();
     await becomes(idle, ["own"]);
@@ -158,7 +178,22 @@ test("a task is idle while it has no client and no port of UDP", async () => {
     const udp = await task.bindUdp("0.0.0.0");
     expect(await idle()).toEqual([]);
     udp.close();
-  } finally {
-    task.remove();
-  }
+  });
+
+  it("is busy until it has answered, although the client keeps its connection", async () => {
+    const [[accepted], client] = await Promise.all([once(server, "connection"), connect()]);
+    for (const request of ["first", "second"]) {
+      client.write(request);
+      await once(accepted, "data");
+      // A connection that has just opened is busy in any case.
+      if (request === "first") await sleep(1100);
+      expect(await idle(true)).toEqual([]);
+
+      accepted.write("answer");
+      await once(client, "data");
+      await becomes(() => idle(true), ["own"]);
+    }
+    expect(await idle()).toEqual([]);
+    client.destroy();
+  });
 });

@@ -48,7 +48,7 @@ export interface MesosTaskProps extends ContainerOptions {
    */
   readonly publishedPorts?: PublishedPort[];
   /**
-   * Time that open requests of `routes` and connections of `publishedPorts` get before their replica is stopped, in seconds, from 0 to 120. New ones go to other replicas by then.
+   * Longest time that open requests of `routes` and connections of `publishedPorts` get before their replica is stopped, in seconds, from 0 to 120. New ones go to other replicas by then.
    *
    * @default 5
    */

@@ -30,6 +30,7 @@ local latest = { copies = {}, holds = {}, held = "/" }
 
 -- The agent's files: their "id" and "time", by task its "copies" as text and its hold, and the "held" tasks between slashes.
 local function read_latest()
+  local before = latest
   local its_time, id = (read("state") or ""):match("^(%d+) (%S+)\n")
   if not id or (id == latest.id and its_time == latest.time) then return latest end
   local text, new = read("copies") or "", { id = id, time = its_time, copies = {}, holds = {}, held = "/" }
@@ -42,6 +43,7 @@ local function read_latest()
     if new.copies[name] ~= latest.copies[name] or not hold.probes then hold.probes = {} end
     new.holds[name], new.held = hold, new.held .. name .. "/"
   end
+  if latest ~= before then return read_latest() end -- HAProxy has interrupted an action, and newer files may have been read since
   latest = new
   return new
 end
@@ -172,6 +174,9 @@ end
 -- HAProxy may drop an action whose client has gone. That request then counts as waiting until its hold ends.
 core.register_action("hold", { "http-req" }, function(txn)
   local name, port = txn.f:be_name():match("^(.+):(%d+):")
+  local listed = latest.holds[name]
+  -- Without a launcher, a hold stays listed after its end. The backend's servers then take over, as they avoid a dead copy.
+  if listed and os.time() >= listed.ends then return end
   local target, hold = target_or_hold(name, port)
   if hold and has_room() then
     local first = hold
