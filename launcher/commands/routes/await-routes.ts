@@ -50,7 +50,7 @@ async function awaitRouters(context: Context, name: string): Promise<void> {
       throw new Failure("", NOT_SERVED);
     }
     // The leader waits for confirmations itself, and a router that has just started is nearly there.
-    await clock.sleep(Math.min(0.1 + (clock.elapsed() - begin) / 5, 1));
+    await clock.sleep(clock.elapsed() - begin < 1 ? 0.125 : 1);
   }
 }
 
