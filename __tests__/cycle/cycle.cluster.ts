@@ -23,10 +23,10 @@ const RUN = ["--auto-approve", "--skip-provider-lock", "--terraform-parallelism"
 const MASTER = "sock-shop-master-1";
 
 /**
- * Connections, one for each provisioner, and one to record a machine's host keys: by which a machine joins, by which all are
- * waited for, by which the launcher's files come, by which a machine gets the router.
+ * Connections to join a machine, to wait for all, and to install the launcher and the router. Each of Terraform's own provisioners has one,
+ * and another records a machine's host keys. The scripts of a stack share one.
  */
-const [JOIN, READY, LAUNCHER, ROUTER] = [1 + 4, 1, 5, 7];
+const [JOIN, READY, LAUNCHER, ROUTER, SHARED] = [1 + 4, 1, 3, 3, 1];
 
 const DECLARED = ROUTED_SHOP.map((name) => `${name}-1 TASK_RUNNING active`).sort();
 
@@ -108,14 +108,16 @@ describe("the cycle of a deployment", () => {
   it("opens at most three connections to a master for each service, and none to an agent that has joined, except for its router and volumes", () => {
     const { [MASTER]: toMaster, ...toAgents } = sshConnections(project.account);
 
-    const ofItself = JOIN + READY + LAUNCHER + ROUTER;
-    expect(toMaster).toBeGreaterThan(ofItself);
-    // and one for the routes of the front end
-    expect(toMaster).toBeLessThanOrEqual(ofItself + 3 * ROUTED_SHOP.length + 1);
-    // three for their scripts, one for each, and one to offer them
-    const ofVolumes = 3 + SHOP_VOLUMES.length + 1;
-    const ofAgent = JOIN + ROUTER;
-    expect(Object.values(toAgents).sort((a, b) => a - b)).toEqual([ofAgent, ofAgent, ofAgent + ofVolumes]);
+    const ofItself = JOIN + READY + LAUNCHER + ROUTER + STACKS.length * SHARED;
+    expect(toMaster).toBeGreaterThanOrEqual(ofItself);
+    expect(toMaster).toBeLessThanOrEqual(ofItself + 3 * ROUTED_SHOP.length);
+    // one for each, and one to offer them
+    const ofVolumes = SHOP_VOLUMES.length + 1;
+    const ofAgent = JOIN + ROUTER + SHARED;
+    const [withVolumes, ...others] = Object.values(toAgents).sort((a, b) => b - a);
+    expect(others).toEqual([ofAgent, ofAgent]);
+    // An idle connection may close between the uploads for the volumes and for the router.
+    expect([ofAgent + ofVolumes, ofAgent + ofVolumes + SHARED]).toContain(withVolumes);
   });
 
   it("finds nothing to do the second time: no connection is opened, every process and framework is the same", async () => {

@@ -3,6 +3,9 @@ import { dirname, join } from "node:path";
 
 import { TerraformStack } from "cdktf";
 
+import { onNode } from "../../lib/mesos/ssh/connection";
+import { resolveSshAccess } from "../../lib/mesos/ssh/ssh-access";
+import { TerraformData } from "../../lib/private/terraform-data";
 import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { describeTerraform } from "../support/terraform";
 import { LoopbackHosts, type LoopbackHost } from "./loopback-hosts";
@@ -24,13 +27,15 @@ describeTerraform("the host key of a machine", () => {
   afterAll(() => hosts.close());
 
   /** Has the stack know the machine by this id. */
-  function declare(instanceId: string): void {
-    hosts.project.synth((app) =>
-      hosts.cluster(new TerraformStack(app, "known"), {
+  function declare(instanceId: string, addTo?: (stack: TerraformStack) => void): void {
+    hosts.project.synth((app) => {
+      const known = new TerraformStack(app, "known");
+      hosts.cluster(known, {
         masters: [{ host: host.host, instanceId }],
         ssh: { connectTimeoutSec: 12 },
-      }),
-    );
+      });
+      addTo?.(known);
+    });
   }
 
   const stack = () => hosts.project.stack("known");
@@ -88,14 +93,35 @@ describeTerraform("the host key of a machine", () => {
     expect(await bash(host.machine, INSTALLED)).toBe("");
   });
 
-  it("is verified by Terraform itself, also when the machine was seen a moment ago", async () => {
+  it("is verified by the script that uploads, also when the machine was seen a moment ago", async () => {
     recordAnother(new Date());
 
     const { code, output } = await deployAnew();
 
     expect(code).toBe(1);
-    expect(output).toContain("knownhosts: key mismatch");
+    expect(output).toContain("/bin/on-node");
+    expect(output).toContain("i-first has a different host key than the recorded one");
+    expect(output).not.toContain("Connecting to remote host");
     expect(await bash(host.machine, INSTALLED)).toBe("");
+  });
+
+  it("is verified by Terraform itself, also when the machine was seen a moment ago", async () => {
+    declare("i-first", (known) => {
+      const { privateKeyFile, sshPort: port } = hosts.rehearsal;
+      const ssh = resolveSshAccess(known, { privateKeyFile, port, connectTimeoutSec: 12 }, "ubuntu");
+      new TerraformData(known, "Login", {
+        provisioners: onNode(known, ssh, { host: host.host, instanceId: "i-first" }, [
+          { type: "remote-exec", inline: ["touch /tmp/reached"] },
+        ]),
+      });
+    });
+    recordAnother(new Date());
+
+    const { code, output } = await stack().apply("-target=terraform_data.Login");
+
+    expect(code).toBe(1);
+    expect(output).toContain("knownhosts: key mismatch");
+    expect(await bash(host.machine, "ls /tmp")).not.toContain("reached");
   });
 
   it("may differ after the machine was replaced", async () => {

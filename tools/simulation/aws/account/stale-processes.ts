@@ -4,10 +4,14 @@ import { signalProcess } from "./process-family";
 
 const KILL_TIMEOUT_MS = 30_000;
 
-/** Waits for the script that closes the shared SSH logins, which outlives Terraform by half a second, or by 15 s at most. */
+/**
+ * Waits for the scripts that close the shared SSH logins. Terraform's outlives it by half a second, or by a minute at most. That of a command
+ * needs only a moment, unless the command still runs in another shell.
+ */
 export async function awaitLocalScripts(directory: string): Promise<void> {
-  const runs = () => processesOf(directory).some(({ command }) => command.includes("/MesosLocalScripts/"));
-  await eventually(() => !runs(), 20_000);
+  const runs = (text: string) => processesOf(directory).some(({ command }) => command.includes(text));
+  await eventually(() => !runs("/MesosLocalScripts/"), 65_000);
+  await eventually(() => !runs("/tmp/cdktf-mesos-logins-"), 5_000);
 }
 
 /**
