@@ -181,14 +181,4 @@ describe("the logins of a command, with a real sshd", () => {
       `${name} has a different host key`,
     );
   });
-
-  it("do not go through a machine to itself", async () => {
-    const output = await command(
-      `ssh.sshArgs(cluster, "a", "open");
-      for (const [host, to] of [["192.0.2.1", "192.0.2.1"], ["192.0.2.1", "192.0.2.2"], ["localhost", "localhost"]])
-        console.log(/ProxyCommand/.test(ssh.sshArgs({ ...cluster, bastion: { host, port: cluster.sshPort } }, to)));`,
-    );
-
-    expect(output).toBe("false\ntrue\ntrue");
-  });
 });

@@ -38,10 +38,21 @@ export function sshArgs(cluster: DeployedCluster, host: string, sharing: Sharing
   );
 }
 
-/** An address on loopback means another machine on the bastion than here, and another user may be allowed only from inside. */
-function isSameServer(bastion: Login, { address, port, user }: Login): boolean {
-  const isLoopback = /^(?:localhost$|127\.|::1$)/.test(address);
-  return !isLoopback && bastion.address === address && bastion.port === port && bastion.user === user;
+/**
+ * Whether a direct login is the same as the one to the bastion, including the check of its host key. An address on loopback means another
+ * machine on the bastion than here, and another user or key may be allowed only from inside.
+ */
+function isSameServer(bastion: Login, machine: Login): boolean {
+  return (
+    !/^(?:localhost$|127\.|::1$)/.test(machine.address) &&
+    (["address", "port", "user", "keyFile"] as const).every((part) => bastion[part] === machine[part]) &&
+    hostKeysOf(machine).some((key) => hostKeysOf(bastion).includes(key))
+  );
+}
+
+function hostKeysOf({ record }: Login): string[] {
+  const file = path.join(recordsFolder(), record);
+  return fs.existsSync(file) ? (fs.readFileSync(file, "utf8").match(/ AAAA\S+/g) ?? []) : [];
 }
 
 /** Folder of the recorded host keys, the same as in `lib/mesos/ssh/local-scripts/lib/host-keys.sh`. */
