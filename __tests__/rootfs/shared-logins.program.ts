@@ -208,7 +208,17 @@ describe("the steps of a deploy, with the real ssh", () => {
       expect(statSync(sandbox.path("there/secrets")).mode & 0o777).toBe(0o600);
       expect(await deploy(["a"], { SECRET_FILES: `missing "A"\n${SECRET_FILES}` })).toMatchObject({
         code: 1,
+        stderr: expect.stringContaining('the secret "A" cannot be read'),
       });
+    });
+
+    it("keep secrets out of a trace", async () => {
+      const SECRET_FILES = `${sandbox.write("one", "hunter2")} "A"`;
+      sandbox.write("there/bin/install-service", "#!/bin/sh\n", 0o755);
+      const { code, stderr } = await deploy(["a"], { SECRET_FILES, SHELLOPTS: "xtrace" });
+
+      expect([code, stderr.includes("+ attach_files")]).toEqual([0, true]);
+      expect(stderr).not.toContain(btoa("hunter2"));
     });
 
     it("install no part of the definitions", async () => {

@@ -68,6 +68,9 @@ attach_files() {
   local secrets
   if [[ -n ${ROUTES:-} ]]; then attached_kinds=routes attached_lines=$ROUTES$'\n'; fi
   if [[ -z ${SECRET_FILES:-} ]]; then return; fi
+  # An exported SHELLOPTS may have switched these on.
+  set +o xtrace +o allexport
+  export -n attached_lines ssh_input
   secrets=$(secret_members | tr -d '\r\n')
   attached_kinds+=' secrets' attached_lines+="{${secrets#,}}"$'\n'
 }
@@ -77,7 +80,10 @@ secret_members() {
   local path name
   while read -r path name; do
     printf ',%s:"' "$name"
-    base64 <"$path" || return
+    base64 <"$path" || {
+      echo "the secret $name cannot be read; run the synth as the same user and on the same computer as the deploy" >&2
+      return 1
+    }
     printf '"'
   done <<<"$SECRET_FILES"
 }
