@@ -64,8 +64,10 @@ describe("the report beside Compose", () => {
 
   it("judges the first deploy by its logins, and npx by cdktf", () => {
     const samples = [sample("first", BASELINE, 9, { logins: 40 }), sample("first", "now", 9, { logins: 20 })];
+    const npx = { cdktf: 10, ours: 3, cdktfDirect: 8, oursDirect: 2, inClone: 1, inProject: 1 };
 
-    expect(verdicts(samples, { cdktf: 10, ours: 3, inClone: 1, inProject: 1 })).toEqual([
+    expect(composeFindings([], npx).text).toContain("| called directly | 0.80 × | 0.20 × | 0.25 |");
+    expect(verdicts(samples, npx)).toEqual([
       ["0.50", true],
       ["0.30", true],
     ]);

@@ -93,14 +93,21 @@ function requestTable(all: readonly Sample[]): string[] {
     : [];
 }
 
-function npxTable({ cdktf, ours, inClone, inProject }: NpxTimes, format: Format): string {
+function npxTable(times: NpxTimes, format: Format): string {
+  const cell = (seconds: number): string => format(seconds, times.cdktf);
+  const row = (name: string, cdktf: number, ours: number): string[] => [
+    name,
+    cell(cdktf),
+    cell(ours),
+    (ours / cdktf).toFixed(2),
+  ];
   return markdownTable(
-    ["through npx, at 0 ms", "time"],
+    ["a deploy without changes in a clone, at 0 ms", "`cdktf`", "`cdktf-mesos`", "ours to cdktf's"],
     [
-      ["`cdktf deploy` without changes, in a clone", format(cdktf, cdktf)],
-      ["`cdktf-mesos deploy` without changes, in a clone", format(ours, cdktf)],
-      ["npx's share of our commands in a clone", format(inClone, cdktf)],
-      ["npx's share of our commands in a project", format(inProject, cdktf)],
+      row("through npx", times.cdktf, times.ours),
+      row("called directly", times.cdktfDirect, times.oursDirect),
+      ["npx's share", "", cell(times.inClone), ""],
+      ["npx's share in a project instead", "", cell(times.inProject), ""],
     ],
   );
 }

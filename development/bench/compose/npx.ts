@@ -1,12 +1,14 @@
 import { startRehearsedProject } from "../../../tools/simulation/rehearsal/rehearsed-project";
 import { medianOf } from "../median";
-import { deploy, DEPLOYS, deployUnchanged } from "../update/update-run";
+import { type Call, deploy, DEPLOYS, deployUnchanged } from "../update/update-run";
 import { copyProduct, writeProject } from "./product";
 import { now } from "./traffic";
 import { progress, type Workspace } from "./workspace";
 
-/** Seconds of a deploy without changes in a clone through npx, and the seconds that npx adds to a command in each place. */
-export type NpxTimes = Readonly<Record<keyof typeof DEPLOYS | "inClone" | "inProject", number>>;
+/** Seconds of a deploy without changes in a clone, through npx and directly, and the seconds that npx adds to a command in each place. */
+export type NpxTimes = Readonly<
+  Record<"cdktf" | "ours" | "cdktfDirect" | "oursDirect" | "inClone" | "inProject", number>
+>;
 
 /** Deploys the demo shop from a copy of this clone, as the part `update` does, and measures the commands in turn. */
 export async function measureNpx(workspace: Workspace, rounds = 3): Promise<NpxTimes> {
@@ -27,8 +29,8 @@ export async function measureNpx(workspace: Workspace, rounds = 3): Promise<NpxT
     (await version(folder, "npx", "--no-install", "cdktf-mesos")) -
     (await version(folder, process.execPath, "node_modules/.bin/cdktf-mesos"));
   const shares = async () => ({ inClone: await share(source), inProject: await share(project) });
-  const unchanged = (command: readonly string[]): Promise<number> =>
-    workspace.bounded(command.join(" "), () => deployUnchanged(clone, command));
+  const unchanged = (command: readonly string[], call?: Call): Promise<number> =>
+    workspace.bounded(command.join(" "), () => deployUnchanged(clone, command, call));
 
   await workspace.bounded("the deploy of the demo shop", () => deploy(clone, DEPLOYS.cdktf));
   // these two fill the caches
@@ -38,7 +40,9 @@ export async function measureNpx(workspace: Workspace, rounds = 3): Promise<NpxT
   for (let round = 1; round <= rounds; round++) {
     const [cdktf, ours] = [await unchanged(DEPLOYS.cdktf), await unchanged(DEPLOYS.ours)];
     progress(`npx, round ${round} of ${rounds}: cdktf ${cdktf.toFixed(2)} s, now ${ours.toFixed(2)} s`);
-    runs.push({ cdktf, ours, ...(await shares()) });
+    const cdktfDirect = await unchanged(DEPLOYS.cdktf, "direct");
+    const oursDirect = await unchanged(DEPLOYS.ours, "direct");
+    runs.push({ cdktf, ours, cdktfDirect, oursDirect, ...(await shares()) });
   }
   return medianOf(runs);
 }
