@@ -66,9 +66,8 @@ async function compareSides(workspace: Workspace, selection: Selection): Promise
   );
   await play("filling the caches", READS.filter(isChosen), 0);
   for (const latency of selection.latencies) {
-    const hasGoals = latency === GOAL_LATENCY;
-    const rounds = selection.rounds ?? (hasGoals ? 2 : 1);
-    const requests = hasGoals ? Math.ceil(GOAL_REQUESTS / VOLUME_STEPS.length / rounds) : 0;
+    const { rounds } = selection;
+    const requests = latency === GOAL_LATENCY ? Math.ceil(GOAL_REQUESTS / VOLUME_STEPS.length / rounds) : 0;
     const steps = [...READS, ...CHANGES].filter(isChosen);
     for (let round = 1; round <= rounds; round++)
       samples.push(...(await play(`round ${round} of ${rounds}`, steps, latency, requests)));

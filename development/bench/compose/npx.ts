@@ -11,7 +11,7 @@ export type NpxTimes = Readonly<
 >;
 
 /** Deploys the demo shop from a copy of this clone, as the part `update` does, and measures the commands in turn. */
-export async function measureNpx(workspace: Workspace, rounds = 3): Promise<NpxTimes> {
+export async function measureNpx(workspace: Workspace, rounds: number): Promise<NpxTimes> {
   progress("npx: deploying the demo shop from a clone");
   const source = copyProduct(workspace.folder("product"));
   const clone = await workspace.rehearsal("clone", (directory) =>

@@ -21,8 +21,7 @@ export interface Selection {
   readonly sides: readonly SideName[];
   readonly latencies: readonly number[];
   readonly steps: readonly Step[];
-  /** Without it, each measurement has its own default. */
-  readonly rounds?: number;
+  readonly rounds: number;
 }
 
 export const COMPOSE_OPTIONS = ["--sides=", "--latencies=", "--steps=", "--rounds="];
@@ -42,7 +41,7 @@ export function selectionOf(args: readonly string[]): Selection {
     sides: someOf(SIDES, "--sides", sides),
     latencies: latencies?.split(",").map(Number) ?? [0, GOAL_LATENCY],
     steps: someOf(STEPS, "--steps", steps),
-    rounds: rounds === undefined ? undefined : Number(rounds),
+    rounds: Number(rounds ?? 1),
   };
 }
 
