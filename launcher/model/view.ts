@@ -214,7 +214,8 @@ function taskOf(id: TaskId, json: TaskJson, owner: Framework, isReachable: boole
   const canServe =
     state === "TASK_RUNNING" && address !== undefined && (!isChecked || last?.healthy !== undefined);
   const volumes = heldVolumes(json.resources);
-  const rank = !canServe ? 0 : isHealthy ? 2 : 1;
+  // The task that fills volumes has its service's labels, and its agent's address.
+  const rank = !canServe || id.isFill ? 0 : isHealthy ? 2 : 1;
   return {
     id: id.id,
     service: id.service,

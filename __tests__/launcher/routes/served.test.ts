@@ -41,6 +41,7 @@ describe("the replicas that get requests", () => {
       [],
       [line("web-1", 1)],
     ],
+    ["not the task that fills volumes", [{ replica: "web-1-fill", ...unchecked }], [], ["web"]],
     ["none that is leaving", [one, two], ["F-1", "F-22"], [line("web-2", 2)]],
     ["the old task if its successor is leaving", [one, one], ["F-2"], [line("web-1", 1)]],
     [
