@@ -10,8 +10,9 @@
 local RUN = "/run/mesos-router/"
 
 local MOST_HELD = 1000 -- of all tasks together; each request has a connection and a buffer
-local LOOK_MS = 40 -- between two looks of a held request
-local RELEASE_MS = 2 -- between two held requests, as a burst would overflow a short listen queue
+local LOOK_MS = 40 -- between two looks of a held request, on average
+local GAP_MS = { least = 2, most = 64 } -- between two held requests that go to one copy
+local TURNS = 4 -- held requests that go to a copy after each try to connect
 
 local time, copies_id = 0, nil -- of what was applied last
 local checked = os.time() -- when a load balancer last asked; one may have done so just before this process began
@@ -39,7 +40,7 @@ local function read_latest()
   end
   for name, ends in text:gmatch("(%S+) until (%d+)\n") do
     local hold = latest.holds[name] or {}
-    if hold.ends ~= tonumber(ends) then hold = { ends = tonumber(ends), waiting = 0, released = 0 } end
+    if hold.ends ~= tonumber(ends) then hold = { ends = tonumber(ends), waiting = 0 } end
     if new.copies[name] ~= latest.copies[name] or not hold.probes then hold.probes = {} end
     new.holds[name], new.held = hold, new.held .. name .. "/"
   end
@@ -129,27 +130,36 @@ local function now_ms()
   return now.sec * 1000 + now.usec // 1000
 end
 
--- A copy without a health check is listed before it listens. One request at a time tries to connect, for all others.
-local function listens(probes, target)
-  probes[target] = probes[target] or { due = 0 }
-  local probe = probes[target]
-  if probe.listens or now_ms() < probe.due then return probe.listens end
-  probe.due = now_ms() + 1000
-  local socket, address, port = core.tcp(), target:match("^(.+):(%d+)$")
-  socket:settimeout(1)
-  if socket:connect(address, tonumber(port)) then probe.listens = true end
-  socket:close()
-  probe.due = now_ms() + LOOK_MS
-  return probe.listens
+-- Whether a request may go to a copy now. One request at a time tries to connect, for all others: a copy without a health check is
+-- listed before it listens, and a burst of held requests would overflow a short listen queue. The kernel ignores connections beyond
+-- that queue, so a slow try means that the copy cannot keep up.
+local function admits(probes, target, has_waited)
+  probes[target] = probes[target] or { due = 0, turns = 0, gap = GAP_MS.least }
+  local probe, began = probes[target], now_ms()
+  if probe.listens and not has_waited then return true end
+  if began < probe.due then return false end
+  if probe.turns == 0 then
+    probe.due = began + 2000
+    local socket, address, port = core.tcp(), target:match("^(.+):(%d+)$")
+    socket:settimeout(1)
+    local connected = socket:connect(address, tonumber(port))
+    socket:close()
+    if probe.listens and now_ms() - began > 900 then probe.gap = math.min(4 * probe.gap, GAP_MS.most) end
+    probe.due = now_ms() + LOOK_MS
+    if not connected then return false end
+    probe.listens, probe.turns = true, TURNS
+  end
+  probe.turns, probe.due = probe.turns - 1, now_ms() + probe.gap
+  return true
 end
 
 -- Returns the target of a request, if there is one, or else the hold for which it must wait.
-local function target_or_hold(name, port)
+local function target_or_hold(name, port, has_waited)
   local copies, hold, all = latest.copies[name], latest.holds[name], {}
   for target in pairs(targets(copies or "", port, tasks[name].ports)) do all[#all + 1] = target end
   local target = #all > 0 and all[math.random(#all)] or nil
   if not hold or os.time() >= hold.ends then return target end
-  if target and listens(hold.probes, target) and copies == latest.copies[name] then return target end
+  if target and admits(hold.probes, target, has_waited) and copies == latest.copies[name] then return target end
   return nil, hold
 end
 
@@ -162,13 +172,13 @@ end
 local read_at = 0
 
 -- Nobody notifies a process that a reload has replaced, so the held requests look at the files themselves.
-local function look_after(ms, name, port)
-  core.msleep(ms)
+local function look_again(name, port)
+  core.msleep(LOOK_MS // 2 + math.random(LOOK_MS))
   if now_ms() - read_at >= LOOK_MS // 4 then
     read_at = now_ms()
     read_latest()
   end
-  return target_or_hold(name, port)
+  return target_or_hold(name, port, true)
 end
 
 -- HAProxy may drop an action whose client has gone. That request then counts as waiting until its hold ends.
@@ -182,11 +192,7 @@ core.register_action("hold", { "http-req" }, function(txn)
     local first = hold
     first.waiting = first.waiting + 1
     while hold and os.time() < first.ends do
-      target, hold = look_after(LOOK_MS, name, port)
-      if target then
-        first.released = math.max(first.released + RELEASE_MS, now_ms())
-        target, hold = look_after(first.released - now_ms() + 1, name, port)
-      end
+      target, hold = look_again(name, port)
     end
     first.waiting = first.waiting - 1
   end
