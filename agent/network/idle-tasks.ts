@@ -9,6 +9,9 @@ const LIST_SOCKETS = "ss -Htuni state all exclude time-wait exclude fin-wait-2".
 /** A connection that has had data this recently, in milliseconds, may be in the middle of an answer. */
 const QUIET_MS = 1000;
 
+/** Linux chooses a port from here on for a program that asks for any: the default of `ip_local_port_range`. */
+const FIRST_RANDOM_PORT = 32768;
+
 /** The protocol, the state, both queues, the own address and port, and the line with the details of TCP. */
 const SOCKET = /^(tcp|udp) +(\S+) +(\d+) +(\d+) +(\S+):(\d+) .*(\n[ \t].*)?/gm;
 
@@ -32,6 +35,9 @@ function mayHaveClients(listing: string, onlyBusy: boolean): boolean {
     }))
     .filter(({ address }) => !/^(127\.|\[::1\]|\[::ffff:127\.)/.test(address));
   const ports = new Set(sockets.filter(({ kind }) => kind === "tcp LISTEN").map(({ port }) => port));
+  // Mesos' executor listens in the task's network too, and the agent stays connected to it. Of several such ports, any may be the task's.
+  const random = [...ports].filter((port) => Number(port) >= FIRST_RANDOM_PORT);
+  if (random.length === 1) ports.delete(random[0]);
   const clients = sockets.filter(({ kind, port }) => kind !== "tcp LISTEN" && ports.has(port));
   if (onlyBusy) return clients.some(({ isBusy }) => isBusy);
   return clients.length > 0 || sockets.some(({ kind }) => kind === "udp UNCONN");

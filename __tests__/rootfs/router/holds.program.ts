@@ -196,4 +196,15 @@ describe("a task", () => {
     expect(await idle()).toEqual([]);
     client.destroy();
   });
+
+  it("is idle although the agent is connected to its executor, unless that port may be its own", async () => {
+    await task.serve(createServer(), "0.0.0.0", 61001);
+    const agent = await task.connect(61001, "192.0.2.2", "192.0.2.2");
+    await becomes(idle, ["own"]);
+
+    await task.serve(createServer(), "0.0.0.0", 61002);
+
+    expect(await idle()).toEqual([]);
+    agent.destroy();
+  });
 });
