@@ -1,5 +1,5 @@
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { BEGINS } from "../../support/login-shells";
 import { onTerminal } from "../../support/on-terminal";
@@ -54,6 +54,9 @@ beforeAll(() => {
     `${BEGINS}; echo "$*" >>calls
     case $* in
       */bin/status*) echo '${JSON.stringify(REPLICAS)}' | sed "s/\\"F\\"/\\"F$(grep -c restart-copy calls)\\"/" ;;
+      *ControlMaster=auto*job-status*)
+        [[ $* =~ ControlPath=([^ ]+) ]] && echo LOGIN >>calls && touch "\${BASH_REMATCH[1]}"
+        until grep -q /bin/status calls || ((SECONDS > 20)); do sleep 0.05; done; echo JOBS >>calls ;;
       *192.0.2.7*NODE_ADDRESS*) echo 'Permission denied' >&2; exit 255 ;;
       *task-log?blog-db?10*) seq -f 'blog-db-1 stdout | %g | x' 10 ;;
       *offers.lock*) sleep 0.2; echo HELD >>calls; echo held; cat; echo RELEASED >>calls ;;
@@ -109,6 +112,16 @@ describe("logs", () => {
     expect(run("logs", ...names, "--tail", "5").calls("task-log")).toEqual(
       ["cache", "db", "mail", "web"].map((name) => `blog-${name} 5`),
     );
+  });
+
+  it("asks for the status once the login is open, without waiting for the jobs", () => {
+    const records = join(directory, ".cdktf-mesos/known_hosts.d");
+    mkdirSync(records, { recursive: true });
+    writeFileSync(join(records, "192.0.2.1"), "");
+    run("logs", "web");
+    rmSync(records, { recursive: true });
+
+    expect(readFileSync(join(directory, "calls"), "utf8")).toMatch(/LOGIN.*\/bin\/status.*JOBS/s);
   });
 
   it("says on a terminal that it shows only 10 lines, unless you choose a number", () => {

@@ -1,12 +1,12 @@
 import { Command, Option } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { askJobs, jobNames } from "../../cluster-client/jobs";
+import { askJobs, jobNames, type KnownJobs } from "../../cluster-client/jobs";
 import { launcherScript } from "../../cluster-client/launcher-directory";
 import { declaredReplicas, isHealthy, type ReplicaStatus } from "../../cluster-client/replicas";
 import { serviceNames, expandedName } from "../../cluster-client/service-names";
 import { loginShellLine } from "../../cluster-client/ssh/login-shell";
-import { onEach, onMaster } from "../../cluster-client/ssh/run";
+import { afterLoginOf, onEach, onMaster } from "../../cluster-client/ssh/run";
 import { sshArgs } from "../../cluster-client/ssh/ssh-args";
 import { sshUntilInterrupted } from "../../cluster-client/ssh/ssh-until-interrupted";
 import { CLUSTER_HELP } from "../../command-line/help";
@@ -138,8 +138,8 @@ async function printLast(
   options: Printing,
 ): Promise<void> {
   const { follow, runs, logPrefix, mentionLimit } = options;
-  const { jobs: states, master = "" } = await askJobs(cluster);
-  const [replicas, jobs] = [declaredReplicas(cluster), states.map(({ job }) => job)];
+  const [{ jobs: states, master = "" }, replicas] = await jobsAndReplicas(cluster);
+  const jobs = states.map(({ job }) => job);
   const names = orAll(
     typed.flatMap((name) => expandedName(name, replicas, jobs)),
     replicas,
@@ -179,6 +179,11 @@ async function printLast(
   );
   if (process.exitCode && services.length > 1)
     warn("if the masters have an earlier release, deploy first, or follow one service");
+}
+
+function jobsAndReplicas(cluster: DeployedCluster): Promise<[KnownJobs, ReplicaStatus[]]> {
+  const jobs = askJobs(cluster);
+  return Promise.all([jobs, afterLoginOf(jobs).then(() => declaredReplicas(cluster))]);
 }
 
 function orAll(names: readonly string[], replicas: readonly ReplicaStatus[]): string[] {
