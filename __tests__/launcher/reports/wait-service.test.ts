@@ -297,6 +297,19 @@ describe("the report of wait-service", () => {
     );
   });
 
+  it("lists the task that fills the volumes only if that has failed", async () => {
+    const id = "web-1-fill-20260101000000";
+    host.mesos.tasks = async () => ({
+      completed_tasks: [
+        attempt("F1", [{ state: "TASK_FAILED", timestamp: 1 }], { id }),
+        attempt("F2", [{ state: "TASK_FAILED", timestamp: 2 }]),
+        attempt("F3", [{ state: "TASK_FINISHED", timestamp: 3 }], { id }),
+      ],
+    });
+
+    expect((await report()).match(/\S+: TASK_\w+/g)).toEqual([`${id}: TASK_FAILED`, `${TASK}: TASK_FAILED`]);
+  });
+
   it("has the exit code of a health check, which Mesos takes for a signal", async () => {
     const log = (source: string, text: string) =>
       `W1123 01:57:48.870725  1401 ${source}.cpp:283] COMMAND health check ${text}\n`;

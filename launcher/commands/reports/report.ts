@@ -2,7 +2,7 @@
 import { plainLine } from "../../events/event";
 import { type Attempt, attemptsIn, reasonOf } from "../../model/attempts";
 import { readDefinition, type Wanted } from "../../model/declared";
-import { fillId } from "../../model/ids";
+import { fillId, parseTaskId } from "../../model/ids";
 import { readRecord, type TaskRecord } from "../../model/record";
 import type { View } from "../../model/view";
 import { droppedOf } from "../../protection/refusals";
@@ -72,10 +72,11 @@ export async function refusalOfImage(host: Host, view: View, hash: string): Prom
   return lines.find((line) => /^the image has no (ENTRYPOINT|HEALTHCHECK); /.test(line));
 }
 
-/** The last three runs of a definition, the newest last. */
+/** The last three runs of a definition, the newest last. A task that has filled its volumes explains no failure, and is left out. */
 async function lastAttempts({ mesos }: Host, hash: string): Promise<Attempt[]> {
   return attemptsIn(await mesos.tasks())
     .filter((attempt) => attempt.hash === hash)
+    .filter((attempt) => !(parseTaskId(attempt.task)?.isFill && stateOf(attempt) === "TASK_FINISHED"))
     .slice(-3);
 }
 
