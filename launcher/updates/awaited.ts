@@ -38,11 +38,14 @@ export class AwaitedUpdate {
     return this.update?.givesUp ?? false;
   }
 
-  /** @throws Failure if the service has been stopped or replaced, or has returned to its previous version */
-  public requireOngoing(): void {
+  /**
+   * @param followsRestart whether the service ran just before the wait, so that a stop since then counts too
+   * @throws Failure if the service has been stopped or replaced, or has returned to its previous version
+   */
+  public requireOngoing(followsRestart: boolean): void {
     const { host, update } = this;
     const { name, isPaused } = this.service;
-    if (!isPaused && host.files.exists(pausedFile(host, name)))
+    if ((followsRestart || !isPaused) && host.files.exists(pausedFile(host, name)))
       throw new Failure(`${name}: it was stopped by hand meanwhile; to go on, start it or deploy again`);
     const [, hash, declaredAt] = host.files.read(wantedFile(host, `${name}-1`))?.split(" ") ?? [];
     const [first] = this.service.wanted;

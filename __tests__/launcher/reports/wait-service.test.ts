@@ -111,6 +111,19 @@ describe("wait-service", () => {
     expect(host.clock.now() - since).toBeCloseTo(seconds, 1);
   });
 
+  it("fails at once if the service was stopped between its restart and the wait", async () => {
+    host.install(definitionOf(TASK, {}, { health_check: {} }));
+    runs(taskJson(TASK, { healthy: true }));
+    await host.run("restart-copy", restartReplica, ["web-1"]);
+    host.files.put(`${host.paths.tasks}/web.paused`, "");
+    runs();
+
+    expect(await wait(60)).toMatchObject({
+      code: 1,
+      stderr: logged("web: it was stopped by hand meanwhile; to go on, start it or deploy again"),
+    });
+  });
+
   it("restarts its time limit for each replica, and lists those that wait for their turn", async () => {
     host.install(definitionOf(SECOND));
     record(host, SECOND, { decision: "wait web-1 must be updated first" });

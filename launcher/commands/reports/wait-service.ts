@@ -117,7 +117,7 @@ class Wait {
     // An older view may show tasks that have been stopped since.
     let view = await launcher.view(0, name);
     for (let isFirst = true; ; isFirst = false) {
-      this.update.requireOngoing();
+      this.update.requireOngoing(this.restarted !== undefined);
       const scale = readScale(context, name);
       const wanted = (this.wanted = this.all.slice(0, scale?.replicas));
       const completed = completedAmong(context, wanted, view.tasks);
