@@ -1,7 +1,12 @@
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
 import { explainFailedSsh } from "./changed-host-key";
 import { SSH_COULD_NOT_CONNECT } from "./ssh-args";
+
+/** Ctrl-C reaches ssh too, and Node may report its end before our own signal. */
+const SIGNAL_MS = 100;
 
 /**
  * Runs ssh until it ends or the user presses Ctrl-C, which is the normal way to end it.
@@ -11,7 +16,7 @@ import { SSH_COULD_NOT_CONNECT } from "./ssh-args";
  * @param onLine gets the lines of its output, which are otherwise printed
  * @returns the exit code: 0 after an interrupt or a success, 2 when ssh fails
  */
-export function sshUntilInterrupted(
+export async function sshUntilInterrupted(
   args: readonly string[],
   onLine?: (line: string) => void,
 ): Promise<number> {
@@ -24,11 +29,8 @@ export function sshUntilInterrupted(
     child.kill();
   };
   process.on("SIGINT", interrupt).on("SIGTERM", interrupt);
-  return new Promise((resolve, reject) => {
-    child.once("error", reject);
-    child.once("close", (code) => {
-      if (!interrupted && code === SSH_COULD_NOT_CONNECT) explainFailedSsh(args);
-      resolve(interrupted || code === 0 ? 0 : 2);
-    });
-  });
+  const [code] = await once(child, "close");
+  if (!interrupted && code === SSH_COULD_NOT_CONNECT) await sleep(SIGNAL_MS);
+  if (!interrupted && code === SSH_COULD_NOT_CONNECT) explainFailedSsh(args);
+  return interrupted || code === 0 ? 0 : 2;
 }
