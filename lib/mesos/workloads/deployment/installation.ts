@@ -159,7 +159,7 @@ function secretFileList(secrets: Record<string, TaskSecret>): string | undefined
 }
 
 /** JSON object with the secrets whose values Terraform knows, by name. The values are in base64, as Mesos expects them. */
-function secretsText(secrets: Record<string, TaskSecret>): string | undefined {
+export function secretsText(secrets: Record<string, TaskSecret>): string | undefined {
   const members = Object.entries(secrets).flatMap(([name, { _value, _file }]) => {
     // An application may have thousands of files, and each call of `Fn` records a stack trace.
     if (_file !== undefined) return `${definitionText(name)}:"\${sensitive(filebase64("${_file}"))}"`;
