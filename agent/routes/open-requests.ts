@@ -8,6 +8,9 @@ import { outputOf } from "./router";
  */
 export async function withoutRequests(machine: Machine, drains: readonly Drain[]): Promise<Drain[]> {
   const listing = await outputOf(machine, "ss -Htn4 state established state syn-sent");
-  const peers = new Set(listing.match(/[\d.]+(?=:\d+ *$)/gm));
-  return drains.filter(({ address }) => !peers.has(address));
+  const peers = new Set(listing.match(/[\d.]+:\d+(?= *$)/gm));
+  // Other ports do not count: Mesos' agent stays connected to the executor, which has the task's address.
+  return drains.filter(({ address, ports }) =>
+    ports?.split(",").every((port) => !peers.has(`${address}:${port}`)),
+  );
 }

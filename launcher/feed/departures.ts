@@ -63,7 +63,7 @@ export class Departures {
     const left = this.topics[topic].left.get(framework);
     if (left?.completedAt === undefined || address === undefined) return false;
     const id = `${framework} ${topic} ${left.version} ${onlyBusy}`;
-    const drain = { id, address, container, onlyBusy, seconds };
+    const drain = { id, address, container, ports: route?.ports, onlyBusy, seconds };
     // The kernel forwards published ports, such as `tcp/5432`, so routers have no sockets for them.
     if (topic === "routes" && !route?.ports.includes("/")) return this.topics.routes.isDrained(drain);
     const agent = this.launcher.view.agents.find(({ id }) => id === task.agent);

@@ -62,6 +62,8 @@ export interface Drain {
   readonly id: string;
   readonly address: string;
   readonly container?: string;
+  /** The ports of its routes, separated by commas. */
+  readonly ports?: string;
   /** Whether the task's agent leaves out the connections that seem unused, as those of a pool. */
   readonly onlyBusy?: boolean;
   /** After this time, the task ends anyway. */

@@ -121,7 +121,9 @@ test("only a limited number of requests wait", async () => {
 });
 
 test("a drain ends with the last open request, even that of a replaced process", async () => {
-  const drain = { id: "1", address: newAddress(), seconds: 5 };
+  const drain = { id: "1", address: newAddress(), ports: `81,${port}`, seconds: 5 };
+  await network.serve(createServer(), drain.address, 61001);
+  const toExecutor = await network.connect(61001, drain.address, drain.address);
   await startReplica(drain.address);
   await router.use(lineOf(drain.address));
   const kept = await network.connect(80);
@@ -136,6 +138,7 @@ test("a drain ends with the last open request, even that of a replaced process",
 
   await becomes(() => withoutRequests(router.agent, [drain]), [drain]);
   kept.destroy();
+  toExecutor.destroy();
 });
 
 describe("a task", () => {
