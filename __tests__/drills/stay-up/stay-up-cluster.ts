@@ -335,8 +335,11 @@ export class StayUpCluster {
   /** Runs a launcher's script on a master. */
   private async run(master: string, script: string): Promise<Outcome> {
     try {
+      const { machine } = this.nodes.instance(master);
       const { code, stdout, stderr } = await this.nodes.bash(master, script);
-      return { succeeded: code === 0, output: `${stdout}${stderr}`, lost: code === undefined };
+      // A command that starts just as the power is cut fails with an exit code, which ssh would never see.
+      const lost = code === undefined || (code !== 0 && !machine.running);
+      return { succeeded: code === 0, output: `${stdout}${stderr}`, lost };
     } catch (error) {
       // it has lost its power meanwhile
       return { succeeded: false, output: String(error), lost: true };
