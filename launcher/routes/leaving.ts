@@ -5,13 +5,14 @@
 import type { Context } from "../commands/command";
 import { askLeader } from "../feed/call";
 import { secretOf, type Wait } from "../feed/messages";
+import { nextLookSec } from "../model/periods";
 import { groupBy, type Task, type View } from "../model/view";
 import type { Host } from "../system/ports";
 import { changeMarks, readMarks, timesOfMarks } from "./marks";
 import { readShared } from "./router";
 
-/** The pause before a command asks the leader again: a share of the time that it has waited, within limits in seconds. */
-const ASK = { share: 0.2, leastSec: 0.05, mostSec: 0.5 };
+/** The longest pause before a command asks the leader again, in seconds. */
+const ASK_SEC = 0.5;
 
 /** Marks these tasks as leaving, and waits until they may end. */
 export async function leaveRoutes(context: Context, isLeaving: (task: Task) => boolean): Promise<void> {
@@ -33,7 +34,7 @@ export async function leaveRoutes(context: Context, isLeaving: (task: Task) => b
       const time = `${waits ? "at most " : ""}${Math.ceil(seconds)}s`;
       context.printError(`leave-routes: the routers stop using ${replicas}, which takes ${time}\n`);
     }
-    const pauseSec = Math.min(Math.max(ASK.share * (clock.elapsed() - began), ASK.leastSec), ASK.mostSec);
+    const pauseSec = nextLookSec(clock.elapsed() - began, ASK_SEC);
     if (waits === undefined || seconds <= pauseSec) return clock.sleep(seconds);
     await clock.sleep(pauseSec);
   }
