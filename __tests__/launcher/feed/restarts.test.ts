@@ -16,7 +16,7 @@ const DRAIN_SEC = 6;
 
 let host: RunningLauncher;
 let labels: Record<string, string>;
-/** What the router does with requests, after each change. */
+/** The router's handling of requests, with one entry for each change. */
 let history: string[];
 /** Until when the router and the task's agent see connections, and the agent busy ones, by `Clock.elapsed`. */
 let busy: Record<Topic | "siblings", number>;
