@@ -30,6 +30,7 @@ const deepProviderImports = {
  */
 const LAYERS = {
   lib: [
+    "contracts",
     "private",
     "network",
     "machine",
@@ -133,9 +134,8 @@ const launcherImports = (...patterns) => ({
     {
       patterns: [
         {
-          regex:
-            "^(?:\\.\\./)+(?:lib/(?!mesos/(?:workloads/task-definitions/(?:(?:address|container|definition|lifecycle|one-off)-format|task-domain|policy-(?:advice|format))|workloads/volumes/uploads/(?:databases|file-digest|upload-format)|node/ports)$)|tools/|development/)",
-          message: "the launcher shares only formats, advice and ports with the library",
+          regex: "^(?:\\.\\./)+(?:lib/(?!contracts/)|tools/|development/)",
+          message: "the launcher shares only lib/contracts with the library",
         },
         { regex: "^node:", message: "Node 12 has no such prefix" },
         ...patterns,
@@ -232,14 +232,20 @@ export default tseslint.config(
     },
   },
   {
+    files: ["lib/contracts/**/*.ts"],
+    rules: launcherImports({
+      regex: "^(?!\\./|(?:crypto|fs|path)$)",
+      message: "commands and machines load lib/contracts without the rest of the library",
+    }),
+  },
+  {
     files: ["tools/**/*.ts"],
     rules: {
       "no-restricted-syntax": [
         "error",
         {
-          selector: String.raw`ImportDeclaration[importKind="value"][source.value=/^(\.\.\x2f)+(lib|launcher|agent)(\x2f|$)/]`,
-          message:
-            "the tools are published without lib, launcher and agent, so they may import only types from them",
+          selector: String.raw`ImportDeclaration[importKind="value"][source.value=/^(\.\.\x2f)+(launcher|agent)(\x2f|$)/]`,
+          message: "launcher and agent are published only as bundles; put shared values into lib/contracts",
         },
       ],
     },

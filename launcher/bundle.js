@@ -15,22 +15,7 @@ const PROGRAMS = {
   certificates: "launcher/certificates/main.ts",
   reboots: "launcher/reboots/main.ts",
 };
-/** The files of the library that the programs may import. */
-const SHARED = [
-  "workloads/task-definitions/address-format",
-  "workloads/task-definitions/container-format",
-  "workloads/task-definitions/definition-format",
-  "workloads/task-definitions/lifecycle-format",
-  "workloads/task-definitions/one-off-format",
-  "workloads/task-definitions/policy-advice",
-  "workloads/task-definitions/policy-format",
-  "workloads/task-definitions/task-domain",
-  "node/ports",
-  "workloads/volumes/uploads/databases",
-  "workloads/volumes/uploads/file-digest",
-  "workloads/volumes/uploads/upload-format",
-].map((file) => `lib/mesos/${file}.ts`);
-const SOURCES = ["launcher", "agent", SCRIPTS, ...SHARED, "tsconfig.json"];
+const SOURCES = ["launcher", "agent", SCRIPTS, "lib/contracts", "tsconfig.json"];
 const ESBUILD_MANIFEST = require.resolve("esbuild/package.json");
 const KEEP_MS = 24 * 3600 * 1000;
 

@@ -15,7 +15,7 @@ import {
   LISTENS_LABEL,
   RESTART_LABEL,
   RETRIES_LABEL,
-} from "../../lib/mesos/workloads/task-definitions/lifecycle-format";
+} from "../../lib/contracts/lifecycle-format";
 import type { CompleteTask, TaskSpec } from "../../lib/mesos/workloads/task-properties/task-rules";
 import { testCluster, testStack } from "../support/stacks";
 import { declare, type Declared, web } from "./application";

@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { App } from "cdktf";
 import { type ComposeServiceOptions, DefaultsVersion, Protection } from "../../lib";
-import { TASK_DOMAIN } from "../../lib/mesos/workloads/task-definitions/task-domain";
+import { TASK_DOMAIN } from "../../lib/contracts/task-domain";
 import { declare, type Declared, inspect, web } from "./application";
 
 const V9 = { defaultsVersion: DefaultsVersion.V9 };

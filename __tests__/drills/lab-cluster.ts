@@ -1,4 +1,4 @@
-import { TASK_DOMAIN } from "../../lib/mesos/workloads/task-definitions/task-domain";
+import { TASK_DOMAIN } from "../../lib/contracts/task-domain";
 import type { Lab } from "../../tools/simulation/lab";
 import type { LabCommandResult, LabMachine } from "../../tools/simulation/lab";
 import { stretched, within } from "../../tools/simulation/lab/within";

@@ -17,7 +17,7 @@ import { Construct } from "constructs";
 
 import { ArtifactSource, MesosTask, SecurityCheck, SecurityGuard } from "../../lib";
 import { configurationOf as checkedParts } from "../../lib/guard/configuration";
-import { LOCAL_PORTS, RESERVED_RULES } from "../../lib/mesos/node/ports";
+import { LOCAL_PORTS, RESERVED_RULES } from "../../lib/contracts/ports";
 import { appStacks } from "../support/app";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 

@@ -2,7 +2,7 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack, TerraformVariable, Testing } from "cdktf";
 
 import { HostCluster, TaskSecret, Volume, VolumeBackup, type VolumeBackupProps } from "../../lib";
-import type { TaskInfo } from "../../lib/mesos/workloads/task-definitions/definition-format";
+import type { TaskInfo } from "../../lib/contracts/definition-format";
 import { definitionsOf } from "../support/connecting";
 import { importedCluster, testApp } from "../support/stacks";
 

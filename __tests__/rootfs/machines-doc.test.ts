@@ -3,7 +3,7 @@ import { join } from "node:path";
 
 import { FILE_CASES, NOT_TAKEN } from "../drills/files/file-cases";
 import { rootfsFiles } from "../../lib/machine/rootfs";
-import { PORT_RULES, type Role } from "../../lib/mesos/node/ports";
+import { PORT_RULES, type Role } from "../../lib/contracts/ports";
 import { shipped } from "./sandbox";
 
 const DOC = readFileSync(join(__dirname, "../../docs/reference/machines.md"), "utf8");

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { EXECUTE_ADDRESS, MASTER_PORTS } from "../../lib/mesos/node/ports";
+import { EXECUTE_ADDRESS, MASTER_PORTS } from "../../lib/contracts/ports";
 
 const read = (file: string) => readFileSync(join(__dirname, "../..", file), "utf8");
 const RULES = read("lib/machine/rootfs/agent/opt/cdktf-mesos/lib/master-ports.nft");

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 
-import { MESOS_MASTER_PORT } from "../../lib/mesos/node/ports";
+import { MESOS_MASTER_PORT } from "../../lib/contracts/ports";
 import { Sandbox, shipped } from "./sandbox";
 
 describe("run-once's requests to Mesos", () => {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { storeArchive, withFiles } from "../../launcher/model/task-files";
 import { type MesosTaskProps, TaskFile, TaskSecret, Volume } from "../../lib";
-import type { TaskInfo } from "../../lib/mesos/workloads/task-definitions/definition-format";
+import type { TaskInfo } from "../../lib/contracts/definition-format";
 import { withMounts } from "../../lib/mesos/workloads/task-definitions/mount-info";
 import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { taskSpec } from "../../lib/mesos/workloads/task-properties/task-spec";

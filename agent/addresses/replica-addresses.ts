@@ -8,7 +8,7 @@ import type { Rows, Tables } from "../../launcher/feed/table";
 import { parseTaskId } from "../../launcher/model/ids";
 import { groupBy } from "../../launcher/model/view";
 import { type Application, APPLICATIONS, NAMED_TASKS, type NamedTask } from "../../launcher/names/tables";
-import { containerNameIn } from "../../lib/mesos/workloads/task-definitions/container-format";
+import { containerNameIn } from "../../lib/contracts/container-format";
 
 /** Only the addresses in use are translated, so tasks still reach other networks in this range. */
 export const REPLICA_RANGE = "10.192.0.0/10";

@@ -1,5 +1,5 @@
 /** Reads the mounts of a process; see proc_pid_mountinfo(5). All paths are plain. */
-import { liesIn } from "../../lib/mesos/workloads/volumes/uploads/upload-format";
+import { liesIn } from "../../lib/contracts/upload-format";
 import { joined, moved } from "./paths";
 
 export interface Mount {

@@ -3,7 +3,7 @@
  *
  * @see https://docs.docker.com/reference/cli/docker/container/cp/
  */
-import { liesIn, parentOf } from "../../lib/mesos/workloads/volumes/uploads/upload-format";
+import { liesIn, parentOf } from "../../lib/contracts/upload-format";
 import type { Source } from "./messages";
 
 /** The limits of Linux for links in one path, and for its bytes. */

@@ -1,5 +1,5 @@
 /** Metrics of Mesos, its tasks, Weave, volumes, routes and jobs, in the format of Prometheus. */
-import { MESOS_MASTER_PORT } from "../../lib/mesos/node/ports";
+import { MESOS_MASTER_PORT } from "../../lib/contracts/ports";
 import type { Machine } from "../machine";
 import { cached } from "../reports/cached";
 import { parseJson } from "../../launcher/model/definition";

@@ -4,7 +4,7 @@
  * dnsmasq reads SRV records only when it starts. So `mesos-dns.service` only forwards, to the first of two `mesos-dns@.service`. A change
  * restarts the second, and then swaps them. Both stay listed, or dnsmasq would drop the answers that are on their way.
  */
-import { RECORD_SERVERS } from "../../lib/mesos/node/ports";
+import { RECORD_SERVERS } from "../../lib/contracts/ports";
 import type { Machine } from "../machine";
 import { hostsFile, serverLines } from "./hosts";
 import { NAMES_FOLDER } from "./paths";

@@ -3,8 +3,8 @@ import type { Application, NamedTask } from "../../launcher/names/tables";
 import {
   containerNameIn,
   REPLICAS_PREFIX,
-} from "../../lib/mesos/workloads/task-definitions/container-format";
-import { TASK_DOMAIN } from "../../lib/mesos/workloads/task-definitions/task-domain";
+} from "../../lib/contracts/container-format";
+import { TASK_DOMAIN } from "../../lib/contracts/task-domain";
 import { isInReplicaRange, type Replica } from "../addresses/replica-addresses";
 import type { Fixed } from "./cluster";
 import { addHost, type Hosts } from "./hosts";

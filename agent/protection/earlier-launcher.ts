@@ -1,6 +1,6 @@
 import type { Rows } from "../../launcher/feed/table";
 import { type ContainerRules, RULES_ASSET } from "../../launcher/protection/rule-files";
-import { MESOS_MASTER_PORT } from "../../lib/mesos/node/ports";
+import { MESOS_MASTER_PORT } from "../../lib/contracts/ports";
 import type { Machine } from "../machine";
 
 /** The pause while no master publishes, and how long a stamp may stay the same, in seconds. */

@@ -1,7 +1,7 @@
 import type { Rows, Table, Tables } from "../../launcher/feed/table";
 import { decrypt } from "../../launcher/routes/router";
 import { CERTIFICATES, REPLICAS, ROUTES, rowsOfLines } from "../../launcher/routes/tables";
-import { MESOS_MASTER_PORT } from "../../lib/mesos/node/ports";
+import { MESOS_MASTER_PORT } from "../../lib/contracts/ports";
 import type { Router } from "./router";
 
 /** In the order of their ids in the index. */

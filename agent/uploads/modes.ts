@@ -1,5 +1,5 @@
 /** The owners and modes of uploaded files. The agent gives a task access to them when it starts, as only then is its user known. */
-import type { UploadEntry } from "../../lib/mesos/workloads/volumes/uploads/upload-format";
+import type { UploadEntry } from "../../lib/contracts/upload-format";
 
 /** The group by which the agent tells uploaded files from those that a task has created as root. */
 export const UPLOADED_GROUP = 65500;

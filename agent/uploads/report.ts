@@ -3,7 +3,7 @@ import {
   sizeOf,
   sizeText,
   type UploadManifest,
-} from "../../lib/mesos/workloads/volumes/uploads/upload-format";
+} from "../../lib/contracts/upload-format";
 import type { Merge, Reason, Step } from "./three-way";
 
 const REASONS: Readonly<Record<Reason, string>> = {

@@ -2,7 +2,7 @@
  * The messages between the two ends of an upload. Each request is the input of one SSH session: this program, and then, compressed with
  * gzip, a line with the `Request` and the bytes of its `parts`.
  */
-import type { Content, UploadManifest } from "../../lib/mesos/workloads/volumes/uploads/upload-format";
+import type { Content, UploadManifest } from "../../lib/contracts/upload-format";
 import type { Local } from "./three-way";
 
 /**

@@ -1,7 +1,7 @@
 /** Decides what an upload changes, from the files of this computer, the record of earlier uploads, and the files on the agent. */
 import { createHash } from "crypto";
 import { extname } from "path";
-import { mainFileOf, marksDatabase } from "../../lib/mesos/workloads/volumes/uploads/databases";
+import { mainFileOf, marksDatabase } from "../../lib/contracts/databases";
 import {
   type Content,
   liesIn,
@@ -9,7 +9,7 @@ import {
   parentOf,
   type UploadEntry,
   type UploadManifest,
-} from "../../lib/mesos/workloads/volumes/uploads/upload-format";
+} from "../../lib/contracts/upload-format";
 
 /** The files in the volume. */
 export interface Remote {

@@ -10,7 +10,7 @@ import { isOnHost, type Member } from "../../launcher/protection/members";
 import type { Policy } from "../../launcher/protection/policies";
 import { AGENTS, MEMBERS, POLICIES } from "../../launcher/protection/tables";
 import { programText } from "../../lib/machine/programs";
-import { FEED_PORT } from "../../lib/mesos/node/ports";
+import { FEED_PORT } from "../../lib/contracts/ports";
 import { within } from "../../tools/simulation/lab/within";
 import { LoopbackFeed, WEAVE_SECRET } from "./loopback-feed";
 

@@ -1,7 +1,7 @@
 import {
   type FixedAddress,
   MESOS_GRACE_SEC,
-} from "../../lib/mesos/workloads/task-definitions/address-format";
+} from "../../lib/contracts/address-format";
 import type { Launcher } from "../daemon/part";
 import { isDamaged } from "../model/damage";
 import { hostOf } from "../model/mesos-json";

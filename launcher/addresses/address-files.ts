@@ -1,4 +1,4 @@
-import type { FixedAddress } from "../../lib/mesos/workloads/task-definitions/address-format";
+import type { FixedAddress } from "../../lib/contracts/address-format";
 import { parseJson } from "../model/definition";
 import type { Paths } from "../model/paths";
 import { amendmentFile } from "../protection/policies";

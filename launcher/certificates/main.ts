@@ -3,7 +3,7 @@
  * that it works with a launcher of any release and without one, and only its unit reads the secrets of the DNS provider.
  */
 import { dirname } from "path";
-import { MESOS_MASTER_PORT } from "../../lib/mesos/node/ports";
+import { MESOS_MASTER_PORT } from "../../lib/contracts/ports";
 import { pathsOf } from "../model/paths";
 import { askMesos } from "../system/mesos-http";
 import { nodeHost } from "../system/node-host";

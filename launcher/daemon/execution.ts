@@ -1,4 +1,4 @@
-import { EXECUTE_ADDRESS } from "../../lib/mesos/node/ports";
+import { EXECUTE_ADDRESS } from "../../lib/contracts/ports";
 import { isLive } from "../model/mesos-json";
 import { withFiles } from "../model/task-files";
 import { withProtection } from "../protection/policies";

@@ -1,5 +1,5 @@
 /** The calling side of a connection to a launcher. */
-import { FEED_PORT } from "../../lib/mesos/node/ports";
+import { FEED_PORT } from "../../lib/contracts/ports";
 import { leads } from "../model/declared";
 import type { View } from "../model/view";
 import type { Host } from "../system/ports";

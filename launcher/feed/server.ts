@@ -1,4 +1,4 @@
-import { FEED_PORT } from "../../lib/mesos/node/ports";
+import { FEED_PORT } from "../../lib/contracts/ports";
 import type { Connection, ConnectionListener, Host } from "../system/ports";
 import type { Broadcast, Subscriber } from "./broadcast";
 import { Channel } from "./channel";

@@ -3,10 +3,10 @@ import {
   LABELS,
   type Label,
   type TaskInfo,
-} from "../../lib/mesos/workloads/task-definitions/definition-format";
+} from "../../lib/contracts/definition-format";
 
-export * from "../../lib/mesos/workloads/task-definitions/lifecycle-format";
-export * from "../../lib/mesos/workloads/task-definitions/definition-format";
+export * from "../../lib/contracts/lifecycle-format";
+export * from "../../lib/contracts/definition-format";
 
 /** Undefined for a text that is missing or damaged. */
 export function parseJson<T>(text: string | undefined): T | undefined {

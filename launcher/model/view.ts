@@ -1,4 +1,4 @@
-import { VISITS_LABEL } from "../../lib/mesos/workloads/task-definitions/policy-format";
+import { VISITS_LABEL } from "../../lib/contracts/policy-format";
 import { labelIn, LISTENS_LABEL, RESTART_LABEL, valueIn } from "./definition";
 import { FAILOVER_SEC, MOVING_LABEL, MOVING_NAME } from "./framework-info";
 import { parseTaskId, type TaskId } from "./ids";

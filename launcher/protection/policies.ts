@@ -4,11 +4,11 @@ import {
   type PolicyLink,
   PROTECTED_VARIABLE,
   PROTECTION_LEVEL,
-} from "../../lib/mesos/workloads/task-definitions/policy-format";
+} from "../../lib/contracts/policy-format";
 import { parseJson, type TaskInfo } from "../model/definition";
 import type { Host } from "../system/ports";
 
-export * from "../../lib/mesos/workloads/task-definitions/policy-format";
+export * from "../../lib/contracts/policy-format";
 
 type Store = Pick<Host, "files" | "paths">;
 

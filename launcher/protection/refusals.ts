@@ -5,7 +5,7 @@ import {
   hasAccess,
   linkAdvice,
   outcomeOf,
-} from "../../lib/mesos/workloads/task-definitions/policy-advice";
+} from "../../lib/contracts/policy-advice";
 import { parseJson } from "../model/definition";
 import type { Host } from "../system/ports";
 import { isOnHost, type Member, VISITOR } from "./members";

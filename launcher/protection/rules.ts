@@ -15,7 +15,7 @@
  * @see https://www.netfilter.org/projects/nftables/manpage.html
  */
 import { createHash } from "crypto";
-import { METRICS_PORT, RECORD_SERVERS, ROUTER_PORTS, WEAVE_INTERFACES } from "../../lib/mesos/node/ports";
+import { METRICS_PORT, RECORD_SERVERS, ROUTER_PORTS, WEAVE_INTERFACES } from "../../lib/contracts/ports";
 import { isOnHost, type Member } from "./members";
 import type { Addresses, HostPorts, Peers, Permissions } from "./permissions";
 

@@ -1,5 +1,5 @@
 /** Questions to the other machines. */
-import { MESOS_MASTER_PORT } from "../../lib/mesos/node/ports";
+import { MESOS_MASTER_PORT } from "../../lib/contracts/ports";
 import { parseJson } from "../model/definition";
 import type { MasterState } from "../model/mesos-json";
 import type { FirstMaster } from "./first-master";

@@ -7,7 +7,7 @@ import type { MesosJobProps } from "../mesos/workloads/jobs/mesos-job-props";
 import { ApplicationUpdate } from "../mesos/workloads/deployment/application-update";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
 import { MesosTask } from "../mesos/workloads/mesos-task";
-import type { Origin } from "../mesos/workloads/task-definitions/policy-format";
+import type { Origin } from "../contracts/policy-format";
 import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
 import { TASK_RULES, type TaskRule } from "../mesos/workloads/task-properties/task-rules";

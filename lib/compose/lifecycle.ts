@@ -1,5 +1,5 @@
 /** Since `V11`, a service starts, is checked, restarts and is updated as under Docker. */
-import { RESTART_LABEL, RETRIES_LABEL } from "../mesos/workloads/task-definitions/lifecycle-format";
+import { RESTART_LABEL, RETRIES_LABEL } from "../contracts/lifecycle-format";
 import { UpdateStrategy } from "../mesos/workloads/task-properties/update-strategy";
 import { restartLimitOf } from "./planning/order";
 import type { PlannedService } from "./planning/plan";

@@ -1,4 +1,4 @@
-import { IMAGE_VOLUMES_PATH, UNKEPT_VARIABLE } from "../mesos/workloads/task-definitions/definition-format";
+import { IMAGE_VOLUMES_PATH, UNKEPT_VARIABLE } from "../contracts/definition-format";
 import { TRAITS } from "../mesos/workloads/task-definitions/volume-info";
 import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import { TaskFile } from "../mesos/workloads/task-properties/task-file";

@@ -1,5 +1,5 @@
 import { parseCidr } from "../network/cidr";
-import { DNS_PORT, LOCAL_PORTS, RESERVED_RULES, SSH_PORT } from "../mesos/node/ports";
+import { DNS_PORT, LOCAL_PORTS, RESERVED_RULES, SSH_PORT } from "../contracts/ports";
 import { PUBLISHED_RULE } from "../mesos/access/routes/published-ports";
 import { type Block, blocksOf, type Configuration, type Resource, resourcesOf } from "./configuration";
 import { type Finding, SecurityCheck } from "./finding";

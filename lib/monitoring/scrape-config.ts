@@ -1,4 +1,4 @@
-import { TASK_DOMAIN } from "../mesos/workloads/task-definitions/task-domain";
+import { TASK_DOMAIN } from "../contracts/task-domain";
 import type { MonitoredTask } from "./monitored-task";
 import { ALERTMANAGER_PORT, ALERTS_TASK, MASTERS_JOB, PAGE_TASK, PROMETHEUS_PORT } from "./names";
 

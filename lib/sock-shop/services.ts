@@ -1,5 +1,5 @@
 import { HealthCheck, type HealthCheckOptions } from "../mesos/workloads/task-properties/health-check";
-import { TASK_DOMAIN } from "../mesos/workloads/task-definitions/task-domain";
+import { TASK_DOMAIN } from "../contracts/task-domain";
 import { UpdateStrategy } from "../mesos/workloads/task-properties/update-strategy";
 import type { SockShopService } from "./sock-shop-service";
 

@@ -3,7 +3,7 @@ import { ValidationError } from "../errors";
 import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import { MesosTask } from "../mesos/workloads/mesos-task";
 import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
-import { ROUTER_PORTS } from "../mesos/node/ports";
+import { ROUTER_PORTS } from "../contracts/ports";
 import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import type { TaskRoute } from "../mesos/workloads/task-properties/task-route";
 import type { IVolume } from "../mesos/workloads/volumes/volume";

@@ -1,4 +1,4 @@
-import type { LoadPolicy } from "../../lib/mesos/workloads/task-definitions/definition-format";
+import type { LoadPolicy } from "../../lib/contracts/definition-format";
 import { plural } from "../terminal/plural";
 
 /** The number of replicas of a service that was scaled by hand or scales by load, as in `launcher/model/scale.ts`. */

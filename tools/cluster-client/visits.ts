@@ -1,4 +1,4 @@
-import type * as policy from "../../lib/mesos/workloads/task-definitions/policy-format";
+import type * as policy from "../../lib/contracts/policy-format";
 
 const VISITS_LABEL: typeof policy.VISITS_LABEL = "cdktf-mesos:visits";
 

@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import { Command } from "commander";
-import type { UploadManifest } from "../../lib/mesos/workloads/volumes/uploads/upload-format";
+import type { UploadManifest } from "../../lib/contracts/upload-format";
 import { synthesizedProject } from "../cluster-client/chosen-cluster";
 import type { DeployedProject } from "../cluster-client/deployed-cluster";
 import { skipSynthOption } from "../command-line/synth-option";

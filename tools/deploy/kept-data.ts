@@ -1,5 +1,5 @@
 /** Refuses plans after which a Compose service would lack its data, wherever the state is. */
-import type { TaskInfo } from "../../lib/mesos/workloads/task-definitions/definition-format";
+import type { TaskInfo } from "../../lib/contracts/definition-format";
 import { allResourcesOf, type Template } from "../stacks/template";
 import type { PlannedStack } from "../terraform/stack-runner";
 import {

@@ -5,7 +5,7 @@ import type { Machine } from "../../../agent/machine";
 import { followNames } from "../../../agent/names/follower";
 import { ALIASES_FOLDER, NAMES_FOLDER } from "../../../agent/names/paths";
 import { nodeMachine } from "../../../agent/system/node-machine";
-import { TASK_DOMAIN } from "../../../lib/mesos/workloads/task-definitions/task-domain";
+import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
 import { within } from "../../../tools/simulation/lab/within";
 import { NodeSandbox } from "../../rootfs/node-sandbox";
 import { testWith } from "../../rootfs/test-with";

@@ -5,7 +5,7 @@ import type { Machine } from "../../../agent/machine";
 import { followNames } from "../../../agent/names/follower";
 import { ALIASES_FOLDER, NAMES_FOLDER } from "../../../agent/names/paths";
 import { Tables } from "../../../launcher/feed/table";
-import { TASK_DOMAIN } from "../../../lib/mesos/workloads/task-definitions/task-domain";
+import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
 import { TestHost } from "../../launcher/support/test-host";
 import { MASTERS, RECORDED_STATE, replica, stateOf, tablesOf } from "./states";
 

@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import { type Local, type Merge, merge, type Remote, type Uploaded } from "../../../agent/uploads/three-way";
-import { findDatabases } from "../../../lib/mesos/workloads/volumes/uploads/databases";
-import { liesIn, lineage, parentOf } from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
+import { findDatabases } from "../../../lib/contracts/databases";
+import { liesIn, lineage, parentOf } from "../../../lib/contracts/upload-format";
 import { seedsOr } from "../../support/seeds";
 
 /** Texts by their paths below the folder `app`. */

@@ -10,7 +10,7 @@ import { bundledLibrary } from "../../../lib/machine/programs";
 import { cachedDigests } from "../../../lib/mesos/workloads/volumes/uploads/digest-cache";
 import { listSource } from "../../../lib/mesos/workloads/volumes/uploads/source-files";
 import { uploadEntries, versionOf } from "../../../lib/mesos/workloads/volumes/uploads/upload-entries";
-import type { UploadEntry } from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
+import type { UploadEntry } from "../../../lib/contracts/upload-format";
 
 const DATA = "volume/data/folders/app";
 

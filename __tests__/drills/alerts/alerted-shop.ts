@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { TASK_DOMAIN } from "../../../lib/mesos/workloads/task-definitions/task-domain";
+import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
 import { PAGE_TASK, STANDBY_TASK } from "../../../lib/monitoring/names";
 import type { Lab, LabMachine } from "../../../tools/simulation/lab";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { TASK_DOMAIN } from "../../../lib/mesos/workloads/task-definitions/task-domain";
+import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
 import { HISTORY_VOLUME } from "../../../lib/monitoring/history";
 import { SOCK_SHOP_CHARTS } from "../../../lib/sock-shop/charts";
 import type { Lab } from "../../../tools/simulation/lab";

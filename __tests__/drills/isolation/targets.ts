@@ -1,5 +1,5 @@
 /** The addresses and ports that the probes try. */
-import * as table from "../../../lib/mesos/node/ports";
+import * as table from "../../../lib/contracts/ports";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { type LabCluster, mustSucceed } from "../lab-cluster";
 import { PORTS } from "./declared";

@@ -1,4 +1,4 @@
-import { METRICS_PORT } from "../../../lib/mesos/node/ports";
+import { METRICS_PORT } from "../../../lib/contracts/ports";
 import { within } from "../../../tools/simulation/lab/within";
 import { requireText } from "../require-text";
 import { bash, inContainer, inGroupOf, mustSucceed, runScript } from "../lab-cluster";

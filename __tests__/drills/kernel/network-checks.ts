@@ -1,6 +1,6 @@
 import { once } from "node:events";
-import { FAST_PATH_PORT } from "../../../lib/mesos/node/ports";
-import { TASK_DOMAIN } from "../../../lib/mesos/workloads/task-definitions/task-domain";
+import { FAST_PATH_PORT } from "../../../lib/contracts/ports";
+import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { stretched, within } from "../../../tools/simulation/lab/within";
 import { requireText } from "../require-text";

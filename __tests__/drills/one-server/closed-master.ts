@@ -1,4 +1,4 @@
-import { DNS_PORT, MASTER_PORTS } from "../../../lib/mesos/node/ports";
+import { DNS_PORT, MASTER_PORTS } from "../../../lib/contracts/ports";
 import { inGroupOf, inNetworkOf, runScript } from "../lab-cluster";
 import { requireText } from "../require-text";
 import { PROBES } from "./declared";

@@ -1,4 +1,4 @@
-import { TASK_DOMAIN } from "../../../lib/mesos/workloads/task-definitions/task-domain";
+import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
 import { SOCK_SHOP_SERVICES } from "../../../lib/sock-shop/services";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { changedLines } from "../changed-lines";

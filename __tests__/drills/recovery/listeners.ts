@@ -1,4 +1,4 @@
-import { METRICS_PORT, PORT_RULES, type Role, SSH_PORT } from "../../../lib/mesos/node/ports";
+import { METRICS_PORT, PORT_RULES, type Role, SSH_PORT } from "../../../lib/contracts/ports";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { type LabCluster, mustSucceed } from "../lab-cluster";
 

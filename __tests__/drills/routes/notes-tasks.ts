@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { HostCluster, IVolume, MesosTaskProps } from "../../../lib";
-import { TASK_DOMAIN } from "../../../lib/mesos/workloads/task-definitions/task-domain";
+import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
 import { pullName } from "../images/image-layout";
 import { POSTGRES } from "../volumes/declared";
 

@@ -1,6 +1,6 @@
 // Hosts of the last release whose agents poll the masters, whose firewall takes anything at the fast data path, and whose switch answers ARP.
 import { derivedAddress } from "../../../launcher/addresses/assignments";
-import { FAST_PATH_PORT } from "../../../lib/mesos/node/ports";
+import { FAST_PATH_PORT } from "../../../lib/contracts/ports";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { within } from "../../../tools/simulation/lab/within";

@@ -9,19 +9,14 @@ import { stageLibrary } from "../../../tools/new-project/stage";
 import { Sandbox } from "../../rootfs/sandbox";
 
 const REPOSITORY = join(__dirname, "../../..");
-const FORMAT = "lib/mesos/workloads/task-definitions/definition-format.ts";
-const SHARED = [
-  "lib/mesos/workloads/task-definitions",
-  "lib/mesos/workloads/volumes/uploads",
-  "lib/mesos/node/ports.ts",
-];
+const FORMAT = "lib/contracts/definition-format.ts";
 
 describe("the launcher's bundle", () => {
   let clone: Sandbox;
 
   beforeEach(() => {
     clone = new Sandbox();
-    for (const path of ["launcher", "agent", "lib/mesos/launcher", ...SHARED, "tsconfig.json"])
+    for (const path of ["launcher", "agent", "lib/mesos/launcher", "lib/contracts", "tsconfig.json"])
       cpSync(join(REPOSITORY, path), clone.path(path), { recursive: true });
     // a copy, so that this clone has a cache of its own
     cpSync(join(REPOSITORY, "node_modules/esbuild"), clone.path("node_modules/esbuild"), { recursive: true });

@@ -16,7 +16,7 @@ import {
   CANNOT_HOLD,
   type OneOffRequest,
   UNFILLED,
-} from "../../../lib/mesos/workloads/task-definitions/one-off-format";
+} from "../../../lib/contracts/one-off-format";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 

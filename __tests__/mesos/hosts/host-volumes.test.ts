@@ -11,7 +11,7 @@ import {
   UpdateStrategy,
 } from "../../../lib";
 import { Launcher } from "../../../lib/mesos/workloads/deployment/launcher";
-import type { TaskInfo } from "../../../lib/mesos/workloads/task-definitions/definition-format";
+import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import { definitionsOf } from "../../support/connecting";
 import { testApp } from "../../support/stacks";
 

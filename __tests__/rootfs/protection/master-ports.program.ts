@@ -4,7 +4,7 @@ import {
   OTHER_AGENT as OTHER_MASTER,
   OWNERS_MACHINE,
 } from "../../../development/kernel-agent/kernel-agent";
-import { EXECUTE_ADDRESS, FEED_PORT, MASTER_PORTS } from "../../../lib/mesos/node/ports";
+import { EXECUTE_ADDRESS, FEED_PORT, MASTER_PORTS } from "../../../lib/contracts/ports";
 
 /** The feed of the test has its port already. */
 const PORTS = MASTER_PORTS.filter((port) => port !== FEED_PORT);

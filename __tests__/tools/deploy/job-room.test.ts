@@ -15,7 +15,7 @@ import {
   type VolumeBackupProps,
 } from "../../../lib";
 import { taskResourcesBesideMaster } from "../../../lib/machine/instance-type";
-import type { TaskInfo } from "../../../lib/mesos/workloads/task-definitions/definition-format";
+import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import { onEach } from "../../../tools/cluster-client/ssh/run";
 import { JobRoom } from "../../../tools/deploy/job-room";
 import { tasksOf } from "../../../tools/deploy/summary/tasks";

@@ -1,7 +1,7 @@
 import { spawnSync } from "child_process";
 import { createHash } from "crypto";
 import * as fs from "fs";
-import { liesIn, lineage } from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
+import { liesIn, lineage } from "../../../lib/contracts/upload-format";
 import { UPLOADED_GROUP } from "../../uploads/modes";
 import { lacksData } from "../../uploads/system/upload-store";
 import type { InContainer, InVolume } from "../messages";

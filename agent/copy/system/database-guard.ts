@@ -4,8 +4,8 @@ import {
   mainFileOf,
   marksDatabase,
   natureOf,
-} from "../../../lib/mesos/workloads/volumes/uploads/databases";
-import { parentOf } from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
+} from "../../../lib/contracts/databases";
+import { parentOf } from "../../../lib/contracts/upload-format";
 import { nameOf } from "../paths";
 import type { AgentSite } from "./agent-sites";
 import { MixGuard } from "./database-parts";

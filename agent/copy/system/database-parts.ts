@@ -1,6 +1,6 @@
 /** The files of a database are valid only together. These checks hold at both ends of a copy. */
-import { mainFileOf, marksDatabase } from "../../../lib/mesos/workloads/volumes/uploads/databases";
-import { parentOf } from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
+import { mainFileOf, marksDatabase } from "../../../lib/contracts/databases";
+import { parentOf } from "../../../lib/contracts/upload-format";
 import { nameOf } from "../paths";
 import type { Site } from "./site";
 import { unless } from "./tree";

@@ -1,6 +1,6 @@
 import { execFileSync } from "child_process";
 import * as fs from "fs";
-import { parentOf } from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
+import { parentOf } from "../../../lib/contracts/upload-format";
 import type { Entry, Flags, Pieces, Source } from "../messages";
 import { entryPath, joined, moved, nameOf, placement } from "../paths";
 import type { VolumeSite } from "./agent-sites";

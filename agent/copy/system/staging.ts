@@ -1,7 +1,7 @@
 import { createHash } from "crypto";
 import * as fs from "fs";
 import { hostname } from "os";
-import { parentOf } from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
+import { parentOf } from "../../../lib/contracts/upload-format";
 import type { Access } from "../../uploads/modes";
 import { setOwner } from "../../uploads/system/volume-tree";
 import type { Entry, Flags, Pieces, Source } from "../messages";

@@ -1,5 +1,5 @@
 import * as fs from "fs";
-import { parentOf } from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
+import { parentOf } from "../../../lib/contracts/upload-format";
 import { O_PATH } from "../../uploads/system/volume-tree";
 import { type Found, joined, nameOf, namesIn } from "../paths";
 

@@ -1,7 +1,7 @@
 /** Tasks read uploaded entries with mode 640 or 750 through ACLs. The agent's `grant-access` sets them for the paths in a list. */
 import { execFileSync } from "child_process";
 import * as fs from "fs";
-import type { UploadEntry } from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
+import type { UploadEntry } from "../../../lib/contracts/upload-format";
 
 const { O_APPEND, O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_WRONLY } = fs.constants;
 

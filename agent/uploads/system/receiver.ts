@@ -2,7 +2,7 @@
 import * as fs from "fs";
 import { basename } from "path";
 import { createGunzip } from "zlib";
-import { digestOf } from "../../../lib/mesos/workloads/volumes/uploads/file-digest";
+import { digestOf } from "../../../lib/contracts/file-digest";
 import {
   lineage,
   parentOf,
@@ -10,7 +10,7 @@ import {
   sizeText,
   type UploadEntry,
   type UploadPreview,
-} from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
+} from "../../../lib/contracts/upload-format";
 import { changesText, conflictLines, shownPath } from "../report";
 import type { Part, Request } from "../request";
 import { type Merge, merge, plain, type Uploaded } from "../three-way";

@@ -12,7 +12,7 @@ import {
   sizeOf,
   type UploadEntry,
   type UploadManifest,
-} from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
+} from "../../../lib/contracts/upload-format";
 import { shownPath } from "../report";
 import type { Part, Request } from "../request";
 

@@ -2,7 +2,7 @@ import { execFileSync } from "child_process";
 import { createHash } from "crypto";
 import * as fs from "fs";
 import { dirname } from "path";
-import type { UploadEntry, UploadManifest } from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
+import type { UploadEntry, UploadManifest } from "../../../lib/contracts/upload-format";
 import type { Merge, Step, Uploaded } from "../three-way";
 import type { VolumeTree } from "./volume-tree";
 

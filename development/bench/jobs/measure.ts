@@ -3,7 +3,7 @@ import { cpSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
-import { LABELS } from "../../../lib/mesos/workloads/task-definitions/definition-format";
+import { LABELS } from "../../../lib/contracts/definition-format";
 import { LEADER } from "../large-cluster";
 import { MachineFolder } from "../machine-folder";
 import { processorSec } from "../measured-process";

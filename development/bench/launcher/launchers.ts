@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { cpSync, mkdirSync, openSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
-import { LABELS } from "../../../lib/mesos/workloads/task-definitions/definition-format";
+import { LABELS } from "../../../lib/contracts/definition-format";
 import { MASTER_PORT } from "../../../tools/simulation/mesos/http/mesos-release";
 import { extractCommit } from "../../package/extract-commit";
 import { GENERATION, hashOf } from "../large-cluster";

@@ -1,5 +1,5 @@
 /** Derives the definition of a one-off task from that of its service. */
-import type { OneOffRequest } from "../../../lib/mesos/workloads/task-definitions/one-off-format";
+import type { OneOffRequest } from "../../../lib/contracts/one-off-format";
 import {
   ALIAS_NETWORK_NAME,
   type CommandInfo,

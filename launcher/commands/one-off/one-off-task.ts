@@ -1,5 +1,5 @@
 import { randomBytes } from "crypto";
-import { type OneOffRequest, UNFILLED } from "../../../lib/mesos/workloads/task-definitions/one-off-format";
+import { type OneOffRequest, UNFILLED } from "../../../lib/contracts/one-off-format";
 import { parseJson, type TaskInfo } from "../../model/definition";
 import { oneOffId } from "../../model/one-off";
 import { withFiles } from "../../model/task-files";

@@ -1,5 +1,5 @@
 /** Decides on which agents a one-off task may run. `mesos-execute` chooses one only by its resources. */
-import { CANNOT_HOLD } from "../../../lib/mesos/workloads/task-definitions/one-off-format";
+import { CANNOT_HOLD } from "../../../lib/contracts/one-off-format";
 import { type Scalar, sharedResource, type TaskInfo } from "../../model/definition";
 import { hasRoom } from "../../model/room";
 import type { Agent } from "../../model/view";

@@ -1,6 +1,6 @@
 /** Mounts of paths of this computer, and the rules about them that every version of the defaults has. */
 import * as fs from "node:fs";
-import type { MountTraits } from "../../mesos/workloads/task-definitions/definition-format";
+import type { MountTraits } from "../../contracts/definition-format";
 import type { Level } from "../reading/findings";
 import { ComposeMount } from "./compose-service-options";
 import type { ComposeService } from "./service";

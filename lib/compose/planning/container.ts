@@ -3,7 +3,7 @@ import {
   type Init,
   INIT_VARIABLE,
   REPLICAS_PREFIX,
-} from "../../mesos/workloads/task-definitions/container-format";
+} from "../../contracts/container-format";
 import { capabilityName, DEFAULT_CAPABILITIES } from "../../mesos/workloads/task-properties/limit-checks";
 import { MOST_ALIASES } from "../../mesos/workloads/task-properties/name-checks";
 import type { ReadProject } from "../reading/project";

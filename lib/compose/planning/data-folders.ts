@@ -1,5 +1,5 @@
 /** Carries out the property `dataFolders`, with which mounts keep the folders that they had under other names. */
-import { liesIn } from "../../mesos/workloads/volumes/uploads/upload-format";
+import { liesIn } from "../../contracts/upload-format";
 import { ComposeMount } from "./compose-service-options";
 import type { PlannedService } from "./plan";
 

@@ -1,5 +1,5 @@
 /** Tells secrets from plain values. */
-import { WORD_VARIABLE, wordReference } from "../../mesos/workloads/task-definitions/definition-format";
+import { WORD_VARIABLE, wordReference } from "../../contracts/definition-format";
 import { reportExposed } from "../guesses/secret-variables";
 import { entriesOf, find, membersOf, OWN_VARIABLES, type Path, type Tree } from "../reading/tree";
 import { MOST_VARIABLES, reportSize, type ServiceVariable, variablesOf } from "./environment";

@@ -1,6 +1,6 @@
 /** The reasons why a port that a Compose file publishes stays closed. */
 import type { Routers } from "../../mesos/access/routes/routers";
-import { DNS_PORT } from "../../mesos/node/ports";
+import { DNS_PORT } from "../../contracts/ports";
 import { isWebPort } from "../../mesos/workloads/task-properties/published-port";
 import { purposeOf } from "../../mesos/workloads/task-properties/published-port-checks";
 import type { TaskRoute } from "../../mesos/workloads/task-properties/task-route";

@@ -1,5 +1,5 @@
 // Needed by release 5f41f44, whose programs may import it.
-import { METRICS_PORT } from "../../mesos/node/ports";
+import { METRICS_PORT } from "../../contracts/ports";
 import { alert } from "./alert";
 import type { MonitoringChart } from "../../monitoring/monitoring-chart";
 

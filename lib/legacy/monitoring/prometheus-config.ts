@@ -1,5 +1,5 @@
 // Needed by release 5f41f44, whose programs may import it.
-import { TASK_DOMAIN } from "../../mesos/workloads/task-definitions/task-domain";
+import { TASK_DOMAIN } from "../../contracts/task-domain";
 import { mastersJob } from "./cluster-metrics";
 import type { MonitoredTask } from "../../monitoring/monitored-task";
 

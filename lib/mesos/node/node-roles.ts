@@ -1,4 +1,4 @@
-import type { Role } from "./ports";
+import type { Role } from "../../contracts/ports";
 
 /** A role of a machine in its cluster. */
 export type NodeRole = "master" | "agent";

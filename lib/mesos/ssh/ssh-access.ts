@@ -2,7 +2,7 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { validateWholeNumber } from "../../private/whole-number";
-import { SSH_PORT } from "../node/ports";
+import { SSH_PORT } from "../../contracts/ports";
 import type { MesosHost } from "./mesos-host";
 
 /** SSH access from the machine that runs Terraform to the nodes. */

@@ -11,11 +11,11 @@ import {
   renderDefinitions,
 } from "./deployment/installation";
 import { launcherTriggers } from "./deployment/launcher-access";
-import type { TaskInfo } from "./task-definitions/definition-format";
+import type { TaskInfo } from "../../contracts/definition-format";
 import { loadPolicyOf } from "./task-definitions/load-policy";
 import { withMounts } from "./task-definitions/mount-info";
 import { definitionHash, definitionTokens } from "./task-definitions/task-definition";
-import { TASK_DOMAIN } from "./task-definitions/task-domain";
+import { TASK_DOMAIN } from "../../contracts/task-domain";
 import { replicaNames, taskInfo } from "./task-definitions/task-info";
 import { routeSecrets, routeUpload } from "./task-definitions/route-upload";
 import { DefaultsVersion } from "./task-properties/defaults-version";

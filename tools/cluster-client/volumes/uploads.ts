@@ -8,7 +8,7 @@ import { text } from "node:stream/consumers";
 import type {
   UploadManifest,
   UploadPreview,
-} from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
+} from "../../../lib/contracts/upload-format";
 import { allResourcesOf, blocksOf, type Template } from "../../stacks/template";
 import { COMMAND } from "../../terminal/command-name";
 import { progress, warn } from "../../terminal/print";

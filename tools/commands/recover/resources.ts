@@ -1,5 +1,5 @@
 /** Finds the resources of a stack that a recovery must create again, and those that come before the restore. */
-import type { Mount } from "../../../lib/mesos/workloads/task-definitions/definition-format";
+import type { Mount } from "../../../lib/contracts/definition-format";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { ownOutputs } from "../../cluster-client/outputs/cluster-outputs";
 import type { DeployedVolume } from "../../cluster-client/volumes/deployed-volumes";

@@ -1,1 +1,1 @@
-../../../lib/mesos/workloads/task-definitions/one-off-format.ts
+../../../lib/contracts/one-off-format.ts

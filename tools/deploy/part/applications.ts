@@ -1,5 +1,5 @@
 /** A deploy of an application also removes the services and jobs that have left it. */
-import type { TaskInfo } from "../../../lib/mesos/workloads/task-definitions/definition-format";
+import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import { type Change, triggersOf } from "../summary/changes";
 import type { Answers } from "../summary/declarations";
 import { labelOf } from "../summary/settings";

@@ -1,5 +1,5 @@
 /** Finds changes to the protection of tasks, and to what they may reach. */
-import type { Policy } from "../../../lib/mesos/workloads/task-definitions/policy-format";
+import type { Policy } from "../../../lib/contracts/policy-format";
 import { type Amendment, uploadsAmendments } from "./amendments";
 import { byName, type Change, isTainted, type Texts, triggersOf } from "./changes";
 import type { Declaration } from "./declarations";

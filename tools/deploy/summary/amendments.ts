@@ -1,5 +1,5 @@
 /** Reads the additions to definitions that restart no task, from `lib/mesos/workloads/task-definitions/amendments.ts`. */
-import type { TaskInfo } from "../../../lib/mesos/workloads/task-definitions/definition-format";
+import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import { type Change, uploadOf } from "./changes";
 import { parsed, withValues } from "./definitions";
 

@@ -1,5 +1,5 @@
 /** Compares the definition of a service or a job with the one that is deployed. */
-import type { TaskInfo } from "../../../lib/mesos/workloads/task-definitions/definition-format";
+import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import { isTag, shortDigest } from "../../cluster-client/pins";
 import { amended } from "./amendments";
 import { type Change, isTainted, triggersOf } from "./changes";

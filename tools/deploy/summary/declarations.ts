@@ -1,6 +1,6 @@
 /** The services and jobs that the masters have. The state has only hashes, and knows nothing of rollbacks and of other stacks. */
-import type { TaskInfo } from "../../../lib/mesos/workloads/task-definitions/definition-format";
-import type { Policy } from "../../../lib/mesos/workloads/task-definitions/policy-format";
+import type { TaskInfo } from "../../../lib/contracts/definition-format";
+import type { Policy } from "../../../lib/contracts/policy-format";
 import type { Scale } from "../../cluster-client/scales";
 import { parsed } from "./definitions";
 import type { Routes } from "./settings";

@@ -1,6 +1,6 @@
 /** Reads the definitions of services and jobs in a synthesized stack, and computes the hashes by which the state and the masters know them. */
 import { createHash } from "node:crypto";
-import type { TaskInfo } from "../../../lib/mesos/workloads/task-definitions/definition-format";
+import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import type { Texts } from "./changes";
 
 /** The most replicas that a service may have, the same as in `lib/mesos/workloads/task-properties/task-rules.ts`. */

@@ -1,4 +1,4 @@
-import type { Mount } from "../../../lib/mesos/workloads/task-definitions/definition-format";
+import type { Mount } from "../../../lib/contracts/definition-format";
 import { isInstalled, type Tasks } from "./tasks";
 
 /** Warns of each service or job that gets another folder of the same volume at a path where it has stored data. */

@@ -1,5 +1,5 @@
 /** The numbers of replicas in a plan. The state knows nothing of `scale` and of scaling by load, so they come from the masters. */
-import type { LoadPolicy } from "../../../lib/mesos/workloads/task-definitions/definition-format";
+import type { LoadPolicy } from "../../../lib/contracts/definition-format";
 import { policyWords } from "../../cluster-client/scales";
 import { plural } from "../../terminal/plural";
 import { type Change, scriptCall, triggersOf } from "./changes";

@@ -1,4 +1,4 @@
-import type { TaskInfo } from "../../../lib/mesos/workloads/task-definitions/definition-format";
+import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import type { ClusterSummary } from "../../stacks/cluster-summary";
 import { byName, type Change, isTainted, scriptCall, triggersOf } from "./changes";
 import { type Comparison, withMasters, withPull, withState } from "./comparison";

@@ -3,7 +3,7 @@ import type {
   Mount,
   TaskInfo,
   Variable,
-} from "../../../lib/mesos/workloads/task-definitions/definition-format";
+} from "../../../lib/contracts/definition-format";
 
 /**
  * - `number`: it cannot be a secret

@@ -2,7 +2,7 @@
 import type {
   UploadManifest,
   UploadPreview,
-} from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
+} from "../../../lib/contracts/upload-format";
 import { clusterOf, type DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { ownOutputs, type StackOutputs } from "../../cluster-client/outputs/cluster-outputs";
 import { readOutputs } from "../../cluster-client/outputs/read-outputs";

@@ -1,4 +1,4 @@
-import type { Policy } from "../../../lib/mesos/workloads/task-definitions/policy-format";
+import type { Policy } from "../../../lib/contracts/policy-format";
 import type { Task } from "../../stacks/cluster-summary";
 import { blocksOf, resourcesOf } from "../../stacks/template";
 import type { Stack } from "./read-stacks";

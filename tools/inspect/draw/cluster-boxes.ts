@@ -1,4 +1,4 @@
-import type { Access, PolicyLink } from "../../../lib/mesos/workloads/task-definitions/policy-format";
+import type { Access, PolicyLink } from "../../../lib/contracts/policy-format";
 import type { AgentKind } from "../../stacks/cluster-summary";
 import { plural } from "../../terminal/plural";
 import { type Cluster, type Member, usesPolicies } from "../clusters";

@@ -1,6 +1,6 @@
 /** A copy of `lib/mesos/workloads/task-definitions/policy-advice.ts`, as the tools are installed without the library. A test compares the two. */
-import type * as original from "../../../lib/mesos/workloads/task-definitions/policy-advice";
-import type { Access, Policy } from "../../../lib/mesos/workloads/task-definitions/policy-format";
+import type * as original from "../../../lib/contracts/policy-advice";
+import type { Access, Policy } from "../../../lib/contracts/policy-format";
 
 /** The TCP ports of machines that a value of `clusterAccess` opens, apart from the one that opens all. */
 export const ACCESS_PORTS = { routes: [80, 443], metrics: [6781] };

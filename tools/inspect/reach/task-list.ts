@@ -1,4 +1,4 @@
-import type { Access } from "../../../lib/mesos/workloads/task-definitions/policy-format";
+import type { Access } from "../../../lib/contracts/policy-format";
 import { plural } from "../../terminal/plural";
 import type { Cluster, Member } from "../clusters";
 import { ACCESS_PORTS } from "./policy-advice";

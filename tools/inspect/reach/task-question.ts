@@ -1,6 +1,6 @@
 /** Answers whether one task can reach another, why, and what to declare if it cannot. */
-import type { Outcome } from "../../../lib/mesos/workloads/task-definitions/policy-advice";
-import type { PolicyLink } from "../../../lib/mesos/workloads/task-definitions/policy-format";
+import type { Outcome } from "../../../lib/contracts/policy-advice";
+import type { PolicyLink } from "../../../lib/contracts/policy-format";
 import type { Cluster, Member } from "../clusters";
 import { accessAdvice, accessFor, hasAccess, linkAdvice, outcomeOf } from "./policy-advice";
 import { MACHINES, titleOf } from "./task-list";

@@ -1,4 +1,4 @@
-import { LOCAL_PORTS, RESERVED_RULES } from "../../../../lib/mesos/node/ports";
+import { LOCAL_PORTS, RESERVED_RULES } from "../../../../lib/contracts/ports";
 import { type Reach, reachability } from "../../../../tools/inspect/reach";
 import type { Template } from "../../../../tools/stacks/template";
 import { configurationOf } from "../../../support/template";

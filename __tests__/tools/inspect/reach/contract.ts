@@ -1,4 +1,4 @@
-import { PORT_RULES } from "../../../../lib/mesos/node/ports";
+import { PORT_RULES } from "../../../../lib/contracts/ports";
 import { halfOpenRules, reachability, reachText } from "../../../../tools/inspect/reach";
 import type { Template } from "../../../../tools/stacks/template";
 import type { Shape } from "./shapes";

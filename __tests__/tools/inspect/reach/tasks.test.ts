@@ -14,8 +14,8 @@ import {
   PortProtocol,
   Protection,
 } from "../../../../lib";
-import * as original from "../../../../lib/mesos/workloads/task-definitions/policy-advice";
-import type { Policy } from "../../../../lib/mesos/workloads/task-definitions/policy-format";
+import * as original from "../../../../lib/contracts/policy-advice";
+import type { Policy } from "../../../../lib/contracts/policy-format";
 import { type Cluster, clustersOf, readStacks } from "../../../../tools/inspect/clusters";
 import { drawStacks, mermaidChart } from "../../../../tools/inspect/draw";
 import { answersOf, clustersWith, taskLines } from "../../../../tools/inspect/reach";

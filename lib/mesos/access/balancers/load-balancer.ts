@@ -14,7 +14,7 @@ import { warnOfUnknownProperties } from "../../../private/unknown-properties";
 import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck, validateText } from "./balancer-parts";
 import { validateOpenPort } from "../firewall/firewall";
 import type { MesosCluster } from "../../cluster/aws/mesos-cluster";
-import { ROUTER_PORTS, SSH_PORT } from "../../node/ports";
+import { ROUTER_PORTS, SSH_PORT } from "../../../contracts/ports";
 import { ROUTER_HEALTH_PATH } from "../routes/routers";
 
 /** Properties for `LoadBalancer`. */

@@ -13,7 +13,7 @@ import { validateKinds } from "../../../private/property-kinds";
 import { warnOfUnknownProperties } from "../../../private/unknown-properties";
 import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck, validateText } from "./balancer-parts";
 import type { MesosCluster } from "../../cluster/aws/mesos-cluster";
-import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS } from "../../node/ports";
+import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS } from "../../../contracts/ports";
 import type { ClusterPort } from "../routes/published-ports";
 import { ROUTER_HEALTH_PATH } from "../routes/routers";
 

@@ -10,7 +10,7 @@ import { ValidationError } from "../../../errors";
 import { requireAwsProvider } from "../../../private/aws-provider-version";
 import { tags } from "../../../private/tags";
 import { validateWholeNumber } from "../../../private/whole-number";
-import { PORT_RULES, type PortRule, type Role, usedFor } from "../../node/ports";
+import { PORT_RULES, type PortRule, type Role, usedFor } from "../../../contracts/ports";
 import { countForEach, warnOfManyRules } from "./inbound-rules";
 
 /** Properties for `Firewall`. */

@@ -5,7 +5,7 @@ import { type Cidr, cidrContains, parseCidr } from "../../../network/cidr";
 import { validateCidrs } from "../../../network/cidr-checks";
 import { refuseUnknown, validateKind } from "../../../private/property-kinds";
 import { validateWholeNumber } from "../../../private/whole-number";
-import { PORT_RULES } from "../../node/ports";
+import { PORT_RULES } from "../../../contracts/ports";
 import { INTERNET_PORTS, validateDescription } from "./firewall";
 import { OutboundProtocol, type OutboundRule } from "./outbound-rule";
 

@@ -2,7 +2,7 @@ import { Annotations, Aspects, Fn, Lazy } from "cdktf";
 import type { Construct } from "constructs";
 import type { Firewall } from "../firewall/firewall";
 import { countForEach } from "../firewall/inbound-rules";
-import { DNS_PORT } from "../../node/ports";
+import { DNS_PORT } from "../../../contracts/ports";
 import { isWebPort } from "../../workloads/task-properties/published-port";
 import type { Routers } from "./routers";
 

@@ -3,7 +3,7 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import type { Firewall } from "../firewall/firewall";
 import { countForEach } from "../firewall/inbound-rules";
-import { ROUTER_PORTS } from "../../node/ports";
+import { ROUTER_PORTS } from "../../../contracts/ports";
 import type { Routers } from "./routers";
 
 /**

@@ -1,6 +1,6 @@
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { FEED_PORT } from "../../node/ports";
+import { FEED_PORT } from "../../../contracts/ports";
 import { type Forwarding, forwardings } from "../../workloads/task-properties/published-port";
 import { machinePortError } from "../../workloads/task-properties/published-port-checks";
 import type { TaskSpec } from "../../workloads/task-properties/task-rules";

@@ -10,7 +10,7 @@ import { resolvedOnce } from "../../../private/resolved-once";
 import { TerraformData } from "../../../private/terraform-data";
 import type { Join } from "../../cluster/common/join";
 import { nodeJsArguments } from "../../node/node-artifacts";
-import { BALANCED_DNS_PORT, DNS_PORT } from "../../node/ports";
+import { BALANCED_DNS_PORT, DNS_PORT } from "../../../contracts/ports";
 import type { RouterOptions } from "../../node/router-options";
 import { type NodeStep, onNode, uploadDirectory, UPLOADS } from "../../ssh/connection";
 import { isWebPort } from "../../workloads/task-properties/published-port";

@@ -47,7 +47,7 @@ import { refuseSameName } from "../live-cluster-rules/same-name";
 import { keepWeaveRange } from "../live-cluster-rules/weave-range";
 import { leanAgentArchive } from "../../node/node-files";
 import type { NodeArtifacts } from "../../node/node-artifacts";
-import { ZOOKEEPER_PORT } from "../../node/ports";
+import { ZOOKEEPER_PORT } from "../../../contracts/ports";
 import { openPublishedPorts } from "../../access/routes/cloud-ports";
 import { openRouters } from "../../access/routes/cloud-routers";
 import { Routers } from "../../access/routes/routers";

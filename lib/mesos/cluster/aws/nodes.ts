@@ -8,7 +8,7 @@ import type { AgentMember } from "../../workloads/placement/agent-pool";
 import { agentTypeRefusal, refusalOfMasters } from "../live-cluster-rules/type-refusal";
 import { nodeUserData, type NodeSettings } from "../../node/node-user-data";
 import type { NodeRoles } from "../../node/node-roles";
-import type { Role } from "../../node/ports";
+import type { Role } from "../../../contracts/ports";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { CloudAgent } from "../../workloads/volumes/cloud-volume-plan";
 import { Agents, type AgentsProps } from "./agents";

@@ -17,7 +17,7 @@ import { MasterCount } from "../live-cluster-rules/master-count";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
 import { artifactsFile } from "../../node/node-artifacts";
 import { nodesOf, rolesOf } from "../../node/node-roles";
-import { type OpenPort, ROUTER_PORTS, ZOOKEEPER_PORT } from "../../node/ports";
+import { type OpenPort, ROUTER_PORTS, ZOOKEEPER_PORT } from "../../../contracts/ports";
 import { usableRegistryAuth } from "../common/registry-auth";
 import { Routers } from "../../access/routes/routers";
 import { otherKeyFiles } from "../../ssh/host-logins";

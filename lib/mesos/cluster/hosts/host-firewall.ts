@@ -9,7 +9,7 @@ import {
   type Role,
   ROUTER_PORTS,
   WEAVE_INTERFACES,
-} from "../../node/ports";
+} from "../../../contracts/ports";
 import type { RouterOptions } from "../../node/router-options";
 import type { ClusterPort } from "../../access/routes/published-ports";
 

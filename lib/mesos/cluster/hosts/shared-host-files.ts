@@ -4,7 +4,7 @@ import type { MachineFile } from "../../../machine/cloud-config";
 import { sha256 } from "../../../private/hash";
 import { archiveOf, nodeFiles } from "../../node/node-files";
 import { idOfRoles, type NodeRole } from "../../node/node-roles";
-import type { Role } from "../../node/ports";
+import type { Role } from "../../../contracts/ports";
 import { FilesAsset } from "../../workloads/task-definitions/files-asset";
 import { sourceUrlsFile } from "./source-urls";
 

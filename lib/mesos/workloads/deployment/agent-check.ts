@@ -7,7 +7,7 @@ import { groupResource } from "../placement/groups";
 import { levelResource } from "../placement/level";
 import { checkHostKeys } from "../../ssh/host-keys";
 import { agentNeeds, laterNeeds } from "../task-definitions/agent-needs";
-import type { AgentRequirement, TaskInfo } from "../task-definitions/definition-format";
+import type { AgentRequirement, TaskInfo } from "../../../contracts/definition-format";
 import { definitionHash } from "../task-definitions/task-definition";
 import type { TaskSpec } from "../task-properties/task-rules";
 

@@ -1,6 +1,6 @@
 import { TerraformElement } from "cdktf";
 import type { Construct } from "constructs";
-import { MASTER_PORTS } from "../../node/ports";
+import { MASTER_PORTS } from "../../../contracts/ports";
 import type { AgentPool } from "../placement/agent-pool";
 import { type Forwarding, forwardings } from "../task-properties/published-port";
 import { leastReplicas } from "../task-properties/task-autoscaling";

@@ -1,7 +1,7 @@
 import { Annotations, Aspects, type ITerraformDependable, Token } from "cdktf";
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { ROUTER_PORTS } from "../../node/ports";
+import { ROUTER_PORTS } from "../../../contracts/ports";
 import type { RouterOptions } from "../../node/router-options";
 import { isRouted } from "../task-definitions/route-upload";
 import { hasPublicName, hostOf, type TaskRoute, titleOf } from "../task-properties/task-route";

@@ -12,7 +12,7 @@ import type { Launcher } from "./launcher";
 import { sshConnection, UPLOADS } from "../../ssh/connection";
 import { checkHostKeys } from "../../ssh/host-keys";
 import type { MesosHost } from "../../ssh/mesos-host";
-import { type LoadPolicy, loadPolicyText } from "../task-definitions/definition-format";
+import { type LoadPolicy, loadPolicyText } from "../../../contracts/definition-format";
 import { FilesAsset } from "../task-definitions/files-asset";
 import { SecretRights } from "../task-definitions/secret-rights";
 import { definitionHash, definitionText } from "../task-definitions/task-definition";

@@ -17,7 +17,7 @@ import { FolderImages } from "./folder-images";
 import { ImageFolder } from "../images/task-image";
 import { launcherFolder } from "./launcher-folder";
 import { nodeJsArguments } from "../../node/node-artifacts";
-import type { OpenPort } from "../../node/ports";
+import type { OpenPort } from "../../../contracts/ports";
 import { Preparations } from "./preparations";
 import { warnOfNoProtection } from "./protection-warning";
 import { DeclaredRoutes } from "./declared-routes";

@@ -3,7 +3,7 @@ import { Annotations, Aspects, dependable, type ITerraformDependable, Lazy, Terr
 import type { Construct } from "constructs";
 import { type LauncherAccess, withLaunchers } from "./launcher-access";
 import { checkHostKeys } from "../../ssh/host-keys";
-import type { Access, Origin, Policy, PolicyLink } from "../task-definitions/policy-format";
+import type { Access, Origin, Policy, PolicyLink } from "../../../contracts/policy-format";
 import { ClusterAccess, Protection } from "../task-properties/protection-options";
 import { PortProtocol } from "../task-properties/published-port";
 import type { TaskLink } from "../task-properties/task-link";

@@ -1,7 +1,7 @@
-import { FILE_PREFIX, WORD_VARIABLE } from "../task-definitions/definition-format";
-import { linkAdvice, outcomeOf } from "../task-definitions/policy-advice";
-import type { Policy } from "../task-definitions/policy-format";
-import { TASK_DOMAIN } from "../task-definitions/task-domain";
+import { FILE_PREFIX, WORD_VARIABLE } from "../../../contracts/definition-format";
+import { linkAdvice, outcomeOf } from "../../../contracts/policy-advice";
+import type { Policy } from "../../../contracts/policy-format";
+import { TASK_DOMAIN } from "../../../contracts/task-domain";
 import { listenedPorts } from "../task-properties/published-port";
 import type { TaskSpec } from "../task-properties/task-rules";
 

@@ -1,5 +1,5 @@
 import type { Construct } from "constructs";
-import type { TaskInfo } from "../task-definitions/definition-format";
+import type { TaskInfo } from "../../../contracts/definition-format";
 import { memoryLimit } from "../task-definitions/limit-info";
 import { validateMemoryLimit } from "../task-properties/limit-checks";
 import { wholeNumber } from "../task-properties/number-checks";

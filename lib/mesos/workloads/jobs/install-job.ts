@@ -13,7 +13,7 @@ import {
 import { launcherTriggers, withLaunchers } from "../deployment/launcher-access";
 import { checkHostKeys } from "../../ssh/host-keys";
 import { definitionTokens } from "../task-definitions/task-definition";
-import type { TaskInfo } from "../task-definitions/definition-format";
+import type { TaskInfo } from "../../../contracts/definition-format";
 import { awaitedBy } from "../task-properties/task-link";
 import { useUploads } from "../volumes/uploads/upload-users";
 import type { JobSpec } from "./job-spec";

@@ -1,7 +1,7 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { type PropertyKinds, refuseUnknown, validateKinds } from "../../../private/property-kinds";
-import { LABELS, type TaskInfo } from "../task-definitions/definition-format";
+import { LABELS, type TaskInfo } from "../../../contracts/definition-format";
 import { nameLabels } from "../task-definitions/name-info";
 import { withMounts } from "../task-definitions/mount-info";
 import { taskInfo } from "../task-definitions/task-info";

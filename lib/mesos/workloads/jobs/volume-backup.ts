@@ -4,7 +4,7 @@ import { ValidationError } from "../../../errors";
 import { type PropertyKinds, refuseUnknown, validateKinds } from "../../../private/property-kinds";
 import type { IMesosCluster } from "../i-mesos-cluster";
 import { Launcher } from "../deployment/launcher";
-import type { TaskInfo } from "../task-definitions/definition-format";
+import type { TaskInfo } from "../../../contracts/definition-format";
 import { wholeNumber } from "../task-properties/number-checks";
 import { Protection } from "../task-properties/protection-options";
 import { TaskSecret } from "../task-properties/task-secret";

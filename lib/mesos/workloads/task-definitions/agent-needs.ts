@@ -1,10 +1,10 @@
 /** The one place that says which properties of a task need an agent that a later release has set up. */
 import { Protection } from "../task-properties/protection-options";
 import type { TaskSpec } from "../task-properties/task-rules";
-import { ADDRESS_LEVEL } from "./address-format";
-import { CONTAINER_LEVEL, INIT_VARIABLE } from "./container-format";
-import { IMAGE_VOLUMES_PATH, needsWrapper, type TaskInfo, USER_VARIABLE } from "./definition-format";
-import { PROTECTION_LEVEL } from "./policy-format";
+import { ADDRESS_LEVEL } from "../../../contracts/address-format";
+import { CONTAINER_LEVEL, INIT_VARIABLE } from "../../../contracts/container-format";
+import { IMAGE_VOLUMES_PATH, needsWrapper, type TaskInfo, USER_VARIABLE } from "../../../contracts/definition-format";
+import { PROTECTION_LEVEL } from "../../../contracts/policy-format";
 import { volumeInfo } from "./volume-info";
 
 /** A property that a task uses, and the least level of an agent that carries it out. See `AGENT_LEVEL`. */

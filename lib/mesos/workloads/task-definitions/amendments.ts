@@ -1,10 +1,10 @@
 import { sha256 } from "../../../private/hash";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { UpdateStrategy } from "../task-properties/update-strategy";
-import { type FixedAddress, MESOS_GRACE_SEC } from "./address-format";
+import { type FixedAddress, MESOS_GRACE_SEC } from "../../../contracts/address-format";
 import { definitionText } from "./task-definition";
-import type { Sharers } from "./definition-format";
-import type { Policy } from "./policy-format";
+import type { Sharers } from "../../../contracts/definition-format";
+import type { Policy } from "../../../contracts/policy-format";
 
 /** The tasks and jobs of a stack. */
 interface Declared {

@@ -1,6 +1,6 @@
 /** The parts of a definition that only a task with `INIT_VARIABLE` has. `task-identity.sh` on the agents reads the variables. */
 import type { TaskSpec } from "../task-properties/task-rules";
-import { containerNameIn, INIT_VARIABLE } from "./container-format";
+import { containerNameIn, INIT_VARIABLE } from "../../../contracts/container-format";
 
 const CHECK_PORT = ["/run/cdktf-mesos-programs/mesos-containerizer", "check-port"] as const;
 

@@ -4,7 +4,7 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { awaitedBy } from "../task-properties/task-link";
 import type { CompleteTask } from "../task-properties/task-rules";
-import { FOLLOWS_PREFIX, type TaskInfo } from "./definition-format";
+import { FOLLOWS_PREFIX, type TaskInfo } from "../../../contracts/definition-format";
 import { definitionHash, definitionText, definitionTokens } from "./task-definition";
 
 /** Carries out `restartWith`. A task has the version of each one that it follows in a label, so its definition changes with theirs. */

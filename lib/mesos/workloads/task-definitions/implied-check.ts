@@ -1,4 +1,4 @@
-import { LISTENS_LABEL } from "./lifecycle-format";
+import { LISTENS_LABEL } from "../../../contracts/lifecycle-format";
 import { HealthCheck } from "../task-properties/health-check";
 import type { MesosTaskProps } from "../task-properties/mesos-task-props";
 import type { CompleteTask } from "../task-properties/task-rules";

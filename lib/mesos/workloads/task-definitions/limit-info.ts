@@ -1,7 +1,7 @@
 /** The parts of a definition that carry `LimitOptions`. `task-limits.sh` on the agents reads the variables. */
 import { capabilityName, DEFAULT_CAPABILITIES, UNLIMITED } from "../task-properties/limit-checks";
 import type { TaskSpec } from "../task-properties/task-rules";
-import type { TaskInfo } from "./definition-format";
+import type { TaskInfo } from "../../../contracts/definition-format";
 
 /** The limit above the reservation, if there is one. */
 export function memoryLimit({

@@ -1,5 +1,5 @@
 import type { TaskAutoscaling } from "../task-properties/task-autoscaling";
-import type { LoadPolicy } from "./definition-format";
+import type { LoadPolicy } from "../../../contracts/definition-format";
 
 /** The `autoscaling` of a task as the launchers get it. It is no part of the definition, so a change restarts nothing. */
 export function loadPolicyOf(autoscaling: TaskAutoscaling): LoadPolicy {

@@ -8,7 +8,7 @@ import {
   FILES_VARIABLE,
   MOUNTS_VARIABLE,
   VOLUMES_VARIABLE,
-} from "./definition-format";
+} from "../../../contracts/definition-format";
 import { type FilesArchive, packFiles } from "../task-properties/files-archive";
 import type { TaskTmpfs } from "../task-properties/mount-options";
 import type { TaskFile } from "../task-properties/task-file";

@@ -1,7 +1,7 @@
 /** The parts of a definition that give a task its names. */
 import { WEAVE_NETWORK_NAME } from "../../../weave/weave-network";
 import type { NameOptions } from "../task-properties/name-options";
-import { ALIAS_NETWORK_NAME, LABELS, type NetworkInfo } from "./definition-format";
+import { ALIAS_NETWORK_NAME, LABELS, type NetworkInfo } from "../../../contracts/definition-format";
 
 /** The aliases of a task as DNS compares them. Their order and case restart nothing. */
 export function aliasesOf({ aliases = [] }: NameOptions): string[] {

@@ -1,6 +1,6 @@
 /** How a task's program is started, stopped and checked: the settings for `task-process.sh` on the agents. */
 import type { TaskSpec } from "../task-properties/task-rules";
-import { COMPLETE_VARIABLE } from "./definition-format";
+import { COMPLETE_VARIABLE } from "../../../contracts/definition-format";
 
 /** The variables of a task that tell its agent about its process. */
 export function processVariables(spec: TaskSpec): Record<string, string> {

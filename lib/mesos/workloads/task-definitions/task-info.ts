@@ -10,7 +10,7 @@ import {
   type Scalar,
   type TaskInfo,
   USER_VARIABLE,
-} from "./definition-format";
+} from "../../../contracts/definition-format";
 import { spreadResource } from "../placement/spread";
 import { secretReference } from "../task-properties/stored-secret";
 import { publishedTaskPorts } from "../task-properties/published-port";

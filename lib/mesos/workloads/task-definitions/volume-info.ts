@@ -1,5 +1,5 @@
 import type { TaskVolume } from "../task-properties/task-volume";
-import { LABELS, type Mount, type MountTraits } from "./definition-format";
+import { LABELS, type Mount, type MountTraits } from "../../../contracts/definition-format";
 
 /** Key of the traits of a mount. It is a symbol, because they are no public property. */
 export const TRAITS = Symbol("traits");

@@ -1,7 +1,7 @@
 import type { TaskSpec } from "../task-properties/task-rules";
 import { UpdateStrategy } from "../task-properties/update-strategy";
 import type { IVolume } from "../volumes/volume";
-import { sharedResource, type Sharers } from "./definition-format";
+import { sharedResource, type Sharers } from "../../../contracts/definition-format";
 
 /** The tasks and jobs of one stack that mount each volume. Only these may use it at the same time. */
 export class VolumeUsers {

@@ -3,7 +3,7 @@ import { ValidationError } from "../../../errors";
 import { validateNetworks } from "../../../network/cidr-checks";
 import { refuseUnknown, validateKind } from "../../../private/property-kinds";
 import { validateWholeNumber } from "../../../private/whole-number";
-import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS, SSH_PORT, usedFor } from "../../node/ports";
+import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS, SSH_PORT, usedFor } from "../../../contracts/ports";
 import { HealthCheck } from "./health-check";
 import {
   forwardings,

@@ -1,4 +1,4 @@
-import { ROUTER_PORTS } from "../../node/ports";
+import { ROUTER_PORTS } from "../../../contracts/ports";
 
 /** Protocol of a published port. */
 export enum PortProtocol {

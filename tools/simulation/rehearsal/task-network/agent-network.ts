@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type * as policy from "../../../../lib/mesos/workloads/task-definitions/policy-format";
+import type * as policy from "../../../../lib/contracts/policy-format";
 import { eventually } from "../../aws/account/eventually";
 import { DNS_DEFAULTS } from "../../mesos/dns/config";
 import { answerOverTcp, respond } from "../../mesos/dns/dns-server";

@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
-import { digestOf, type FileDigest } from "./file-digest";
+import { digestOf, type FileDigest } from "../../../../contracts/file-digest";
 import type { SourceEntry } from "./source-files";
 
 /** Some file systems count time in steps of two seconds, so a younger file may change again and keep its time. */

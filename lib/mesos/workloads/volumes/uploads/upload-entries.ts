@@ -2,10 +2,10 @@
 import { createHash, scryptSync } from "node:crypto";
 import { readlinkSync } from "node:fs";
 import { join, posix } from "node:path";
-import { findDatabases, isOpaque } from "./databases";
-import type { FileDigest } from "./file-digest";
+import { findDatabases, isOpaque } from "../../../../contracts/databases";
+import type { FileDigest } from "../../../../contracts/file-digest";
 import type { SourceFiles } from "./source-files";
-import type { UploadEntry, UploadManifest } from "./upload-format";
+import type { UploadEntry, UploadManifest } from "../../../../contracts/upload-format";
 
 /** A folder with only these counts as empty. PostgreSQL would refuse to start in it. */
 const PLACEHOLDER = /^\.(?:gitkeep|keep|gitignore|DS_Store)$/;

@@ -2,7 +2,7 @@
 import { dependable, type TerraformResource } from "cdktf";
 import type { IVolume } from "../volume";
 import { versionOf } from "./upload-entries";
-import { liesIn } from "./upload-format";
+import { liesIn } from "../../../../contracts/upload-format";
 import { VolumeUpload } from "./volume-upload";
 
 /** Label with the version of the uploaded files that a task sees. The launcher reads it as `LABELS.uploads`. */

@@ -25,7 +25,7 @@ import type { VolumeHost } from "../volume-host";
 import { cachedDigests } from "./digest-cache";
 import { listSource } from "./source-files";
 import { uploadEntries, versionOf } from "./upload-entries";
-import { liesIn, sizeText, type UploadEntry, type UploadManifest } from "./upload-format";
+import { liesIn, sizeText, type UploadEntry, type UploadManifest } from "../../../../contracts/upload-format";
 
 /** Properties for `VolumeUpload`. */
 export interface VolumeUploadProps {
