@@ -1,4 +1,4 @@
-/** Bad deploys with the real commands. CONTRIBUTING.md lists the variables that choose the steps. */
+/** Bad deploys with the real commands. __tests__/README.md lists the variables that choose the steps. */
 import { Random } from "../launcher/simulation/world/random";
 import { seedsOr } from "../support/seeds";
 import { describeTerraform } from "../support/terraform";

@@ -53,7 +53,7 @@ async function main(): Promise<boolean> {
     hasPassed &&= verdict.hasPassed;
   }
   if (!hasPassed)
-    console.log("add a test that fails with each survivor; CONTRIBUTING.md says what to do if none can");
+    console.log("add a test that fails with each survivor; if none can, see launcher/README.md");
   return hasPassed;
 }
 

@@ -23,7 +23,7 @@ async function main(names: readonly Name[]): Promise<void> {
 
 new Command("npm run pictures --")
   .description(
-    "Make the README's pictures in docs/pictures from real runs. shop records a rehearsal, with its times, so use an idle " +
+    "Make the pictures in docs/pictures from real runs. shop records a rehearsal, with its times, so use an idle " +
       "computer. monitoring takes 16 minutes, until its charts are full.",
   )
   .addArgument(new Argument("[parts...]").choices(Object.keys(PARTS)).default(Object.keys(PARTS)))

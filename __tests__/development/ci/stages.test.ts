@@ -63,11 +63,22 @@ describe("the table of stages", () => {
     expect(STEPS[0]?.commands).toEqual([expect.stringMatching(/^npm test /)]);
   });
 
-  it("agrees with CONTRIBUTING.md and the record", () => {
-    const page = readFileSync(join(ROOT, "CONTRIBUTING.md"), "utf8");
+  it("agrees with its page and the record", () => {
+    const page = readFileSync(join(ROOT, "development/ci/README.md"), "utf8");
 
     expect(STAGES.map(({ name }) => name).filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
     expect(NAMES).toEqual(expect.arrayContaining([...readRecord(ROOT).keys()]));
+  });
+
+  it("has a stage for each claim in the README's table of what is tested", () => {
+    const [, table = ""] =
+      /^\| stages \|.*\n.*\n((?:\|.*\n)+)/m.exec(readFileSync(join(ROOT, "README.md"), "utf8")) ?? [];
+    const named = table
+      .trim()
+      .split("\n")
+      .flatMap((row) => row.split("|")[1]?.trim().split(", "));
+
+    expect(STAGES.map(({ name }) => `\`${name}\``)).toEqual(expect.arrayContaining(named));
   });
 });
 

@@ -4,7 +4,7 @@ import { readPage, REPOSITORY } from "../../../development/package/project";
 import { writeProject } from "../../compose/projects";
 import { writeReadmeBlog } from "./support";
 
-it("the README's blog costs at most $30 a month, and the README, new and the cost report agree", async () => {
+it("the README's blog costs at most $30 a month, and the manual, new and the cost report agree", async () => {
   const cwd = writeProject({});
   const { notes, addresses } = await writeReadmeBlog("Or on AWS", cwd);
 
@@ -16,6 +16,6 @@ it("the README's blog costs at most $30 a month, and the README, new and the cos
   const dollars = Number(report.exec(stdout + stderr)?.[1]);
   expect(dollars).toBeLessThanOrEqual(30);
   expect(notes.join("\n")).toContain(`It costs $${dollars} a month`);
-  expect(readPage("README.md")).toContain(`This blog costs [$${dollars} a month]`);
+  expect(readPage("docs/start/1-one-server.md")).toContain(`This blog costs [$${dollars} a month]`);
   expect(addresses).toEqual(["198.51.100.4/32"]);
 });

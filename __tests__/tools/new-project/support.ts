@@ -44,9 +44,13 @@ export async function programFor(...[args, inspection, around]: Parameters<typeo
   return fs.readFileSync(join(folder, "main.ts"), "utf8");
 }
 
-/** Writes the project for the README's Compose file, with the options of `new` below a heading and this repository's packages. */
+/**
+ * Writes the project for the README's Compose file, with this repository's packages.
+ *
+ * @param heading of the section with the options of `new`, in the README or on the first page of the manual
+ */
 export async function writeReadmeBlog(heading: string, folder: string): Promise<ClusterPlan> {
-  const readme = readPage("README.md");
+  const readme = readPage("README.md") + readPage("docs/start/1-one-server.md");
   const [, yaml = ""] = /^```yaml\n([^]*?)^```$/m.exec(readme) ?? [];
   const [, options = ""] = /^npx cdktf-mesos new \S+ (.*)$/m.exec(commandsBelow(heading, readme)) ?? [];
   const files = { "compose.yaml": yaml, ".env": "DB_PASSWORD=password-of-the-test\n" };

@@ -62,7 +62,7 @@ const EXAMPLES = [
 
 describe("a page has the current diagram of its stacks:", () => {
   it.each([
-    ["README.md", () => chartOf(appStacks().mesos)],
+    ["docs/reference/sock-shop.md", () => chartOf(appStacks().mesos)],
     ["examples/python/README.md", chartOfPython],
     ...EXAMPLES,
   ])("%s", (path, chart) => {
