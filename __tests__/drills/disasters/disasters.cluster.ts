@@ -15,6 +15,7 @@ import { install, type } from "./laptop";
 import { outnumberBackups, restoreAndUndo, sendHeartbeat } from "./later-backups";
 import { deployAtOnce, deployPlainly, loseLaptop } from "./lost-laptop";
 import { loseBoth, moveServer, reinstallServer } from "./lost-server";
+import { stepToV11 } from "./newest-defaults";
 import { backUpNewNote, RELEASE, requireNotes, type Site, startSite } from "./site";
 
 const UPGRADED = { after: ["disaster-upgrade"] };
@@ -47,6 +48,10 @@ describeCluster(
     drill("disaster-two-clones", "of two deploys at once, one is refused", deployAtOnce, UPGRADED);
     drill("disaster-plain-deploy", "cdktf deploy makes other clones wait", deployPlainly, UPGRADED);
     drill.each([FULL_DISK, FROM_DOCKER].map((one) => ({ ...one, ...UPGRADED })));
+    drill("disaster-v11", "the step to V11 keeps the data and the backups", stepToV11, {
+      ...UPGRADED,
+      lasting: true,
+    });
     drill("disaster-reinstall", "the server is reinstalled", reinstallServer, UPGRADED);
     drill("disaster-old-backups", `keep spares the backup of ${RELEASE}`, outnumberBackups, {
       after: ["disaster-reinstall"],

@@ -81,7 +81,8 @@ export async function backUpNewNote(site: Site): Promise<void> {
   site.backedUp = site.notes;
 }
 
-async function inWeb({ cluster }: Site, script: string): Promise<string> {
+/** Runs a script in the container of the web service, and returns its output. */
+export async function inWeb({ cluster }: Site, script: string): Promise<string> {
   const { machine, id } = await cluster.taskOf("notes-web");
   const { code, stdout, stderr } = await inContainer(machine, id, "/bin/bash", "-c", script);
   if (code !== 0) throw new Error(`${script} must succeed in notes-web, got ${stderr}`);
