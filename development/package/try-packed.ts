@@ -1,4 +1,5 @@
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { match } from "node:assert";
+import { cpSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { command } from "./command";
 import { programs } from "./documented";
@@ -45,5 +46,26 @@ function tryToolsPackage(project: string): void {
   runCommands(project, `npm install ../cdktf-mesos/dist/${tarball(readManifest(TOOLS))}`);
   checkInstalled(REPOSITORY, project);
   checkWhole(TOOLS, join(project, "node_modules/cdktf-mesos-tools"));
-  command(project, "node_modules/cdktf-mesos-tools/bin/cdktf-mesos-tools.js", "synth", "--help");
+  useTools(project);
+
+  // The `upgrade` of 0.4.0 installs a copy of the new version's commands instead.
+  const [tools, kept] = [join(project, "node_modules/cdktf-mesos-tools"), join(project, "forwarder")];
+  renameSync(tools, kept);
+  cpSync(join(project, "node_modules/cdktf-mesos/tools"), tools, { recursive: true });
+  useTools(project);
+  rmSync(tools, { recursive: true });
+  renameSync(kept, tools);
+}
+
+/** Runs a command of `cdktf-mesos-tools`, and imports a file that uses the library, in both kinds of modules. */
+function useTools(project: string): void {
+  const help = command(project, "node_modules/cdktf-mesos-tools/bin/cdktf-mesos-tools.js", "--help");
+  match(help, /^Usage: cdktf-mesos-tools /);
+  const program = `import { manifestUrl } from "cdktf-mesos-tools/deploy/pull/registries";
+console.log(manifestUrl("redis:7"));`;
+  for (const file of ["imports.cts", "imports.mts"]) {
+    writeFileSync(join(project, file), program);
+    match(command(project, "node_modules/.bin/tsx", file), /library\/redis\/manifests\/7/);
+    rmSync(join(project, file));
+  }
 }

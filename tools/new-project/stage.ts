@@ -4,6 +4,7 @@ import { basename, join } from "node:path";
 import { isStray } from "../system/stray-files";
 import { readJson, type Versions, writeJson } from "./json-file";
 import { type ImportRoutes, stageReleasedPaths } from "./released-paths";
+import { forwardModules, importLibraryByName, LIBRARY_AS_PEER } from "./tools-package";
 
 /** Documents that are published with the code. */
 export const DOCUMENTS = ["README.md", "LICENSE", "CHANGELOG.md"];
@@ -46,21 +47,26 @@ export function stageLibrary(repository: string, stage: string): void {
  */
 export function addCommands(repository: string, stage: string): void {
   copyTools(repository, join(stage, "tools"));
+  importLibraryByName(join(stage, "tools"));
   const { bin, dependencies } = readJson<Manifest>(join(repository, "package.json"));
   amendManifest(stage, { bin, dependencies });
 }
 
 /**
- * Stages `cdktf-mesos-tools`, a second copy of the commands for projects that depend on that name.
+ * Stages `cdktf-mesos-tools`, which forwards to the library, for projects that depend on that name.
  *
- * @param repository this repository
+ * @param repository this repository, or an installed library
  * @param stage the folder; it is deleted first
  */
 export function stageTools(repository: string, stage: string): void {
   stageDocuments(repository, stage);
   copyTools(repository, stage);
-  const { dependencies, peerDependencies } = readJson<Manifest>(join(repository, "package.json"));
-  amendManifest(stage, { dependencies, peerDependencies });
+  const library = readJson<Manifest>(join(repository, "package.json"));
+  const { dependencies, peerDependencies } = library;
+  // `upgrade` can also install 0.4.0, which does not export its commands.
+  const canForward = library.exports?.["./tools/*"] !== undefined;
+  if (canForward) forwardModules(stage);
+  amendManifest(stage, canForward ? LIBRARY_AS_PEER : { dependencies, peerDependencies });
 }
 
 /**

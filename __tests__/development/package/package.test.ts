@@ -1,4 +1,5 @@
-import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { checkInStep, readManifest, tarball } from "../../../development/package/manifest";
@@ -127,13 +128,20 @@ describe("files of a package", () => {
     expect(dependencies).toHaveProperty("commander");
   });
 
-  it("of the tools are staged with the repository's documents", () => {
+  it("of the tools forward to the library, and come with the repository's documents", () => {
     const stage = join(directory, "stage");
     stageTools(REPOSITORY, stage);
 
     const missing = ["CHANGELOG.md", "LICENSE", "README.md"].filter((name) => !existsSync(join(stage, name)));
 
-    expect(readManifest(stage).dependencies).toHaveProperty("commander");
+    expect(readManifest(stage).dependencies).toBeUndefined();
+    expect(readFileSync(join(stage, "stacks/template.ts"), "utf8")).toBe(
+      'export * from "cdktf-mesos/tools/stacks/template";\n',
+    );
+    expect(spawnSync(join(stage, "bin/sock-shop.js"), { encoding: "utf8" })).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining("only forwards to the package cdktf-mesos, which is missing"),
+    });
     expect(missing).toEqual([]);
     expect(() =>
       checkWhole(join(REPOSITORY, "tools/simulation/rehearsal"), join(stage, "simulation/rehearsal")),

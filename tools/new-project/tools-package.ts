@@ -1,0 +1,53 @@
+/** Keeps `cdktf-mesos-tools` working, the package in which earlier releases have the commands. */
+import * as fs from "node:fs";
+import * as path from "node:path";
+
+/** The commands' folder, as other packages import it. */
+const TOOLS = "cdktf-mesos/tools";
+
+const MISSING =
+  "cdktf-mesos-tools only forwards to the package cdktf-mesos, which is missing or too old; " +
+  "install cdktf-mesos-VERSION.tgz from the same build too";
+
+/** The library is an optional peer, so that npm never downloads it: anyone could publish a package of that name. */
+export const LIBRARY_AS_PEER = {
+  peerDependencies: { "cdktf-mesos": "*" },
+  peerDependenciesMeta: { "cdktf-mesos": { optional: true } },
+};
+
+/** In a copy of `tools/`, replaces each module with one that forwards to `cdktf-mesos`. Shell scripts and data keep their paths too. */
+export function forwardModules(folder: string): void {
+  for (const file of filesIn(folder, /\.[jt]s$/)) fs.writeFileSync(path.join(folder, file), forwarder(file));
+}
+
+/**
+ * Makes a copy of `tools/` import the library by its package's name. The `upgrade` of 0.4.0 installs this folder of the new version
+ * as `cdktf-mesos-tools`, where no relative path leads to `lib/`.
+ */
+export function importLibraryByName(folder: string): void {
+  for (const file of filesIn(folder, /\.ts$/)) {
+    const relative = `from "${"../".repeat(file.split("/").length)}lib/`;
+    const source = fs.readFileSync(path.join(folder, file), "utf8");
+    if (source.includes(relative))
+      fs.writeFileSync(path.join(folder, file), source.replaceAll(relative, 'from "cdktf-mesos/lib/'));
+  }
+}
+
+function forwarder(file: string): string {
+  const target = JSON.stringify(`${TOOLS}/${file.replace(/\.ts$/, "")}`);
+  if (file.endsWith(".ts")) return `export * from ${target};\n`;
+  if (!file.startsWith("bin/")) return `module.exports = require(${target});\n`;
+  return `#!/usr/bin/env node
+try {
+  require.resolve(${target});
+} catch {
+  console.error(${JSON.stringify(MISSING)});
+  process.exit(2);
+}
+require(${target});
+`;
+}
+
+function filesIn(folder: string, pattern: RegExp): string[] {
+  return fs.readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => pattern.test(file));
+}
