@@ -23,6 +23,7 @@ import type { ReadProject } from "./reading/project";
 import { entriesOf, find, membersOf } from "./reading/tree";
 
 const PROPS: PropertyKinds<ComposeApplicationProps> = {
+  dependsOn: "objects",
   files: "texts",
   applicationName: "text",
   services: "object",

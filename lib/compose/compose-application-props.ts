@@ -1,3 +1,4 @@
+import type { ITerraformDependable } from "cdktf";
 import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import type { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import type { Protection } from "../mesos/workloads/task-properties/protection-options";
@@ -8,6 +9,12 @@ import type { ComposeServiceOptions } from "./planning/compose-service-options";
 export interface ComposeApplicationProps {
   /** The cluster that runs it. */
   readonly cluster: IMesosCluster;
+  /**
+   * Resources, data sources and modules that a deploy completes before it starts or updates its tasks. A change restarts none of them.
+   *
+   * @default - none
+   */
+  readonly dependsOn?: ITerraformDependable[];
   /**
    * Its Compose files, absolute or from the project's folder. Later ones override earlier ones. A folder stands for the `compose.yaml` in
    * it, with its `compose.override.yaml`, or for the files in `COMPOSE_FILE`. Each file may have 256 KiB and 200 services.

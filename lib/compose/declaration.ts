@@ -84,6 +84,7 @@ export function declareApplication(
       image: NO_IMAGE,
       application: plan.applicationName,
       protection: props.protection,
+      dependsOn: props.dependsOn,
       ...serviceProps(planned, secretFiles, volume, isBeforeV11),
     };
     const declared = passesRules(scope, service, common)

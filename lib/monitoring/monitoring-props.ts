@@ -1,3 +1,4 @@
+import type { ITerraformDependable } from "cdktf";
 import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import type { TaskRoute } from "../mesos/workloads/task-properties/task-route";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
@@ -52,6 +53,12 @@ export interface MonitoringOptions {
 export interface MonitoringProps extends MonitoringOptions {
   /** The cluster with the tasks, which also runs Prometheus. */
   readonly cluster: IMesosCluster;
+  /**
+   * Resources, data sources and modules that a deploy completes before it starts or updates its tasks. A change restarts none of them.
+   *
+   * @default - none
+   */
+  readonly dependsOn?: ITerraformDependable[];
   /**
    * The tasks to watch.
    *

@@ -153,11 +153,11 @@ export class Monitoring extends Construct {
   }
 
   #run(id: string, task: OwnTask): MesosTask {
-    const { cluster, registry, startTimeoutSec } = this.#props;
+    const { cluster, registry, startTimeoutSec, dependsOn } = this.#props;
     // They write their settings into folders of root.
     Launcher.of(cluster).amendments.setUser(task.taskName, "root");
     const image = registry === undefined ? task.image : `${registry}/${task.image}`;
-    const props = ownProps({ ...task, cluster, image, startTimeoutSec });
+    const props = ownProps({ ...task, cluster, image, startTimeoutSec, dependsOn });
     const started = new MesosTask(this, id, props);
     // A move would lose the history that is not on a volume.
     Launcher.of(cluster).amendments.forbidMoves(started.taskName);

@@ -1,4 +1,4 @@
-import { type ITerraformDependable, TerraformStack } from "cdktf";
+import { Annotations, type ITerraformDependable, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 
 /**
@@ -17,4 +17,24 @@ export function ownDependencies(
     if (other !== stack) stack.addDependency(other);
     return other === stack;
   });
+}
+
+/**
+ * The same for the property `dependsOn`. A wrong entry is only a warning, because programs that work may pass on a property of their own
+ * with this name.
+ */
+export function givenDependencies(scope: Construct, dependsOn: unknown): ITerraformDependable[] {
+  const entries: unknown[] = [dependsOn ?? []].flat();
+  for (const wrong of entries.filter((entry) => !isDependable(entry))) {
+    const got = Construct.isConstruct(wrong) ? wrong.node.path : `a value of type ${typeof wrong}`;
+    Annotations.of(scope).addWarning(
+      `'dependsOn' must list Terraform resources, data sources or modules, got ${got}, which is ignored; ` +
+        "for a task or a job, use 'startAfterTasks' or 'startAfterJobs', and for a cluster, its 'ready'",
+    );
+  }
+  return ownDependencies(scope, entries.filter(isDependable));
+}
+
+function isDependable(entry: unknown): entry is ITerraformDependable {
+  return typeof (entry as Partial<ITerraformDependable> | undefined)?.fqn === "string";
 }

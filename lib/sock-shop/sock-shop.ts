@@ -1,3 +1,4 @@
+import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
@@ -28,6 +29,12 @@ import { Launcher } from "../mesos/workloads/deployment/launcher";
 export interface SockShopProps {
   /** The cluster that runs the services. */
   readonly cluster: IMesosCluster;
+  /**
+   * Resources, data sources and modules that a deploy completes before it starts or updates its tasks. A change restarts none of them.
+   *
+   * @default - none
+   */
+  readonly dependsOn?: ITerraformDependable[];
   /**
    * Registry for all images, with a path if the images are below one: `registry.example:5000/mirror`. The repositories must
    * have their full names there: `weaveworksdemos/carts`, `library/mongo`.
@@ -139,12 +146,13 @@ export class SockShop extends Construct {
   }
 
   #monitor(services: readonly SockShopService[], shop: SockShopProps): void {
-    const { cluster, registry, startTimeoutSec } = shop;
+    const { cluster, registry, startTimeoutSec, dependsOn } = shop;
     const props = {
       ...shop.monitoringOptions,
       cluster,
       registry,
       startTimeoutSec,
+      dependsOn,
       charts: [...SOCK_SHOP_CHARTS],
       tasks: services.map(({ name: taskName, metricsPort }) => ({ taskName, metricsPort })),
     };
@@ -176,6 +184,7 @@ export class SockShop extends Construct {
       ...replicasOf(service, shop),
       ...(options.autoscaling && { replicas: undefined }),
       cluster: shop.cluster,
+      dependsOn: shop.dependsOn,
       // the services are the same on every cluster
       defaultsVersion: DefaultsVersion.V1,
       taskName: name,

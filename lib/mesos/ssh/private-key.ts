@@ -1,5 +1,14 @@
-import { dependable, Fn, type IResolvable, Op, TerraformResource, TerraformStack } from "cdktf";
+import {
+  dependable,
+  Fn,
+  type IResolvable,
+  type ITerraformDependable,
+  Op,
+  TerraformResource,
+  TerraformStack,
+} from "cdktf";
 import type { Construct } from "constructs";
+import { givenDependencies } from "../../private/own-dependencies";
 import { TerraformData } from "../../private/terraform-data";
 import { localScript } from "./local-scripts";
 
@@ -62,16 +71,19 @@ function readableKey(file: string): string {
  * 1.13 and newer refuse a file that appears between plan and apply.
  *
  * @param others keys that only some hosts or the bastion have
+ * @param dependsOn the cluster's property of that name
  * @returns the resource, whose output is the path of the key
  */
 export function checkPrivateKey(
   scope: Construct,
   file: string,
   others: readonly string[] = [],
+  dependsOn?: readonly ITerraformDependable[],
 ): TerraformData {
   const list = others.length === 0 ? undefined : others.join("\n");
   return new TerraformData(scope, "PrivateKey", {
     input: file,
+    dependsOn: dependsOn && givenDependencies(scope, dependsOn),
     triggersReplace: { private_key_file: file, other_key_files: list },
     provisioners: [
       {

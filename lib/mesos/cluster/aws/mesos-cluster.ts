@@ -6,7 +6,7 @@ import type { INetwork } from "../../../network/i-network";
 import { addProperties, ALLOW_OUTBOUND, EACH_AGENT, NODES, ROUTERS } from "../../../private/added-members";
 import { refuseErroredState } from "../../../private/errored-state";
 import { validateIdentifier } from "../../../private/identifier";
-import { ownDependencies } from "../../../private/own-dependencies";
+import { givenDependencies, ownDependencies } from "../../../private/own-dependencies";
 import { TerraformData } from "../../../private/terraform-data";
 import { warnOfUnknownProperties } from "../../../private/unknown-properties";
 import {
@@ -497,8 +497,10 @@ function createChecks(
 ): [reachable: TerraformData, record: TerraformData] {
   const { clusterName, network, registryAuth, defaultsVersion = DefaultsVersion.V1 } = props;
   const { allowSameName = defaultsVersion < DefaultsVersion.V6 } = props;
+  // Security groups must not wait for these: Terraform would pass their `create_before_destroy` on to the user's resources.
+  const given = givenDependencies(cluster, props.dependsOn);
   const reachable = new TerraformData(cluster, "Reachable", {
-    dependsOn: [...rules, ...ownDependencies(cluster, network.internetAccess)],
+    dependsOn: [...rules, ...ownDependencies(cluster, network.internetAccess), ...given],
     lifecycle: registryAuth === undefined ? undefined : usableRegistryAuth(cluster, registryAuth),
   });
   if (!allowSameName) refuseSameName(cluster, clusterName, reachable);

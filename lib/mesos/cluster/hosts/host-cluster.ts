@@ -75,7 +75,8 @@ export class HostCluster extends Construct implements IMesosCluster {
     const addresses = plan.masters.map(({ nodeAddress }) => nodeAddress);
     this.masterUrl = zooKeeperUrl(addresses, ZOOKEEPER_PORT);
 
-    const privateKey = checkPrivateKey(this, plan.ssh.privateKeyFile, otherKeyFiles(plan.ssh));
+    const { ssh } = plan;
+    const privateKey = checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh), props.dependsOn);
     const files = this.#createSharedFiles(props);
     const guard = this.#createGuard(props);
     const reach = this.#setUp(props, files, guard);
@@ -87,7 +88,7 @@ export class HostCluster extends Construct implements IMesosCluster {
       files: files.archives,
       agentIds: plan.agents.map((agent) => agent.id),
       agentAddresses: plan.agents.map(({ address }) => address),
-      ssh: plan.ssh,
+      ssh,
       privateKey,
       options: props,
       startTimeoutSec: plan.startTimeoutSec,

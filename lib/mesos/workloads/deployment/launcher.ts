@@ -18,7 +18,7 @@ import { ImageFolder } from "../images/task-image";
 import { launcherFolder } from "./launcher-folder";
 import { nodeJsArguments } from "../../node/node-artifacts";
 import type { OpenPort } from "../../../contracts/ports";
-import { Preparations } from "./preparations";
+import { Preparations, waitFor } from "./preparations";
 import { warnOfNoProtection } from "./protection-warning";
 import { DeclaredRoutes } from "./declared-routes";
 import type { Routers } from "../../access/routes/routers";
@@ -85,6 +85,13 @@ export interface LauncherOptions {
    * @default false
    */
   readonly forget?: boolean;
+  /**
+   * Resources, data sources and modules that a deploy completes before it creates or contacts the machines, such as the route to a NAT
+   * gateway. A destroy removes them after the machines. Neither a change of this list nor of its entries replaces a machine.
+   *
+   * @default - none
+   */
+  readonly dependsOn?: ITerraformDependable[];
 }
 
 /** Properties for `Launcher`. */
@@ -272,17 +279,18 @@ export class Launcher extends Construct implements ClusterLauncher {
   }
 
   /**
-   * Has a resource that changes a task or its files wait for the check of the agents, and for all images of the task's application. The
-   * tasks without an application count as one.
+   * Has a resource that changes a task or its files wait for its `dependsOn`, for the check of the agents, and for all images of the task's
+   * application. The tasks without an application count as one.
    */
   public prepareFor(
-    { application, image }: Pick<TaskSpec, "application" | "image">,
+    { application, image, dependsOn = [] }: Pick<TaskSpec, "application" | "image" | "dependsOn">,
     resource: NullResource,
   ): void {
     const builds = this.builds.get(application) ?? new Preparations();
     this.builds.set(application, builds);
     for (const build of this.folderImages?.resourcesOf(image) ?? []) builds.add(build);
     builds.hold(resource);
+    for (const dependency of dependsOn) waitFor(resource, dependency);
     this.agentCheck.passed.hold(resource);
   }
 

@@ -42,6 +42,7 @@ const SHARED: Readonly<Record<keyof ContainerOptions, true>> = {
     links: true,
     startAfterJobs: true,
     startAfterTasks: true,
+    dependsOn: true,
     restartWith: true,
     killGraceSec: true,
     defaultsVersion: true,

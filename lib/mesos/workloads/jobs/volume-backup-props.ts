@@ -1,3 +1,4 @@
+import type { ITerraformDependable } from "cdktf";
 import type { TaskLink } from "../task-properties/task-link";
 import type { TaskSecret } from "../task-properties/task-secret";
 import type { IVolume } from "../volumes/volume";
@@ -63,6 +64,12 @@ export interface VolumeBackupProps {
    * @default - none
    */
   readonly links?: TaskLink[];
+  /**
+   * Resources, data sources and modules that a deploy completes before it installs the job, such as the repository's bucket.
+   *
+   * @default - none
+   */
+  readonly dependsOn?: ITerraformDependable[];
   /**
    * Name of the job. No other job or task may have it.
    *

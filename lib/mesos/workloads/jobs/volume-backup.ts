@@ -25,6 +25,7 @@ const OPTIONAL: PropertyKinds<VolumeBackupProps> = {
   ...{ repository: "text", environment: "object", secrets: "object", secretsVersion: "text" },
   ...{ jobName: "text", timeLimitSec: "number", tries: "number", cpus: "number", memoryMiB: "number" },
   ...{ links: "objects", heartbeatUrl: "object", memoryLimitMiB: "number" },
+  dependsOn: "objects",
 };
 
 /** The script of the job, on the agent. */

@@ -1,3 +1,4 @@
+import type { ITerraformDependable } from "cdktf";
 import type { IMesosCluster } from "../i-mesos-cluster";
 import type { DefaultsVersion } from "./defaults-version";
 import type { LimitOptions } from "./limit-options";
@@ -147,6 +148,13 @@ export interface ContainerOptions
    * @default - none
    */
   readonly startAfterTasks?: string[];
+  /**
+   * Resources, data sources and modules that a deploy completes before it starts or updates this task. Neither a change of this list nor
+   * of its entries restarts the task.
+   *
+   * @default - none
+   */
+  readonly dependsOn?: ITerraformDependable[];
   /**
    * Names of tasks and jobs with which this one restarts. It must also start after them, as by `startAfterTasks`.
    *

@@ -120,6 +120,7 @@ export const TASK_RULES = {
   clusterAccess: { kind: "numbers", check: validateClusterAccess },
   startAfterJobs: { kind: "texts", check: validateTexts },
   startAfterTasks: { kind: "texts", check: validateTexts },
+  dependsOn: { kind: "objects" },
   restartWith: { kind: "texts", check: validateTexts },
   mayComplete: { kind: "flag", check: validateFlag },
   healthCheck: { kind: "object", check: (scope, _, healthCheck) => healthCheck._validate(scope) },

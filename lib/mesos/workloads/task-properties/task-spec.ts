@@ -2,6 +2,7 @@ import { TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { validateKnownList } from "../../../private/known-at-synth";
+import { givenDependencies } from "../../../private/own-dependencies";
 import { validateKind } from "../../../private/property-kinds";
 import { validateMemoryLimit } from "./limit-checks";
 import type { MesosTaskProps } from "./mesos-task-props";
@@ -24,7 +25,8 @@ const RULES = Object.entries<TaskRule<unknown>>(TASK_RULES) as [keyof MesosTaskP
  * @throws ValidationError naming the property, the value and the rule
  */
 export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask {
-  for (const [name, rule] of RULES) validateKind(scope, name, props[name], rule);
+  const dependsOn = props.dependsOn && givenDependencies(scope, props.dependsOn);
+  for (const [name, rule] of RULES) if (name !== "dependsOn") validateKind(scope, name, props[name], rule);
   validateKnownLists(scope, props);
   validateStack(scope, props);
   validateOneCommand(scope, props);
@@ -38,7 +40,7 @@ export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask 
   validateMemoryLimit(scope, task);
   validateVolumeUse(scope, task);
   validateVolumeAgent(scope, task);
-  return withPublishedPorts(scope, withRoutes(scope, withUploads(task)));
+  return withPublishedPorts(scope, withRoutes(scope, withUploads({ ...task, dependsOn })));
 }
 
 /** All properties of a task, given or by default. */
