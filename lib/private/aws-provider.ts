@@ -1,0 +1,159 @@
+/** Decides which AWS provider the resources and data sources below a construct get. */
+import type { AwsProvider } from "@cdktf/provider-aws/lib/provider";
+import {
+  Annotations,
+  Aspects,
+  type IAspect,
+  TerraformDataSource,
+  TerraformProvider,
+  TerraformResource,
+  TerraformStack,
+  Token,
+} from "cdktf";
+import type { IConstruct } from "constructs";
+import { ValidationError } from "../errors";
+import { shellWord } from "./shell-word";
+
+/** The source of a construct's provider. */
+interface Choice {
+  readonly scope: IConstruct;
+  /** Its property `provider`. */
+  readonly given?: AwsProvider;
+  /** That of the cluster or network to which it belongs, which may be in another stack. */
+  readonly owner?: Choice;
+}
+
+type AwsElement = TerraformResource | TerraformDataSource;
+
+const choices = new WeakMap<IConstruct, Choice>();
+const warned = new WeakSet<IConstruct>();
+
+/** An aspect also reaches the resources that are added after a constructor has run. */
+const SET_PROVIDER: IAspect = {
+  visit(node: IConstruct): void {
+    if (isInAws(node)) node.provider ??= chosenProvider(node);
+  },
+};
+
+/**
+ * Gives all AWS resources and data sources below a construct a provider: the given one, or else that of its owner.
+ *
+ * @param owner the cluster or network to which it belongs, or a construct below that
+ * @param provider its property `provider`
+ * @throws ValidationError if that provider is in another stack
+ */
+export function followProvider(scope: IConstruct, owner?: IConstruct, provider?: TerraformProvider): void {
+  if (!choices.has(scope)) {
+    Aspects.of(scope).add(SET_PROVIDER);
+    scope.node.addValidation({ validate: () => check(choices.get(scope) as Choice) });
+  }
+  choices.set(scope, { scope, given: usable(scope, provider), owner: choiceOf(owner) });
+}
+
+/** The provider that a construct was given or has inherited. From another stack, it inherits the alias. */
+export function chosenProvider(scope: IConstruct): AwsProvider | undefined {
+  const given = chainOf(choiceOf(scope)).find((one) => one.given)?.given;
+  if (given === undefined || isSameStack(given, scope)) return given;
+  return providersOf(scope).find(({ alias }) => alias === given.alias);
+}
+
+/** The provider in effect for a construct: the chosen one, or else its stack's default, if that is declared already. */
+export function awsProviderOf(scope: IConstruct): AwsProvider | undefined {
+  if (isInAws(scope) && isAwsProvider(scope.provider)) return scope.provider;
+  return chosenProvider(scope) ?? providersOf(scope).find(({ alias }) => alias === undefined);
+}
+
+/** The option of the AWS CLI for the chosen provider's profile, after a space; empty unless the synth knows one. */
+export function profileOption(scope: IConstruct): string {
+  const profile = known(chosenProvider(scope)?.profile);
+  return profile ? ` --profile ${shellWord(profile)}` : "";
+}
+
+/** The AWS providers in the stack of a construct. */
+export function providersOf(scope: IConstruct): AwsProvider[] {
+  return TerraformStack.of(scope).allProviders().filter(isAwsProvider);
+}
+
+/** A program may pass on props of its own with this name, so a value of another kind is no error. */
+function usable(scope: IConstruct, provider: unknown): AwsProvider | undefined {
+  if (provider === undefined) return undefined;
+  if (!isAwsProvider(provider)) {
+    Annotations.of(scope).addWarning(
+      "'provider' is ignored, because it is not an AwsProvider; pass the result of new AwsProvider(…)",
+    );
+    return undefined;
+  }
+  if (isSameStack(provider, scope)) return provider;
+  throw new ValidationError(
+    scope,
+    `'provider' must be in the same stack, got ${provider.node.path}; declare an AwsProvider in this stack`,
+  );
+}
+
+/** Checks a construct when its stack is complete, and returns the errors. */
+function check(choice: Choice): string[] {
+  const elements = choice.scope.node.findAll().filter(isInAws);
+  if (elements.length === 0) return [];
+  const chain = chainOf(choice);
+  // the construct of this stack whose property decides
+  const own = chain.filter(({ scope }) => isSameStack(scope, choice.scope));
+  const deciding = own.find(({ given }) => given) ?? (own.at(-1) as Choice);
+  if (!elements.every(hasProvider)) warnOfImpliedProvider(deciding.scope);
+  return chain.some(({ given }) => given) ? mismatch(deciding) : [];
+}
+
+/** Without a default provider, Terraform makes an empty one. Choosing an aliased one instead could move live resources. */
+function warnOfImpliedProvider(scope: IConstruct): void {
+  const aliases = providersOf(scope).map(({ alias }) => alias);
+  if (aliases.length === 0 || aliases.includes(undefined) || warned.has(scope)) return;
+  warned.add(scope);
+  Annotations.of(scope).addWarning(
+    `'provider' is not set, and every AwsProvider of this stack has an alias (${aliases.join(", ")}), so Terraform uses the ` +
+      "region and the credentials of your shell; set 'provider' to one of them. If this is deployed already, choose one with " +
+      "the region and the account that it is in",
+  );
+}
+
+/** Compares the regions of a construct and its owner. Their accounts may differ, as in a shared VPC. */
+function mismatch({ scope, owner }: Choice): string[] {
+  if (owner === undefined) return [];
+  // an existing VPC without `provider` may be anywhere
+  if (!chosenProvider(owner.scope) && !owner.scope.node.findAll().some(isInAws)) return [];
+  const [own, other] = [scope, owner.scope].map((one) => known(awsProviderOf(one)?.region));
+  if (own === undefined || other === undefined || own === other) return [];
+  return [
+    `'provider' of ${scope.node.path} must be in the region of ${owner.scope.node.path} (${other}), got ${own}; ` +
+      "give both an AwsProvider of the same region",
+  ];
+}
+
+/** The owner may be anything, because it is checked later, with the other properties. */
+function choiceOf(construct: Partial<IConstruct> | undefined): Choice | undefined {
+  return construct?.node?.scopes.flatMap((one) => choices.get(one) ?? []).at(-1);
+}
+
+function chainOf(choice: Choice | undefined): Choice[] {
+  return choice === undefined ? [] : [choice, ...chainOf(choice.owner)];
+}
+
+function hasProvider(element: AwsElement): boolean {
+  const { rawOverrides } = element as unknown as { readonly rawOverrides: { readonly provider?: string } };
+  return (element.provider ?? rawOverrides.provider) !== undefined;
+}
+
+function isInAws(one: IConstruct): one is AwsElement {
+  const isElement = TerraformResource.isTerraformResource(one) || TerraformDataSource.isTerraformDataSource(one);
+  return isElement && one.terraformResourceType.startsWith("aws_");
+}
+
+function isAwsProvider(one: unknown): one is AwsProvider {
+  return TerraformProvider.isTerraformProvider(one) && one.terraformResourceType === "aws";
+}
+
+function isSameStack(one: IConstruct, other: IConstruct): boolean {
+  return TerraformStack.of(one) === TerraformStack.of(other);
+}
+
+function known(text: string | undefined): string | undefined {
+  return Token.isUnresolved(text) ? undefined : text;
+}
