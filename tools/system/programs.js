@@ -102,10 +102,14 @@ function isOnPath(name) {
 
 /**
  * @param {string} file
- * @returns {boolean} whether it exists, and is not the wrapper that npm links as `terraform` and `tofu`
+ * @returns {boolean} whether it exists, and is not our wrapper for `terraform` and `tofu`
  */
 function isProgram(file) {
-  return fs.existsSync(file) && path.basename(fs.realpathSync(file)) !== "safe-terraform";
+  if (!fs.existsSync(file)) return false;
+  const real = fs.realpathSync(file);
+  // npm links to the wrapper, and pnpm writes a script that runs it.
+  const isScript = /\/\.bin\/(?:terraform|tofu)$/.test(real);
+  return !/\/safe-(?:terraform|tofu)(?:"|$)/.test(isScript ? fs.readFileSync(real, "latin1") : real);
 }
 
 /** @returns {string[]} the folders of `PATH` */

@@ -5,6 +5,7 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFi
 import { dirname, join } from "node:path";
 import { hasTerraform } from "../../../lib/app/state/terraform-program";
 import { eventually } from "../../../tools/simulation/aws/account/eventually";
+import { isProgram } from "../../../tools/system/programs";
 import { findOriginal, findProgram, isOnPath } from "../../../tools/terminal/find-program";
 import { onTerminal } from "../../support/on-terminal";
 import { temporaryDirectory } from "../simulation/rehearsal/support";
@@ -33,7 +34,8 @@ beforeEach(() => {
   for (const folder of ["linked", "system", "shop"]) mkdirSync(path(folder));
   for (const name of ["terraform", "tofu"] as const)
     symlinkSync(join(TOOLS, bin[name]), path("linked", name));
-  for (const name of ["bash", "ps", "script", "sleep"]) symlinkSync(findProgram(name), path("system", name));
+  for (const name of ["bash", "ps", "readlink", "script", "sleep"])
+    symlinkSync(findProgram(name), path("system", name));
   symlinkSync(process.execPath, path("system/node"));
 });
 afterEach(() => remove());
@@ -104,6 +106,20 @@ it.each([
     spawnSync(name, ["plan"], { ...options(), env: { ...options().env, ...env } }).stdout;
 
   expect([run({ [variable]: path("real") }), run({})]).toEqual(["real\n", "wrapper\n"]);
+});
+
+it.each([
+  ["terraform", "tofu"],
+  ["tofu", "terraform"],
+] as const)("runs %s and not %s through pnpm's script, which counts as no program", (name, other) => {
+  install(`.bin/${name}`, `exec bash "${join(TOOLS, bin[name])}" "$@"`);
+  for (const one of [name, other]) install(`real/${one}`, `echo ${one}`);
+  const given = options([".bin", "real"]);
+  const env = { ...given.env, TERRAFORM_BINARY_NAME: other };
+
+  expect(spawnSync(name, ["version"], { ...given, env }).stdout).toBe(`${name}\n`);
+  expect([".bin", "linked", "real"].filter((folder) => isProgram(path(folder, name)))).toEqual(["real"]);
+  expect(hasTerraform({ PATH: path(".bin") })).toBe(false);
 });
 
 it("lets a script of Terraform run Terraform", () => {

@@ -1,5 +1,5 @@
-import { existsSync, realpathSync } from "node:fs";
-import { basename, delimiter, join } from "node:path";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { delimiter, join } from "node:path";
 import type { Environment } from "./aws-credentials";
 
 /** Shown at synth when there is no Terraform: a deploy then ends with nothing but `execvp(3) failed`. */
@@ -13,7 +13,10 @@ export function hasTerraform({ PATH, TERRAFORM_BINARY_NAME: name }: Environment)
   return PATH.split(delimiter).some((folder) => isTerraform(join(folder || "..", "terraform")));
 }
 
-/** The tools link a wrapper into `node_modules/.bin` under that name. */
+/** In `node_modules/.bin`, that name is a link to our wrapper, or with pnpm a script that runs it. */
 function isTerraform(file: string): boolean {
-  return existsSync(file) && basename(realpathSync(file)) !== "safe-terraform";
+  if (!existsSync(file)) return false;
+  const real = realpathSync(file);
+  const target = real.endsWith("/.bin/terraform") ? readFileSync(real, "latin1") : real;
+  return !/\/safe-terraform(?:"|$)/.test(target);
 }
