@@ -54,6 +54,7 @@ describe("MesosJob", () => {
     ["*/20 8-10 * * Fri-Sun", "Fri,Sat,Sun *-*-* 08,09,10:00,20,40"],
     ["30  4 1,15 jan-feb *", "*-01,02-01,15 04:30"],
     ["* * * * 0-6", "*-*-* *:*"],
+    ["0 3 30 2 *", "*-02-30 03:00"],
     ["0 3 29 2 *", "*-02-29 03:00"],
     ["0 3 31 2,3 *", "*-02,03-31 03:00"],
   ])("gives the launchers %j of cron as %j", (schedule, event) => {
@@ -64,13 +65,20 @@ describe("MesosJob", () => {
     );
   });
 
-  it.each([
+  it.each<[string, unknown[]]>([
+    ...["0 3 30 2 *", "0 3 31 4,6,9,11 *", "0 3 30 2 */2", "Mon 02-30", "2027-02-29 03:00"].map(
+      (schedule): [string, unknown[]] => [
+        schedule,
+        [expect.stringMatching(/matches no day, so it starts no runs; .* choose a day that the month has/)],
+      ],
+    ),
+    ["Mon 2027-01-01", [expect.stringContaining("2027-01-01 is a Friday, so correct or remove the day")]],
     [
       "2020..2021-*~1 03:00",
       [expect.stringContaining("whose last day was 2021-12-31, so it starts no more runs")],
     ],
     ["2020/4-02-29 03:00", []],
-  ])("warns of %j only if all its days are past", (schedule, warnings) => {
+  ])("warns of %j only if it is never due", (schedule, warnings) => {
     const stack = testStack();
     const cluster = importedCluster(stack, { agentCount: 1 });
     new MesosJob(stack, "Job", { cluster, jobName: "once", image: "app:2", schedule, timeZone: "UTC" });
@@ -83,14 +91,6 @@ describe("MesosJob", () => {
     ["or one of @hourly", { ...NIGHTLY, schedule: "@reboot" }],
     ["must have hours from 0 to 23", { ...NIGHTLY, schedule: "0 24 * * *" }],
     ["must have minutes from 0 to 59", { ...NIGHTLY, schedule: "*/90 * * * *" }],
-    ...["0 3 30 2 *", "0 3 31 4,6,9,11 *", "0 3 30 2 */2", "02-30", "2027-02-29 03:00", "Mon 2027-01-01"].map(
-      (schedule): [string, Partial<MesosJobProps>] => [
-        `'schedule' must match a day that exists, got "${schedule}"`,
-        { ...NIGHTLY, schedule },
-      ],
-    ),
-    ["2027-01-01 is a Friday, so correct or remove the day", { ...NIGHTLY, schedule: "Mon 2027-01-01" }],
-    ['got "Mon 02-30"; choose a day that the month has', { ...NIGHTLY, schedule: "Mon 02-30" }],
     ['got "*-02~30"; "~" counts from the end of the month', { ...NIGHTLY, schedule: "*-02~30" }],
     ['got "*-31-12"; write a date as year-month-day', { ...NIGHTLY, schedule: "*-31-12" }],
     ['got "*-*-32"; write a date as year-month-day', { ...NIGHTLY, schedule: "*-*-32" }],

@@ -100,6 +100,15 @@ it.each([
   expect(await nextTime(nodeProcesses, schedule, "UTC", seconds(from))).toBe(seconds(to));
 });
 
+it.each(["*-02-30 03:00", "Sun,Tue *-02-30 03:00", "*-04,06,09,11-31 03:00", "Mon 2027-01-01"])(
+  "the schedule %s is valid, and never due",
+  async (schedule) => {
+    const next = await nextTime(nodeProcesses, schedule, "Europe/Berlin", seconds("2026-06-01 00:00"));
+
+    expect([await checkSchedule(nodeProcesses, schedule), next]).toEqual(["valid", undefined]);
+  },
+);
+
 it("the synth refuses exactly the calendar events that systemd refuses", () => {
   const number = (most: number) => fc.oneof(fc.nat(most + 1), fc.constantFrom(0, 1, most));
   const optional = (sign: string, part: fc.Arbitrary<number | string>, rarity = 3) =>

@@ -8,8 +8,8 @@ export interface MesosJobProps extends ContainerOptions {
    * When it runs, as a calendar event of systemd without a time zone: `03:00`, `Mon..Fri 03:00`, or `*:0/15` for every 15 minutes.
    * A line of cron works too, like `0 3 * * 7` or `@daily`.
    *
-   * A line of cron must not have both days of the month and days of the week. A schedule that matches no day, like 30 February, is
-   * refused. The schedule counts from the last deploy that changed the job.
+   * A line of cron must not have both days of the month and days of the week. A schedule that matches no day, like 30 February,
+   * starts no runs, and the synth warns of it. The schedule counts from the last deploy that changed the job.
    *
    * @default - none: it runs in a deploy, or by hand
    * @see https://www.freedesktop.org/software/systemd/man/latest/systemd.time.html#Calendar%20Events

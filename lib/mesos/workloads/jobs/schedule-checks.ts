@@ -46,23 +46,24 @@ export function validateSchedule(scope: Construct, schedule?: string, timeZone?:
   }
   const event = isCron(schedule) ? calendarOfCron(schedule) : (calendarFault(schedule) ?? schedule);
   if (typeof event !== "string") throw refuse("schedule", event.rule, schedule, event.fix);
-  const lastDay = lastDayOf(event);
-  if (lastDay === undefined) {
-    const fix = `${dayFix(event)}; for a job that runs only by hand, remove 'schedule' and 'timeZone', and set 'runOnDeploy' to false`;
-    throw refuse("schedule", "match a day that exists", schedule, fix);
-  }
-  // No error: a program must not stop working because time has passed.
-  if (lastDay.getTime() + DAY_ANYWHERE_MS < Date.now()) {
-    Annotations.of(scope).addWarning(
-      `'schedule' is ${JSON.stringify(schedule)}, whose last day was ${lastDay.toISOString().slice(0, 10)}, so it starts no more runs; change or remove it`,
-    );
-  }
+  const reason = whyNeverDue(event);
+  if (reason !== undefined)
+    Annotations.of(scope).addWarning(`'schedule' is ${JSON.stringify(schedule)}, ${reason}`);
   const known = timeZone === undefined ? undefined : knownZone(timeZone);
   if (timeZone === undefined || known !== timeZone) {
     const fix = known === undefined ? 'give a name like "Europe/Berlin", or "UTC"' : `write "${known}"`;
     throw refuse("timeZone", "be the time zone of the schedule", timeZone, fix);
   }
   return event;
+}
+
+/** Neither reason is an error: people switch a job off with 30 February, and a program must keep working as time passes. */
+function whyNeverDue(event: string): string | undefined {
+  const lastDay = lastDayOf(event);
+  if (lastDay === undefined)
+    return `which matches no day, so it starts no runs; if that is a mistake: ${dayFix(event)}`;
+  if (lastDay.getTime() + DAY_ANYWHERE_MS >= Date.now()) return undefined;
+  return `whose last day was ${lastDay.toISOString().slice(0, 10)}, so it starts no more runs; change or remove it`;
 }
 
 /** Advice for a calendar event that matches no day: either its date does not exist, or it falls on other weekdays. */
