@@ -83,6 +83,17 @@ describe("MesosTask with secrets that AWS keeps", () => {
     expect(resource.depends_on).toContain("aws_iam_role_policy.Web_SecretRights_E4070206");
   });
 
+  it.each([
+    "rds!cluster-0a1b2c3d",
+    ARN.replace("payments/db", "rds!db-0a1b2c3d-4e5f"),
+    ARN.replace("payments/db", "events!connection/shop/0a1b"),
+  ])("accepts %s, which a service of AWS has named", (id) => {
+    const { stack, resource } = task({ A: TaskSecret.fromSecretsManager(id) }, ROLE);
+
+    expect(readTemplate(definitionsOf(resource))).toContain(`"name":"secretsmanager:${id}"`);
+    expect(Object.values(resourcesById(stack, IamRolePolicy))[0]?.policy).toContain(id);
+  });
+
   it("gives no right if there is nothing to read, or the role is not known", () => {
     const secrets = { A: TaskSecret.fromParameter("a") };
 

@@ -31,9 +31,13 @@ export interface StoredSecret extends StoredSecretOptions {
 /** @see https://docs.aws.amazon.com/systems-manager/latest/APIReference/API_PutParameter.html */
 const PARAMETER = /^(?!\/?(?:aws|ssm))(?=.{1,1011}$)(?:(?:\/[\w.-]+){1,15}|[\w.-]+)$/i;
 
-/** @see https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_CreateSecret.html */
+/**
+ * Only the secrets that services of AWS create have a `!`, as in `rds!db-…`.
+ *
+ * @see https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_CreateSecret.html
+ */
 const SECRET =
-  /^(?:[\w/+=.@-]{1,512}|arn:aws[a-z-]*:secretsmanager:[a-z0-9-]+:\d{12}:secret:[\w/+=.@-]{1,512}-\w{6})$/;
+  /^(?:[\w/+=.@!-]{1,512}|arn:aws[a-z-]*:secretsmanager:[a-z0-9-]+:\d{12}:secret:[\w/+=.@!-]{1,512}-\w{6})$/;
 
 const RULES = {
   ssm: [
