@@ -5,10 +5,9 @@ import { App, TerraformStack } from "cdktf";
 import { rootfsFiles } from "../lib/machine/rootfs";
 import { scriptDirectory } from "../lib/machine/script-directory";
 import { listSource } from "../lib/mesos/workloads/task-properties/file-source";
-import { isStray, STRAY_NAMES } from "../lib/private/stray-files";
+import { isStray, STRAY_NAMES } from "../lib/contracts/stray-files";
 import { hashSources } from "../tools/new-project/package-cache";
 import { variableFiles } from "../tools/stacks/variable-files";
-import { isStray as isStrayForTools } from "../tools/system/stray-files";
 import { temporaryDirectory } from "./tools/simulation/rehearsal/support";
 
 const FILES = ["Dockerfile", "a.auto.tfvars", "bin/run"];
@@ -49,12 +48,11 @@ describe("the files that file managers and editors leave", () => {
     expect(read(folderWith(STRAYS))).toEqual(read(folderWith([])));
   });
 
-  it("have the same names for the library and the tools", () => {
+  it("are recognized by their names", () => {
     const examples = STRAY_NAMES.map((name) => name.replace("[m-p]", "n").replace(/[*?]/g, "a"));
     const others = [".env", "_config", "~", "a.swp", ".a.swf", "#a", "ThumbsXdb", "DS_Store"];
 
-    for (const test of [isStray, isStrayForTools])
-      expect([...examples, ...others].filter(test)).toEqual(examples);
+    expect([...examples, ...others].filter(isStray)).toEqual(examples);
   });
 
   it("stay among the files of a task, which would otherwise restart", () => {

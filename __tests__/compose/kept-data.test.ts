@@ -1,7 +1,7 @@
 import { DefaultTokenResolver, StringConcat, Tokenization } from "cdktf";
 import { type ComposeApplicationProps, ComposeMount, DefaultsVersion, UpdateStrategy } from "../../lib";
 import { variablesIn, readApplication } from "../../lib/compose/application-files";
-import { dataLosses, lossText, type ServiceData } from "../../lib/compose/live-rules/data-losses";
+import { dataLosses, lossText, type ServiceData } from "../../lib/contracts/data-losses";
 import { DataRecord } from "../../lib/compose/live-rules/data-record";
 import { Findings } from "../../lib/compose/reading/findings";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";

@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { Readable } from "node:stream";
-import { storedName, verifiedFiles } from "../../lib/machine/artifact-folder";
+import { storedName, verifiedFiles } from "../../lib/contracts/artifact-folder";
 import { savedArtifacts } from "../../lib/mesos/cluster/common/artifact-upload";
 import { writeFolder } from "../../tools/commands/save-artifacts/write-folder";
 import { imageParts } from "../../tools/machine-image/packer-template";

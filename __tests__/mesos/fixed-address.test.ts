@@ -1,4 +1,5 @@
 import { Testing } from "cdktf";
+import { ADDRESS_RANGE } from "../../lib/contracts/address-format";
 import { MesosJob } from "../../lib/mesos/workloads/jobs/mesos-job";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
@@ -7,7 +8,6 @@ import { DefaultsVersion } from "../../lib/mesos/workloads/task-properties/defau
 import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
 import { Monitoring } from "../../lib/monitoring/monitoring";
 import { WeaveNetwork } from "../../lib/weave/weave-network";
-import { ADDRESS_RANGE } from "../../launcher/addresses/table";
 import { importedCluster, testStack } from "../support/stacks";
 import { testTask } from "../support/task-spec";
 

@@ -1,5 +1,6 @@
 /** The kernel sends a flow to the same replica for as long as its packets come. This finds the flows whose replica has ended. */
-import { ADDRESS_RANGE, type ServiceAddress } from "../../launcher/addresses/table";
+import { type ServiceAddress } from "../../launcher/addresses/table";
+import { ADDRESS_RANGE } from "../../lib/contracts/address-format";
 import { isInReplicaRange, REPLICA_RANGE } from "./replica-addresses";
 import type { Services } from "./rules";
 

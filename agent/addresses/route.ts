@@ -2,7 +2,7 @@
  * The route for fixed addresses in the agent's own network. A connection gets its source address before it is translated, and that must be
  * the one at which tasks reach this agent.
  */
-import { ADDRESS_RANGE } from "../../launcher/addresses/table";
+import { ADDRESS_RANGE } from "../../lib/contracts/address-format";
 import type { Machine } from "../machine";
 
 /** The range in `/proc/net/route`, where the lowest byte comes first. */

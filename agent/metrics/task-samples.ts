@@ -1,4 +1,5 @@
 import { parseTaskId, secondsOf } from "../../launcher/model/ids";
+import { LABELS } from "../../lib/contracts/definition-format";
 import { samples } from "./samples";
 
 const MIB = 2 ** 20;
@@ -47,7 +48,7 @@ export function taskSamples(
       ...queued_tasks,
     ])) {
       const id = parseTaskId(task.id);
-      if (id === undefined || task.labels?.some(({ key }) => key === "cdktf-mesos:job")) continue;
+      if (id === undefined || task.labels?.some(({ key }) => key === LABELS.job)) continue;
       const own = `${labels},task="${id.service}",copy="${id.number}",version="${id.generation}"`;
       const runs = task.state === "TASK_RUNNING" && !id.isFill;
       const values = runs ? runningValues(task, used.get(`${framework} ${task.id}`)) : series.get(own);

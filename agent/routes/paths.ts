@@ -29,6 +29,4 @@ export function routerPaths(root: string) {
 
 export type RouterPaths = Readonly<ReturnType<typeof routerPaths>>;
 
-/** Every router answers at these itself, for load balancers and for us. */
-export const HEALTH_PATH = "/.well-known/cdktf-mesos/health";
-export const STATE_PATH = "/.well-known/cdktf-mesos/state";
+export { ROUTER_HEALTH_PATH as HEALTH_PATH, STATE_PATH } from "../../lib/contracts/router";

@@ -1,8 +1,5 @@
 import type { Table } from "../feed/table";
 
-/** Part of the reserved 240.0.0.0/4, without the broadcast address at its end. */
-export const ADDRESS_RANGE = "240.0.0.0/5";
-
 export interface ServiceAddress {
   /** In `ADDRESS_RANGE`. It never changes. */
   readonly address: string;

@@ -3,7 +3,7 @@ import { parseTaskId } from "../model/ids";
 import { isLive, type StatusV1 } from "../model/mesos-json";
 import { isSettled, type Leader } from "../model/view";
 import type { Host, Subscription } from "../system/ports";
-import { custodyOf } from "./custody";
+import { failoverAction } from "./failover-rules";
 import type { Update } from "./part";
 import type { Watcher } from "./watcher";
 
@@ -64,7 +64,7 @@ export class Frameworks {
         lostSec: askedAt - (this.lostAt.get(id) ?? -Infinity),
         aloneSec: this.aloneSec(id),
       };
-      const action = custodyOf(framework, facts, periods);
+      const action = failoverAction(framework, facts, periods);
       if (action === "end") this.end(id, view.leader);
       if (action === "take" && this.pending < PENDING_MOST) this.take(id, view.leader, framework.isMoving);
     }

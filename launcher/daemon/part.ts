@@ -83,7 +83,7 @@ export interface Part {
    *
    * @returns within how many seconds it needs the next step and the next view, if that is sooner than usual
    */
-  step(): Haste | undefined;
+  step(): PollIntervals | undefined;
   /** The files of a service or job have changed; of all, if there is no name. */
   reload?(name?: string): void;
   /** Whether this part manages tasks of this name. Only their frameworks are taken over. */
@@ -98,7 +98,10 @@ export interface Part {
   noted?(event: ClusterEvent): void;
 }
 
-export interface Haste {
+/** The longest waits that a part accepts, in seconds. The launcher takes the shortest of all parts. */
+export interface PollIntervals {
+  /** Until the next call of `step`. */
   readonly stepSec?: number;
+  /** Until the next request for the state of Mesos. */
   readonly viewSec?: number;
 }

@@ -8,7 +8,7 @@ import type { Host } from "../system/ports";
 import { Frameworks } from "./frameworks";
 import { Launches } from "./launches";
 import { Leftovers } from "./leftovers";
-import type { Haste, Launcher, LaunchRequest, LaunchResult, Part, RunResult, Update } from "./part";
+import type { PollIntervals, Launcher, LaunchRequest, LaunchResult, Part, RunResult, Update } from "./part";
 import { isStray, type StrayFacts } from "./strays";
 import { VolumeClaims } from "./volume-claims";
 import { Watcher } from "./watcher";
@@ -156,12 +156,12 @@ export class LauncherProcess implements Launcher {
     this.leftovers.step(owns);
     this.claims.step();
     const isUnsettled = this.view.leader?.lacking !== 0 || this.leftovers.exist;
-    const hastes: Haste[] = [{ viewSec: isUnsettled ? UNSETTLED_VIEW_SEC : undefined }];
-    this.tell((part) => hastes.push(part.step() ?? {}));
+    const intervals: PollIntervals[] = [{ viewSec: isUnsettled ? UNSETTLED_VIEW_SEC : undefined }];
+    this.tell((part) => intervals.push(part.step() ?? {}));
     this.launches.step();
     this.restsUntil = clock.elapsed() + Math.min(REST.factor * (clock.elapsed() - began), REST.mostSec);
-    const least = (key: keyof Haste, usual: number): number =>
-      Math.min(usual, ...hastes.map((one) => one[key] ?? usual));
+    const least = (key: keyof PollIntervals, usual: number): number =>
+      Math.min(usual, ...intervals.map((one) => one[key] ?? usual));
     this.watcher.keepYoungerThan(least("viewSec", periods.VIEW_SEC));
     // Each view triggers a step, so an idle launcher needs no others.
     const stepSec = least("stepSec", periods.TICK_SEC);

@@ -1,4 +1,4 @@
-import { withoutEscapes } from "../model/escapes";
+import { withoutEscapes } from "../../lib/contracts/escapes";
 
 /** A line of the history of a cluster. `cdktf-mesos events` reads these keys. */
 export interface ClusterEvent {

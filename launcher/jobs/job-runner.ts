@@ -3,7 +3,7 @@
  *
  * Every master follows all runs. Only the leading one starts them, and only once the agents have reported what they run: see census.ts.
  */
-import type { Haste, Launcher, Part, Update } from "../daemon/part";
+import type { PollIntervals, Launcher, Part, Update } from "../daemon/part";
 import { leads } from "../model/declared";
 import type { Leader, View } from "../model/view";
 import type { Host } from "../system/ports";
@@ -71,7 +71,7 @@ class JobRunner implements Part {
     else this.hasNews = true;
   }
 
-  public step(): Haste | undefined {
+  public step(): PollIntervals | undefined {
     const follower = this.currentFollower();
     const jobs = this.store.all().map((job) => ({ job, plan: this.planner.plan(job) }));
     if (jobs.length === 0) return undefined;

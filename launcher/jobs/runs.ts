@@ -1,5 +1,5 @@
 /** The record of a job's runs. A run is a task such as `backup-1-20261224020000`: the first try of the run that was due then, in UTC. */
-import { withoutEscapes } from "../model/escapes";
+import { withoutEscapes } from "../../lib/contracts/escapes";
 import { labelIn } from "../model/definition";
 import { parseTaskId, type TaskId } from "../model/ids";
 import { statusesOf } from "../model/memory";

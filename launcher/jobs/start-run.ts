@@ -85,7 +85,7 @@ async function prepareVolumes(
 ): Promise<Outcome | undefined> {
   const { host } = launcher;
   const obstacle = await volumesObstacle(host, await launcher.refresh(), start.task, use);
-  if (obstacle !== undefined) return refused(obstacle);
+  if (obstacle !== undefined) return refused(obstacle.why);
   // Without the labels, it is not mistaken for a run.
   const fill = { ...fillDefinition(start.task, definition, fillScript(host)), labels: undefined };
   const task: TaskId = { ...start.task, id: fillId(start.task), isFill: true };

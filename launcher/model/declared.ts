@@ -11,12 +11,13 @@
  * - `NAME.scale`: how many of its replicas run, if not all do; see scale.ts.
  * - `NAME.sharers`: the services and jobs with which earlier versions share volumes; see sharers.ts.
  */
+import type { Scale } from "../../lib/contracts/scale-format";
 import type { Host } from "../system/ports";
 import { type Completion, readCompletion } from "./completion";
 import { isDamaged } from "./damage";
 import { COMPLETE_VARIABLE, labelOf, parseJson, RESTART_LABEL, type TaskInfo, valueIn } from "./definition";
 import { parseTaskId, type TaskId } from "./ids";
-import { readScale, type Scale } from "./scale";
+import { readScale } from "./scale";
 import type { View } from "./view";
 import { readVolumeUse, withShares } from "./volume-use";
 

@@ -1,5 +1,5 @@
 /** Publishes the tables of names. Every master does, from its own view. */
-import type { Haste, Launcher, Part } from "../daemon/part";
+import type { PollIntervals, Launcher, Part } from "../daemon/part";
 import { followsFeed } from "../feed/feed";
 import type { Outlet } from "../feed/outlet";
 import type { MasterState } from "../model/mesos-json";
@@ -26,7 +26,7 @@ export function namesPart(launcher: Launcher, outlet: Outlet): Part {
       one.installed.map(({ names = [] }) => ({ service, names })),
     );
 
-  function step(): Haste | undefined {
+  function step(): PollIntervals | undefined {
     const { view } = launcher;
     feed();
     if (declared.length === 0 || view.leader === undefined) return undefined;

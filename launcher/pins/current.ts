@@ -1,4 +1,4 @@
-import type { Pin } from "./format";
+import type { Pin } from "../../lib/contracts/pin-format";
 import { declaredJob } from "../commands/images/versions";
 import { readDefinition, readService, type Service } from "../model/declared";
 import type { TaskInfo } from "../model/definition";

@@ -1,5 +1,5 @@
 /** Decides which digest a deploy gives to a tag. All masters must decide the same, because a pulled digest is part of a service's hash. */
-import { parsePin, type Pin } from "./format";
+import { parsePin, type Pin } from "../../lib/contracts/pin-format";
 import type { DeployOptions } from "../commands/deploy-options";
 import { readPrevious } from "../commands/services/previous";
 import type { TaskInfo } from "../model/definition";

@@ -1,10 +1,8 @@
 /** Definitions with another image than the declared one, after a pull or a rollback. */
+import { SPREAD_NUMBERS } from "../../lib/contracts/definition-format";
 import { Failure } from "../commands/command";
 import { sha256 } from "../commands/upload";
 import { imageOf, labelOf, LABELS, type Ranges, type TaskInfo } from "../model/definition";
-
-/** Size of the range of the resource `spread` that an agent offers, as in lib/mesos/workloads/placement/spread.ts. */
-const SPREAD_NUMBERS = 1_000_000;
 
 export const hashWithImage = (declaredHash: string, image: string): string =>
   sha256(`${declaredHash} ${image}\n`);

@@ -5,7 +5,7 @@
  * `pins/NAME/KEY` has the digest of a tag. For `latest`, it is empty if the agent has not reported one, as those of earlier releases
  * do not.
  */
-import { isTag, tagKey } from "./format";
+import { isTag, tagKey } from "../../lib/contracts/pin-format";
 import { imageOf, labelOf, type TaskInfo } from "../model/definition";
 import type { View } from "../model/view";
 import type { Host } from "../system/ports";

@@ -2,7 +2,7 @@
  * Publishes which replicas may get requests. Every master does, from its own view: in the feed, and in files for routers of earlier
  * releases. So agents never ask for the state of the cluster.
  */
-import type { Haste, Launcher, Part, Update } from "../daemon/part";
+import type { PollIntervals, Launcher, Part, Update } from "../daemon/part";
 import type { Outlet } from "../feed/outlet";
 import type { Host } from "../system/ports";
 import { ExpectedReplicas } from "./expected";
@@ -69,7 +69,7 @@ class Publisher implements Part {
     if (isNews) void this.launcher.refresh();
   }
 
-  public step(): Haste | undefined {
+  public step(): PollIntervals | undefined {
     if (this.isSettingUp || this.host.clock.elapsed() < this.retryAt) return undefined;
     try {
       return this.publish();
@@ -80,7 +80,7 @@ class Publisher implements Part {
   }
 
   /** The launcher is not notified when the router is installed, changed or removed, so each step checks. */
-  private publish(): Haste | undefined {
+  private publish(): PollIntervals | undefined {
     const { host, current } = this;
     const router = this.hasHadRoutes() ? installedRouter(host) : undefined;
     if (router === undefined) {

@@ -1,6 +1,7 @@
+import type { Scale } from "../../lib/contracts/scale-format";
 import { definitionFile, wantedFile } from "../commands/services/service-files";
 import { readDefinition, type Service } from "../model/declared";
-import { type Scale, writeScale } from "../model/scale";
+import { writeScale } from "../model/scale";
 import { installRoutes, routesFile } from "../routes/service-routes";
 import type { Host } from "../system/ports";
 

@@ -1,8 +1,8 @@
 /** Decides which number of replicas holds: among masters, and after a deploy. */
+import type { Choice, Scale } from "../../lib/contracts/scale-format";
 import { replicaCount, type Service } from "../model/declared";
 import type { LoadPolicy } from "../model/definition";
 import { secondsOf } from "../model/ids";
-import type { Choice, Scale } from "../model/scale";
 import type { Task } from "../model/view";
 
 /** @param now in seconds since 1970 */

@@ -12,7 +12,7 @@ import { withNextTry } from "./backoff";
 import { withRetries } from "./check-retries";
 import { withOwnImageVolumes } from "./image-volumes";
 import { fillDefinition, fillScript, forAgent, volumeRefusal, withMounts } from "./volume-mounts";
-import { notEnded, volumesObstacle } from "./volumes";
+import { notEnded, type Obstacle, volumesObstacle } from "./volumes";
 
 export type Outcome =
   | { readonly kind: "submitted"; readonly framework: string }
@@ -26,7 +26,7 @@ const OVER: Outcome = { kind: "over", pauseSec: 0 };
 /** The executor of a task that has just ended is gone within moments. Its agent is asked again after each of these pauses, in seconds. */
 const SOON = { tries: 30, seconds: 0.1 };
 
-/** The same for the task that fills volumes. Its executor is listed until the agent has deleted its image, which is slow under load. */
+/** A longer wait for the task that fills volumes. Its executor is listed until the agent has deleted its image, which is slow under load. */
 const CLEANUP = { tries: 120, seconds: 1 };
 
 /** One try to start a task: its volumes are checked and filled, its secrets are fetched, and `mesos-execute` submits it. */
@@ -66,7 +66,7 @@ export class Attempt {
   private async launchWithSecrets(definition: TaskInfo): Promise<Outcome> {
     const { host } = this.launcher;
     const fetched = await withStoredSecrets(host, this.task.id, withRetries(host, definition));
-    if ("problem" in fetched) return this.lackSecret(fetched.problem);
+    if ("problem" in fetched) return this.handleMissingSecret(fetched.problem);
     return this.launch(fetched.definition);
   }
 
@@ -74,11 +74,11 @@ export class Attempt {
     const { launcher, task, recorder } = this;
     const { host } = launcher;
     const before = await this.volumesObstacle(use, 1);
-    if (before !== undefined) return { kind: "blocked", why: before };
+    if (before !== undefined) return { kind: "blocked", why: before.why };
     const fill = JSON.stringify(fillDefinition(task, definition, fillScript(host)));
     const request = { ...this.request(fill), task: { ...task, id: fillId(task), isFill: true } };
     const result = await launcher.runToEnd(request, host.periods.FILL_SEC);
-    if (result.kind !== "finished") return this.miss(result);
+    if (result.kind !== "finished") return this.handleFailedLaunch(result);
     const { state, message } = result.update;
     if (state !== "TASK_FINISHED") {
       const refusal = volumeRefusal(definition, message);
@@ -88,22 +88,22 @@ export class Attempt {
       return OVER;
     }
     // Until that task has left the view, it seems to take the room.
-    for (let looks = 0; looks < SOON.tries; looks++) {
+    for (let polls = 0; polls < SOON.tries; polls++) {
       const { tasks } = await launcher.refresh();
       if (tasks.every(({ framework }) => framework !== result.update.framework)) break;
       await host.clock.sleep(SOON.seconds);
     }
     let after = await this.volumesObstacle(use, SOON.tries);
     // Another attempt would fill the volumes again, and then find the same obstacle.
-    for (let looks = 0; looks < CLEANUP.tries && after === notEnded(fillId(task)); looks++) {
+    for (let polls = 0; polls < CLEANUP.tries && after?.heldBy === fillId(task); polls++) {
       await host.clock.sleep(CLEANUP.seconds);
-      if (!this.isStillWanted()) return this.miss({ kind: "cancelled" });
+      if (!this.isStillWanted()) return this.handleFailedLaunch({ kind: "cancelled" });
       after = await this.volumesObstacle(use, 1);
     }
-    return after === undefined ? undefined : { kind: "blocked", why: after };
+    return after === undefined ? undefined : { kind: "blocked", why: after.why };
   }
 
-  private async volumesObstacle(use: VolumeUse, tries: number): Promise<string | undefined> {
+  private async volumesObstacle(use: VolumeUse, tries: number): Promise<Obstacle | undefined> {
     const { launcher, task } = this;
     const obstacle = await volumesObstacle(launcher.host, launcher.view, task, use);
     if (obstacle === undefined || tries === 1) return obstacle;
@@ -111,7 +111,7 @@ export class Attempt {
     return this.volumesObstacle(use, tries - 1);
   }
 
-  private lackSecret(problem: string): Outcome {
+  private handleMissingSecret(problem: string): Outcome {
     const { recorder } = this;
     this.begin();
     recorder.refuse("NO_SECRET", problem);
@@ -125,7 +125,7 @@ export class Attempt {
 
   private async launch(definition: string): Promise<Outcome> {
     const result: LaunchResult = await this.launcher.launch(this.request(definition));
-    if (result.kind !== "submitted") return this.miss(result);
+    if (result.kind !== "submitted") return this.handleFailedLaunch(result);
     if (this.task.restarts.length > 0) this.recorder.set({ restarts: { stage: "starting", followers: [] } });
     return result;
   }
@@ -152,7 +152,7 @@ export class Attempt {
     this.hasBegun = true;
   }
 
-  private miss(result: Exclude<RunResult, { kind: "finished" }>): Outcome {
+  private handleFailedLaunch(result: Exclude<RunResult, { kind: "finished" }>): Outcome {
     const { recorder, launcher } = this;
     const { MASTER_SEC, OFFER_SEC, FILL_SEC } = launcher.host.periods;
     if (result.kind === "cancelled") return { kind: "over", pauseSec: 0.25 };

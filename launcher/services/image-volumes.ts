@@ -1,3 +1,4 @@
+import { imageVolumesFolder } from "../../lib/contracts/definition-format";
 import { IMAGE_VOLUMES_PATH, type TaskInfo } from "../model/definition";
 import type { TaskId } from "../model/ids";
 
@@ -6,7 +7,7 @@ export function withOwnImageVolumes(definition: TaskInfo, { number }: Pick<TaskI
   const { container } = definition;
   const volumes = container.volumes?.map((mount) =>
     number > 1 && mount.container_path === IMAGE_VOLUMES_PATH
-      ? { ...mount, sub_path: `${mount.sub_path ?? ""}@${number}` }
+      ? { ...mount, sub_path: imageVolumesFolder(mount.sub_path ?? "", number) }
       : mount,
   );
   return { ...definition, container: { ...container, volumes } };

@@ -1,6 +1,6 @@
 import type { Completions } from "../completions/keeper";
 import { mustServe } from "../completions/rules";
-import type { Haste, Launcher, Part, Update } from "../daemon/part";
+import type { PollIntervals, Launcher, Part, Update } from "../daemon/part";
 import type { Departures } from "../feed/departures";
 import { hasCompleted, type Installed, inUse, type Service } from "../model/declared";
 import { isLive } from "../model/mesos-json";
@@ -118,7 +118,7 @@ export class ServiceRunner implements Part {
     return isComplete;
   }
 
-  public step(): Haste | undefined {
+  public step(): PollIntervals | undefined {
     const { host, view, leads, services } = this.launcher;
     const { periods } = host;
     const now = host.clock.now();

@@ -1,4 +1,5 @@
 /** Describes the task that fills empty volumes, and the mounts that Mesos cannot make. */
+import { levelResource } from "../../lib/contracts/definition-format";
 import {
   BINDS_VARIABLE,
   type Mount,
@@ -13,8 +14,8 @@ import type { Agent } from "../model/view";
 import { isOfVolume, type VolumeUse, withShares } from "../model/volume-use";
 import type { Host } from "../system/ports";
 
-/** Agents whose wrapper mounts volumes offer this resource; see `lib/mesos/workloads/placement/level.ts`. */
-const RENEWED = "level-1";
+/** Agents whose wrapper mounts volumes offer this resource. */
+const RENEWED = levelResource(1);
 
 /** Paths that are symbolic links in most images. */
 const LINKED = /^\/var\/(run|lock)(\/|$)/;

@@ -1,5 +1,6 @@
+import type { Amendment } from "../../lib/contracts/amendment-format";
 import type { Context } from "../commands/command";
-import { type Amendment, amendmentText } from "../commands/services/amendments";
+import { amendmentText } from "../commands/services/amendments";
 import type { Launcher } from "../daemon/part";
 import { moveAside } from "../drains/move-aside";
 import { hasCompleted, type Installed, inUse, needsOf } from "../model/declared";

@@ -12,33 +12,40 @@ import type { Agent, View } from "../model/view";
 import { heldVolumes, isRival, type VolumeUse } from "../model/volume-use";
 import type { Host } from "../system/ports";
 
+/** The reason why a task cannot have its volumes. */
+export interface Obstacle {
+  readonly why: string;
+  /** Id of the task that still holds them, if that is the reason. */
+  readonly heldBy?: string;
+}
+
 /** Why a task cannot have its volumes now, or undefined if they are free. */
 export async function volumesObstacle(
   { mesos }: Pick<Host, "mesos">,
   view: View,
   task: TaskId,
   use: VolumeUse,
-): Promise<string | undefined> {
+): Promise<Obstacle | undefined> {
   const needed = [...use.keys()];
   const agent = view.agents.find((one) => one.isActive && needed.every((name) => name in one.resources));
-  if (agent === undefined) return `no active agent offers its volumes: ${needed.join(",")}`;
+  if (agent === undefined) return { why: `no active agent offers its volumes: ${needed.join(",")}` };
   const state = await mesos.agentState(agent.endpoint);
   if (state?.id !== agent.id)
-    return `the agent with its volumes, ${agent.hostname}, does not say what runs there`;
+    return { why: `the agent with its volumes, ${agent.hostname}, does not say what runs there` };
   // Such a task may be on its way to the agent.
   const staging = view.tasks.find(
     ({ state: phase, service, volumes }) =>
       phase === "TASK_STAGING" && volumes && isRival(use, service, volumes),
   );
   const user = volumesUser(state, task, use) ?? staging?.id;
-  if (user !== undefined) return notEnded(user);
+  if (user !== undefined) return { why: notEnded(user), heldBy: user };
   // The stack of the cluster does this for its own tasks.
   const unshared = [...use].flatMap(([name, sharers]) =>
     sharers.length > 0 && lacksShares(agent, name) ? name : [],
   );
   if (unshared.length === 0) return undefined;
   const command = `sudo /opt/cdktf-mesos/bin/volumes offer require ${unshared.map(sharedResource).join(" ")}`;
-  return `the agent with its volumes, ${agent.hostname}, cannot share them yet; run there: ${command}`;
+  return { why: `the agent with its volumes, ${agent.hostname}, cannot share them yet; run there: ${command}` };
 }
 
 /** Whether a task has all of a volume, and its agent offers no shares of it. */
@@ -46,7 +53,7 @@ export function lacksShares({ resources, used }: Agent, volume: string): boolean
   return Number(used[volume] ?? 0) > 0 && !(sharedResource(volume) in resources);
 }
 
-/** The obstacle that another task is. */
+/** The message for volumes that another task still holds. */
 export function notEnded(task: string): string {
   return `${task} has not ended, and may still use its volumes`;
 }

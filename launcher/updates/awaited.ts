@@ -1,3 +1,4 @@
+import { ONLY_STARTED } from "../../lib/contracts/script-lines";
 import { changing, Failure } from "../commands/command";
 import { pausedFile, previousFile, wantedFile } from "../commands/services/service-files";
 import type { Service } from "../model/declared";
@@ -14,9 +15,6 @@ const REPLACED = 3;
 
 /** Exit code if the time is over while a replica may be migrating its data. The deploy fails without a rollback. */
 const STILL_STARTING = 4;
-
-/** Exit code with `--started` if the service runs, and is not healthy yet. `applications.sh` knows it. */
-const ONLY_STARTED = 5;
 
 /** The update of a service for which a command waits, if it has one. */
 export class AwaitedUpdate {

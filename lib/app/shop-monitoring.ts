@@ -1,10 +1,11 @@
+import { HISTORY_VOLUME } from "../contracts/monitoring-names";
 import type { HostCluster } from "../mesos/cluster/hosts/host-cluster";
 import { Volume } from "../mesos/cluster/imported/imported-volume";
 import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { TaskSecret } from "../mesos/workloads/task-properties/task-secret";
 import { type AlertOptions, channelVariable, URL_CHANNELS } from "../monitoring/alert-options";
-import { addHistoryVolume, copyHistory, DEFAULT_HISTORY_GIB, HISTORY_VOLUME } from "../monitoring/history";
+import { addHistoryVolume, copyHistory, DEFAULT_HISTORY_GIB } from "../monitoring/history";
 import { openMailPort } from "../monitoring/mail-port";
 import type { MonitoringOptions } from "../monitoring/monitoring-props";
 import type { TerraformData } from "../private/terraform-data";

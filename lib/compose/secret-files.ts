@@ -3,13 +3,11 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { App, Aspects, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
+import { VALUES_MARK } from "../contracts/definition-format";
 import { TaskSecret } from "../mesos/workloads/task-properties/task-secret";
 import { sha256 } from "../private/hash";
 import type { PlannedService } from "./planning/plan";
 import type { ComposeService } from "./planning/service";
-
-/** Comes before the hash in a `secretsVersion`. By this, the summary of a plan tells the hash from the user's own version. */
-const VALUES_MARK = "#values:";
 
 interface SecretFile {
   readonly value: Buffer;

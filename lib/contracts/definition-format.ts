@@ -249,3 +249,34 @@ export function parseLoadPolicy(text: string | undefined): LoadPolicy | undefine
   const [minReplicas = 1, cpu, requests, upSec = 0, downSec = 0] = text.split(",").map(Number);
   return { minReplicas, cpuPercent: cpu || undefined, requestsPerSec: requests || undefined, upSec, downSec };
 }
+
+/** Prefix of all our labels. */
+export const LABEL_PREFIX = "cdktf-mesos:";
+
+/** Prefix of the variables by which a definition configures the agent. */
+export const VARIABLE_PREFIX = "CDKTF_MESOS_";
+
+/** In a `secretsVersion`, separates the user's own version from the hash that a Compose application appends. */
+export const VALUES_MARK = "#values:";
+
+/** The most replicas that a service may have. */
+export const MOST_REPLICAS = 1000;
+
+/** Replaces each Terraform expression in a definition before it is hashed. */
+export const HASHED_EXPRESSION = "token";
+
+/** The folder that keeps a replica's data for the image's `VOLUME`. As in Docker, each replica has its own. */
+export function imageVolumesFolder(subPath: string, replica: number): string {
+  return replica === 1 ? subPath : `${subPath}@${replica}`;
+}
+
+/** Size of the range of each agent's resource `spread`: so large that two tasks hardly ever need the same number. */
+export const SPREAD_NUMBERS = 1_000_000;
+
+/**
+ * Name of the resource that agents of this level and higher ones offer. A task that needs it never starts on an older agent, whenever
+ * that joins: `mesos-execute` has no other way to choose one.
+ */
+export function levelResource(level: number): string {
+  return `level-${level}`;
+}

@@ -1,4 +1,4 @@
-/** The request and the exit codes of a one-off task. The commands have a link to this file, so it imports nothing. */
+/** The request and the exit codes of a one-off task. */
 
 /** The request of `run SERVICE` to the launcher's `one-off-task`. It has no values of `--env`, which go straight to the agent. */
 export interface OneOffRequest {
@@ -28,3 +28,6 @@ export const CANNOT_HOLD = 3;
 
 /** Its exit code if the volumes must be filled first. */
 export const UNFILLED = 5;
+
+/** DNS name and host name of a one-off task. Under the name of its service, it would get that service's requests. */
+export const ONE_OFF_NAME = "cdktf-mesos-run";

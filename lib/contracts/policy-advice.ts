@@ -1,7 +1,4 @@
-/**
- * Decides whether an undeclared connection passes, and says how to declare it. This file is part of the launcher's bundle. The command
- * `reach` has a copy, which a test compares with it.
- */
+/** Decides whether an undeclared connection passes, and says how to declare it. */
 import { METRICS_PORT, ROUTER_PORTS } from "./ports";
 import type { Access, Policy, PolicyLink } from "./policy-format";
 

@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join, posix } from "node:path";
-import { isStray } from "../private/stray-files";
+import { isStray } from "../contracts/stray-files";
 import type { MachineFile } from "./cloud-config";
 import { machineText } from "./machine-text";
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { AssetType, TerraformAsset } from "cdktf";
 import type { Construct } from "constructs";
-import { isStray } from "../private/stray-files";
+import { isStray } from "../contracts/stray-files";
 import { rootfsFiles } from "./rootfs";
 
 /** Copies a directory of scripts into the synthesized stack. Its path there changes if, and only if, a script changes. */

@@ -6,7 +6,7 @@ import {
   URL_CHANNELS,
   type UrlChannel,
 } from "./alert-options";
-import { HEARTBEAT } from "./names";
+import { HEARTBEAT } from "../contracts/monitoring-names";
 
 /** Port at which a mail server speaks TLS from the start, and so offers no STARTTLS. */
 const IMPLICIT_TLS_PORT = 465;

@@ -5,11 +5,8 @@ import { sshEnvironment } from "../mesos/ssh/host-keys";
 import { localScript } from "../mesos/ssh/local-scripts";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { TerraformData } from "../private/terraform-data";
-import { PAGE_TASK } from "./names";
+import { HISTORY_VOLUME, PAGE_TASK } from "../contracts/monitoring-names";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
-
-/** Name of the volume with the data of Prometheus. */
-export const HISTORY_VOLUME = "monitoring-history";
 
 /** Its size in GiB. It cannot follow their number, as a disk never shrinks. */
 export const DEFAULT_HISTORY_GIB = 10;

@@ -25,7 +25,7 @@ import { addHistoryVolume, copyHistory, DEFAULT_HISTORY_GIB, HISTORY_PATH } from
 import { openMailPort } from "./mail-port";
 import type { MonitoredTask } from "./monitored-task";
 import type { MonitoringProps } from "./monitoring-props";
-import { AGENT_TASK, ALERTS_TASK, PAGE_TASK, STANDBY_TASK } from "./names";
+import { AGENT_TASK, ALERTS_TASK, PAGE_TASK, STANDBY_TASK } from "../contracts/monitoring-names";
 import {
   alertsTask,
   exporterTask,

@@ -22,7 +22,7 @@ import {
   PAGE_TASK,
   PROMETHEUS_PORT,
   STANDBY_TASK,
-} from "./names";
+} from "../contracts/monitoring-names";
 import { pageFiles } from "./page-files";
 import { prometheusConfig } from "./scrape-config";
 import { rules } from "./rules/rules";

@@ -1,6 +1,6 @@
 import { TASK_DOMAIN } from "../contracts/task-domain";
 import type { MonitoredTask } from "./monitored-task";
-import { ALERTMANAGER_PORT, ALERTS_TASK, MASTERS_JOB, PAGE_TASK, PROMETHEUS_PORT } from "./names";
+import { ALERTMANAGER_PORT, ALERTS_TASK, MASTERS_JOB, PAGE_TASK, PROMETHEUS_PORT } from "../contracts/monitoring-names";
 
 /** Port for a DNS lookup whose results are only counted. */
 const UNUSED_PORT = 1;

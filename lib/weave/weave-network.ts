@@ -1,5 +1,6 @@
 import { Annotations, Token } from "cdktf";
 import { Construct } from "constructs";
+import { ADDRESS_RANGE } from "../contracts/address-format";
 import { ValidationError } from "../errors";
 import { Cidr, cidrsOverlap, parseCidr } from "../network/cidr";
 import { WARN_OF_ADMINISTRATORS } from "../private/added-members";
@@ -101,9 +102,6 @@ export class WeaveNetwork extends Construct {
   }
 }
 
-/** The range from which the launcher gives services their addresses. */
-const FIXED_ADDRESSES = "240.0.0.0/5";
-
 function validateRange(scope: Construct, range: string): void {
   const cidr = Token.isUnresolved(range) ? undefined : parseCidr(range);
   if (cidr === undefined || cidr.prefix > 24) {
@@ -113,9 +111,9 @@ function validateRange(scope: Construct, range: string): void {
       `'ipRange' must be a literal network of at least a /24, like "10.32.0.0/12", got ${got}`,
     );
   }
-  if (cidrsOverlap(cidr, parseCidr(FIXED_ADDRESSES) as Cidr)) {
+  if (cidrsOverlap(cidr, parseCidr(ADDRESS_RANGE) as Cidr)) {
     Annotations.of(scope).addWarning(
-      `'ipRange' ${JSON.stringify(range)} overlaps ${FIXED_ADDRESSES}, so tasks cannot reach each other if any service has a fixed ` +
+      `'ipRange' ${JSON.stringify(range)} overlaps ${ADDRESS_RANGE}, so tasks cannot reach each other if any service has a fixed ` +
         "address; choose a private range, or set 'fixedAddresses' to false",
     );
   }

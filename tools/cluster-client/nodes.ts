@@ -1,3 +1,4 @@
+import { TASK_DOMAIN } from "../../lib/contracts/task-domain";
 import type { DeployedCluster } from "./deployed-cluster";
 import type { ReplicaStatus } from "./replicas";
 import { onEach, type RemoteRun } from "./ssh/run";
@@ -96,9 +97,6 @@ function plainAgents({ masters, agents }: DeployedCluster): string[] {
 function numbered(role: string, hosts: readonly string[]): (readonly [string, string])[] {
   return hosts.map((host, index) => [host, `${role}-${index + 1}`]);
 }
-
-/** Domain of the tasks' names in DNS. */
-export const TASK_DOMAIN = "mesos-executeinstance.weave.local";
 
 /** Name of a service inside the cluster. */
 export function serviceHost(service: string): string {

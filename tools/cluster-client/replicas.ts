@@ -1,10 +1,10 @@
+import type { Scale } from "../../lib/contracts/scale-format";
 import { COMMAND } from "../terminal/command-name";
 import { shellWord } from "../terminal/shell-word";
 import type { DeployedCluster } from "./deployed-cluster";
 import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
 import { serviceName } from "./service-names";
 import { onMaster } from "./ssh/run";
-import type { Scale } from "./scales";
 
 /** Status of one replica of a service, as a master reports it. */
 export interface ReplicaStatus {

@@ -1,3 +1,4 @@
+import { CERTIFICATE_DAYS } from "../../lib/contracts/router";
 import { COMMAND } from "../terminal/command-name";
 import { milliseconds } from "../terminal/milliseconds";
 import { textTable } from "../terminal/text-table";
@@ -35,9 +36,6 @@ const ROUTER_STATUS = "sudo /opt/cdktf-mesos/router/bin/router-status";
 
 /** On a large cluster, only this many routers are asked. */
 const ASKED_AGENTS = 20;
-
-/** Days before the end of your own certificate from which `status` warns. */
-const WARNING_DAYS = 14;
 
 /** Asks the routers and the masters, if any replica has routes. Machines that do not answer are left out. */
 export async function askRouters(
@@ -101,7 +99,7 @@ function dateOf(seconds: number): string {
 export function routeRemarks(reports: readonly RouterReport[], now = Date.now()): string[] {
   const ending = routeStates(reports).filter(
     ({ certificate, certificateEnd: end }) =>
-      certificate === "own" && (end ?? 0) < now / 1000 + WARNING_DAYS * 86_400,
+      certificate === "own" && (end ?? 0) < now / 1000 + CERTIFICATE_DAYS * 86_400,
   );
   return [
     ...reports

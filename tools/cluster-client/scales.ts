@@ -1,15 +1,6 @@
 import type { LoadPolicy } from "../../lib/contracts/definition-format";
+import type { Scale } from "../../lib/contracts/scale-format";
 import { plural } from "../terminal/plural";
-
-/** The number of replicas of a service that was scaled by hand or scales by load, as in `launcher/model/scale.ts`. */
-export interface Scale {
-  readonly replicas: number;
-  /** The number that the last deploy has installed. With a policy, that is the maximum. */
-  readonly declared: number;
-  /** The time of the last change, in seconds since 1970. */
-  readonly at: number;
-  readonly policy?: LoadPolicy;
-}
 
 /** Like `scales by load between 1 and 4 replicas (target: 70 % CPU)`. */
 export function policyWords({ minReplicas, cpuPercent, requestsPerSec }: LoadPolicy, most: number): string {

@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { LABELS } from "../../lib/contracts/definition-format";
 import { print, warn } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
 import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
@@ -65,7 +66,7 @@ export function printDependents(cluster: DeployedCluster, tasks: readonly Replic
 
 /** Services that restart each time one of these tasks has started, such as `user` after `user-db`: a label of the task names them. */
 function restartedAfter(cluster: DeployedCluster, tasks: readonly ReplicaStatus[]): string[] {
-  const label = '"cdktf-mesos:restarts","value":"';
+  const label = `"${LABELS.restarts}","value":"`;
   const files = tasks.map(({ task }) => `${LAUNCHER_DIRECTORY}/tasks/${task}.json`).join(" ");
   const command = `sudo grep --no-filename --only-matching '${label}[^"]*' ${files} || true`;
   const found = onMaster(cluster, command)

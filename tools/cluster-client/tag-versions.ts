@@ -1,6 +1,7 @@
 /** The digests of tags as versions, for `images` and `rollback`. */
+import type { ListedPin } from "../../lib/contracts/pin-format";
 import type { FolderImage, ImageVersion } from "./image-versions";
-import { type ListedPin, shortDigest } from "./pins";
+import { shortDigest } from "./pins";
 import { fullName } from "./service-names";
 
 /** A tag, for the services and jobs that have the same versions of it. Its name has the registry and the tag. */

@@ -1,6 +1,4 @@
-import type * as policy from "../../lib/contracts/policy-format";
-
-const VISITS_LABEL: typeof policy.VISITS_LABEL = "cdktf-mesos:visits";
+import { VISITS_LABEL } from "../../lib/contracts/policy-format";
 
 /** The labels of a task that a command starts, with which it reaches a protected service, or with `*` all of them. */
 export function visiting(service: string): { labels: { key: string; value: string }[] } {

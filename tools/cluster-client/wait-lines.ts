@@ -1,5 +1,6 @@
 /** Plain words for the lines of the launcher's `wait-service` and `wait-run`. */
 import { createInterface } from "node:readline";
+import { NOT_RUNNING } from "../../lib/contracts/script-lines";
 import { progress } from "../terminal/print";
 
 /** The states of a replica that `wait-service` reports. Without a step, it runs or waits for other replicas. */
@@ -17,7 +18,7 @@ const SUCCESS = /^(?:wait-service: \S+ has been TASK_RUNNING |await-routes: the 
 
 /** The meaning of these states for a replica that has begun to start. */
 const LATER_STEPS = new Map([
-  ["is not running", "ended, starting again"],
+  [NOT_RUNNING, "ended, starting again"],
   ["is TASK_RUNNING", "checking that it stays up"],
 ]);
 

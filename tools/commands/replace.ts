@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { CLUSTER_TAG } from "../../lib/contracts/aws-tags";
 import { owningMachines, synthesizedProject } from "../cluster-client/chosen-cluster";
 import type { DeployedProject } from "../cluster-client/deployed-cluster";
 import { skipSynthOption, withEditsOption } from "../command-line/synth-option";
@@ -16,7 +17,7 @@ import { readStack, stackFolder } from "../stacks/stack-files";
 import { resourcesOf, type Template } from "../stacks/template";
 import { COMMAND } from "../terminal/command-name";
 import { print } from "../terminal/print";
-import { CLUSTER_TAG, tagOf } from "../terraform/plan";
+import { tagOf } from "../terraform/plan";
 
 const HELP = `
 Folder volumes are copied through ~/.cdktf-mesos/volumes/. Their services run

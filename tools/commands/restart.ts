@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
+import { FILES_VARIABLE } from "../../lib/contracts/definition-format";
 import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { launcherScript } from "../cluster-client/launcher-directory";
@@ -81,7 +82,7 @@ function mentionFiles(declarations: Declarations | undefined, services: readonly
   for (const service of services) {
     const definition = declarations?.get(service)?.definition;
     const hasFiles = definition?.command?.environment?.variables.some(
-      ({ name }) => name === "CDKTF_MESOS_FILES",
+      ({ name }) => name === FILES_VARIABLE,
     );
     if (hasFiles || labelOf(definition, "uploads") !== undefined)
       warn(

@@ -1,5 +1,5 @@
 /** Refuses plans after which a Compose service would lack its data, wherever the state is. */
-import type { TaskInfo } from "../../lib/contracts/definition-format";
+import { IMAGE_VOLUMES_PATH, MOUNTS_VARIABLE, type TaskInfo } from "../../lib/contracts/definition-format";
 import { allResourcesOf, type Template } from "../stacks/template";
 import type { PlannedStack } from "../terraform/stack-runner";
 import {
@@ -10,14 +10,11 @@ import {
   missingVariablesText,
   recordedServices,
   type ServiceData,
-} from "./data-losses";
+} from "../../lib/contracts/data-losses";
 import { changesOf } from "./summary/changes";
 import type { Answers } from "./summary/declarations";
 import { askMasters } from "./summary/masters";
 import { stoppedBy } from "./summary/tasks";
-
-/** The same as `IMAGE_VOLUMES_PATH` and `MOUNTS_VARIABLE` of the library. */
-const [IMAGE_VOLUMES, MOUNTS] = ["/.image-volumes", "CDKTF_MESOS_MOUNTS"];
 
 /** @throws Error with the ways to go on, if the plan has a loss to which the user has not agreed */
 export async function refuseLostData(planned: PlannedStack): Promise<void> {
@@ -86,9 +83,9 @@ function liveData(
     const volume = one.host_path?.split("/").at(-2);
     return volume === undefined ? [] : [{ path, kind: "volume", volume, folder, isReadOnly: mode === "RO" }];
   });
-  const store = mounts.find(({ path }) => path === IMAGE_VOLUMES);
+  const store = mounts.find(({ path }) => path === IMAGE_VOLUMES_PATH);
   const alike = now === undefined ? all.filter(() => store !== undefined) : [now];
-  const steps = command?.environment?.variables.find(({ name }) => name === MOUNTS)?.value?.split("\n") ?? [];
+  const steps = command?.environment?.variables.find(({ name }) => name === MOUNTS_VARIABLE)?.value?.split("\n") ?? [];
   const others = [...steps.flatMap((line) => line.split("\t")[3] ?? []), ...(now?.otherPaths ?? [])];
   return {
     task,

@@ -1,4 +1,4 @@
-import { withoutEscapes } from "../terminal/printable";
+import { withoutEscapes } from "../../lib/contracts/escapes";
 import type { Step } from "./parse-guide";
 
 /** Result of a step. */

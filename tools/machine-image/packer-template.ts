@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { NODE_ENV_PATH } from "../../lib/contracts/file-paths";
 import { listOf, resourcesOf, type Template } from "../stacks/template";
 import { userDataFiles } from "../stacks/user-data";
 
@@ -85,7 +86,7 @@ export function imageParts(template: Template, name: string, place: ImagePlace):
 function masterOf(template: Template): { readonly ami: string; readonly userData: Buffer } {
   for (const { args } of resourcesOf(template, "aws_instance")) {
     const [text] = /[A-Za-z0-9+/=]{200,}/.exec(String(args.user_data_base64)) ?? [""];
-    const settings = userDataFiles(text).find(({ path }) => path === "/etc/cdktf-mesos/node.env");
+    const settings = userDataFiles(text).find(({ path }) => path === NODE_ENV_PATH);
     if (settings?.content.includes('NODE_ROLE="master"') === true)
       return { ami: String(args.ami), userData: Buffer.from(text, "base64") };
   }

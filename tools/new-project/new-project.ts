@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { isStray } from "../system/stray-files";
+import { isStray } from "../../lib/contracts/stray-files";
 import { shellWord } from "../terminal/shell-word";
 import { timedLine } from "../terminal/timed-line";
 import type { ClusterPlan } from "./cluster-plan";

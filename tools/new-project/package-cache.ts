@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { gunzipSync } from "node:zlib";
 import { cacheFolder } from "../system/programs";
-import { isStray } from "../system/stray-files";
+import { isStray } from "../../lib/contracts/stray-files";
 
 /** Number of tarballs that are kept. Each has about 3 MB. */
 const KEPT = 10;

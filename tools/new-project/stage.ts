@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { isStray } from "../system/stray-files";
+import { isStray } from "../../lib/contracts/stray-files";
 import { readJson, type Versions, writeJson } from "./json-file";
 import { type ImportRoutes, stageReleasedPaths } from "./released-paths";
 import { forwardModules, importLibraryByName, LIBRARY_AS_PEER } from "./tools-package";

@@ -4,7 +4,7 @@
  */
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { isStray } from "../system/stray-files";
+import { isStray } from "../../lib/contracts/stray-files";
 import { type Backend, backendOf, localStateFiles, movedState } from "./backend";
 import { BACKEND_RECORD, dataFolder } from "./data-folder";
 import { manifestFile, readManifest } from "./manifest";

@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { isStray } from "../system/stray-files";
+import { isStray } from "../../lib/contracts/stray-files";
 
 /** Names of the files with variables that `cdktf` gives Terraform by itself, in its order. */
 const NAMES = [

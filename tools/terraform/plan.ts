@@ -1,3 +1,5 @@
+import { RUNS_TASKS_TAG } from "../../lib/contracts/aws-tags";
+
 /** The parts that we read of the output of `terraform show -json PLAN`. */
 export interface Plan {
   readonly format_version?: string;
@@ -66,12 +68,9 @@ export interface ResourceChange {
 /** Attributes of a resource. */
 export type Values = Readonly<Record<string, unknown>>;
 
-/** Tag of every resource of a cluster, with the cluster's name. */
-export const CLUSTER_TAG = "cdktf-mesos:cluster";
-
-/** Whether an instance is a master that is an agent too, by the tag of `lib/mesos/cluster/live-cluster-rules/kept-machine-roles.ts`. */
+/** Whether an instance is a master that is an agent too. */
 export function isCombined({ tags }: Values): boolean {
-  return tagOf({ tags }, "cdktf-mesos:runs-tasks") !== undefined;
+  return tagOf({ tags }, RUNS_TASKS_TAG) !== undefined;
 }
 
 /** A tag of a resource, also one that the provider gives to all resources. */

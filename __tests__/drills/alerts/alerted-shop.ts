@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
-import { PAGE_TASK, STANDBY_TASK } from "../../../lib/monitoring/names";
+import { PAGE_TASK, STANDBY_TASK } from "../../../lib/contracts/monitoring-names";
 import type { Lab, LabMachine } from "../../../tools/simulation/lab";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { WEB_ADDRESS } from "../../../tools/simulation/lab/vpc-services";

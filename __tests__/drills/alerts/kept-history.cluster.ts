@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { AGENT_TASK, PAGE_TASK } from "../../../lib/monitoring/names";
+import { AGENT_TASK, PAGE_TASK } from "../../../lib/contracts/monitoring-names";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { within } from "../../../tools/simulation/lab/within";

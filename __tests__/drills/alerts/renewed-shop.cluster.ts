@@ -1,4 +1,4 @@
-import { PAGE_TASK } from "../../../lib/monitoring/names";
+import { PAGE_TASK } from "../../../lib/contracts/monitoring-names";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { changeContext } from "../edit-project";
 import { describeCluster } from "../harness";

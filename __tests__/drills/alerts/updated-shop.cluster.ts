@@ -1,4 +1,4 @@
-import { ALERTS_TASK, PAGE_TASK } from "../../../lib/monitoring/names";
+import { ALERTS_TASK, PAGE_TASK } from "../../../lib/contracts/monitoring-names";
 import { SOCK_SHOP_SERVICES } from "../../../lib/sock-shop/services";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { declareServices } from "../../../development/package/declare-services";

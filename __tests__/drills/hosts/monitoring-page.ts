@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
+import { HISTORY_VOLUME } from "../../../lib/contracts/monitoring-names";
 import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
-import { HISTORY_VOLUME } from "../../../lib/monitoring/history";
 import { SOCK_SHOP_CHARTS } from "../../../lib/sock-shop/charts";
 import type { Lab } from "../../../tools/simulation/lab";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";

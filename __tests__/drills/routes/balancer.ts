@@ -1,5 +1,5 @@
 import type * as net from "node:net";
-import { ROUTER_HEALTH_PATH } from "../../../lib/mesos/access/routes/routers";
+import { ROUTER_HEALTH_PATH } from "../../../lib/contracts/router";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { request } from "./request";
 

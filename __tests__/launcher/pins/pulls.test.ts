@@ -2,7 +2,7 @@ import { readService } from "../../../launcher/model/declared";
 import { currentOf } from "../../../launcher/pins/current";
 import { readHistory } from "../../../launcher/pins/history";
 import { digestOf, writePin } from "../../../launcher/pins/pins";
-import { pinWord } from "../../../tools/cluster-client/pins";
+import { pinWord } from "../../../lib/contracts/pin-format";
 import { Master, uploaded, UPLOADS } from "../services/master";
 
 const TAG = "postgres:17";

@@ -1,4 +1,4 @@
-import type { Haste, Launcher } from "../../../launcher/daemon/part";
+import type { PollIntervals, Launcher } from "../../../launcher/daemon/part";
 import { Broadcast } from "../../../launcher/feed/broadcast";
 import type { Service } from "../../../launcher/model/declared";
 import { viewOf } from "../../../launcher/model/view";
@@ -14,12 +14,12 @@ const ROUTES = "web {}";
 describe("the publishing of routes", () => {
   let host: RoutedHost;
   /** Lets a second pass, and has the part take a step with a new view, and others if it asks for them. */
-  let step: () => Promise<Haste | undefined>;
+  let step: () => Promise<PollIntervals | undefined>;
   /** Has the launcher want a definition with this hash for the replica `web-1`. */
   let deploy: (hash: string) => void;
 
   function start(): void {
-    let haste: Haste | undefined;
+    let intervals: PollIntervals | undefined;
     const services = new Map<string, Service>();
     const launcher = {
       host,
@@ -35,7 +35,7 @@ describe("the publishing of routes", () => {
         () => undefined,
       ),
     );
-    const run = () => (haste = part.step());
+    const run = () => (intervals = part.step());
     deploy = (hash) => {
       services.set("web", { wanted: [{ replica: "web-1", hash }] } as unknown as Service);
       part.reload?.("web");
@@ -45,7 +45,7 @@ describe("the publishing of routes", () => {
       launcher.view = viewOf(host.state, host.clock.now());
       run();
       await host.clock.pass(0);
-      return haste;
+      return intervals;
     };
   }
 

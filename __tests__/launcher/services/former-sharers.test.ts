@@ -41,7 +41,7 @@ function obstacleBeside(other: string): Promise<string | undefined> {
   if (task === undefined) throw new Error("web is not installed");
   const use = readVolumeUse(master, "web", readDefinition(master, task.id) as TaskInfo);
   expect([...use.keys()]).toEqual([VOLUME]);
-  return volumesObstacle(master, viewOf(master.state, 0), task, use);
+  return volumesObstacle(master, viewOf(master.state, 0), task, use).then((found) => found?.why);
 }
 
 describe("an update takes the volume from web, which shared it with db", () => {

@@ -152,7 +152,7 @@ describe("the replica web-1", () => {
       viewOf(masterState([frameworkJson("F", listed)], { slaves }), 0),
       task("web-1"),
       use,
-    );
+    ).then((found) => found?.why);
   }
 
   // prettier-ignore

@@ -5,7 +5,7 @@ import { askReplicas } from "../../../tools/cluster-client/replicas";
 import { startVolumeData, switchData } from "../../../tools/cluster-client/volumes/volume-data";
 import { pause } from "../../../tools/cluster-client/volumes/volume-users";
 import { command } from "../../../tools/commands/move-data";
-import type { DataLoss } from "../../../tools/deploy/data-losses";
+import type { DataLoss } from "../../../lib/contracts/data-losses";
 import { dataRecords, lostData } from "../../../tools/deploy/kept-data";
 import { applyKeepingMachines } from "../../../tools/deploy/machines/machine-stack";
 import { readStack, stackNames } from "../../../tools/stacks/stack-files";

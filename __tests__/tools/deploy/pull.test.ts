@@ -1,6 +1,6 @@
+import type { ListedPin } from "../../../lib/contracts/pin-format";
 import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
 import { chooseVersion } from "../../../tools/cluster-client/image-versions";
-import type { ListedPin } from "../../../tools/cluster-client/pins";
 import { chooseImages } from "../../../tools/cluster-client/tag-versions";
 import { newDigests, taggedTasks } from "../../../tools/deploy/pull/new-digests";
 import { type Found, manifestUrl } from "../../../tools/deploy/pull/registries";

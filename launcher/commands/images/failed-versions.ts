@@ -7,7 +7,7 @@
  */
 import { readDefinition, readService, type Service } from "../../model/declared";
 import { imageOf, type TaskInfo } from "../../model/definition";
-import { isFolderImage } from "../../pins/format";
+import { isFolderImage } from "../../../lib/contracts/pin-format";
 import type { Host } from "../../system/ports";
 import { holding } from "../command";
 import { readPrevious } from "../services/previous";

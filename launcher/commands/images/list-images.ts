@@ -1,4 +1,4 @@
-import { isFolderImage } from "../../pins/format";
+import { isFolderImage } from "../../../lib/contracts/pin-format";
 import { readDefinition, readServices } from "../../model/declared";
 import { imageOf, labelOf, type TaskInfo } from "../../model/definition";
 import type { Host } from "../../system/ports";

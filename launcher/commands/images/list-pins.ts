@@ -1,4 +1,4 @@
-import { pinWord } from "../../pins/format";
+import { type ListedPin, pinWord } from "../../../lib/contracts/pin-format";
 import { jobNames } from "../../jobs/job-files";
 import { readServices, type Service } from "../../model/declared";
 import { groupBy, type Task, type View } from "../../model/view";
@@ -21,7 +21,7 @@ export const currentPin: Command = {
   },
 };
 
-/** Prints the services and jobs whose image is a tag, as a JSON array of `ListedPin` in `tools/cluster-client/pins.ts`. */
+/** Prints the services and jobs whose image is a tag, as a JSON array. */
 export const listPins: Command = {
   usage: "",
   accepts: () => true,
@@ -29,7 +29,7 @@ export const listPins: Command = {
     const services = readServices(context);
     const view = await context.launcher.view(context.periods.VIEW_SEC);
     const tasks = groupBy(view.tasks, ({ service }) => service);
-    const listed: object[] = [];
+    const listed: ListedPin[] = [];
     for (const name of [...services.keys(), ...jobNames(context)]) {
       const service = services.get(name);
       const current = currentOf(context, name, service);

@@ -1,6 +1,6 @@
 import { readService, readServices } from "../../model/declared";
 import { imageOf } from "../../model/definition";
-import { isFolderImage } from "../../pins/format";
+import { isFolderImage } from "../../../lib/contracts/pin-format";
 import type { Host } from "../../system/ports";
 import { type Command, requireName } from "../command";
 import { isTime } from "../jobs/planned";

@@ -1,4 +1,4 @@
-import { isFolderImage } from "../../pins/format";
+import { isFolderImage } from "../../../lib/contracts/pin-format";
 import { readDefinition, readService } from "../../model/declared";
 import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
 import { currentOf } from "../../pins/current";

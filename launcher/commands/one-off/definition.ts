@@ -1,5 +1,5 @@
 /** Derives the definition of a one-off task from that of its service. */
-import type { OneOffRequest } from "../../../lib/contracts/one-off-format";
+import { ONE_OFF_NAME, type OneOffRequest } from "../../../lib/contracts/one-off-format";
 import {
   ALIAS_NETWORK_NAME,
   type CommandInfo,
@@ -15,9 +15,6 @@ import {
   volumeResources,
 } from "../../model/definition";
 import { isOfVolume } from "../../model/volume-use";
-
-/** Its name in DNS, and its host name. With those of the service, it would get requests, and take the service's name for itself. */
-const NAME = "cdktf-mesos-run";
 
 /** It reserves the least that Mesos offers, so that it fits into a full cluster, and leaves a crashing service its room. */
 const RESERVED = { cpus: 0.01, mem: 32 };
@@ -69,7 +66,7 @@ export function oneOffDefinition(service: TaskInfo, request: OneOffRequest, plan
     is_bind: request.user === undefined ? mount.is_bind : undefined,
   }));
   return {
-    name: NAME,
+    name: ONE_OFF_NAME,
     task_id: { value: plan.id },
     agent_id: { value: "" },
     resources: [
@@ -89,11 +86,11 @@ export function oneOffDefinition(service: TaskInfo, request: OneOffRequest, plan
       CDKTF_MESOS_HEALTH_CHECK: undefined,
       [COMPLETE_VARIABLE]: undefined,
     }),
-    container: { ...container, hostname: NAME, network_infos: [networkOf(service)], volumes },
+    container: { ...container, hostname: ONE_OFF_NAME, network_infos: [networkOf(service)], volumes },
     max_completion_time:
       request.timeLimit === undefined ? undefined : { nanoseconds: request.timeLimit * 1e9 },
     labels: { labels: [] },
-    discovery: { visibility: "CLUSTER", name: NAME },
+    discovery: { visibility: "CLUSTER", name: ONE_OFF_NAME },
   };
 }
 

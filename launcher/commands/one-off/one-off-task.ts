@@ -47,7 +47,7 @@ export const oneOffTask: Command = {
     const isAlone = mayBeAlone && obstacle === undefined;
     const readOnly = isAlone || request.writeVolumes === true ? [] : exclusive;
     // An agent lists the task that has filled them until it has deleted its image, which is slow under load.
-    const mayWait = when === "soon" || obstacle?.includes(`.alone.${FILL}`);
+    const mayWait = when === "soon" || obstacle?.heldBy?.includes(`.alone.${FILL}`);
     if (obstacle !== undefined && readOnly.length > 0 && mayWait) throw new Failure("", BUSY);
     if (request.fill === "check" && mayBeUnfilled && use.size > 0 && obstacle === undefined)
       throw new Failure("", UNFILLED);

@@ -1,9 +1,8 @@
 /** Decides when a service counts as started. */
+import { NOT_RUNNING } from "../../../lib/contracts/script-lines";
 import type { Wanted } from "../../model/declared";
 import type { Periods } from "../../model/periods";
 import { groupBy, isSettled, type Task, type View } from "../../model/view";
-
-export const NOT_RUNNING = "is not running";
 
 /** The difference between the tasks of a service and the wanted ones. */
 export interface Progress {

@@ -1,3 +1,4 @@
+import type { Scale } from "../../../lib/contracts/scale-format";
 import { type Attempt, attemptsIn } from "../../model/attempts";
 import {
   hasCompleted,
@@ -12,7 +13,6 @@ import {
 import { followedBy, imageOf, labelOf } from "../../model/definition";
 import type { MasterState } from "../../model/mesos-json";
 import { readRecord, type TaskRecord } from "../../model/record";
-import type { Scale } from "../../model/scale";
 import { groupBy, type View, viewOf } from "../../model/view";
 import { type ListedMount, listedMounts } from "../../model/volume-use";
 import { type Policy, readPolicy } from "../../protection/policies";

@@ -1,3 +1,4 @@
+import { NOT_RUNNING, QUEUED } from "../../../lib/contracts/script-lines";
 import { runsElsewhere } from "../../completions/rules";
 import { readCompletion } from "../../model/completion";
 import { readDefinition, readService, type Wanted } from "../../model/declared";
@@ -17,11 +18,10 @@ import { awaitRoutes } from "../routes/await-routes";
 import { takeRestartMark } from "../services/restart-mark";
 import { requireCurrent } from "../services/service-files";
 import { isHopeless } from "./crash-loop";
-import { NOT_RUNNING, type Progress, progressOf, Stability } from "./progress";
+import { type Progress, progressOf, Stability } from "./progress";
 import { lastEnd, refusalOfImage, reportOn } from "./report";
 
 const COMPLETED = "has completed: it exited with 0, and does not start again";
-const QUEUED = "waits for its turn";
 
 /**
  * The polling interval, and the maximum age of a view. A deploy waits for many services at once. Until all replicas are healthy, a late

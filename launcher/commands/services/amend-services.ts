@@ -1,3 +1,4 @@
+import { type Amendment, isObject } from "../../../lib/contracts/amendment-format";
 import {
   ADDRESSES_ASSET,
   assignmentsFile,
@@ -17,7 +18,7 @@ import { ownsAs } from "../change-of-kind";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { type DeployOptions, deployOptions, withoutOptions } from "../deploy-options";
 import { type Claim, readClaims, withClaim, writeClaims } from "../owners";
-import { amended, type Amendment, amendmentText, isObject, parseAmendment } from "./amendments";
+import { amended, amendmentText, parseAmendment } from "./amendments";
 import { definitionFile } from "./service-files";
 import { kindOf } from "./stop-service";
 

@@ -1,3 +1,4 @@
+import type { Amendment } from "../../../lib/contracts/amendment-format";
 import { inUse, readService, type Service } from "../../model/declared";
 import { parseJson, LABELS, type TaskInfo, volumeResources } from "../../model/definition";
 import { asksForLatest, runsAs } from "../../model/docker-rules";
@@ -17,7 +18,7 @@ import { noteVersion } from "../images/versions";
 import { takeOver } from "../owners";
 import { claimUpload, installFiles, pipedUpload, sha256, type Upload, withSecrets } from "../upload";
 import { dropAmendment } from "./amend-services";
-import { amended, type Amendment, amendmentText, parseAmendment } from "./amendments";
+import { amended, amendmentText, parseAmendment } from "./amendments";
 import { keepPrevious, readPrevious } from "./previous";
 import { askForRuns, ranAsRoot, type Runs } from "../../legacy/root-tasks";
 import { pausedFile, unstartedFile } from "./service-files";

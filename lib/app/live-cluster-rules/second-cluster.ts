@@ -1,8 +1,8 @@
 import type { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
+import { CLUSTER_TAG } from "../../contracts/aws-tags";
 import { namesakes } from "../../mesos/cluster/live-cluster-rules/same-name";
 import { waitFor } from "../../mesos/ssh/private-key";
-import { CLUSTER_TAG } from "../../private/tags";
 import { TerraformData } from "../../private/terraform-data";
 import { SETTINGS_RECORD } from "./deployed-settings";
 import type { Settings } from "../settings/settings";

@@ -2,7 +2,7 @@ import { AutoscalingGroup as AwsAutoscalingGroup } from "@cdktf/provider-aws/lib
 import { LaunchTemplate as AwsLaunchTemplate } from "@cdktf/provider-aws/lib/launch-template";
 import { Aspects } from "cdktf";
 import type { IConstruct } from "constructs";
-import { CLUSTER_TAG } from "../../private/tags";
+import { CLUSTER_TAG } from "../../contracts/aws-tags";
 import { settingEnvName } from "./schema";
 
 /**

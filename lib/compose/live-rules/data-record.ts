@@ -11,7 +11,7 @@ import {
   RECORD_KEY,
   recordedServices,
   type ServiceData,
-} from "./data-losses";
+} from "../../contracts/data-losses";
 
 const ID = "ComposeData";
 

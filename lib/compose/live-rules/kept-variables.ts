@@ -3,7 +3,7 @@ import { sha256 } from "../../private/hash";
 import { TerraformData } from "../../private/terraform-data";
 import { terraformLiteral } from "../../private/terraform-literal";
 import type { VariableUse } from "../reading/used-variables";
-import { missingVariablesText } from "./data-losses";
+import { missingVariablesText } from "../../contracts/data-losses";
 
 /**
  * Records which variables of an application have values, and stops a plan that lacks one of them. Terraform keeps the old entry of each missing variable,

@@ -6,7 +6,7 @@ import type { PlannedMount } from "../planning/mounts";
 import type { PlannedService } from "../planning/plan";
 import { find, membersOf } from "../reading/tree";
 import type { VariableUse } from "../reading/used-variables";
-import type { DataMount, ServiceData } from "./data-losses";
+import type { DataMount, ServiceData } from "../../contracts/data-losses";
 
 /** The entry of a service in the `DataRecord`. */
 export function serviceData(

@@ -3,6 +3,7 @@ import * as fs from "node:fs";
 import { homedir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
+import { SECRETS_FOLDER } from "../../contracts/file-paths";
 import { secretRules, withoutPlans } from "../../mesos/workloads/images/secret-files";
 import {
   exceedsLimits,
@@ -13,7 +14,7 @@ import {
 import { statsOf } from "../../private/file-stats";
 
 const WITHHELD = [
-  ".cluster-secrets",
+  SECRETS_FOLDER,
   ".git",
   "cdktf.out",
   ".terraform",

@@ -1,13 +1,11 @@
 /** Reads the values that all proxies have. Each function throws a `Refusal` for one that a route cannot take. */
 import { isIPv6 } from "node:net";
+import { HTPASSWD_LINE } from "../../contracts/router";
 import { brokenRule } from "../../mesos/workloads/task-properties/route-checks";
 import { cidrContains, cidrSize, formatCidr, parseCidr } from "../../network/cidr";
 import { formatIpv6Prefix, ipv6Prefix } from "../../network/ipv6";
 import { OWN_ROUTES, Refusal, type Setting } from "./settings";
 
-/** The same as `is_user` in the router's `extended.jq`. A higher cost of bcrypt would stall HAProxy. */
-const HTPASSWD_LINE =
-  /^[!-9;-~]{1,64}:(?:\$(?:apr1|1)\$[./A-Za-z\d]{1,8}\$[./A-Za-z\d]{22}|\$2[aby]\$(?:0[4-9]|1[0-2])\$[./A-Za-z\d]{53}|\$[56]\$[./A-Za-z\d]{1,16}\$[./A-Za-z\d]{43,86}|\{SHA\}[+/A-Za-z\d]{27}=)$/;
 const MOST_USERS = 100;
 const MOST_NETWORKS = 1000;
 

@@ -5,17 +5,12 @@
  * of variables, and saving a secret changes no live cluster. The checksum has 32 bits of the hash of 256 random ones, and reveals nothing.
  */
 import { dependable, TerraformLocal, TerraformStack, TerraformVariable } from "cdktf";
+import { CHECKSUMS, SECRETS } from "../../contracts/terraform-names";
 import type { TerraformData } from "../../private/terraform-data";
-
-/** Variable with the secrets, each of 64 hexadecimal digits. */
-export const SECRETS = "mesos_cluster_secrets";
 
 /** The first fix for a missing secret, if the masters keep it. */
 export const FETCH_ADVICE =
   "Run npx cdktf-mesos deploy, which fetches the secret from the masters. If they do not have it: ";
-
-/** Variable with words `CLUSTER:CHECKSUM`. A record takes the last one of its cluster when it is created. */
-const CHECKSUMS = "mesos_cluster_checksums";
 
 /**
  * Terraform expression for the secret that `change-passwords` has given a cluster; empty if it has given none. A plan without that

@@ -1,6 +1,3 @@
-/** Path of the file that passes settings to all scripts on a node. */
-export const NODE_ENV_PATH = "/etc/cdktf-mesos/node.env";
-
 const KEY = /^[A-Z][A-Z0-9_]*$/;
 
 /** Characters that bash and systemd read alike inside double quotes. */

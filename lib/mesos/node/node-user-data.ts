@@ -1,5 +1,6 @@
+import { NODE_ENV_PATH } from "../../contracts/file-paths";
 import { type CloudConfig, type MachineFile } from "../../machine/cloud-config";
-import { NODE_ENV_PATH, nodeEnv } from "./node-env";
+import { nodeEnv } from "./node-env";
 import { sha256 } from "../../private/hash";
 import { isBootFile, lean, nodeFiles } from "./node-files";
 import { listOfRoles, type NodeRoles } from "./node-roles";

@@ -1,14 +1,9 @@
 import { Fn, type LocalExecProvisioner, Token } from "cdktf";
 import type { Construct } from "constructs";
+import { HOST_KEYS_FOLDER } from "../../contracts/file-paths";
 import { hasOwnLogin, instanceIdOf, type MesosHost, nameOf } from "./mesos-host";
 import { localScript } from "./local-scripts";
 import type { ResolvedSshAccess } from "./ssh-access";
-
-/**
- * Directory of the recorded host keys on the machine that runs Terraform, the same as in `host-keys.sh`. Each machine
- * has its own file there, because Terraform 1.13 and newer refuse a file that changes after they have read it.
- */
-const RECORDS = "~/.cdktf-mesos/known_hosts.d";
 
 /** A public key without a known private key: its 32 bytes are the SHA-256 of "nobody". Hosts have no keys of this type. */
 const NOBODY =
@@ -103,10 +98,10 @@ export function sshEnvironment(
 export function knownHosts(machine: MesosHost, ssh: ResolvedSshAccess): string {
   const { bastionHost, bastionPort } = ssh;
   const { port = ssh.port } = machine;
-  const own = recordedLines(Fn.format(`${RECORDS}/%s`, [recordName(machine)]), machine.host, port);
+  const own = recordedLines(Fn.format(`~/${HOST_KEYS_FOLDER}/%s`, [recordName(machine)]), machine.host, port);
   if (bastionHost === undefined) return NOBODY + own;
   // The port is part of the name, because each forwarded port of `localhost` may lead to another bastion.
-  const record = Fn.format(`${RECORDS}/%s:%s`, [bastionHost, bastionPort]);
+  const record = Fn.format(`~/${HOST_KEYS_FOLDER}/%s:%s`, [bastionHost, bastionPort]);
   return NOBODY + own + recordedLines(record, bastionHost, bastionPort);
 }
 

@@ -8,6 +8,7 @@ import {
   TerraformStack,
 } from "cdktf";
 import type { Construct } from "constructs";
+import { PUBLIC_KEYS_FOLDER } from "../../contracts/file-paths";
 import { givenDependencies } from "../../private/own-dependencies";
 import { TerraformData } from "../../private/terraform-data";
 import { localScript } from "./local-scripts";
@@ -55,7 +56,7 @@ export function needsAgent(files: readonly string[]): IResolvable {
 
 /** Path of the public key that Terraform offers first among those of an agent. `agent-key.sh` writes the file. */
 export function agentIdentity(file: string): string {
-  return Fn.pathexpand(Fn.format("~/.cdktf-mesos/public-keys/%s.pub", [Fn.replace(file, "/", "+")]));
+  return Fn.pathexpand(Fn.format(`~/${PUBLIC_KEYS_FOLDER}/%s.pub`, [Fn.replace(file, "/", "+")]));
 }
 
 function readableKey(file: string): string {

@@ -1,4 +1,4 @@
-import { MASTERS_JOB } from "../names";
+import { MASTERS_JOB } from "../../contracts/monitoring-names";
 import { type Alert, COMMAND, lookUp, WHO } from "./alert";
 import { relabel } from "./promql";
 

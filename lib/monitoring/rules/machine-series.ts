@@ -1,4 +1,4 @@
-import { AGENT_TASK, MASTERS_JOB } from "../names";
+import { AGENT_TASK, MASTERS_JOB } from "../../contracts/monitoring-names";
 import { held, type Recording, relabel, since } from "./promql";
 
 const DECLARED = `task:copies:declared{task='${AGENT_TASK}'}`;

@@ -1,10 +1,8 @@
-import { ALERTS_TASK, HEARTBEAT } from "../names";
+import { CERTIFICATE_DAYS } from "../../contracts/router";
+import { ALERTS_TASK, HEARTBEAT } from "../../contracts/monitoring-names";
 import { type Alert, COMMAND, WHO } from "./alert";
 import { fillsUp, NO_LEADER } from "./machine-alerts";
 import { relabel } from "./promql";
-
-/** Days before the end of a certificate from which it is reported, the same as in `cdktf-mesos status`. */
-const CERTIFICATE_DAYS = 14;
 
 /** Messages that Alertmanager has given up, by channel. Before version 0.27, it only knows their kind. */
 const FAILED_MESSAGES = `sum by (channel) (${relabel(

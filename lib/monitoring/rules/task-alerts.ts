@@ -1,4 +1,4 @@
-import { AGENT_TASK, MASTERS_JOB } from "../names";
+import { AGENT_TASK, MASTERS_JOB } from "../../contracts/monitoring-names";
 import { type Alert, COMMAND, lookUp, WHO } from "./alert";
 import { AGENT_AWAY, NO_LEADER } from "./machine-alerts";
 import { relabel } from "./promql";

@@ -1,3 +1,4 @@
+import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import type { DeployedCluster } from "../deployed-cluster";
 import { LAUNCHER_DIRECTORY } from "../launcher-directory";
 import { onEach } from "../ssh/run";
@@ -12,9 +13,7 @@ export interface HostAnswer {
   readonly hasLauncher?: boolean;
 }
 
-const SETTINGS = "/etc/cdktf-mesos/node.env";
-
-const COMMAND = `if [ -d ${LAUNCHER_DIRECTORY} ]; then echo launcher; fi; if [ -e ${SETTINGS} ]; then grep ^CLUSTER_NAME= ${SETTINGS}; fi`;
+const COMMAND = `if [ -d ${LAUNCHER_DIRECTORY} ]; then echo launcher; fi; if [ -e ${NODE_ENV_PATH} ]; then grep ^CLUSTER_NAME= ${NODE_ENV_PATH}; fi`;
 
 /** Asks hosts whether they are nodes of the cluster. It changes nothing there. */
 export async function askHostKinds(
@@ -23,7 +22,7 @@ export async function askHostKinds(
 ): Promise<HostAnswer[]> {
   return (await onEach(cluster, hosts, COMMAND)).map(({ host, status, stdout, stderr }) => {
     if (status !== 0)
-      return { host, kind: "unreachable", detail: stderr.split("\n").at(-1) || `${SETTINGS} is damaged` };
+      return { host, kind: "unreachable", detail: stderr.split("\n").at(-1) || `${NODE_ENV_PATH} is damaged` };
     const name = /^CLUSTER_NAME="(.*)"$/m.exec(stdout)?.[1];
     if (name === undefined) return { host, kind: "blank", detail: "" };
     const kind = name === cluster.name ? "node" : "foreign";

@@ -1,12 +1,6 @@
+import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
 import { userDataContent } from "../../stacks/user-data";
-import {
-  CLUSTER_TAG,
-  isCombined,
-  type Plan,
-  type ResourceChange,
-  tagOf,
-  type Values,
-} from "../../terraform/plan";
+import { isCombined, type Plan, type ResourceChange, tagOf, type Values } from "../../terraform/plan";
 
 /** A machine of a stack. */
 export interface NamedMachine {

@@ -1,10 +1,8 @@
+import { ALERTS_TASK } from "../../../lib/contracts/monitoring-names";
 import { COMMAND } from "../../terminal/command-name";
 import type { DeployedCluster } from "../deployed-cluster";
 import { firstToAnswer } from "../ssh/run";
 import { type AskService, serviceThrough } from "./ask-service";
-
-/** The task that sends the messages, the same as in `lib/monitoring/names.ts`. */
-export const ALERTS_TASK = "monitoring-alerts";
 
 /** Alerts that are no problems: the one that always fires, and that of `alerts --test`. */
 export const [HEARTBEAT, TEST] = ["Heartbeat", "Test"];

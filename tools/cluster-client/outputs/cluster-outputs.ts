@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { isClusterOutput } from "../../../lib/contracts/terraform-names";
 import type { Bastion } from "../ssh/bastion";
 
 /** The outputs of a stack, as `terraform output -json` prints them, or as its configuration declares them. */
@@ -59,12 +60,10 @@ const DECLARED_URLS = "shop_urls";
 /** All outputs of such a program that are for commands and scripts, and not for people. */
 export const DESCRIBING_OUTPUTS: readonly string[] = [...DECLARED, DECLARED_URLS, "master_addresses", "ssh"];
 
-const OWN = /^mesos_cluster_.+_[0-9a-f]{8}$/;
-
 /** The outputs that clusters have written. */
 export function ownOutputs(outputs: StackOutputs): ClusterOutput[] {
   return Object.entries(outputs).flatMap(([name, { value }]) =>
-    OWN.test(name) ? (value as ClusterOutput) : [],
+    isClusterOutput(name) ? (value as ClusterOutput) : [],
   );
 }
 

@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { VOLUMES_OUTPUT } from "../../../lib/contracts/terraform-names";
 import { DEFAULT_WORKSPACE } from "../../stacks/backend";
 import { selectedWorkspace } from "../../stacks/data-folder";
 import { stackFolder } from "../../stacks/stack-files";
@@ -21,7 +22,7 @@ export function withHomeOutputs(
   try {
     const [now, all] = readHome(resolve(project, home.project), home);
     const { masters, agents, node_addresses, urls } = now;
-    const volumes = Object.entries(all).filter(([name]) => name === `mesos_volumes_${now.name}`);
+    const volumes = Object.entries(all).filter(([name]) => name === `${VOLUMES_OUTPUT}${now.name}`);
     return [
       // machines are renewed in the other project, which reports the outdated ones
       {

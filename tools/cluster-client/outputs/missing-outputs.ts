@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { hasStack, readStack, stackFolder, stackNames } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
+import { NotDeployed } from "../not-deployed";
 import { hasDeclared, ownOutputs } from "./cluster-outputs";
 
 /** How `terraform output` ended in the folder of a stack without the required outputs. */
@@ -32,9 +33,9 @@ export function missingOutputs(project: string, stack: string, read: FailedRead)
   const why =
     configuration === undefined ? notSynthesized(project) : status === 0 ? "no outputs" : reason(printed);
   const fix = fixFor(project, stack, configuration, read);
-  return new Error(
-    `the stack ${stack} must be deployed in ${JSON.stringify(project)}, got ${JSON.stringify(why)}; ${fix}`,
-  );
+  const message = `the stack ${stack} must be deployed in ${JSON.stringify(project)}, got ${JSON.stringify(why)}; ${fix}`;
+  const mayBeNew = configuration !== undefined && (status === 0 || lacksLocalState(folder, configuration));
+  return mayBeNew ? new NotDeployed(message) : new Error(message);
 }
 
 /**
@@ -54,13 +55,12 @@ function fixFor(
       ? 'the "app" of cdktf.json must declare a stack, and --skip-synth must not be set'
       : "go to the project's folder, which has a cdktf.json";
   }
-  const state = localState(configuration);
   // Without the state, a deploy to a new host of your own would start the site empty.
   const deploy =
     configuration["//"]?.mesos_copies === undefined
       ? "deploy it"
       : "deploy it if it is new. If you have lost its server, do not deploy, but run: npx cdktf-mesos recover";
-  if (state !== undefined && !existsSync(resolve(stackFolder(project, stack), state)))
+  if (lacksLocalState(stackFolder(project, stack), configuration))
     return `if it is deployed, go to the folder where that was done, because its state is there; otherwise ${deploy}`;
   if (status === 0) return deploy;
   if (/credential|ExpiredToken|AccessDenied/i.test(printed))
@@ -72,10 +72,10 @@ function notSynthesized(project: string): string {
   return stackNames(project).length > 0 ? "no stack of this name" : "no synthesized stacks";
 }
 
-/** Path of the file in which a stack keeps its state, relative to the stack's folder; undefined for another backend. */
-function localState({ terraform }: Template): string | undefined {
+/** Whether the stack in a folder keeps its state in a file, and that file is missing. */
+function lacksLocalState(folder: string, { terraform }: Template): boolean {
   const path = terraform?.backend?.local?.path;
-  return typeof path === "string" ? path : undefined;
+  return typeof path === "string" && !existsSync(resolve(folder, path));
 }
 
 /** The line that names the error in what Terraform printed. */

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { PUBLIC_KEYS_FOLDER } from "../../../lib/contracts/file-paths";
 import { holdKey, notHeld, ownPrompt } from "../../ssh-keys/hold-key";
 import { expandHome, needsAgent, readKey } from "../../ssh-keys/read-key";
 import type { HeldKey } from "../../ssh-keys/user-agents";
@@ -33,7 +34,7 @@ async function agentFor(file: string): Promise<KeyAgent | undefined> {
 
 function publicFile({ blob, line }: HeldKey): string {
   const file = expandHome(
-    `~/.cdktf-mesos/public-keys/${createHash("sha256").update(blob).digest("hex")}.pub`,
+    `~/${PUBLIC_KEYS_FOLDER}/${createHash("sha256").update(blob).digest("hex")}.pub`,
   );
   fs.mkdirSync(path.dirname(file), { recursive: true });
   fs.writeFileSync(`${file}.${process.pid}`, `${line}\n`);

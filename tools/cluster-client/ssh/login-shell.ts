@@ -1,3 +1,4 @@
+import { BEGIN_LINE } from "../../../lib/contracts/ssh-sessions";
 import { shellWord } from "../../terminal/shell-word";
 import { explainedRefusal } from "./changed-host-key";
 
@@ -7,12 +8,6 @@ export interface Run {
   readonly stdout: string;
   readonly stderr: string;
 }
-
-/**
- * First line that a command prints, the same as in `lib/mesos/ssh/local-scripts/lib/login-shell.sh`. The login shell may print
- * something before it, such as a greeting in .bashrc.
- */
-const BEGIN = "cdktf-mesos: begin\n";
 
 /** Exit code if ssh succeeded, but the command did not run. After a syntax error, fish 3.6 exits with 0. */
 const RAN_NOTHING = 254;
@@ -26,13 +21,13 @@ export function loginShellLine(command: string): string {
 
 /** Like `loginShellLine`, and marks where the command's output and errors begin, for `ownOutput`. */
 export function readableLine(command: string): string {
-  const begin = `echo '${BEGIN.trimEnd()}'`;
+  const begin = `echo '${BEGIN_LINE.trimEnd()}'`;
   return loginShellLine(`${begin}; ${begin} >&2; ${command}`);
 }
 
 /** Like `loginShellLine`, and marks where the output begins, for `ownBytes`. Errors go straight to the user. */
 export function outputLine(command: string): string {
-  return loginShellLine(`echo '${BEGIN.trimEnd()}'; ${command}`);
+  return loginShellLine(`echo '${BEGIN_LINE.trimEnd()}'; ${command}`);
 }
 
 /** Removes the output of the login shell from that of a `readableLine`. If the command did not run, the result is a failure. */
@@ -45,12 +40,12 @@ export function ownOutput({ status, stdout, stderr }: Run): Run {
 
 /** Whether a `readableLine` has started its command. */
 export function hasBegun({ stdout, stderr }: Run): boolean {
-  return stdout.includes(BEGIN) || stderr.includes(BEGIN);
+  return stdout.includes(BEGIN_LINE) || stderr.includes(BEGIN_LINE);
 }
 
 function afterBegin(text: string): string | undefined {
-  const at = text.indexOf(BEGIN);
-  return at < 0 ? undefined : text.slice(at + BEGIN.length);
+  const at = text.indexOf(BEGIN_LINE);
+  return at < 0 ? undefined : text.slice(at + BEGIN_LINE.length);
 }
 
 /** Removes the output of the login shell from the errors of a `readableLine`. */
@@ -72,9 +67,9 @@ export async function* ownBytes(output: AsyncIterable<Buffer>, ended: Promise<vo
       continue;
     }
     greeting = Buffer.concat([greeting, chunk]);
-    const at = greeting.indexOf(BEGIN);
+    const at = greeting.indexOf(BEGIN_LINE);
     if (at < 0) continue;
-    yield greeting.subarray(at + BEGIN.length);
+    yield greeting.subarray(at + BEGIN_LINE.length);
     greeting = undefined;
   }
   if (greeting === undefined) return;

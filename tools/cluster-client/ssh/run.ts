@@ -3,9 +3,11 @@ import { once } from "node:events";
 import * as fs from "node:fs";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
+import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import { COMMAND } from "../../terminal/command-name";
 import { shellWord } from "../../terminal/shell-word";
 import type { DeployedCluster } from "../deployed-cluster";
+import { NotDeployed } from "../not-deployed";
 import { endingErrors } from "./end-errors";
 import { hasBegun, ownOutput, readableLine, type Run } from "./login-shell";
 import { socketIn, stopSharing } from "./sharing";
@@ -115,20 +117,18 @@ export function onMaster(cluster: DeployedCluster, command: string): RemoteRun {
     if (run.status === 0) return run;
     errors.push(`${master}: ${run.stderr}`);
     if (run.status === SSH_COULD_NOT_CONNECT) continue;
-    if (/command not found|No such file/.test(run.stderr))
-      errors.push(
-        isBlank(cluster, master)
-          ? `it has none of the cluster's files; to set it up again, run: npx ${COMMAND} recover`
-          : "deploy the stack of the services first",
-      );
-    break;
+    if (!/command not found|No such file/.test(run.stderr)) break;
+    const fix = isBlank(cluster, master)
+      ? `it has none of the cluster's files; to set it up again, run: npx ${COMMAND} recover`
+      : "deploy the stack of the services first";
+    throw new NotDeployed(`no master could be queried: ${errors.join("; ")}; ${fix}`);
   }
   throw new Error(`no master could be queried: ${errors.join("; ")}`);
 }
 
 /** Only clusters that we have set up name the addresses of their nodes, and have this file. */
 export function isBlank(cluster: DeployedCluster, host: string): boolean {
-  const command = "[ -e /etc/cdktf-mesos/node.env ] || echo blank";
+  const command = `[ -e ${NODE_ENV_PATH} ] || echo blank`;
   return cluster.nodeAddresses !== undefined && runOn(cluster, host, command).stdout.includes("blank");
 }
 

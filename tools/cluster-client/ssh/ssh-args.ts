@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { HOST_KEYS_FOLDER } from "../../../lib/contracts/file-paths";
 import type { DeployedCluster } from "../deployed-cluster";
 import { proxyOption } from "./bastion";
 import { bastionLogin, type Login, machineLogin } from "./login";
@@ -55,9 +56,9 @@ function hostKeysOf({ record }: Login): string[] {
   return fs.existsSync(file) ? (fs.readFileSync(file, "utf8").match(/ AAAA\S+/g) ?? []) : [];
 }
 
-/** Folder of the recorded host keys, the same as in `lib/mesos/ssh/local-scripts/lib/host-keys.sh`. */
+/** Folder of the recorded host keys. */
 export function recordsFolder(): string {
-  return path.join(os.homedir(), ".cdktf-mesos/known_hosts.d");
+  return path.join(os.homedir(), HOST_KEYS_FOLDER);
 }
 
 function loginArgs(

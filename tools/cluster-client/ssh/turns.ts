@@ -1,8 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-
-/** Time between two connections to a machine that limits them, as in `lib/mesos/ssh/local-scripts/lib/turns.sh`. */
-const TURN_MS = 8_000;
+import { TURN_MS } from "../../../lib/contracts/ssh-sessions";
 
 /**
  * Waits for a turn to connect, if a deploy from this computer has noted that the machine limits connections, as by `ufw limit ssh`.

@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { SECRETS_FOLDER } from "../../../lib/contracts/file-paths";
 import { outputFolder } from "../../stacks/stack-files";
 import { progress } from "../../terminal/print";
 import { writePrivately } from "./local-copy";
@@ -58,7 +59,7 @@ function sha256(text: string): string {
 function secretsFolder(project: string): string {
   const output = outputFolder(project);
   const isInside = /^[./]+$/.test(path.relative(output, project));
-  return path.join(isInside ? project : path.dirname(output), ".cluster-secrets");
+  return path.join(isInside ? project : path.dirname(output), SECRETS_FOLDER);
 }
 
 function read(file: string): string {

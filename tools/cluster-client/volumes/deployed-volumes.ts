@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { UPLOAD_OUTPUT, VOLUME_SOURCES, VOLUMES_OUTPUT } from "../../../lib/contracts/terraform-names";
 import type { Plan } from "../../terraform/plan";
 
 /** A volume as the output of its stack lists it. */
@@ -37,14 +38,11 @@ interface WithVolumes {
   readonly volumes?: readonly DeployedVolume[];
 }
 
-/** Beginning of the output that lists the volumes of a cluster, the same as in `lib/mesos/workloads/volumes/volumes.ts`. */
-const OUTPUT = "mesos_volumes_";
-
 /** The volumes in the outputs of a stack. If several of its clusters have some, those of the one with these agents. */
 export function volumesIn(outputs: object, agents: readonly string[]): DeployedVolume[] {
   const clusters = Object.entries(outputs)
-    .filter(([key]) => key.startsWith(OUTPUT))
-    .map(([key, { value }]) => volumesOf(key.slice(OUTPUT.length), value));
+    .filter(([key]) => key.startsWith(VOLUMES_OUTPUT))
+    .map(([key, { value }]) => volumesOf(key.slice(VOLUMES_OUTPUT.length), value));
   return clusters
     .filter((volumes) => clusters.length === 1 || volumes.some(({ host }) => agents.includes(host)))
     .flat();
@@ -57,7 +55,7 @@ export function uploadsIn(
   stackFolder: string,
 ): Pick<DeployedVolume, "uploads"> {
   const uploads = Object.entries(outputs)
-    .filter(([key, { value }]) => key.startsWith("mesos_upload_") && value?.folder === folder)
+    .filter(([key, { value }]) => key.startsWith(UPLOAD_OUTPUT) && value?.folder === folder)
     .map(([, { value }]) => resolve(stackFolder, value.asset));
   return uploads.length === 0 ? {} : { uploads };
 }
@@ -98,7 +96,7 @@ export function removedVolumes({ resource_changes: changes = [] }: Plan): string
 }
 
 /**
- * Environment in which Terraform may give volumes another machine or disk. The variable is declared in `lib/mesos/workloads/volumes/cloud-volumes.ts`.
+ * Environment in which Terraform may give volumes another machine or disk.
  *
  * @param snapshot the data of a new disk
  */
@@ -113,5 +111,5 @@ export function allowingSources(
   const sources = Object.fromEntries(
     volumes.map(([{ cluster, name }, snapshot]) => [`${cluster}/${name}`, snapshot]),
   );
-  return { TF_VAR_mesos_volume_sources: JSON.stringify(sources) };
+  return { [`TF_VAR_${VOLUME_SOURCES}`]: JSON.stringify(sources) };
 }

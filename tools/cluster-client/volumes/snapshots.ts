@@ -1,11 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { CLUSTER_TAG, VOLUME_TAG } from "../../../lib/contracts/aws-tags";
 import { progress } from "../../terminal/print";
-import { CLUSTER_TAG } from "../../terraform/plan";
 import { aws } from "../aws-cli";
 import type { DeployedVolume } from "./deployed-volumes";
 
-/** Tag of a disk and its snapshots with the name of the volume, the same as in `lib/mesos/workloads/volumes/disk.ts`. */
-const VOLUME_TAG = "cdktf-mesos:volume";
 const POLL_MS = 5_000;
 /** Failed requests in a row after which we stop waiting. AWS may not know a new snapshot at first, and networks fail. */
 const MOST_FAILURES = 12;

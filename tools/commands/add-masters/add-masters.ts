@@ -2,6 +2,7 @@
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
+import { GROWING_CLUSTER } from "../../../lib/contracts/terraform-names";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { holdReboots } from "../../cluster-client/machines/night-reboots";
 import { mastersRunTasks } from "../../deploy/machines/replace-machines";
@@ -35,8 +36,7 @@ export function addMasters(options: ApplyOptions): Promise<void> {
       progress("the cluster has three masters already; deploying what is left");
       await steps.deployAll();
     } else {
-      // declared in lib/mesos/cluster/live-cluster-rules/master-count.ts
-      process.env.TF_VAR_mesos_growing_cluster = steps.cluster.name;
+      process.env[`TF_VAR_${GROWING_CLUSTER}`] = steps.cluster.name;
       await review(steps);
       await grow(steps, growth);
       await steps.deployOthers();

@@ -1,12 +1,7 @@
 import { Command } from "commander";
+import { ALERTS_TASK } from "../../../lib/contracts/monitoring-names";
 import { cluster } from "../../cluster-client/chosen-cluster";
-import {
-  alertmanagerOf,
-  ALERTS_TASK,
-  HEARTBEAT,
-  sentAlerts,
-  TEST,
-} from "../../cluster-client/monitoring/alertmanager";
+import { alertmanagerOf, HEARTBEAT, sentAlerts, TEST } from "../../cluster-client/monitoring/alertmanager";
 import type { AskService } from "../../cluster-client/monitoring/ask-service";
 import { silenceLine, silences } from "../../cluster-client/monitoring/silences";
 import { COMMAND } from "../../terminal/command-name";

@@ -1,6 +1,7 @@
+import { CHECKSUMS, SECRETS } from "../../../lib/contracts/terraform-names";
 import { COMMAND } from "../../terminal/command-name";
 import type { Workloads } from "./pause";
-import { CHECKSUMS, SECRETS, SECRETS_FILE } from "./secrets-file";
+import { SECRETS_FILE } from "./secrets-file";
 
 /** The facts of a change of passwords that concern the user. */
 export interface Change extends Workloads {

@@ -1,7 +1,8 @@
 /** Finds the resources through which a cluster gets its passwords. */
+import { CHECKSUMS, SECRETS } from "../../../lib/contracts/terraform-names";
 import { allResourcesOf, type Template } from "../../stacks/template";
 import type { Plan, StateResource } from "../../terraform/plan";
-import { CHECKSUMS, SECRETS, SECRETS_FILE } from "./secrets-file";
+import { SECRETS_FILE } from "./secrets-file";
 
 /** Addresses of resources. */
 export interface PasswordResources {

@@ -3,10 +3,9 @@ import { spawnSync } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { CHECKSUMS, SECRETS } from "../../../lib/contracts/terraform-names";
 
 export const SECRETS_FILE = "secrets.auto.tfvars";
-export const SECRETS = "mesos_cluster_secrets";
-export const CHECKSUMS = "mesos_cluster_checksums";
 
 /** @throws Error if Git tracks the file, so that the next commit would publish the secret */
 export function requireUntracked(project: string): void {

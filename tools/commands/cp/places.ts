@@ -1,6 +1,7 @@
 /** Decides which containers or volumes the arguments of `cp` mean. */
 import { posix } from "node:path";
 import type { VolumeMount } from "../../../agent/copy/messages";
+import { IMAGE_VOLUMES_PATH, imageVolumesFolder } from "../../../lib/contracts/definition-format";
 import { replicaName, type ReplicaStatus } from "../../cluster-client/replicas";
 import { fullName } from "../../cluster-client/service-names";
 import type { Declarations } from "../../deploy/summary/declarations";
@@ -21,9 +22,6 @@ export interface VolumeView {
   readonly others: readonly string[];
   readonly isOfImage?: boolean;
 }
-
-/** The same as `IMAGE_VOLUMES_PATH` of the library. */
-const IMAGE_VOLUMES = "/.image-volumes";
 
 /** @throws Error unless exactly one argument is NAME:PATH */
 export function endsOf(source: string, target: string): Ends {
@@ -101,7 +99,7 @@ function namedMounts(
 export function stoppedView(replica: ReplicaStatus, path: string, outage?: string): VolumeView {
   const mounts = [...(replica.volumes ?? [])].sort((a, b) => b.path.length - a.path.length);
   const inner = mounts.find((mount) => posix.join("/", path, "/").startsWith(posix.join(mount.path, "/")));
-  const mount = inner ?? mounts.find((one) => one.path === IMAGE_VOLUMES);
+  const mount = inner ?? mounts.find((one) => one.path === IMAGE_VOLUMES_PATH);
   if (mount === undefined && outage !== undefined)
     throw new Error(`${JSON.stringify(path)} is in no volume of ${replicaName(replica)}, and ${outage}`);
   if (mount === undefined)
@@ -111,12 +109,11 @@ export function stoppedView(replica: ReplicaStatus, path: string, outage?: strin
   const { name: volume, subPath = "" } = mount;
   const others = mounts.filter((one) => one !== mount).map((one) => one.path);
   if (inner !== undefined) return { volume, others, mount: { path: inner.path, subPath } };
-  // as in launcher/services/image-volumes.ts
   const number = replicaName(replica).slice(replica.service.length + 1);
   return {
     volume,
     others,
     isOfImage: true,
-    mount: { path: "/", subPath: number === "1" ? subPath : `${subPath}@${number}` },
+    mount: { path: "/", subPath: imageVolumesFolder(subPath, Number(number)) },
   };
 }

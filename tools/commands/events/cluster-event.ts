@@ -1,5 +1,5 @@
+import { withoutEscapes } from "../../../lib/contracts/escapes";
 import { localTime } from "../../terminal/past-time";
-import { withoutEscapes } from "../../terminal/printable";
 
 /** Something that has happened on a cluster, as a master has recorded it. */
 export interface ClusterEvent {

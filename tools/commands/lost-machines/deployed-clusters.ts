@@ -1,10 +1,5 @@
-import {
-  CLUSTER_TAG,
-  existingResources,
-  type StateModule,
-  type StateResource,
-  tagOf,
-} from "../../terraform/plan";
+import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
+import { existingResources, type StateModule, type StateResource, tagOf } from "../../terraform/plan";
 
 /** The clusters of a stack in one region, as its state describes them. */
 export interface DeployedClusters {

@@ -1,10 +1,10 @@
 import { Command } from "commander";
+import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
 import { stackOf } from "../../cluster-client/chosen-cluster";
 import { synthesizeOnce } from "../../stacks/current-stacks";
 import { StackRunner } from "../../terraform/stack-runner";
 import { printReport } from "../../terminal/print";
 import { textTable } from "../../terminal/text-table";
-import { CLUSTER_TAG } from "../../terraform/plan";
 import { type AwsMachine, machinesWithTag } from "./aws-machines";
 import { type DeployedClusters, deployedClusters, knownMachines, type State } from "./deployed-clusters";
 

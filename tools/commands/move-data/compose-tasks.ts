@@ -1,5 +1,5 @@
 import type { DeployedProject } from "../../cluster-client/deployed-cluster";
-import { type DataLoss, isMovable, lossText, recordedServices } from "../../deploy/data-losses";
+import { type DataLoss, isMovable, lossText, recordedServices } from "../../../lib/contracts/data-losses";
 import { dataRecords, lostData } from "../../deploy/kept-data";
 import { readStack, stackFolder } from "../../stacks/stack-files";
 import { allResourcesOf } from "../../stacks/template";

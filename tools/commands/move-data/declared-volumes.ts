@@ -1,5 +1,5 @@
 import type { DeployedProject } from "../../cluster-client/deployed-cluster";
-import { contains } from "../../deploy/data-losses";
+import { contains } from "../../../lib/contracts/data-losses";
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import { readStack, stackFolder, stackNames } from "../../stacks/stack-files";
 import { resourcesOf, type Template } from "../../stacks/template";

@@ -1,4 +1,5 @@
 /** Decides which volumes move, and how. */
+import { VOLUMES_OUTPUT } from "../../../lib/contracts/terraform-names";
 import { type DeployedVolume, volumesIn } from "../../cluster-client/volumes/deployed-volumes";
 import { listOf, referenceOf, resourcesOf, type Template } from "../../stacks/template";
 import { type StateResource, tagOf } from "../../terraform/plan";
@@ -30,7 +31,7 @@ export function movesOf(
   template: Template,
   state: readonly StateResource[],
 ): Move[] {
-  const key = `mesos_volumes_${volumes[0]?.cluster}`;
+  const key = `${VOLUMES_OUTPUT}${volumes[0]?.cluster}`;
   const declared = volumesIn({ [key]: template.output?.[key] ?? { value: {} } }, []);
   const values = new Map(state.map((one) => [one.address, one.values]));
   return volumes.flatMap((from) => {

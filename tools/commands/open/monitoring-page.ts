@@ -1,3 +1,4 @@
+import { PAGE_TASK, STANDBY_TASK } from "../../../lib/contracts/monitoring-names";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { serviceThrough } from "../../cluster-client/monitoring/ask-service";
 import { nodeNames, serviceHost } from "../../cluster-client/nodes";
@@ -6,9 +7,6 @@ import { forwardPort } from "../../cluster-client/ssh/forward-port";
 import { firstToAnswer } from "../../cluster-client/ssh/run";
 import { COMMAND } from "../../terminal/command-name";
 import { progress } from "../../terminal/print";
-
-/** The tasks that serve the page, the same as in `lib/monitoring/names.ts`. Only the first one has the whole history. */
-const [PAGE_TASK, STANDBY_TASK] = ["monitoring", "monitoring-standby"];
 
 const PROMETHEUS_PORT = 9090;
 

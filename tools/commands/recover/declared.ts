@@ -1,5 +1,6 @@
 /** Reads a cluster from the synthesized stacks. The outputs in a state may be missing, or have the address of a dead host. */
 import { resolve } from "node:path";
+import { VOLUMES_OUTPUT } from "../../../lib/contracts/terraform-names";
 import { clusterOf, type DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { type ClusterOutput, ownOutputs } from "../../cluster-client/outputs/cluster-outputs";
 import { withKeyAgents } from "../../cluster-client/ssh/key-agent";
@@ -83,7 +84,7 @@ export async function declaredCluster(
   const folder = resolve(stackFolder(project, home));
   const template = readStack(folder);
   const variables = variableArguments(project, template, options);
-  const key = `mesos_volumes_${output.name}`;
+  const key = `${VOLUMES_OUTPUT}${output.name}`;
   const [known, volumes] = withValues(
     [
       { ...output, key_file: options.key === undefined ? output.key_file : resolve(options.key) },

@@ -1,5 +1,6 @@
 /** Finds the resources of a stack that a recovery must create again, and those that come before the restore. */
 import type { Mount } from "../../../lib/contracts/definition-format";
+import { HISTORY_VOLUME } from "../../../lib/contracts/monitoring-names";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { ownOutputs } from "../../cluster-client/outputs/cluster-outputs";
 import type { DeployedVolume } from "../../cluster-client/volumes/deployed-volumes";
@@ -22,9 +23,6 @@ import type { Losses } from "./losses";
 
 /** A synthesized stack. */
 export type Stack = Pick<PlannedStack, "folder" | "template">;
-
-/** The same as in `lib/monitoring/history.ts`. */
-const HISTORY_VOLUME = "monitoring-history";
 
 /** The resources of a state, with their configuration. */
 export function withBlocks(state: readonly StateResource[], template: Template): Change[] {

@@ -1,5 +1,5 @@
 /** A deploy notices a missing `.env` by comparing with the state or the masters. A recovery may have neither. */
-import { recordedServices } from "../../deploy/data-losses";
+import { recordedServices } from "../../../lib/contracts/data-losses";
 import { allResourcesOf, type Template } from "../../stacks/template";
 import { printable } from "../../terminal/printable";
 import type { StateResource } from "../../terraform/plan";

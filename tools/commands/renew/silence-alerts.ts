@@ -1,5 +1,6 @@
+import { ALERTS_TASK } from "../../../lib/contracts/monitoring-names";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { alertmanagerOf, ALERTS_TASK } from "../../cluster-client/monitoring/alertmanager";
+import { alertmanagerOf } from "../../cluster-client/monitoring/alertmanager";
 import { ALL, silence } from "../../cluster-client/monitoring/silences";
 import type { ReplicaStatus } from "../../cluster-client/replicas";
 import { print, progress } from "../../terminal/print";

@@ -1,1 +1,2 @@
-../../../lib/contracts/one-off-format.ts
+/** Keeps this import path of `cdktf-mesos-tools` working. */
+export * from "../../../lib/contracts/one-off-format";

@@ -1,3 +1,5 @@
+import { USER_VARIABLE } from "../../../lib/contracts/definition-format";
+import { ONE_OFF_NAME } from "../../../lib/contracts/one-off-format";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { visiting } from "../../cluster-client/visits";
 import { launchingMaster, OneRun } from "./one-run";
@@ -18,11 +20,9 @@ export interface ImageRun {
   readonly timeLimit?: number;
 }
 
-const NAME = "cdktf-mesos-run";
-
 /** Runs an image on the cluster, prints its output, and returns its exit code. Ctrl-C ends it. */
 export async function runImage(cluster: DeployedCluster, run: ImageRun): Promise<number> {
-  const task = imageTask(`${NAME}-${Date.now()}`, run);
+  const task = imageTask(`${ONE_OFF_NAME}-${Date.now()}`, run);
   return new OneRun(cluster, await launchingMaster(cluster), "--command", task).print();
 }
 
@@ -33,12 +33,12 @@ function imageTask(id: string, run: ImageRun): object {
   // with this variable, agents start a task as Docker does: see launcher/model/docker-rules.ts
   const all = Object.entries({
     ...variables,
-    CDKTF_MESOS_USER: user,
+    [USER_VARIABLE]: user,
     ...(workdir !== undefined && { CDKTF_MESOS_WORKING_DIRECTORY: workdir }),
   });
   const isLatest = /(^|\/)[^/:@]+(:latest)?$/.test(image);
   return {
-    name: NAME,
+    name: ONE_OFF_NAME,
     task_id: { value: id },
     agent_id: { value: "" },
     resources: [scalar("cpus", cpus), scalar("mem", memory)],
@@ -51,7 +51,7 @@ function imageTask(id: string, run: ImageRun): object {
     },
     container: {
       type: "MESOS",
-      hostname: NAME,
+      hostname: ONE_OFF_NAME,
       mesos: { image: { type: "DOCKER", cached: !isLatest, docker: { name: image } } },
       network_infos: [{ name: "weave" }],
     },

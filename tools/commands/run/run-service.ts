@@ -6,7 +6,7 @@ import { findHost } from "../../cluster-client/nodes";
 import { progress, warn } from "../../terminal/print";
 import { COMMAND } from "../../terminal/command-name";
 import { enterTask, type Entry } from "../exec/enter-task";
-import { CANNOT_HOLD, type OneOffRequest, UNFILLED } from "./one-off-format";
+import { CANNOT_HOLD, type OneOffRequest, UNFILLED } from "../../../lib/contracts/one-off-format";
 import { launchingMaster, OneRun } from "./one-run";
 import { StartLines } from "./start-lines";
 

@@ -4,6 +4,7 @@ import * as path from "node:path";
 import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { jobNames } from "../../cluster-client/jobs";
+import { NotDeployed } from "../../cluster-client/not-deployed";
 import { declaredReplicas, type ReplicaStatus } from "../../cluster-client/replicas";
 import { fullName } from "../../cluster-client/service-names";
 import { synthesizeOnce } from "../../stacks/current-stacks";
@@ -36,10 +37,7 @@ export interface Target extends Live {
  */
 export async function findTarget(typed: string): Promise<Target> {
   const live = await askCluster().catch((error: Error) => {
-    const isNew = /must be deployed in .*deploy it|bin\/status: (?:command not found|No such file)/.test(
-      error.message,
-    );
-    if (isNew && fullName(typed, readDeclared())) error.message += `\n${notDeployed(typed).message}`;
+    if (error instanceof NotDeployed && fullName(typed, readDeclared())) error.message += `\n${notDeployed(typed).message}`;
     throw error;
   });
   const read = () => readDeclared().filter((one) => one.cluster === (live.deployed.name ?? one.cluster));

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { Command } from "commander";
-import { folderPath, WEAVE_FILE } from "./artifact-folder";
+import { folderPath, WEAVE_FILE } from "../../../lib/contracts/artifact-folder";
 import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { shownNames } from "../../cluster-client/nodes";

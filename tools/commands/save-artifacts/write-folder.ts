@@ -8,7 +8,7 @@ import {
   listedFiles,
   type SavedFile,
   storedName,
-} from "./artifact-folder";
+} from "../../../lib/contracts/artifact-folder";
 import { warn } from "../../terminal/print";
 
 /** Stores a file under its name on machines, and returns its size in bytes. */

@@ -1,8 +1,9 @@
 /** Finds the machine, service, job or image to which a resource belongs, by the ids of the library's constructs. */
+import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import { allResourcesOf, type Block, blocksOf, listOf, type Template } from "../../stacks/template";
 import { constructPaths } from "../../stacks/construct-paths";
-import { CLUSTER_TAG, tagOf, type Values } from "../../terraform/plan";
+import { tagOf, type Values } from "../../terraform/plan";
 
 /** The kinds of things that have a line of progress, in the order of these lines. */
 export const KINDS = ["master", "agent", "cluster", "image", "upload", "service", "job"] as const;

@@ -1,3 +1,4 @@
+import { NOT_RUNNING, QUEUED } from "../../../lib/contracts/script-lines";
 import { REPLICA_STATES } from "../../cluster-client/wait-lines";
 import type { Task } from "../../stacks/cluster-summary";
 import type { Role } from "./roles";
@@ -98,11 +99,11 @@ export class ScriptReader {
   /** The step of the service: that of the first replica that does not run. */
   private afterChange(replica: string, state: string, step: string | undefined): string {
     const hasEnded =
-      state === "is not running" && (this.running.has(replica) || this.steps.get(replica) !== undefined);
+      state === NOT_RUNNING && (this.running.has(replica) || this.steps.get(replica) !== undefined);
     this.running.delete(replica);
     if (step !== undefined) this.steps.set(replica, hasEnded ? "ended, starting again" : step);
     else this.steps.delete(replica);
-    if (step === undefined && state !== "waits for its turn") this.running.add(replica);
+    if (step === undefined && state !== QUEUED) this.running.add(replica);
     const [size, replicas] = [this.running.size, this.task?.copies ?? 1];
     if (size >= replicas) return "checking that it stays up";
     const [first = this.role?.create ?? "starting"] = this.steps.values();

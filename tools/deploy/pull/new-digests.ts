@@ -1,5 +1,6 @@
 /** Decides which services and jobs a pull changes. */
-import { isTag, type ListedPin, type Pin } from "../../cluster-client/pins";
+import { isTag, type ListedPin } from "../../../lib/contracts/pin-format";
+import { type Pin } from "../../cluster-client/pins";
 import { amended } from "../summary/amendments";
 import { UNKNOWN } from "../summary/definitions";
 import { imageOf } from "../summary/settings";

@@ -1,7 +1,7 @@
+import type { ListedPin } from "../../../lib/contracts/pin-format";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { LAUNCHER_DIRECTORY, launcherScript } from "../../cluster-client/launcher-directory";
 import { shownNames } from "../../cluster-client/nodes";
-import type { ListedPin } from "../../cluster-client/pins";
 import type { ReplicaStatus } from "../../cluster-client/replicas";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
 import type { Declaration } from "../summary/declarations";

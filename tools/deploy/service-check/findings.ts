@@ -1,5 +1,6 @@
 /** Compares the answers of the masters with the services and jobs of a program. */
-import { isTag, shortDigest } from "../../cluster-client/pins";
+import { isTag } from "../../../lib/contracts/pin-format";
+import { shortDigest } from "../../cluster-client/pins";
 import { isHealthy, isStopped, replicaName, type ReplicaStatus } from "../../cluster-client/replicas";
 import { imageOf, labelOf } from "../summary/settings";
 import type { MasterAnswer } from "./ask-masters";

@@ -1,23 +1,12 @@
 /** Reads the additions to definitions that restart no task, from `lib/mesos/workloads/task-definitions/amendments.ts`. */
-import type { TaskInfo } from "../../../lib/contracts/definition-format";
+import { type Amendment, AMENDMENTS_FILE, merged } from "../../../lib/contracts/amendment-format";
+import { type TaskInfo, USER_VARIABLE } from "../../../lib/contracts/definition-format";
 import { type Change, uploadOf } from "./changes";
 import { parsed, withValues } from "./definitions";
 
-/** The parts that a summary reads. */
-export interface Amendment {
-  /** Replaces fields of the definition, at any depth. */
-  readonly info?: object;
-  /** The task's user if its definition names none. */
-  readonly user?: string;
-  /** The services that restart each time this one has started, with spaces between. */
-  readonly restarts?: string;
-  /** Present if it has a fixed address. */
-  readonly address?: object;
-}
-
 /** Whether a resource uploads the amendments to a master. */
 export function uploadsAmendments(change: Change): boolean {
-  return uploadOf(change, "/etc/amendments") !== undefined;
+  return uploadOf(change, AMENDMENTS_FILE) !== undefined;
 }
 
 /** The amendments of a stack, by `CLUSTER/NAME`. */
@@ -25,7 +14,7 @@ export function amendmentsOf(changes: readonly Change[]): ReadonlyMap<string, Am
   const texts = new Map(changes.filter(uploadsAmendments).map((one) => [one.cluster, one]));
   return new Map(
     [...texts].flatMap(([cluster, upload]) => {
-      const lines = withValues(uploadOf(upload, "/etc/amendments") ?? "", {}).matchAll(/^(\S+) (.*)$/gm);
+      const lines = withValues(uploadOf(upload, AMENDMENTS_FILE) ?? "", {}).matchAll(/^(\S+) (.*)$/gm);
       return [...lines].map(
         ([, name, text]) => [`${cluster}/${name}`, parsed<Amendment>(text) ?? {}] as const,
       );
@@ -39,18 +28,8 @@ export function amended(definition: Partial<TaskInfo>, { info = {}, user }: Amen
   if (user === undefined) return whole;
   // Of two variables with one name, the last one counts.
   const variables = [
-    { name: "CDKTF_MESOS_USER", value: user },
+    { name: USER_VARIABLE, value: user },
     ...(whole.command?.environment?.variables ?? []),
   ];
   return merged(whole, { command: { environment: { variables } } }) as Partial<TaskInfo>;
-}
-
-function merged(base: unknown, more: unknown): unknown {
-  if (!isObject(base) || !isObject(more)) return more;
-  const changed = Object.entries(more).map(([key, value]) => [key, merged(base[key], value)] as const);
-  return { ...base, ...Object.fromEntries(changed) };
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

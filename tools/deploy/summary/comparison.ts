@@ -1,6 +1,7 @@
 /** Compares the definition of a service or a job with the one that is deployed. */
-import type { TaskInfo } from "../../../lib/contracts/definition-format";
-import { isTag, shortDigest } from "../../cluster-client/pins";
+import { LABELS, type TaskInfo } from "../../../lib/contracts/definition-format";
+import { isTag } from "../../../lib/contracts/pin-format";
+import { shortDigest } from "../../cluster-client/pins";
 import { amended } from "./amendments";
 import { type Change, isTainted, triggersOf } from "./changes";
 import type { Declaration } from "./declarations";
@@ -50,7 +51,7 @@ function withoutDigest(declaration: Declaration): Declaration {
   const { definition = {} } = declaration;
   const [name = "", hash] = labelOf(definition, "declared")?.split(" ") ?? [];
   if (!isTag(name)) return declaration;
-  const labels = definition.labels?.labels.filter(({ key }) => key !== "cdktf-mesos:declared");
+  const labels = definition.labels?.labels.filter(({ key }) => key !== LABELS.declared);
   const info = { labels: { labels }, container: { mesos: { image: { docker: { name } } } } };
   return { ...declaration, hash: declaration.hash && hash, definition: amended(definition, { info }) };
 }

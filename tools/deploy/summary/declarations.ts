@@ -1,7 +1,7 @@
 /** The services and jobs that the masters have. The state has only hashes, and knows nothing of rollbacks and of other stacks. */
 import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import type { Policy } from "../../../lib/contracts/policy-format";
-import type { Scale } from "../../cluster-client/scales";
+import type { Scale } from "../../../lib/contracts/scale-format";
 import { parsed } from "./definitions";
 import type { Routes } from "./settings";
 

@@ -1,13 +1,10 @@
 /** Reads the definitions of services and jobs in a synthesized stack, and computes the hashes by which the state and the masters know them. */
 import { createHash } from "node:crypto";
-import type { TaskInfo } from "../../../lib/contracts/definition-format";
+import { HASHED_EXPRESSION, MOST_REPLICAS, type TaskInfo } from "../../../lib/contracts/definition-format";
 import type { Texts } from "./changes";
 
-/** The most replicas that a service may have, the same as in `lib/mesos/workloads/task-properties/task-rules.ts`. */
-const MOST_REPLICAS = 1000;
-
-/** Stands for a Terraform value in a hash, the same as in `definitionHash` of `lib/mesos/workloads/task-definitions/task-definition.ts`. */
-const TOKEN = "${token}";
+/** Stands for a Terraform value in a hash. */
+const TOKEN = `\${${HASHED_EXPRESSION}}`;
 
 /** Stands for a value that is known only during the deploy. No text of a task has this character. */
 export const UNKNOWN = "\0";

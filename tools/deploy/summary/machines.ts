@@ -1,7 +1,8 @@
+import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
 import { bearable } from "../../inspect/plan-guard/master-losses";
 import { blocksOf } from "../../stacks/template";
 import { plural } from "../../terminal/plural";
-import { CLUSTER_TAG, isCombined, tagOf, type Values } from "../../terraform/plan";
+import { isCombined, tagOf, type Values } from "../../terraform/plan";
 import { byName, type Change, isTainted } from "./changes";
 import { hostsOf } from "./hosts";
 import type { Item, MachineAction } from "./summary";

@@ -1,9 +1,5 @@
 /** Turns definitions and routes back into the properties that a program has set. */
-import type {
-  Mount,
-  TaskInfo,
-  Variable,
-} from "../../../lib/contracts/definition-format";
+import { FOLLOWS_PREFIX, LABEL_PREFIX, type Mount, type TaskInfo, VALUES_MARK, type Variable, VARIABLE_PREFIX } from "../../../lib/contracts/definition-format";
 
 /**
  * - `number`: it cannot be a secret
@@ -43,15 +39,12 @@ export interface Routes {
 /** A property without a value is left out. */
 type Entry = readonly [name: string, kind: Kind, value: string | number | undefined];
 
-/** Beginnings of our own labels and variables, as in `lib/mesos/workloads/task-definitions/definition-format.ts`. */
-const [LABEL, FOLLOWS, VARIABLE] = ["cdktf-mesos:", "cdktf-mesos:follows:", "CDKTF_MESOS_"];
-
 /** Stands for the values of a service from a Compose file. They share one hash, so a plan cannot tell which has changed. */
 export const SECRET_VALUES = "the value of a variable or a secret";
 
 /** The value of one of our labels. */
 export function labelOf(info: Partial<TaskInfo> | undefined, name: string): string | undefined {
-  return info?.labels?.labels.find(({ key }) => key === `${LABEL}${name}`)?.value;
+  return info?.labels?.labels.find(({ key }) => key === `${LABEL_PREFIX}${name}`)?.value;
 }
 
 /** The image of a definition; empty if it has none. */
@@ -146,8 +139,8 @@ function variableEntries({ name, value, type, secret }: Variable): Entry[] {
   if (name.startsWith("file "))
     return [[`files (number ${name.slice("file ".length)})`, "hidden", value ?? stored]];
   if (type === "SECRET") return [[`secrets.${name}`, "hidden", stored]];
-  if (!name.startsWith(VARIABLE)) return [[`environment.${name}`, "text", value]];
-  const words = name.slice(VARIABLE.length).toLowerCase();
+  if (!name.startsWith(VARIABLE_PREFIX)) return [[`environment.${name}`, "text", value]];
+  const words = name.slice(VARIABLE_PREFIX.length).toLowerCase();
   const property = words.replace(/_(.)/g, (_, first: string) => first.toUpperCase());
   switch (property) {
     case "args":
@@ -204,11 +197,11 @@ function healthCheck({ health_check: given }: Partial<TaskInfo>): Entry[] {
 }
 
 function labelEntries(key: string, value: string): Entry[] {
-  if (!key.startsWith(LABEL)) return [[`labels.${key}`, "text", value]];
-  if (key.startsWith(FOLLOWS)) return [[`${key.slice(FOLLOWS.length)} (restartWith)`, "hidden", value]];
+  if (!key.startsWith(LABEL_PREFIX)) return [[`labels.${key}`, "text", value]];
+  if (key.startsWith(FOLLOWS_PREFIX)) return [[`${key.slice(FOLLOWS_PREFIX.length)} (restartWith)`, "hidden", value]];
   const words = value.split(" ");
   const rest = (from: number) => words.slice(from).join(" ") || undefined;
-  switch (key.slice(LABEL.length)) {
+  switch (key.slice(LABEL_PREFIX.length)) {
     case "update":
       return [["updateStrategy", "name", value]];
     case "restart":
@@ -216,8 +209,7 @@ function labelEntries(key: string, value: string): Entry[] {
     case "retries":
       return [["healthCheck: retries", "number", value]];
     case "secrets": {
-      // `lib/compose/secret-files.ts` appends a hash.
-      const [given, hash] = value.split("#values:");
+      const [given, hash] = value.split(VALUES_MARK);
       return [
         ["secretsVersion", "hidden", hash === undefined ? given : given || undefined],
         [SECRET_VALUES, "hidden", hash],

@@ -1,6 +1,7 @@
 /** Finds the resources of services and jobs in a plan. */
+import type { Amendment } from "../../../lib/contracts/amendment-format";
 import type { ClusterSummary } from "../../stacks/cluster-summary";
-import { type Amendment, amendmentsOf } from "./amendments";
+import { amendmentsOf } from "./amendments";
 import { type Change, inputOf, scriptCall, type Texts, triggersOf, uploadOf } from "./changes";
 import { type Definition, readDefinition, replicasByHash } from "./definitions";
 import type { Answers, Declarations } from "./declarations";

@@ -1,4 +1,5 @@
-import { CLUSTER_TAG, tagOf } from "../../terraform/plan";
+import { CLUSTER_TAG, VOLUME_TAG } from "../../../lib/contracts/aws-tags";
+import { tagOf } from "../../terraform/plan";
 import { type Change, inputOf, isDeleted, scriptCall } from "./changes";
 import { isContacted } from "./hosts";
 import type { Machine } from "./machines";
@@ -16,9 +17,6 @@ export interface Volume extends Omit<Item, "action"> {
 }
 
 type Effect = Pick<Volume, "action" | "detail">;
-
-/** Tag of a disk with the name of its volume, the same as in `lib/mesos/workloads/volumes/disk.ts`. */
-const VOLUME_TAG = "cdktf-mesos:volume";
 
 /** The deployed volumes of a plan. Each has a resource that releases it, from `lib/mesos/workloads/volumes/volumes.ts`, and may have a disk. */
 export function volumesOf(changes: readonly Change[], machines: readonly Machine[]): Volume[] {

@@ -1,10 +1,8 @@
 /** Finds out why a URL does not work from this computer. */
 import { BlockList, isIPv4 } from "node:net";
+import { STATE_PATH } from "../../../lib/contracts/router";
 import type { Network, Reply } from "./network";
 import { isLimited, type Page, type Site } from "./site";
-
-/** Every router answers here, whatever a route's `cidrs` are. A request for its health would make it expect a load balancer. */
-const STATE_PATH = "/.well-known/cdktf-mesos/state";
 
 /** Exit codes of curl: https://curl.se/libcurl/c/libcurl-errors.html */
 const CURL = { unresolved: [6], unreachable: [7, 28], untrusted: [51, 60], handshake: [35] };

@@ -1,3 +1,4 @@
+import { AMENDMENTS_FILE } from "../../../lib/contracts/amendment-format";
 import type { Policy } from "../../../lib/contracts/policy-format";
 import type { Task } from "../../stacks/cluster-summary";
 import { blocksOf, resourcesOf } from "../../stacks/template";
@@ -42,7 +43,7 @@ function amendmentsOf({ template }: Stack, path: string): string[] {
   );
   const file = blocksOf(upload?.args.provisioner)
     .flatMap((provisioner) => blocksOf(provisioner.file))
-    .find(({ destination }) => String(destination).endsWith("/etc/amendments"));
+    .find(({ destination }) => String(destination).endsWith(AMENDMENTS_FILE));
   return typeof file?.content === "string" ? file.content.split("\n").filter((line) => line !== "") : [];
 }
 

@@ -1,3 +1,4 @@
+import { BALANCED_DNS_PORT, DNS_PORT } from "../../../lib/contracts/ports";
 import type { Template } from "../../stacks/template";
 import { isEverywhere, networksOf, type Reach, reachability, trafficText } from "../reach";
 import { roleId, taskId } from "./cluster-boxes";
@@ -7,9 +8,6 @@ import type { Place } from "./places";
 
 /** Ports at which the routers of agents serve the routes of tasks. */
 const ROUTER_PORTS = [80, 443];
-
-/** A network load balancer sends a published port 53 to another port of the agents, as in `lib/mesos/node/ports.ts`. */
-const [DNS_PORT, BALANCED_DNS_PORT] = [53, 6785];
 
 /** Ports at which all machines download from the internet. */
 const DOWNLOAD_PORTS = [80, 443];

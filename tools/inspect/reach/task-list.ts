@@ -1,7 +1,7 @@
 import type { Access } from "../../../lib/contracts/policy-format";
 import { plural } from "../../terminal/plural";
 import type { Cluster, Member } from "../clusters";
-import { ACCESS_PORTS } from "./policy-advice";
+import { ACCESS_PORTS } from "../../../lib/contracts/policy-advice";
 
 /** Limits a list to the connections that one task opens, or to those that one accepts. */
 export interface TaskFilter {

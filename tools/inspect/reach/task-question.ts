@@ -1,8 +1,9 @@
 /** Answers whether one task can reach another, why, and what to declare if it cannot. */
 import type { Outcome } from "../../../lib/contracts/policy-advice";
 import type { PolicyLink } from "../../../lib/contracts/policy-format";
+import { DNS_PORT } from "../../../lib/contracts/ports";
 import type { Cluster, Member } from "../clusters";
-import { accessAdvice, accessFor, hasAccess, linkAdvice, outcomeOf } from "./policy-advice";
+import { accessAdvice, accessFor, hasAccess, linkAdvice, outcomeOf } from "../../../lib/contracts/policy-advice";
 import { MACHINES, titleOf } from "./task-list";
 
 /** A port; without a number, any port. */
@@ -28,8 +29,6 @@ const VERDICTS: Readonly<Record<Outcome, string>> = {
   reported: "passes, but is reported",
   dropped: "is dropped",
 };
-
-const DNS_PORT = 53;
 
 /** Number of names that an error lists. */
 const MOST_NAMES = 20;

@@ -14,12 +14,9 @@ import {
   PortProtocol,
   Protection,
 } from "../../../../lib";
-import * as original from "../../../../lib/contracts/policy-advice";
-import type { Policy } from "../../../../lib/contracts/policy-format";
 import { type Cluster, clustersOf, readStacks } from "../../../../tools/inspect/clusters";
 import { drawStacks, mermaidChart } from "../../../../tools/inspect/draw";
 import { answersOf, clustersWith, taskLines } from "../../../../tools/inspect/reach";
-import * as copy from "../../../../tools/inspect/reach/policy-advice";
 import { importedCluster } from "../../../support/stacks";
 
 const COMMAND = join(__dirname, "../../../../tools/bin/cdktf-mesos-tools.js");
@@ -139,32 +136,6 @@ describe("the answer", () => {
     ["db", "machines", 53, "is allowed: every task may use DNS"],
   ])("from %s to %s:%s says: %s", (from, to, port, text) => {
     expect(ask(from, to, port).join("\n")).toContain(text);
-  });
-
-  it("follows the same rules as the launcher and the warnings of a synth", () => {
-    const modes = [undefined, "report", "enforce"] as const;
-    const compose = (application: string) => ({
-      networks: [`${application}/n`],
-      origin: { place: "p", composeName: "c" },
-    });
-    const kinds: Policy[] = [
-      ...[{}, { isInternal: true as const, stack: "a" }, { ...compose("x"), stack: "b" }, compose("y")],
-      { access: ["machines"], origin: { place: "p", alternative: "else" } },
-      { access: ["routes"] },
-    ];
-    const policies = modes.flatMap((mode) => kinds.map((kind) => ({ ...kind, mode })));
-    const results = (rules: typeof copy | typeof original) =>
-      policies.flatMap((from) =>
-        policies.flatMap((to) =>
-          [undefined, 80, 443, 5050, 6781].flatMap((port) => [
-            rules.outcomeOf(from, to, port),
-            rules.linkAdvice(from, to, { to: "db", protocol: port === 80 ? "udp" : "tcp", port }),
-            rules.accessAdvice(from, rules.accessFor(port ?? 1)),
-          ]),
-        ),
-      );
-
-    expect(results(copy)).toEqual(results(original));
   });
 });
 

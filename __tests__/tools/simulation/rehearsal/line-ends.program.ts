@@ -13,7 +13,7 @@ describe("a clone with Windows line ends", () => {
   afterAll(remove);
 
   beforeAll(() => {
-    for (const entry of ["tools", "package.json"]) {
+    for (const entry of ["tools", "lib/contracts", "package.json"]) {
       cpSync(join(REPOSITORY, entry), join(directory, entry), { recursive: true });
     }
     symlinkSync(join(REPOSITORY, "node_modules"), join(directory, "node_modules"));

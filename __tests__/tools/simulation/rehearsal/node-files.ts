@@ -1,4 +1,5 @@
-import { NODE_ENV_PATH, nodeEnv } from "../../../../lib/mesos/node/node-env";
+import { NODE_ENV_PATH } from "../../../../lib/contracts/file-paths";
+import { nodeEnv } from "../../../../lib/mesos/node/node-env";
 import type { UserDataFile } from "../../../../tools/stacks/user-data";
 
 /** The one file of user-data that makes a machine a node of a cluster. */

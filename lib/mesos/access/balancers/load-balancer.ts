@@ -4,6 +4,7 @@ import { LbTargetGroup as AwsTargetGroup } from "@cdktf/provider-aws/lib/lb-targ
 import { LbTargetGroupAttachment as AwsTargetGroupAttachment } from "@cdktf/provider-aws/lib/lb-target-group-attachment";
 import { Route53Record as AwsRoute53Record } from "@cdktf/provider-aws/lib/route53-record";
 import { Construct } from "constructs";
+import { ROUTER_HEALTH_PATH } from "../../../contracts/router";
 import { ValidationError } from "../../../errors";
 import { validateCidrs } from "../../../network/cidr-checks";
 import { EACH_AGENT, ROUTERS } from "../../../private/added-members";
@@ -15,7 +16,6 @@ import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck, validateText } from "
 import { validateOpenPort } from "../firewall/firewall";
 import type { MesosCluster } from "../../cluster/aws/mesos-cluster";
 import { ROUTER_PORTS, SSH_PORT } from "../../../contracts/ports";
-import { ROUTER_HEALTH_PATH } from "../routes/routers";
 
 /** Properties for `LoadBalancer`. */
 export interface LoadBalancerProps {

@@ -5,6 +5,7 @@ import { LbTargetGroupAttachment as AwsTargetGroupAttachment } from "@cdktf/prov
 import { Route53Record as AwsRoute53Record } from "@cdktf/provider-aws/lib/route53-record";
 import { TerraformIterator, Token } from "cdktf";
 import { Construct } from "constructs";
+import { ROUTER_HEALTH_PATH } from "../../../contracts/router";
 import { ValidationError } from "../../../errors";
 import { EACH_AGENT, ROUTERS } from "../../../private/added-members";
 import { requireAwsProvider } from "../../../private/aws-provider-version";
@@ -15,7 +16,6 @@ import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck, validateText } from "
 import type { MesosCluster } from "../../cluster/aws/mesos-cluster";
 import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS } from "../../../contracts/ports";
 import type { ClusterPort } from "../routes/published-ports";
-import { ROUTER_HEALTH_PATH } from "../routes/routers";
 
 /** Properties for `NetworkLoadBalancer`. */
 export interface NetworkLoadBalancerProps {

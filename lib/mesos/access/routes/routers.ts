@@ -59,9 +59,6 @@ export interface RouterBalancer {
   readonly isPlain?: boolean;
 }
 
-/** Path at which every router answers health checks, the same as in `node/lib/router.sh`. */
-export const ROUTER_HEALTH_PATH = "/.well-known/cdktf-mesos/health";
-
 const ROOT = "/opt/cdktf-mesos/router";
 
 /** Upload folder for the files, below the home directory of the SSH user. */

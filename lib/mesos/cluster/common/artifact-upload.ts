@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import type { FileProvisioner, RemoteExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { folderPath, type SavedFile, storedName, verifiedFiles } from "../../../machine/artifact-folder";
+import { folderPath, type SavedFile, storedName, verifiedFiles } from "../../../contracts/artifact-folder";
 import { validateKnown } from "../../../private/known-at-synth";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { UPLOADS } from "../../ssh/connection";

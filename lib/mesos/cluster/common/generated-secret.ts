@@ -8,15 +8,14 @@
 import { relative, resolve } from "node:path";
 import { App, dependable, Fn, type LocalExecProvisioner, TerraformLocal } from "cdktf";
 import type { Construct } from "constructs";
+import { SECRETS_FOLDER } from "../../../contracts/file-paths";
+import { SECRETS } from "../../../contracts/terraform-names";
 import type { TerraformData } from "../../../private/terraform-data";
 import { hadNoKey } from "../../ssh/key-text";
 import { localScript } from "../../ssh/local-scripts";
 import { fileText, keyIn } from "../../ssh/private-key";
-import { FETCH_ADVICE, SECRETS } from "../../node/changed-secret";
+import { FETCH_ADVICE } from "../../node/changed-secret";
 import type { SecretSource } from "../../node/node-secrets";
-
-/** Folder of the secrets in a project. Each has its own file, because Terraform 1.13 refuses a file that changes after it was read. */
-const FOLDER = ".cluster-secrets";
 
 const NEW_PASSWORDS = "run npx cdktf-mesos change-passwords, which stops the services for a few minutes";
 
@@ -51,7 +50,7 @@ export function generatedSecret(
       condition: `\${!${isNeeded} || ${secretOf("self", fileOf("self"))} != ""${orFetched}}`,
       errorMessage:
         `The passwords of the cluster ${clusterName} come from a generated secret, and ${nameOf(clusterName, "self")} is missing or has another one. ${advice}` +
-        `Copy the whole folder ${FOLDER} from the project that first deployed the cluster, or set TF_VAR_${SECRETS} to the file's content. ` +
+        `Copy the whole folder ${SECRETS_FOLDER} from the project that first deployed the cluster, or set TF_VAR_${SECRETS} to the file's content. ` +
         `If you deployed with a cluster secret of your own, set that again. If the secret is lost, ${NEW_PASSWORDS}.`,
     },
     {
@@ -81,7 +80,7 @@ export function passwordHashFile(record: TerraformData, clusterName: string): st
 }
 
 function nameOf(clusterName: string, record: string): string {
-  return `${FOLDER}/${clusterName}-\${substr(${record}.id, 0, 8)}`;
+  return `${SECRETS_FOLDER}/${clusterName}-\${substr(${record}.id, 0, 8)}`;
 }
 
 function generation(record: TerraformData, file: string, isNeeded: string): LocalExecProvisioner[] {

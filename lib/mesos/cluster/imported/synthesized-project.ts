@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Construct } from "constructs";
+import { isClusterOutput } from "../../../contracts/terraform-names";
 import { ValidationError } from "../../../errors";
 import type { SharedOutput } from "../../workloads/deployment/shared-cluster";
 
@@ -75,7 +76,7 @@ export function declaredCluster(scope: Construct, project: string, wanted?: stri
 
 function clustersIn(stack: SynthesizedStack): DeclaredCluster[] {
   return Object.entries(stack.template.output ?? {})
-    .filter(([name]) => /^mesos_cluster_.+_[0-9a-f]{8}$/.test(name))
+    .filter(([name]) => isClusterOutput(name))
     .map(([outputName, { value }]) => ({ stack, outputName, output: value as DeclaredOutput }))
     .filter(({ output }) => !stack.template["//"]?.mesos?.[output.path]?.isImported);
 }

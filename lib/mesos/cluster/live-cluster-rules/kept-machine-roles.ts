@@ -1,8 +1,6 @@
 import type { Construct } from "constructs";
+import { RUNS_TASKS_TAG } from "../../../contracts/aws-tags";
 import type { Machine } from "../../../machine/machine";
-
-/** Tag of the machine of a master that is an agent too, the same as in `tools/terraform/plan.ts`. */
-const RUNS_TASKS_TAG = "cdktf-mesos:runs-tasks";
 
 /**
  * Stops a plan that changes `mastersRunTasks`, unless it replaces the machine, whose roles come with its user-data. A master that runs no

@@ -1,8 +1,9 @@
 import { DataAwsNetworkInterfaces } from "@cdktf/provider-aws/lib/data-aws-network-interfaces";
 import { dependable, type Precondition, TerraformStack, TerraformVariable } from "cdktf";
 import { Construct } from "constructs";
+import { CLUSTER_TAG } from "../../../contracts/aws-tags";
+import { GROWING_CLUSTER } from "../../../contracts/terraform-names";
 import { keepAttribute } from "../../../private/kept-value";
-import { CLUSTER_TAG } from "../../../private/tags";
 import { TerraformData } from "../../../private/terraform-data";
 import { counted } from "../../../private/counted";
 
@@ -26,9 +27,6 @@ export interface MasterCountProps {
 
 /** Highest number of masters a cluster may have. */
 const MOST_MASTERS = 5;
-
-/** Variable with the name of the cluster that `cdktf-mesos add-masters` is taking from one master to three. */
-const GROWING = "mesos_growing_cluster";
 
 /**
  * Stops every plan that changes the number or the addresses of the masters of a live cluster, before anything changes. A destroy
@@ -129,13 +127,13 @@ export class MasterCount extends Construct {
 /** Expression that is true in the plans of `add-masters` for a cluster. All clusters of a stack share the variable. */
 function growing(scope: Construct, clusterName: string): string {
   const stack = TerraformStack.of(scope);
-  if (stack.node.tryFindChild(GROWING) === undefined) {
-    new TerraformVariable(stack, GROWING, {
+  if (stack.node.tryFindChild(GROWING_CLUSTER) === undefined) {
+    new TerraformVariable(stack, GROWING_CLUSTER, {
       type: "string",
       default: "",
       nullable: false,
       description: "Set by cdktf-mesos add-masters, for the cluster whose masters it takes care of",
-    }).overrideLogicalId(GROWING);
+    }).overrideLogicalId(GROWING_CLUSTER);
   }
-  return `var.${GROWING} == "${clusterName}"`;
+  return `var.${GROWING_CLUSTER} == "${clusterName}"`;
 }

@@ -1,6 +1,6 @@
 import { DataAwsNetworkInterfaces } from "@cdktf/provider-aws/lib/data-aws-network-interfaces";
 import type { Construct } from "constructs";
-import { CLUSTER_TAG } from "../../../private/tags";
+import { CLUSTER_TAG } from "../../../contracts/aws-tags";
 import type { TerraformData } from "../../../private/terraform-data";
 
 /** Terraform expression for the network interfaces of the first masters of all clusters with a name that run in the region. */

@@ -4,10 +4,9 @@ import type { Construct } from "constructs";
 import { type LauncherAccess, withLaunchers } from "./launcher-access";
 import { Preparations, waitFor } from "./preparations";
 import { groupResource } from "../placement/groups";
-import { levelResource } from "../placement/level";
 import { checkHostKeys } from "../../ssh/host-keys";
 import { agentNeeds, laterNeeds } from "../task-definitions/agent-needs";
-import type { AgentRequirement, TaskInfo } from "../../../contracts/definition-format";
+import { type AgentRequirement, levelResource, type TaskInfo } from "../../../contracts/definition-format";
 import { definitionHash } from "../task-definitions/task-definition";
 import type { TaskSpec } from "../task-properties/task-rules";
 

@@ -1,5 +1,6 @@
 import { Lazy, TerraformOutput, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
+import { clusterOutputName } from "../../../contracts/terraform-names";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { machineOutput, type MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
@@ -58,8 +59,7 @@ export class ClusterOutput extends Construct {
       description: "Addresses of the cluster, for the command cdktf-mesos",
       value: Lazy.anyValue({ produce }),
       sensitive: true,
-      // the hash distinguishes clusters of the same name, and this output from the user's own
-    }).overrideLogicalId(`mesos_cluster_${clusterName}_${cluster.node.addr.slice(-8)}`);
+    }).overrideLogicalId(clusterOutputName(clusterName, cluster.node.addr.slice(-8)));
   }
 
   /** Adds the URL of a load balancer, unless that is in another stack: the two stacks would then depend on each other. */

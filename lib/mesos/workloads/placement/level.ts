@@ -1,16 +1,10 @@
+import { levelResource } from "../../../contracts/definition-format";
+
 /**
  * The level of the agents that this release sets up. Raise it when agents learn something that tasks can ask for, and name the new
  * level in `agent-needs.ts`. Agents of earlier releases have level 0.
  */
 export const AGENT_LEVEL = 6;
-
-/**
- * Name of the resource that agents of this level and higher ones offer. A task that needs it never starts on an older agent, whenever
- * that joins: `mesos-execute` has no other way to choose one.
- */
-export function levelResource(level: number): string {
-  return `level-${level}`;
-}
 
 /** The amount of it that a task needs: so little that Mesos' fair sharing ignores it. */
 export const LEVEL_NEEDED = 0.001;

@@ -1,9 +1,7 @@
+import { SPREAD_NUMBERS } from "../../../contracts/definition-format";
 import { type AgentPool, agentsOf } from "./agent-pool";
 import { type Demand, replicasProperty } from "./demand";
 import { suitable } from "./groups";
-
-/** Greatest number of the resource: so many that two tasks hardly ever need the same one. */
-const LAST = 999_999;
 
 /**
  * Resource that each agent offers, in the format of `--resources`. Replicas of a task that need the same number of it never run on
@@ -11,7 +9,7 @@ const LAST = 999_999;
  *
  * `mesos-execute` takes the first offer with everything that its task needs, and has no other way to keep replicas apart.
  */
-export const SPREAD_OFFERED = `spread:[0-${LAST}]`;
+export const SPREAD_OFFERED = `spread:[0-${SPREAD_NUMBERS - 1}]`;
 
 /**
  * The part of that resource that a replica needs.
@@ -21,7 +19,7 @@ export const SPREAD_OFFERED = `spread:[0-${LAST}]`;
  * @param hash hash of the TaskInfo that all replicas share
  */
 export function spreadResource(hash: string) {
-  const number = parseInt(hash.slice(0, 12), 16) % (LAST + 1);
+  const number = parseInt(hash.slice(0, 12), 16) % SPREAD_NUMBERS;
   return {
     name: "spread",
     type: "RANGES",

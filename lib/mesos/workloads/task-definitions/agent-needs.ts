@@ -3,7 +3,7 @@ import { Protection } from "../task-properties/protection-options";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { ADDRESS_LEVEL } from "../../../contracts/address-format";
 import { CONTAINER_LEVEL, INIT_VARIABLE } from "../../../contracts/container-format";
-import { IMAGE_VOLUMES_PATH, needsWrapper, type TaskInfo, USER_VARIABLE } from "../../../contracts/definition-format";
+import { IMAGE_VOLUMES_PATH, needsWrapper, type TaskInfo, USER_VARIABLE, VARIABLE_PREFIX } from "../../../contracts/definition-format";
 import { PROTECTION_LEVEL } from "../../../contracts/policy-format";
 import { volumeInfo } from "./volume-info";
 
@@ -14,9 +14,6 @@ export interface AgentNeed {
   /** Whether agents that cannot run the task need that level too. */
   readonly isForAll?: boolean;
 }
-
-/** Start of the names of the variables that tell an agent how to start a task. */
-const PREFIX = "CDKTF_MESOS_";
 
 /**
  * The property behind each such variable. One that is not listed needs level 1, and is named like its property: `CDKTF_MESOS_STOP_SIGNAL`
@@ -64,7 +61,7 @@ export function agentNeeds(spec: TaskSpec, { command }: Pick<TaskInfo, "command"
   const names = (command.environment?.variables ?? []).map(({ name }) => name);
   // A task may have such names in its own environment, as one that runs our commands.
   const isOurs = (name: string) =>
-    name.startsWith(PREFIX) && !(name in spec.environment || name in spec.secrets);
+    name.startsWith(VARIABLE_PREFIX) && !(name in spec.environment || name in spec.secrets);
   const needs = [
     ...names.filter(isOurs).map(needOfVariable),
     ...OTHERS.filter((other) => other.isUsed(spec)).map(({ property, level }) => ({ property, level })),
@@ -82,7 +79,7 @@ export function laterNeeds({ protection, fixedAddress }: TaskSpec): AgentNeed[] 
 }
 
 function needOfVariable(name: string): AgentNeed {
-  const words = name.slice(PREFIX.length).toLowerCase();
+  const words = name.slice(VARIABLE_PREFIX.length).toLowerCase();
   return (
     VARIABLES[name] ?? {
       property: words.replace(/_(.)/g, (_, first: string) => first.toUpperCase()),

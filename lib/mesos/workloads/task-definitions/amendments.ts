@@ -1,3 +1,4 @@
+import type { Amendment } from "../../../contracts/amendment-format";
 import { sha256 } from "../../../private/hash";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { UpdateStrategy } from "../task-properties/update-strategy";
@@ -94,7 +95,7 @@ export class Amendments {
       mayMove: this.mayMove(taskName) || undefined,
       // Last, because `reach` and `draw` read the rest of the line as the policy.
       policy: this.policies.of(taskName),
-    });
+    } satisfies Amendment);
   }
 
   private specOf(taskName: string): TaskSpec | undefined {

@@ -1,4 +1,5 @@
 import { Fn, Token } from "cdktf";
+import { HASHED_EXPRESSION } from "../../../contracts/definition-format";
 import { sha256 } from "../../../private/hash";
 
 /**
@@ -22,7 +23,7 @@ export function definitionText(value: unknown): string {
 
 /** Hash of a definition's text. Terraform values in it do not count, because cdktf numbers them. */
 export function definitionHash(text: string): string {
-  return sha256(text.replace(/TfToken\[[^\]]*\]/g, "token"));
+  return sha256(text.replace(/TfToken\[[^\]]*\]/g, HASHED_EXPRESSION));
 }
 
 /** The Terraform values inside a definition. Each becomes a trigger of its own. */

@@ -1,16 +1,9 @@
 import { GROUP_NEEDED, groupResource } from "../placement/groups";
-import { LEVEL_NEEDED, levelResource } from "../placement/level";
+import { LEVEL_NEEDED } from "../placement/level";
 import { agentNeeds } from "./agent-needs";
 import { atAnyAddress, identityVariables } from "./container-info";
 import { limitVariables, memoryLimit } from "./limit-info";
-import {
-  type CommandInfo,
-  LABELS,
-  type Ranges,
-  type Scalar,
-  type TaskInfo,
-  USER_VARIABLE,
-} from "../../../contracts/definition-format";
+import { type CommandInfo, LABELS, levelResource, type Ranges, type Scalar, type TaskInfo, USER_VARIABLE } from "../../../contracts/definition-format";
 import { spreadResource } from "../placement/spread";
 import { secretReference } from "../task-properties/stored-secret";
 import { publishedTaskPorts } from "../task-properties/published-port";

@@ -1,4 +1,5 @@
 import type { Construct } from "constructs";
+import { MOST_REPLICAS } from "../../../contracts/definition-format";
 import type { KindOf } from "../../../private/property-kinds";
 import {
   DefaultsVersion,
@@ -134,7 +135,7 @@ export const TASK_RULES = {
   // Definitions, routes, volumes and the check of capacity all count the maximum.
   replicas: {
     kind: "number",
-    check: wholeNumber(1, 1000),
+    check: wholeNumber(1, MOST_REPLICAS),
     default: ({ autoscaling }) => autoscaling?.maxReplicas ?? 1,
   },
   fixedAddress: { kind: "flag", check: validateFlag, default: defaultFixedAddress },

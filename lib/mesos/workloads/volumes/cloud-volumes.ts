@@ -6,6 +6,7 @@ import {
   TerraformVariable,
 } from "cdktf";
 import type { Construct } from "constructs";
+import { VOLUME_SOURCES } from "../../../contracts/terraform-names";
 import { keepValue } from "../../../private/kept-value";
 import { TerraformData } from "../../../private/terraform-data";
 import { type CloudAgent, type CloudVolumePlan, planCloudVolume } from "./cloud-volume-plan";
@@ -19,12 +20,6 @@ export interface CloudVolumesProps extends VolumesProps {
   /** The agents that Terraform knows, to which groups may still be added. */
   readonly agents: readonly CloudAgent[];
 }
-
-/**
- * Variable with the volumes, as `CLUSTER/NAME`, that may get another disk or machine in this plan, and the snapshot for a new disk. The
- * same as in `tools/cluster-client/volumes/deployed-volumes.ts`.
- */
-const SOURCES = "mesos_volume_sources";
 
 /** The time of the plan, which a new resource records. It shows whether this plan creates the resource, before its id is known. */
 const NOW = "plantimestamp()";
@@ -91,7 +86,7 @@ export class CloudVolumes extends Volumes {
     const disk = new Disk(volume, "Disk", {
       ...{ ...props, volumeName, machine },
       clusterName: this.props.clusterName,
-      restored: `lookup(var.${SOURCES}, ${this.keyOf(volume)}, "")`,
+      restored: `lookup(var.${VOLUME_SOURCES}, ${this.keyOf(volume)}, "")`,
       dependsOn: [this.report],
     });
     const { id, region, friendlyUniqueId } = disk.volume;
@@ -101,7 +96,7 @@ export class CloudVolumes extends Volumes {
       carrier: id,
       command: `create-disk ${device} ${firstData(props)}`,
       // A move replaces the record, but the volume is not new.
-      checks: disk.checks(`${IS_NEW} && !contains(keys(var.${SOURCES}), ${this.keyOf(volume)})`),
+      checks: disk.checks(`${IS_NEW} && !contains(keys(var.${VOLUME_SOURCES}), ${this.keyOf(volume)})`),
       loss:
         "its disk is gone, or this deploy would replace it with an empty one. To make it again from a snapshot, run:\n" +
         `  npx cdktf-mesos restore ${volumeName} SNAPSHOT\n` +
@@ -127,7 +122,7 @@ export class CloudVolumes extends Volumes {
     });
     const isSame = [
       ...[IS_NEW, `terraform_data.${carrier.friendlyUniqueId}.input != ${NOW}`],
-      `contains(keys(var.${SOURCES}), ${this.keyOf(volume)})`,
+      `contains(keys(var.${VOLUME_SOURCES}), ${this.keyOf(volume)})`,
       // that has its own message
       `self.input.place != "${props.kind} on ${host}"`,
     ];
@@ -167,14 +162,14 @@ interface RecordProps {
 
 /** Declares the variable, which all clusters of a stack share. */
 function declareSources(stack: TerraformStack): void {
-  if (stack.node.tryFindChild(SOURCES) !== undefined) return;
-  new TerraformVariable(stack, SOURCES, {
+  if (stack.node.tryFindChild(VOLUME_SOURCES) !== undefined) return;
+  new TerraformVariable(stack, VOLUME_SOURCES, {
     type: "map(string)",
     default: {},
     nullable: false,
     description:
       "Set by cdktf-mesos renew, replace and restore, for the volumes whose data they take care of",
-  }).overrideLogicalId(SOURCES);
+  }).overrideLogicalId(VOLUME_SOURCES);
 }
 
 /**

@@ -6,8 +6,9 @@ import { EbsVolume } from "@cdktf/provider-aws/lib/ebs-volume";
 import { VolumeAttachment } from "@cdktf/provider-aws/lib/volume-attachment";
 import { type ITerraformDependable, type Postcondition, TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
+import { CLUSTER_TAG, VOLUME_TAG } from "../../../contracts/aws-tags";
 import type { Machine } from "../../../machine/machine";
-import { CLUSTER_TAG, tags } from "../../../private/tags";
+import { tags } from "../../../private/tags";
 import type { VolumeOptions } from "./volume";
 
 /** Properties for `Disk`. */
@@ -22,9 +23,6 @@ export interface DiskProps extends VolumeOptions {
   /** Resources that are destroyed after the disk. */
   readonly dependsOn: ITerraformDependable[];
 }
-
-/** Tag of a disk and its snapshots with the name of the volume, the same as in `tools/cluster-client/volumes/snapshots.ts`. */
-const VOLUME_TAG = "cdktf-mesos:volume";
 
 /** The EBS disk of a volume, attached to its agent. AWS makes a snapshot before it deletes the disk, unless the data may go. */
 export class Disk extends Construct {

@@ -1,5 +1,6 @@
 import { dependable, type ITerraformDependable, Lazy, TerraformOutput, Token } from "cdktf";
 import { Construct } from "constructs";
+import { VOLUMES_OUTPUT } from "../../../contracts/terraform-names";
 import { ValidationError } from "../../../errors";
 import { validateOwnerName } from "../../../private/owner-name";
 import { validateKind } from "../../../private/property-kinds";
@@ -40,9 +41,6 @@ export interface RegisteredVolume {
   /** More members of its entry in the output. */
   readonly facts?: Readonly<Record<string, unknown>>;
 }
-
-/** Beginning of the output that lists the volumes of a cluster, the same as in `tools/cluster-client/volumes/deployed-volumes.ts`. */
-const OUTPUT = "mesos_volumes_";
 
 /**
  * The volumes of a cluster, on AWS or not.
@@ -162,7 +160,7 @@ export abstract class Volumes extends Construct {
     new TerraformOutput(this, "Output", {
       description: "Volumes of the cluster, for the command cdktf-mesos",
       value: Lazy.anyValue({ produce: () => Object.fromEntries(this.volumes.map(entry)) }),
-    }).overrideLogicalId(`${OUTPUT}${this.common.clusterName}`);
+    }).overrideLogicalId(`${VOLUMES_OUTPUT}${this.common.clusterName}`);
   }
 }
 

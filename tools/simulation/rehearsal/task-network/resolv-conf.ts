@@ -1,4 +1,4 @@
-import { TASK_DOMAIN } from "../../../cluster-client/nodes";
+import { TASK_DOMAIN } from "../../../../lib/contracts/task-domain";
 import type { TaskInfo } from "../../mesos/task-info";
 
 /** The name server of a task in an application. */

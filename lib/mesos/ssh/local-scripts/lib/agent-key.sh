@@ -15,7 +15,7 @@ agent_key_is() { # FILE
   private_key_is_locked "$text" || [[ $text != *'PRIVATE KEY-----'* && $text =~ $AGENT_KEY_PUBLIC ]]
 }
 
-# Prints the path of the public key by which ssh and Terraform choose among the agent's keys, the same as in private-key.ts.
+# Prints the path of the public key by which ssh and Terraform choose among the agent's keys.
 agent_key_identity() { # FILE
   printf '%s\n' "$HOME/.cdktf-mesos/public-keys/${1//\//+}.pub"
 }

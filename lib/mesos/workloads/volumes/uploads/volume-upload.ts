@@ -13,6 +13,7 @@ import {
   TerraformStack,
 } from "cdktf";
 import { Construct } from "constructs";
+import { UPLOAD_OUTPUT } from "../../../../contracts/terraform-names";
 import { ValidationError } from "../../../../errors";
 import { bundledLibrary } from "../../../../machine/programs";
 import { sha256 } from "../../../../private/hash";
@@ -55,9 +56,6 @@ export interface UploadUser {
   /** The cluster's `repair`. */
   readonly repair: string;
 }
-
-/** Beginning of the output of an upload, the same as in `tools/cluster-client/volumes/deployed-volumes.ts`. */
-const OUTPUT = "mesos_upload_";
 
 const DECLARED = new WeakMap<IVolume, VolumeUpload[]>();
 
@@ -150,7 +148,7 @@ export class VolumeUpload extends Construct {
     new TerraformOutput(this, "Output", {
       description: "Deployed version of an upload, for the command cdktf-mesos",
       value: { folder: this.manifest.folder, asset: settled.getStringAttribute("triggers.settled") },
-    }).overrideLogicalId(`${OUTPUT}${sha256(this.node.path).slice(0, 8)}`);
+    }).overrideLogicalId(`${UPLOAD_OUTPUT}${sha256(this.node.path).slice(0, 8)}`);
     return settled;
   }
 

@@ -1,4 +1,4 @@
-/** The formats in which commands, deploys and launchers exchange the digests of tags. `tools/cluster-client/pins.ts` has the other side. */
+/** The formats in which commands, deploys and launchers exchange the digests of tags. */
 import { createHash } from "crypto";
 
 /** Whether an image is built from a folder. Its tag is a hash. */
@@ -35,4 +35,16 @@ export function pinWord({ tag, digest, isPulled }: Pin): string {
 export function parsePin(word: string, tag: string): Pin | undefined {
   const [, key, kind, digest] = /^(\w+)\.(?:none|(pulled|ran)\.(sha256:[0-9a-f]{64}))$/.exec(word) ?? [];
   return key === tagKey(tag) ? { tag, digest, isPulled: kind === "pulled" } : undefined;
+}
+
+/** A pin as `list-pins` of the launcher prints it. */
+export interface ListedPin extends Pin {
+  readonly name: string;
+  readonly isJob: boolean;
+  /** Time of the deploy or the rollback that declared it last, in UTC like `20261226120000`. */
+  readonly generation: number;
+  /** The digests that the agents report for its replicas, unless it is pulled. */
+  readonly running: readonly string[];
+  /** The images of this tag that it has had, the newest first. */
+  readonly versions: readonly { readonly image: string; readonly generation: string }[];
 }

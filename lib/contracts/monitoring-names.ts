@@ -1,4 +1,4 @@
-/** Task that runs Prometheus. The command `cdktf-mesos` finds the tasks of the monitoring by these names. */
+/** Task that runs Prometheus and serves the page. Only this one has the whole history. */
 export const PAGE_TASK = "monitoring";
 
 /** Task with further replicas of Prometheus, which raise the same alerts when the agent of the first one is lost. */
@@ -21,3 +21,6 @@ export const PAGE_PATH = "/consoles/services.html";
 
 /** Ports of the three programs. */
 export const [PROMETHEUS_PORT, ALERTMANAGER_PORT, NODE_EXPORTER_PORT] = [9090, 9093, 9100];
+
+/** Name of the volume with the data of Prometheus. */
+export const HISTORY_VOLUME = "monitoring-history";

@@ -1,12 +1,10 @@
 /**
  * The folder that `save-artifacts` writes: Weave's image, a package of Mesos for each system, and a list in the format of `sha256sum`.
- *
- * The command has a link to this file and is also published without the library, so import nothing of the library here.
  */
-import { createHash } from "node:crypto";
-import * as fs from "node:fs";
-import { homedir } from "node:os";
-import { join } from "node:path";
+import { createHash } from "crypto";
+import * as fs from "fs";
+import { homedir } from "os";
+import { join } from "path";
 
 /** Name of the list. */
 export const CHECKSUMS = "SHA256SUMS";

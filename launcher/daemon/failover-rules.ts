@@ -3,7 +3,7 @@ import type { Periods } from "../model/periods";
 import type { Framework } from "../model/view";
 
 /** Facts about a framework that the view lacks. Times are in seconds before the view was requested. */
-export interface Custody {
+export interface FrameworkStatus {
   /** Whether its task belongs to a service or job of this host. */
   readonly isOwn: boolean;
   readonly leads: boolean;
@@ -26,12 +26,12 @@ export interface Custody {
  */
 const LAST_UPDATE_SEC = 10;
 
-export function custodyOf(
+export function failoverAction(
   framework: Framework,
-  facts: Custody,
+  facts: FrameworkStatus,
   periods: Periods,
 ): "take" | "end" | undefined {
-  if (framework.hasLiveTask) return isToBeTaken(framework, facts, periods) ? "take" : undefined;
+  if (framework.hasLiveTask) return shouldTakeOver(framework, facts, periods) ? "take" : undefined;
   const { isOwn, leads, waitedSec } = facts;
   // If Mesos has forgotten a teardown that an agent has missed, it takes the framework back without the task, which still runs.
   // An agent can also bring back the ended task of a removed service, which no launcher has ever taken over.
@@ -45,7 +45,7 @@ export function custodyOf(
   return isOwn && facts.isListed && facts.lostSec > periods.TICK_SEC ? "take" : "end";
 }
 
-function isToBeTaken(framework: Framework, facts: Custody, periods: Periods): boolean {
+function shouldTakeOver(framework: Framework, facts: FrameworkStatus, periods: Periods): boolean {
   // An older view may show a framework that has been ended since, or lack the mark of a move.
   if (!facts.isOwn || facts.waitedSec !== undefined || facts.lostSec <= 0) return false;
   // Its task would die with the leftover process, or with the machine of a master that no longer leads.

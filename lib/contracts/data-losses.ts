@@ -1,7 +1,4 @@
-/**
- * Finds the data that services would no longer see after a deploy, and words the refusal. The commands have a link to this file, so it
- * imports nothing.
- */
+/** Finds the data that services would no longer see after a deploy, and writes the error message. */
 
 /** A folder in a volume. */
 export interface DataFolder {

@@ -1,0 +1,40 @@
+import type { FixedAddress } from "./address-format";
+import type { Sharers } from "./definition-format";
+import type { Policy } from "./policy-format";
+
+/** The file in the launcher's upload with a line `NAME JSON` for each service and job. */
+export const AMENDMENTS_FILE = "/etc/amendments";
+
+/** Additions to the definition of a service or job. They are not part of its hash, so a change restarts no task. */
+export interface Amendment {
+  /** Replaces fields of the definition, at any depth. */
+  readonly info?: object;
+  /** The task's user if its definition names none. */
+  readonly user?: string;
+  /** How many words of its command are an entrypoint, which `run` keeps. */
+  readonly entrypointWords?: number;
+  /** The services that restart each time this one has started, with spaces between. */
+  readonly restarts?: string;
+  /** Only present if its replicas may complete, which the masters must then tell each other. */
+  readonly mayComplete?: true;
+  /** Only present if its replicas may be moved out of the way of a service with volumes. */
+  readonly mayMove?: true;
+  /** Read at each start, also of a job. */
+  readonly sharers?: Sharers;
+  /** Only present if it has a fixed address. */
+  readonly address?: FixedAddress;
+  /** The connections that it may open. This applies to running tasks, too. */
+  readonly policy?: Policy;
+}
+
+/** Replaces fields of a definition, at any depth. Lists are replaced as a whole. */
+export function merged(base: unknown, more: unknown): unknown {
+  if (!isObject(base) || !isObject(more)) return more;
+  const changed = Object.entries(more).map(([key, value]) => [key, merged(base[key], value)] as const);
+  return { ...base, ...Object.fromEntries(changed) };
+}
+
+/** Whether a value is a JSON object. */
+export function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}

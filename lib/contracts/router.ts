@@ -1,0 +1,14 @@
+/** Paths and limits of the routers. */
+
+/** Path at which every router answers the health checks of a load balancer. */
+export const ROUTER_HEALTH_PATH = "/.well-known/cdktf-mesos/health";
+
+/** Every router answers here, whatever a route's `cidrs` are. A request for its health would make it expect a load balancer. */
+export const STATE_PATH = "/.well-known/cdktf-mesos/state";
+
+/** The monitoring and `status` warn this many days before a certificate expires. */
+export const CERTIFICATE_DAYS = 14;
+
+/** A user with a password hash that the routers accept. A higher cost of bcrypt would stall HAProxy. */
+export const HTPASSWD_LINE =
+  /^[!-9;-~]{1,64}:(?:\$(?:apr1|1)\$[./A-Za-z\d]{1,8}\$[./A-Za-z\d]{22}|\$2[aby]\$(?:0[4-9]|1[0-2])\$[./A-Za-z\d]{53}|\$[56]\$[./A-Za-z\d]{1,16}\$[./A-Za-z\d]{43,86}|\{SHA\}[+/A-Za-z\d]{27}=)$/;

@@ -1,1 +1,0 @@
-../../../lib/machine/artifact-folder.ts

@@ -1,1 +1,0 @@
-../../lib/compose/live-rules/data-losses.ts
