@@ -46,7 +46,7 @@ const LAYERS = {
   "lib/mesos": ["node", "ssh", "workloads", "access", "cluster"],
   "lib/mesos/workloads": [
     ...["volumes", "placement", "task-properties", "task-definitions", "images"],
-    ...["deployment", "jobs", "."],
+    ...["deployment", "roles", "jobs", "."],
   ],
   "lib/mesos/access": ["firewall", "routes", "balancers"],
   "lib/mesos/cluster": ["live-cluster-rules", "common", "imported", "aws", "hosts"],

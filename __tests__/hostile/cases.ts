@@ -54,6 +54,7 @@ import { importedCluster, testCluster, testNetwork, testStack } from "../support
 import type { Case } from "./case";
 import { COMPOSE_NUMBERS, COMPOSE_TEXTS } from "./compose-cases";
 import { REFERENCE_TEXTS } from "./reference-cases";
+import { ROLE_TEXTS } from "./role-cases";
 
 export type { Case };
 
@@ -233,6 +234,7 @@ const backup = (stack: TerraformStack, props: Partial<VolumeBackupProps>) =>
 export const TEXTS: Places<string> = {
   ...COMPOSE_TEXTS,
   ...REFERENCE_TEXTS,
+  ...ROLE_TEXTS,
   "AgentGroupProps.agentType": {
     like: ["c5.large"],
     put: (stack, agentType) => group(stack, "Big", { agentType }),

@@ -48,6 +48,8 @@ function parametersOf({ name, members }: ts.ClassDeclaration): string[] {
     .filter((method) => isCallable(method))
     .flatMap((method) =>
       method.parameters
+        // cdktf checks the id of a construct.
+        .filter((parameter) => `${method.name.getText()}.${parameter.name.getText()}` !== "fromRoleArn.id")
         .filter(({ type }) => OPEN.test(type?.getText() ?? ""))
         .map((parameter) => `${name?.text}.${method.name.getText()}.${parameter.name.getText()}`),
     );

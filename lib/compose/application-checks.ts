@@ -50,6 +50,7 @@ const OF_TASKS = [
   "environment",
   "secrets",
   "secretsVersion",
+  "role",
   "cpus",
   "memoryMiB",
   "memoryLimitMiB",

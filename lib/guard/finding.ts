@@ -17,6 +17,8 @@ export enum SecurityCheck {
    * It refuses images with `latest` or no version, and `artifacts` without a version, a checksum or `allowUnverified`.
    */
   UNPINNED_ARTIFACT = "unpinned-artifact",
+  /** A `TaskRole` without a permissions boundary must not allow all actions, or all of IAM, on all resources. */
+  ADMINISTRATOR_ROLE = "administrator-role",
 }
 
 /** A problem that a `SecurityGuard` found. */

@@ -1,5 +1,6 @@
 import { Annotations, type IAspect, TerraformStack } from "cdktf";
 import type { IConstruct } from "constructs";
+import { administratorRoles } from "./administrator-roles";
 import { configurationOf } from "./configuration";
 import { type Finding, SecurityCheck } from "./finding";
 import { openMetadata, plainVolumes } from "./machines";
@@ -16,7 +17,7 @@ interface Acceptance {
 
 /**
  * An aspect that fails the synth if a construct is insecure: it refuses ports for administrators, for databases or for traffic inside a
- * cluster that are open to everybody, unencrypted volumes, IMDSv1, and artifacts without a fixed version.
+ * cluster that are open to everybody, unencrypted volumes, IMDSv1, task roles with all rights, and artifacts without a fixed version.
  *
  * ```ts
  * import { Aspects, type TerraformStack } from "cdktf";
@@ -101,5 +102,6 @@ function findingsOf(stack: TerraformStack, constructs: ReadonlyMap<string, ICons
     ...openMetadata(configuration),
     ...[...constructs.values()].flatMap(unpinned),
     ...[...constructs.values()].flatMap(openDatabases),
+    ...[...constructs.values()].flatMap(administratorRoles),
   ].filter(({ path }) => constructs.has(path));
 }

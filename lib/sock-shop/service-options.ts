@@ -2,6 +2,7 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import type { ClusterAccess } from "../mesos/workloads/task-properties/protection-options";
 import type { TaskAutoscaling } from "../mesos/workloads/task-properties/task-autoscaling";
+import type { ITaskRole } from "../mesos/workloads/task-properties/i-task-role";
 import type { TaskLink } from "../mesos/workloads/task-properties/task-link";
 import type { TaskSecret } from "../mesos/workloads/task-properties/task-secret";
 import { SOCK_SHOP_SERVICES } from "./services";
@@ -63,6 +64,12 @@ export interface SockShopServiceOptions {
    * @default - none
    */
   readonly secretsVersion?: string;
+  /**
+   * IAM role of the service, for an image of your own that calls AWS.
+   *
+   * @default - none
+   */
+  readonly role?: ITaskRole;
   /**
    * Links in addition to the service's own, for an image or settings that connect to other tasks.
    *

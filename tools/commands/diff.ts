@@ -20,7 +20,7 @@ names the stacks that have left the program, but are still deployed. Each of sta
   services       items with start, restart, may-restart, scale, check, stop or forget; restarts and renames also have hasDowntime
   jobs           items with add, update, run, check, remove or forget
   routes         items with add, change or remove, named by their service
-  access         items with change: services and jobs with another protection, or other links, networks or clusterAccess
+  access         items with change: services and jobs with another protection, or other links, networks, clusterAccess or rights in AWS
   images         items with build or check
   uploads        items with upload or check: folders and files of this computer that go into volumes
   conflicts      texts that name the changed files that are not uploaded, and how to settle that

@@ -40,7 +40,8 @@ Otherwise the cluster is the cheapest machine on AWS that fits, from a t3.small 
 are asked for the options that you leave out. Elsewhere, main.ts gets placeholders.
 
 With --backup, secrets.auto.tfvars gets the backups' password: RESTIC_PASSWORD or RESTIC_PASSWORD_FILE, or else a new one. For
-your own server, it also gets the bucket's key from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Otherwise you add the key there.
+your own server, it also gets the bucket's key from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. A cluster on AWS reaches
+Amazon S3 with an IAM role. Otherwise you add the key there.
 
 The folder may be in your application's repository. You can rename it later.
 

@@ -10,6 +10,9 @@ const LOGINS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   azure: { AZURE_ACCOUNT_NAME: "backup_key_id", AZURE_ACCOUNT_KEY: "backup_key" },
 };
 
+/** A bucket of Amazon S3, outside GovCloud and China, whose ARNs differ. */
+const AMAZON_BUCKET = /^s3:(?:(?:https:)?\/\/)?s3(?![^/]*-gov-)[a-z0-9.-]*\.amazonaws\.com\/([a-z0-9.-]+)(?:\/|$)/;
+
 const REPOSITORY = /^(?:(?:local:)?\/|(s3|b2|azure|sftp|rest|gs|swift|rclone):)\P{Cc}+$/u;
 
 /**
@@ -23,9 +26,10 @@ export function planBackup(repository: string, isOnAws: boolean, env: NodeJS.Pro
     throw new Error(
       "--backup must be a repository of restic, like s3:s3.amazonaws.com/BUCKET, sftp:me@nas:/backups or /mnt/backups",
     );
-  const login = Object.entries(LOGINS[kind] ?? {});
+  const bucket = isOnAws && !env.TF_VAR_backup_key ? AMAZON_BUCKET.exec(repository)?.[1] : undefined;
+  const login = bucket === undefined ? (LOGINS[kind] ?? {}) : {};
   const isUsable = kind !== "s3" || !(isOnAws || env.AWS_SESSION_TOKEN);
-  const sources = login.map(([name, variable]) => ({
+  const sources = Object.entries(login).map(([name, variable]) => ({
     variable,
     source: [`TF_VAR_${variable}`, ...(isUsable ? [name] : [])].find((one) => env[one]),
   }));
@@ -34,7 +38,8 @@ export function planBackup(repository: string, isOnAws: boolean, env: NodeJS.Pro
   const [password, isSecret] = [ownPassword(env), /\/\/[^/:]*:[^/]*@/.test(repository)];
   return {
     repository: isSecret ? undefined : repository,
-    variables: { ...LOGINS[kind], ...(isSecret && { RESTIC_REPOSITORY: "backup_repository" }) },
+    bucket,
+    variables: { ...login, ...(isSecret && { RESTIC_REPOSITORY: "backup_repository" }) },
     secrets: {
       backup_password: password || newPassword(),
       ...Object.fromEntries(sources.map(({ variable, source }) => [variable, source && env[source]])),
@@ -53,7 +58,7 @@ export function planBackup(repository: string, isOnAws: boolean, env: NodeJS.Pro
           ]
         : []),
     ],
-    todos: loginTodos(kind, missing),
+    todos: bucket === undefined ? loginTodos(kind, missing) : [`Create the bucket ${bucket} in the cluster's AWS account, unless it exists.`],
   };
 }
 
@@ -78,7 +83,8 @@ function loginTodos(kind: string, missing: readonly string[]): string[] {
 }
 
 /** Replaces the backup of the example, or gives a Compose application one. Either has a single volume. */
-export function backupProgram(program: string, backup: BackupPlan): string {
+export function backupProgram(original: string, backup: BackupPlan): string {
+  const program = backup.bucket ? original.replace(' } from "cdktf-mesos"', ", TaskRole$&") : original;
   const example = /^new VolumeBackup\([^]*?^\}\);$/m;
   if (example.test(program)) return program.replace(example, () => declaration("volume", backup));
   return program
@@ -87,7 +93,7 @@ export function backupProgram(program: string, backup: BackupPlan): string {
     .replace(/^app\.synth/m, (last) => `\n${declaration("volume: application.volume!", backup)}\n${last}`);
 }
 
-function declaration(volume: string, { repository, variables }: BackupPlan): string {
+function declaration(volume: string, { repository, bucket, variables }: BackupPlan): string {
   const secret = (variable: string) => `TaskSecret.fromVariable(stack, "${variable}")`;
   const secrets = Object.entries(variables).map(([name, variable]) => `  ${name}: ${secret(variable)},`);
   const lines = [
@@ -95,8 +101,18 @@ function declaration(volume: string, { repository, variables }: BackupPlan): str
     'jobName: "backup", schedule: "04:00", timeZone: "UTC", keep: 14,',
     ...(repository === undefined ? [] : [`repository: ${JSON.stringify(repository)},`]),
     `password: ${secret("backup_password")}, // the values are in ${SECRETS_FILE}`,
+    ...(bucket === undefined ? [] : roleLines(`arn:aws:s3:::${bucket}`)),
     ...(secrets.length === 0 ? [] : ["secrets: {", ...secrets, "},"]),
     `// heartbeatUrl: ${secret("backup_heartbeat")}, // of a service that alerts you when backups stop`,
   ];
   return ['new VolumeBackup(stack, "Backup", {', ...lines.map((line) => `  ${line}`), "});"].join("\n");
+}
+
+function roleLines(bucketArn: string): string[] {
+  return [
+    'role: new TaskRole(stack, "BackupRole", { cluster, statements: [',
+    `  { actions: ["s3:ListBucket", "s3:GetBucketLocation"], resources: ["${bucketArn}"] },`,
+    `  { actions: ["s3:GetObject", "s3:PutObject", "s3:DeleteObject"], resources: ["${bucketArn}/*"] },`,
+    "] }),",
+  ];
 }

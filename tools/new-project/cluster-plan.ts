@@ -35,6 +35,8 @@ interface CommonPlan {
 export interface BackupPlan extends Pick<CommonPlan, "notes" | "todos"> {
   /** Absent if it contains a password, and so is a secret. */
   readonly repository?: string;
+  /** The bucket of Amazon S3, if the backup reaches it with an IAM role. */
+  readonly bucket?: string;
   /** The Terraform variable for each secret of restic, except its password. */
   readonly variables: Readonly<Record<string, string>>;
   readonly secrets: Secrets;

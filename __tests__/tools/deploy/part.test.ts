@@ -1,5 +1,6 @@
 import { MesosJob } from "../../../lib/mesos/workloads/jobs/mesos-job";
 import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
+import { TaskRole } from "../../../lib/mesos/workloads/roles/task-role";
 import { Protection } from "../../../lib/mesos/workloads/task-properties/protection-options";
 import { choiceOf } from "../../../tools/deploy/chosen-services";
 import { planPart } from "../../../tools/deploy/part";
@@ -83,6 +84,23 @@ it.each<[string, Parameters<typeof shop>[0], string[], string[]]>([
   ["takes the service that it restarts with", { db: 2, follows: true }, ["restart db", "restart shop-web"], []],
 ])("a deploy of one service %s", async (_, props, items, pending) => {
   expect(await deployWeb(SHOP, shop(props))).toMatchObject({ items, pending });
+});
+
+it("a deploy of one service shows and changes only the rights of its own role, and restarts nothing", async () => {
+  const withRoles = (...actions: string[]) =>
+    synthesized((stack) => {
+      const cluster = importedCluster(stack, { masterRoleArn: "arn:aws:iam::123456789012:role/masters" });
+      for (const taskName of ["shop-web", "other"]) {
+        const role = new TaskRole(stack, `${taskName}-role`, { cluster, statements: [{ actions, resources: ["*"] }] });
+        new MesosTask(stack, taskName, { cluster, taskName, image: "web:1", role });
+      }
+    });
+
+  const { items, access, changes } = await deployWeb(withRoles("s3:A", "s3:B"), withRoles("s3:B", "s3:C", "s3:D"));
+
+  expect(items).toEqual(["change shop-web"]);
+  expect(access?.[0]?.detail).toBe("its role gains s3:C, s3:D on *; loses s3:A on *");
+  expect(changes.flatMap(({ action, name }) => (action ? name : []))).toEqual(["shop-web-role/Policy"]);
 });
 
 it("the first deploy of one service starts those that it needs", async () => {

@@ -38,6 +38,16 @@ describe("new --backup", () => {
     expect(shown).toContain("set backup_key_id and backup_key in secrets.auto.tfvars");
   });
 
+  it("uses a role for Amazon S3 on AWS, unless a key is given for the backup", async () => {
+    const amazon = "s3:s3.eu-west-1.amazonaws.com/backups/blog";
+    const { shown, secrets } = await create([amazon], KEY);
+
+    expect(shown).toMatch(/TaskRole \} from[^]*role: new TaskRole[^]*"arn:aws:s3:::backups\/\*"/);
+    expect(shown + secrets).not.toContain("backup_key");
+    expect((await create([amazon], { TF_VAR_backup_key: "key" })).shown).not.toContain("TaskRole");
+    expect((await create([amazon, "--hosts"])).shown).not.toContain("TaskRole");
+  });
+
   it("treats an address with a password as a secret", async () => {
     const { shown, secrets } = await create(["rest:https://me:hidden@nas/"]);
 

@@ -5,6 +5,7 @@ import type { ProcessOptions } from "../../mesos/workloads/task-properties/proce
 import type { ClusterAccess, Protection } from "../../mesos/workloads/task-properties/protection-options";
 import type { PublishedPort } from "../../mesos/workloads/task-properties/published-port";
 import type { TaskAutoscaling } from "../../mesos/workloads/task-properties/task-autoscaling";
+import type { ITaskRole } from "../../mesos/workloads/task-properties/i-task-role";
 import type { TaskLink } from "../../mesos/workloads/task-properties/task-link";
 import type { TaskRoute } from "../../mesos/workloads/task-properties/task-route";
 import type { TaskSecret } from "../../mesos/workloads/task-properties/task-secret";
@@ -125,6 +126,12 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
    * @default - 20 bits of a slow hash of the secrets from the file, so that a new value updates the task
    */
   readonly secretsVersion?: string;
+  /**
+   * IAM role of the service, on AWS. If the file gives it an access key, set those variables to `""` in `environment`.
+   *
+   * @default - none
+   */
+  readonly role?: ITaskRole;
   /**
    * CPUs that are reserved for it. It may use more while they are idle.
    *

@@ -79,6 +79,7 @@ export class MesosTask extends Construct {
     useUploads(spec, [resource], launcher);
     launcher.agentCheck.add(spec, info);
     launcher.prepareFor(spec, resource);
+    launcher.useRole(this, spec, resource);
     if (hasV11(props)) launcher.amendments.allowMoves(spec.taskName);
     launcher.policies.add(this, spec, resource);
     launcher.followed.add(info, resource);

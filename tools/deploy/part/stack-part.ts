@@ -82,6 +82,9 @@ export function stackPart(
       block.depends_on &&= listOf(block.depends_on).filter((one) => !unneeded.has(String(one)));
   for (const change of changes) {
     const block = blocks.get(blockOf(change.address));
+    // All tasks share the resource that stops them, which would bring along the IAM roles of all.
+    if (block !== undefined && stoppedBy(change) !== undefined)
+      block.depends_on &&= listOf(block.depends_on).filter((one) => !String(one).startsWith("aws_iam_role"));
     if (block === undefined || change.action === undefined) continue;
     const names = included.flatMap(({ name, resource }) => (resource.cluster === change.cluster ? name : []));
     if (hasPending && uploadsAmendments(change)) limitAmendments(block, change, names);

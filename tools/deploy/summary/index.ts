@@ -11,6 +11,7 @@ import { jobItems } from "./jobs";
 import { machinesOf, majorityWarnings } from "./machines";
 import { movedMountWarnings } from "./moved-mounts";
 import { openingLines } from "./openings";
+import { roleItems } from "./role-rights";
 import { routeItems } from "./routes";
 import { serviceChanges } from "./services";
 import type { Summary } from "./summary";
@@ -57,7 +58,7 @@ export function summarize(
     services: services.map(({ item }) => item),
     jobs: jobItems(tasks),
     routes: routeItems(tasks, clusters),
-    access: access ?? accessItems(changes, tasks),
+    access: access ?? [...accessItems(changes, tasks), ...roleItems(changes, tasks)],
     images: imageItems(changes),
     uploads,
     data: [...storedData(changes, volumes), ...containerData(services, machines)],

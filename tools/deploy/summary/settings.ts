@@ -146,6 +146,8 @@ function variableEntries({ name, value, type, secret }: Variable): Entry[] {
     case "args":
     case "healthCheck":
       return [];
+    case "awsRole":
+      return [["role", "name", value]];
     case "files":
       return [[property, "hidden", value]];
     case "mounts":

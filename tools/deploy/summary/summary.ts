@@ -5,7 +5,7 @@ export interface Summary {
   readonly jobs: readonly Item<"add" | "update" | "run" | "check" | "remove" | "forget">[];
   /** By the names of their services. */
   readonly routes: readonly Item<"add" | "change" | "remove">[];
-  /** Services and jobs whose protection, links, networks or `clusterAccess` change. */
+  /** Services and jobs whose protection, links, networks, `clusterAccess` or rights in AWS change. */
   readonly access: readonly Item<"change">[];
   readonly images: readonly Item<"build" | "check">[];
   /** Folders and files of this computer that go into volumes. */

@@ -31,7 +31,7 @@ export type State = ReadonlyMap<string, Values>;
 const ARGUMENTS =
   `triggers triggers_replace input tags tag instance_type root_block_device associate_public_ip_address size type
   final_snapshot skip_final_snapshot min_size max_size launch_template block_device_mappings network_interfaces subnets internal
-  load_balancer_type`.split(/\s+/);
+  load_balancer_type name policy`.split(/\s+/);
 
 const UNKNOWN = "(unknown)";
 

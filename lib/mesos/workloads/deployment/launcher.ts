@@ -28,7 +28,7 @@ import { instanceIdOf, type MesosHost } from "../../ssh/mesos-host";
 import { FollowedTasks } from "../task-definitions/followed-tasks";
 import { ImageRights, mayBeInEcr } from "../task-definitions/image-rights";
 import { StartOrder } from "../task-definitions/start-order";
-import type { TaskSpec } from "../task-properties/task-rules";
+import type { CompleteTask, TaskSpec } from "../task-properties/task-rules";
 import {
   DefaultsVersion,
   NEWEST_DEFAULTS,
@@ -362,6 +362,11 @@ export class Launcher extends Construct implements ClusterLauncher {
     if (!mayBeInEcr(image) || roleArns.length === 0) return [];
     this.imageRights ??= new ImageRights(this, "ImageRights");
     return this.imageRights.add(image, roleArns);
+  }
+
+  /** Has a task's role, if it has one, exist from before the task starts until it has stopped. */
+  public useRole(scope: Construct, { role, cluster }: CompleteTask, start: NullResource): void {
+    role?._bind(scope, cluster, [start, this.teardown.services]);
   }
 
   /** The served ports that no task of a group of agents takes. */

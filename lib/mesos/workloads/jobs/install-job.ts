@@ -56,6 +56,7 @@ export function installJob(
   useUploads(task, [installed, run], launcher);
   launcher.agentCheck.add(task, info);
   launcher.prepareFor(task, installed);
+  launcher.useRole(scope, task, installed);
   launcher.policies.add(scope, task, installed);
   launcher.followed.add(info, version);
   if (runOnDeploy) ApplicationUpdate.of(scope)?.addStep(run);

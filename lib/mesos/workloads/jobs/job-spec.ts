@@ -43,6 +43,7 @@ const SHARED: Readonly<Record<keyof ContainerOptions, true>> = {
     startAfterJobs: true,
     startAfterTasks: true,
     dependsOn: true,
+    role: true,
     restartWith: true,
     killGraceSec: true,
     defaultsVersion: true,

@@ -1,4 +1,5 @@
 import type { ITerraformDependable } from "cdktf";
+import type { ITaskRole } from "../task-properties/i-task-role";
 import type { TaskLink } from "../task-properties/task-link";
 import type { TaskSecret } from "../task-properties/task-secret";
 import type { IVolume } from "../volumes/volume";
@@ -24,8 +25,8 @@ export interface VolumeBackupProps {
    * Repository of restic, as the volume's agent reaches it, like `s3:s3.amazonaws.com/BUCKET` or `sftp:me@nas:/backups`. The first run
    * creates it. Several volumes may share one.
    *
-   * If another agent locks it for five minutes, a run stores its backup but fails, so give large volumes different times. A bucket needs an
-   * access key in `secrets`.
+   * If another agent locks it for five minutes, a run stores its backup but fails, so give large volumes different times. A bucket needs a
+   * `role`, or an access key in `secrets`.
    *
    * @default - `RESTIC_REPOSITORY` in `secrets`, which is the place for an address with a password in it
    * @see https://restic.readthedocs.io/en/stable/030_preparing_a_new_repo.html
@@ -40,7 +41,7 @@ export interface VolumeBackupProps {
    */
   readonly environment?: Record<string, string>;
   /**
-   * Those with secret values, like `AWS_SECRET_ACCESS_KEY`. Tasks cannot use the IAM role of their agent.
+   * Those with secret values, like `AWS_SECRET_ACCESS_KEY`.
    *
    * @default - none
    */
@@ -58,6 +59,13 @@ export interface VolumeBackupProps {
    * @default - none
    */
   readonly secretsVersion?: string;
+  /**
+   * IAM role with which restic reaches a bucket of Amazon S3, for a cluster on AWS. It needs `s3:ListBucket` and `s3:GetBucketLocation` for
+   * the bucket, and `s3:GetObject`, `s3:PutObject` and `s3:DeleteObject` for its objects.
+   *
+   * @default - none
+   */
+  readonly role?: ITaskRole;
   /**
    * A link to the task that serves the repository, if that is a protected task of the cluster.
    *

@@ -26,6 +26,7 @@ const OPTIONAL: PropertyKinds<VolumeBackupProps> = {
   ...{ jobName: "text", timeLimitSec: "number", tries: "number", cpus: "number", memoryMiB: "number" },
   ...{ links: "objects", heartbeatUrl: "object", memoryLimitMiB: "number" },
   dependsOn: "objects",
+  role: "object",
 };
 
 /** The script of the job, on the agent. */

@@ -5,6 +5,7 @@ import { ADDRESS_LEVEL } from "../../../contracts/address-format";
 import { CONTAINER_LEVEL, INIT_VARIABLE } from "../../../contracts/container-format";
 import { IMAGE_VOLUMES_PATH, needsWrapper, type TaskInfo, USER_VARIABLE, VARIABLE_PREFIX } from "../../../contracts/definition-format";
 import { PROTECTION_LEVEL } from "../../../contracts/policy-format";
+import { ROLE_LEVEL, ROLE_VARIABLE } from "../../../contracts/role-format";
 import { volumeInfo } from "./volume-info";
 
 /** A property that a task uses, and the least level of an agent that carries it out. See `AGENT_LEVEL`. */
@@ -21,6 +22,7 @@ export interface AgentNeed {
  */
 const VARIABLES: Readonly<Record<string, AgentNeed>> = {
   [USER_VARIABLE]: { property: "user", level: 0 },
+  [ROLE_VARIABLE]: { property: "role", level: ROLE_LEVEL },
   CDKTF_MESOS_MAY_COMPLETE: { property: "mayComplete", level: 4 },
   CDKTF_MESOS_DROPPED_CAPABILITIES: { property: "capabilities", level: 1 },
   // These come only with `INIT_VARIABLE`, which is listed below.

@@ -4,6 +4,7 @@ import { agentNeeds } from "./agent-needs";
 import { atAnyAddress, identityVariables } from "./container-info";
 import { limitVariables, memoryLimit } from "./limit-info";
 import { type CommandInfo, LABELS, levelResource, type Ranges, type Scalar, type TaskInfo, USER_VARIABLE } from "../../../contracts/definition-format";
+import { ROLE_VARIABLE } from "../../../contracts/role-format";
 import { spreadResource } from "../placement/spread";
 import { secretReference } from "../task-properties/stored-secret";
 import { publishedTaskPorts } from "../task-properties/published-port";
@@ -122,6 +123,7 @@ function commandInfo(spec: TaskSpec): CommandInfo {
     ...hostVariables(spec),
     ...processVariables(spec),
     ...identityVariables(spec),
+    ...(spec.role && { [ROLE_VARIABLE]: spec.role.roleArn }),
   };
   const plain = Object.entries({ ...given, ...settings }).map(([name, value]) => ({ name, value }));
   // The launchers fill in the values.

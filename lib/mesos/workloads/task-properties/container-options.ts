@@ -6,6 +6,7 @@ import type { MountOptions } from "./mount-options";
 import type { NameOptions } from "./name-options";
 import type { ProcessOptions } from "./process-options";
 import type { ProtectionOptions } from "./protection-options";
+import type { ITaskRole } from "./i-task-role";
 import type { TaskLink } from "./task-link";
 import type { TaskSecret } from "./task-secret";
 import type { TaskVolume } from "./task-volume";
@@ -83,6 +84,14 @@ export interface ContainerOptions
    * @default - none
    */
   readonly secretsVersion?: string;
+  /**
+   * IAM role of the task, on AWS. AWS SDKs in the task find its credentials by themselves, and renew them without a restart.
+   *
+   * Another role restarts the task, and other rights of the same role do not. The task must have no `AWS_ACCESS_KEY_ID`.
+   *
+   * @default - none
+   */
+  readonly role?: ITaskRole;
   /**
    * CPUs the task may use, from 0.01 to 99.9. Mesos adds 0.1 for its executor.
    *

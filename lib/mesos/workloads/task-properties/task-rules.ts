@@ -87,6 +87,7 @@ export const TASK_RULES = {
   environment: { kind: "object", check: validateVariables, default: () => ({}) },
   secrets: { kind: "object", check: validateSecrets, default: () => ({}) },
   secretsVersion: { kind: "text", check: (scope, name, text) => validateTexts(scope, name, [text]) },
+  role: { kind: "object" },
   cpus: { kind: "number", check: amount(0.01, 1024), default: () => 0.2 },
   memoryMiB: {
     kind: "number",

@@ -10,6 +10,7 @@ import { validateNameUse } from "./name-checks";
 import { validateCpus } from "./number-checks";
 import { validateNetworkUse } from "./protection-checks";
 import { withPublishedPorts } from "./published-port-checks";
+import { validateRoleUse } from "./role-checks";
 import { withRoutes } from "./route-checks";
 import { validateAutoscalingUse } from "./task-autoscaling";
 import { type CompleteTask, TASK_RULES, type TaskRule, versionedDefaults } from "./task-rules";
@@ -35,6 +36,7 @@ export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask 
   for (const [name, { check }] of RULES) if (task[name] !== undefined) check?.(scope, name, task[name]);
   validateAutoscalingUse(scope, props);
   validateNameUse(scope, task);
+  validateRoleUse(scope, task);
   validateNetworkUse(scope, task);
   validateCpus(scope, task.cpus, props.cluster._launcher.agents.members === undefined);
   validateMemoryLimit(scope, task);
@@ -62,7 +64,7 @@ function validateKnownLists(scope: Construct, props: MesosTaskProps): void {
  * Refuses a cluster of another stack: cdktf would pass whole resources between the stacks, and the cluster's stack
  * could no longer be destroyed.
  */
-function validateStack(scope: Construct, { cluster }: MesosTaskProps): void {
+export function validateStack(scope: Construct, { cluster }: Pick<MesosTaskProps, "cluster">): void {
   const [own, other] = [TerraformStack.of(scope), TerraformStack.of(cluster)];
   if (own !== other) {
     throw new ValidationError(

@@ -1,0 +1,150 @@
+import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
+import { Aspects, TerraformStack, TerraformVariable } from "cdktf";
+
+import { ComposeApplication, MesosCluster, MesosJob, MesosTask, type MesosTaskProps, SecurityGuard, StatementEffect, TaskRole, type TaskRoleProps, TaskSecret, VolumeBackup } from "../../lib";
+import { withKnownImages } from "../compose/known-images";
+import { writeProject } from "../compose/projects";
+import { importedCluster, testCluster, testStack } from "../support/stacks";
+import { allResources, type Block, configurationOf } from "../support/template";
+
+const MASTERS = "arn:aws:iam::123456789012:role/masters";
+const EXISTING = "arn:aws:iam::210987654321:role/apps/worker";
+const READ = { actions: ["s3:GetObject"], resources: ["arn:aws:s3:::files/*"] };
+const WEB = { taskName: "web", image: "example:1" };
+
+function declare(props: Partial<TaskRoleProps> = {}, task: Partial<MesosTaskProps> = {}) {
+  const stack = testStack();
+  const cluster = importedCluster(stack, { masterRoleArn: MASTERS });
+  const role = new TaskRole(stack, "Role", { cluster, ...props });
+  new MesosTask(stack, "Web", { cluster, ...WEB, role, ...task });
+  return { stack, cluster, role };
+}
+
+/** The resource with this logical id, apart from its hash. */
+function resource(stack: TerraformStack, name: string): Block {
+  const found = allResources(stack).find(({ id }) => id.replace(/_[0-9A-F]{8}$/, "") === name);
+  return found && { ...found.block, address: `${found.type}.${found.id}` };
+}
+
+const arnOf = (stack: TerraformStack) => `\${${resource(stack, "Role").address}.arn}`;
+
+it("only masters may assume a role, whose rights exist from before its task starts until it has stopped", () => {
+  const policy = "arn:aws:iam::123456789012:policy/limit";
+  const { stack, role } = declare({ managedPolicyArns: { more: policy }, permissionsBoundary: policy });
+  role.addToPolicy(READ);
+  role.addToPolicy({ effect: StatementEffect.DENY, actions: ["s3:*"], notResources: ["arn:aws:s3:::${aws:userid}"] });
+  const rights = ["Role", "Role_Policy", "Role_Managed-more"].map((name) => resource(stack, name));
+
+  expect(rights[0]).toMatchObject({ name_prefix: "demo-task-", permissions_boundary: policy });
+  expect(JSON.parse(rights[0].assume_role_policy).Statement).toEqual([
+    { Effect: "Allow", Principal: { AWS: MASTERS }, Action: "sts:AssumeRole" },
+  ]);
+  expect(rights[1].policy).not.toContain("${");
+  expect(JSON.parse(rights[1].policy).Statement).toEqual([
+    { Effect: "Allow", Action: READ.actions, Resource: READ.resources },
+    { Effect: "Deny", Action: ["s3:*"], NotResource: ["arn:aws:s3:::${aws:userid}"] },
+  ]);
+  for (const user of ["Web", "Cluster_Launcher_Teardown_Services"])
+    expect(resource(stack, user).depends_on).toEqual(expect.arrayContaining(rights.map(({ address }) => address)));
+  expect(resource(stack, "Web").triggers.value_1).toBe(arnOf(stack));
+  expect(resource(stack, "Web").triggers).toEqual(resource(declare().stack, "Web").triggers);
+});
+
+it("Terraform quotes its own values in a statement", () => {
+  const { stack, role } = declare();
+  const { listValue, stringValue, numberValue } = new TerraformVariable(stack, "v", {});
+  role.addToPolicy({ actions: listValue, resources: [`${stringValue}/*`], conditions: { Op: { key: numberValue } } });
+
+  expect(resource(stack, "Role_Policy").policy).toContain(
+    '"Action":${jsonencode(var.v)},"Resource":[${jsonencode("${var.v}/*")}],"Condition":{"Op":{"key":${jsonencode(var.v)}}}',
+  );
+});
+
+it("the masters get the right to assume an existing role, or one of another provider, through the cluster's provider", () => {
+  const stack = testStack();
+  const [provider, other] = ["own", "other"].map((alias) => new AwsProvider(stack, alias, { alias }));
+  const cluster = importedCluster(stack, { masterRoleArn: MASTERS, provider });
+  const role = TaskRole.fromRoleArn(stack, "Existing", EXISTING);
+  new MesosJob(stack, "Job", { cluster, jobName: "job", image: "example:1", role });
+  new TaskRole(stack, "Near", { cluster }).addToPolicy(READ);
+  new TaskRole(stack, "Far", { cluster, provider: other, statements: [READ] });
+  const rights = resource(stack, "Job_RoleRights");
+
+  expect(role.roleName).toBe("worker");
+  expect(rights.role).toContain(MASTERS);
+  expect(JSON.parse(rights.policy).Statement).toEqual([{ Effect: "Allow", Action: ["sts:AssumeRole"], Resource: [EXISTING] }]);
+  expect(resource(stack, "Job").depends_on).toContain(rights.address);
+  for (const name of ["Job_RoleRights", "Far_RoleRights", "Near", "Near_Policy"]) expect(resource(stack, name).provider).toBe("aws.own");
+  for (const name of ["Far", "Far_Policy"]) expect(resource(stack, name).provider).toBe("aws.other");
+  expect(TaskRole.trustPolicy(cluster)).toBe(resource(stack, "Near").assume_role_policy);
+});
+
+it("a backup, a Compose service and a task of another stack share a role", () => {
+  const stack = testStack();
+  const cluster = testCluster(stack, { agentCount: 1 });
+  const role = new TaskRole(stack, "Role", { cluster, statements: [READ] });
+  new VolumeBackup(stack, "Backup", { volume: cluster.addVolume("data", { sizeGiB: 1 }), schedule: "03:00", timeZone: "UTC", keep: 1, repository: "s3:s3.amazonaws.com/files", password: TaskSecret.fromParameter("password"), role });
+  const files = [writeProject({ "compose.yaml": "services: { web: { image: 'app:1', environment: [AWS_ACCESS_KEY_ID=local] } }" })];
+  const services = { web: { role, environment: { AWS_ACCESS_KEY_ID: "" } } };
+  withKnownImages(() => new ComposeApplication(stack, "Blog", { cluster, files, services }));
+  const second = new TerraformStack(stack.node.root, "second");
+  new MesosTask(second, "Web", { cluster: MesosCluster.fromCluster(second, "Cluster", cluster), ...WEB, role });
+  second.prepareStack();
+
+  for (const name of ["Backup", "Blog_web"])
+    expect(JSON.stringify(resource(stack, name))).toMatch(/level-6.*CDKTF_MESOS_AWS_ROLE/);
+  expect(resource(stack, "Backup_Version").triggers.value_1).toBe(arnOf(stack));
+  expect(resource(second, "Web").triggers.value_1).toContain("terraform_remote_state");
+  expect(resource(second, "Web").depends_on.join()).not.toContain("iam");
+});
+
+it("a cluster without an IAM role refuses roles, and another cluster's role is refused", () => {
+  const { role } = declare();
+  const stack = testStack();
+  const cluster = importedCluster(stack);
+  const existing = TaskRole.fromRoleArn(stack, "Existing", EXISTING);
+  const other = importedCluster(testStack(), { clusterName: "other", masterRoleArn: EXISTING });
+
+  expect(() => new TaskRole(stack, "Role", { cluster })).toThrow("on hosts of your own, put an access key");
+  expect(() => new MesosTask(stack, "Web", { cluster, ...WEB, role: existing })).toThrow("must have masters with an IAM role");
+  expect(() => new MesosTask(other, "Web", { cluster: other, ...WEB, role })).toThrow(`'role' must be of the task's cluster "other"`);
+});
+
+it.each<[object, string]>([
+  [{ secrets: { AWS_ACCESS_KEY_ID: TaskSecret.fromParameter("id") } }, "got also AWS_ACCESS_KEY_ID, which"],
+  [{ environment: { AWS_CONTAINER_CREDENTIALS_FULL_URI: "" } }, "only source of AWS credentials"],
+  [{ role: undefined, environment: { CDKTF_MESOS_AWS_ROLE: EXISTING } }, "use 'role'"],
+  [{ role: { arn: EXISTING } }, "use TaskRole.fromRoleArn"],
+])("a task refuses %j", (task, message) => expect(() => declare({}, task)).toThrow(message));
+
+it("a role refuses wrong statements", () => {
+  const { role } = declare();
+  const wrong: [object, string][] = [
+    [{ condition: {} }, 'got "condition"'],
+    [{ conditions: { Bool: { key: undefined } } }, 'must have a value for "key"'],
+    [{ resources: undefined }, "either 'resources' or 'notResources', got neither"],
+    [{ notActions: ["s3:*"] }, "got both"],
+    [{ actions: [] }, "'actions' must have an entry"],
+    [{ actions: ["GetObject"] }, "must be a service and an action"],
+    [{ resources: ["files"] }, "must be an ARN"],
+    [{ effect: "deny" }, "must be StatementEffect"],
+  ];
+  for (const [part, message] of wrong) expect(() => role.addToPolicy({ ...READ, ...part })).toThrow(message);
+});
+
+it("the guard refuses the roles that control the account", () => {
+  const { stack, cluster } = declare({ statements: [READ] });
+  const all = { actions: ["*"], resources: ["*"] };
+  const roles: Record<string, Partial<TaskRoleProps>> = {
+    Denied: { statements: [{ ...all, effect: StatementEffect.DENY }] },
+    Bounded: { statements: [all], permissionsBoundary: "arn:aws:iam::123456789012:policy/limit" },
+    All: { statements: [all] },
+    Rest: { statements: [{ notActions: ["s3:*"], resources: ["*"] }] },
+    Managed: { managedPolicyArns: { all: "arn:aws:iam::aws:policy/AdministratorAccess" } },
+  };
+  for (const [id, props] of Object.entries(roles)) new TaskRole(stack, id, { cluster, ...props });
+  Aspects.of(stack).add(new SecurityGuard());
+
+  expect(() => configurationOf(stack)).toThrow("or accept administrator-role");
+  expect(stack.node.validate().map((text) => text.split(":")[0])).toEqual(["test/All", "test/Rest", "test/Managed"]);
+});

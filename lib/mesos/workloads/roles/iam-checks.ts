@@ -1,0 +1,108 @@
+import { Token } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { validateKnown, validateKnownList } from "../../../private/known-at-synth";
+import { type PropertyKinds, refuseUnknown, validateKind, validateKinds } from "../../../private/property-kinds";
+import { validateStack } from "../task-properties/task-spec";
+import type { TaskRoleStatement } from "./policy-statement";
+import type { TaskRoleProps } from "./task-role-props";
+
+type Form = readonly [pattern: RegExp, words: string];
+
+const ROLE_ARN: Form = [
+  /^arn:aws[a-z-]*:iam::\d{12}:role\/[\w+=,.@/-]+$/,
+  'the ARN of a role, like "arn:aws:iam::123456789012:role/worker"',
+];
+const POLICY_ARN: Form = [
+  /^arn:aws[a-z-]*:iam::(?:\d{12}|aws):policy\/[\w+=,.@/-]+$/,
+  'the ARN of a policy, like "arn:aws:iam::123456789012:policy/reports"',
+];
+const NAME: Form = [/^[\w+=,.@-]{1,64}$/, "at most 64 letters, digits and _+=,.@-"];
+const PATH: Form = [/^\/(?:[\w+=,.@/-]{1,510}\/)?$/, 'a path between slashes, like "/applications/"'];
+const DESCRIPTION: Form = [/^[ -~]{0,1000}$/, "at most 1000 printable ASCII characters"];
+const ACTION: Form = [/^(?:\*|[\w-]+:[\w*?-]+)$/, 'a service and an action, like "s3:GetObject"'];
+const RESOURCE: Form = [/^(?:\*|arn:.+)$/, 'an ARN, or "*"'];
+const SID: Form = [/^[A-Za-z0-9]*$/, "letters and digits"];
+const EFFECT: Form = [/^(?:Allow|Deny)$/, "StatementEffect.ALLOW or .DENY"];
+
+const OPTIONAL: PropertyKinds<TaskRoleProps> = {
+  statements: "objects",
+  managedPolicyArns: "object",
+  permissionsBoundary: "text",
+  roleName: "text",
+  path: "text",
+  description: "text",
+  provider: "object",
+};
+
+const STATEMENT: PropertyKinds<TaskRoleStatement> = {
+  actions: "texts",
+  notActions: "texts",
+  resources: "texts",
+  notResources: "texts",
+  effect: "text",
+  conditions: "object",
+  sid: "text",
+};
+
+/** @throws ValidationError naming the property, the value and the rule */
+export function validateRoleProps(scope: Construct, props: TaskRoleProps): void {
+  validateKinds(scope, props, { required: { cluster: "object" }, optional: OPTIONAL });
+  refuseUnknown(scope, "props", props, ["cluster", ...Object.keys(OPTIONAL)]);
+  validateStack(scope, props);
+  validateKnownList(scope, "statements", props.statements);
+  validateKnown(scope, "managedPolicyArns", props.managedPolicyArns, "the object itself");
+  for (const arn of Object.values(props.managedPolicyArns ?? {}))
+    validateForm(scope, "managedPolicyArns", arn, POLICY_ARN);
+  validateForm(scope, "permissionsBoundary", props.permissionsBoundary, POLICY_ARN);
+  validateForm(scope, "roleName", props.roleName, NAME);
+  validateForm(scope, "path", props.path, PATH);
+  validateForm(scope, "description", props.description, DESCRIPTION);
+}
+
+/** @throws ValidationError if it is neither a Terraform value nor the ARN of a role */
+export function validateRoleArn(scope: Construct, roleArn: string): void {
+  validateKind(scope, "roleArn", roleArn, { kind: "text", isRequired: true });
+  validateForm(scope, "roleArn", roleArn, ROLE_ARN);
+}
+
+/** @throws ValidationError also for an unknown property, because a statement with misspelt `conditions` would allow too much */
+export function validateStatement(scope: Construct, statement: TaskRoleStatement): void {
+  refuseUnknown(scope, "statements", statement, Object.keys(STATEMENT));
+  validateKinds(scope, statement, { required: {}, optional: STATEMENT });
+  const { actions, notActions, resources, notResources, effect, sid, conditions = {} } = statement;
+  validateOneList(scope, { actions, notActions }, ACTION);
+  validateOneList(scope, { resources, notResources }, RESOURCE);
+  validateForm(scope, "effect", effect, EFFECT);
+  validateForm(scope, "sid", sid, SID);
+  if (Token.isUnresolved(conditions)) return;
+  for (const [operator, values] of Object.entries(conditions)) {
+    validateKind(scope, `conditions.${operator}`, values, { kind: "object", isRequired: true });
+    if (Token.isUnresolved(values)) continue;
+    for (const [key, value] of Object.entries(values)) {
+      validateKnown(scope, "conditions", `${operator} ${key}`, "its operators and keys as plain strings");
+      // JSON would leave the condition out.
+      if (value === undefined)
+        throw new ValidationError(scope, `'conditions' must have a value for ${JSON.stringify(key)}, got nothing`);
+    }
+  }
+}
+
+function validateOneList(scope: Construct, lists: Record<string, string[] | undefined>, form: Form): void {
+  const [given, second] = Object.entries(lists).filter(([, list]) => list !== undefined);
+  if (given === undefined || second !== undefined) {
+    throw new ValidationError(
+      scope,
+      `'statements' must each have either '${Object.keys(lists).join("' or '")}', got ${given ? "both" : "neither"}`,
+    );
+  }
+  const [property, list = []] = given;
+  if (Token.isUnresolved(list)) return;
+  if (list.length === 0) throw new ValidationError(scope, `'${property}' must have an entry, got []`);
+  for (const entry of list) validateForm(scope, property, entry, form);
+}
+
+function validateForm(scope: Construct, property: string, text: string | undefined, [pattern, words]: Form): void {
+  if (text === undefined || Token.isUnresolved(text) || pattern.test(text)) return;
+  throw new ValidationError(scope, `'${property}' must be ${words}, got ${JSON.stringify(text)}`);
+}
