@@ -1,9 +1,11 @@
+import { copyFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { join } from "node:path";
 
-import { CURL, curlConfig, LOGIN } from "../support/aws-api";
+import { launcherFolder } from "../../lib/mesos/workloads/deployment/launcher-folder";
+import { CURL, curlConfig, LOGIN, nodePreload } from "../support/aws-api";
 import { SecretStore } from "../support/secret-store";
-import { Sandbox } from "./sandbox";
+import { Sandbox, shipped } from "./sandbox";
 
 const TASK = "web-1-20260201000000";
 const ODD = 'two\nlines, "quotes", \\ é 雪 $(id) %s\n';
@@ -36,11 +38,13 @@ describe("fetch-secrets", () => {
   beforeEach(async () => {
     sandbox = new Sandbox();
     root = sandbox.launcher();
-    sandbox.command("curl", CURL);
+    copyFileSync(join(launcherFolder(), "launcher.js"), join(root, "launcher.js"));
     store = new SecretStore(sandbox.directory);
     listeners = [await listen(), await listen()];
     store.serve(...listeners);
-    sandbox.write(".curlrc", curlConfig(...listeners, sandbox.write("ca.pem", store.authority)));
+    const preload = sandbox.write("preload.js", nodePreload(...listeners, store.authority));
+    const script = "launcher/bin/fetch-secrets";
+    sandbox.write(script, sandbox.read(script).replace("@NODE@", `${process.execPath} --require ${preload}`));
   });
 
   afterEach(() => {
@@ -68,6 +72,8 @@ describe("fetch-secrets", () => {
   it("inserts the values from both AWS services unchanged", async () => {
     store.kept["ssm:/payments/password"] = ODD;
     store.kept["secretsmanager:payments/db"] = '{"user":"me","port":5432,"password":"with \\"quotes\\""}';
+    const rds = "secretsmanager:arn:aws:secretsmanager:eu-west-1:123456789012:secret:rds!db-0a1b-AbCdEf";
+    store.kept[rds] = '{"password":"a\\"1","id":12345678901234567891}';
     const given = {
       name: "GIVEN",
       type: "SECRET",
@@ -81,6 +87,8 @@ describe("fetch-secrets", () => {
       variable("B", "secretsmanager:payments/db", "password"),
       variable("C", "secretsmanager:payments/db", "port"),
       variable("D", "secretsmanager:payments/db"),
+      variable("E", rds, "password"),
+      variable("F", rds, "id"),
     );
 
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
@@ -91,19 +99,27 @@ describe("fetch-secrets", () => {
       B: 'with "quotes"',
       C: "5432",
       D: store.kept["secretsmanager:payments/db"],
+      E: 'a"1',
+      F: "12345678901234567891",
     });
   });
 
-  it("has nothing secret in an argument", async () => {
-    store.kept["ssm:a"] = "hunter2";
-    sandbox.command("jq", 'PATH=${PATH#*:} exec jq "$@"');
-    await fetch(variable("A", "ssm:a"));
+  it("is not needed at boot, where a script signs with nothing secret in an argument", async () => {
+    store.kept["secretsmanager:a"] = "hunter2";
+    sandbox.command("curl", CURL);
+    sandbox.write(".curlrc", curlConfig(...listeners, sandbox.write("ca.pem", store.authority)));
+    const script = `source "$1"; aws_json secretsmanager secretsmanager.GetSecretValue <<<'{"SecretId":"a"}'`;
+    const library = shipped("machine/rootfs/cloud/opt/cdktf-mesos/lib/aws.sh");
 
-    const words = ["curl", "jq"].flatMap((command) => sandbox.calls(command).flat());
-    expect(words).toContain('{\n  "Name": "a",\n  "WithDecryption": true\n}');
-    for (const secret of ["hunter2", "aHVudGVyMg==", ...Object.values(LOGIN)]) {
-      expect(words.filter((word) => word.includes(secret))).toEqual([]);
-    }
+    const { stdout } = await sandbox.run(sandbox.write("call", script), [library], {
+      AWS_ACCESS_END: "999",
+      AWS_REGION: "eu-west-1",
+      AWS_DOMAIN: "amazonaws.com",
+      AWS_CREDENTIALS: Object.values(LOGIN).join(" "),
+    });
+
+    expect(JSON.parse(stdout).SecretString).toBe("hunter2");
+    for (const secret of Object.values(LOGIN)) expect(String(sandbox.calls("curl"))).not.toContain(secret);
   });
 
   const DENIED = "User: demo is not authorized to perform: ssm:GetParameter";
@@ -134,7 +150,6 @@ describe("fetch-secrets", () => {
       code: 1,
       stdout: "",
       stderr:
-        "fetch-secrets: the metadata service does not say iam/security-credentials/\n" +
         "fetch-secrets: this machine has no role in AWS; give it an instance profile\n",
     });
   });
@@ -146,7 +161,7 @@ describe("fetch-secrets", () => {
       code: 1,
       stdout: "",
       stderr:
-        "fetch-secrets: the metadata service at 169.254.169.254 does not answer; only a machine of EC2 reads secrets that AWS keeps\n",
+        "fetch-secrets: the metadata service at 169.254.169.254 does not answer; only a machine of EC2 reads secrets that AWS keeps, or assumes roles\n",
     });
   });
 
@@ -157,7 +172,7 @@ describe("fetch-secrets", () => {
 
     expect(code).toBe(1);
     expect(stderr).toMatch(
-      /^curl: \(7\) .*\nfetch-secrets: no value for A of a: https:\/\/ssm\.eu-west-1\.amazonaws\.com\/ does not answer as it should\n$/,
+      /^fetch-secrets: no value for A of a \(ssm, eu-west-1\): https:\/\/ssm\.eu-west-1\.amazonaws\.com\/: connect ECONNREFUSED/,
     );
   });
 

@@ -141,8 +141,7 @@ function shippedFiles(role: string, place: string): ShippedFile[] {
       sources.set(name, join(folder, name));
   const add = (folder: string, script: string) =>
     sources.set(join(SCRIPTS, script), shipped(join(folder, script)));
-  if (place === "cloud") add("mesos/launcher", "lib/aws-signature.sh");
-  else
+  if (place === "host")
     for (const script of ["bin/correct-inventory", "bin/spare-docker"])
       add("mesos/ssh/local-scripts", script);
   return [...sources]

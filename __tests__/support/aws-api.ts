@@ -22,7 +22,7 @@ const sha256 = (words: string) => createHash("sha256").update(words).digest("hex
 const hmac = (key: string | Buffer, words: string) => createHmac("sha256", key).update(words).digest();
 
 /**
- * The metadata service, and services of AWS that speak JSON, for the real curl. They believe who signs as AWS wants it, and nobody
+ * The metadata service, and services of AWS that speak JSON. They believe who signs as AWS wants it, and nobody
  * else.
  *
  * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_sigv-create-signed-request.html
@@ -84,6 +84,17 @@ export function curlConfig(metadata: Server, api: Server, authorityFile: string)
     ...HOSTS.map((host) => lead(`${host}:443`, api)),
     `cacert = "${authorityFile}"\n`,
   ].join("");
+}
+
+/** The same as a module for `node --require`. It sends every request to one of the listeners. */
+export function nodePreload(metadata: Server, api: Server, authority: string): string {
+  const [http, https] = [metadata, api].map((server) => (server.address() as AddressInfo).port);
+  return `const secureContext = require("tls").createSecureContext({ ca: ${JSON.stringify(authority)} });
+for (const [name, port] of Object.entries(${JSON.stringify({ http, https })})) {
+  const { request } = require(name);
+  require(name).request = (url, options) =>
+    request(name + "://127.0.0.1:" + port + new URL(url).pathname, { ...options, secureContext });
+}`;
 }
 
 type RequestHead = Pick<http.IncomingMessage, "method" | "url" | "headers">;

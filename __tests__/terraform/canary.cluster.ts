@@ -23,8 +23,10 @@ import { listenInside } from "../../tools/simulation/aws/account/machine-listene
 import { namespaceMode } from "../../tools/simulation/aws/account/namespace";
 import { type Rehearsal, startRehearsal } from "../../tools/simulation/rehearsal";
 import type { Machine } from "../../tools/simulation/rehearsal/machine";
+import { fetchSecretsWith } from "../../tools/simulation/terraform/stored-secrets";
 import { writeProject } from "../compose/projects";
-import { curlConfig, LOGIN } from "../support/aws-api";
+import { shipped } from "../rootfs/sandbox";
+import { LOGIN, nodePreload } from "../support/aws-api";
 import { SecretStore } from "../support/secret-store";
 import { testCluster } from "../support/stacks";
 import {
@@ -213,7 +215,15 @@ describeTerraform("a deploy with traceable secrets", () => {
     });
   }
 
-  /** Has AWS answer the master that is there now, as its curl finds it. */
+  /** Has the masters load the module that `keepSecret` writes. Without that, their script fails before it sends a request. */
+  function redirectAws(): void {
+    const script = join(directory, "fetch-secrets");
+    const text = readFileSync(shipped("mesos/launcher/bin/fetch-secrets"), "utf8");
+    writeFileSync(script, text.replace("@NODE@", "@NODE@ --require /etc/simulated-aws.js"), { mode: 0o755 });
+    fetchSecretsWith(script, stack.directory);
+  }
+
+  /** Has a simulated AWS answer the master that is there now. */
   async function keepSecret(): Promise<void> {
     const store = new SecretStore(directory);
     const { root } = master();
@@ -221,12 +231,12 @@ describeTerraform("a deploy with traceable secrets", () => {
     const [metadata, api] = (listeners = await listenInside(holder, await namespaceMode(), [0, 0]));
     store.serve(metadata as Server, api as Server);
     store.kept["ssm:/canary"] = STORED;
-    writeFileSync(join(root, "etc/authority.pem"), store.authority);
-    const config = curlConfig(metadata as Server, api as Server, "/etc/authority.pem");
-    writeFileSync(join(root, "root/.curlrc"), config);
+    const preload = nodePreload(metadata as Server, api as Server, store.authority);
+    writeFileSync(join(root, "etc/simulated-aws.js"), preload);
   }
 
   async function apply(...args: string[]) {
+    redirectAws();
     writeFileSync(join(stack.directory, "plan.json"), JSON.stringify(await stack.planJson(...args)));
     const run = await stack.apply(...args);
     printed += run.output;

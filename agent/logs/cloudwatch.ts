@@ -1,4 +1,4 @@
-import type { Aws } from "../aws/aws";
+import type { Aws } from "../../launcher/aws/aws";
 import { parseJson } from "../../launcher/model/definition";
 import type { Batch } from "./log-batches";
 

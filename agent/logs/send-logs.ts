@@ -1,8 +1,7 @@
 /** Sends the output of tasks from the journal to CloudWatch Logs, where each replica of a service has a stream. */
-import type { Disk } from "../../launcher/system/ports";
-import { Aws } from "../aws/aws";
+import type { Disk, Web } from "../../launcher/system/ports";
+import { Aws } from "../../launcher/aws/aws";
 import type { Machine } from "../machine";
-import type { Web } from "../reports/ports";
 import { putBatch } from "./cloudwatch";
 import { NAMESPACE, readJournal } from "./journal-entries";
 import { logBatches } from "./log-batches";

@@ -20,6 +20,10 @@ export function containersOf(machine: Machine): string[] {
   return machine.files.list(groupsFolder(machine)).filter((name) => /^[\w-]+$/.test(name));
 }
 
+export function hasContainer(machine: Machine, container: string): boolean {
+  return machine.files.exists(`${groupsFolder(machine)}/${container}`);
+}
+
 /** False for a container on the agent's own network, and for one that is only being made or removed. */
 export function hasOwnNetwork(machine: Machine, container: string): boolean {
   return machine.files.exists(networkFile(machine, container));

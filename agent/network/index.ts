@@ -5,10 +5,12 @@ import type { Machine } from "../machine";
 import { followNames } from "../names/follower";
 import { withProtection } from "../protection/follower";
 import { stateFolder } from "../protection/own-rules";
+import { renewCredentials } from "../roles/renew-credentials";
 import { idleTasks } from "./idle-tasks";
 
-/** Keeps the rules, the addresses of services and the names on this agent as the feed describes them. */
+/** Keeps the rules, the addresses of services and the names on this agent as the feed describes them, and renews the credentials of roles. */
 export function followNetwork(machine: Machine): void {
+  renewCredentials(machine);
   followFeed(
     machine,
     "network",

@@ -1,5 +1,6 @@
 /** The units for logs, metrics and notices. Each is a process of its own, because each has rights that the others must not have. */
 import { nodeDisk } from "../../launcher/system/node-disk";
+import { nodeWeb } from "../../launcher/system/node-web";
 import { keepLogs } from "../logs/keep-logs";
 import { Pauses } from "../logs/pauses";
 import { sendLogs } from "../logs/send-logs";
@@ -8,7 +9,6 @@ import { metricsPages } from "../metrics/pages";
 import { heedNotices } from "../notices/heed-notices";
 import { metricsServer } from "../system/metrics-server";
 import { nodeSandboxes } from "../system/node-sandboxes";
-import { nodeWeb } from "../system/node-web";
 
 /** `systemd-socket-activate` listens, and starts this program with the socket at the first connection. */
 const LISTENER = { fd: 3 };

@@ -1,23 +1,4 @@
-/** Access to HTTP and to the tasks' sandboxes, which only the reports need. Tests simulate both. */
-
-export interface WebRequest {
-  readonly method: "GET" | "PUT" | "POST" | "DELETE";
-  readonly url: string;
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: string;
-  /** The time for the whole answer, in seconds. */
-  readonly limitSec: number;
-}
-
-export interface WebAnswer {
-  /** Whether an answer came, with a status from 200 to 299. */
-  readonly ok: boolean;
-  /** The body, or the reason why no answer came. */
-  readonly text: string;
-}
-
-/** Sends a request by HTTP or HTTPS. It uses no proxy, follows no redirect and never throws. */
-export type Web = (request: WebRequest) => Promise<WebAnswer>;
+/** Access to the tasks' sandboxes, which only the reports need. Tests simulate it. */
 
 /** The file `stdout` or `stderr` of a task. */
 export interface Output {

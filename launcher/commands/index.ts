@@ -2,6 +2,7 @@ import { UPDATE_COMMANDS } from "../updates/commands";
 import { AGENT_COMMANDS } from "./agents";
 import type { Commands } from "./command";
 import { declareAliases } from "./declare-aliases";
+import { fetchSecrets } from "./fetch-secrets";
 import { IMAGE_COMMANDS } from "./images";
 import { installCommands } from "./install";
 import { JOB_COMMANDS } from "./jobs";
@@ -19,6 +20,7 @@ export const COMMANDS: Commands = {
   ...ROUTE_COMMANDS,
   ...AGENT_COMMANDS,
   ...IMAGE_COMMANDS,
+  "fetch-secrets": fetchSecrets,
   "one-off-task": oneOffTask,
   "declare-aliases": declareAliases,
   ...installCommands(() => COMMANDS),

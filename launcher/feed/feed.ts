@@ -3,6 +3,7 @@ import type { Launcher, Part } from "../daemon/part";
 import { leads } from "../model/declared";
 import { hostOf } from "../model/mesos-json";
 import type { Agent, View } from "../model/view";
+import { RoleIssuer } from "../roles/issuer";
 import { routersAmong } from "../routes/router";
 import { REPLICAS } from "../routes/tables";
 import { Broadcast, type Subscriber } from "./broadcast";
@@ -22,11 +23,12 @@ export const followsFeed = ({ resources }: Agent): boolean => `level-${FEED_LEVE
 export class Feed implements Part, FeedHandlers {
   public readonly topics: Readonly<Record<Topic, Broadcast>>;
   public readonly departures: Departures;
+  private readonly issuer: RoleIssuer;
   private server?: FeedServer;
   /** The last view with a leader, and when it came, by `Clock.elapsed`. */
   private last?: { readonly view: View; readonly at: number; readonly leads: boolean };
 
-  constructor(private readonly launcher: Pick<Launcher, "host" | "view" | "wake" | "refresh">) {
+  constructor(private readonly launcher: Pick<Launcher, "host" | "view" | "state" | "wake" | "refresh">) {
     const { host } = launcher;
     const topicOf = (select: (agents: Agent[]) => Agent[]): Broadcast =>
       new Broadcast(
@@ -40,6 +42,7 @@ export class Feed implements Part, FeedHandlers {
       routes: topicOf((agents) => routersAmong(host, agents)),
     };
     this.departures = new Departures(launcher, this.topics);
+    this.issuer = new RoleIssuer(launcher);
   }
 
   /** Sends the changes, so it must run after the parts that set tables. */
@@ -67,7 +70,9 @@ export class Feed implements Part, FeedHandlers {
     this.launcher.wake();
   }
 
-  public async answer({ leaving, staying = [], awaitsRouters }: Question): Promise<Answer | undefined> {
+  public async answer(question: Question, caller: string): Promise<Answer | undefined> {
+    if (question.role !== undefined) return { role: await this.issuer.answer(question.role, caller) };
+    const { leaving, staying = [], awaitsRouters } = question;
     const { view } = this.launcher;
     if (this.role !== "leader") return undefined;
     if (awaitsRouters) return { confirmed: await this.confirmedRouters() };

@@ -1,5 +1,6 @@
 /** The messages of the feed. The two sides may be of different releases, so messages only get members that older readers can ignore. */
 import { deflateRawSync, inflateRawSync } from "zlib";
+import type { RoleAnswer } from "../aws/sts";
 import { parseJson } from "../model/definition";
 import type { Host } from "../system/ports";
 
@@ -30,8 +31,12 @@ export interface Hello {
   readonly takesStandby: boolean;
 }
 
-/** The only message of a command, which may run on another master. */
+/** Names the task for whose IAM role an agent needs credentials. */
+export type RoleRequest = { readonly container: string } | { readonly backupJob: string };
+
+/** The only message of a command, which may run on another master, or of an agent that needs credentials. */
 export interface Question {
+  readonly role?: RoleRequest;
   /** The frameworks that it is about to end. */
   readonly leaving?: readonly string[];
   /** Those that keep running after all. */
@@ -41,6 +46,7 @@ export interface Question {
 }
 
 export interface Answer {
+  readonly role?: RoleAnswer;
   /** For each of `leaving`. */
   readonly waits?: readonly Wait[];
   /** The addresses of the routers that have confirmed. */

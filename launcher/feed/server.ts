@@ -13,7 +13,7 @@ export interface FeedHandlers {
   readonly topics: Readonly<Record<Topic, Broadcast>>;
   /** An agent has been added to the subscribers of a topic. */
   subscribed(topic: Broadcast, subscriber: Subscriber): void;
-  answer(question: Question): Promise<Answer | undefined>;
+  answer(question: Question, caller: string): Promise<Answer | undefined>;
 }
 
 /** Accepts the connections of agents and commands. */
@@ -33,7 +33,7 @@ export class FeedServer {
   private listen(): void {
     const { network, address, clock } = this.host;
     network.listen(address, FEED_PORT, {
-      accept: (connect) => this.accept(connect),
+      accept: (connect, caller) => this.accept(connect, caller),
       failed: (reason) => {
         if (reason !== this.lastError) this.host.log(`cannot serve the feed for agents yet: ${reason}`);
         this.lastError = reason;
@@ -49,7 +49,7 @@ export class FeedServer {
     this.host.clock.after(HEARTBEAT_SEC, () => this.beat());
   }
 
-  private accept(connect: (to: ConnectionListener) => Connection): void {
+  private accept(connect: (to: ConnectionListener) => Connection, caller: string): void {
     const { host, handlers, strangers } = this;
     let topic: Broadcast;
     let subscriber: Subscriber | undefined;
@@ -60,7 +60,7 @@ export class FeedServer {
         const { hello, applied, question, requests, drained } = decode(bytes);
         if (drained !== undefined && subscriber !== undefined) topic.noteDrained(subscriber, drained);
         if (requests !== undefined && subscriber !== undefined) subscriber.requests = requests;
-        if (question !== undefined) void this.reply(channel, question);
+        if (question !== undefined) void this.reply(channel, question, caller);
         if (applied !== undefined && subscriber !== undefined) topic.confirm(subscriber, applied);
         if (hello === undefined) return;
         subscriber = { ...hello, channel, since: host.clock.elapsed() };
@@ -83,8 +83,8 @@ export class FeedServer {
     this.strangers.delete(channel);
   }
 
-  private async reply(channel: Channel, question: Question): Promise<void> {
-    channel.send(encode({ answer: await this.handlers.answer(question) }));
+  private async reply(channel: Channel, question: Question, caller: string): Promise<void> {
+    channel.send(encode({ answer: await this.handlers.answer(question, caller) }));
     channel.close();
   }
 }

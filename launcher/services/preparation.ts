@@ -1,18 +1,19 @@
 import { hasStoredSecrets, type TaskInfo } from "../model/definition";
+import { roleOf } from "../roles/definition";
 import type { Host } from "../system/ports";
 
 type Fetched = { readonly definition: string } | { readonly problem: string };
 
-/** The last fetch of each host. One runs at a time: each needs several processes, and AWS refuses too many requests at once. */
+/** The last fetch of each host. One runs at a time: each needs a process, and AWS refuses too many requests at once. */
 const lastFetches = new WeakMap<Host, Promise<unknown>>();
 
 /**
- * A definition as JSON, with the current values of its secrets in AWS, or the reason why they cannot be read.
+ * A definition as JSON, with the current values of its secrets in AWS and with its IAM role, or the reason why AWS refuses them.
  *
  * @param name of the task or job, for messages
  */
 export async function withStoredSecrets(host: Host, name: string, definition: TaskInfo): Promise<Fetched> {
-  if (!hasStoredSecrets(definition)) return { definition: JSON.stringify(definition) };
+  if (!hasStoredSecrets(definition) && roleOf(definition) === undefined) return { definition: JSON.stringify(definition) };
   const fetched = (lastFetches.get(host) ?? Promise.resolve()).then(() =>
     fetchSecrets(host, name, definition),
   );

@@ -6,6 +6,7 @@ import { nodeDisk } from "./node-disk";
 import { nodeMesos } from "./node-mesos";
 import { nodeNetwork } from "./node-network";
 import { nodeProcesses } from "./node-processes";
+import { nodeWeb } from "./node-web";
 import type { Host } from "./ports";
 
 /** The real machine. `ignore` is called for each mistake in `etc/periods`. */
@@ -22,6 +23,7 @@ export async function nodeHost(
     clock: nodeClock,
     processes: nodeProcesses,
     network: nodeNetwork,
+    web: nodeWeb("/etc/ssl/certs/ca-certificates.crt"),
     mesos: nodeMesos(machine),
     log,
   };

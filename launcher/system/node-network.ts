@@ -14,7 +14,7 @@ export const nodeNetwork: Network = {
   connect: (host, port, to) => framed(net.connect({ host, port }), MOST_BYTES.toCaller, to),
   listen(host, port, to) {
     const server = net.createServer((socket) =>
-      to.accept((one) => framed(socket, MOST_BYTES.fromCaller, one)),
+      to.accept((one) => framed(socket, MOST_BYTES.fromCaller, one), socket.remoteAddress ?? ""),
     );
     server.on("error", ({ message }) => server.listening || to.failed(message));
     server.listen({ host, port, backlog: BACKLOG });

@@ -10,6 +10,7 @@ export interface Host {
   readonly processes: Processes;
   readonly mesos: Mesos;
   readonly network: Network;
+  readonly web: Web;
   readonly paths: Paths;
   readonly periods: Periods;
   /** The address at which other machines reach this one, or an empty text. */
@@ -96,6 +97,25 @@ export interface Processes {
   find(prefixes: readonly string[]): RunningProcess[];
 }
 
+export interface WebRequest {
+  readonly method: "GET" | "PUT" | "POST" | "DELETE";
+  readonly url: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+  /** The time for the whole answer, in seconds. */
+  readonly limitSec: number;
+}
+
+export interface WebAnswer {
+  /** Whether an answer came, with a status from 200 to 299. */
+  readonly ok: boolean;
+  /** The body, or the reason why no answer came. */
+  readonly text: string;
+}
+
+/** Sends a request by HTTP or HTTPS. It uses no proxy, follows no redirect and never throws. */
+export type Web = (request: WebRequest) => Promise<WebAnswer>;
+
 /** Connections that carry whole frames, in order. */
 export interface Network {
   /** Frames may be sent at once. */
@@ -105,8 +125,8 @@ export interface Network {
 }
 
 export interface PortListener {
-  /** Someone has connected. `open` must be called at once. */
-  accept(open: (to: ConnectionListener) => Connection): void;
+  /** Someone has connected from the address `caller`. `open` must be called at once. */
+  accept(open: (to: ConnectionListener) => Connection, caller: string): void;
   /** Called once if the port cannot be opened. */
   failed(reason: string): void;
 }

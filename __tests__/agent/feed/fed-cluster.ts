@@ -16,6 +16,7 @@ export interface Container {
   readonly address: string;
   readonly agent: ProtectedAgent;
   readonly since: number;
+  readonly labels?: Readonly<Record<string, string>>;
 }
 
 /** Three masters with the launcher's real feed, and three agents with the real program, in simulated time. */
@@ -69,13 +70,14 @@ export class FedCluster {
   }
 
   /** It gets the lowest free address, so that addresses are used again at once. */
-  public add(service: string, agent: ProtectedAgent): Container {
+  public add(service: string, agent: ProtectedAgent, labels?: Container["labels"]): Container {
     let last = 2;
     while ([...this.containers].some(({ address }) => address === `10.32.0.${last}`)) last++;
     const container = {
       id: `${++this.count}`,
       service,
       agent,
+      labels,
       address: `10.32.0.${last}`,
       since: this.clock.now(),
     };
@@ -91,16 +93,16 @@ export class FedCluster {
 
   public state(): MasterState | undefined {
     if (this.leader === undefined) return undefined;
-    const agents = this.agents.map((_, index) => agentJson(index + 1, { resources: { "level-3": 1 } }));
+    const agents = this.agents.map((_, index) => agentJson(index + 1, { resources: { "level-3": 1, [`backups@${index + 1}`]: 1 } }));
     const known = [...this.containers].filter(({ agent }) => agent !== this.awaited);
-    const frameworks = known.map(({ id, service, address, agent, since }) => {
+    const frameworks = known.map(({ id, service, address, agent, since, labels }) => {
       const place = {
         container_id: { value: id },
         network_infos: [{ ip_addresses: [{ ip_address: address }] }],
       };
       const statuses = [{ state: "TASK_RUNNING", timestamp: since, container_status: place }];
       const slave = `A-${this.agents.indexOf(agent) + 1}`;
-      return frameworkJson(id, taskJson(`${service}-${id}-20260101000000`, { statuses, slave_id: slave }));
+      return frameworkJson(id, taskJson(`${service}-${id}-20260101000000`, { statuses, labels, slave_id: slave }));
     });
     return masterState(frameworks, {
       ...{ id: this.leader, leader: `master@${this.leader}:5050`, elected_time: this.clock.now() },
@@ -110,7 +112,7 @@ export class FedCluster {
   }
 
   /** A clock and a network that end with the process. */
-  private runtimeOf(address: string): Pick<Host, "clock" | "network"> {
+  public runtimeOf(address: string): Pick<Host, "clock" | "network"> {
     let isAlive = true;
     const open: Pick<Connection, "close">[] = [];
     const own = <T extends Pick<Connection, "close">>(one: T): T => (open.push(one), one);
@@ -120,12 +122,12 @@ export class FedCluster {
     });
     const after: Clock["after"] = (seconds, action) => this.clock.after(seconds, () => isAlive && action());
     const network: Network = {
-      connect: (...args) => own(this.network.connect(...args)),
+      connect: (...args) => own(this.network.connect(...args, address)),
       listen: (at, port, to) =>
         own({
           close: this.network.listen(at, port, {
             ...to,
-            accept: (start) => to.accept((one) => own(start(one))),
+            accept: (start, caller) => to.accept((one) => own(start(one)), caller),
           }),
         }).close,
     };

@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import type { Web } from "../../../agent/reports/ports";
+import type { Web } from "../../../launcher/system/ports";
 import { TestHost } from "../../launcher/support/test-host";
 import { VolatileDisk } from "../../launcher/support/volatile-disk";
 import { LOGIN, refusal } from "../../support/aws-api";
@@ -35,7 +35,7 @@ export class ReportingAgent extends TestHost {
     this.watchers.get(dirname(path))?.("");
   }
 
-  public web: Web = async ({ method, url, headers = {}, body = "" }) => {
+  public override web: Web = async ({ method, url, headers = {}, body = "" }) => {
     const path = /^http:\/\/169\.254\.169\.254\/latest\/(.*)/.exec(url)?.[1];
     if (path !== undefined) return this.answerMetadata(`${method} ${path}`, headers);
     this.requests.push(`${method} ${url}`);

@@ -9,7 +9,7 @@ import { text } from "node:stream/consumers";
 import { READ_BYTES, readJournal } from "../../../agent/logs/journal-entries";
 import { KEPT_BYTES } from "../../../agent/logs/keep-logs";
 import { nodeSandboxes } from "../../../agent/system/node-sandboxes";
-import { nodeWeb } from "../../../agent/system/node-web";
+import { nodeWeb } from "../../../launcher/system/node-web";
 import { nodeProcesses } from "../../../launcher/system/node-processes";
 import { programText } from "../../../lib/machine/programs";
 import { makeCertificate } from "../../../tools/simulation/lab/certificate";

@@ -478,6 +478,7 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
         (file) => [file, "is only needed by tasks of an application, and this drill has none"],
       ),
     ),
+    [`${OPT}/bin/serve-role`]: "is only needed by tasks with an IAM role, and this drill has none",
     [`${OPT}/bin/await-rules`]: "is only needed by protected tasks, and this drill has none",
     [`${OPT}/lib/extra-hosts.sh`]:
       "is only needed by tasks that the launcher starts, and this drill starts its own",

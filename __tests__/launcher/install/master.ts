@@ -27,7 +27,7 @@ export class Master extends TestHost {
     super();
     this.files.remove(ROOT);
     for (const folder of [LINKS, "/run"]) this.files.makeFolder(folder, 0o755);
-    const libraries = ["aws-signature", "launcher", "mesos", "sandbox"].map((name) => `lib/${name}.sh`);
+    const libraries = ["launcher", "mesos", "sandbox"].map((name) => `lib/${name}.sh`);
     for (const file of ["launcher.js", "etc/master", "bin/fetch-secrets", "bin/fill-volumes", ...libraries])
       this.files.put(`${UPLOAD}/${file}`, `new ${file}`);
     for (const file of TEMPLATES)

@@ -40,6 +40,7 @@ export class HostProcess extends Process {
       processes: this.processes(clock),
       mesos: mesosClient(cluster, this),
       network: new MemoryNetwork(clock),
+      web: async () => ({ ok: false, text: "no network" }),
       paths: PATHS,
       periods: DEFAULT_PERIODS,
       address: machine.address,

@@ -29,11 +29,11 @@ export class MemoryNetwork implements Network {
     return () => void this.ports.delete(`${address}:${port}`);
   }
 
-  public connect(server: string, port: number, to: ConnectionListener): Connection {
+  public connect(server: string, port: number, to: ConnectionListener, from = ""): Connection {
     const caller: End = { server, isServer: false, to };
     const called: End = { server, isServer: true };
     const listener = this.ports.get(`${server}:${port}`);
-    listener?.accept((other) => this.connection(Object.assign(called, { to: other }), caller));
+    listener?.accept((other) => this.connection(Object.assign(called, { to: other }), caller), from);
     if (listener === undefined) this.connection(called, caller).close();
     return this.connection(caller, called);
   }

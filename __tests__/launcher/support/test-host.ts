@@ -6,7 +6,7 @@ import type { MasterState } from "../../../launcher/model/mesos-json";
 import { pathsOf } from "../../../launcher/model/paths";
 import { DEFAULT_PERIODS } from "../../../launcher/model/periods";
 import { withoutLauncher } from "../../../launcher/system/control-socket";
-import type { Host, Mesos, Processes } from "../../../launcher/system/ports";
+import type { Host, Mesos, Processes, Web } from "../../../launcher/system/ports";
 import { MemoryFiles } from "./memory-files";
 import { MemoryNetwork } from "./memory-network";
 import { masterState, OWN_ADDRESS } from "./mesos-state";
@@ -57,6 +57,8 @@ export class TestHost implements Host {
     this.files.put(`${this.paths.root}/etc/master`, "zk://10.0.0.1:2181,10.0.0.2:2181,10.0.0.3:2181/mesos");
     this.files.makeFolder(this.paths.tasks, 0o700);
   }
+
+  public web: Web = async () => ({ ok: false, text: "no network" });
 
   public log = (line: string): void => void this.logged.push(line);
 

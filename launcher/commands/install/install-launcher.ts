@@ -17,7 +17,6 @@ const LOCK_SEC = 300;
 export const START_SEC = 60;
 const SCRIPTS = ["bin/fetch-secrets", "bin/fill-volumes"];
 const LIBRARIES = [
-  "lib/aws-signature.sh",
   "lib/count-failures",
   "lib/launcher.sh",
   "lib/mesos.sh",
@@ -59,7 +58,7 @@ async function install(context: Context, installation: Installation): Promise<vo
   const isTakeover = hasOldLauncher(context);
   notePaused(context);
   installProgram(context, installation);
-  const unit = filledIn(context, installation, LAUNCHER_UNIT);
+  const unit = filledIn(context, installation, `lib/${LAUNCHER_UNIT}`);
   const needsReload = [writeUnit(context, LAUNCHER_UNIT, unit), writeMarkers(context)].includes(true);
   // From here on, a reboot starts the new launcher and nothing of the old one.
   await systemctl(context, "--quiet", "--no-reload", "enable", LAUNCHER_UNIT);
@@ -88,15 +87,15 @@ function installProgram(host: Host, { upload, launchers }: Installation): void {
 
 /** Fills `bin` and `lib`, and removes what only an earlier release has there. */
 function installCommands(host: Host, installation: Installation): void {
-  const { upload, node, commands } = installation;
+  const { node, commands } = installation;
   const { files, paths } = host;
   const texts = new Map(
-    [...SCRIPTS, ...LIBRARIES].map((file) => [file, uploaded(host, `${upload}/${file}`)]),
+    [...SCRIPTS, ...LIBRARIES].map((file) => [file, filledIn(host, installation, file)]),
   );
-  const hosted = filledIn(host, installation, "hosted-command");
+  const hosted = filledIn(host, installation, "lib/hosted-command");
   for (const [name, command] of Object.entries(commands)) {
     const alone = `#!/bin/sh\nexec ${node} ${paths.root}/launcher.js ${name} "$@"\n`;
-    if (name !== "install-launcher") texts.set(`bin/${name}`, command.isHosted ? hosted : alone);
+    if (name !== "install-launcher" && !texts.has(`bin/${name}`)) texts.set(`bin/${name}`, command.isHosted ? hosted : alone);
   }
   for (const [file, text] of texts)
     files.write(`${paths.root}/${file}`, text, file.startsWith("bin/") ? 0o755 : 0o644);
@@ -105,9 +104,9 @@ function installCommands(host: Host, installation: Installation): void {
       if (!texts.has(`${folder}/${name}`)) files.remove(`${paths.root}/${folder}/${name}`);
 }
 
-/** An uploaded template in `lib`, with the paths of this installation. */
-function filledIn(host: Host, { upload, node }: Installation, name: string): string {
-  return uploaded(host, `${upload}/lib/${name}`)
+/** An uploaded file, with the paths of this installation. */
+function filledIn(host: Host, { upload, node }: Installation, file: string): string {
+  return uploaded(host, `${upload}/${file}`)
     .replace("@NODE@", () => node)
     .replace("@LAUNCHER_ROOT@", host.paths.root)
     .replace("@SOCKET@", commandsSocket(host.paths));

@@ -61,10 +61,6 @@ const ROLE_JOIN_FILES: ReadonlySet<string> = new Set([
   "/opt/cdktf-mesos/lib/aws-signature.sh",
 ]);
 
-/** The launcher on masters, of which every machine on AWS has one file. */
-const LAUNCHER = join(__dirname, "../launcher");
-const SIGNATURE = "/lib/aws-signature.sh";
-
 /**
  * Whether a file goes into user-data.
  *
@@ -84,7 +80,7 @@ export function nodeFiles(roles: NodeRoles, place: NodePlace = "cloud"): Machine
   return [
     ...files.values(),
     ...listOfRoles(roles).flatMap((role) => PROGRAMS[role].map(programFile)),
-    ...(place === "cloud" ? [signatureFile()] : ["correct-inventory", "spare-docker"].map(removalFile)),
+    ...(place === "cloud" ? [] : ["correct-inventory", "spare-docker"].map(removalFile)),
   ];
 }
 
@@ -93,11 +89,6 @@ const PROGRAMS: Readonly<Record<NodeRole, readonly string[]>> = { master: ["rebo
 
 function programFile(name: string): MachineFile {
   return { path: `/opt/cdktf-mesos/lib/${name}.js`, mode: "0644", content: programText(name) };
-}
-
-function signatureFile(): MachineFile {
-  const path = `/opt/cdktf-mesos${SIGNATURE}`;
-  return { path, mode: "0644", content: machineText(join(LAUNCHER, SIGNATURE)) };
 }
 
 /** A destroy sends the same script to hosts of earlier releases. */

@@ -51,6 +51,8 @@ function commandIn(definition: string): JobCommand {
 
 function onAgent(cluster: DeployedCluster, { host }: DeployedVolume, command: JobCommand): Repository {
   const variables = command.environment.variables.filter(({ name }) => /^[a-z_]\w*$/i.test(name));
+  // The agent asks for the credentials of the job's IAM role by this name.
+  variables.push({ name: "CDKTF_MESOS_BACKUP_JOB", value: command.arguments[3] });
   const address = variables.find(({ name }) => name === "RESTIC_REPOSITORY")?.value ?? "the repository";
   const run = async (...args: string[]): Promise<string> => {
     const script = startVolumeData(cluster, host, ...args);

@@ -131,7 +131,7 @@ describe("RehearsedProject", () => {
 
       const script = join(app.outdir, "stacks/secrets", path, "bin/fetch-secrets");
       // This comes first, because the launcher's own script must not run here.
-      expect(readFileSync(script, "utf8")).not.toContain(METADATA_ADDRESS);
+      expect(readFileSync(script, "utf8")).toContain("only-for-a-rehearsal");
       expect(execFileSync(script, ["web", join(directory, "task.json")], { encoding: "utf8" })).toContain(
         JSON.stringify({ type: "VALUE", value: { data: btoa("only-for-a-rehearsal") } }),
       );

@@ -33,6 +33,15 @@ restore_secrets() {
     | .environment.variables |= map(.value = (.value // $values[.name] // error("the executor lacks the secret \(.name)")))' <<<"$info")
 }
 
+# Starts the server for the task's IAM role, and adds its address and token to `info`.
+add_role() {
+  local variables
+  variables=$(run_clean /opt/cdktf-mesos/bin/serve-role)
+  info=$(run_clean jq --compact-output --rawfile lines /dev/fd/3 '
+    reduce ($lines | scan(".+") | split("=")) as [$name, $value] (.;
+      .environment.variables |= map(select(.name != $name)) + [{name: $name, type: "VALUE", value: $value}])' <<<"$info" 3<<<"$variables")
+}
+
 # Runs Mesos' program with `info` in a variable, in place of the argument: launch_privately PROGRAM ARGUMENT…
 launch_privately() {
   local word words=()

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Requests to the services of AWS that this machine's role may use. Sourced after place.sh.
 
-# shellcheck source=../../../../../../mesos/launcher/lib/aws-signature.sh
+# shellcheck source=aws-signature.sh
 source "${BASH_SOURCE[0]%/*}/aws-signature.sh"
 
 # How long region, domain and credentials are used before they are read again. Credentials are valid for 5 minutes more:

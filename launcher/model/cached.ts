@@ -1,4 +1,4 @@
-import type { Clock } from "../../launcher/system/ports";
+import type { Clock } from "../system/ports";
 
 /** Shares a result among all who ask while it is being found, and for some seconds after that. An error or undefined is not kept. */
 export function cached<T>(clock: Clock, seconds: number, find: () => Promise<T>): () => Promise<T> {

@@ -1,7 +1,6 @@
-import type { Clock } from "../../launcher/system/ports";
-import { cached } from "../reports/cached";
-import { parseJson } from "../../launcher/model/definition";
-import type { Web, WebAnswer, WebRequest } from "../reports/ports";
+import { cached } from "../model/cached";
+import { parseJson } from "../model/definition";
+import type { Clock, Web, WebAnswer, WebRequest } from "../system/ports";
 import { type AwsRequest, type Credentials, signedHeaders } from "./signature";
 
 const METADATA = "http://169.254.169.254/latest";
@@ -18,10 +17,19 @@ const TOKEN_SEC = 60;
  */
 const ACCESS_SEC = 60;
 
+export interface Access {
+  readonly region: string;
+  readonly domain: string;
+  /** The name of this machine's role. */
+  readonly role: string;
+  readonly credentials: Credentials;
+}
+
 /** The metadata service, and the services of AWS that this machine's role may use. Nothing here throws. */
 export class Aws {
+  /** Undefined on a machine without a role. */
+  public readonly access: () => Promise<Access | undefined>;
   private readonly token;
-  private readonly access;
 
   constructor(private readonly machine: { readonly clock: Clock; readonly web: Web }) {
     const life = { "x-aws-ec2-metadata-token-ttl-seconds": String(TOKEN_SEC) };
@@ -37,7 +45,7 @@ export class Aws {
   }
 
   /** Sends a signed request to a service in this machine's region. */
-  public async call(service: string, own: AwsRequest["headers"], body: string): Promise<WebAnswer> {
+  public async call(service: string, own: AwsRequest["headers"], body: string, limitSec = CALL_LIMIT_SEC): Promise<WebAnswer> {
     const access = await this.access();
     if (access === undefined) return { ok: false, text: "the metadata service has no credentials of a role" };
     const { region, domain, credentials } = access;
@@ -49,17 +57,17 @@ export class Aws {
       url: `https://${host}/`,
       headers,
       body,
-      limitSec: CALL_LIMIT_SEC,
+      limitSec,
     });
   }
 
-  private async readAccess() {
+  private async readAccess(): Promise<Access | undefined> {
     const paths = ["placement/region", "services/domain", "iam/security-credentials/"];
     const [region, domain, role] = await Promise.all(paths.map((path) => this.metadata(path)));
     if (!region || !domain || !role) return undefined;
     const text = await this.metadata(`iam/security-credentials/${role}`);
     const credentials = parseJson<Credentials>(text);
-    return credentials?.Token ? { region, domain, credentials } : undefined;
+    return credentials?.Token ? { region, domain, role, credentials } : undefined;
   }
 
   private async askMetadata(method: WebRequest["method"], path: string, headers: WebRequest["headers"]) {

@@ -1,7 +1,7 @@
-import { readFileSync } from "fs";
+import { existsSync, readFileSync } from "fs";
 import * as http from "http";
 import type { SecureContext } from "tls";
-import type { Web } from "../reports/ports";
+import type { Web } from "./ports";
 
 /** A machine that is switched off does not refuse the connection. */
 const CONNECT_SEC = 5;
@@ -15,7 +15,8 @@ export function nodeWeb(authorities: string): Web {
     // TLS costs memory, so it is loaded only when needed.
     /* eslint-disable @typescript-eslint/no-require-imports */
     secureContext ??= (require("tls") as typeof import("tls")).createSecureContext({
-      ca: readFileSync(authorities),
+      // A master of an existing cluster may have another Linux.
+      ca: existsSync(authorities) ? readFileSync(authorities) : undefined,
     });
     const secure = { ...options, secureContext };
     return (require("https") as typeof http).request(url, secure);

@@ -1,0 +1,37 @@
+import { Aws } from "../aws/aws";
+import { withValue } from "../aws/secrets";
+import { assumeRole } from "../aws/sts";
+import { parseJson, type TaskInfo, type Variable } from "../model/definition";
+import { roleOf, withRole } from "../roles/definition";
+import { type Command, Failure, requireName } from "./command";
+
+/** Prints a definition with the current values of its secrets in AWS. It fails if this master cannot assume the task's role. */
+export const fetchSecrets: Command = {
+  usage: "TASK [DEFINITION]",
+  accepts: (args) => args.length === 1 || args.length === 2,
+  async run(context, [given, file = `${context.paths.tasks}/${given}.json`]) {
+    const name = requireName(given);
+    const declared = parseJson<TaskInfo>(context.files.read(file));
+    if (declared === undefined) throw new Failure(`${file} is missing or damaged; deploy again`);
+    const aws = new Aws(context);
+    const access = await aws.access();
+    if (access === undefined) throw new Failure(await whyNoAccess(aws));
+
+    const variables: Variable[] = [];
+    for (const one of declared.command.environment?.variables ?? [])
+      variables.push(await withValue(aws, access, one));
+    const definition = { ...declared, command: { ...declared.command, environment: { variables } } };
+
+    const role = roleOf(definition);
+    if (role === undefined) return context.print(`${JSON.stringify(definition)}\n`);
+    const answer = await assumeRole(aws, role, name);
+    if ("problem" in answer) throw new Failure(answer.problem);
+    context.print(`${JSON.stringify(withRole(definition, role, access.region))}\n`);
+  },
+};
+
+async function whyNoAccess(aws: Aws): Promise<string> {
+  return (await aws.metadata("placement/region")) === undefined
+    ? "the metadata service at 169.254.169.254 does not answer; only a machine of EC2 reads secrets that AWS keeps, or assumes roles"
+    : "this machine has no role in AWS; give it an instance profile";
+}

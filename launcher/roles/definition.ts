@@ -1,0 +1,32 @@
+import { ROLE_VARIABLE } from "../../lib/contracts/role-format";
+import { imageOf, type TaskInfo, type Variable } from "../model/definition";
+
+/** Has the ARN. Mesos lists a task's labels, so every master knows its role, also after its definition has been replaced. */
+export const ROLE_LABEL = "cdktf-mesos:aws-role";
+
+/** boto3 reads only the second, and most other SDKs only the first. */
+const REGION_VARIABLES = ["AWS_REGION", "AWS_DEFAULT_REGION"];
+
+/** The ARN of a task's IAM role, if it has one. */
+export function roleOf({ command }: TaskInfo): string | undefined {
+  return command?.environment?.variables?.find(({ name }) => name === ROLE_VARIABLE)?.value;
+}
+
+/** Adds the label and a region. A backup, which has no image, gets no region: restic then finds that of its bucket. */
+export function withRole(definition: TaskInfo, arn: string, region: string): TaskInfo {
+  const { command, labels } = definition;
+  const own = command.environment?.variables ?? [];
+  const added = imageOf(definition) === undefined ? [] : missingRegions(own, region);
+  return {
+    ...definition,
+    command: { ...command, environment: { variables: [...own, ...added] } },
+    labels: { labels: [...(labels?.labels ?? []), { key: ROLE_LABEL, value: arn }] },
+  };
+}
+
+/** If the task sets one of the variables, the other gets the same value. */
+function missingRegions(own: readonly Variable[], region: string): Variable[] {
+  const model = own.find(({ name }) => REGION_VARIABLES.includes(name)) ?? { value: region };
+  const missing = REGION_VARIABLES.filter((name) => own.every((one) => one.name !== name));
+  return missing.map((name) => ({ ...model, name }));
+}
