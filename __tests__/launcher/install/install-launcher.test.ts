@@ -18,6 +18,7 @@ describe("install-launcher on a new master", () => {
     expect(files.list(`${ROOT}/bin`)).toEqual(["fetch-secrets", "fill-volumes", "status", "stop-task"]);
     expect(master.installed()).toMatchObject({
       [`${ROOT}/bin/status`]: `#!/bin/sh\nexec /usr/bin/node ${ROOT}/launcher.js status "$@"\n`,
+      [`${ROOT}/bin/fetch-secrets`]: expect.stringContaining("\nexec /usr/bin/node "),
       [`${ROOT}/launcher.js`]: "new launcher.js",
       [`${ROOT}/etc/master`]: "new etc/master",
       [`${ROOT}/etc/launchers`]: "3\n",
