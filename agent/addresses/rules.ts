@@ -15,7 +15,7 @@ import { isInReplicaRange } from "./replica-addresses";
 /** By the name of a service, or by the address of a replica. */
 export type Services = Rows<ServiceAddress>;
 
-/** `forget.sh` knows this name too. */
+/** The table of nftables that translates fixed addresses. */
 export const TABLE_NAME = "cdktf_mesos_addresses";
 const TABLE = `ip ${TABLE_NAME}`;
 

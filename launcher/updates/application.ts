@@ -1,4 +1,5 @@
 /** Updates the services of an application as a whole. Each master does the same with its own files. */
+import { PARTIAL_DEPLOY } from "../../lib/contracts/deploy-id";
 import { changing, type Context, Failure, holding } from "../commands/command";
 import { isJob, unstartedFile } from "../commands/services/service-files";
 import { hasCompleted, readService, type Service } from "../model/declared";
@@ -92,7 +93,7 @@ export function deferWait(host: Host, application: string, name: string, limitSe
 
 /** Whether a deploy takes over the updates that the last one has left, as after Ctrl-C. A deploy of named services stands alone. */
 function continues({ deploy, versions }: Deploy, last: Deploy): boolean {
-  if ([deploy, last.deploy].some((id) => id.startsWith("part-"))) return false;
+  if ([deploy, last.deploy].some((id) => id.startsWith(PARTIAL_DEPLOY))) return false;
   return Object.keys(versions).every((name) => last.versions[name] === versions[name]);
 }
 

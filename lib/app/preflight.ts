@@ -2,6 +2,7 @@ import type { TerraformResource, TerraformStack } from "cdktf";
 import { localScript } from "../mesos/ssh/local-scripts";
 import { waitFor } from "../mesos/ssh/private-key";
 import { TerraformData } from "../private/terraform-data";
+import { withMetadata } from "../private/with-metadata";
 
 /**
  * Creates a resource that checks the private key file before Terraform creates anything else of the stack.
@@ -32,5 +33,5 @@ export function checkPrivateKeyFirst(
     check,
     stack.node.children.filter((child) => child !== settingsCheck),
   );
-  return check;
+  return withMetadata(check, () => ({ keyFiles: [privateKeyFile] }));
 }

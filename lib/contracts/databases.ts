@@ -1,8 +1,8 @@
 /** Recognizes databases by their files. These are valid only together, so those of two computers must never be mixed. */
 import { lineage, parentOf } from "./upload-format";
 
-/** Names that only the data folder of each program has. The agent's `follow-image` has the same list. */
-const MARKERS = {
+/** Names that only the data folder of each program has. */
+export const MARKERS = {
   PostgreSQL: /^PG_VERSION$/,
   "MySQL and MariaDB": /^(?:ibdata1|aria_log_control)$/,
   MongoDB: /^(?:WiredTiger|mongod\.lock)$/,

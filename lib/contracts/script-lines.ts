@@ -8,3 +8,6 @@ export const NOT_RUNNING = "is not running";
 
 /** The state that `wait-service` prints for a replica that is updated after others. */
 export const QUEUED = "waits for its turn";
+
+/** Prefix of a line with the name of a service. A step prints it if it fails while it waits for that service, before its own work. */
+export const FAILED_DEPENDENCY = "failed-dependency=";

@@ -27,3 +27,6 @@ export const SECRETS = "mesos_cluster_secrets";
 
 /** Variable with words `CLUSTER:CHECKSUM`. A record takes the last one of its cluster when it is created. */
 export const CHECKSUMS = "mesos_cluster_checksums";
+
+/** Begins each error about a missing or wrong secret. Terraform gives a failed condition no code, so `recover` looks for this text. */
+export const SECRET_ERROR = "The passwords of the cluster";

@@ -69,3 +69,15 @@ export function referencesOf(value: unknown): string[] {
 export function blocksOf(value: unknown): Block[] {
   return listOf(value).filter((one): one is Block => typeof one === "object" && one !== null);
 }
+
+/** The provisioners of one type in the block of a resource. */
+export function provisionersIn(block: Block | undefined, type: "file" | "local-exec"): Block[] {
+  return blocksOf(block?.provisioner).flatMap((one) => blocksOf(one[type]));
+}
+
+/** The variables of each local script in the block of a resource. A change to them changes the block. */
+export function environmentsIn(block: Block): Partial<Record<string, string>>[] {
+  return provisionersIn(block, "local-exec").flatMap(
+    ({ environment }) => blocksOf(environment) as Record<string, string>[],
+  );
+}

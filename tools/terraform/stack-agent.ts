@@ -3,7 +3,8 @@ import { startRelay } from "../ssh-keys/agent-relay";
 import { holdKey, notHeld, type Prompt } from "../ssh-keys/hold-key";
 import { needsAgent, readKey, textOf } from "../ssh-keys/read-key";
 import { type HeldKey, keysIn, userAgents } from "../ssh-keys/user-agents";
-import { allResourcesOf, type Template } from "../stacks/template";
+import { metadataOf } from "../stacks/resource-metadata";
+import type { Template } from "../stacks/template";
 import { SIMULATED_VARIABLE } from "./aws-environment";
 
 /** Tests set this variable, so that a rehearsal or the lab uses their ssh-agent. */
@@ -52,13 +53,7 @@ export async function agentEnvironment(
 
 /** The paths of the keys that the library's scripts get. Expressions other than variables stay as they are. */
 export function keyFilesOf(template: Template, args: readonly string[]): string[] {
-  const written = allResourcesOf(template)
-    .flatMap(
-      (resource) =>
-        (resource.args.provisioner ?? []) as { "local-exec"?: { environment?: Record<string, string> } }[],
-    )
-    .flatMap((provisioner) => keyFilesIn(provisioner["local-exec"]?.environment ?? {}))
-    .filter((file) => file !== "" && !/\$\{(?:self|each)\./.test(file));
+  const written = [...metadataOf(template).values()].flatMap(({ keyFiles = [] }) => keyFiles);
   const files = [...new Set(written)].map((file) =>
     file.replace(
       /\$\{var\.([\w-]+)\}/g,
@@ -66,29 +61,6 @@ export function keyFilesOf(template: Template, args: readonly string[]): string[
     ),
   );
   return [...new Set(files)];
-}
-
-/** `logins.sh` in the library describes the lists. */
-function keyFilesIn(environment: Partial<Record<string, string>>): string[] {
-  const {
-    PRIVATE_KEY_FILE = "",
-    OTHER_KEY_FILES = "",
-    SSH_KEY_FILE = "",
-    SSH_HOSTS,
-    SSH_BASTION,
-  } = environment;
-  const listed = `${SSH_HOSTS} ${SSH_BASTION}`
-    .replace(/\$\{replace\((\S+), " ", "%20"\)\}/g, "$${$1}")
-    .replace(/\$\{[^}]*\}/g, (expression) => expression.replace(/[ /]/g, ""))
-    .split(" ")
-    .map((entry, index, { length }) =>
-      entry
-        .split("/")
-        .slice(index === length - 1 ? 2 : 5)
-        .join("/")
-        .replaceAll("%20", " "),
-    );
-  return [PRIVATE_KEY_FILE, ...OTHER_KEY_FILES.split("\n"), SSH_KEY_FILE, ...listed];
 }
 
 /** The text or number in a variable: from the last argument that sets it, or else the environment or its default. */

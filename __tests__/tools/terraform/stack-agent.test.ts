@@ -21,18 +21,16 @@ describe("keyFilesOf", () => {
     });
     new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx:1.27" });
 
-    expect(keyFilesOf(JSON.parse(Testing.synth(stack)), []).sort()).toEqual([
-      "/of bastion",
-      "/of/all",
-      "~/of host",
-    ]);
+    // `Testing.synth` removes the metadata, which earlier releases lack too.
+    for (const template of [stack.toTerraform(), JSON.parse(Testing.synth(stack))])
+      expect(keyFilesOf(template, []).sort()).toEqual(["/of bastion", "/of/all", "~/of host"]);
   });
 
   it("takes a variable from the last argument that sets it", () => {
     const stack = testStack();
     const privateKeyFile = new TerraformVariable(stack, "key", {}).stringValue;
     testCluster(stack, { agentCount: 1, ssh: { privateKeyFile } });
-    const template = JSON.parse(Testing.synth(stack)) as Template;
+    const template = stack.toTerraform() as Template;
     const folder = writeProject({
       hcl: '# key = "/old"\r\nmy_key = "/other"\r\nkey = "/hcl"\r\n',
       json: '{"key": "/json"}',

@@ -22,7 +22,7 @@ import { terminalUpdate } from "../../../tools/simulation/mesos/status-update";
 import { address } from "../large-cluster";
 import { type BenchMesos, MASTER } from "./bench-mesos";
 
-/** The same as in `bin/mesos-execute`. */
+/** The port to which `bin/mesos-execute` connects. */
 const EXECUTE_PORT = 5049;
 export const TASKS_PER_AGENT = 20;
 

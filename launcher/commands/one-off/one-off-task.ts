@@ -66,7 +66,7 @@ export const oneOffTask: Command = {
     }
     const fetched = await withStoredSecrets(context, id.replace(/\./g, "-"), withMounts(definition));
     if ("problem" in fetched) throw new Failure(fetched.problem);
-    if (readOnly.length > 0) context.log(readOnlyNote(name, own, readOnly, obstacle));
+    if (readOnly.length > 0) context.log(readOnlyNote(name, own, readOnly, obstacle?.why));
     context.print(withFiles(context, name, withProtection(context, name, fetched.definition)));
   },
 };

@@ -5,7 +5,7 @@
  * of variables, and saving a secret changes no live cluster. The checksum has 32 bits of the hash of 256 random ones, and reveals nothing.
  */
 import { dependable, TerraformLocal, TerraformStack, TerraformVariable } from "cdktf";
-import { CHECKSUMS, SECRETS } from "../../contracts/terraform-names";
+import { CHECKSUMS, SECRET_ERROR, SECRETS } from "../../contracts/terraform-names";
 import type { TerraformData } from "../../private/terraform-data";
 
 /** The first fix for a missing secret, if the masters keep it. */
@@ -33,7 +33,7 @@ export function changedSecret(
       {
         condition: `\${self.triggers_replace == null || ${secretOf("self", fetched)} != ""}`,
         errorMessage:
-          `The passwords of the cluster ${clusterName} were changed, and Terraform was not given the new secret. ${fetched ? FETCH_ADVICE : ""}` +
+          `${SECRET_ERROR} ${clusterName} were changed, and Terraform was not given the new secret. ${fetched ? FETCH_ADVICE : ""}` +
           `Copy the lines ${SECRETS} ` +
           `and ${CHECKSUMS} of secrets.auto.tfvars from the computer that changed them into that file here, or set TF_VAR_${SECRETS} if ` +
           "the file has no such line. If the secret is lost, run npx cdktf-mesos change-passwords.",

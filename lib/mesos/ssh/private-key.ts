@@ -11,6 +11,7 @@ import type { Construct } from "constructs";
 import { PUBLIC_KEYS_FOLDER } from "../../contracts/file-paths";
 import { givenDependencies } from "../../private/own-dependencies";
 import { TerraformData } from "../../private/terraform-data";
+import { withMetadata } from "../../private/with-metadata";
 import { localScript } from "./local-scripts";
 
 /**
@@ -82,7 +83,7 @@ export function checkPrivateKey(
   dependsOn?: readonly ITerraformDependable[],
 ): TerraformData {
   const list = others.length === 0 ? undefined : others.join("\n");
-  return new TerraformData(scope, "PrivateKey", {
+  const check = new TerraformData(scope, "PrivateKey", {
     input: file,
     dependsOn: dependsOn && givenDependencies(scope, dependsOn),
     triggersReplace: { private_key_file: file, other_key_files: list },
@@ -94,6 +95,7 @@ export function checkPrivateKey(
       },
     ],
   });
+  return withMetadata(check, () => ({ keyFiles: [file, ...others] }));
 }
 
 /**

@@ -1,5 +1,6 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Construct } from "constructs";
+import type { Forwarding } from "../../contracts/summary-format";
 import { warnOfUnknownProperties } from "../../private/unknown-properties";
 import { ApplicationUpdate } from "./deployment/application-update";
 import {
@@ -23,7 +24,7 @@ import { warnOfLittleMemory } from "./task-properties/image-memory";
 import { withHarmlessCheck } from "./task-definitions/implied-check";
 import { awaitedBy, linkTo, type TaskLink, type TaskLinkOptions } from "./task-properties/task-link";
 import type { MesosTaskProps } from "./task-properties/mesos-task-props";
-import { type Forwarding, forwardings, listenedPorts } from "./task-properties/published-port";
+import { forwardings, listenedPorts } from "./task-properties/published-port";
 import type { CompleteTask } from "./task-properties/task-rules";
 import { taskSpec } from "./task-properties/task-spec";
 import { useUploads } from "./volumes/uploads/upload-users";

@@ -9,7 +9,8 @@ import type {
   UploadManifest,
   UploadPreview,
 } from "../../../lib/contracts/upload-format";
-import { allResourcesOf, blocksOf, type Template } from "../../stacks/template";
+import { metadataOf } from "../../stacks/resource-metadata";
+import type { Template } from "../../stacks/template";
 import { COMMAND } from "../../terminal/command-name";
 import { progress, warn } from "../../terminal/print";
 import { printable } from "../../terminal/printable";
@@ -23,16 +24,14 @@ export interface DeclaredUpload {
   readonly address: string;
   /** The folder with its manifest and its program, as the configuration names it. */
   readonly asset: string;
-  /** The same as an absolute path. */
+  /** Absolute path of that folder. */
   readonly directory: string;
   readonly manifest: UploadManifest;
 }
 
 /** The uploads of the stack in a folder. */
 export function declaredUploads(template: Template, folder: string): DeclaredUpload[] {
-  return allResourcesOf(template).flatMap(({ address, args }) => {
-    const [script] = blocksOf(args.provisioner).flatMap((one) => blocksOf(one["local-exec"]));
-    const asset = /\/bin\/upload-files"? upload (\S+)$/.exec(String(script?.command))?.[1];
+  return [...metadataOf(template)].flatMap(([address, { uploadFolder: asset }]) => {
     if (asset === undefined) return [];
     const directory = path.resolve(folder, asset);
     const file = path.join(directory, "manifest.json");

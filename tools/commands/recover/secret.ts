@@ -1,10 +1,10 @@
+import { SECRET_ERROR } from "../../../lib/contracts/terraform-names";
 import type { Change } from "../../deploy/summary/changes";
 import { progress } from "../../terminal/print";
 import { TerraformFailure } from "../../terraform/run-terraform";
 import type { StackRunner } from "../../terraform/stack-runner";
 
-/** The refusals in `generated-secret.ts` and `changed-secret.ts` of the library begin like this. */
-const NO_SECRET = /^\W*The passwords of the cluster /m;
+const NO_SECRET = new RegExp(`^\\W*${SECRET_ERROR} `, "m");
 
 /**
  * Lets a cluster get new passwords if its state has outlived its secret, as in a remote backend. Call it only if all hosts are blank.

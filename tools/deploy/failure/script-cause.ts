@@ -1,3 +1,4 @@
+import { FAILED_DEPENDENCY } from "../../../lib/contracts/script-lines";
 import { COMMAND } from "../../terminal/command-name";
 import { shellWord } from "../../terminal/shell-word";
 import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
@@ -11,6 +12,8 @@ import type { Cause, FailedCommand } from "./cause";
 interface Script {
   readonly isRemoval: boolean;
   readonly lines: string[];
+  /** The service for which it has waited in vain, before its own work. */
+  failedDependency?: string;
 }
 
 /** Number of lines that are shown from the end of a script's output. */
@@ -23,7 +26,9 @@ export function scriptOutputs(output: readonly string[]): ReadonlyMap<string, Sc
     const script = scripts.get(line.address);
     if (line.kind === "begun") scripts.set(line.address, { isRemoval: line.action === "delete", lines: [] });
     if (line.kind === "script") script?.lines.splice(0);
-    if (line.kind === "output") script?.lines.push(line.text);
+    if (line.kind !== "output" || script === undefined) continue;
+    if (line.text.startsWith(FAILED_DEPENDENCY)) script.failedDependency = line.text.slice(FAILED_DEPENDENCY.length);
+    else script.lines.push(line.text);
   }
   return scripts;
 }
@@ -36,8 +41,8 @@ export function scriptCause(
   { hasSeveralClusters }: FailedCommand,
 ): Cause | undefined {
   if (address === undefined || !summary.endsWith(" provisioner error")) return undefined;
-  const { isRemoval = false, lines = [] } = scripts.get(address) ?? {};
-  const role = awaitedRole(lines, roles) ?? roles.of(address);
+  const { isRemoval = false, lines = [], failedDependency } = scripts.get(address) ?? {};
+  const role = awaitedRole(failedDependency, lines, roles) ?? roles.of(address);
   const cluster =
     hasSeveralClusters && role?.cluster !== undefined ? ` --cluster ${shellWord(role.cluster)}` : "";
   const step = isRemoval ? role?.delete : role?.create;
@@ -56,12 +61,9 @@ export function scriptCause(
   };
 }
 
-/** The service for which a step has waited in vain before its own work. `applications.sh` announces each such wait. */
-function awaitedRole(lines: readonly string[], roles: Roles): Role | undefined {
-  const [name] = lines.flatMap((line) => /^wait-service: (?!warning:)(\S+): /.exec(line)?.[1] ?? []);
-  const isAwaited =
-    lines.includes(`waiting until ${name} is healthy`) || lines.includes(`waiting until ${name} has started`);
-  return isAwaited ? roles.ofService(name) : undefined;
+/** Without a verdict of the launcher, the connection has failed, which is no fault of the awaited service. */
+function awaitedRole(service: string | undefined, lines: readonly string[], roles: Roles): Role | undefined {
+  return service !== undefined && serviceCause(service, lines) ? roles.ofService(service) : undefined;
 }
 
 /** The launcher's verdict, with the parts of its report that explain it; undefined if the script has failed before that. */

@@ -5,10 +5,12 @@
  * service that has left the code. So the plan is made from a copy of the stack without those.
  */
 import { createHash } from "node:crypto";
-import { allResourcesOf, type Block, blocksOf, listOf, type Template } from "../../stacks/template";
-import { uploadsAmendments } from "../summary/amendments";
-import { type Change, isTainted, scriptCall, triggersOf } from "../summary/changes";
-import { isImage } from "../summary/images";
+import { AMENDMENTS_FILE } from "../../../lib/contracts/amendment-format";
+import { DEPLOY_ID, PARTIAL_DEPLOY } from "../../../lib/contracts/deploy-id";
+import type { BuiltImage, RelatedTasks } from "../../../lib/contracts/resource-metadata";
+import { metadataOf } from "../../stacks/resource-metadata";
+import { allResourcesOf, type Block, environmentsIn, listOf, provisionersIn, type Template } from "../../stacks/template";
+import { type Change, isTainted, triggersOf } from "../summary/changes";
 import { labelOf } from "../summary/settings";
 import { changedTriggers, type Job, type Leaving, stoppedBy, type Tasks } from "../summary/tasks";
 import { applicationOf } from "./applications";
@@ -71,15 +73,19 @@ export function stackPart(
   const others = new Set(
     [...tasks.services, ...tasks.jobs].flatMap(resourcesOfTask).filter((one) => !own.has(one)),
   );
-  const template = markedCopy(whole);
+  const template = JSON.parse(JSON.stringify(whole)) as Template;
+  const metadata = metadataOf(template);
   const blocks = new Map(
     allResourcesOf(template).map(({ address, args }) => [address, args as Record<string, unknown>]),
   );
-  const unneeded = new Set([...others, ...otherImages(changes, included)]);
-  const uploads = changes.filter((one) => scriptCall(one, "upload-files")?.args[0] === "upload");
-  for (const [address, block] of blocks)
-    if (own.has(address) || uploads.some((one) => one.address === address))
+  const isUsed = (image: BuiltImage) => included.some(({ name }) => image.tasks.includes(name));
+  const images = [...metadata].flatMap(([address, { image }]) => (image ? { ...image, address } : []));
+  const unneeded = new Set([...others, ...images.flatMap((one) => (isUsed(one) ? [] : one.address))]);
+  for (const [address, block] of blocks) {
+    markAsPartial(block);
+    if (own.has(address) || metadata.get(address)?.uploadFolder !== undefined)
       block.depends_on &&= listOf(block.depends_on).filter((one) => !unneeded.has(String(one)));
+  }
   for (const change of changes) {
     const block = blocks.get(blockOf(change.address));
     // All tasks share the resource that stops them, which would bring along the IAM roles of all.
@@ -87,9 +93,10 @@ export function stackPart(
       block.depends_on &&= listOf(block.depends_on).filter((one) => !String(one).startsWith("aws_iam_role"));
     if (block === undefined || change.action === undefined) continue;
     const names = included.flatMap(({ name, resource }) => (resource.cluster === change.cluster ? name : []));
-    if (hasPending && uploadsAmendments(change)) limitAmendments(block, change, names);
-    if (hasPending) limitAliases({ ...change, block }, included);
-    if (leaving.some(({ teardown }) => teardown === change)) limitBuilds({ ...change, block }, included);
+    const { amendments, declaresAliases } = metadata.get(change.address) ?? {};
+    if (hasPending && amendments) limitAmendments(block, change, withRelated(names, amendments));
+    if (hasPending && declaresAliases) limitAliases(block, included);
+    if (leaving.some(({ teardown }) => teardown === change)) limitBuilds(block, images.filter(isUsed));
     else limitTeardown(block, change, names);
   }
 
@@ -110,51 +117,35 @@ export function stackPart(
     dependencies,
     left.map(({ address }) => blockOf(address)),
   );
-  // Terraform leaves out an output that reads no target, such as the addresses of hosts of your own. Commands need ours.
-  const launchers = changes
-    .filter((one) => uploadsAmendments(one) && needed.has(one.address))
-    .map(({ address }) => address);
-  for (const [name, output] of Object.entries<Block>(template.output ?? {}))
-    if (name.startsWith("mesos_"))
-      Object.assign(output, { depends_on: [...listOf(output.depends_on), ...launchers] });
+  const launchers = [...needed].filter((address) => metadata.get(address)?.amendments !== undefined);
+  keepOutputs(template, launchers);
   // With the unchanged resources, because Terraform only writes an output if all that it reads is a target.
   return { template, needed, targets: [...blocks.keys()].filter((address) => !held.has(address)) };
 }
 
-/** A copy in which the id of the deploy begins with `part-`. Otherwise the masters would take it for a whole one that was interrupted. */
-function markedCopy(whole: Template): Template {
-  return JSON.parse(JSON.stringify(whole), (key, value: unknown) =>
-    key === "MESOS_APPLICATION"
-      ? String(value).replace(" ${plantimestamp()}", " part-${plantimestamp()}")
-      : value,
-  ) as Template;
+/** Terraform leaves out an output that reads no target, such as the addresses of hosts of your own. Commands need ours. */
+function keepOutputs(template: Template, targets: readonly string[]): void {
+  for (const [name, output] of Object.entries<Block>(template.output ?? {}))
+    if (name.startsWith("mesos_"))
+      Object.assign(output, { depends_on: [...listOf(output.depends_on), ...targets] });
 }
 
-/** The resources of the images that these tasks do not run. The name of a repository in Amazon ECR may not be known yet, so the tag decides. */
-function otherImages(changes: readonly Change[], included: readonly Job[]): string[] {
-  const blocks = JSON.stringify(included.map(({ resource }) => resource.block));
-  return changes
-    .filter(
-      (one) =>
-        isImage(one) && !blocks.includes(String((one.block?.triggers as Block).image).replace(/.*:/, ":")),
-    )
-    .map(({ address }) => address);
+function markAsPartial(block: Block): void {
+  for (const variables of environmentsIn(block))
+    variables.MESOS_APPLICATION &&= variables.MESOS_APPLICATION.replace(` ${DEPLOY_ID}`, ` ${PARTIAL_DEPLOY}${DEPLOY_ID}`);
 }
 
-/**
- * Leaves the links and the protection of other tasks as the masters have them. Tasks that share a volume with these, or restart them, must
- * agree with them. Another trigger makes the next deploy upload the rest.
- */
-function limitAmendments(block: Record<string, unknown>, change: Change, names: readonly string[]): void {
-  const concerns = (line: string) => {
-    const words = [line.split(" ", 1)[0], ...(line.match(/"restarts":"[^"]*"|"sharers":\{[^}]*\}/g) ?? [])];
-    return words
-      .join(" ")
-      .split(/[ "]/)
-      .some((word) => names.includes(word));
-  };
-  for (const file of blocksOf(block.provisioner).flatMap((one) => blocksOf(one.file))) {
-    if (!String(file.destination).endsWith("/etc/amendments")) continue;
+/** Adds the tasks that share a volume with these, or restart them. Their amendments must change together. */
+function withRelated(names: readonly string[], amendments: readonly RelatedTasks[]): string[] {
+  const others = amendments.filter(({ related }) => related.some((name) => names.includes(name)));
+  return [...names, ...others.map(({ task }) => task)];
+}
+
+/** Leaves the links and the protection of other tasks as the masters have them. Another trigger makes the next deploy upload the rest. */
+function limitAmendments(block: Block, change: Change, names: readonly string[]): void {
+  const concerns = (line: string) => names.some((name) => line.startsWith(`${name} `));
+  for (const file of provisionersIn(block, "file")) {
+    if (!String(file.destination).endsWith(AMENDMENTS_FILE)) continue;
     const content = `${String(file.content).split("\n").filter(concerns).join("\n")}\n`;
     Object.assign(file, { content });
     if (changedTriggers(change).includes("amendments") || isTainted(change))
@@ -172,28 +163,25 @@ function limitTeardown(block: Block, change: Change, names: readonly string[]): 
   else if (change.action === "create" && !names.includes(stopped)) Reflect.deleteProperty(keys, stopped);
 }
 
-/** Has a removal wait only for the builds of these tasks. */
-function limitBuilds(teardown: Change, included: readonly Job[]): void {
-  const { environment } = scriptCall(teardown, "try-builds") ?? {};
+/** Makes a removal wait only for the builds of these images. */
+function limitBuilds(teardown: Block, images: readonly BuiltImage[]): void {
+  const environment = environmentsIn(teardown).find((variables) => "IMAGES" in variables);
   if (environment?.IMAGES === undefined) return;
-  const blocks = JSON.stringify(included.map(({ resource }) => resource.block));
-  const words = environment.IMAGES.split(" ").filter((word) =>
-    blocks.includes(word.replace(/^[^:]*|=.*/g, "")),
-  );
+  const words = environment.IMAGES.split(" ").filter((word) => images.some(({ build }) => build === word));
   // The script refuses an empty variable.
   Object.assign(environment, { IMAGES: words.join(" ") || " " });
 }
 
 /** Leaves the aliases of other applications as the masters have them. Another trigger makes the next deploy declare the rest. */
-function limitAliases(change: Change, included: readonly Job[]): void {
-  const { environment } = scriptCall(change, "declare-aliases") ?? {};
+function limitAliases(block: Block, included: readonly Job[]): void {
+  const [environment] = environmentsIn(block);
   if (environment?.DEFINITIONS === undefined) return;
   const own = Object.entries(JSON.parse(environment.DEFINITIONS) as object).filter(([name]) =>
     included.some(({ definition }) => applicationOf(definition.info) === name),
   );
   const text = JSON.stringify(Object.fromEntries(own));
   Object.assign(environment, { DEFINITIONS: text });
-  Object.assign(change.block?.triggers as Block, {
+  Object.assign(block.triggers as Block, {
     aliases: createHash("sha256").update(text).digest("hex"),
   });
 }

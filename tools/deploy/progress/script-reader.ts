@@ -1,4 +1,4 @@
-import { NOT_RUNNING, QUEUED } from "../../../lib/contracts/script-lines";
+import { FAILED_DEPENDENCY, NOT_RUNNING, QUEUED } from "../../../lib/contracts/script-lines";
 import { REPLICA_STATES } from "../../cluster-client/wait-lines";
 import type { Task } from "../../stacks/cluster-summary";
 import type { Role } from "./roles";
@@ -56,6 +56,7 @@ export class ScriptReader {
   ) {}
 
   public read(line: string): Reading {
+    if (line.startsWith(FAILED_DEPENDENCY)) return {};
     if (this.quietUntil !== undefined) {
       if (!this.quietUntil.test(line)) return {};
       this.quietUntil = undefined;

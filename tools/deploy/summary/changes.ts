@@ -1,5 +1,5 @@
 import { clusterSummaries } from "../../stacks/cluster-summary";
-import { allResourcesOf, type Block, blocksOf, listOf, type Template } from "../../stacks/template";
+import { allResourcesOf, type Block, listOf, provisionersIn, type Template } from "../../stacks/template";
 import { naturalOrder } from "../../terminal/natural-order";
 import { constructPaths } from "../../stacks/construct-paths";
 import type { Plan, ResourceChange, Values } from "../../terraform/plan";
@@ -112,7 +112,7 @@ export function triggersOf({ type, planned: { change } }: Change): readonly [bef
 
 /** The provisioners of one type that a resource has in its configuration. */
 export function provisionersOf({ block }: Change, type: "file" | "local-exec"): Block[] {
-  return blocksOf(block?.provisioner).flatMap((one) => blocksOf(one[type]));
+  return provisionersIn(block, type);
 }
 
 /** The call of one of the library's local scripts; undefined if the resource has none, as with `forget`, or was removed from the code. */

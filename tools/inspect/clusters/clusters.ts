@@ -1,5 +1,5 @@
 import { clusterSummaries, type ClusterSummary, type Task } from "../../stacks/cluster-summary";
-import { resourcesOf, type Template } from "../../stacks/template";
+import { olderSummaries } from "../../stacks/legacy/older-summaries";
 import { type Member, membersOf } from "./members";
 import type { Stack } from "./read-stacks";
 
@@ -43,13 +43,4 @@ function summariesOf({ template }: Stack): Omit<Cluster, "stacks" | "members">[]
     tasks: summary.tasks ?? [],
     path,
   }));
-}
-
-/** Earlier releases of the library write the summary into the comment of a resource. */
-function olderSummaries(template: Template): [string, ClusterSummary][] {
-  return resourcesOf(template, "terraform_data").flatMap(({ args }): [string, ClusterSummary][] => {
-    const { mesos, metadata } = (args["//"] ?? {}) as { mesos?: ClusterSummary; metadata?: { path: string } };
-    if (mesos === undefined || metadata === undefined) return [];
-    return [[metadata.path.replace("/Launcher/Teardown/Services", ""), mesos]];
-  });
 }

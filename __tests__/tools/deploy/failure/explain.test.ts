@@ -82,7 +82,7 @@ Next:
 
   it("names the service for which a step has waited, and not that step", () => {
     const run = at("Migrate/Run");
-    const output = script(run, "waiting until web is healthy", "wait-service: web: web-1 is not healthy");
+    const output = script(run, "wait-service: web: web-1 is not healthy", "failed-dependency=web");
 
     expect(explanation(error("local-exec provisioner error", LOCAL, run), output)).toContain(
       "\n\nweb: web-1 is not healthy\n\nNext:\n  npx cdktf-mesos logs web\n",

@@ -1,7 +1,8 @@
 import type { IConstruct } from "constructs";
+import type { Forwarding } from "../../../contracts/summary-format";
 import { ValidationError } from "../../../errors";
 import { FEED_PORT } from "../../../contracts/ports";
-import { type Forwarding, forwardings } from "../../workloads/task-properties/published-port";
+import { forwardings } from "../../workloads/task-properties/published-port";
 import { machinePortError } from "../../workloads/task-properties/published-port-checks";
 import type { TaskSpec } from "../../workloads/task-properties/task-rules";
 

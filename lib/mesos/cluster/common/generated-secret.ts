@@ -9,7 +9,7 @@ import { relative, resolve } from "node:path";
 import { App, dependable, Fn, type LocalExecProvisioner, TerraformLocal } from "cdktf";
 import type { Construct } from "constructs";
 import { SECRETS_FOLDER } from "../../../contracts/file-paths";
-import { SECRETS } from "../../../contracts/terraform-names";
+import { SECRET_ERROR, SECRETS } from "../../../contracts/terraform-names";
 import type { TerraformData } from "../../../private/terraform-data";
 import { hadNoKey } from "../../ssh/key-text";
 import { localScript } from "../../ssh/local-scripts";
@@ -49,14 +49,14 @@ export function generatedSecret(
     {
       condition: `\${!${isNeeded} || ${secretOf("self", fileOf("self"))} != ""${orFetched}}`,
       errorMessage:
-        `The passwords of the cluster ${clusterName} come from a generated secret, and ${nameOf(clusterName, "self")} is missing or has another one. ${advice}` +
+        `${SECRET_ERROR} ${clusterName} come from a generated secret, and ${nameOf(clusterName, "self")} is missing or has another one. ${advice}` +
         `Copy the whole folder ${SECRETS_FOLDER} from the project that first deployed the cluster, or set TF_VAR_${SECRETS} to the file's content. ` +
         `If you deployed with a cluster secret of your own, set that again. If the secret is lost, ${NEW_PASSWORDS}.`,
     },
     {
       condition: `\${${needsNoKey} || ${hasOther} || ${isReadable}${orFetched}}`,
       errorMessage:
-        `The passwords of the cluster ${clusterName} are derived from its private key file, which is now missing, has a passphrase, or is ` +
+        `${SECRET_ERROR} ${clusterName} are derived from its private key file, which is now missing, has a passphrase, or is ` +
         `a public key. ${advice}Put back a copy of the original file; removing the passphrase again would give other passwords. To go on with ` +
         `a passphrase or an ssh-agent, ${NEW_PASSWORDS}. With the original file, docs/secrets.md has a way without that outage.`,
     },

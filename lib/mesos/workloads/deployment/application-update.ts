@@ -1,6 +1,7 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Lazy, TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
+import { DEPLOY_ID } from "../../../contracts/deploy-id";
 import { awaitedBy } from "../task-properties/task-link";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { type LauncherAccess, withLaunchers } from "./launcher-access";
@@ -42,7 +43,7 @@ export class ApplicationUpdate extends Construct {
     super(scope, ID);
     const versions = Lazy.stringValue({ produce: () => this.versions() });
     this.environment = {
-      MESOS_APPLICATION: `${name} \${plantimestamp()} ${new TerraformLocal(this, "Versions", versions).asString}`,
+      MESOS_APPLICATION: `${name} ${DEPLOY_ID} ${new TerraformLocal(this, "Versions", versions).asString}`,
       SSH_TIMEOUT_SEC: `${launcher.ssh.connectTimeoutSec}`,
     };
   }

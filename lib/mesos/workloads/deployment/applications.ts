@@ -2,6 +2,7 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { type ITerraformDependable, Lazy } from "cdktf";
 import { Construct } from "constructs";
 import { sha256 } from "../../../private/hash";
+import { withMetadata } from "../../../private/with-metadata";
 import { type LauncherAccess, launcherTriggers, withLaunchers } from "./launcher-access";
 import { aliasesOf } from "../task-definitions/name-info";
 import type { TaskSpec } from "../task-properties/task-rules";
@@ -34,6 +35,7 @@ export class Applications extends Construct {
       dependsOn: uploads,
       provisioners: [{ ...run, environment: { ...run.environment, ...own } }],
     });
+    withMetadata(this.resource, () => ({ declaresAliases: true }));
     this.node.addValidation({ validate: () => [...this.hiddenAliases(), ...this.sizeProblems()] });
   }
 

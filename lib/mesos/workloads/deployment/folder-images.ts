@@ -2,6 +2,7 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { dependable, type ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
+import { withMetadata } from "../../../private/with-metadata";
 import { BuildFiles } from "../images/build-files";
 import { type ImagePlan, imagePlan } from "../images/image-plan";
 import { ImageRepository } from "../images/image-repository";
@@ -23,6 +24,8 @@ export interface DeployedImage {
   /** The folder for its build, relative to that of the stack. */
   readonly files: string;
   readonly users: ImageUsers;
+  /** Names of the services and jobs that run it. */
+  readonly tasks: string[];
 }
 
 /** The resources that install an image in services, and in jobs that do not run in a deploy. */
@@ -88,6 +91,11 @@ export class FolderImages extends Construct {
     return known.image;
   }
 
+  /** Notes that a service or job runs an image, if it is one of these. */
+  public addTask(image: string, taskName: string): void {
+    this.find(image)?.tasks.push(taskName);
+  }
+
   /** The resource that a task with this image must wait for, if it is one of these. */
   public resourcesOf(image: string): ITerraformDependable[] {
     const found = this.find(image);
@@ -108,7 +116,7 @@ export class FolderImages extends Construct {
 
   /** A word `NAME:TAG=FILES` for each image. */
   public get builds(): string {
-    return [...this.byName.values()].map(({ plan, files }) => `${plan.name}:${plan.tag}=${files}`).join(" ");
+    return [...this.byName.values()].map(({ plan, files }) => buildWord(plan, files)).join(" ");
   }
 
   private find(image: string): DeployedImage | undefined {
@@ -131,7 +139,9 @@ export class FolderImages extends Construct {
         { ...run, environment: { ...run.environment, ...environment } },
       ],
     });
-    return { image, resource, plan, files: files.path, users: { services: [], jobs: [] } };
+    const tasks: string[] = [];
+    withMetadata(resource, () => ({ image: { build: buildWord(plan, files.path), tasks } }));
+    return { image, resource, plan, tasks, files: files.path, users: { services: [], jobs: [] } };
   }
 
   private storeFor(scope: Construct, { name, store }: ImagePlan): Store {
@@ -140,4 +150,8 @@ export class FolderImages extends Construct {
     const { url, environment } = new ImageRepository(scope, "Repository", { clusterName, imageName: name });
     return { script: "push-image", url, environment };
   }
+}
+
+function buildWord({ name, tag }: ImagePlan, files: string): string {
+  return `${name}:${tag}=${files}`;
 }

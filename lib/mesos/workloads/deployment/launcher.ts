@@ -1,17 +1,20 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Aspects, type ITerraformDependable, Lazy, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
+import { AMENDMENTS_FILE } from "../../../contracts/amendment-format";
+import type { ClusterSummary } from "../../../contracts/summary-format";
 import { ValidationError } from "../../../errors";
 import { provideNullProvider } from "../../../private/null-provider";
 import { followRenamedProject } from "../../../private/renamed-project";
 import { scriptDirectory } from "../../../machine/script-directory";
 import { terraformLiteral } from "../../../private/terraform-literal";
+import { withMetadata } from "../../../private/with-metadata";
 import { Applications } from "./applications";
 import { AgentCheck } from "./agent-check";
 import { Amendments } from "../task-definitions/amendments";
 import { type AgentPool, fixedCount } from "../placement/agent-pool";
 import { ClusterOutput, type ClusterOutputProps } from "./cluster-output";
-import { type ClusterSummary, clusterSummary, SummaryComment } from "./cluster-summary";
+import { clusterSummary, SummaryComment } from "./cluster-summary";
 import { DeclaredTasks } from "./declared-tasks";
 import { FolderImages } from "./folder-images";
 import { ImageFolder } from "../images/task-image";
@@ -246,6 +249,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     this.tasks.add(scope, spec);
     const routers = this.routes.add(scope, spec);
     this.teardown.add(spec.taskName);
+    this.folderImages?.addTask(spec.image, spec.taskName);
     return [this.teardown.services, ...this.upload(), ...routers];
   }
 
@@ -257,6 +261,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   public addJob(scope: Construct, spec: TaskSpec, runsOnDeploy: boolean): ITerraformDependable[] {
     this.tasks.addJob(scope, spec, runsOnDeploy);
     this.teardown.addJob(spec.taskName);
+    this.folderImages?.addTask(spec.image, spec.taskName);
     return [this.teardown.services, ...this.upload()];
   }
 
@@ -422,7 +427,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     const removal = this.teardown.addLauncher();
     const steps = this.installation(asset.path);
     return this.hosts.map((machine, index) => {
-      return new NullResource(this, `Master${index + 1}`, {
+      const resource = new NullResource(this, `Master${index + 1}`, {
         triggers: {
           files: asset.assetHash,
           instance_id: instanceIdOf(machine),
@@ -435,6 +440,7 @@ export class Launcher extends Construct implements ClusterLauncher {
         dependsOn: [removal],
         provisioners: onNode(this, this.ssh, machine, steps),
       });
+      return withMetadata(resource, () => ({ amendments: this.amendments.relations() }));
     });
   }
 
@@ -456,7 +462,7 @@ export class Launcher extends Construct implements ClusterLauncher {
       {
         type: "file",
         content: Lazy.stringValue({ produce: () => this.amendments.text() || "\n" }),
-        destination: `${upload}/etc/amendments`,
+        destination: `${upload}${AMENDMENTS_FILE}`,
       },
       {
         type: "remote-exec",

@@ -1,4 +1,5 @@
 import type { Amendment } from "../../../contracts/amendment-format";
+import type { RelatedTasks } from "../../../contracts/resource-metadata";
 import { sha256 } from "../../../private/hash";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { UpdateStrategy } from "../task-properties/update-strategy";
@@ -75,6 +76,17 @@ export class Amendments {
     return this.textOf(taskName) !== "{}";
   }
 
+  /** The amendments that name other services or jobs. */
+  public relations(): RelatedTasks[] {
+    const { specs, jobNames, volumeUsers } = this.declared();
+    const followers = specs.filter(({ links }) => links.some(({ restartAfter }) => restartAfter));
+    return [...specs.map(({ taskName }) => taskName), ...jobNames].flatMap((task) => {
+      const sharers = Object.values(volumeUsers.sharersOf(task) ?? {}).flatMap((names) => names ?? []);
+      const related = [...this.restartedAfter(task, followers), ...sharers];
+      return related.length === 0 ? [] : { task, related };
+    });
+  }
+
   private lines(): string[] {
     const { specs, jobNames } = this.declared();
     return [...specs.map(({ taskName }) => taskName), ...jobNames].map(
@@ -113,11 +125,9 @@ export class Amendments {
     return spec?.fixedAddress ? { graceSec: spec.killGraceSec ?? MESOS_GRACE_SEC } : undefined;
   }
 
-  private restartedAfter(taskName: string): string[] {
+  private restartedAfter(taskName: string, among = this.declared().specs): string[] {
     const follows = ({ links }: TaskSpec) =>
       links.some((link) => link.taskName === taskName && link.restartAfter === true);
-    return this.declared()
-      .specs.filter(follows)
-      .map((spec) => spec.taskName);
+    return among.filter(follows).map((spec) => spec.taskName);
   }
 }

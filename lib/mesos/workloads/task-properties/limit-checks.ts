@@ -4,7 +4,7 @@ import { refuseUnknown, validateKind } from "../../../private/property-kinds";
 import { validateKnownNumber } from "../../../private/whole-number";
 import type { TaskUlimit } from "./limit-options";
 
-/** The capabilities that a task has unless it names fewer. `mesos-agent.service` has the same list. */
+/** The capabilities that a task has unless it names fewer. */
 export const DEFAULT_CAPABILITIES: readonly string[] = [
   ...["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL"],
   ...["SETGID", "SETUID", "NET_BIND_SERVICE", "SETPCAP", "SYS_CHROOT"],

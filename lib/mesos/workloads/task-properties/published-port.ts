@@ -1,4 +1,5 @@
 import { ROUTER_PORTS } from "../../../contracts/ports";
+import type { Forwarding } from "../../../contracts/summary-format";
 
 /** Protocol of a published port. */
 export enum PortProtocol {
@@ -60,18 +61,6 @@ export interface FilePort extends PublishedPort {
 /** Whether a port is one at which the routers would serve routes. */
 export function isWebPort({ port }: { readonly port: number }): boolean {
   return ROUTER_PORTS.some((one) => one.port === port);
-}
-
-/** A published port with its defaults, as the routers get it. */
-export interface Forwarding {
-  readonly port: number;
-  /** `tcp` or `udp`. */
-  readonly protocol: string;
-  readonly taskPort: number;
-  readonly cidrs: string[];
-  readonly keepClientAddress?: boolean;
-  /** The host names that a proxy is known to serve there. Commands print their URLs. */
-  readonly hosts?: readonly string[];
 }
 
 /** The properties of a task that name its ports. */

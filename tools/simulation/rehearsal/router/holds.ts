@@ -2,8 +2,8 @@ import type { Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Target } from "./routes";
 
-/** As in `copies.lua`. */
-const [MOST_HELD, LOOK_MS, RELEASE_MS] = [1000, 40, 2];
+/** The most requests that wait, the time between two polls of one, and the least time between two that are released. */
+export const [MOST_HELD, LOOK_MS, RELEASE_MS] = [1000, 40, 2];
 
 /** Lets requests wait while their service restarts on purpose, as `copies.lua` does. */
 export class Holds {

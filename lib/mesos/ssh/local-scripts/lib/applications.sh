@@ -29,7 +29,7 @@ defer_wait() { # NAME TIMEOUT_SEC
 # Has the masters repeat the updates that an earlier deploy has undone. Waits for some of those, and of the deferred ones.
 # A question in the same session saves two round trips. Its answers are in $scratch/repeated too.
 begin_update() { # NAME AWAITED_SERVICES [QUESTION]
-  local word service timeout option
+  local word service timeout option status
   if [[ -z ${MESOS_APPLICATION:-} ]]; then return; fi
   tell_masters begin-update "$1 $MESOS_APPLICATION" "$scratch/repeated" "${3:-}"
   while read -r word service timeout <&3; do
@@ -42,7 +42,12 @@ begin_update() { # NAME AWAITED_SERVICES [QUESTION]
     else
       echo "waiting until $service has started" >&2
     fi
-    await_quietly "$service" "$timeout$option" || give_up "$service" $?
+    await_quietly "$service" "$timeout$option" || {
+      status=$?
+      # The command `deploy` reads this line, and reports the service instead of this step.
+      if [[ $word == deferred ]]; then echo "failed-dependency=$service" >&2; fi
+      give_up "$service" "$status"
+    }
     grep 'warning: ' "$scratch/awaited" >&2 || true
   done 3< <(sort -u "$scratch/repeated")
 }

@@ -18,6 +18,7 @@ import { ValidationError } from "../../../../errors";
 import { bundledLibrary } from "../../../../machine/programs";
 import { sha256 } from "../../../../private/hash";
 import { terraformLiteral } from "../../../../private/terraform-literal";
+import { withMetadata } from "../../../../private/with-metadata";
 import { machineList } from "../../../ssh/host-keys";
 import { sharingScript } from "../../../ssh/local-scripts";
 import { instanceIdOf } from "../../../ssh/mesos-host";
@@ -114,6 +115,7 @@ export class VolumeUpload extends Construct {
       dependsOn: [this.agent.offered],
       provisioners: [this.run("upload")],
     });
+    withMetadata(this.uploaded, () => ({ uploadFolder: this.path }));
     this.settled = this.createSettled();
     DECLARED.set(volume, [...VolumeUpload.into(volume), this]);
     Aspects.of(this).add({ visit: (node) => node === this && this.write() });

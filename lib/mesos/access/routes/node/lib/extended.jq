@@ -1,6 +1,6 @@
 # Completes a route that has "isExtended" with its secrets, for accept-routes. A wrong secret gives {problem: TEXT}, which does not quote it.
 
-# The same as HTPASSWD_LINE in the library.
+# A line of an htpasswd file, with a hash that the router accepts.
 def is_user:
   test("^[!-9;-~]{1,64}:([$](apr1|1)[$][./A-Za-z0-9]{1,8}[$][./A-Za-z0-9]{22}|[$]2[aby][$](0[4-9]|1[0-2])[$][./A-Za-z0-9]{53}|[$][56][$][./A-Za-z0-9]{1,16}[$][./A-Za-z0-9]{43,86}|[{]SHA[}][+/A-Za-z0-9]{27}=)$");
 

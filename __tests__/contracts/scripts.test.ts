@@ -1,0 +1,77 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { TABLE_NAME } from "../../agent/addresses/rules";
+import { mainFileOf, MARKERS } from "../../lib/contracts/databases";
+import { IMAGE_VOLUMES_PATH } from "../../lib/contracts/definition-format";
+import { HOST_KEYS_FOLDER, PUBLIC_KEYS_FOLDER } from "../../lib/contracts/file-paths";
+import { EXECUTE_ADDRESS, RECORD_SERVERS } from "../../lib/contracts/ports";
+import { HTPASSWD_LINE, ROUTER_HEALTH_PATH, STATE_PATH } from "../../lib/contracts/router";
+import { FAILED_DEPENDENCY, ONLY_STARTED } from "../../lib/contracts/script-lines";
+import { BEGIN_LINE, TURN_MS } from "../../lib/contracts/ssh-sessions";
+import { DEFAULT_CAPABILITIES } from "../../lib/mesos/workloads/task-properties/limit-checks";
+import { LOOK_MS, MOST_HELD, RELEASE_MS } from "../../tools/simulation/rehearsal/router/holds";
+
+const LOCAL = "lib/mesos/ssh/local-scripts/lib";
+const ROUTER = "lib/mesos/access/routes/node/lib";
+const AGENT = "lib/machine/rootfs/agent/opt/cdktf-mesos";
+const UNITS = "lib/machine/rootfs/agent/etc/systemd/system";
+
+const read = (file: string): string => readFileSync(join(__dirname, "../..", file), "utf8");
+
+/** The first group of a pattern in a file. */
+function find(file: string, pattern: RegExp): string {
+  const found = pattern.exec(read(file))?.[1];
+  if (found === undefined) throw new Error(`${file} must match ${pattern}`);
+  return found;
+}
+
+describe("a script that repeats a value of the TypeScript code", () => {
+  it.each([
+    [`${LOCAL}/host-keys.sh`, `KNOWN_HOSTS=$HOME/${HOST_KEYS_FOLDER}\n`],
+    [`${LOCAL}/agent-key.sh`, `"$HOME/${PUBLIC_KEYS_FOLDER}/`],
+    [`${LOCAL}/login-shell.sh`, `LOGIN_SHELL_BEGIN='${BEGIN_LINE.trimEnd()}'`],
+    [`${LOCAL}/turns.sh`, `TURN_SEC=${TURN_MS / 1000}\n`],
+    [`${LOCAL}/applications.sh`, `ONLY_STARTED=${ONLY_STARTED}\n`],
+    [`${LOCAL}/applications.sh`, `"${FAILED_DEPENDENCY}$service"`],
+    [`${ROUTER}/router.sh`, `ROUTER_HEALTH_PATH=${ROUTER_HEALTH_PATH}\n`],
+    [`${ROUTER}/router.sh`, `ROUTER_STATE_PATH=${STATE_PATH}\n`],
+    [`${ROUTER}/copies.lua`, `MOST_HELD = ${MOST_HELD} `],
+    [`${ROUTER}/copies.lua`, `LOOK_MS = ${LOOK_MS} `],
+    [`${ROUTER}/copies.lua`, `GAP_MS = { least = ${RELEASE_MS},`],
+    [`${AGENT}/lib/image-volumes.sh`, `IMAGE_VOLUMES=${IMAGE_VOLUMES_PATH}\n`],
+    [`${AGENT}/lib/master-ports.nft`, `ip daddr ${EXECUTE_ADDRESS} `],
+    ["tools/cluster-client/bin/run-once", `LIBPROCESS_IP=${EXECUTE_ADDRESS}\n`],
+    [`${UNITS}/mesos-dns.service`, RECORD_SERVERS.map((address) => `mesos-dns@${address}.service`).join(" ")],
+    [`${UNITS}/mesos-agent.service`, `{"capabilities":${JSON.stringify(DEFAULT_CAPABILITIES)}}`],
+  ])("%s has %j", (file, text) => {
+    expect(read(file)).toContain(text);
+  });
+
+  it("accepts the same lines of an htpasswd file", () => {
+    const inJq = HTPASSWD_LINE.source.replaceAll("(?:", "(").replaceAll("\\d", "0-9").replace(/\\([${}])/g, "[$1]");
+
+    expect(find(`${ROUTER}/extended.jq`, /def is_user:\s+test\("(.*)"\)/)).toBe(inJq);
+  });
+
+  it("recognizes the same databases and journals", () => {
+    const script = `${AGENT}/images/bin/follow-image`;
+    const names = Object.values(MARKERS).map(({ source }) =>
+      (source.startsWith("^") ? source : `.*${source}`).replace(/\(\?:|[)^$]/g, ""),
+    );
+
+    expect(find(script, /\$MARKER = qr\/\^\(([^)]*)\)/).replace(/\s/g, "")).toBe(names.join("|"));
+    expect(String(mainFileOf)).toContain(`(?:${find(script, /\$JOURNAL = qr\/\((.*)\)/)})`);
+  });
+
+  it("deletes the table of fixed addresses", () => {
+    const script = "lib/machine/rootfs/common/opt/cdktf-mesos/lib/forget.sh";
+
+    expect(TABLE_NAME).toMatch(new RegExp(find(script, /\^table \\w\+ ([^/]+)/)));
+  });
+
+  it("connects to the benchmark's simulated Mesos", () => {
+    expect(find("development/bench/launcher/bin/mesos-execute", /127\.0\.0\.1\/(\d+)/)).toBe(
+      find("development/bench/launcher/simulated-mesos.ts", /EXECUTE_PORT = (\d+)/),
+    );
+  });
+});
