@@ -1,6 +1,6 @@
 import { declareAliases } from "../../launcher/commands/declare-aliases";
 import type { Launcher, Part } from "../../launcher/daemon/part";
-import type { Outlet } from "../../launcher/feed/outlet";
+import type { TopicWriter } from "../../launcher/feed/topic-writer";
 import type { Rows } from "../../launcher/feed/table";
 import { readServices } from "../../launcher/model/declared";
 import { LABELS } from "../../launcher/model/definition";
@@ -39,8 +39,8 @@ describe("the table of names", () => {
       },
     };
     fed = new Map();
-    const outlet: Partial<Outlet> = { isWanted: true, set: (table, rows) => void fed.set(table, rows) };
-    part = namesPart(launcher as Partial<Launcher> as Launcher, outlet as Outlet);
+    const writer: Partial<TopicWriter> = { isWanted: true, set: (table, rows) => void fed.set(table, rows) };
+    part = namesPart(launcher as Partial<Launcher> as Launcher, writer as TopicWriter);
   });
 
   function declare(application: string, aliases: string): void {

@@ -41,6 +41,7 @@ it.each([
     });
 
     expect(result).toMatchObject({ code });
+    expect(result.stderr.includes("failed-dependency=db\n")).toBe(code !== 0);
     expect(sandbox.read("last")).toBe(`${last}\n`);
   } finally {
     sandbox.remove();

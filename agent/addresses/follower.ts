@@ -1,4 +1,4 @@
-/** Has the kernel translate the fixed addresses of services: in the network of each container, and in that of the agent. */
+/** Installs the kernel rules that translate the fixed addresses of services: in the network of each container, and in that of the agent. */
 import type { Tables } from "../../launcher/feed/table";
 import { MEMBERS } from "../../launcher/protection/tables";
 import type { Follower, StartFollower } from "../follower";

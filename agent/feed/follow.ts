@@ -105,7 +105,7 @@ class Subscription {
     return result;
   }
 
-  /** Has the followers use their other sources until a launcher answers. */
+  /** Polls the followers' fallback sources until a launcher answers. */
   private async poll(): Promise<void> {
     const { machine, received, applier, heardAt } = this;
     this.isPolling = true;

@@ -64,7 +64,7 @@ export class TaskServers {
     }
   }
 
-  /** Has the servers read their files again, if any has changed. */
+  /** Reloads the name servers if any of their files has changed. */
   public async signal(): Promise<void> {
     if (!this.isSignalDue) return;
     const lock = ["--wait", `${LOCK_SEC}`, `${this.folder}/lock`];

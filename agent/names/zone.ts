@@ -20,7 +20,7 @@ export interface Zone {
   readonly services: Set<string>;
 }
 
-export interface Surroundings {
+export interface ZoneContext {
   /** The address of this agent. */
   readonly address: string;
   readonly masters: readonly string[];
@@ -29,7 +29,7 @@ export interface Surroundings {
 }
 
 /** Names with several addresses come first: dnsmasq rotates those of a name only if it is the first name of all of them, or of none. */
-export function zoneOf({ tasks, processes }: Cluster, fixed: Fixed, around: Surroundings): Zone {
+export function zoneOf({ tasks, processes }: Cluster, fixed: Fixed, around: ZoneContext): Zone {
   const zone: Zone = { hosts: new Map(), services: new Set() };
   for (const process of processes.values()) addProcess(zone, process, around);
   for (const task of tasks.values()) {
@@ -56,7 +56,7 @@ function addReplicas({ hosts }: Zone, service: string, addresses: readonly strin
   addHost(hosts, `tasks.${service}.${TASK_DOMAIN}`, addresses);
 }
 
-function addProcess(zone: Zone, process: NamedProcess, { masters, resolved }: Surroundings): void {
+function addProcess(zone: Zone, process: NamedProcess, { masters, resolved }: ZoneContext): void {
   const { host, port } = process;
   if (process.kind === "agent") {
     addHost(zone.hosts, `slave.${DOMAIN}`, [host]);

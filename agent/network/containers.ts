@@ -8,7 +8,7 @@ const FOLDER_SEC = 1;
 /** Loads rules from standard input. Node makes that a socket, and some versions of nft accept only a file or a pipe there. */
 export const LOAD_RULES = ["sh", "-c", "cat | nft --file -"] as const;
 
-/** Has a control group for each container. */
+/** The folder with a control group for each container. */
 const groupsFolder = ({ root }: Machine): string => `${root}/sys/fs/cgroup/mesos`;
 
 export const networkFile = ({ root }: Machine, container: string): string =>

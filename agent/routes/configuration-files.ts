@@ -6,7 +6,7 @@ import {
   removeOtherCertificates,
   writeCertificates,
 } from "./certificate-files";
-import { haproxyConfiguration, type Surroundings } from "./haproxy-configuration";
+import { haproxyConfiguration, type ProxySettings } from "./haproxy-configuration";
 import type { Router } from "./router";
 import { orderedRoutes, type Route, type Service } from "./routes";
 
@@ -64,7 +64,7 @@ export class ConfigurationFiles {
     return id;
   }
 
-  private async check(routes: readonly Route[], list: CertificateList, around: Surroundings): Promise<void> {
+  private async check(routes: readonly Route[], list: CertificateList, around: ProxySettings): Promise<void> {
     const { files, paths, processes } = this.router;
     const [file, certificateList] = [`${paths.configuration}.check`, `${paths.certificateList}.check`];
     const hosts = new Set([undefined, ...routes.map(({ host }) => host)]);

@@ -19,7 +19,7 @@ export function quoted(text: string): string {
   return `"${encodeURIComponent(Buffer.from(text).toString()).replace(/%/g, "\\x")}"`;
 }
 
-/** The same where HAProxy would expand `%`. */
+/** Quotes a text for a place where HAProxy would expand `%`. */
 function literal(text: string): string {
   return quoted(text.replace(/%/g, "%%"));
 }

@@ -8,7 +8,7 @@ import { HEALTH_PATH, type RouterPaths, STATE_PATH } from "./paths";
 import { backendName, type Route, titleOf } from "./routes";
 
 /** All that a configuration depends on, apart from the routes. */
-export interface Surroundings {
+export interface ProxySettings {
   /** HAProxy answers with it at `STATE_PATH`. */
   readonly id: string;
   readonly paths: RouterPaths;
@@ -59,7 +59,7 @@ const direct = (
   server direct 0.0.0.0 weight 0`;
 
 /** @param routes in the order in which they are tried */
-export function haproxyConfiguration(routes: readonly Route[], around: Surroundings): string {
+export function haproxyConfiguration(routes: readonly Route[], around: ProxySettings): string {
   return [
     general(
       around.paths,
@@ -121,7 +121,7 @@ frontend statistics
   stats uri /`;
 }
 
-function frontend({ id, paths }: Surroundings): string {
+function frontend({ id, paths }: ProxySettings): string {
   return `
 frontend web
   bind :80

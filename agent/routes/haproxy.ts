@@ -37,7 +37,7 @@ export class Haproxy {
     this.configuration = new ConfigurationFiles(router);
   }
 
-  /** Has it read the replicas with this id. Returns whether no new request goes to any others. */
+  /** Makes HAProxy load the list of replicas that has this id. Returns true once new requests go only to those replicas. */
   public async use(replicas: string): Promise<boolean> {
     const { clock } = this.router;
     if (replicas === this.replicas) return true;

@@ -5,7 +5,7 @@ import { outputOf, type Router } from "./router";
 /** Seconds between two checks that no reload of the host's firewall has removed the rules of published ports. */
 const CHECK_SEC = 10;
 
-/** Has the kernel forward the published ports to their replicas. */
+/** Installs the kernel rules that forward the published ports to their replicas. */
 export class PublishedPorts {
   /** The ports that the kernel has, with their rules. */
   private loaded?: string;

@@ -1,6 +1,6 @@
 /** Publishes the fixed address of each service, with the replicas behind it. */
 import type { Launcher, Part, Update } from "../daemon/part";
-import type { Outlet } from "../feed/outlet";
+import type { TopicWriter } from "../feed/topic-writer";
 import { isName } from "../model/ids";
 import { groupBy, type Task } from "../model/view";
 import { leavingFrameworks } from "../routes/marks";
@@ -15,8 +15,8 @@ const NO_ROWS = new Map<string, ServiceAddress>();
 /** The states from which no task returns. One that is lost or unreachable may. */
 const ENDS = ["TASK_FINISHED", "TASK_FAILED", "TASK_KILLED"];
 
-export function addressesPart(launcher: Launcher, outlet: Outlet): Part {
-  return new Publisher(launcher, outlet);
+export function addressesPart(launcher: Launcher, writer: TopicWriter): Part {
+  return new Publisher(launcher, writer);
 }
 
 class Publisher implements Part {
@@ -26,7 +26,7 @@ class Publisher implements Part {
 
   constructor(
     private readonly launcher: Launcher,
-    private readonly outlet: Outlet,
+    private readonly writer: TopicWriter,
   ) {
     this.book = new AddressBook(launcher);
     this.replicas = new Replicas(launcher.host, (service) => this.book.graceSecOf(service));
@@ -50,19 +50,19 @@ class Publisher implements Part {
   }
 
   public step(): undefined {
-    const { outlet, replicas } = this;
-    const assignments = this.book.step(outlet.isWanted);
+    const { writer, replicas } = this;
+    const assignments = this.book.step(writer.isWanted);
     // Standbys follow too: a new leader needs the tasks of the agents that it lacks.
     if (assignments?.length !== 0) replicas.follow(this.launcher.view);
-    const live = !outlet.isWanted ? undefined : assignments?.length === 0 ? [] : replicas.live;
-    if (assignments === undefined || live === undefined) outlet.set(ADDRESSES, undefined);
+    const live = !writer.isWanted ? undefined : assignments?.length === 0 ? [] : replicas.live;
+    if (assignments === undefined || live === undefined) writer.set(ADDRESSES, undefined);
     else this.publish(assignments, live);
     return undefined;
   }
 
   private publish(assignments: readonly Assignment[], live: readonly Replica[]): void {
     const { host } = this.launcher;
-    const leaving = new Set(live.length === 0 ? [] : [...this.outlet.leaving, ...leavingFrameworks(host)]);
+    const leaving = new Set(live.length === 0 ? [] : [...this.writer.leaving, ...leavingFrameworks(host)]);
     const liveOf = groupBy(live, ({ service }) => service);
     const stoppingOf = groupBy(this.replicas.stopping, ({ service }) => service);
     const served = new Set<string>();
@@ -75,8 +75,8 @@ class Publisher implements Part {
       return [name, { address, targets: addressesOf(targets) ?? [], draining, stopping }];
     });
     this.rows = rows.length === 0 ? NO_ROWS : new Map(rows);
-    this.outlet.set(ADDRESSES, this.rows);
-    this.outlet.setServed(served);
+    this.writer.set(ADDRESSES, this.rows);
+    this.writer.setServed(served);
   }
 }
 

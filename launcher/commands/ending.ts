@@ -85,18 +85,18 @@ export async function awaitShutdown(context: Context, name: string): Promise<voi
   }
 }
 
-export interface Remainder {
+export interface RemainingFramework {
   readonly service: string;
   readonly framework: string;
   /** Undefined if its task has ended. */
   readonly replica?: string;
 }
 
-/** The same for several at once. */
+/** Waits until the tasks of several services are gone. */
 export async function awaitAllGone(
   context: Context,
   names: readonly string[],
-): Promise<Remainder[] | undefined> {
+): Promise<RemainingFramework[] | undefined> {
   const { clock, periods } = context;
   const ended = new Ended();
   // Only the pauses count, as the routers may take any time.
@@ -129,7 +129,7 @@ class Ended {
   private readonly replicas = new Set<string | undefined>();
 
   /** @returns whether one of them is new */
-  public add(remainders: readonly Remainder[]): boolean {
+  public add(remainders: readonly RemainingFramework[]): boolean {
     const before = this.frameworks.size;
     for (const { framework, replica } of remainders) {
       this.frameworks.add(framework);
@@ -139,22 +139,22 @@ class Ended {
   }
 
   /** The leading host restarts a replica at once until the command has run there too. No other host can win that race. */
-  public hasStartedAgain({ framework, replica }: Remainder): boolean {
+  public hasStartedAgain({ framework, replica }: RemainingFramework): boolean {
     return replica !== undefined && this.replicas.has(replica) && !this.frameworks.has(framework);
   }
 }
 
-function remaindersOf({ frameworks, tasks }: View, names: readonly string[]): Remainder[] {
+function remaindersOf({ frameworks, tasks }: View, names: readonly string[]): RemainingFramework[] {
   const services = new Set(names);
   const replicas = new Map(tasks.map(({ framework, replica }) => [framework, replica]));
-  const remainders: Remainder[] = [];
+  const remainders: RemainingFramework[] = [];
   for (const { id, service } of frameworks)
     if (service !== undefined && services.has(service))
       remainders.push({ service, framework: id, replica: replicas.get(id) });
   return remainders.sort((a, b) => (a.framework < b.framework ? -1 : 1));
 }
 
-async function endRemainders(context: Context, view: View, left: readonly Remainder[]): Promise<void> {
+async function endRemainders(context: Context, view: View, left: readonly RemainingFramework[]): Promise<void> {
   if (view.leader === undefined || left.length === 0) return;
   // On the leading host this is the normal way in which a service stops.
   if (!leads(context, view))

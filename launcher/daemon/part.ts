@@ -71,7 +71,7 @@ export interface Launcher {
   runToEnd(request: LaunchRequest, limitSec: number): Promise<RunResult>;
   /** Reports to all parts why a task does not start, for reasons that Mesos never sees. */
   hinder(task: TaskId, why: string): void;
-  /** Has an event recorded that no view or update shows. */
+  /** Records an event that no view or update shows. */
   note(event: ClusterEvent): void;
   /** Ends a task with its framework at once, unless that is under way. Call it at each step until the task has left the view. */
   end(task: Task, why: string): void;

@@ -1,7 +1,7 @@
 import type { Host } from "../system/ports";
 import type { Channel } from "./channel";
 import { type Drain, encode, type Hello, type RequestCounts } from "./messages";
-import type { Outlet } from "./outlet";
+import type { TopicWriter } from "./topic-writer";
 import { changeFrom, published, type PublishedTable } from "./published-table";
 import type { Rows, Table } from "./table";
 
@@ -28,7 +28,7 @@ export interface Confirmation {
 }
 
 /** Sends the tables of one topic to its agents, and collects their confirmations. A change is encoded once for all of them. */
-export class Broadcast implements Outlet {
+export class Broadcast implements TopicWriter {
   /** By their addresses. */
   public readonly subscribers = new Map<string, Subscriber>();
   public isWanted = false;

@@ -14,7 +14,7 @@ export class Departures {
     private readonly topics: Readonly<Record<Topic, Broadcast>>,
   ) {}
 
-  /** Has agents send no new connections to a task, for at most `LEAVING_SEC`. */
+  /** Stops agents from sending new connections to a task, for at most `LEAVING_SEC`. */
   public begin({ framework }: Task): void {
     const isServed = Object.values(this.topics).some(({ served }) => served.has(framework));
     if (!isServed || this.leaving.has(framework)) return;

@@ -6,7 +6,7 @@ import { type Feed, followsFeed } from "./feed";
 /** For this many seconds, an agent may still be looking for a new leader, or be busy. */
 const BEHIND_SEC = 30;
 
-/** Has a line `ADDRESS UNIT` for each agent that is behind. `cdktf-mesos status` reads it. */
+/** The file with a line `ADDRESS UNIT` for each agent that is behind. `cdktf-mesos status` reads it. */
 export const laggardsFile = ({ run }: Paths): string => `${run}/behind`;
 
 /** Reports the agents that do not follow the feed, or confirm nothing. They keep sending connections to replicas that have ended. */

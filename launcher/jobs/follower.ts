@@ -10,7 +10,7 @@ import type { Planner } from "./planner";
 import { type Run, runsIn } from "./runs";
 
 /** A run whose state only its agent knows. Its times are those of `Clock.elapsed`. */
-interface Doubt {
+interface UnconfirmedRun {
   /** When its state became unclear, or the agent was last asked. */
   since: number;
   /** Since when neither the leader nor the agent has listed the run. */
@@ -24,7 +24,7 @@ export class Follower {
   public heardAt = -Infinity;
   /** The runs in the view at that time, as a text that changes with them. */
   private heardOf?: string;
-  private doubts = new Map<string, Doubt>();
+  private unconfirmed = new Map<string, UnconfirmedRun>();
 
   constructor(
     private readonly host: Host,
@@ -79,21 +79,21 @@ export class Follower {
       .all()
       .filter((job) => this.isUnclear(job, listed))
       .flatMap((job) => job.runs.slice(0, 1))
-      .map((run) => ({ run, doubt: this.doubts.get(run.task.id) ?? { since: now } }));
-    this.doubts = new Map(unclear.map(({ run, doubt }) => [run.task.id, doubt]));
-    const ripe = unclear.filter(({ doubt }) => now - doubt.since >= periods.VIEW_SEC / 2);
-    if (ripe.length === 0) return;
-    const ids = new Set(ripe.map(({ run }) => run.agent));
+      .map((run) => ({ run, times: this.unconfirmed.get(run.task.id) ?? { since: now } }));
+    this.unconfirmed = new Map(unclear.map(({ run, times }) => [run.task.id, times]));
+    const due = unclear.filter(({ times }) => now - times.since >= periods.VIEW_SEC / 2);
+    if (due.length === 0) return;
+    const ids = new Set(due.map(({ run }) => run.agent));
     const answers = await askAgents(
       this.host,
       listed.view.agents.filter(({ id }) => ids.has(id)),
     );
     this.store.learn([...answers.values()].flat());
-    for (const { run, doubt } of ripe) {
+    for (const { run, times } of due) {
       const answer = answers.get(run.agent);
-      doubt.since = now;
-      doubt.missedSince = mayLive(run, answer, listed) ? undefined : (doubt.missedSince ?? now);
-      if (now - (doubt.missedSince ?? now) >= periods.UNLISTED_SEC) this.conclude(run, answer !== undefined);
+      times.since = now;
+      times.missedSince = mayLive(run, answer, listed) ? undefined : (times.missedSince ?? now);
+      if (now - (times.missedSince ?? now) >= periods.UNLISTED_SEC) this.conclude(run, answer !== undefined);
     }
   }
 

@@ -38,7 +38,7 @@ export class Starter {
     const { launcher, store, planner } = this;
     const { host } = launcher;
     this.starting.add(job.name);
-    const start = { task, leader, ...this.wish(job, task, mayStart) };
+    const start = { task, leader, ...this.startOptions(job, task, mayStart) };
     const outcome = await startRun(launcher, start).catch((error: Error) => refused(error.message));
     this.starting.delete(job.name);
     if (outcome.kind !== "submitted") {
@@ -69,7 +69,7 @@ export class Starter {
   }
 
   /** Once its `mesos-execute` runs, only the removal of the job stops a run: Mesos may have it already, and would kill it. */
-  private wish({ name, hash }: Job, task: TaskId, mayStart: () => boolean): Omit<Start, "task" | "leader"> {
+  private startOptions({ name, hash }: Job, task: TaskId, mayStart: () => boolean): Omit<Start, "task" | "leader"> {
     const { store, planner } = this;
     let isAtWork = false;
     return {

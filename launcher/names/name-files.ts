@@ -1,6 +1,6 @@
 import type { Paths } from "../model/paths";
 
-/** Has a file for each application, with the aliases that its last deploy has declared. */
+/** The folder with a file for each application, with the aliases that its last deploy has declared. */
 export const applicationsFolder = ({ root }: Paths): string => `${root}/applications`;
 
 /** The table that Mesos serves. */

@@ -1,7 +1,7 @@
 /** Publishes the tables of names. Every master does, from its own view. */
 import type { PollIntervals, Launcher, Part } from "../daemon/part";
 import { followsFeed } from "../feed/feed";
-import type { Outlet } from "../feed/outlet";
+import type { TopicWriter } from "../feed/topic-writer";
 import type { MasterState } from "../model/mesos-json";
 import { isSettled, type View } from "../model/view";
 import { applicationsFolder, tableFile } from "./name-files";
@@ -12,7 +12,7 @@ import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "./tables";
 /** Clients may keep the address of an alias for as long. */
 const VIEW_SEC = 2;
 
-export function namesPart(launcher: Launcher, outlet: Outlet): Part {
+export function namesPart(launcher: Launcher, writer: TopicWriter): Part {
   const { clock, files, paths, periods } = launcher.host;
   const folder = applicationsFolder(paths);
   let declared: string[][] = [];
@@ -43,13 +43,13 @@ export function namesPart(launcher: Launcher, outlet: Outlet): Part {
   /** Without a leader, agents keep the names that they have. */
   function feed(): void {
     const { view } = launcher;
-    const state = outlet.isWanted && view.leader !== undefined ? launcher.state : undefined;
+    const state = writer.isWanted && view.leader !== undefined ? launcher.state : undefined;
     if (state !== undefined && state === fed) return;
     fed = state;
-    outlet.set(NAMED_TASKS, state && taskRows(state));
-    outlet.set(NAMED_PROCESSES, state && processRows(state, !isSettled(view, clock.now(), periods)));
+    writer.set(NAMED_TASKS, state && taskRows(state));
+    writer.set(NAMED_PROCESSES, state && processRows(state, !isSettled(view, clock.now(), periods)));
     const used = () => [...declared, ...view.tasks.map(({ names }) => names)].map((names) => ({ names }));
-    outlet.set(APPLICATIONS, state && applicationRows([...used(), ...installed()]));
+    writer.set(APPLICATIONS, state && applicationRows([...used(), ...installed()]));
   }
 
   function reload(name?: string): void {

@@ -22,7 +22,7 @@ const AMENDMENT = ".amendment";
 
 export const amendmentFile = ({ paths }: Store, name: string): string => `${paths.tasks}/${name}${AMENDMENT}`;
 
-/** Has a file for each service that has lost links in a deploy that is not finished. */
+/** The folder with a file for each service that has lost links in a deploy that is not finished. */
 export const formerLinksFolder = ({ paths }: Store): string => `${paths.root}/former-links`;
 
 /** The policy of a service with its former links, or undefined if this master has no amendment of it. */

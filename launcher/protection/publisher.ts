@@ -1,7 +1,7 @@
 /** Publishes the containers and their policies, from which agents compute rules. */
 import type { Launcher, Part, Update } from "../daemon/part";
 import { followsFeed } from "../feed/feed";
-import type { Outlet } from "../feed/outlet";
+import type { TopicWriter } from "../feed/topic-writer";
 import type { Rows } from "../feed/table";
 import { isDamaged } from "../model/damage";
 import { hostOf, isLive } from "../model/mesos-json";
@@ -36,8 +36,8 @@ interface Published {
   readonly files: RuleFiles;
 }
 
-export function protectionPart(launcher: Launcher, outlet: Outlet): Part {
-  return new Publisher(launcher, outlet);
+export function protectionPart(launcher: Launcher, writer: TopicWriter): Part {
+  return new Publisher(launcher, writer);
 }
 
 class Publisher implements Part {
@@ -54,7 +54,7 @@ class Publisher implements Part {
 
   constructor(
     private readonly launcher: Launcher,
-    private readonly outlet: Outlet,
+    private readonly writer: TopicWriter,
   ) {
     this.files = new FilePublisher(launcher);
     this.refusals = new RefusalLog(launcher, this.policies);
@@ -85,14 +85,14 @@ class Publisher implements Part {
 
   /** An update lacks the address of a task, which waits for its rules. */
   public update({ framework, state }: Update): void {
-    if (!this.isUsed && !this.outlet.isWanted) return;
+    if (!this.isUsed && !this.writer.isWanted) return;
     const task = this.launcher.view.tasks.find((one) => one.framework === framework);
     if (task?.address === undefined && isLive(state)) void this.newcomers.ask(framework);
     else if (state !== "TASK_RUNNING") void this.launcher.refresh();
   }
 
   public step(): undefined {
-    const { launcher, outlet } = this;
+    const { launcher, writer } = this;
     const { host, view, leads } = launcher;
     // The tasks of agents that a new leader lacks would lose their links. Meanwhile, agents keep the rules that they have.
     const isComplete = isSettled(view, host.clock.now(), host.periods);
@@ -102,9 +102,9 @@ class Publisher implements Part {
     const isKnown = isComplete && [...this.damaged].every((name) => this.policies.has(name));
     // Only the leader's are current. A standby that was just replaced may even lack the policies of some stacks.
     const published = isKnown && leads ? this.publishedFor(view) : undefined;
-    outlet.set(MEMBERS, published?.members);
-    outlet.set(AGENTS, published?.agents);
-    outlet.set(POLICIES, published?.policies);
+    writer.set(MEMBERS, published?.members);
+    writer.set(AGENTS, published?.agents);
+    writer.set(POLICIES, published?.policies);
     this.files.step(this.isUsed, published?.files);
     return undefined;
   }

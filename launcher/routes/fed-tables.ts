@@ -1,4 +1,4 @@
-import type { Outlet } from "../feed/outlet";
+import type { TopicWriter } from "../feed/topic-writer";
 import type { Table } from "../feed/table";
 import type { Task } from "../model/view";
 import type { Host } from "../system/ports";
@@ -14,24 +14,24 @@ export class FedTables {
 
   constructor(
     private readonly host: Host,
-    private readonly outlet: Outlet,
+    private readonly writer: TopicWriter,
   ) {}
 
   /** @param replicas the lines of `copies`; undefined while they are unknown */
   public set(replicas: readonly string[] | undefined, tasks: readonly Task[] = []): void {
-    const { host, outlet } = this;
+    const { host, writer } = this;
     const idOf = (name: string): string | undefined => replicas && (readShared(host, `${name}.id`) ?? "-");
     this.update(ROUTES, idOf("routes"), () => routeLines(host));
     this.update(CERTIFICATES, idOf("certificates"), () => [host.files.read(host.paths.certificates) ?? ""]);
     if (!this.update(REPLICAS, replicas, () => replicas ?? [])) return;
     const lines = new Set(replicas);
-    outlet.setServed(new Set(tasks.filter((task) => lines.has(lineOf(task))).map((task) => task.framework)));
+    writer.setServed(new Set(tasks.filter((task) => lines.has(lineOf(task))).map((task) => task.framework)));
   }
 
   /** Returns whether the source has changed. */
   private update(table: Table<string>, source: unknown, lines: () => readonly string[]): boolean {
     if (source === this.sources.get(table)) return false;
-    this.outlet.set(table, source === undefined ? undefined : rowsOfLines(lines().join("\n")));
+    this.writer.set(table, source === undefined ? undefined : rowsOfLines(lines().join("\n")));
     this.sources.set(table, source);
     return true;
   }

@@ -3,7 +3,7 @@
  * releases. So agents never ask for the state of the cluster.
  */
 import type { PollIntervals, Launcher, Part, Update } from "../daemon/part";
-import type { Outlet } from "../feed/outlet";
+import type { TopicWriter } from "../feed/topic-writer";
 import type { Host } from "../system/ports";
 import { ExpectedReplicas } from "./expected";
 import { FedTables } from "./fed-tables";
@@ -23,8 +23,8 @@ interface Router {
   readonly settings?: string;
 }
 
-export function routesPart(launcher: Launcher, outlet: Outlet): Part {
-  return new Publisher(launcher, outlet);
+export function routesPart(launcher: Launcher, writer: TopicWriter): Part {
+  return new Publisher(launcher, writer);
 }
 
 class Publisher implements Part {
@@ -42,9 +42,9 @@ class Publisher implements Part {
 
   constructor(
     private readonly launcher: Launcher,
-    private readonly outlet: Outlet,
+    private readonly writer: TopicWriter,
   ) {
-    this.tables = new FedTables(launcher.host, outlet);
+    this.tables = new FedTables(launcher.host, writer);
     this.host = launcher.host;
     this.others = new OtherMasters(launcher);
     this.expected = new ExpectedReplicas(launcher.host.clock);
@@ -60,7 +60,7 @@ class Publisher implements Part {
     const { service, framework, state, healthy } = update;
     const { view, services } = this.launcher;
     this.holds.note(update);
-    if (!this.outlet.isWanted) return;
+    if (!this.writer.isWanted) return;
     const task = view.tasks.find((one) => one.framework === framework);
     // A quick task runs before any view has it.
     const isNews = task
@@ -97,10 +97,10 @@ class Publisher implements Part {
     const { index } = current;
     this.others.follow(index.tickSec);
     const { view, services } = this.launcher;
-    const leaving = [...leavingFrameworks(host), ...this.outlet.leaving];
+    const leaving = [...leavingFrameworks(host), ...this.writer.leaving];
     index.publish(view, this.expected.existIn(view, services), leaving);
-    this.outlet.set(HOLDS, index.lines && this.holds.rows(index.lines, new Set(leaving)));
-    if (this.outlet.isWanted) this.tables.set(index.lines, view.tasks);
+    this.writer.set(HOLDS, index.lines && this.holds.rows(index.lines, new Set(leaving)));
+    if (this.writer.isWanted) this.tables.set(index.lines, view.tasks);
     this.lastError = "";
     // Until a replica is launched there is no hurry, as it takes some seconds to become healthy.
     return index.isEmpty ? undefined : { stepSec: index.tickSec, viewSec: index.tickSec };

@@ -78,7 +78,7 @@ export const scaleServices: Command = {
   },
 };
 
-/** Has Mesos serve the numbers of replicas. With one master, only monitoring reads them. */
+/** Publishes the numbers of replicas through Mesos. With one master, only monitoring reads them. */
 export async function serveScales(context: Context): Promise<void> {
   if (!(await linkAsset(context, COMPLETIONS_ASSET, sharedFile(context.paths))))
     context.log(

@@ -16,7 +16,7 @@ const IDLE_SEC = 60;
 type Choices = [service: string, choice: Choice][];
 
 /**
- * Has all masters agree on the numbers of replicas, and records each change as an event.
+ * Synchronizes the numbers of replicas between the masters, and records each change as an event.
  *
  * The leader only offers its own choice at first, and follows it once another master does. So the next leader knows of each change that
  * has started or ended a task.

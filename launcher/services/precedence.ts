@@ -5,7 +5,7 @@
 import type { Installed } from "../model/declared";
 
 /** A wanted replica that does not run, and would start if it had room. One that fails for another reason pauses between its tries. */
-export interface Lacking {
+export interface PendingReplica {
   readonly definition: Installed;
   /** Whether it waits for the agent with its volumes. */
   readonly lacksVolumes: boolean;
@@ -17,7 +17,7 @@ export function isFixed({ hasVolumes, resources }: Installed): boolean {
 }
 
 /** Returns a function that names the replica which must start before a task, if there is one. */
-export function precedenceOf(lacking: readonly Lacking[]): (task: Installed) => string | undefined {
+export function precedenceOf(lacking: readonly PendingReplica[]): (task: Installed) => string | undefined {
   const firsts = lacking.filter(({ definition }) => definition.number === 1);
   const withVolumes = firsts.find(({ definition, lacksVolumes }) => definition.hasVolumes && !lacksVolumes);
   const anywhere = firsts.find(({ definition }) => !isFixed(definition));

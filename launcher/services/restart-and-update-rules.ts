@@ -13,7 +13,7 @@ import type { Periods } from "../model/periods";
 import { groupBy, isSteady, type Leader, type Task } from "../model/view";
 import { areAllDone, awaitedReplicas, stagesOf } from "./turn";
 
-export interface Circumstances {
+export interface ReconcileContext {
   /** Undefined if no leading master answers. */
   readonly leader?: Leader;
   /** The tasks that are shutting down, of all services. */
@@ -24,7 +24,7 @@ export interface Circumstances {
   readonly isSettled: boolean;
   /** Whether this host has yet to ask the other masters which replicas have completed. */
   readonly mayLackCompletions?: boolean;
-  /** The same for the numbers of replicas. */
+  /** Whether this host has yet to ask the other masters for the numbers of replicas. */
   readonly mayLackScales?: boolean;
   /** The services with a replica that waits for room or for its volumes. */
   readonly blocked?: ReadonlySet<string>;
@@ -69,13 +69,13 @@ interface Replica {
 }
 
 /** @param tasks those of the service */
-export function planService(service: Service, tasks: readonly Task[], at: Circumstances): Plan {
+export function planService(service: Service, tasks: readonly Task[], at: ReconcileContext): Plan {
   const plan = withSpares(planReplicas(inUse(service), tasks, at), service, tasks, at);
   return service.damaged.length === 0 || service.isPaused ? plan : despiteDamage(plan, service.damaged);
 }
 
 /** Ends the tasks of spare replicas. These need no update, so their earlier definitions go at once. */
-function withSpares(plan: Plan, service: Service, tasks: readonly Task[], at: Circumstances): Plan {
+function withSpares(plan: Plan, service: Service, tasks: readonly Task[], at: ReconcileContext): Plan {
   const { scale } = service;
   if (scale === undefined) return plan;
   const spares = replicasOf(service, tasks).filter(({ wanted }) => wanted.number > scale.replicas);
@@ -90,7 +90,7 @@ function withSpares(plan: Plan, service: Service, tasks: readonly Task[], at: Ci
   return { ...plan, endings, retired: [...plan.retired, ...spares.flatMap(({ earlier }) => earlier)] };
 }
 
-function planReplicas(service: Service, tasks: readonly Task[], at: Circumstances): Plan {
+function planReplicas(service: Service, tasks: readonly Task[], at: ReconcileContext): Plan {
   const plan: Plan = { decisions: new Map(), endings: [], retired: [], isChanging: false, isUpdated: false };
   if (service.isPaused) return { ...plan, endings: at.leads ? stoppedOf(service, tasks) : [] };
   const replicas = replicasOf(service, tasks);
@@ -175,7 +175,7 @@ function replicasOf(service: Service, tasks: readonly Task[]): Replica[] {
   });
 }
 
-function planReplica(replica: Replica, at: Circumstances, plan: Plan): void {
+function planReplica(replica: Replica, at: ReconcileContext, plan: Plan): void {
   const { wanted, definition, earlier, live, awaited } = replica;
   const steady = live.filter((task) => !task.isMoving && isSteady(task, at.now, at.periods.STABLE_SEC));
   const isLater = (task: Task): boolean => isLaterThan(wanted, task);
@@ -232,7 +232,7 @@ function isBetter(one: Task, other: Task): boolean {
 function decide(
   definition: Installed,
   replica: Replica,
-  { leader, leads, isSettled, mayLackCompletions, stopping }: Circumstances,
+  { leader, leads, isSettled, mayLackCompletions, stopping }: ReconcileContext,
 ): Decision {
   const { wanted, live, awaited } = replica;
   // Without a leader it is unknown which tasks run, so nothing may change.

@@ -10,7 +10,7 @@ import type { SharedRemovals } from "../removals/keeper";
 import type { Scales } from "../scaling/keeper";
 import { type Decision, type Plan, planService } from "./restart-and-update-rules";
 import { Endings } from "./endings";
-import { isFixed, type Lacking, precedenceOf } from "./precedence";
+import { isFixed, type PendingReplica, precedenceOf } from "./precedence";
 import { nextRestarts } from "./followers";
 import type { Recorder } from "./recorder";
 import { retire } from "./retirement";
@@ -161,7 +161,7 @@ export class ServiceRunner implements Part {
   }
 
   /** The wanted replicas that do not run, have not completed, and are not pausing after a failure. */
-  private lacking(tasks: readonly Task[]): Lacking[] {
+  private lacking(tasks: readonly Task[]): PendingReplica[] {
     const running = new Set(tasks.filter((task) => task.isLive && !task.isFill).map((task) => task.replica));
     const active = [...this.launcher.services.values()].map(inUse).filter(({ isPaused }) => !isPaused);
     return active
@@ -172,7 +172,7 @@ export class ServiceRunner implements Part {
   }
 
   /** Begins the tries that are due, and returns the seconds until the next one is. */
-  private startTasks(plans: readonly Plan[], lacking: readonly Lacking[]): number {
+  private startTasks(plans: readonly Plan[], lacking: readonly PendingReplica[]): number {
     const goesFirst = precedenceOf(lacking);
     const cramped: Installed[] = [];
     this.room.survey();

@@ -38,7 +38,7 @@ export interface ApplicationPlan {
   readonly outline: readonly OutlinedService[];
   /** Whether a service has data, or the file declares a volume, whose service may come back. */
   readonly keepsData: boolean;
-  /** Has the results of its lookups of images, which only a synth saves. */
+  /** The results of its image lookups, which only a synth saves. */
   readonly catalog: ImageCatalog;
   /** The variables that its files ask for. */
   readonly variables: ReadonlyMap<string, VariableUse>;

@@ -110,7 +110,7 @@ export class Monitoring extends Construct {
     }
   }
 
-  /** Has the rules follow the command `scale`. It is an amendment, because another definition would restart a live Prometheus. */
+  /** Makes the alert rules follow the command `scale`. It is an amendment, because another definition would restart a live Prometheus. */
   #followScales(watched: readonly WatchedTask[]): void {
     if (watched.some(({ isScaled }) => isScaled)) return;
     const following = prometheusTask(

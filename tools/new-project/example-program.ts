@@ -11,7 +11,7 @@ export function exampleProgram(template: string, plan: ClusterPlan): string {
   return program.replace(/(routes: \[\{ )(.*?)\/\/.*/, `$1${route.properties}, $2${route.comment}`);
 }
 
-/** Has its tasks reserve less than their default, which stays their limit. One machine cannot spread replicas. */
+/** Lowers the reservations of the tasks below their default, which stays their limit. One machine cannot spread replicas. */
 function fitted(template: string, plan: ClusterPlan): string {
   const machines = plan.kind === "aws" ? 1 : plan.logins.length;
   if (machines === 0) return template;

@@ -4,7 +4,7 @@ import { troubleOf } from "./run-load";
 import { VISIT } from "./visit";
 
 /**
- * Has one customer visit a shop, from the home page to an order, and prints each request with its answer.
+ * Simulates one customer's visit to a shop, from the home page to an order, and prints each request with its answer.
  *
  * @returns whether the order was placed; the visit ends at the first request that fails
  */

@@ -21,7 +21,7 @@ const replica = (number: number, options: TaskOptions = {}): FrameworkJson =>
     taskJson(`app-${number}-20260101000000`, { address: `10.32.0.${number}`, ...options }),
   );
 
-/** A launcher that is its own outlet. */
+/** A launcher that is its own `TopicWriter`. */
 class Master extends ScriptedLauncher {
   public isWanted = true;
   public leaving = new Set<string>();

@@ -4,7 +4,7 @@ import { MOVING_LABEL } from "../../../launcher/model/framework-info";
 import { DEFAULT_PERIODS } from "../../../launcher/model/periods";
 import { type Leader, type Task, viewOf } from "../../../launcher/model/view";
 import {
-  type Circumstances,
+  type ReconcileContext,
   type Plan,
   planService,
 } from "../../../launcher/services/restart-and-update-rules";
@@ -38,7 +38,7 @@ const CONDITIONS = {
 /** A task in Mesos: its version, its condition, and its id if that is not of the same version. Their frameworks are F0, F1 and so on. */
 type Run = [Version, keyof typeof CONDITIONS, string?];
 
-interface Setting extends Partial<Circumstances> {
+interface Setting extends Partial<ReconcileContext> {
   readonly stopsFirst?: boolean;
   readonly mayComplete?: boolean;
   /** Another version that this host has a definition of. */

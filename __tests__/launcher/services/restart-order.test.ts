@@ -15,7 +15,7 @@ import {
   withState,
 } from "../../../launcher/services/backoff";
 import { nextRestarts } from "../../../launcher/services/followers";
-import { type Lacking, precedenceOf } from "../../../launcher/services/precedence";
+import { type PendingReplica, precedenceOf } from "../../../launcher/services/precedence";
 
 const NOW = 1000;
 const idOf = (replica: string): TaskId => parseTaskId(`${replica}-20261224020000`) as TaskId;
@@ -113,13 +113,13 @@ describe("the order of starts when resources are scarce", () => {
   const PORT: Partial<Installed> = {
     resources: [...installed("a-1").resources, { name: "ports", type: "RANGES", ranges: { range: [] } }],
   };
-  const lacking = (replica: string, more?: Partial<Installed>, lacksVolumes = false): Lacking => ({
+  const lacking = (replica: string, more?: Partial<Installed>, lacksVolumes = false): PendingReplica => ({
     definition: installed(replica, more),
     lacksVolumes,
   });
 
   // prettier-ignore
-  it.each<[string, Installed, Lacking[], string | undefined]>([
+  it.each<[string, Installed, PendingReplica[], string | undefined]>([
     ["a further replica waits for a first one", installed("web-2"), [lacking("api-2"), lacking("api-1")], "api-1"],
     ["a first replica waits for no other first one", installed("web-1"), [lacking("api-1")], undefined],
     ["a first replica waits for one with volumes", installed("web-1"), [lacking("api-1"), lacking("db-1", VOLUME)], "db-1"],

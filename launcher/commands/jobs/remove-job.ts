@@ -30,7 +30,7 @@ export function removeJob(context: Context, job: string): Promise<void> {
   return changing(context, job, () => removeLockedJob(context, job));
 }
 
-/** The same for a caller that holds the lock. */
+/** Removes a job. The caller must hold the lock. */
 export async function removeLockedJob(context: Context, job: string): Promise<void> {
   const { files } = context;
   await dropJob(context, job);

@@ -32,7 +32,7 @@ export function keepsCrashing(
   );
 }
 
-interface Patience {
+interface WaitLimits {
   readonly waitedSec: number;
   readonly limitSec: number;
   /** Whether it is enough that the new version crashes. If not, the replica must be down because of that. */
@@ -45,7 +45,7 @@ export function isHopeless(
   want: Wanted,
   record: TaskRecord,
   tasks: readonly Task[],
-  { waitedSec, limitSec, givesUp = false }: Patience,
+  { waitedSec, limitSec, givesUp = false }: WaitLimits,
 ): boolean {
   if (!keepsCrashing(record, waitedSec, limitSec)) return false;
   const live = tasks.filter(({ replica, isLive }) => isLive && replica === want.replica);

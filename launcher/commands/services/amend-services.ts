@@ -71,7 +71,7 @@ export async function dropAmendment(
   await context.launcher.reload(ALL_POLICIES);
 }
 
-/** Has the launcher's process read the policies, and Mesos serve the rules that it makes of them. */
+/** Reloads the policies in the launcher, and publishes the resulting rules through Mesos. */
 async function servePolicies(context: Context): Promise<void> {
   const isUsed = amendedNames(context).some((name) => readPolicy(context, name)?.mode !== undefined);
   if (isUsed || context.files.exists(rulesFolder(context.paths))) await context.launcher.reload(ALL_POLICIES);
@@ -81,7 +81,7 @@ async function servePolicies(context: Context): Promise<void> {
     );
 }
 
-/** Has the launcher's process read which services have a fixed address, and Mesos serve its list to the other masters. */
+/** Reloads the fixed addresses in the launcher, and publishes their list to the other masters through Mesos. */
 async function serveAddresses(context: Context): Promise<void> {
   const { files, paths } = context;
   const isUsed = amendedNames(context).some((name) => readFixedAddress(context, name) !== undefined);
@@ -93,7 +93,7 @@ async function serveAddresses(context: Context): Promise<void> {
     );
 }
 
-/** Has Mesos serve which replicas have completed, and what was removed. With one master, only monitoring reads that. */
+/** Publishes through Mesos which replicas have completed, and what was removed. With one master, only monitoring reads that. */
 async function serveCompletions(context: Context, names: readonly string[]): Promise<void> {
   const mayComplete = names.some((name) => parseJson<Amendment>(amendmentText(context, name))?.mayComplete);
   if (!mayComplete && otherLaunchers(context).length === 0) return;

@@ -24,7 +24,7 @@ import { askForRuns, ranAsRoot, type Runs } from "../../legacy/root-tasks";
 import { pausedFile, unstartedFile } from "./service-files";
 import { kindOf } from "./stop-service";
 import { logStopped } from "./stop-task";
-import { installWanted, isOutranked, startTasks, taskFinder, type Wish } from "./wanted";
+import { installWanted, isOutranked, startTasks, taskFinder, type DesiredTask } from "./wanted";
 
 /** The first health check would mostly fail if it came at once, and the next one is seconds away. */
 const FIRST_CHECK_SEC = 2;
@@ -75,13 +75,13 @@ async function install(
   const amendment = options.isUnamended ? {} : parseAmendment(name, amendmentText(context, name));
   const first = parseJson<TaskInfo>(upload.definition.split("\n", 1)[0]);
   const pin = chosenPin(context, name, first && amended(first, amendment), options);
-  const wishes = await wishesOf(context, service, upload, { amendment, image: pulledImage(pin) }, generation);
-  if (isOutranked(service, wishes, generation))
+  const desiredTasks = await desiredTasksOf(context, service, upload, { amendment, image: pulledImage(pin) }, generation);
+  if (isOutranked(service, desiredTasks, generation))
     throw new Failure(
       `${name}: another deploy has changed it meanwhile, and its version stays; to replace that, deploy again`,
     );
   // `--no-start` begins no deploy on the masters, so the failure that they know is that of an earlier one.
-  if (isUpdate(service, wishes) && !options.staysStopped)
+  if (isUpdate(service, desiredTasks) && !options.staysStopped)
     requireNoFailure(context, name, options.application);
   const routes = await prepareRoutes(context, name, upload);
   installFiles(context, name, first, upload);
@@ -92,21 +92,21 @@ async function install(
       volumeResources(one.resources ?? []),
     ),
   );
-  if (isUpdate(service, wishes)) {
+  if (isUpdate(service, desiredTasks)) {
     const current = options.autoscaling ? service : inUse(service);
-    const hashes = new Set(wishes.map(({ hash }) => hash));
+    const hashes = new Set(desiredTasks.map(({ hash }) => hash));
     keepPrevious(context, current, await context.launcher.view(0, name), first, hashes);
     const [served] = readPrevious(context, name);
     await noteOutcome(context, service, served, first);
     if (served !== undefined) await noteVersion(context, served, served.task_id.value.slice(-14));
   }
-  noteUpdate(context, service, generation, wishes[0]?.hash, options);
+  noteUpdate(context, service, generation, desiredTasks[0]?.hash, options);
   installPin(context, name, pin);
   if (options.staysStopped && !service.isPaused)
     context.files.write(pausedFile(context, name), `${context.clock.now()}\n`);
   // In this order, no spare replica starts in between.
-  if (options.autoscaling) await installPolicy(context, service, options.autoscaling, wishes.length);
-  logStopped(context, await installWanted(context, service, wishes, generation));
+  if (options.autoscaling) await installPolicy(context, service, options.autoscaling, desiredTasks.length);
+  logStopped(context, await installWanted(context, service, desiredTasks, generation));
   if (!options.autoscaling) writeScale(context, name, undefined);
   if (options.staysStopped) {
     // Its routes could take requests away from a service that runs.
@@ -118,31 +118,31 @@ async function install(
   await startTasks(
     context,
     name,
-    wishes.map(({ task }) => task),
+    desiredTasks.map(({ task }) => task),
   );
 }
 
-async function wishesOf(
+async function desiredTasksOf(
   context: Context,
   service: Service,
   upload: Upload,
   { amendment, image }: { readonly amendment: Amendment; readonly image?: string },
   generation: number,
-): Promise<Wish[]> {
+): Promise<DesiredTask[]> {
   const { name } = service;
   const installedTask = taskFinder(service);
-  const wishes: Wish[] = [];
+  const desiredTasks: DesiredTask[] = [];
   let runs: Runs | undefined;
   const lines = upload.definition.replace(/\n$/, "").split("\n");
   const used = lines.length > 1 ? await versionsInUse(context, service) : undefined;
   for (const line of lines) {
     const { replica, uploaded } = parseLine(name, line, generation);
     // A replica that `scale` has added has the hash of the first. It keeps that, so that it does not restart.
-    const declaredHash = sha256(used?.has(`${replica} ${wishes[0]?.hash}`) ? (lines[0] ?? "") : line);
+    const declaredHash = sha256(used?.has(`${replica} ${desiredTasks[0]?.hash}`) ? (lines[0] ?? "") : line);
     const hash = image === undefined ? declaredHash : hashWithImage(declaredHash, image);
     const found = installedTask(replica, hash);
     if (found !== undefined) {
-      wishes.push({ replica, task: found, hash });
+      desiredTasks.push({ replica, task: found, hash });
       continue;
     }
     const task = `${replica}-${generation}`;
@@ -153,9 +153,9 @@ async function wishesOf(
       upload,
     );
     const definition = image === undefined ? declared : withImage(name, declared, image, true);
-    wishes.push({ replica, task, hash, definition: JSON.stringify(definition) });
+    desiredTasks.push({ replica, task, hash, definition: JSON.stringify(definition) });
   }
-  return wishes;
+  return desiredTasks;
 }
 
 function parseLine(name: string, line: string, generation: number): { replica: string; uploaded: TaskInfo } {
@@ -191,8 +191,8 @@ function completed(uploaded: TaskInfo, { task, hash, amendment, isRoot }: Additi
 }
 
 /** Whether the first replica gets another definition than the one that this host wants. */
-function isUpdate({ name, wanted }: Service, wishes: readonly Wish[]): boolean {
+function isUpdate({ name, wanted }: Service, desiredTasks: readonly DesiredTask[]): boolean {
   const isFirst = ({ replica }: { replica: string }): boolean => replica === `${name}-1`;
-  const [old, wished] = [wanted.find(isFirst), wishes.find(isFirst)];
-  return old !== undefined && wished !== undefined && old.hash !== wished.hash;
+  const [old, desired] = [wanted.find(isFirst), desiredTasks.find(isFirst)];
+  return old !== undefined && desired !== undefined && old.hash !== desired.hash;
 }

@@ -7,7 +7,7 @@ import { changing, type Command, type Context, Failure, requireName } from "../c
 import { noteOutcome } from "../images/failed-versions";
 import { readPrevious } from "./previous";
 import { previousFile } from "./service-files";
-import { installWanted, isChangedAfter, startTasks, taskFinder, type Wish } from "./wanted";
+import { installWanted, isChangedAfter, startTasks, taskFinder, type DesiredTask } from "./wanted";
 
 /** Exit code if that version is not going to run: the service was stopped, removed or deployed again meanwhile. */
 const NOT_STARTED = 3;
@@ -77,21 +77,21 @@ export async function switchTo(
   { keepsPrevious = false } = {},
 ): Promise<void> {
   const { name } = service;
-  const wishes = wishesOf(service, definitions, generation);
-  if (!wishes.some(({ replica }) => replica === `${name}-1`))
+  const desiredTasks = desiredTasksOf(service, definitions, generation);
+  if (!desiredTasks.some(({ replica }) => replica === `${name}-1`))
     throw new Failure(`${name}: no version was given`);
   if (!keepsPrevious) context.files.remove(previousFile(context, name));
   // It does not log the tasks that it stops: most have never run, and each master would list them all.
-  await installWanted(context, service, wishes, generation);
-  const tasks = wishes.map(({ task }) => task);
+  await installWanted(context, service, desiredTasks, generation);
+  const tasks = desiredTasks.map(({ task }) => task);
   await (service.isPaused ? context.launcher.reload(name) : startTasks(context, name, tasks));
 }
 
-function wishesOf(
+function desiredTasksOf(
   service: Service,
   definitions: readonly (TaskInfo | undefined)[],
   generation: number,
-): Wish[] {
+): DesiredTask[] {
   const installedTask = taskFinder(service);
   return definitions.map((definition) => {
     const old = parseTaskId(definition?.task_id?.value ?? "");

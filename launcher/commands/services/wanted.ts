@@ -17,7 +17,7 @@ import { definitionFile, pausedFile, unstartedFile, wantedFile, wantedReplicas }
 import { stopTasks } from "./stop-task";
 
 /** The task that is to run a replica. */
-export interface Wish {
+export interface DesiredTask {
   readonly replica: string;
   readonly task: string;
   readonly hash: string;
@@ -43,15 +43,15 @@ export function isChangedAfter({ wanted, hasPrevious }: Service, generation: num
  */
 export function isOutranked(
   { wanted, installed }: Service,
-  wishes: readonly Wish[],
+  desiredTasks: readonly DesiredTask[],
   generation: number,
 ): boolean {
   const keyOf = (all: readonly { hash: string }[]): string => all.map(({ hash }) => hash).join();
   // All launchers take the newest task of a replica for the wanted one.
   const later = new Set(installed.filter((one) => one.generation > generation).map(({ replica }) => replica));
-  if (wishes.some(({ replica, definition }) => definition !== undefined && later.has(replica))) return true;
-  if (wanted.some(({ declaredAt }) => declaredAt > generation)) return keyOf(wanted) !== keyOf(wishes);
-  return keyOf(wanted.filter(({ declaredAt }) => declaredAt === generation)) > keyOf(wishes);
+  if (desiredTasks.some(({ replica, definition }) => definition !== undefined && later.has(replica))) return true;
+  if (wanted.some(({ declaredAt }) => declaredAt > generation)) return keyOf(wanted) !== keyOf(desiredTasks);
+  return keyOf(wanted.filter(({ declaredAt }) => declaredAt === generation)) > keyOf(desiredTasks);
 }
 
 /**
@@ -62,15 +62,15 @@ export function isOutranked(
 export async function installWanted(
   context: Context,
   before: Service,
-  wishes: readonly Wish[],
+  desiredTasks: readonly DesiredTask[],
   generation: number,
 ): Promise<string[]> {
   const { files } = context;
-  const wanted = new Map(wishes.map(({ replica, task }) => [replica, task]));
+  const wanted = new Map(desiredTasks.map(({ replica, task }) => [replica, task]));
   // The launcher ignores a new definition until it is wanted, so this may be interrupted anywhere.
-  for (const { task, definition } of wishes)
+  for (const { task, definition } of desiredTasks)
     if (definition !== undefined) files.write(definitionFile(context, task), `${definition}\n`);
-  for (const { replica, task, hash } of wishes)
+  for (const { replica, task, hash } of desiredTasks)
     files.write(wantedFile(context, replica), `${task} ${hash} ${generation}\n`);
   for (const replica of wantedReplicas(context, before.name))
     if (!wanted.has(replica)) files.remove(wantedFile(context, replica));
@@ -85,7 +85,7 @@ export async function installWanted(
     .map(({ id }) => id);
   // Its definition was damaged, and has a new id now.
   const isWished = (task: Task): boolean =>
-    wishes.some(({ replica, hash }) => replica === task.replica && hash === task.hash);
+    desiredTasks.some(({ replica, hash }) => replica === task.replica && hash === task.hash);
   // Also without a definition: a command may have been killed before it ended the task, or the leader changed during a deploy.
   const isSurplus = (task: Task): boolean => !wanted.has(task.replica) && task.generation <= generation;
   const mayServe = servingIn(view);

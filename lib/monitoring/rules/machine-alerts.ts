@@ -2,10 +2,10 @@ import { MASTERS_JOB } from "../../contracts/monitoring-names";
 import { type Alert, COMMAND, lookUp, WHO } from "./alert";
 import { relabel } from "./promql";
 
-/** Has a result while an agent is away, and for 3 minutes afterwards, in which its tasks start again. Its value is when that began. */
+/** A query that matches while an agent is away, and for 3 minutes afterwards, in which its tasks start again. Its value is when that began. */
 export const AGENT_AWAY = "agents:away:since or last_over_time(agents:away:long[3m])";
 
-/** Has a result while no master leads, and for the minute in which the agents return to a new leader. */
+/** A query that matches while no master leads, and for the minute in which the agents return to a new leader. */
 export const NO_LEADER = "last_over_time(masters:leaderless[1m])";
 
 const MASTER_UP = `mesos_up{job='${MASTERS_JOB}'}`;

@@ -10,7 +10,7 @@ export function relabel(query: string, from: string, to: string): string {
   return `label_replace(${query}, '${to}', '$1', '${from}', '(.+)')`;
 }
 
-/** Has results while a condition has any, and their value is the time at which that began. */
+/** A rule that matches while a condition does. Its value is the time at which that began. */
 export function since(record: string, condition: string, labels = ""): Recording {
   const now = `0 * max by (${labels}) (${condition}) + time()`;
   return { record, expr: `(${record} and on (${labels}) (${condition})) or ${now}` };

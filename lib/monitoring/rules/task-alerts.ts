@@ -24,7 +24,7 @@ const EXCUSES = [
   `time() - (mesos_task_deployed_seconds unless mesos_task_started_seconds) < ${START_SEC}`,
 ];
 
-/** Has a result for each task that links to one that was down within a time. */
+/** A query that matches each task that links to one that was down within a time. */
 const lacksOther = (range: string) =>
   `task:needs and on (task) min_over_time(task:copies:running[${range}]) == 0`;
 

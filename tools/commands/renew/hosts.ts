@@ -82,7 +82,7 @@ function settingsIn(text: string): Settings {
 }
 
 /**
- * Has Terraform upload the files and settings of a host again. The host then restarts its services, but no task.
+ * Runs Terraform to upload the files and settings of a host again. The host then restarts its services, but no task.
  *
  * @throws Error if that fails, or if Terraform would remove anything else on the way
  */

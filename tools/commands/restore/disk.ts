@@ -9,7 +9,7 @@ import { progress } from "../../terminal/print";
 import { StackRunner } from "../../terraform/stack-runner";
 import type { RestoreOptions, Target } from "./target";
 
-/** Has Terraform replace the disk of a volume by one with the data of a snapshot. */
+/** Runs Terraform to replace the disk of a volume by one with the data of a snapshot. */
 export async function restoreDisk(
   project: DeployedProject,
   { cluster, volume, services }: Target,

@@ -33,7 +33,7 @@ export interface TaskUsage {
 /** A replica with the usage of its task, if that runs and its agent answers. In `--json`, its name is in the field `copy`. */
 export type ReplicaUsage = Partial<TaskUsage> & { readonly copy: string; readonly restarts: number };
 
-/** Has all agents measure their tasks for two seconds. */
+/** Measures the tasks on all agents for two seconds. */
 export async function askUsage(
   cluster: DeployedCluster,
   replicas: readonly ReplicaStatus[],

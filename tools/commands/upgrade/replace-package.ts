@@ -46,7 +46,7 @@ function vendored({ home, declared }: Work, name: string): string | undefined {
   return path.dirname(file) === path.join(home, VENDOR) && /\.(?:tgz|tar\.gz)$/.test(file) ? file : undefined;
 }
 
-/** Has a tarball written into an empty folder, and puts it into `vendor/`. @returns its path there */
+/** Calls `write` with an empty folder, and moves the tarball from there into `vendor/`. @returns its path there */
 async function vendor({ home, undo }: Work, write: (folder: string) => Promise<unknown>): Promise<string> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-upgrade-"));
   try {

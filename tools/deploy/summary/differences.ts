@@ -4,7 +4,7 @@ import { isPlainText } from "./plain-text";
 import { SECRET_VALUES, type Settings } from "./settings";
 
 /** The facts that decide which values must be hidden. */
-export interface Discretion {
+export interface Redaction {
   /** The values that Terraform calls sensitive, before and after the deploy. */
   readonly sensitive: readonly string[];
   /** Whether the state knows the old version. If not, any of its texts may have come from a sensitive value. */
@@ -24,7 +24,7 @@ type Setting = NonNullable<ReturnType<Settings["get"]>>;
 const WIDTH = 60;
 
 /** Compares two versions. The parts of something that comes or goes, which have a colon in their names, are left out. */
-export function differences(before: Settings, after: Settings, discretion: Discretion): Differences {
+export function differences(before: Settings, after: Settings, redaction: Redaction): Differences {
   const names = [...new Set([...after.keys(), ...before.keys()])].filter((name) => {
     const [whole = name] = name.split(": ");
     const isAlone = whole === name || before.has(whole) === after.has(whole);
@@ -32,7 +32,7 @@ export function differences(before: Settings, after: Settings, discretion: Discr
   });
   // The value of a new secret is often one that was a plain text until now.
   const addsSecret = names.some((name) => /^(?:secrets\.|files \()/.test(name) && !before.has(name));
-  const own = { ...discretion, knowsOld: discretion.knowsOld && !addsSecret };
+  const own = { ...redaction, knowsOld: redaction.knowsOld && !addsSecret };
   const isOpen = (name: string) => before.has(name) && after.get(name)?.value.includes(UNKNOWN);
   // The hash of the values also changes with each secret that comes or goes.
   const isImplied = (name: string) =>
@@ -50,9 +50,9 @@ function worded(
   key: string,
   old: Setting | undefined,
   now: Setting | undefined,
-  discretion: Discretion,
+  redaction: Redaction,
 ): string {
-  const isSensitive = (text: string) => discretion.sensitive.some((value) => text.includes(value));
+  const isSensitive = (text: string) => redaction.sensitive.some((value) => text.includes(value));
   // The host name of a route may be a Terraform value.
   const isOfRoute = !/^(?:environment|secrets|labels)\./.test(key) && isSensitive(key);
   const name = isOfRoute ? "(sensitive)" : key.replace(": ", " ").replace(UNKNOWN, "(not known yet)");
@@ -66,7 +66,7 @@ function worded(
   if (old === undefined) return `adds ${name}${isShown ? ` ${to}` : ""}`;
   if (now === undefined) return `removes ${name}${isShown && old.kind !== "text" ? ` ${from}` : ""}`;
   if (!isShown) return `changes ${name}`;
-  return old.kind !== "text" || discretion.knowsOld
+  return old.kind !== "text" || redaction.knowsOld
     ? `${name} from ${from} to ${to}`
     : `changes ${name} to ${to}`;
 }

@@ -64,8 +64,8 @@ function effectOf(service: Task, tasks: Tasks): Effect | undefined {
   if (declarations === undefined ? !isInState : deployed === undefined)
     return upload === undefined ? undefined : { action: "add" };
   const declared = declaredRoutes(service);
-  const discretion = { sensitive: tasks.sensitive, knowsOld: false };
-  const { certain } = differences(routeSettings(deployed ?? declared), routeSettings(declared), discretion);
+  const redaction = { sensitive: tasks.sensitive, knowsOld: false };
+  const { certain } = differences(routeSettings(deployed ?? declared), routeSettings(declared), redaction);
   const detail = certain.join(", ");
   if (upload === undefined) return { action: "remove", detail };
   return detail !== "" || (isInState && hasOtherHash(service, upload))

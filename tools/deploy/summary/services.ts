@@ -19,7 +19,7 @@ import {
 import type { Volume } from "./volumes";
 
 /** The rest of a plan, as far as it concerns services. */
-export interface Surroundings {
+export interface PlanContext {
   readonly changes: readonly Change[];
   readonly volumes: readonly Volume[];
   readonly clusters: readonly ClusterSummary[];
@@ -46,7 +46,7 @@ interface Effect {
 type Effects = Map<Task, Effect | undefined>;
 
 /** Finds what a plan does to each service. */
-export function serviceChanges(tasks: Tasks, surroundings: Surroundings): ServiceChange[] {
+export function serviceChanges(tasks: Tasks, surroundings: PlanContext): ServiceChange[] {
   const images = new Map(
     surroundings.changes
       .map(triggersOf)
@@ -206,7 +206,7 @@ function update(
 }
 
 /** The change of a machine that takes a service down, whatever happens to its definition. */
-function outageOf({ name, resource, old }: Task, { clusters, volumes }: Surroundings): string | undefined {
+function outageOf({ name, resource, old }: Task, { clusters, volumes }: PlanContext): string | undefined {
   const { cluster } = resource;
   const own = clusters
     .find((one) => one.name === cluster)

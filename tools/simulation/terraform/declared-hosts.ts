@@ -53,7 +53,7 @@ export async function declaredHosts(stack: Template, evaluate: Evaluate): Promis
 }
 
 /**
- * Has hosts run another script in place of the one that is uploaded to make them nodes. They install nothing, so they are not checked.
+ * Replaces the script that sets up hosts as nodes. They install nothing, so they are not checked.
  *
  * @param stack is changed
  */

@@ -1,5 +1,6 @@
 import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { NotDeployed } from "../../../../tools/cluster-client/not-deployed";
 import { defaultStack } from "../../../../tools/cluster-client/outputs/default-stack";
 import { readOutputs } from "../../../../tools/cluster-client/outputs/read-outputs";
 import { temporaryDirectory } from "../../simulation/rehearsal/support";
@@ -49,6 +50,7 @@ describe("readOutputs", () => {
     );
     writeFileSync(join(project, "terraform.mesos.tfstate"), "{}");
     expect(() => readOutputs(project, "mesos")).toThrow(new Error(`${got}deploy it`));
+    expect(() => readOutputs(project, "mesos")).toThrow(NotDeployed);
   });
 
   it("names recover for own hosts, without a state and in the middle of a recovery", () => {

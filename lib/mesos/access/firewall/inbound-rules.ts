@@ -8,7 +8,7 @@ const QUOTA = 60;
 /** The networks of resources that create one rule for each network. */
 const networks = new WeakMap<AwsIngressRule, () => readonly string[]>();
 
-/** Has a resource count as one rule for each network. A list that only Terraform knows counts as one. */
+/** Counts a resource as one rule for each network. A list that only Terraform knows counts as one. */
 export function countForEach(rule: AwsIngressRule, cidrs: () => readonly string[]): void {
   networks.set(rule, cidrs);
 }

@@ -85,12 +85,12 @@ export class HostSetup extends Construct {
     this.done = [...found, this.firewall, this.createRepairs(found)];
   }
 
-  /** Has the firewall keep its rules until these resources exist. */
+  /** Delays changes to the firewall until these resources exist. */
   public changeFirewallAfter(resources: readonly ITerraformDependable[]): void {
     this.firewall.dependsOn?.push(...resources.map((one) => dependable(one)));
   }
 
-  /** Has the owner's firewall checked again when the published ports change. They are not in our own rules, as the router guards them. */
+  /** Checks the owner's firewall again when the published ports change. They are not in our own rules, as the router guards them. */
   public checkFirewallFor(published: string): void {
     this.firewall.triggers = { ...this.firewall.triggersInput, published };
   }

@@ -284,7 +284,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   }
 
   /**
-   * Has a resource that changes a task or its files wait for its `dependsOn`, for the check of the agents, and for all images of the task's
+   * Makes a resource that changes a task or its files wait for its `dependsOn`, for the check of the agents, and for all images of the task's
    * application. The tasks without an application count as one.
    */
   public prepareFor(
@@ -300,7 +300,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   }
 
   /**
-   * Has the masters learn the aliases of a task's application, if it has one.
+   * Declares the aliases of a task's application on the masters, if it has one.
    *
    * @returns the dependencies of the task's resource
    */

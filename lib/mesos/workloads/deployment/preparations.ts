@@ -1,6 +1,6 @@
 import { dependable, type ITerraformDependable, type TerraformResource } from "cdktf";
 
-/** Has some resources wait for builds or checks, whichever of them are declared first. */
+/** Makes resources wait for builds or checks, whichever of them are declared first. */
 export class Preparations {
   private readonly steps = new Set<ITerraformDependable>();
   private readonly held = new Set<TerraformResource>();
@@ -20,7 +20,7 @@ export class Preparations {
   }
 }
 
-/** Has one resource wait for another. */
+/** Makes one resource wait for another. */
 export function waitFor(resource: TerraformResource, earlier: ITerraformDependable): void {
   resource.dependsOn = [...new Set([...(resource.dependsOn ?? []), dependable(earlier)])];
 }

@@ -26,7 +26,7 @@ export function identityVariables(spec: TaskSpec): Record<string, string> {
 }
 
 /**
- * Has the agent's `check-port` make a check of TCP or HTTP, because Mesos tries only loopback. Mesos goes by the type, so the other fields
+ * Uses the agent's `check-port` for a check of TCP or HTTP, because Mesos tries only loopback. Mesos goes by the type, so the other fields
  * can stay for our commands.
  */
 export function atAnyAddress(spec: TaskSpec, check: PortCheck | undefined): object | undefined {

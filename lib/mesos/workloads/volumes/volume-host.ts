@@ -97,7 +97,7 @@ export class VolumeHost extends Construct {
   }
 
   /**
-   * Has the agent offer a volume.
+   * Configures the agent to offer a volume.
    *
    * @param disk id, device and size of its disk, with colons between them
    */
@@ -105,12 +105,12 @@ export class VolumeHost extends Construct {
     this.volumes.push([resource, folder, ...(disk === undefined ? [] : [disk])].join(":"));
   }
 
-  /** Has the agent offer the resource with the shares of a volume. It does so anyway, unless an earlier release has put the volume on it. */
+  /** Configures the agent to offer the resource with the shares of a volume. It does so anyway, unless an earlier release has put the volume on it. */
   public offerShares(resource: string): void {
     if (!this.volumes.includes(resource)) this.volumes.push(resource);
   }
 
-  /** Has the agent of a volume run the jobs of scheduled backups, once `offered` exists. */
+  /** Prepares the agent of a volume to run the jobs of scheduled backups, once `offered` exists. */
   public allowBackups({ _place: { host } }: HeldVolume): BackupAgent {
     if (this.backups !== undefined) return this.backups;
     const { machine, ssh } = this.props;

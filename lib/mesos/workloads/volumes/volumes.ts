@@ -112,7 +112,7 @@ export abstract class Volumes extends Construct {
     return found ?? new VolumeHost(this, id, { ...this.common, machine, isOnAws, removal: this.removal });
   }
 
-  /** Has a volume removed with its resources, and listed in the output. */
+  /** Lists a volume in the output, and registers it for removal with its resources. */
   protected register(volume: RegisteredVolume): void {
     const { first } = this.common;
     if (this.volumes.push(volume) === 1) {

@@ -39,12 +39,12 @@ export interface Container {
 
 /** Folders on the agent that the start of a container needs. */
 export interface StartFolders {
-  /** Has the `TASK_PROGRAMS`. */
+  /** The folder with the `TASK_PROGRAMS`. */
   readonly programs: string;
-  /** Has the files that replace those in the container's `/etc`. */
+  /** The folder with the files that replace those in the container's `/etc`. */
   readonly files: string;
   /**
-   * Has the `mesos-containerizer` that starts the task: `--launcher_dir`.
+   * The folder with the `mesos-containerizer` that starts the task: `--launcher_dir`.
    *
    * @default - a shell starts it, which is quicker, as root with all capabilities
    */

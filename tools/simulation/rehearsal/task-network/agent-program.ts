@@ -16,7 +16,7 @@ const PROGRAMS = "/run/agent-programs";
 /** The time limits of the real `await-rules`, in seconds. */
 const [REQUIRED_SEC, OPTIONAL_SEC] = [120, 10];
 
-/** Has each kind of rule that needs a kernel module of its own. */
+/** A table with each kind of rule that needs a kernel module of its own. */
 const PROBE = `table inet probe {
   chain filter { type filter hook output priority 0; ct zone set 0; socket cgroupv2 level 1 "mesos" reject; }
   chain translate { type nat hook output priority 0; numgen random mod 2 0 dnat ip to 192.0.2.1; }

@@ -50,7 +50,7 @@ export class Relay {
 
   private constructor(private readonly child: ChildProcess) {}
 
-  /** Has a function answer the DNS queries that come over UDP to some addresses. */
+  /** Registers a handler for the DNS queries that come over UDP to some addresses. */
   public answerDns(
     servers: readonly string[],
     answer: (query: Buffer, server: string, client: string) => Promise<Buffer | undefined>,

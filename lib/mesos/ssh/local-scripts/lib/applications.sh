@@ -26,7 +26,7 @@ defer_wait() { # NAME TIMEOUT_SEC
   tell_masters defer-wait "$1 ${MESOS_APPLICATION%% *} $2" /dev/null
 }
 
-# Has the masters repeat the updates that an earlier deploy has undone. Waits for some of those, and of the deferred ones.
+# Asks the masters to repeat the updates that an earlier deploy has undone. Waits for some of those, and of the deferred ones.
 # A question in the same session saves two round trips. Its answers are in $scratch/repeated too.
 begin_update() { # NAME AWAITED_SERVICES [QUESTION]
   local word service timeout option status

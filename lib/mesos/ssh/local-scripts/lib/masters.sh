@@ -35,7 +35,7 @@ ask() { # HOST NAME COMMAND
   return "$status"
 }
 
-# Has a master do something, by HOST/NAME.
+# Runs a command on a master, which is given as HOST/NAME.
 ask_machine() { # MACHINE COMMAND
   ask "${1%%/*}" "${1#*/}" "$2"
 }
@@ -163,7 +163,7 @@ ask_everywhere() { # COMMAND FILE
   return "$failed"
 }
 
-# Has all masters install the definitions, and puts the one that leads first in $masters.
+# Installs the definitions on all masters, and puts the leader first in $masters.
 install_everywhere() { # COMMAND
   local machine installing=() status failed=0 order=()
   if ((${#masters[@]} == 1)); then

@@ -50,7 +50,7 @@ export function withUploads<Task extends Mounting>(task: Task): Task {
 }
 
 /**
- * Has a task wait for its uploads. Its last script gets the variables with which it undoes them after a failure.
+ * Makes a task wait for its uploads. Its last script gets the variables with which it undoes them after a failure.
  *
  * @param installed the resource that installs its definition
  * @param updated the resource that waits until it runs, or has run

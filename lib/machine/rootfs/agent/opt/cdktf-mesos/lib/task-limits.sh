@@ -70,7 +70,7 @@ follow_usage() {
   done
 }
 
-# Has Mesos set the ulimits and the capabilities, as its last steps. A non-root user has its capabilities by now.
+# Configures Mesos to set the ulimits and the capabilities, as its last steps. A non-root user has its capabilities by now.
 limit_process() {
   local given limit name soft hard limits=''
   if [[ -n ${settings[ADDED_CAPABILITIES]:-} ]]; then

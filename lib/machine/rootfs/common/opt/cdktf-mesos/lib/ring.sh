@@ -29,7 +29,7 @@ ring_routers() {
   wait
 }
 
-# Has the router connect to other machines, or no longer: ring_peers connect|forget HOST…
+# Adds or removes peers of the Weave router: ring_peers connect|forget HOST…
 ring_peers() {
   local hosts=("${@:2}")
   weave_ask POST "/$1" "${hosts[@]/#/-dpeer=}"

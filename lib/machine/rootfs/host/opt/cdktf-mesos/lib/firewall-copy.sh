@@ -111,7 +111,7 @@ copy_weave_rules() {
   copy_in "$COPY_HOST" iptables-nft -t nat -A POSTROUTING -s "$1" ! -d "$1" -j MASQUERADE
 }
 
-# Has the kernel report the way of each packet. Errors of ICMP are of no interest.
+# Turns on the kernel's tracing of packets. Errors of ICMP are of no interest.
 copy_trace() {
   local tries
   copy_in "$COPY_HOST" nft --file - <<'RULES' || return

@@ -1,7 +1,7 @@
 import type { Rows, Table } from "./table";
 
 /** Where the launcher's parts put the tables of one topic. All changes of one step reach an agent together. */
-export interface Outlet {
+export interface TopicWriter {
   /** Whether this launcher leads, or an agent follows it. Otherwise a part need not compute its tables. */
   readonly isWanted: boolean;
   /** The frameworks that are about to end, and must get no new connections. It is the same object until it changes. */
