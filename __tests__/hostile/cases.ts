@@ -1263,6 +1263,22 @@ export const NUMBERS: Places<number> = {
     like: [2],
     put: (stack, agentCount) => group(stack, "Big", { agentCount }),
   },
+  "AgentGroupProps.rootDiskGiB": {
+    like: [80],
+    put: (stack, rootDiskGiB) => group(stack, "Big", { rootDiskGiB }),
+  },
+  "ScalingGroupProps.rootDiskGiB": {
+    like: [80],
+    put: (stack, rootDiskGiB) => scalingGroup(stack, "Big", { rootDiskGiB }),
+  },
+  "MesosClusterOptions.rootDiskGiB": {
+    like: [80],
+    put: (stack, rootDiskGiB) => cluster(stack, { rootDiskGiB }),
+  },
+  "MesosClusterOptions.masterRootDiskGiB": {
+    like: [80],
+    put: (stack, masterRootDiskGiB) => cluster(stack, { masterRootDiskGiB }),
+  },
   "MesosClusterOptions.taskLogDays": {
     like: [7],
     put: (stack, taskLogDays) => cluster(stack, { taskLogDays }),

@@ -41,7 +41,7 @@ import { refuseSecondCluster } from "./live-cluster-rules/second-cluster";
 import { warnOfDefaults } from "./live-cluster-rules/settings-check";
 import { checkPrivateKeyFirst } from "./preflight";
 import type { ArtifactSettings } from "./settings/artifact-settings";
-import { readTags, tagScaledMachines } from "./settings/cluster-tags";
+import { readTags } from "./settings/cluster-tags";
 import { readZones } from "./settings/cluster-zones";
 import { addGroups } from "./settings/group-settings";
 import type { GroupSettings } from "./settings/context-objects";
@@ -129,7 +129,6 @@ export class MesosStack extends TerraformStack {
     addGroups(cluster, groups);
     this[VOLUMES] = hasShopVolumes(settings, cluster) ? addShopVolumes(cluster) : {};
     prepareMonitoring(cluster, settings);
-    tagScaledMachines(cluster, tags);
     addClusterOutputs(this, cluster, settings, variables, bastion);
     const urls = this.#openShop(cluster, settings, variables.shopCidrs);
     addOutput(this, "shop_urls", "URLs of the shop, once it is deployed", urls);

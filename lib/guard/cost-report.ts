@@ -13,19 +13,23 @@ import {
 } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
+import { providersOf } from "../private/aws-provider";
 import { TerraformData } from "../private/terraform-data";
 import { terraformLiteral } from "../private/terraform-literal";
 import { validateKnownNumber } from "../private/whole-number";
 import { warnOfUnknownProperties } from "../private/unknown-properties";
 import { configurationOf, resolve } from "./configuration";
 import { budgetProblem, costPage, costText } from "./cost-text";
-import { type Costs, costsIn } from "./costs";
+import { type Costs, costsIn, withOtherRegions } from "./costs";
 import { priceTable } from "./prices";
 import { CHARGED, usageOf } from "./usage";
 
 /** Properties for `CostReport`. */
 export interface CostReportProps {
-  /** Region of the stack, such as `eu-west-1`, or a reference to the Terraform variable that holds it. */
+  /**
+   * Region of the stack, such as `eu-west-1`, or a reference to the Terraform variable that holds it. Resources whose `provider` has another
+   * region count at the prices of that one.
+   */
   readonly region: string;
   /**
    * Greatest cost of the stack, in US dollars a month. Terraform refuses to plan a stack that costs more, or whose cost is
@@ -100,16 +104,33 @@ export class CostReport extends Construct {
 
   /** @returns the problem that fails the synth, if there is one */
   private report(): string[] {
-    const usage = usageOf(configurationOf(this.stack, CHARGED));
-    const costs = Object.keys(priceTable().regions).map((region) => costsIn(region, usage));
+    const configuration = configurationOf(this.stack, CHARGED);
+    const regions = this.#otherRegions();
+    const usageIn = (region?: string) => usageOf(configuration, ({ provider }) => regions.get(provider) === region);
+    const usage = usageIn();
+    const others = [...new Set(regions.values())].map((region) => costsIn(region, usageIn(region)));
+    const totalIn = (region: string) => withOtherRegions(costsIn(region, usage), others);
+    const costs = Object.keys(priceTable().regions).map(totalIn);
     const shown = this.shownRegion();
-    const here = shown === undefined ? undefined : costsIn(shown.name, usage);
-    if (usage.size > 0) {
+    const here = shown === undefined ? undefined : totalIn(shown.name);
+    if (costs.some(({ parts }) => parts.length > 0)) {
       const page = this.writePage(costPage(costs));
       if (here !== undefined) Annotations.of(this).addInfo(costText(here, shown?.variable, page));
     }
     const isFixed = here !== undefined && shown?.variable === undefined;
     return this.checkBudget(isFixed ? [here] : costs, here);
+  }
+
+  /** The regions that differ from `region`, by the name of their provider. */
+  #otherRegions(): Map<unknown, string> {
+    const own = resolve(this.stack, this.props.region);
+    return new Map(
+      providersOf(this).flatMap(({ fqn, region }) => {
+        const isOther = region !== undefined && resolve(this.stack, region) !== own;
+        const name = isOther ? this.shownRegion(region)?.name : undefined;
+        return name === undefined ? [] : [[fqn, name] as const];
+      }),
+    );
   }
 
   /** @returns the path of the page */
@@ -138,8 +159,7 @@ export class CostReport extends Construct {
   }
 
   /** The region itself, or the default of the variable that holds it; undefined if there is none. */
-  private shownRegion(): ShownRegion | undefined {
-    const { region } = this.props;
+  private shownRegion(region = this.props.region): ShownRegion | undefined {
     if (!Token.isUnresolved(region)) return { name: region };
     const name = /^\$\{var\.([\w-]+)\}$/.exec(String(resolve(this.stack, region)))?.[1];
     const variable = this.stack.node

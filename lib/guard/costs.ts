@@ -31,7 +31,12 @@ export function costsIn(region: string, usage: ReadonlyMap<string, number>): Cos
     return { list, part: { name: partName(item, amount), monthly: monthlyPrice(list, item, amount) } };
   });
   const parts = found.map(({ part }) => part);
-  const dates = found.flatMap(({ list }) => list?.date ?? []).sort();
+  const dates = found.flatMap(({ list }) => list?.date ?? []);
+  return sumOf(region, parts, dates);
+}
+
+function sumOf(region: string, parts: readonly Part[], allDates: readonly string[]): Costs {
+  const dates = [...allDates].sort();
   return {
     region,
     parts,
@@ -39,6 +44,13 @@ export function costsIn(region: string, usage: ReadonlyMap<string, number>): Cos
     unknown: parts.filter(({ monthly }) => monthly === undefined).map(({ name }) => name),
     dates: [dates[0], dates.at(-1)].flatMap((date) => date ?? []),
   };
+}
+
+/** Adds the costs of a stack's resources in other regions, whose parts name their region. */
+export function withOtherRegions(own: Costs, others: readonly Costs[]): Costs {
+  const added = others.flatMap(({ region, parts }) => parts.map((part) => ({ ...part, name: `${part.name} in ${region}` })));
+  const dates = [own, ...others].flatMap((costs) => costs.dates);
+  return sumOf(own.region, [...own.parts, ...added], dates);
 }
 
 function monthlyPrice(list: PriceList | undefined, item: string, amount: number): number | undefined {

@@ -15,14 +15,19 @@ export const CHARGED: Needs = {
   args: [
     ...["count", "for_each", "instance_type", "root_block_device", "ebs_block_device"],
     ...["associate_public_ip_address", "block_device_mappings", "network_interfaces"],
-    ...["launch_template", "max_size", "type", "size", "load_balancer_type", "internal", "subnets"],
+    ...["launch_template", "max_size", "type", "size", "load_balancer_type", "internal", "subnets", "provider"],
   ],
 };
 
-/** Finds what AWS charges for by the hour in a configuration. Groups that AWS scales count with their greatest size. */
-export function usageOf(configuration: Configuration): ReadonlyMap<string, number> {
+/**
+ * Finds what AWS charges for by the hour in a configuration. Groups that AWS scales count with their greatest size.
+ *
+ * @param counts chooses the resources; by default all
+ */
+export function usageOf(configuration: Configuration, counts: (block: Block) => boolean = () => true): ReadonlyMap<string, number> {
   const sums = new Map<string, number>();
   for (const { type, block } of resourcesOf(configuration)) {
+    if (!counts(block)) continue;
     const instances = instancesOf(block);
     for (const [item, amount] of usesOf(type, block, templateOf(block, configuration))) {
       const name = instances === undefined ? `${item} in a number that only Terraform knows` : item;

@@ -27,6 +27,8 @@ export interface MachineProps {
   readonly keyName: string;
   readonly instanceProfile: string;
   readonly volumeGiB: number;
+  /** Size of the root disk if the program sets one, instead of `volumeGiB`. */
+  readonly rootDiskGiB?: number;
   /** ARN of the KMS key that encrypts the volume; by default the account's own key does. */
   readonly volumeKeyArn?: string;
   readonly attachment: MachineAttachment;
@@ -106,7 +108,7 @@ export class Machine extends Construct {
       metadataOptions: { httpEndpoint: "enabled", httpTokens: "required", httpPutResponseHopLimit: 1 },
       rootBlockDevice: {
         volumeType: "gp3",
-        volumeSize: props.volumeGiB,
+        volumeSize: props.rootDiskGiB ?? props.volumeGiB,
         encrypted: true,
         kmsKeyId: props.volumeKeyArn,
         deleteOnTermination: true,

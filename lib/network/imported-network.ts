@@ -1,6 +1,7 @@
-import { type ITerraformDependable, Token } from "cdktf";
+import { type ITerraformDependable, Token, type TerraformProvider } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
 import { ValidationError } from "../errors";
+import { followProvider } from "../private/aws-provider";
 import { validateIdentifier } from "../private/identifier";
 import { warnOfUnknownProperties } from "../private/unknown-properties";
 import { addressAt, Cidr, cidrContains, parseCidr } from "./cidr";
@@ -65,6 +66,12 @@ export interface NetworkAttributes {
    * @default - none
    */
   readonly privateRouteTableIds?: string[];
+  /**
+   * The `AwsProvider` for the region of the VPC, which its clusters inherit.
+   *
+   * @default - the stack's default provider
+   */
+  readonly provider?: TerraformProvider;
 }
 
 const SUBNET_LISTS = [
@@ -93,6 +100,7 @@ export class ImportedNetwork extends Construct implements INetwork {
   constructor(scope: Construct, id: string, attributes: NetworkAttributes) {
     super(scope, id);
     warnOfUnknownProperties(this, "NetworkAttributes", attributes);
+    followProvider(this, undefined, attributes.provider);
     const ranges = vpcRanges(this, attributes);
     const reserved = reservedRange(this, attributes, ranges);
     validateMasterAddresses(this, attributes, ranges);

@@ -3,10 +3,11 @@ import { DataAwsRegion } from "@cdktf/provider-aws/lib/data-aws-region";
 import { DefaultSecurityGroup as AwsDefaultSecurityGroup } from "@cdktf/provider-aws/lib/default-security-group";
 import { InternetGateway as AwsInternetGateway } from "@cdktf/provider-aws/lib/internet-gateway";
 import { Vpc as AwsVpc } from "@cdktf/provider-aws/lib/vpc";
-import { Fn, ITerraformDependable } from "cdktf";
+import { Fn, ITerraformDependable, type TerraformProvider } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { FORMER_SUBNETS, KEEP_PLACE } from "../private/added-members";
+import { followProvider, chosenProvider } from "../private/aws-provider";
 import { requireAwsProvider } from "../private/aws-provider-version";
 import { validateIdentifier } from "../private/identifier";
 import { keepAttribute } from "../private/kept-value";
@@ -80,6 +81,12 @@ export interface NetworkProps {
    * @default - no flow logs
    */
   readonly flowLogs?: FlowLogs;
+  /**
+   * The `AwsProvider` of the network, which its clusters inherit. A live network cannot move to another region or account.
+   *
+   * @default - the stack's default provider
+   */
+  readonly provider?: TerraformProvider;
 }
 
 /**
@@ -121,6 +128,7 @@ export class Network extends Construct implements INetwork {
   constructor(scope: Construct, id: string, props: NetworkProps) {
     super(scope, id);
     warnOfUnknownProperties(this, "NetworkProps", props);
+    followProvider(this, undefined, props.provider);
     validateOwnerName(this, "networkName", props.networkName);
     const zones = validateZones(this, props);
     const cidr = validateVpcCidr(this, props.cidr ?? "10.0.0.0/16", zones);
@@ -212,7 +220,17 @@ function createVpc(scope: Construct, owner: string, cidrBlock: string): AwsVpc {
     vpcId: vpc.id,
     tags: tags(owner, "default-closed"),
   });
+  if (chosenProvider(scope) !== undefined) keepRegion(scope, vpc);
   return vpc;
+}
+
+/** Stops a plan that would replace the VPC in another region. Its clusters check that too, but they may be in other stacks. */
+function keepRegion(scope: Construct, vpc: AwsVpc): void {
+  const region = `data.aws_region.${new DataAwsRegion(scope, "Kept-Region").friendlyUniqueId}.region`;
+  const refusal = (live: string) =>
+    `${scope.node.path}: the network is in ${live}, but the region of 'provider' is \${${region}}, and a live network cannot ` +
+    `move. Give it an AwsProvider for ${live}.`;
+  keepAttribute(vpc, "region", region, refusal);
 }
 
 /** Letters of the zones to choose from: a fixed set, which does not grow when a region gets another zone. */

@@ -1,4 +1,4 @@
-import { stackFolder } from "../stacks/stack-files";
+import { stackFolder, hasStack } from "../stacks/stack-files";
 import {
   chooseCluster,
   type ClusterOutput,
@@ -37,6 +37,8 @@ export interface DeployedCluster {
   readonly fronts: readonly string[];
   /** Whether the stack outputs these URLs. If so, something answers there even without routes. */
   readonly hasFront?: boolean;
+  /** Those of internal load balancers. */
+  readonly internalFronts?: readonly string[];
   readonly privateKeyFile: string;
   /** The ssh-agents that hold the keys, by key file; without one, ssh reads the file. */
   readonly keyAgents?: ReadonlyMap<string, KeyAgent | undefined>;
@@ -98,6 +100,7 @@ export function clusterOf(
     .map((volume) => ({
       ...volume,
       ...uploadsIn(outputs, volume, folder),
+      ...(volume.disk && hasStack(folder) && { disk: { ...volume.disk, stackFolder: folder } }),
       host: hostOf(agents.find((one) => one.name === volume.agent) ?? { host: volume.host }),
     }));
   const own = machines.filter((one) => (one.name ?? one.port ?? one.user ?? one.key_file) !== undefined);
@@ -110,6 +113,7 @@ export function clusterOf(
     nodeAddresses: cluster.node_addresses,
     fronts: frontsOf(cluster),
     hasFront: urls.length > 0,
+    internalFronts: cluster.internal_urls,
     privateKeyFile: keyFileOf(cluster, folder),
     sshPort: String(cluster.ssh_port),
     instanceIds: new Map(

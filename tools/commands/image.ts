@@ -1,10 +1,13 @@
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { Command } from "commander";
+import { loginEnvironment } from "../cluster-client/aws-cli";
 import { skipSynthOption } from "../command-line/synth-option";
+import { masterOf } from "../machine-image/packer-template";
 import { synthesizeFor, type SynthOptions } from "../stacks/current-stacks";
 import { readStack } from "../stacks/stack-files";
 import { COMMAND } from "../terminal/command-name";
+import { providerSettings } from "../terraform/provider-settings";
 
 const require = createRequire(__filename);
 
@@ -12,7 +15,8 @@ const HELP = `
 It starts a machine in your AWS account, installs the programs of masters and agents, and makes an image of it. At the end only the
 image is left, which costs about $0.10 a month. This takes about ten minutes.
 
-Needs Packer (https://developer.hashicorp.com/packer/install) and the AWS credentials that you deploy with.
+Needs Packer (https://developer.hashicorp.com/packer/install) and the AWS credentials that you deploy with. If the cluster's
+provider assumes a role, it also needs the AWS CLI.
 
 Exit codes:
   0  the image was made
@@ -41,17 +45,21 @@ export const command: Command = new Command("image")
     "name of the image",
     `mesos-node-${new Date().toISOString().replace(/\D/g, "").slice(0, 14)}`,
   )
-  .option("--region <region>", "region of the cluster", TF_VAR_aws_region || AWS_REGION || AWS_DEFAULT_REGION)
+  .option("--region <region>", "region of the image (default: that of the cluster's AWS provider)")
   .option("--subnet <id>", "public subnet for the machine, if the account has no default VPC")
   .addOption(skipSynthOption())
   .addHelpText("after", HELP)
   .action(image);
 
-async function image(folder: string, { name, skipSynth, ...place }: Options): Promise<void> {
+async function image(folder: string, { name, skipSynth, region: given, subnet }: Options): Promise<void> {
   synthesizeFor(folder, { skipSynth });
   const { makeImage } =
     require("../machine-image/make-image") as typeof import("../machine-image/make-image");
-  const { id, region, sshUser } = await makeImage(readStack(folder), name, place);
+  const stack = readStack(folder);
+  const provider = providerSettings(stack, masterOf(stack).address);
+  const wanted = given || provider.region || TF_VAR_aws_region || AWS_REGION || AWS_DEFAULT_REGION;
+  const env = loginEnvironment({ region: wanted, provider });
+  const { id, region, sshUser } = await makeImage(stack, name, { region: wanted, subnet }, env);
   process.stdout.write(`
 Made ${id} in ${region}. New machines use it with
   "machineImage": "${id}"                              in "context" of cdktf.json, or

@@ -5,7 +5,6 @@ import * as os from "node:os";
 import * as path from "node:path";
 import type { Template } from "../stacks/template";
 import { isOnPath } from "../terminal/find-program";
-import { awsEnvironment } from "../terraform/aws-environment";
 import { type ImagePlace, imageParts, MANIFEST_FILE, USER_DATA_FILE } from "./packer-template";
 
 /** An image in AWS. */
@@ -21,9 +20,10 @@ export interface MadeImage {
  * Makes an image for the nodes of a stack with Packer, which prints its progress and removes everything but the image.
  *
  * @param stack the synthesized stack
+ * @param env has the credentials for AWS
  * @throws Error if there is no Packer, or it fails
  */
-export async function makeImage(stack: Template, name: string, place: ImagePlace): Promise<MadeImage> {
+export async function makeImage(stack: Template, name: string, place: ImagePlace, env: NodeJS.ProcessEnv): Promise<MadeImage> {
   const { template, userData, sshUser } = imageParts(stack, name, place);
   if (!isOnPath("packer")) {
     throw new Error("there is no packer on PATH; install it: https://developer.hashicorp.com/packer/install");
@@ -32,16 +32,16 @@ export async function makeImage(stack: Template, name: string, place: ImagePlace
   try {
     fs.writeFileSync(path.join(directory, "node.pkr.json"), JSON.stringify(template, undefined, 2));
     fs.writeFileSync(path.join(directory, USER_DATA_FILE), userData);
-    await packer(directory, "init", ".");
-    await packer(directory, "build", ".");
+    await packer(directory, env, "init", ".");
+    await packer(directory, env, "build", ".");
     return { ...artifactIn(path.join(directory, MANIFEST_FILE)), sshUser };
   } finally {
     fs.rmSync(directory, { recursive: true, force: true });
   }
 }
 
-async function packer(directory: string, ...args: string[]): Promise<void> {
-  const child = spawn("packer", args, { cwd: directory, env: awsEnvironment(), stdio: "inherit" });
+async function packer(directory: string, env: NodeJS.ProcessEnv, ...args: string[]): Promise<void> {
+  const child = spawn("packer", args, { cwd: directory, env, stdio: "inherit" });
   // Packer removes its machine before it ends
   const wait = (): void => undefined;
   process.on("SIGINT", wait);

@@ -83,12 +83,17 @@ export function imageParts(template: Template, name: string, place: ImagePlace):
   };
 }
 
-function masterOf(template: Template): { readonly ami: string; readonly userData: Buffer } {
-  for (const { args } of resourcesOf(template, "aws_instance")) {
+/**
+ * The first master of a stack.
+ *
+ * @throws Error if it has none
+ */
+export function masterOf(template: Template): { readonly address: string; readonly ami: string; readonly userData: Buffer } {
+  for (const { address, args } of resourcesOf(template, "aws_instance")) {
     const [text] = /[A-Za-z0-9+/=]{200,}/.exec(String(args.user_data_base64)) ?? [""];
     const settings = userDataFiles(text).find(({ path }) => path === NODE_ENV_PATH);
     if (settings?.content.includes('NODE_ROLE="master"') === true)
-      return { ami: String(args.ami), userData: Buffer.from(text, "base64") };
+      return { address, ami: String(args.ami), userData: Buffer.from(text, "base64") };
   }
   throw new Error(
     "the stack must have a MesosCluster, got no master; name the folder of the stack that has it",

@@ -1,7 +1,3 @@
-import { AutoscalingGroup as AwsAutoscalingGroup } from "@cdktf/provider-aws/lib/autoscaling-group";
-import { LaunchTemplate as AwsLaunchTemplate } from "@cdktf/provider-aws/lib/launch-template";
-import { Aspects } from "cdktf";
-import type { IConstruct } from "constructs";
 import { CLUSTER_TAG } from "../../contracts/aws-tags";
 import { settingEnvName } from "./schema";
 
@@ -33,28 +29,4 @@ export function readTags(text: string): Record<string, string> {
     tags[key] = value;
   }
   return tags;
-}
-
-/**
- * Adds tags to the groups of agents that AWS scales, and to their machines. All other resources have them from the provider's
- * `default_tags`, which leaves these out.
- *
- * @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs#default_tags-configuration-block
- */
-export function tagScaledMachines(scope: IConstruct, tags: Readonly<Record<string, string>>): void {
-  if (Object.keys(tags).length === 0) return;
-  // at synth, because a program may still add groups
-  Aspects.of(scope).add({ visit: (one) => addTags(one, tags) });
-}
-
-function addTags(one: IConstruct, tags: Readonly<Record<string, string>>): void {
-  if (one instanceof AwsLaunchTemplate && Array.isArray(one.tagSpecificationsInput)) {
-    one.putTagSpecifications(
-      one.tagSpecificationsInput.map((part) => ({ ...part, tags: { ...tags, ...part.tags } })),
-    );
-  }
-  if (one instanceof AwsAutoscalingGroup && Array.isArray(one.tagInput)) {
-    const added = Object.entries(tags).map(([key, value]) => ({ key, value, propagateAtLaunch: false }));
-    one.putTag([...one.tagInput.filter(({ key }) => !(key in tags)), ...added]);
-  }
 }

@@ -1,4 +1,5 @@
 import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
+import { blocksOf } from "../../stacks/template";
 import { userDataContent } from "../../stacks/user-data";
 import { isCombined, type Plan, type ResourceChange, tagOf, type Values } from "../../terraform/plan";
 
@@ -53,6 +54,10 @@ function argumentOf(machine: Values, name: string): string {
   return String(machine[name] ?? "");
 }
 
+function rootDiskOf({ root_block_device: disks }: Values): number {
+  return Number(blocksOf(disks)[0]?.volume_size ?? NaN);
+}
+
 function marketOf({ instance_market_options: options }: Values): string {
   const [first] = (options ?? []) as readonly Values[];
   return first?.market_type === "spot" ? "spot instance" : "on demand";
@@ -82,6 +87,9 @@ function outdated({ address, change: { before, after } }: ResourceChange): Outda
     const [old, now] = [read(before), read(after)];
     return old === now ? [] : [describe(old, now)];
   });
+  // a larger one may have been enlarged by hand
+  const [oldGiB, newGiB] = [rootDiskOf(before), rootDiskOf(after)];
+  if (oldGiB < newGiB) differences.push(`root disk ${oldGiB} GiB, now ${newGiB} GiB`);
   if (differences.length === 0) return [];
   return [
     {

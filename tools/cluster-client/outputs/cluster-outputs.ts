@@ -35,6 +35,8 @@ export interface ClusterOutput {
   readonly reboot_hours?: string;
   /** URLs of its load balancers, or those that the program outputs itself. */
   readonly urls: readonly string[];
+  /** Those of internal load balancers; absent if there are none. */
+  readonly internal_urls?: readonly string[];
   /** Set if another project creates the cluster. */
   readonly home?: ClusterHome;
 }
@@ -103,6 +105,7 @@ function declaredCluster(outputs: StackOutputs): ClusterOutput | undefined {
     name: same?.name,
     reboot_hours: same?.reboot_hours,
     node_addresses: same?.node_addresses,
+    internal_urls: same?.internal_urls,
     agents: hosts.map(
       (host, index) => [agents[index], ...agents].find((agent) => agent?.host === host) ?? { host },
     ),

@@ -21,7 +21,7 @@ export function withHomeOutputs(
   if (home === undefined) return [cluster, outputs];
   try {
     const [now, all] = readHome(resolve(project, home.project), home);
-    const { masters, agents, node_addresses, urls } = now;
+    const { masters, agents, node_addresses, urls, internal_urls } = now;
     const volumes = Object.entries(all).filter(([name]) => name === `${VOLUMES_OUTPUT}${now.name}`);
     return [
       // machines are renewed in the other project, which reports the outdated ones
@@ -33,6 +33,7 @@ export function withHomeOutputs(
         agents,
         node_addresses,
         urls,
+        internal_urls,
         outdated: [],
       },
       { ...outputs, ...Object.fromEntries(volumes) },

@@ -18,6 +18,8 @@ interface VolumeOutput {
     readonly region: string;
     readonly address: string;
     readonly kept: boolean;
+    /** Not in the output: the synthesized stack, which has its provider. */
+    readonly stackFolder?: string;
   };
 }
 

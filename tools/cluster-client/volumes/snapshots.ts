@@ -1,7 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { CLUSTER_TAG, VOLUME_TAG } from "../../../lib/contracts/aws-tags";
+import { readStackOrNothing } from "../../stacks/stack-files";
 import { progress } from "../../terminal/print";
-import { aws } from "../aws-cli";
+import { providerSettings } from "../../terraform/provider-settings";
+import { aws, type AwsPlace } from "../aws-cli";
 import type { DeployedVolume } from "./deployed-volumes";
 
 const POLL_MS = 5_000;
@@ -16,6 +18,13 @@ interface Snapshot {
   readonly StartTime: string;
 }
 
+type Disk = NonNullable<DeployedVolume["disk"]>;
+
+function placeOf({ region, address, stackFolder }: Disk): AwsPlace {
+  if (stackFolder === undefined) return { region };
+  return { region, provider: providerSettings(readStackOrNothing(stackFolder), address) };
+}
+
 /**
  * The id of the last completed snapshot of a disk.
  *
@@ -23,10 +32,11 @@ interface Snapshot {
  */
 export function newestSnapshot(
   { name }: Pick<DeployedVolume, "name">,
-  { id, region }: { readonly id: string; readonly region: string },
+  disk: Disk,
 ): string {
+  const [id, place] = [disk.id, placeOf(disk)];
   const filter = ["--owner-ids", "self", "--filters", `Name=volume-id,Values=${id}`];
-  const { Snapshots: all } = aws(region, "ec2", "describe-snapshots", ...filter) as { Snapshots: Snapshot[] };
+  const { Snapshots: all } = aws(place, "ec2", "describe-snapshots", ...filter) as { Snapshots: Snapshot[] };
   const [newest] = all
     .filter(({ State }) => State === "completed")
     .sort((a, b) => Date.parse(b.StartTime) - Date.parse(a.StartTime));
@@ -41,20 +51,21 @@ export function newestSnapshot(
  */
 export async function makeSnapshot(
   { cluster, name }: Pick<DeployedVolume, "cluster" | "name">,
-  { id, region }: { readonly id: string; readonly region: string },
+  disk: Disk,
   pollMs = POLL_MS,
   signal?: AbortSignal,
 ): Promise<string> {
+  const [id, place] = [disk.id, placeOf(disk)];
   const tags = { [CLUSTER_TAG]: cluster, [VOLUME_TAG]: name, Name: `${cluster}-volume-${name}` };
   const Tags = Object.entries(tags).map(([Key, Value]) => ({ Key, Value }));
   const tagged = ["--tag-specifications", JSON.stringify([{ ResourceType: "snapshot", Tags }])];
-  let snapshot = aws(region, "ec2", "create-snapshot", "--volume-id", id, ...tagged) as Snapshot;
+  let snapshot = aws(place, "ec2", "create-snapshot", "--volume-id", id, ...tagged) as Snapshot;
   const { SnapshotId: made } = snapshot;
   progress(`waiting until ${made} is completed`);
   for (let failures = 0; snapshot.State === "pending";) {
     await sleep(pollMs, undefined, { signal });
     try {
-      const answer = aws(region, "ec2", "describe-snapshots", "--snapshot-ids", made);
+      const answer = aws(place, "ec2", "describe-snapshots", "--snapshot-ids", made);
       [snapshot] = (answer as { readonly Snapshots: readonly [Snapshot] }).Snapshots;
       failures = 0;
     } catch (error) {

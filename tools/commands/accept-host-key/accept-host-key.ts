@@ -150,7 +150,7 @@ function comparison({ name, cluster, host }: Machine, recorded: readonly HostKey
 
 function howToCheck(record: string, key: HostKey): string[] {
   const onAws = [
-    "AWS also shows the keys that were created at a boot:",
+    "AWS also shows the keys that were created at a boot. Run this with the cluster's region and account:",
     `  aws ec2 get-console-output --latest --output text --instance-id ${record} | grep SHA256:`,
   ];
   return [

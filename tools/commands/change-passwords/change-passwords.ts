@@ -2,7 +2,7 @@
  * The steps of a change of passwords. Each run does all of them with a secret of its own, and needs only SSH. So it repairs whatever an
  * interrupted run has left, on any computer.
  */
-import { aws } from "../../cluster-client/aws-cli";
+import { aws, placeOptions, roleNote } from "../../cluster-client/aws-cli";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { holdReboots } from "../../cluster-client/machines/night-reboots";
 import { hostOf, nodeNames } from "../../cluster-client/nodes";
@@ -13,9 +13,11 @@ import { onEach } from "../../cluster-client/ssh/run";
 import { type ApplyOptions, confirm } from "../../deploy/apply";
 import { inSteps, type Steps } from "../../deploy/steps";
 import { forgetPasswordHash } from "../../cluster-client/state-copy/secret";
+import type { Template } from "../../stacks/template";
 import { COMMAND } from "../../terminal/command-name";
 import { print, progress, warn } from "../../terminal/print";
 import type { StateResource } from "../../terraform/plan";
+import { providerSettings } from "../../terraform/provider-settings";
 import { refuseRemovedMachines } from "../../terraform/removed-machines";
 import type { PlannedStack } from "../../terraform/stack-runner";
 import { announcement, type Change, conclusion } from "./messages";
@@ -160,27 +162,30 @@ async function carryOut(steps: Steps, { cluster, change, groups, planned }: Prep
   // otherwise guard-masters refuses them
   process.env.CDKTF_MESOS_NEW_PASSWORDS = "true";
   await steps.apply(planned);
-  groups.forEach(replaceAgents);
+  for (const group of groups) replaceAgents(group, steps.home.template);
 
   progress("step 4 of 4: starting the services");
   await startWorkloads(cluster, change);
 }
 
 /** Agents that AWS scales read their passwords only at their first boot. They are of no use now, so all may go at once. */
-function replaceAgents({ values }: StateResource): void {
-  const [name, region = ""] = [String(values.name), String(values.arn).split(":")[3]];
+function replaceAgents({ address, values }: StateResource, template: Template): void {
+  const name = String(values.name);
+  const [, , , region, account] = String(values.arn).split(":");
+  const place = { region, account, provider: providerSettings(template, address) };
   const args = [
     ...["autoscaling", "start-instance-refresh", "--auto-scaling-group-name", name],
     ...["--preferences", "MinHealthyPercentage=0,SkipMatching=false"],
   ];
   try {
-    aws(region, ...args);
+    aws(place, ...args);
     progress(`  AWS is replacing the machines of ${name}`);
   } catch (error) {
     warn((error as Error).message);
     progress(
-      `The machines of ${name} keep their old passwords until you run:\n  aws ${args.join(" ")} --region ${region}`,
+      `The machines of ${name} keep their old passwords until you run:\n  aws ${args.join(" ")} ${placeOptions(place)}`,
     );
+    for (const line of roleNote(place)) progress(line);
     process.exitCode = 1;
   }
 }

@@ -1,4 +1,4 @@
-import { aws, refuseInRehearsal } from "../../cluster-client/aws-cli";
+import { aws, refuseInRehearsal, type AwsPlace } from "../../cluster-client/aws-cli";
 
 /** A machine as `aws ec2 describe-instances` prints it; the parts that we read. */
 export interface AwsMachine {
@@ -21,20 +21,14 @@ const EXISTING = ["pending", "running", "stopping", "stopped"];
 export function machinesWithTag(
   tag: string,
   values: readonly string[],
-  { account, region }: { readonly account: string; readonly region: string },
+  place: AwsPlace,
 ): AwsMachine[] {
   refuseInRehearsal("lost-machines");
-  const { Account: own } = aws(region, "sts", "get-caller-identity") as { readonly Account: string };
-  if (own !== account) {
-    throw new Error(
-      `the cluster is in the AWS account ${account}, but your credentials are for ${own}; use those that deployed it`,
-    );
-  }
   const filters = [
     { Name: `tag:${tag}`, Values: values },
     { Name: "instance-state-name", Values: EXISTING },
   ];
-  const answer = aws(region, "ec2", "describe-instances", "--filters", JSON.stringify(filters));
+  const answer = aws(place, "ec2", "describe-instances", "--filters", JSON.stringify(filters));
   const { Reservations } = answer as { readonly Reservations: readonly { Instances: AwsMachine[] }[] };
   return Reservations.flatMap(({ Instances }) => Instances);
 }

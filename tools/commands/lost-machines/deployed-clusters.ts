@@ -1,7 +1,7 @@
 import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
 import { existingResources, type StateModule, type StateResource, tagOf } from "../../terraform/plan";
 
-/** The clusters of a stack in one region, as its state describes them. */
+/** The clusters of a stack in one region of one account, as its state describes them. */
 export interface DeployedClusters {
   readonly region: string;
   /** Number of the AWS account. */
@@ -21,13 +21,12 @@ export interface State {
 /** Finds the clusters in a state, by their security groups. */
 export function deployedClusters(state: State): DeployedClusters[] {
   const groups = resources(state, "aws_security_group").filter((group) => clusterOf(group) !== undefined);
-  const regions = new Set(groups.map((group) => placeOf(group).region));
-  return [...regions].map((region) => {
-    const here = groups.filter((group) => placeOf(group).region === region);
+  const keyOf = (group: StateResource) => JSON.stringify(placeOf(group));
+  return [...new Set(groups.map(keyOf))].map((key) => {
+    const here = groups.filter((group) => keyOf(group) === key);
     const [first] = here as [StateResource];
     return {
-      region,
-      account: placeOf(first).account,
+      ...placeOf(first),
       names: [...new Set(here.map((group) => clusterOf(group) as string))],
       groups: new Set(here.map(({ values }) => String(values.id))),
       address: first.address,

@@ -1,7 +1,9 @@
 import { Command } from "commander";
 import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
+import { type AwsPlace, placeOptions, roleNote } from "../../cluster-client/aws-cli";
 import { stackOf } from "../../cluster-client/chosen-cluster";
 import { synthesizeOnce } from "../../stacks/current-stacks";
+import { providerSettings } from "../../terraform/provider-settings";
 import { StackRunner } from "../../terraform/stack-runner";
 import { printReport } from "../../terminal/print";
 import { textTable } from "../../terminal/text-table";
@@ -37,8 +39,7 @@ export const command: Command = new Command("lost-machines")
   });
 
 /** Machines of one region that a state does not list. */
-interface UnknownMachines {
-  readonly region: string;
+interface UnknownMachines extends AwsPlace {
   /** Machines of the stack's clusters. */
   readonly lost: readonly AwsMachine[];
   /** Machines of clusters with the same name, which may be other clusters. */
@@ -51,7 +52,7 @@ interface UnknownMachines {
  * @throws Error if the state or AWS cannot be read, or if a deploy is running, whose machines may not be in the state yet
  */
 async function findLostMachines(stack: StackRunner): Promise<UnknownMachines[]> {
-  const clusters = deployedClusters(await stack.state<State>());
+  const clusters = deployedClusters(await stack.state<State>()).map((cluster) => ({ ...cluster, provider: providerSettings(stack.template, cluster.address) }));
   const [first] = clusters;
   if (first === undefined) {
     throw new Error(
@@ -73,7 +74,7 @@ async function findLostMachines(stack: StackRunner): Promise<UnknownMachines[]> 
 
 /** Splits the unknown machines with a cluster's name into lost ones, and those that may belong to another cluster. */
 function unknownMachines(
-  { region, groups }: Pick<DeployedClusters, "region" | "groups">,
+  { region, provider, groups }: DeployedClusters & AwsPlace,
   machines: readonly AwsMachine[],
   known: ReadonlySet<string>,
 ): UnknownMachines {
@@ -84,12 +85,13 @@ function unknownMachines(
     SecurityGroups.some(({ GroupId }) => groups.has(GroupId));
   return {
     region,
+    provider,
     lost: unknown.filter(isOurs),
     undecided: unknown.filter((machine) => !isOurs(machine)),
   };
 }
 
-function describeMachines({ region, lost, undecided }: UnknownMachines): string[] {
+function describeMachines({ lost, undecided, ...place }: UnknownMachines): string[] {
   const ids = lost.map(({ InstanceId }) => InstanceId).join(" ");
   return [
     ...(lost.length === 0
@@ -100,7 +102,8 @@ function describeMachines({ region, lost, undecided }: UnknownMachines): string[
           ...table(lost),
           "",
           "Terminate them, then deploy or destroy:",
-          `  aws ec2 terminate-instances --region ${region} --instance-ids ${ids}`,
+          `  aws ec2 terminate-instances ${placeOptions(place)} --instance-ids ${ids}`,
+...roleNote(place),
           "",
         ]),
     ...(undecided.length === 0

@@ -28,6 +28,8 @@ export async function checkRoutes(cluster: DeployedCluster, reports: readonly Ro
       ...proxySites(portStates(reports)),
     ],
     fronts: cluster.fronts,
+    internalFronts: cluster.internalFronts,
+    needsInternal: true,
     hasFront: cluster.hasFront,
     agents: cluster.agents,
     isOnAws: [...cluster.instanceIds.values()].some(isAwsInstance),

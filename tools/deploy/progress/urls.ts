@@ -173,6 +173,7 @@ export function declaredSite(
       )
       .map((route) => ({ ...route, hasCertificate: route.certificate !== "none" })),
     fronts: frontsOf(cluster),
+    internalFronts: cluster.internal_urls,
     hasFront: cluster.urls.length > 0 && routes.length === 0,
     agents: cluster.agents.map(({ host }) => host),
     isOnAws: isAwsInstance(cluster.masters[0]?.instance_id),

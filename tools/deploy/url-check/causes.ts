@@ -9,12 +9,17 @@ const CURL = { unresolved: [6], unreachable: [7, 28], untrusted: [51, 60], hands
 
 const STATUS = "npx cdktf-mesos status";
 
+/** The cause for a page behind an internal load balancer that does not answer. */
+export const INTERNAL =
+  "The load balancer is internal: it answers only clients in its cidrs, from the VPC or a network that is connected to it.";
+
 /** Requests a page, and returns the likely causes of its failure, each with its fix; none if it works. */
 export async function causesOf({ url, route }: Page, site: Site, network: Network): Promise<string[]> {
   const target = new URL(url);
   const front = new URL(site.fronts[0] ?? url);
   const isOwnName = !site.fronts.some((one) => new URL(one).hostname === target.hostname);
   const [reply, state] = await Promise.all([network.request(url), probe(target.origin, network)]);
+  if (isInternal(target, site) && (is(reply, "unresolved") || is(reply, "unreachable"))) return [INTERNAL];
   const isRouter = /\r\n\r\n(?:router \S+ |This router closes)/.test(state.text);
   if (isRouter && site.proxy !== undefined) {
     const address = (await site.ownAddress()) ?? "your address";
@@ -40,6 +45,12 @@ export async function causesOf({ url, route }: Page, site: Site, network: Networ
         `The router answers, but the application does not (${reply.error}). It may still be starting; see ${STATUS}.`,
       ]
     : [`The request has failed: ${reply.error}`];
+}
+
+/** The host name of a route may point to any of the load balancers. */
+function isInternal({ hostname }: URL, { fronts, internalFronts = [] }: Site): boolean {
+  const own = fronts.filter((url) => new URL(url).hostname === hostname);
+  return fronts.length > 0 && (own.length > 0 ? own : fronts).every((url) => internalFronts.includes(url));
 }
 
 function is({ code = 0, status }: Reply, failure: keyof typeof CURL): boolean {

@@ -1,7 +1,7 @@
 /** Requests the URLs of a cluster from this computer. The masters cannot see a provider's firewall, or the DNS of visitors. */
 import { urlsOf } from "../../cluster-client/urls";
 import { printable } from "../../terminal/printable";
-import { causesOf } from "./causes";
+import { causesOf, INTERNAL } from "./causes";
 import type { Network } from "./network";
 import { isLimited, type Page, type Site } from "./site";
 
@@ -38,11 +38,12 @@ export async function checkUrls(site: Site, network: Network): Promise<Findings>
         .map(({ url }) => url)
         .join(", "),
     );
+  const unchecked = site.needsInternal ? undefined : texts.find((text) => text.includes(INTERNAL));
   return {
     warnings: [...new Set(texts)]
-      .filter((text) => text !== "")
+      .filter((text) => text !== "" && text !== unchecked)
       .map((text) => `warning: this computer cannot open ${urlsWith(text)}${text}`),
-    hints: network.isSimulated ? [] : browserHint(pages, site),
+    hints: [...(unchecked === undefined ? [] : [`not checked from this computer: ${urlsWith(unchecked)}${unchecked}`]), ...(network.isSimulated ? [] : browserHint(pages, site))],
   };
 }
 

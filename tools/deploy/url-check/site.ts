@@ -10,6 +10,10 @@ export interface Site {
   readonly routes: readonly CheckedRoute[];
   /** URLs of its load balancers, or else of its agents. */
   readonly fronts: readonly string[];
+  /** Those of internal load balancers. */
+  readonly internalFronts?: readonly string[];
+  /** Whether this computer must reach those too. Otherwise it only gets a hint if it cannot. */
+  readonly needsInternal?: boolean;
   /** Whether something answers there even without routes. */
   readonly hasFront?: boolean;
   /** Addresses or names of all its agents. */

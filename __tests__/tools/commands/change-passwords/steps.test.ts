@@ -81,7 +81,7 @@ async function play(
   jest.mocked(pause.stopWorkloads).mockImplementation(step("stop"));
   jest.mocked(pause.stopMesos).mockImplementation(async ({ masters }) => note(`mesos:${masters.join()}`));
   jest.mocked(pause.startWorkloads).mockImplementation(step("start"));
-  jest.mocked(aws).mockImplementation((region) => note(`refresh:${region}`));
+  jest.mocked(aws).mockImplementation(({ region }) => note(`refresh:${region}`));
   jest.mocked(becomesHealthy).mockImplementation(async ({ masters }) => note("wait", masters[0] !== lacking));
   const down = {
     task: "web-2",

@@ -96,7 +96,7 @@ export class BalancerParts {
     });
   }
 
-  /** Creates the balancer itself, on the internet and in every public subnet. */
+  /** Creates the balancer itself, by default on the internet and in every public subnet. */
   public createBalancer(config: AwsLbConfig): AwsLb {
     const { network } = this.cluster;
     // AWS chooses the name. One made from the cluster's name could be taken or too long.

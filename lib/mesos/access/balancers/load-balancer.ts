@@ -3,13 +3,16 @@ import { LbListener as AwsListener } from "@cdktf/provider-aws/lib/lb-listener";
 import { LbTargetGroup as AwsTargetGroup } from "@cdktf/provider-aws/lib/lb-target-group";
 import { LbTargetGroupAttachment as AwsTargetGroupAttachment } from "@cdktf/provider-aws/lib/lb-target-group-attachment";
 import { Route53Record as AwsRoute53Record } from "@cdktf/provider-aws/lib/route53-record";
+import type { TerraformProvider } from "cdktf";
 import { Construct } from "constructs";
 import { ROUTER_HEALTH_PATH } from "../../../contracts/router";
 import { ValidationError } from "../../../errors";
 import { validateCidrs } from "../../../network/cidr-checks";
 import { EACH_AGENT, ROUTERS } from "../../../private/added-members";
+import { followProvider } from "../../../private/aws-provider";
 import { requireAwsProvider } from "../../../private/aws-provider-version";
 import { validateIdentifier } from "../../../private/identifier";
+import { validateKind } from "../../../private/property-kinds";
 import { tags } from "../../../private/tags";
 import { warnOfUnknownProperties } from "../../../private/unknown-properties";
 import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck, validateText } from "./balancer-parts";
@@ -19,7 +22,7 @@ import { ROUTER_PORTS, SSH_PORT } from "../../../contracts/ports";
 
 /** Properties for `LoadBalancer`. */
 export interface LoadBalancerProps {
-  /** The cluster whose agents get the requests. Its network needs public subnets in at least 2 zones. */
+  /** The cluster whose agents get the requests. Its network needs at least 2 zones, with public subnets unless `internal` is set. */
   readonly cluster: MesosCluster;
   /**
    * Port at which every agent serves HTTP. It must not be one that the machines use among themselves.
@@ -42,7 +45,7 @@ export interface LoadBalancerProps {
    */
   readonly domainName?: string;
   /**
-   * Id of the public Route 53 zone that gets a record for `domainName`.
+   * Id of the Route 53 zone that gets a record for `domainName`. With `internal`, it may be a private zone.
    *
    * @default - no record; point `domainName` to `dnsName` yourself
    */
@@ -61,6 +64,21 @@ export interface LoadBalancerProps {
    * @see https://docs.aws.amazon.com/elasticloadbalancing/latest/application/enable-access-logging.html
    */
   readonly accessLogBucket?: string;
+  /**
+   * Whether the load balancer has only private addresses, for clients in the VPC and in networks that are connected to it. Put their
+   * private ranges into `cidrs`. It uses the private subnets if the network has any.
+   *
+   * A change replaces the load balancer, which takes some minutes and changes `dnsName`.
+   *
+   * @default false
+   */
+  readonly internal?: boolean;
+  /**
+   * The `AwsProvider` of the load balancer. It must be for the cluster's region and account.
+   *
+   * @default - that of the cluster; in another stack, the one with the same alias, or else that stack's default provider
+   */
+  readonly provider?: TerraformProvider;
 }
 
 /**
@@ -94,7 +112,8 @@ export class LoadBalancer extends Construct {
     warnOfUnknownProperties(this, "LoadBalancerProps", props);
     validateLoadBalancer(this, props);
     requireAwsProvider(this);
-    const { cluster, port, accessLogBucket } = props;
+    followProvider(this, props.cluster, props.provider);
+    const { cluster, port, accessLogBucket, internal = false } = props;
     this.owner = cluster.clusterName;
     cluster._launcher.servedPorts.add(port);
     if (leadsToRouters(props)) {
@@ -107,6 +126,8 @@ export class LoadBalancer extends Construct {
     parts.allowToAgents("", port);
     const balancer = parts.createBalancer({
       loadBalancerType: "application",
+      internal,
+      subnets: subnetsOf(props),
       dropInvalidHeaderFields: true,
       accessLogs: accessLogBucket === undefined ? undefined : { bucket: accessLogBucket, enabled: true },
     });
@@ -116,7 +137,7 @@ export class LoadBalancer extends Construct {
     this.dnsName = balancer.dnsName;
     const scheme = props.certificateArn === undefined ? "http" : "https";
     this.url = `${scheme}://${props.domainName ?? this.dnsName}`;
-    cluster._launcher.output.addUrl(this, this.url);
+    cluster._launcher.output.addUrl(this, this.url, internal);
   }
 
   private allowFromNetworks(parts: BalancerParts): void {
@@ -189,6 +210,21 @@ function leadsToRouters({ cluster, port }: LoadBalancerProps): boolean {
   return cluster[ROUTERS].options !== undefined && port === ROUTER_HTTP;
 }
 
+function subnetsOf({ cluster: { network }, internal }: LoadBalancerProps): string[] {
+  return internal && network.privateSubnetIds.length > 0 ? network.privateSubnetIds : network.publicSubnetIds;
+}
+
+function validateSubnets(scope: Construct, props: LoadBalancerProps): void {
+  validateKind(scope, "internal", props.internal, { kind: "flag" });
+  const zones = subnetsOf(props).length;
+  if (zones >= 2) return;
+  const fix = zones === 0 ? "give its network 'publicSubnetIds', or set 'internal'" : "give its network another zone";
+  throw new ValidationError(
+    scope,
+    `'cluster' must be in a network with ${props.internal ? "" : "public "}subnets in two zones or more, got ${zones}; ${fix}`,
+  );
+}
+
 const CERTIFICATE_ARN = /^arn:aws[a-z-]*:acm:[a-z0-9-]+:\d{12}:certificate\/[A-Za-z0-9-]+$/;
 
 /**
@@ -198,13 +234,7 @@ const CERTIFICATE_ARN = /^arn:aws[a-z-]*:acm:[a-z0-9-]+:\d{12}:certificate\/[A-Z
  */
 function validateLoadBalancer(scope: Construct, props: LoadBalancerProps): void {
   const { cluster, domainName, hostedZoneId, certificateArn, healthCheckPath, accessLogBucket } = props;
-  const zones = cluster.network.publicSubnetIds.length;
-  if (zones < 2) {
-    throw new ValidationError(
-      scope,
-      `'cluster' must be in a network with public subnets in two zones or more, got ${zones}; give its network another zone`,
-    );
-  }
+  validateSubnets(scope, props);
   validateOpenPort(scope, props.port, SSH_PORT, props.cluster._launcher.mastersRunTasks);
   if (cluster[ROUTERS].options !== undefined && props.port === ROUTER_HTTPS) {
     throw new ValidationError(

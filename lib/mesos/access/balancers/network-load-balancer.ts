@@ -3,11 +3,12 @@ import { LbListener as AwsListener } from "@cdktf/provider-aws/lib/lb-listener";
 import { LbTargetGroup as AwsTargetGroup } from "@cdktf/provider-aws/lib/lb-target-group";
 import { LbTargetGroupAttachment as AwsTargetGroupAttachment } from "@cdktf/provider-aws/lib/lb-target-group-attachment";
 import { Route53Record as AwsRoute53Record } from "@cdktf/provider-aws/lib/route53-record";
-import { TerraformIterator, Token } from "cdktf";
+import { TerraformIterator, Token, type TerraformProvider } from "cdktf";
 import { Construct } from "constructs";
 import { ROUTER_HEALTH_PATH } from "../../../contracts/router";
 import { ValidationError } from "../../../errors";
 import { EACH_AGENT, ROUTERS } from "../../../private/added-members";
+import { followProvider } from "../../../private/aws-provider";
 import { requireAwsProvider } from "../../../private/aws-provider-version";
 import { validateIdentifier } from "../../../private/identifier";
 import { validateKinds } from "../../../private/property-kinds";
@@ -33,6 +34,12 @@ export interface NetworkLoadBalancerProps {
    * @default - no records
    */
   readonly hostedZoneId?: string;
+  /**
+   * The `AwsProvider` of the load balancer. It must be for the cluster's region and account.
+   *
+   * @default - that of the cluster; in another stack, the one with the same alias, or else that stack's default provider
+   */
+  readonly provider?: TerraformProvider;
 }
 
 /**
@@ -89,6 +96,7 @@ export class NetworkLoadBalancer extends Construct {
     const cidrs = validateCluster(this, cluster);
     validateNames(this, props);
     requireAwsProvider(this);
+    followProvider(this, props.cluster, props.provider);
     cluster[ROUTERS].putBehind(this, {});
     this.#parts = new BalancerParts(this, cluster, {
       name: "network-balancer",

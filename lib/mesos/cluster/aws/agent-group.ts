@@ -7,6 +7,7 @@ import type { MesosHost } from "../../ssh/mesos-host";
 import { validateGroupName } from "../../workloads/placement/groups";
 import { taskResourcesOf, validateAgentResources, validateInstanceType } from "../common/agent-size";
 import { takenGroupNames } from "./group-scope";
+import { validateRootDisk } from "./node-group";
 
 /** The agents that `MesosCluster.addAgentGroup` has added. */
 export interface AgentGroup {
@@ -49,6 +50,12 @@ export interface AgentGroupProps {
    * @default - those of the cluster's other agents
    */
   readonly subnetIds?: string[];
+  /**
+   * Size of each agent's root disk in GiB, from 20 to 2048. A change applies to new machines only.
+   *
+   * @default - `rootDiskGiB` of the cluster
+   */
+  readonly rootDiskGiB?: number;
 }
 
 /** Properties for `MesosCluster.addScalingGroup`. */
@@ -81,6 +88,12 @@ export interface ScalingGroupProps {
    * @default - those of the cluster's other agents
    */
   readonly subnetIds?: string[];
+  /**
+   * Size of each agent's root disk in GiB, from 20 to 2048. A change applies to new machines only.
+   *
+   * @default - `rootDiskGiB` of the cluster
+   */
+  readonly rootDiskGiB?: number;
 }
 
 /** A group of agents, with defaults applied. */
@@ -90,6 +103,7 @@ export interface AgentGroupPlan {
   readonly resources: MachineSize;
   readonly spot: boolean;
   readonly subnetIds?: string[];
+  readonly rootDiskGiB?: number;
 }
 
 /**
@@ -99,10 +113,11 @@ export interface AgentGroupPlan {
  */
 export function planAgentGroup(scope: Construct, name: string, props: AgentGroupProps): AgentGroupPlan {
   validateGroupName(scope, "groupName", name);
-  const { agentType, agentCount = 1, agentResources, spot = false, subnetIds } = props;
+  const { agentType, agentCount = 1, agentResources, spot = false, subnetIds, rootDiskGiB } = props;
   validateInstanceType(scope, "agentType", agentType);
   validateWholeNumber(scope, "agentCount", agentCount, [1, 1000]);
   validateAgentResources(scope, agentResources);
+  validateRootDisk(scope, "rootDiskGiB", rootDiskGiB);
   if (subnetIds?.length === 0) {
     throw new ValidationError(
       scope,
@@ -111,7 +126,7 @@ export function planAgentGroup(scope: Construct, name: string, props: AgentGroup
   }
   for (const id of subnetIds ?? []) validateIdentifier(scope, "subnetIds", id);
   const resources = agentResources ?? taskResourcesOf(scope, agentType);
-  return { agentType, count: agentCount, resources, spot, subnetIds };
+  return { agentType, count: agentCount, resources, spot, subnetIds, rootDiskGiB };
 }
 
 /**

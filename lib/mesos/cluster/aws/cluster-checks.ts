@@ -12,6 +12,7 @@ import { validateKnownNumber, validateWholeNumber } from "../../../private/whole
 import { validatePlainText } from "../../workloads/task-properties/text-checks";
 import { validateAgentResources, validateInstanceType } from "../common/agent-size";
 import type { MesosClusterProps } from "./cluster-props";
+import { validateRootDisk } from "./node-group";
 
 /** Defaults of properties. */
 export const DEFAULTS = {
@@ -41,6 +42,8 @@ const KINDS = {
     agentType: "text",
     startTimeoutSec: "number",
     taskLogDays: "number",
+    rootDiskGiB: "number",
+    masterRootDiskGiB: "number",
     allowSameName: "flag",
   },
 } as const;
@@ -64,6 +67,8 @@ export function validateProps(scope: Construct, props: MesosClusterProps): void 
   validateKinds(scope, props, KINDS);
   validateOwnerName(scope, "clusterName", props.clusterName);
   validateGroupNames(scope, props.clusterName);
+  validateRootDisk(scope, "rootDiskGiB", props.rootDiskGiB);
+  validateRootDisk(scope, "masterRootDiskGiB", props.masterRootDiskGiB);
   validateCidrs(scope, "adminCidrs", props.adminCidrs);
   if (props.bastionSecurityGroupId !== undefined) {
     validateIdentifier(scope, "bastionSecurityGroupId", props.bastionSecurityGroupId);

@@ -1,3 +1,4 @@
+import type { TerraformProvider } from "cdktf";
 import type { MachineSize } from "../../../machine/instance-type";
 import type { MachineImage } from "../../../machine/machine-image";
 import type { INetwork } from "../../../network/i-network";
@@ -133,6 +134,27 @@ export interface MesosClusterOptions extends LauncherOptions, NodeOptions {
    * @default - false from `DefaultsVersion.V6` on, and true before
    */
   readonly allowSameName?: boolean;
+  /**
+   * Size of each agent's root disk in GiB, from 20 to 2048. It holds images, logs and folder volumes. A change applies to new machines only;
+   * `cdktf-mesos renew` replaces those whose disk is smaller.
+   *
+   * @default 50
+   */
+  readonly rootDiskGiB?: number;
+  /**
+   * Size of each master's root disk in GiB, from 20 to 2048. A change applies to new machines only;
+   * `cdktf-mesos renew` replaces those whose disk is smaller.
+   *
+   * @default - 20, or that of an agent with `mastersRunTasks`
+   */
+  readonly masterRootDiskGiB?: number;
+  /**
+   * The `AwsProvider` of the cluster, and of its volumes, load balancers, tasks and jobs. A plan stops if a live cluster is in another
+   * region or account.
+   *
+   * @default - that of `network`, or else the stack's default provider
+   */
+  readonly provider?: TerraformProvider;
 }
 
 /** Properties for `MesosCluster` that include a network. */

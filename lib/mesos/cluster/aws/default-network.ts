@@ -1,5 +1,6 @@
 import type { Construct } from "constructs";
 import { Network } from "../../../network/network";
+import { followProvider } from "../../../private/aws-provider";
 import { validateOwnerName } from "../../../private/owner-name";
 import { validateKind } from "../../../private/property-kinds";
 import { defaultNetworkId } from "../live-cluster-rules/kept-default-network";
@@ -13,5 +14,6 @@ export function withNetwork(cluster: Construct, options: MesosClusterOptions): M
   validateKind(cluster, "clusterName", networkName, { kind: "text", isRequired: true });
   validateOwnerName(cluster, "clusterName", networkName);
   const network = new Network(cluster.node.scope as Construct, defaultNetworkId(cluster), { networkName });
+  followProvider(network, cluster);
   return { ...options, network };
 }

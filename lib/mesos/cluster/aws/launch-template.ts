@@ -61,10 +61,10 @@ function templateUserData(scope: Construct, config: ScalingGroupConfig): string 
   return userDataBase64(scope, config.userData(), deterministicGzip);
 }
 
-function rootVolume({ volumeGiB, volumeKeyArn }: ScalingGroupConfig): LaunchTemplateBlockDeviceMappingsEbs {
+function rootVolume({ rootDiskGiB, volumeGiB, volumeKeyArn }: ScalingGroupConfig): LaunchTemplateBlockDeviceMappingsEbs {
   return {
     volumeType: "gp3",
-    volumeSize: volumeGiB,
+    volumeSize: rootDiskGiB ?? volumeGiB,
     encrypted: "true",
     kmsKeyId: volumeKeyArn,
     deleteOnTermination: "true",
@@ -87,12 +87,14 @@ export function outdatedInGroup(scope: Construct, config: ScalingGroupConfig): s
   return `[for id in setsubtract(${all}, ${newest}) : "${groupName} \${id}"]`;
 }
 
-/** Hash of the type, image and user-data, which `outdatedMachines` compares for other machines. Later tasks may still change it. */
+/** Hash of the type, image, user-data and disk, which `outdatedMachines` compares for other machines. Later tasks may still change it. */
 function declaration(scope: Construct, config: ScalingGroupConfig): string {
-  const { instanceType, spot, imageId } = config;
+  const { instanceType, spot, imageId, volumeGiB, rootDiskGiB = volumeGiB } = config;
+  // The hashes of live machines lack the default size.
+  const disk = rootDiskGiB === volumeGiB ? [] : [rootDiskGiB];
   const image = Token.isUnresolved(imageId) ? "looked up" : imageId;
   const produce = () => {
-    const parts = [instanceType, spot, image, templateUserData(scope, config)];
+    const parts = [instanceType, spot, image, templateUserData(scope, config), ...disk];
     return sha256(JSON.stringify(parts)).slice(0, 12);
   };
   return Lazy.stringValue({ produce });

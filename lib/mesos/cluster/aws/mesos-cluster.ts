@@ -4,11 +4,13 @@ import type { MachineSize } from "../../../machine/instance-type";
 import { validateCidrs } from "../../../network/cidr-checks";
 import type { INetwork } from "../../../network/i-network";
 import { addProperties, ALLOW_OUTBOUND, EACH_AGENT, NODES, ROUTERS } from "../../../private/added-members";
+import { followProvider } from "../../../private/aws-provider";
 import { refuseErroredState } from "../../../private/errored-state";
 import { validateIdentifier } from "../../../private/identifier";
 import { givenDependencies, ownDependencies } from "../../../private/own-dependencies";
 import { TerraformData } from "../../../private/terraform-data";
 import { warnOfUnknownProperties } from "../../../private/unknown-properties";
+import { keepClusterAccount } from "../live-cluster-rules/kept-account";
 import {
   type AgentGroup,
   type AgentGroupProps,
@@ -163,6 +165,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     super(scope, id);
     warnOfUnknownProperties(this, "MesosClusterProps", props);
     refuseErroredState(this);
+    followProvider(this, props?.network, props?.provider);
     const options = withNetwork(this, props);
     const plan = planCluster(this, options);
     const { ssh, agentType, agentCount: count, agentResources: resources } = plan;
@@ -198,6 +201,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     this._launcher = this.#createLauncher(options, plan);
     keepDefaultNetwork(this, record, props.network);
     keepClusterRegion(this, options.network);
+    keepClusterAccount(this, record);
     waitFor(privateKey, [this, options.network], this.#volumes.report);
   }
 

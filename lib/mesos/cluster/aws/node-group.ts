@@ -1,5 +1,7 @@
 import type { ITerraformDependable } from "cdktf";
+import type { Construct } from "constructs";
 import type { INetwork } from "../../../network/i-network";
+import { validateWholeNumber } from "../../../private/whole-number";
 
 /** Settings that all machines of a role share. */
 export interface NodeGroupProps {
@@ -12,6 +14,8 @@ export interface NodeGroupProps {
   readonly instanceType: string;
   readonly keyName: string;
   readonly volumeGiB: number;
+  /** Size of the root disk if the program sets one, instead of `volumeGiB`. */
+  readonly rootDiskGiB?: number;
   readonly volumeKeyArn?: string;
   readonly dependsOn: ITerraformDependable[];
   /**
@@ -30,4 +34,13 @@ export function agentSubnets({
   publicAddresses,
 }: Pick<NodeGroupProps, "network" | "publicAddresses">): string[] {
   return publicAddresses ? network.publicSubnetIds : network.privateSubnetIds;
+}
+
+/**
+ * Checks the size of a root disk. Not every image can boot from one above 2 TiB.
+ *
+ * @throws ValidationError naming the property, the range and the value
+ */
+export function validateRootDisk(scope: Construct, property: string, sizeGiB: number | undefined): void {
+  if (sizeGiB !== undefined) validateWholeNumber(scope, property, sizeGiB, [20, 2048]);
 }

@@ -33,21 +33,21 @@ export interface NodesProps {
 }
 
 /** Properties in which the kinds of agents differ. */
-export type AgentKindProps = Pick<AgentsProps, "instanceType" | "count" | "group" | "spot" | "subnetIds"> & {
+export type AgentKindProps = Pick<AgentsProps, "instanceType" | "count" | "group" | "spot" | "subnetIds" | "rootDiskGiB"> & {
   readonly resources: MachineSize;
 };
 
 /** Properties of a group that AWS scales, in which it differs from other agents. */
 export type ScalingKindProps = Pick<
   ScalingGroupConfig,
-  "instanceType" | "minCount" | "maxCount" | "spot" | "passwords" | "files" | "reach"
+  "instanceType" | "minCount" | "maxCount" | "spot" | "passwords" | "files" | "reach" | "rootDiskGiB"
 > & {
   readonly subnetIds?: string[];
   /** Resources that its agents offer, in the format of Mesos. Later tasks may still change them. */
   readonly offer: () => string;
 };
 
-/** Sizes of the root volumes, in GiB. A master that runs tasks has that of an agent, as images take most of it. */
+/** Default sizes of the root volumes, in GiB. A master that runs tasks has that of an agent, as images take most of it. */
 const [MASTER_VOLUME_GIB, AGENT_VOLUME_GIB] = [20, 50];
 
 /** The masters and agents of a cluster on AWS. Each kind is a construct of its own in the cluster. */
@@ -110,6 +110,7 @@ export class Nodes {
     const { hosts, members, machines } = new Agents(groupScope(this.cluster, id), id, {
       ...this.agentProps,
       ...kind,
+      rootDiskGiB: kind.rootDiskGiB ?? this.props.options.rootDiskGiB,
       typeRefusal: (address) => agentTypeRefusal({ path, type, address, group }),
       userData: nodeUserData("agent", settings, this.props.plan.artifacts),
     });
@@ -147,6 +148,7 @@ export class Nodes {
     const { outdated, roleArn } = new ScalingGroup(groupScope(this.cluster, id), id, {
       ...this.agentProps,
       ...kind,
+      rootDiskGiB: kind.rootDiskGiB ?? this.props.options.rootDiskGiB,
       groupName,
       part,
       secretName,
@@ -206,6 +208,7 @@ export class Nodes {
         runTasks,
       ),
       volumeGiB: runTasks ? AGENT_VOLUME_GIB : MASTER_VOLUME_GIB,
+      rootDiskGiB: options.masterRootDiskGiB ?? (runTasks ? options.rootDiskGiB : undefined),
       subnetCidrs,
       places,
       userData: (index) => nodeUserData(roles, { ...settings, MASTER_ID: String(index + 1) }, artifacts),

@@ -7,6 +7,7 @@ import { Fn, type ITerraformDependable, TerraformLocal, type TerraformResourceLi
 import { Construct } from "constructs";
 import { sha256 } from "../../../private/hash";
 import { tags } from "../../../private/tags";
+import { tagScaledMachines } from "./default-tags";
 import { archiveParts, fetcherArchive, SECRET_CHARACTERS } from "./group-files";
 import { NodeInstanceProfile } from "./instance-profile";
 import { createTemplate, outdatedInGroup } from "./launch-template";
@@ -50,6 +51,7 @@ export class ScalingGroup extends Construct {
     this.letMastersLook();
     const template = createTemplate(this, config, profile.instanceProfileName);
     this.createGroup(template, [value, rights, ...config.reach]);
+    tagScaledMachines(this);
     this.outdated = outdatedInGroup(this, config);
   }
 

@@ -1,5 +1,6 @@
 import { Annotations, Token } from "cdktf";
 import type { Construct } from "constructs";
+import { profileOption } from "../../../private/aws-provider";
 
 /** Operations with the key of an encrypted volume that AWS needs. */
 const OPERATIONS =
@@ -17,12 +18,13 @@ export function explainKeyGrant(scope: Construct, keyArn: string): void {
   const key = Token.isUnresolved(keyArn) ? "KEY_ARN" : keyArn;
   const [, partition = "aws", , region = "REGION"] = key.split(":");
   const role = "role/aws-service-role/autoscaling.amazonaws.com/AWSServiceRoleForAutoScaling";
+  const profile = profileOption(scope);
   Annotations.of(scope).addInfo(
     "AWS starts these machines with a role of its own, which must be allowed to use the key in 'volumeKeyArn'. " +
       "Otherwise they end at once with Client.InternalError. Unless the key's policy allows it, run this once:\n\n" +
-      `  aws kms create-grant --region ${region} --key-id ${key} --operations ${OPERATIONS} \\\n` +
-      `    --grantee-principal "arn:${partition}:iam::$(aws sts get-caller-identity --query Account --output text):${role}"\n\n` +
+      `  aws kms create-grant --region ${region}${profile} --key-id ${key} --operations ${OPERATIONS} \\\n` +
+      `    --grantee-principal "arn:${partition}:iam::$(aws sts get-caller-identity${profile} --query Account --output text):${role}"\n\n` +
       "If your account has never had a scaling group, create that role first:\n\n" +
-      "  aws iam create-service-linked-role --aws-service-name autoscaling.amazonaws.com\n",
+      `  aws iam create-service-linked-role${profile} --aws-service-name autoscaling.amazonaws.com\n`,
   );
 }

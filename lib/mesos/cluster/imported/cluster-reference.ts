@@ -33,7 +33,7 @@ export function referToCluster(
     );
   }
   own.addDependency(home);
-  return referenceTo(Launcher.of(cluster).shared, options);
+  return { ...referenceTo(Launcher.of(cluster).shared, options), original: cluster };
 }
 
 /** Combines a cluster's own values with the options of a stack that uses it. */

@@ -1,6 +1,7 @@
-import { Annotations, Token } from "cdktf";
+import { Annotations, Token, type TerraformProvider } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
+import { followProvider } from "../../../private/aws-provider";
 import { refuseErroredState } from "../../../private/errored-state";
 import { validateIdentifier } from "../../../private/identifier";
 import { validateOwnerName } from "../../../private/owner-name";
@@ -75,6 +76,12 @@ export interface MesosClusterAttributes extends LauncherOptions {
    * @default - unknown: if tasks have images in Amazon ECR, grant the right yourself
    */
   readonly agentRoleArns?: string[];
+  /**
+   * The `AwsProvider` for the roles, rights and image repositories of this stack's tasks. It must be for the cluster's region and account.
+   *
+   * @default - the stack's default provider
+   */
+  readonly provider?: TerraformProvider;
 }
 
 /** A cluster of this library in another stack or project. */
@@ -84,6 +91,8 @@ export interface ClusterReference {
   readonly launcher?: Pick<LauncherProps, "agents" | "agentRoleArns" | "mirror" | "borrowed">;
   /** A check for which all resources wait. */
   readonly check?: TerraformData;
+  /** The cluster itself, if it is in this program. */
+  readonly original?: IMesosCluster;
 }
 
 /** A cluster whose machines are made elsewhere: the result of `MesosCluster.fromAttributes`, `fromCluster` and `fromProject`. */
@@ -101,10 +110,11 @@ export class ImportedCluster extends Construct implements IMesosCluster {
     source: MesosClusterAttributes | ((cluster: Construct) => ClusterReference),
   ) {
     super(scope, id);
-    const { attributes, launcher, check }: ClusterReference =
+    const { attributes, launcher, check, original }: ClusterReference =
       typeof source === "function" ? source(this) : { attributes: source };
     warnOfUnknownProperties(this, "MesosClusterAttributes", attributes);
     refuseErroredState(this);
+    followProvider(this, original, attributes.provider);
     validateAttributes(this, attributes);
     const { agentCount, agentResources, masterType, masterRoleArn, agentRoleArns = [] } = attributes;
     this.clusterName = attributes.clusterName;

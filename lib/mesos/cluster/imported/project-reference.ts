@@ -40,6 +40,7 @@ export function referToProject(
   const { attributes, launcher } = referenceTo(values.cluster, options);
   const borrowed = {
     ...Object.fromEntries(["agents", "node_addresses", "urls"].map((name) => [name, values.list(name)])),
+    ...("internal_urls" in output && { internal_urls: values.list("internal_urls") }),
     home: { ...home, output: outputName, own_ssh: options.ssh !== undefined },
   };
   return {

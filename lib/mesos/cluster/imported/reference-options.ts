@@ -1,3 +1,4 @@
+import type { TerraformProvider } from "cdktf";
 import type { SshAccess } from "../../ssh/ssh-access";
 import type { LauncherOptions } from "../../workloads/deployment/launcher";
 
@@ -13,6 +14,12 @@ export interface ClusterReferenceOptions extends LauncherOptions {
    * @default - that of the cluster
    */
   readonly ssh?: SshAccess;
+  /**
+   * The `AwsProvider` for the roles, rights and image repositories of this stack's tasks. It must be for the cluster's region and account.
+   *
+   * @default - with `fromCluster`, the one with the same alias as the cluster's; or else the stack's default provider
+   */
+  readonly provider?: TerraformProvider;
 }
 
 /** Options for `MesosCluster.fromProject`. */

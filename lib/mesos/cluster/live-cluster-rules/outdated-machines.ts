@@ -2,7 +2,7 @@ import { Lazy, Token } from "cdktf";
 import type { Machine } from "../../../machine/machine";
 
 /**
- * Terraform expression for the names of machines whose image, type, subnet or user-data differ from their declaration: a deploy
+ * Terraform expression for the names of machines whose image, type, subnet, disk or user-data differ from their declaration: a deploy
  * leaves these as they are. The user-data also shows whether it is that of a spot instance.
  *
  * @param machines machines of a cluster, to which groups of agents may still be added
@@ -20,7 +20,7 @@ export function outdatedMachines(machines: readonly Machine[], others: readonly 
 
 /** The name of a machine, and texts with its present and its declared properties. */
 function comparison({ name, address, declared }: Machine): string {
-  const { imageId, instanceType, userDataEndings, attachment } = declared;
+  const { imageId, instanceType, userDataEndings, attachment, rootDiskGiB } = declared;
   const endings = `[for ending in ${JSON.stringify(userDataEndings)} : endswith(${address}.user_data_base64, ending)]`;
   const pairs = [
     [`${address}.instance_type`, instanceType],
@@ -28,6 +28,8 @@ function comparison({ name, address, declared }: Machine): string {
     [`nonsensitive(sensitive(anytrue(${endings})))`, "true"],
     // An image that is looked up has a new version every few weeks, which is no reason to replace machines.
     ...(Token.isUnresolved(imageId) ? [] : [[`${address}.ami`, imageId]]),
+    // a disk may have been enlarged by hand
+    ...(rootDiskGiB === undefined ? [] : [[`${address}.root_block_device[0].volume_size >= ${rootDiskGiB}`, "true"]]),
     // a master stays where its network interface is
     ...(attachment.subnetId === undefined ? [] : [[`${address}.subnet_id`, attachment.subnetId]]),
   ];

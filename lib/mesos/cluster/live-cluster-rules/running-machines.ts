@@ -1,6 +1,7 @@
 import { Lazy, type Precondition, TerraformLocal } from "cdktf";
 import type { Construct } from "constructs";
 import type { Machine } from "../../../machine/machine";
+import { profileOption } from "../../../private/aws-provider";
 
 /**
  * Condition that fails a plan if machines of the cluster are stopped, before anything is changed.
@@ -26,6 +27,6 @@ export function runningMachines(scope: Construct, machines: readonly Machine[]):
     errorMessage:
       `\${length(${stopped})} of ${count} machines are stopped. Start them, and deploy again:\n` +
       // Terraform wraps lines that are not indented.
-      `  aws ec2 start-instances --region ${region} --instance-ids \${join(" ", ${stopped})}`,
+      `  aws ec2 start-instances --region ${region}${profileOption(scope)} --instance-ids \${join(" ", ${stopped})}`,
   };
 }

@@ -35,6 +35,7 @@ export interface ClusterOutputProps {
  */
 export class ClusterOutput extends Construct {
   private readonly urls: string[] = [];
+  private internalUrls?: string[];
 
   constructor(scope: Construct, id: string, props: ClusterOutputProps) {
     super(scope, id);
@@ -52,6 +53,7 @@ export class ClusterOutput extends Construct {
       outdated,
       reboot_hours: props.rebootHours,
       urls: this.urls,
+      internal_urls: this.internalUrls,
       shared: props.shared && sharedOutput(props.shared),
       ...props.borrowed,
     });
@@ -63,8 +65,10 @@ export class ClusterOutput extends Construct {
   }
 
   /** Adds the URL of a load balancer, unless that is in another stack: the two stacks would then depend on each other. */
-  public addUrl(balancer: Construct, url: string): void {
-    if (TerraformStack.of(balancer) === TerraformStack.of(this)) this.urls.push(url);
+  public addUrl(balancer: Construct, url: string, isInternal = false): void {
+    if (TerraformStack.of(balancer) !== TerraformStack.of(this)) return;
+    this.urls.push(url);
+    if (isInternal) (this.internalUrls ??= []).push(url);
   }
 }
 

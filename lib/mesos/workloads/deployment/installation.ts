@@ -8,6 +8,7 @@ import {
 } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
+import { followProvider } from "../../../private/aws-provider";
 import type { Launcher } from "./launcher";
 import { sshConnection, UPLOADS } from "../../ssh/connection";
 import { checkHostKeys } from "../../ssh/host-keys";
@@ -50,12 +51,15 @@ export function needsOf(scope: Construct, launcher: Launcher, spec: CompleteTask
 /** The masters' right to read the task's secrets in AWS. If their role is not known, you must grant it yourself. */
 function secretRights(
   scope: Construct,
-  { masterRoleArn: roleArn }: Launcher,
+  launcher: Launcher,
   spec: CompleteTask,
 ): ITerraformDependable[] {
+  const { masterRoleArn: roleArn } = launcher;
   const secrets = Object.values(spec.secrets).flatMap(({ _stored }) => _stored ?? []);
   if (roleArn === undefined || secrets.length === 0) return [];
-  return [new SecretRights(scope, "SecretRights", { roleArn, secrets }).policy];
+  const rights = new SecretRights(scope, "SecretRights", { roleArn, secrets });
+  followProvider(rights, launcher);
+  return [rights.policy];
 }
 
 /** The texts that a launcher needs to install a service or a job, by the extension of their file. */

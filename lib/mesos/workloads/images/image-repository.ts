@@ -1,7 +1,7 @@
 import { EcrRepository as AwsRepository } from "@cdktf/provider-aws/lib/ecr-repository";
-import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
-import { TerraformStack } from "cdktf";
+import type { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { Construct } from "constructs";
+import { awsProviderOf } from "../../../private/aws-provider";
 import { tags } from "../../../private/tags";
 
 /** Properties for `ImageRepository`. */
@@ -27,19 +27,28 @@ export class ImageRepository extends Construct {
       forceDelete: true,
       tags: tags(clusterName, imageName),
     });
-    const profile = profileOf(TerraformStack.of(this));
     this.url = repository.repositoryUrl;
     this.environment = {
       ECR_ACCOUNT: repository.registryId,
       ECR_REGION: repository.region,
       ECR_REPOSITORY: repository.name,
-      ...(profile !== undefined && { ECR_PROFILE: profile }),
+      ...loginOf(awsProviderOf(this)),
     };
   }
 }
 
-/** The profile of the stack's default AWS provider. */
-function profileOf(stack: TerraformStack): string | undefined {
-  const providers = stack.allProviders().filter((provider) => provider instanceof AwsProvider);
-  return providers.find(({ alias }) => alias === undefined)?.profile;
+/** The profile and the roles of a provider, as `ecr.sh` reads them. Its keys stay out, because they are secret. */
+function loginOf(provider: AwsProvider | undefined): Record<string, string> {
+  const roles = Array.isArray(provider?.assumeRole) ? provider.assumeRole : [];
+  const variables = [
+    ["ECR_PROFILE", provider?.profile],
+    ["ECR_ROLES", roles.length === 0 ? undefined : String(roles.length)],
+    ...roles.flatMap((role, index) => [
+      [`ECR_ROLE_${index}`, role.roleArn],
+      [`ECR_SESSION_${index}`, role.sessionName],
+      [`ECR_EXTERNAL_ID_${index}`, role.externalId],
+      [`ECR_SOURCE_IDENTITY_${index}`, role.sourceIdentity],
+    ]),
+  ];
+  return Object.fromEntries(variables.filter(([, value]) => value !== undefined));
 }

@@ -8,6 +8,7 @@ import { type ITerraformDependable, type Postcondition, TerraformLocal } from "c
 import { Construct } from "constructs";
 import { CLUSTER_TAG, VOLUME_TAG } from "../../../contracts/aws-tags";
 import type { Machine } from "../../../machine/machine";
+import { profileOption } from "../../../private/aws-provider";
 import { tags } from "../../../private/tags";
 import type { VolumeOptions } from "./volume";
 
@@ -59,7 +60,7 @@ export class Disk extends Construct {
   public get kept(): string {
     const { clusterName, volumeName, deleteOnRemoval } = this.props;
     if (deleteOnRemoval === true) return "";
-    const region = `--region ${this.snapshots.region}`;
+    const region = `--region ${this.snapshots.region}${profileOption(this)}`;
     const filters = `Name=tag:${CLUSTER_TAG},Values=${clusterName} Name=tag:${VOLUME_TAG},Values=${volumeName}`;
     return (
       `The data of the volume ${volumeName} is kept as a snapshot. To delete all its snapshots, also its backups, run:\n` +

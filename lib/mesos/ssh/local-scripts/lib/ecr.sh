@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # Works with a repository in Amazon ECR through the AWS CLI. Sourced after builder.sh; holds functions and constants only.
 #
-# ECR_ACCOUNT, ECR_REGION and ECR_REPOSITORY name the repository. ECR_PROFILE is the profile of the stack's AWS provider, if it has one.
+# ECR_ACCOUNT, ECR_REGION and ECR_REPOSITORY name the repository. ECR_PROFILE is the profile of the cluster's AWS provider, if it has one.
+# ECR_ROLES is the number of roles that the provider assumes, one after the other.
 
 : "${ECR_ACCOUNT:?}" "${ECR_REGION:?}" "${ECR_REPOSITORY:?}"
 
@@ -10,13 +11,32 @@ readonly ECR_NEWEST_KEPT=4
 # The most that one request can delete.
 readonly ECR_BATCH=100
 
-# Runs a command of `aws ecr`. The demo shop gives its keys to Terraform as variables.
+ecr_cli() {
+  AWS_PAGER='' aws "$@" --region "$ECR_REGION" --output text ${ECR_PROFILE:+--profile "$ECR_PROFILE"} </dev/null
+}
+
+# Continues with the credentials of one of the provider's roles.
+ecr_assume() { # INDEX
+  local role=ECR_ROLE_$1 session=ECR_SESSION_$1 external=ECR_EXTERNAL_ID_$1 identity=ECR_SOURCE_IDENTITY_$1 keys
+  if [[ -z ${!role:-} ]]; then return 0; fi
+  keys=$(ecr_cli sts assume-role "--role-arn=${!role}" "--role-session-name=${!session:-cdktf-mesos}" \
+    ${!external:+"--external-id=${!external}"} ${!identity:+"--source-identity=${!identity}"} \
+    --query 'Credentials.[AccessKeyId,SecretAccessKey,SessionToken]') || return
+  # A here-string would be a temporary file.
+  read -r AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN < <(printf '%s\n' "$keys")
+  export AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN
+  unset ECR_PROFILE AWS_SECURITY_TOKEN
+}
+
+# Runs a command of `aws ecr`, in a subshell so that no builder gets credentials. The demo shop gives its keys to Terraform as variables.
 ecr_aws() (
   if [[ -n ${TF_VAR_access_key:-} && -n ${TF_VAR_secret_key:-} ]]; then
     export AWS_ACCESS_KEY_ID=$TF_VAR_access_key AWS_SECRET_ACCESS_KEY=$TF_VAR_secret_key
     if [[ -n ${TF_VAR_session_token:-} ]]; then export AWS_SESSION_TOKEN=$TF_VAR_session_token; else unset AWS_SESSION_TOKEN; fi
   fi
-  AWS_PAGER='' aws ecr "$@" --region "$ECR_REGION" --output text ${ECR_PROFILE:+--profile "$ECR_PROFILE"} </dev/null
+  # Credentials that cannot assume a role may still have the right to the repository. Each request names its account.
+  for ((index = 0; index < ${ECR_ROLES:-0}; index++)); do ecr_assume "$index" || break; done
+  ecr_cli ecr "$@"
 )
 
 ecr_ask() { # COMMAND ARGUMENT…
