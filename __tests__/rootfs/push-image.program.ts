@@ -35,6 +35,7 @@ describe("push-image", () => {
       "aws",
       `echo "\${AWS_ACCESS_KEY_ID-}" >~/access-key
       case "$*" in
+        *assume-role*) printf 'ASIA\\tsecret\\ttoken\\n' ;;
         *get-login-password*) cat ~/password ;;
         *--query*) cat ~/old-tags ;;
         *describe-images*) [[ -e ~/has ]] || { cat ~/error >&2; exit 254; } ;;
@@ -139,6 +140,18 @@ describe("push-image", () => {
       currentContext: "desktop",
     });
     expect(sandbox.read("access-key")).toBe("AKIA\n");
+  });
+
+  it("assumes the provider's role with its profile", async () => {
+    sandbox.write("has", "");
+    const env = { ECR_PROFILE: "team", ECR_ROLES: "1", ECR_ROLE_0: "arn:role", ECR_EXTERNAL_ID_0: "a b" };
+
+    expect(await push(env)).toMatchObject({ code: 0 });
+    expect(sandbox.calls("aws")).toEqual([
+      expect.arrayContaining(["--role-arn=arn:role", "--external-id=a b", "team"]),
+      expect.not.arrayContaining(["--profile"]),
+    ]);
+    expect(sandbox.read("access-key")).toBe("ASIA\n");
   });
 
   it("builds nothing if the tag exists, or the repository cannot be read", async () => {

@@ -57,8 +57,8 @@ export class StackFolder {
   }
 
   /** Removes a resource from the state; it goes on existing. */
-  forget(address: string): Promise<TerraformRun> {
-    return this.execute(["state", "rm", address]);
+  forget(...addresses: string[]): Promise<TerraformRun> {
+    return this.execute(["state", "rm", ...addresses]);
   }
 
   /** The plan as JSON: `resource_changes` and all the rest. */

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { DefaultsVersion, HostCluster, type MesosClusterProps } from "../../lib";
-import { testCluster } from "../support/stacks";
+import { testCluster, testNetwork } from "../support/stacks";
 import {
   describeTerraform,
   type Json,
@@ -105,6 +105,40 @@ describeTerraform("a cluster on AWS in a stack of your own", () => {
     expect(await project.stack("first").destroy()).toMatchObject({ code: 0 });
 
     expect(await refusal(cluster("second", newest))).toBe("none");
+  });
+});
+
+describeTerraform("a cluster with a provider", () => {
+  withProject();
+  const cluster = (name: string, region?: string, rootDiskGiB?: number) =>
+    synth(name, (stack) => {
+      const provider = new AwsProvider(stack, "Aws", { region: region ?? "eu-west-1", alias: region && "own" });
+      const network = testNetwork(stack, { provider: region === undefined ? undefined : provider });
+      testCluster(stack, { network, clusterName: name, agentCount: 1, ssh: { privateKeyFile }, rootDiskGiB });
+    });
+  const ELSEWHERE = "'provider' is for the AWS account 123456789012, but the deployed cluster is not there";
+
+  it("takes over a live one, also with larger root disks, but only in its region and account", async () => {
+    await deploy(cluster("live"));
+    expect(await refusal(cluster("live", "us-east-1"))).toContain("the cluster is in eu-west-1");
+
+    const stack = cluster("live", "eu-west-1", 80);
+    const { resource_changes: changes, output_changes: outputs } = await stack.planJson();
+    expect(changes.filter(({ change }: Json) => change.actions[0] !== "no-op").map(({ address }: Json) => address)).toEqual([]);
+    expect(Object.values<Json>(outputs).flatMap(({ after }) => after?.outdated ?? [])).toEqual(["live-agent-1"]);
+
+    // as a refresh in another account does
+    const inAws = changes.map(({ address }: Json) => address).filter((one: string) => one.startsWith("aws_"));
+    expect(await stack.forget(...inAws)).toMatchObject({ code: 0 });
+    expect(await refusal(stack)).toContain(ELSEWHERE);
+  });
+
+  it("keeps the account of its first deploy", async () => {
+    const inOtherAccount = (text: string) => text.replace(/data\.aws_caller_identity\.[\w-]+\.account_id/g, "tostring(210987654321)");
+    await deploy(cluster("new", "eu-west-1"), inOtherAccount);
+
+    expect(await refusal(cluster("new", "eu-west-1"))).toContain(ELSEWHERE);
+    expect(await refusal(cluster("new"))).toContain("the cluster was deployed with 'provider'");
   });
 });
 

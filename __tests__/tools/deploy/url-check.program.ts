@@ -227,3 +227,13 @@ it("sends all requests of a simulation to its own port", async () => {
 
   expect([warnings, requested.includes(route)]).toEqual([[], true]);
 });
+
+it("an internal load balancer that is out of reach gets a hint, unless it must answer", async () => {
+  const fronts = ["http://inner.test"];
+  const inner = { routes: [], fronts, internalFronts: fronts, hasFront: true, agents: [], isOnAws: true, uncertified: new Map<string, string>(), ownAddress: async () => undefined };
+  const outside: Network = { request: async () => ({ code: 28, text: "", error: "" }), lookUp: async () => [] };
+  const cause = [expect.stringContaining("http://inner.test\n  The load balancer is internal")];
+
+  expect(await checkUrls(inner, outside)).toEqual({ warnings: [], hints: cause });
+  expect(await checkUrls({ ...inner, needsInternal: true }, outside)).toEqual({ warnings: cause, hints: [] });
+});

@@ -8,6 +8,7 @@ const SCRIPT = "echo new\n".repeat(9);
 const DECLARED = {
   instance_type: "m7i.large",
   ami: "ami-2",
+  root_block_device: [{ volume_size: 80 }],
   user_data_base64: gzipSync(SCRIPT).toString("base64"),
 };
 
@@ -31,6 +32,14 @@ function plan(machines: Readonly<Record<string, Values>>): Plan {
 const names = (machines: readonly { readonly name: string }[]) => machines.map(({ name }) => name);
 
 describe("machines that are out of date", () => {
+  it("have a smaller root disk than declared, but not a larger one", () => {
+    const disk = (volume_size: number) => ({ root_block_device: [{ volume_size }] });
+
+    expect(outdatedMachines(plan({ "agent-1": disk(50), "agent-2": disk(100) }))).toMatchObject([
+      { name: "shop-agent-1", differences: ["root disk 50 GiB, now 80 GiB"] },
+    ]);
+  });
+
   it("are not those whose user-data is only compressed in another way", () => {
     const gzipped = (text: string, level: number) => ({
       user_data_base64: gzipSync(text, { level }).toString("base64"),
