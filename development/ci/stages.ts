@@ -14,12 +14,28 @@ const DEBIAN_13 = `PATH=$(bash .ci/cached debian trixie):$PATH && haproxy -v | g
 const THOROUGH = [
   "agent/feed/histories.program.ts",
   "hostile/many-inputs.program.ts",
+  "launcher/jobs/calendar.program.ts",
+  "launcher/simulation/application-update.program.ts",
+  "launcher/simulation/crashing-update.program.ts",
+  "launcher/simulation/outages.program.ts",
   "launcher/simulation/planted-faults.program.ts",
+  "monitoring/page.program.ts",
+  "monitoring/rules.program.ts",
   "released-commands.program.ts",
+  "rootfs/install-node.program.ts",
+  "rootfs/node-status.program.ts",
+  "rootfs/router/certificates.program.ts",
+  "rootfs/shared-logins.program.ts",
+  "terraform/other-zlib.program.ts",
+  "tools/cluster-client/state-copy/copies.program.ts",
+  "tools/commands/several-services.program.ts",
   "tools/deploy/edits/edits.program.ts",
   "tools/deploy/move-states.program.ts",
-  "tools/inspect/reach/contract.program.ts",
+  "tools/deploy/removed-stacks.program.ts",
+  "tools/deploy/same-folder.program.ts",
+  "tools/deploy/signals.program.ts",
   "tools/inspect/draw/many-agents.program.ts",
+  "tools/inspect/reach/contract.program.ts",
 ];
 
 /** One cluster on AWS and one of hosts keep Debian's jq, which is slow to start. */
@@ -118,6 +134,13 @@ export const STAGES: readonly Stage[] = [
     ],
   },
   {
+    name: "thorough",
+    tier: "clusters",
+    proves: "the tests of programs and rules that take too long for the gate",
+    covers: ["lib", "launcher", "agent", "tools", "main.ts"],
+    steps: [{ name: "thorough", weight: 2, atOnce: 3, files: [...THOROUGH, "**/*.search.ts"] }],
+  },
+  {
     name: "kernel",
     tier: "clusters",
     proves: "on emulated machines: the firewall, Open vSwitch, the limits of tasks, and a power cut",
@@ -181,8 +204,7 @@ export const STAGES: readonly Stage[] = [
   {
     name: "launcher",
     tier: "clusters",
-    proves:
-      "services stay up through failures and takeovers of earlier releases, and tests notice planted faults",
+    proves: "services stay up through failures and takeovers of earlier releases",
     covers: [
       ...LAUNCHER,
       ...REHEARSAL,
@@ -190,7 +212,6 @@ export const STAGES: readonly Stage[] = [
       "lib",
       "agent",
       "main.ts",
-      "tools/inspect",
       "__tests__/drills/harness",
     ],
     steps: [
@@ -208,7 +229,6 @@ export const STAGES: readonly Stage[] = [
         ]),
         weight: 1,
       },
-      { name: "thorough", weight: 1, files: [...THOROUGH, "**/*.search.ts"] },
       clusters("starts", 1, ["starts/*.cluster.ts"]),
     ],
   },
