@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 
+import { programText } from "../../lib/machine/programs";
 import { NodeSandbox } from "./node-sandbox";
 import { RegistryServer } from "./registry-server";
 import { eventually } from "./sandbox";
@@ -19,6 +20,7 @@ describe("the curl of an agent", () => {
     registry = new RegistryServer();
     sandbox = new NodeSandbox("agent");
     sandbox.write("etc/cdktf-mesos/secrets/docker.json", '{"auths":{}}');
+    sandbox.write("opt/cdktf-mesos/lib/registry.js", programText("registry"));
     sandbox.command("sleep", "");
   });
 
@@ -166,6 +168,12 @@ describe("the curl of an agent", () => {
       expect(await pulled(digest)).toEqual(withDigest(digest));
     });
 
+    it("keeps the digest of a manifest that ends with a line break", async () => {
+      const own = registry.store('{"annotations":{"by":"Zoë"}}\n', `${OCI}.manifest.v1+json`, "ending");
+
+      expect(await askedForPull("ending")).toEqual([own]);
+    });
+
     it("keeps only the newest manifests", async () => {
       for (let number = 0; number < 2000; number++) sandbox.write(`${PARTS}/old-${number}`, "");
       await pull("manifests", "latest");
@@ -231,7 +239,7 @@ describe("the curl of an agent", () => {
     const { digest } = image("amd64", "oci", "1");
     sandbox.command(
       "curl",
-      `[[ $* == *--ipv4* ]] && exec /usr/bin/curl "$@"; printf 'HTTP/1.1 429\\r\\n\\r\\n{}'`,
+      `[[ $* == *--ipv4* ]] && exec /usr/bin/curl "$@"; printf 'HTTP/1.1 429\\r\\n\\r\\n{}\\nanswered by '`,
     );
 
     expect(await pulled("1")).toEqual(withDigest(digest));
@@ -291,7 +299,7 @@ describe("the curl of an agent", () => {
     const aws = (api: object, host = "api.ecr.eu-west-1") =>
       sandbox.command(
         "curl",
-        `for word; do case $word in @*) header=$(<"\${word#@}") ;; /dev/fd/*) settings=$(<"$word") ;; esac; done
+        `for word; do case $word in @-) header=$(cat) ;; /dev/fd/*) settings=$(<"$word") ;; esac; done
         case "$*" in
           *security-credentials/agents*) echo '{"AccessKeyId":"id","SecretAccessKey":"key","Token":"t"}' ;;
           *security-credentials/) echo agents ;;
@@ -300,7 +308,7 @@ describe("the curl of an agent", () => {
           *--data-binary*) [[ $settings == *'url = "https://${host}.amazonaws.com/"' ]] && echo '${JSON.stringify(api)}' ;;
           *)
             status=401
-            if [[ $header == "Authorization: Basic QVdTOng=" ]]; then status=200; fi
+            if [[ $header == *"Authorization: Basic QVdTOng=" ]]; then status=200; fi
             printf 'HTTP/1.1 %s\\r\\nWWW-Authenticate: Basic realm="x"\\r\\n\\r\\n{"schemaVersion":2}\\nanswered by %s' "$status" "$word" ;;
         esac`,
       );

@@ -443,6 +443,7 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
       [
         `${OPT}/images/bin/curl`,
         `${OPT}/lib/registry.sh`,
+        `${OPT}/lib/registry.js`,
         `${OPT}/lib/layers.sh`,
         `${OPT}/lib/kept-parts.sh`,
         `${OPT}/lib/image-settings.jq`,

@@ -31,3 +31,14 @@ export function fullName(name: string): string {
   const { registry, repository, reference } = parseImageName(name);
   return `${registry}/${repository}${reference.includes(":") ? "@" : ":"}${reference}`;
 }
+
+/**
+ * The URL of an image's repository, with the scheme that Mesos chooses. The host `docker.io` serves a web page.
+ *
+ * @see https://github.com/apache/mesos/blob/1.11.0/src/docker/spec.cpp
+ */
+export function repositoryUrl({ registry, repository }: Omit<ImageName, "reference">): string {
+  const host = registry === DOCKER_HUB ? "registry-1.docker.io" : registry;
+  const isPlain = /:80$|^(?:localhost|127\.0\.0\.1):(?!443$)/.test(host);
+  return `${isPlain ? "http" : "https"}://${host}/v2/${repository}`;
+}

@@ -3,28 +3,9 @@ import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Answer, Dialogue, Request } from "../../contracts/registry-client";
 
-/** A GET request. Its redirects are followed, and other hosts do not get its `Authorization`. */
-export interface Request {
-  readonly url: string;
-  readonly headers: readonly string[];
-  readonly onlyIpv4?: boolean;
-}
-
-/** The last answer to a request. */
-export interface Answer {
-  readonly status: number;
-  /** Its headers `WWW-Authenticate`. */
-  readonly challenge: string;
-  readonly body: string;
-  /** The URL that gave it, which differs from that of the request after a redirect. */
-  readonly url?: string;
-  /** The reason why there is no answer, as a clause. */
-  readonly problem?: string;
-}
-
-/** Code that yields requests, and gets their answers. */
-export type Dialogue<Result> = Generator<Request, Result, Answer>;
+export type { Answer, Dialogue, Request };
 
 const REQUEST_SEC = 5;
 const MOST_BYTES = 4 * 2 ** 20;

@@ -1,6 +1,7 @@
 /** Asks registries for the digests of tags. An agent does that, because it has the logins and the network with which it will pull. */
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { DOCKER_HUB, parseImageName, repositoryUrl } from "../../../lib/compose/image-lookup/image-name";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { onEach } from "../../cluster-client/ssh/run";
 import { shellWord } from "../../terminal/shell-word";
@@ -43,17 +44,11 @@ export async function askRegistries(
   return found;
 }
 
-/**
- * The URL that Mesos would ask. The host `docker.io` serves a web page.
- *
- * @see https://github.com/apache/mesos/blob/1.11.0/src/docker/spec.cpp
- */
+/** The URL that Mesos would ask. It also adds `library/` at a mirror whose name contains that of Docker Hub. */
 export function manifestUrl(image: string): string {
-  const [, host = "docker.io", name = "", tag = "latest"] =
-    /^(?:([^/]*[.:][^/]*|localhost)\/)?([^:]*)(?::(.*))?$/.exec(image) ?? [];
-  const scheme = /:80$|^(?:localhost|127\.0\.0\.1):(?!443$)/.test(host) ? "http" : "https";
-  const repository = host.includes("docker.io") && !name.includes("/") ? `library/${name}` : name;
-  return `${scheme}://${host === "docker.io" ? "registry-1.docker.io" : host}/v2/${repository}/manifests/${tag}`;
+  const { registry, repository: name, reference } = parseImageName(image);
+  const repository = registry.includes(DOCKER_HUB) && !name.includes("/") ? `library/${name}` : name;
+  return `${repositoryUrl({ registry, repository })}/manifests/${reference}`;
 }
 
 function question(urls: readonly string[]): string {

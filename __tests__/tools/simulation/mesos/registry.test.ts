@@ -14,11 +14,10 @@ import {
 } from "../../../../tools/simulation/mesos/registry/image-name";
 import { LayerStore } from "../../../../tools/simulation/mesos/registry/pulled-image";
 import { serveRegistry } from "../../../../tools/simulation/mesos/registry/registry-server";
+import { programText } from "../../../../lib/machine/programs";
+import { NodeSandbox } from "../../../rootfs/node-sandbox";
 import { temporaryDirectory } from "../rehearsal/support";
 import { packFiles, writeLayout } from "./oci-layout";
-
-/** The program by which our agents pull. */
-const OURS = path.join(__dirname, "../../../../lib/machine/rootfs/agent/opt/cdktf-mesos/images/bin/curl");
 
 const NAME = "registry.example/me/app:1";
 
@@ -50,12 +49,18 @@ describe("an image of one's own", () => {
     serveRegistry(path.join(registries, "registry.example"), request, response),
   );
 
+  let sandbox: NodeSandbox;
+  const ourCurl = () => sandbox.path("opt/cdktf-mesos/images/bin/curl");
+
   beforeAll(async () => {
+    sandbox = new NodeSandbox("agent");
+    sandbox.write("opt/cdktf-mesos/lib/registry.js", programText("registry"));
     fs.mkdirSync(registries);
     await once(server.listen(0, "127.0.0.1"), "listening");
   });
   afterAll(() => {
     server.close();
+    sandbox.remove();
     remove();
   });
 
@@ -141,7 +146,7 @@ describe("an image of one's own", () => {
     await expect(pulled("curl")).rejects.toThrow(
       "Unexpected HTTP response '404 Not Found' when trying to get the manifest",
     );
-    const { settings, files } = await pulled(OURS);
+    const { settings, files } = await pulled(ourCurl());
     expect(files.sort()).toEqual(FILES);
     expect(settings).toMatchObject({ ...SETTINGS, env: { A: "b=c", CDKTF_MESOS_IMAGE_USER: "me" } });
   });
@@ -162,7 +167,7 @@ describe("an image of one's own", () => {
     };
 
     await expect(pullTwice("curl")).rejects.toThrow(/^Failed to remove '.*-archive' after extraction/);
-    expect((await pullTwice(OURS)).layers).toHaveLength(2);
+    expect((await pullTwice(ourCurl())).layers).toHaveLength(2);
   });
 
   it("is asked for again only if its task says so", async () => {

@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { programText } from "../../../../../lib/machine/programs";
 import { makeCertificate } from "../../../../../tools/simulation/lab/certificate";
 import {
   agentFlags,
@@ -407,9 +408,11 @@ describe("mesos-agent", () => {
   it("runs an image of one's own as Docker does, with our programs", async () => {
     await agent.shell(`
       cp --recursive ${path.join(__dirname, "../../../../../lib/machine/rootfs/agent/opt/cdktf-mesos")} /opt/
+      cp ${path.join(__dirname, "../../../../../lib/machine/rootfs/common/opt/cdktf-mesos/lib/programs.sh")} /opt/cdktf-mesos/lib/
       mkdir /run/programs && cd /run/programs
       ln -s /usr/libexec/mesos-stand-in/bin real
       ln -s real/* . && ln -sf /opt/cdktf-mesos/images/bin/mesos-containerizer .`);
+    await agent.write("/opt/cdktf-mesos/lib/registry.js", programText("registry"));
     const rights = JSON.stringify({ capabilities: ["CHOWN", "NET_BIND_SERVICE"] });
     startAgent(
       { launcher_dir: "/run/programs", bounding_capabilities: rights },

@@ -1,0 +1,143 @@
+/**
+ * The client of image registries, for the synth and for agents: logins, tokens and redirects. It yields its requests, and the caller
+ * sends them. Only `unpack-image` has a client of its own, because it must fit into user-data and work without Node.
+ *
+ * @see https://distribution.github.io/distribution/spec/auth/token/
+ */
+
+/** A request. Its redirects are followed, and other hosts do not get its `Authorization`. */
+export interface Request {
+  readonly url: string;
+  readonly headers: readonly string[];
+  /** Whether its method is HEAD instead of GET. */
+  readonly isHead?: boolean;
+  readonly onlyIpv4?: boolean;
+}
+
+/** The last answer to a request. */
+export interface Answer {
+  readonly status: number;
+  /** Its headers `WWW-Authenticate`. */
+  readonly challenge: string;
+  readonly body: string;
+  /** Its `Content-Type`, without parameters. */
+  readonly type?: string;
+  /** The URL that gave it, which differs from that of the request after a redirect. */
+  readonly url?: string;
+  /** The reason why there is no answer, as a clause. */
+  readonly problem?: string;
+}
+
+/** Code that yields requests, and gets their answers. */
+export type Dialogue<Result> = Generator<Request, Result, Answer>;
+
+/** The logins of a client, and when it uses them. */
+export interface Logins {
+  /** Gives `USER:PASSWORD` in base64, for a host with its port. */
+  readonly find: (host: string) => string | undefined;
+  /**
+   * Whether they are from the user's computer. These may open a keychain, so an anonymous token is tried first, and they are never
+   * sent in clear text. Those of a cluster are used at once, because they raise rate limits.
+   */
+  readonly arePersonal: boolean;
+}
+
+/** The statuses that a login may change. Some registries hide private images behind 404. */
+const REFUSED = [401, 403, 404, 429];
+
+/** URLs to which it is safe to send a login: HTTPS, or loopback. */
+const PRIVATE = /^(?:https:\/\/|http:\/\/(?:localhost|127\.0\.0\.1):\d+\/)/;
+
+/** The scheme, host and port of a URL. */
+export function originOf(url: string): string {
+  return url.split(/[/?#]/, 3).join("/");
+}
+
+/** The host and port of a URL. */
+export function hostOf(url: string): string {
+  return originOf(url).replace(/^.*?\/\//, "");
+}
+
+/** Reads the files of one repository. */
+export class RegistryClient {
+  /** The header that each origin gets. A registry may redirect to another one, and neither gets the other's. */
+  public readonly authorizations = new Map<string, string>();
+  /** The URL at which it last asked for a file: that of the request, or one at another registry that wanted a login. */
+  public location = "";
+
+  constructor(
+    private readonly repository: string,
+    private readonly logins: Logins,
+  ) {}
+
+  /** Gets a file, and logs in where that is needed. */
+  public *get(request: Request): Dialogue<Answer> {
+    let answer = yield* this.ask(request);
+    if (answer.status === 401 && !movedTo(request, answer)) answer = yield* this.logIn(request, answer);
+    const url = movedTo(request, answer);
+    if (answer.status !== 401 || url === undefined) return answer;
+    if (!dropsHttps(request.url, url)) return yield* this.logIn({ ...request, url }, answer);
+    return { ...answer, problem: "the registry redirects to one that wants a login without HTTPS" };
+  }
+
+  /** Repeats a refused request with the login for its host, or with a token. */
+  private *logIn(request: Request, refusal: Answer): Dialogue<Answer> {
+    const { url } = request;
+    const { find, arePersonal } = this.logins;
+    const tokens = this.tokenUrl(url, refusal.challenge);
+    let answer = refusal;
+    if (arePersonal) {
+      if (tokens !== undefined) answer = yield* this.askWithToken(request, { url: tokens, headers: [] });
+      const isPrivate = [url, tokens ?? url].every((one) => PRIVATE.test(one));
+      if (!REFUSED.includes(answer.status) || !isPrivate || movedTo(request, answer)) return answer;
+    }
+    const login = find(hostOf(url));
+    if (!login && (arePersonal || tokens === undefined)) return answer;
+    const basic = `Authorization: Basic ${login}`;
+    if (tokens !== undefined)
+      return yield* this.askWithToken(request, { url: tokens, headers: login ? [basic] : [] });
+    this.authorizations.set(originOf(url), basic);
+    return yield* this.ask(request);
+  }
+
+  private *ask(request: Request): Dialogue<Answer> {
+    this.location = request.url;
+    const authorization = this.authorizations.get(originOf(request.url));
+    return yield { ...request, headers: request.headers.concat(authorization ?? []) };
+  }
+
+  private *askWithToken(request: Request, forToken: Request): Dialogue<Answer> {
+    const answer = yield forToken;
+    // The server of tokens refuses on behalf of its registry.
+    if (answer.status !== 200) return { ...answer, url: request.url };
+    this.authorizations.set(originOf(request.url), `Authorization: Bearer ${tokenIn(answer.body)}`);
+    return yield* this.ask(request);
+  }
+
+  private tokenUrl(url: string, challenge: string): string | undefined {
+    const [bearer = ""] = /\bbearer .*/i.exec(challenge) ?? [];
+    const parameter = (name: string) => new RegExp(`\\b${name}="([^"]+)"`).exec(bearer)?.[1];
+    const realm = parameter("realm") ?? "";
+    if (!/^https?:\/\//.test(realm) || (this.logins.arePersonal && dropsHttps(url, realm))) return undefined;
+    const scope = parameter("scope") ?? `repository:${this.repository}:pull`;
+    const query = new URLSearchParams({ service: parameter("service") ?? "", scope });
+    return `${realm}${realm.includes("?") ? "&" : "?"}${query}`;
+  }
+}
+
+function movedTo(request: Request, { url = request.url }: Answer): string | undefined {
+  return originOf(url) === originOf(request.url) ? undefined : url;
+}
+
+function dropsHttps(from: string, to: string): boolean {
+  return from.startsWith("https:") && !to.startsWith("https:");
+}
+
+function tokenIn(body: string): string {
+  try {
+    const { token, access_token: other } = JSON.parse(body) as Record<string, string | undefined>;
+    return (token ?? other ?? "").replace(/[^ -~]/g, "");
+  } catch {
+    return "";
+  }
+}
