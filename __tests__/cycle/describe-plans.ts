@@ -72,7 +72,7 @@ export function describePlans(
         says("start renamed renamed from edited, 2 replicas; the old one stops first", 0, 2),
       );
       expect(await deploy(["if (true) { const place", "if (false) { const place"])).toEqual(
-        says("stop renamed", 0, 0),
+        says("Services remove renamed", 0, 0),
       );
     });
   });

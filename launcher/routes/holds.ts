@@ -1,12 +1,10 @@
+import { HOLD_SEC } from "../../lib/contracts/lifecycle-format";
 import type { Launcher, Update } from "../daemon/part";
 import type { Rows } from "../feed/table";
 import { inUse } from "../model/declared";
 import { isLive } from "../model/mesos-json";
 import type { Task } from "../model/view";
 import type { Hold } from "./tables";
-
-/** The longest hold, in seconds. It is shorter than the 60 seconds after which a load balancer gives up. */
-const HOLD_SEC = 30;
 
 /**
  * Decides for which services the routers hold requests: those whose last task leaves on purpose, while its replica is still wanted.

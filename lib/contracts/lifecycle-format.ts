@@ -8,3 +8,9 @@ export const RETRIES_LABEL = "cdktf-mesos:retries";
 
 /** Marks a task that restarts at Docker's pace. The value is its greatest number of restarts after failures, or `unlimited`. */
 export const RESTART_LABEL = "cdktf-mesos:restart";
+
+/** How long routers hold the requests of a service that restarts, in seconds. A load balancer gives up after 60. */
+export const HOLD_SEC = 30;
+
+/** The most failures that Mesos can count: 136 years of one a second. */
+export const ENDLESS_FAILURES = 2 ** 32 - 1;

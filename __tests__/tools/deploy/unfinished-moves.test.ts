@@ -127,6 +127,6 @@ test("the progress of a task that moves away neither stops nor removes it", () =
   expect(printed).toEqual([
     "web: leaving this stack",
     "web keeps running; it now belongs to the stack other",
-    "web: handed over",
+    "web: moved to another stack",
   ]);
 });

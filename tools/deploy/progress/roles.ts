@@ -57,10 +57,10 @@ const MACHINE_PARTS: readonly (readonly [RegExp, Steps])[] = [
 ];
 
 /** Resources of services, jobs and images, by the script that they run. The first group is the name. */
-const SCRIPTS: readonly (readonly [RegExp, Role["kind"], string])[] = [
+const SCRIPTS: readonly (readonly [RegExp, Role["kind"], string, string?])[] = [
   [/\/bin\/start-service"? (\S+)/, "service", "starting"],
   [/\/bin\/deploy-job"? install (\S+)/, "job", "installing the job"],
-  [/\/bin\/deploy-job"? run (\S+)/, "job", "running the job"],
+  [/\/bin\/deploy-job"? run (\S+)/, "job", "running the job", "succeeded"],
   [/\/bin\/(?:deploy|push)-image"? \S*\/([^/:\s]+):/, "image", "preparing the image"],
 ];
 
@@ -147,11 +147,11 @@ function scriptRole({ provisioner, triggers }: Block): Role | undefined {
   );
   if (commands.some((command) => /\/bin\/upload-files"? upload /.test(command)))
     return { kind: "upload", name: String((triggers as Block).upload), create: "uploading" };
-  for (const [pattern, kind, create] of SCRIPTS) {
+  for (const [pattern, kind, create, result] of SCRIPTS) {
     const name = pattern.exec(commands.join("\n"))?.[1];
     if (name === undefined) continue;
     const isUnstarted = (triggers as Block | undefined)?.unstarted !== undefined;
-    return isUnstarted ? { kind, name, create: "installing", result: "created" } : { kind, name, create };
+    return isUnstarted ? { kind, name, create: "installing", result: "installed without a start" } : { kind, name, create, result };
   }
   return undefined;
 }

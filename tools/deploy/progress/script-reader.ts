@@ -66,7 +66,7 @@ export class ScriptReader {
     if (step !== undefined) return { step: line.replace(...step) };
     if ([ROUTINE, RETRIED, RELOAD_ADVICE, NO_ROOM].some((pattern) => pattern.test(line))) return {};
     const kept = /^release-service: (\S+ keeps running; .*)$/.exec(line)?.[1];
-    if (kept !== undefined) return { message: kept, result: "handed over" };
+    if (kept !== undefined) return { message: kept, result: "moved to another stack" };
     if (this.role?.kind === "service") return this.ofService(line, this.role.name);
     if (this.role?.kind === "job") return ofJob(line, this.role.name);
     const [, image, builder] = /^(\S+): building with (\S+)$/.exec(line) ?? [];
@@ -87,7 +87,7 @@ export class ScriptReader {
     if (line.startsWith(`${name}: the previous version runs`))
       return { message, step: "failed; the previous version runs again" };
     if (line.startsWith(`${name}: the previous version does not`))
-      return { message, step: "failed; so has the previous version" };
+      return { message, step: "failed; the previous version does not run either" };
     const [, replica = "", state = ""] = /^wait-service: (\S+) (.*)$/.exec(line) ?? [];
     if (state.startsWith("has been TASK_RUNNING"))
       return (this.task?.routes ?? this.task?.publishedPorts) ? { step: "waiting for the routers" } : {};

@@ -58,7 +58,7 @@ const RESULTS = {
   image: "ready",
   upload: "uploaded",
   service: "running",
-  job: "done",
+  job: "installed",
 };
 const VERBS = { create: "creating", update: "changing", delete: "deleting" };
 
@@ -103,7 +103,9 @@ export class Tracker {
     // An action without a step takes no time. The old objects of a resource count once.
     if ((role !== undefined && step === undefined) || this.work.has(`${action} ${address}`)) return;
     const subject = this.subjectOf(role);
-    if (role !== undefined && action === "create") subject.result = role.result ?? RESULTS[role.kind];
+    // The result of a job's run wins over that of its installation, in any order.
+    const earlier = role?.kind === "job" && subject.result;
+    if (role !== undefined && action === "create") subject.result = role.result ?? (earlier || RESULTS[role.kind]);
     else if (role?.removes && action === "delete") subject.result ||= "removed";
     subject.left = ++subject.total;
     this.work.set(`${action} ${address}`, {

@@ -48,7 +48,7 @@ function itemsOf(cluster: string | undefined, changes: readonly Change[], tasks:
         now,
         after !== undefined && (before !== undefined || old?.keepsFormer === true),
       );
-    return isUploaded && now.mode ? [`protection ${now.mode} afterwards; the state lacks the old one`] : [];
+    return isUploaded && now.mode ? [`protection ${now.mode} afterwards; the current mode is not known`] : [];
   };
   return own.flatMap(({ name, amendment }) => {
     const declared = isUploaded ? tasks.declaredOn(cluster)?.get(name) : undefined;

@@ -91,7 +91,7 @@ function isInState({ resource, old }: Task, { definition }: Declaration): boolea
  */
 export function withState(task: Task, tasks: Tasks, images: ReadonlyMap<string, string>): Comparison {
   const { old, definition } = task;
-  if (old === undefined) return { differs: "maybe", reasons: ["the state lacks its definition"] };
+  if (old === undefined) return { differs: "maybe", reasons: ["the deployed version is not known"] };
   if (isTainted(old)) return { differs: "maybe", reasons: ["its last deploy did not finish"] };
   const image = imageOf(definition.info);
   const version = guessed(task, old, images.get(image) ?? image);
@@ -156,5 +156,5 @@ function sameSettings(old: Partial<TaskInfo> | undefined, now: Partial<TaskInfo>
   );
   return from && to && from !== to
     ? `follows its volume to ${to}`
-    : "the same properties in another order or form";
+    : "only the order or format of its properties changes";
 }

@@ -59,7 +59,7 @@ function storeItem({ name, cluster, address, type, action, before = {} }: Change
 export function containerData(services: readonly ServiceChange[], machines: readonly Machine[]): DataItem[] {
   const databases = services.flatMap(({ item: { name, cluster }, ending }): DataItem[] => {
     if (ending?.container?.volumes !== undefined || !DATABASE.test(imageOf(ending))) return [];
-    const detail = "has no volume, so its data ends with its task";
+    const detail = "has no volume, so its data is lost when its task stops";
     return [{ name, cluster, action: "may-lose", detail, addresses: [] }];
   });
   const agents = machines.filter(

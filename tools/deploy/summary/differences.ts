@@ -1,5 +1,7 @@
 /** Words the differences between two versions of some settings. If a value may be a secret, only its property is named. */
+import { WORD_VARIABLE } from "../../../lib/contracts/definition-format";
 import { UNKNOWN } from "./definitions";
+import { exposureText } from "./exposure";
 import { isPlainText } from "./plain-text";
 import { SECRET_VALUES, type Settings } from "./settings";
 
@@ -55,13 +57,18 @@ function worded(
   const isSensitive = (text: string) => redaction.sensitive.some((value) => text.includes(value));
   // The host name of a route may be a Terraform value.
   const isOfRoute = !/^(?:environment|secrets|labels)\./.test(key) && isSensitive(key);
-  const name = isOfRoute ? "(sensitive)" : key.replace(": ", " ").replace(UNKNOWN, "(not known yet)");
+  const shownKey = isOfRoute ? "(sensitive)" : key.replace(UNKNOWN, "(not known yet)");
+  const name = shownKey.replace(": ", " ").replace(`secrets.${WORD_VARIABLE}`, "secret argument ");
   const mayShow = ({ kind, value }: Setting) => {
     if (kind === "number") return true;
     if (kind === "hidden" || kind === "member" || isSensitive(value) || value.includes(UNKNOWN)) return false;
     return kind === "name" || isPlainText(key, value);
   };
   const isShown = [old, now].every((one) => one === undefined || mayShow(one));
+  const [before, after] = [old, now].map((one) => one && (isShown ? one.value : "(not shown)"));
+  const isName = (old ?? now)?.kind === "name";
+  const exposure = isName && exposureText(key, shownKey.replace(/: .*/, ""), before, after);
+  if (exposure) return exposure;
   const [from, to] = excerpts(old, now);
   if (old === undefined) return `adds ${name}${isShown ? ` ${to}` : ""}`;
   if (now === undefined) return `removes ${name}${isShown && old.kind !== "text" ? ` ${from}` : ""}`;

@@ -125,7 +125,7 @@ function whyReplaced(change: Change): string[] {
     action_reason: reason,
     change: { replace_paths: paths = [] },
   } = change.planned;
-  if (isTainted(change)) return ["it is tainted"];
+  if (isTainted(change)) return ["its creation did not finish, or it was tainted by hand"];
   if (reason === "replace_by_request") return ["as requested"];
   const names = new Set(paths.map(([name]) => String(name)));
   return names.size === 0 ? [] : [attributesText([...names], change.before ?? {}, change.after ?? {})];

@@ -49,7 +49,7 @@ function onHosts(changes: readonly Change[], { name, open = [], lacksFirewall }:
   if (!hasNewRules) return [];
   if (lacksFirewall)
     return [
-      `${name} has no firewall afterwards; EVERYONE can connect to the ports that your own leaves open`,
+      `${name} has no firewall afterwards; EVERYONE can connect to the ports that no other firewall closes`,
     ];
   const openings = open.flatMap(({ port, cidrs }) =>
     [cidrs]

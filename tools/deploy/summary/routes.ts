@@ -1,6 +1,7 @@
 import { networksText } from "../../cluster-client/published-ports";
 import type { ClusterSummary, Task as SummarizedTask } from "../../stacks/cluster-summary";
 import { type Change, scriptCall, triggersOf, uploadOf } from "./changes";
+import type { Declaration } from "./declarations";
 import { areSameRoutes, parsed, withValues } from "./definitions";
 import { differences } from "./differences";
 import { type Routes, routeSettings } from "./settings";
@@ -26,6 +27,13 @@ export function routeItems(tasks: Tasks, clusters: readonly ClusterSummary[]): R
     const detail = (effect.detail || detailOf(task)) + outage;
     return { name, cluster, action: effect.action, detail, addresses: [] };
   });
+}
+
+/** Whether the routers send web requests to a service both before and after the deploy. */
+export function keepsWebRoutes(service: Task, deployed: Declaration | undefined): boolean {
+  return [deployed?.routes, declaredRoutes(service)].every((side) =>
+    side?.routes?.some(({ redirectTo }) => redirectTo === undefined),
+  );
 }
 
 /** The service that this deploy removes, and that has one of the same routes or published ports. */

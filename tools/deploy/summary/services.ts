@@ -1,9 +1,11 @@
 import type { TaskInfo } from "../../../lib/contracts/definition-format";
+import { HOLD_SEC } from "../../../lib/contracts/lifecycle-format";
 import type { ClusterSummary } from "../../stacks/cluster-summary";
 import { byName, type Change, isTainted, scriptCall, triggersOf } from "./changes";
 import { type Comparison, withMasters, withPull, withState } from "./comparison";
 import type { Declaration } from "./declarations";
 import { arrival } from "./moves";
+import { keepsWebRoutes } from "./routes";
 import { firstReplicas, scalingOf } from "./scales";
 import { imageOf, labelOf } from "./settings";
 import type { ServiceAction, ServiceItem } from "./summary";
@@ -119,7 +121,7 @@ function effectOf(service: Task, tasks: Tasks, images: ReadonlyMap<string, strin
   const declaration = declarations?.get(name);
   const teardown = tasks.teardownOf(name, resource.cluster);
   const [before, after] = triggersOf(resource);
-  if (after.unstarted) return { action: "create", reasons: [firstReplicas(service)], outcome: "not started" };
+  if (after.unstarted) return withoutStart(service, declaration, tasks);
   if (before.unstarted && declaration?.isPaused) return start(service, tasks);
   if (declaration?.isJob)
     return { action: "start", reasons: ["it was a job until now", firstReplicas(service)] };
@@ -128,7 +130,7 @@ function effectOf(service: Task, tasks: Tasks, images: ReadonlyMap<string, strin
     return {
       action: "start",
       reasons: [firstReplicas(service)],
-      outcome: "the masters do not have it",
+      outcome: "it is missing on the cluster",
     };
   const comparison = declaration
     ? withMasters(service, declaration, tasks)
@@ -137,6 +139,14 @@ function effectOf(service: Task, tasks: Tasks, images: ReadonlyMap<string, strin
   if (!declaration?.isPaused) return effect;
   const reasons = changesIn(effect);
   return { action: "start", reasons, outcome: "it was stopped by hand, and this deploy starts it again" };
+}
+
+/** `--no-start` installs new services, and changes stopped ones. */
+function withoutStart(service: Task, declaration: Declaration | undefined, tasks: Tasks): Effect {
+  if (declaration === undefined || declaration.isJob)
+    return { action: "create", reasons: [firstReplicas(service)], outcome: "not started" };
+  const effect = update(service, withMasters(service, declaration, tasks), [], declaration);
+  return { action: "create", reasons: changesIn(effect), outcome: "stays stopped" };
 }
 
 /** The masters repeat an update that they have undone, although its resource stays. */
@@ -185,7 +195,10 @@ function update(
     if (labelOf(definition.info, "update") !== "STOP_FIRST")
       return { ...common, outcome: "rolling", hasDowntime: false };
     if (replicas > 1) return { ...common, outcome: "rolling, each replica stops first", hasDowntime: false };
-    return { ...common, outcome: "not rolling, so it is down meanwhile", hasDowntime: true };
+    const outcome = keepsWebRoutes(task, declaration)
+      ? `not rolling, but the routers hold its web requests for up to ${HOLD_SEC} s`
+      : "not rolling, so it is down meanwhile";
+    return { ...common, outcome, hasDowntime: true };
   }
   if (change !== 0)
     return {
@@ -261,7 +274,7 @@ function addFollowers(effects: Effects, tasks: Tasks): void {
 }
 
 function following(own: Effect | undefined, leader: string, isCertain: boolean): Effect {
-  const reasons = new Set([...changesIn(own), `follows ${leader}`]);
+  const reasons = new Set([...changesIn(own), `restarts after ${leader}`]);
   return {
     action: isCertain || own?.action === "restart" ? "restart" : "may-restart",
     reasons: [...reasons],

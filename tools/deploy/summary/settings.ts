@@ -1,4 +1,6 @@
 /** Turns definitions and routes back into the properties that a program has set. */
+import { type Init, REPLICAS_PREFIX } from "../../../lib/contracts/container-format";
+import { ENDLESS_FAILURES } from "../../../lib/contracts/lifecycle-format";
 import { FOLLOWS_PREFIX, LABEL_PREFIX, type Mount, type TaskInfo, VALUES_MARK, type Variable, VARIABLE_PREFIX } from "../../../lib/contracts/definition-format";
 
 /**
@@ -41,6 +43,12 @@ type Entry = readonly [name: string, kind: Kind, value: string | number | undefi
 
 /** Stands for the values of a service from a Compose file. They share one hash, so a plan cannot tell which has changed. */
 export const SECRET_VALUES = "the value of a variable or a secret";
+
+/** Stands for all that `V11` changes in the container of a Compose service. */
+const CONTAINER = "Docker-like container";
+
+/** The values of the key `init` in a Compose file. */
+const INITS: Readonly<Record<Init, string>> = { follows: "default", stays: "true", none: "false" };
 
 /** The value of one of our labels. */
 export function labelOf(info: Partial<TaskInfo> | undefined, name: string): string | undefined {
@@ -87,7 +95,7 @@ export function routeSettings({ routes = [], ports = [] }: Routes): Settings {
       ];
     }),
     ...ports.flatMap(({ protocol, port, taskPort, cidrs }): Entry[] => [
-      [`${protocol} ${port}`, "name", `open to ${cidrs.join(" ")}`],
+      [`${protocol} ${port}`, "name", cidrs.join(" ")],
       [`${protocol} ${port}: taskPort`, "number", taskPort === port ? undefined : taskPort],
     ]),
   ]);
@@ -145,7 +153,29 @@ function variableEntries({ name, value, type, secret }: Variable): Entry[] {
   switch (property) {
     case "args":
     case "healthCheck":
+    case "ownNetwork":
+    case "numberedFrom":
+      // These follow from other properties.
       return [];
+    case "defaultsVersion":
+      return [member("Docker's rules for commands and signals")];
+    case "init":
+      return [member(CONTAINER), [`${CONTAINER}: init`, "name", INITS[value as Init]]];
+    case "seccomp":
+      return [member(`${CONTAINER}: seccomp filter`)];
+    case "addedCapabilities":
+      return [[`${CONTAINER}: capabilities`, "name", value]];
+    case "containerName":
+      return [[`${CONTAINER}: name`, "name", value]];
+    case "droppedCapabilities":
+      return [["dropped capabilities", "name", value]];
+    case "unkeptVolumes":
+      return [["image volumes that are not kept", "name", value?.replaceAll("\n", " ")]];
+    case "awsRole":
+      return [["role", "name", value]];
+    case "mayComplete":
+    case "readOnlyRoot":
+      return [member(property)];
     case "awsRole":
       return [["role", "name", value]];
     case "files":
@@ -193,7 +223,7 @@ function healthCheck({ health_check: given }: Partial<TaskInfo>): Entry[] {
     ...Object.entries(CHECK_OPTIONS).map(([name, field]): Entry => [
       `healthCheck: ${name}`,
       "number",
-      check[field],
+      check[field] === ENDLESS_FAILURES ? "unlimited" : check[field],
     ]),
   ];
 }
@@ -207,7 +237,7 @@ function labelEntries(key: string, value: string): Entry[] {
     case "update":
       return [["updateStrategy", "name", value]];
     case "restart":
-      return [["restarts after failures", "name", value]];
+      return [["restart policy", "name", value === "unlimited" ? "without a limit" : `with at most ${value} retries`]];
     case "retries":
       return [["healthCheck: retries", "number", value]];
     case "secrets": {
@@ -224,7 +254,7 @@ function labelEntries(key: string, value: string): Entry[] {
     case "names":
       return [
         ["application", "name", words[0]],
-        ["aliases", "name", rest(1)],
+        ["aliases", "name", ownAliases(words.slice(1))],
       ];
     case "routes":
       return [
@@ -243,4 +273,8 @@ function labelEntries(key: string, value: string): Entry[] {
     default:
       return [];
   }
+}
+
+function ownAliases(aliases: readonly string[]): string | undefined {
+  return aliases.filter((alias) => !alias.startsWith(REPLICAS_PREFIX)).join(" ") || undefined;
 }

@@ -9,6 +9,14 @@ const MOST_LINES = 20;
 /** Actions in the order of their lines: the harmful ones first. */
 const ORDER = "delete may-lose remove clean stop replace resize restart may-restart forget".split(" ");
 
+/** The words for actions whose names in JSON would mislead, by section and action. */
+const WORDS: Readonly<Record<string, string>> = {
+  "Machines clean": "uninstall",
+  "Services create": "install",
+  "Services stop": "remove",
+  "Data delete": "DELETE",
+};
+
 const PAST: Readonly<Record<ResourceAction, string>> = {
   create: "created",
   update: "updated",
@@ -38,7 +46,7 @@ export function summaryLines(stack: string, summary: Summary): string[] {
   });
   const clusters = new Set(sections.flatMap(([, items]) => items.flatMap(({ cluster }) => cluster ?? [])));
   const rows = sections.flatMap(([title, items]) =>
-    itemRows(items, clusters.size > 1).map((row, index) => [index === 0 ? title : "", ...row]),
+    itemRows(title, items, clusters.size > 1).map((row, index) => [index === 0 ? title : "", ...row]),
   );
   const lines = [
     ...textTable(["Machines", "", "", ""], rows).slice(1),
@@ -71,7 +79,7 @@ function titled(title: string, lines: readonly string[]): string[] {
   return lines.map((line, index) => `${(index === 0 ? title : "").padEnd("Machines".length)}  ${line}`);
 }
 
-function itemRows(items: readonly Item[], withCluster: boolean): string[][] {
+function itemRows(section: string, items: readonly Item[], withCluster: boolean): string[][] {
   const rank = (action: string) =>
     action === "check" ? ORDER.length + 1 : ORDER.includes(action) ? ORDER.indexOf(action) : ORDER.length;
   const actions = [...new Set(items.map(({ action }) => action))].sort(
@@ -79,7 +87,7 @@ function itemRows(items: readonly Item[], withCluster: boolean): string[][] {
   );
   return actions.flatMap((action) => {
     const same = items.filter((item) => item.action === action);
-    const word = action === "delete" ? "DELETE" : action.replace("-", " ");
+    const word = WORDS[`${section} ${action}`] ?? action.replace("-", " ");
     const shown = same
       .slice(0, MOST_LINES)
       .map(({ name, cluster, detail }) => [

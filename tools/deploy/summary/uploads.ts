@@ -85,7 +85,7 @@ export function uploadSummary(
           addresses,
         });
       if (answer === "unanswered")
-        notes.push(`the agent with ${name} did not answer, so this plan names none of its conflicts`);
+        notes.push(`the agent with ${name} did not answer, so this plan cannot show conflicts in its files`);
       continue;
     }
     conflicts.push(...answer.conflicts);

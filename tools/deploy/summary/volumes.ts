@@ -88,7 +88,7 @@ function folderEffect(
 ): Effect {
   const what = `folder on ${host}`;
   if (isOnNewMachine || machine?.action === "remove")
-    return { action: "delete", detail: `${what}; goes with that machine` };
+    return { action: "delete", detail: `${what}; deleted with that machine` };
   if (removal.action !== "destroy") return { detail: "" };
   const { fate, folder = "" } = inputOf(removal.before);
   const kept = scriptCall(removal, "release-volume")?.environment.KEPT_VOLUMES?.split(" ") ?? [];

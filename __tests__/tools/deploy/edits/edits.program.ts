@@ -92,7 +92,7 @@ function lie<Key extends "services" | "jobs" | "data" | "access">(
     [
       "no restart of a follower",
       "action",
-      lie("services", ({ detail }) => (detail.startsWith("follows") ? undefined : {})),
+      lie("services", ({ detail }) => (detail.startsWith("restarts after") ? undefined : {})),
     ],
     ["only a new definition", "detail", lie("services", () => ({ detail: "new definition" }))],
     [

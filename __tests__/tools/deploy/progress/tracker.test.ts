@@ -156,6 +156,17 @@ describe("the progress of an apply", () => {
     ]);
   });
 
+  it.each([
+    ["installed", ["Resource"]],
+    ["succeeded", ["Resource", "Run"]],
+    ["succeeded", ["Run", "Resource"]],
+  ])("reports a job as %s after %j", (result, ids) => {
+    const { tracker, rows } = track(Object.fromEntries(ids.map((id) => [at(`Migrate/${id}`), ["create"]])));
+    tracker.end("done");
+
+    expect(rows()).toEqual([`migrate: ${result}`]);
+  });
+
   it("reports removals, and the steps that a failure has left undone", () => {
     const stop = `${at("Cluster/Launcher/Teardown/Services")}["old"]`;
     const { hear, tracker, rows } = track({ [stop]: ["delete"], [MACHINE]: ["delete"], [WEB]: ["create"] });

@@ -77,7 +77,7 @@ describe("after a failed deploy, which has removed the record of the policies", 
   test("the protection is not said to have been off", () => {
     expect(itemsOf(retry(linked), "access")).toEqual([]);
     expect(itemsOf(retry(application(Protection.REPORT)), "access")).toContain(
-      "change web: protection report afterwards; the state lacks the old one",
+      "change web: protection report afterwards; the current mode is not known",
     );
   });
 

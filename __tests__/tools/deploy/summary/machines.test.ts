@@ -70,7 +70,7 @@ describe("on AWS", () => {
 
   test("a folder goes with its agent", () => {
     const plan = planOf(VOLUMES, VOLUMES, { replace: /^aws_instance.*Agent2/ });
-    expect(itemsOf(plan, "data")).toContain("delete cache: folder on agent-2; goes with that machine");
+    expect(itemsOf(plan, "data")).toContain("delete cache: folder on agent-2; deleted with that machine");
     expect(itemsOf(plan, "services")).toEqual([]);
   });
 

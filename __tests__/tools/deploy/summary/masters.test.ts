@@ -1,5 +1,6 @@
 import { TerraformStack, TerraformVariable } from "cdktf";
 
+import { ComposeApplication, DefaultsVersion } from "../../../../lib";
 import { takeOver } from "../../../../launcher/commands/owners";
 import { MesosJob } from "../../../../lib/mesos/workloads/jobs/mesos-job";
 import type { MesosJobProps } from "../../../../lib/mesos/workloads/jobs/mesos-job-props";
@@ -9,10 +10,13 @@ import { HealthCheck } from "../../../../lib/mesos/workloads/task-properties/hea
 import type { MesosTaskProps } from "../../../../lib/mesos/workloads/task-properties/mesos-task-props";
 import { TaskFile } from "../../../../lib/mesos/workloads/task-properties/task-file";
 import { TaskSecret } from "../../../../lib/mesos/workloads/task-properties/task-secret";
+import { UpdateStrategy } from "../../../../lib/mesos/workloads/task-properties/update-strategy";
 import { agreed } from "../../../../tools/deploy/summary/declarations";
 import { clustersToAsk } from "../../../../tools/deploy/summary/masters";
 import type { Template } from "../../../../tools/stacks/template";
 import type { OutputChange } from "../../../../tools/terraform/plan";
+import { withKnownImages } from "../../../compose/known-images";
+import { writeProject } from "../../../compose/projects";
 import { importedCluster } from "../../../support/stacks";
 import { itemsOf, planOf, type PlanOptions, summaryOf, synthesized, textOf } from "./plans";
 import { TestMaster } from "./test-master";
@@ -80,7 +84,7 @@ test.each<[Props, Props, string]>([
   [
     { environment: { A: "1", B: "2" } },
     { environment: { B: "2", A: "1" } },
-    "the same properties in another order or form",
+    "only the order or format of its properties changes",
   ],
 ])("a restart names the changed property: %#", async (before, after, detail) => {
   expect(await services(web(before), web(after))).toEqual([`restart web: ${detail}; rolling`]);
@@ -206,7 +210,7 @@ test("a plan says that it starts a service that was stopped by hand, or that the
     "start web: it was stopped by hand, and this deploy starts it again",
   ]);
   expect(await services(WEB, repair, {}, new TestMaster())).toEqual([
-    "start web: 1 replica; the masters do not have it",
+    "start web: 1 replica; it is missing on the cluster",
   ]);
 });
 
@@ -263,7 +267,7 @@ test("routes are named, old and new", async () => {
     "change web: adds b.example.com, removes a.example.com",
   ]);
   expect(await routes(at("a.example.com", ["192.0.2.0/24"]))).toEqual([
-    "change web: adds a.example.com cidrs 192.0.2.0/24",
+    "change web: limits a.example.com to 192.0.2.0/24",
   ]);
   expect(await routes(WEB)).toEqual(["remove web: removes a.example.com"]);
 });
@@ -279,6 +283,39 @@ test.each([
   const [item] = itemsOf(await planned(WEB, renamed, {}, master), "routes");
 
   expect(item?.endsWith("; down until front is healthy, because web stops first")).toBe(isDown);
+});
+
+test("the only replica of a site has its requests held, if it keeps a route", async () => {
+  const updateStrategy = UpdateStrategy.STOP_FIRST;
+  const site = (image: string) => web({ image, updateStrategy, routes: [{ port: 80 }] });
+  const master = await TestMaster.with(web({ updateStrategy }));
+  const text = async (after: Template) => textOf(await planned(site("a:1"), after, {}, master));
+
+  expect(await text(site("a:2"))).toContain("down meanwhile");
+  master.serve("web", { routes: [{ path: "", port: 80 }] });
+  expect(await text(site("a:2"))).toContain("not rolling, but the routers hold its web requests for up to 30 s");
+  expect(await text(web({ image: "a:2", updateStrategy }))).toContain("down meanwhile");
+});
+
+test("the step to V11 names no internal variable", async () => {
+  const compose = 'services: {db: {image: "app:1", restart: always, healthcheck: {test: "true"}}, web: {image: "app:1"}}';
+  const files = [writeProject({ "compose.yaml": compose })];
+  const at = (defaultsVersion: DefaultsVersion) =>
+    synthesized((stack) => {
+      const cluster = importedCluster(stack, { defaultsVersion });
+      const props = { cluster, files, services: { web: { routes: [{ port: 80 }] } } };
+      withKnownImages(() => new ComposeApplication(stack, "blog", props));
+    });
+
+  expect(await services(at(DefaultsVersion.V10), at(DefaultsVersion.V11))).toEqual(["TODO"]);
+});
+
+test("--no-start names the changes of a stopped service", async () => {
+  const after = web({ image: "nginx:1.28" });
+  for (const { triggers = {} } of Object.values(after.resource?.null_resource ?? {}))
+    if ("definition" in (triggers as object)) Object.assign(triggers as object, { unstarted: "yes" });
+
+  expect(textOf(await planned(WEB, after))).toMatch(/install +web +image from nginx:1.27 to nginx:1.28; stays stopped/);
 });
 
 test("the newest declaration counts, if at least half of the masters answer", () => {

@@ -88,9 +88,9 @@ test("a rename is an outage, and a database without a volume loses its data", ()
     { name: "web", action: "stop" },
   ]);
   expect(textOf(plan).split("\n").slice(1)).toEqual([
-    "  Services  stop      web    renamed to cache",
+    "  Services  remove    web    renamed to cache",
     "            start     cache  renamed from web, 1 replica; the old one stops first, so it is down meanwhile",
-    "  Data      may lose  web    has no volume, so its data ends with its task",
+    "  Data      may lose  web    has no volume, so its data is lost when its task stops",
   ]);
 });
 
@@ -187,8 +187,8 @@ test("a database without a volume loses its data in a restart, and its followers
     [
       "test:",
       "  Services  restart   db    new definition, with mongo:4; rolling",
-      "            restart   user  follows db; down meanwhile",
-      "  Data      may lose  db    has no volume, so its data ends with its task",
+      "            restart   user  restarts after db; down meanwhile",
+      "  Data      may lose  db    has no volume, so its data is lost when its task stops",
     ].join("\n"),
   );
 });

@@ -1,3 +1,4 @@
+import { ENDLESS_FAILURES } from "../../../contracts/lifecycle-format";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { validateKnownList } from "../../../private/known-at-synth";
@@ -56,9 +57,6 @@ type Question =
 
 /** The command on an agent that runs the words after it in a task's container; without any, the image's check. */
 const CHECK_TASK = ["/run/cdktf-mesos-programs/mesos-containerizer", "check-task"] as const;
-
-/** The most failures that Mesos can count: 136 years of one a second. */
-const NEVER = 2 ** 32 - 1;
 
 /** Default and least value of each option. */
 const OPTIONS = {
@@ -153,7 +151,7 @@ export class HealthCheck {
       timeout_seconds: given("timeoutSec"),
       grace_period_seconds: given("graceSec"),
       consecutive_failures:
-        this.options.restartWhenUnhealthy === false ? NEVER : given("consecutiveFailures"),
+        this.options.restartWhenUnhealthy === false ? ENDLESS_FAILURES : given("consecutiveFailures"),
     };
   }
 
