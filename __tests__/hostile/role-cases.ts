@@ -22,7 +22,12 @@ export const ROLE_TEXTS: Record<string, Case<string>> = {
   "TaskRole.fromRoleArn.roleArn": {
     like: [`${IAM}:role/seven`],
     put: (stack, arn) =>
-      void new MesosTask(stack, "Task", { cluster: cluster(stack), taskName: "web", image: "nginx", role: TaskRole.fromRoleArn(stack, "Role", arn) }),
+      void new MesosTask(stack, "Task", {
+        cluster: cluster(stack),
+        taskName: "web",
+        image: "nginx",
+        role: TaskRole.fromRoleArn(stack, "Role", arn),
+      }),
   },
   "TaskRoleProps.description": role("a description", (description) => ({ description })),
   "TaskRoleProps.managedPolicyArns": role(`${IAM}:policy/seven`, (arn) => ({ managedPolicyArns: { arn } })),
@@ -32,7 +37,10 @@ export const ROLE_TEXTS: Record<string, Case<string>> = {
   "TaskRoleStatement.actions": statement("s3:Seven", (one) => ({ actions: [one] })),
   "TaskRoleStatement.conditions": statement("a value", (key) => ({ conditions: { StringLike: { key } } })),
   "TaskRoleStatement.notActions": statement("s3:Seven", (one) => ({ actions: undefined, notActions: [one] })),
-  "TaskRoleStatement.notResources": statement("arn:aws:s3:::seven", (one) => ({ resources: undefined, notResources: [one] })),
+  "TaskRoleStatement.notResources": statement("arn:aws:s3:::seven", (one) => ({
+    resources: undefined,
+    notResources: [one],
+  })),
   "TaskRoleStatement.resources": statement("arn:aws:s3:::seven", (one) => ({ resources: [one] })),
   "TaskRoleStatement.sid": statement("Seven", (sid) => ({ sid })),
 };

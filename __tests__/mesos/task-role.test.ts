@@ -1,7 +1,19 @@
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { Aspects, TerraformStack, TerraformVariable } from "cdktf";
 
-import { ComposeApplication, MesosCluster, MesosJob, MesosTask, type MesosTaskProps, SecurityGuard, StatementEffect, TaskRole, type TaskRoleProps, TaskSecret, VolumeBackup } from "../../lib";
+import {
+  ComposeApplication,
+  MesosCluster,
+  MesosJob,
+  MesosTask,
+  type MesosTaskProps,
+  SecurityGuard,
+  StatementEffect,
+  TaskRole,
+  type TaskRoleProps,
+  TaskSecret,
+  VolumeBackup,
+} from "../../lib";
 import { withKnownImages } from "../compose/known-images";
 import { writeProject } from "../compose/projects";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
@@ -32,7 +44,11 @@ it("only masters may assume a role, whose rights exist from before its task star
   const policy = "arn:aws:iam::123456789012:policy/limit";
   const { stack, role } = declare({ managedPolicyArns: { more: policy }, permissionsBoundary: policy });
   role.addToPolicy(READ);
-  role.addToPolicy({ effect: StatementEffect.DENY, actions: ["s3:*"], notResources: ["arn:aws:s3:::${aws:userid}"] });
+  role.addToPolicy({
+    effect: StatementEffect.DENY,
+    actions: ["s3:*"],
+    notResources: ["arn:aws:s3:::${aws:userid}"],
+  });
   const rights = ["Role", "Role_Policy", "Role_Managed-more"].map((name) => resource(stack, name));
 
   expect(rights[0]).toMatchObject({ name_prefix: "demo-task-", permissions_boundary: policy });
@@ -45,7 +61,9 @@ it("only masters may assume a role, whose rights exist from before its task star
     { Effect: "Deny", Action: ["s3:*"], NotResource: ["arn:aws:s3:::${aws:userid}"] },
   ]);
   for (const user of ["Web", "Cluster_Launcher_Teardown_Services"])
-    expect(resource(stack, user).depends_on).toEqual(expect.arrayContaining(rights.map(({ address }) => address)));
+    expect(resource(stack, user).depends_on).toEqual(
+      expect.arrayContaining(rights.map(({ address }) => address)),
+    );
   expect(resource(stack, "Web").triggers.value_1).toBe(arnOf(stack));
   expect(resource(stack, "Web").triggers).toEqual(resource(declare().stack, "Web").triggers);
 });
@@ -53,7 +71,11 @@ it("only masters may assume a role, whose rights exist from before its task star
 it("Terraform quotes its own values in a statement", () => {
   const { stack, role } = declare();
   const { listValue, stringValue, numberValue } = new TerraformVariable(stack, "v", {});
-  role.addToPolicy({ actions: listValue, resources: [`${stringValue}/*`], conditions: { Op: { key: numberValue } } });
+  role.addToPolicy({
+    actions: listValue,
+    resources: [`${stringValue}/*`],
+    conditions: { Op: { key: numberValue } },
+  });
 
   expect(resource(stack, "Role_Policy").policy).toContain(
     '"Action":${jsonencode(var.v)},"Resource":[${jsonencode("${var.v}/*")}],"Condition":{"Op":{"key":${jsonencode(var.v)}}}',
@@ -72,9 +94,12 @@ it("the masters get the right to assume an existing role, or one of another prov
 
   expect(role.roleName).toBe("worker");
   expect(rights.role).toContain(MASTERS);
-  expect(JSON.parse(rights.policy).Statement).toEqual([{ Effect: "Allow", Action: ["sts:AssumeRole"], Resource: [EXISTING] }]);
+  expect(JSON.parse(rights.policy).Statement).toEqual([
+    { Effect: "Allow", Action: ["sts:AssumeRole"], Resource: [EXISTING] },
+  ]);
   expect(resource(stack, "Job").depends_on).toContain(rights.address);
-  for (const name of ["Job_RoleRights", "Far_RoleRights", "Near", "Near_Policy"]) expect(resource(stack, name).provider).toBe("aws.own");
+  for (const name of ["Job_RoleRights", "Far_RoleRights", "Near", "Near_Policy"])
+    expect(resource(stack, name).provider).toBe("aws.own");
   for (const name of ["Far", "Far_Policy"]) expect(resource(stack, name).provider).toBe("aws.other");
   expect(TaskRole.trustPolicy(cluster)).toBe(resource(stack, "Near").assume_role_policy);
 });
@@ -83,12 +108,28 @@ it("a backup, a Compose service and a task of another stack share a role", () =>
   const stack = testStack();
   const cluster = testCluster(stack, { agentCount: 1 });
   const role = new TaskRole(stack, "Role", { cluster, statements: [READ] });
-  new VolumeBackup(stack, "Backup", { volume: cluster.addVolume("data", { sizeGiB: 1 }), schedule: "03:00", timeZone: "UTC", keep: 1, repository: "s3:s3.amazonaws.com/files", password: TaskSecret.fromParameter("password"), role });
-  const files = [writeProject({ "compose.yaml": "services: { web: { image: 'app:1', environment: [AWS_ACCESS_KEY_ID=local] } }" })];
+  new VolumeBackup(stack, "Backup", {
+    volume: cluster.addVolume("data", { sizeGiB: 1 }),
+    schedule: "03:00",
+    timeZone: "UTC",
+    keep: 1,
+    repository: "s3:s3.amazonaws.com/files",
+    password: TaskSecret.fromParameter("password"),
+    role,
+  });
+  const files = [
+    writeProject({
+      "compose.yaml": "services: { web: { image: 'app:1', environment: [AWS_ACCESS_KEY_ID=local] } }",
+    }),
+  ];
   const services = { web: { role, environment: { AWS_ACCESS_KEY_ID: "" } } };
   withKnownImages(() => new ComposeApplication(stack, "Blog", { cluster, files, services }));
   const second = new TerraformStack(stack.node.root, "second");
-  new MesosTask(second, "Web", { cluster: MesosCluster.fromCluster(second, "Cluster", cluster), ...WEB, role });
+  new MesosTask(second, "Web", {
+    cluster: MesosCluster.fromCluster(second, "Cluster", cluster),
+    ...WEB,
+    role,
+  });
   second.prepareStack();
 
   for (const name of ["Backup", "Blog_web"])
@@ -106,8 +147,12 @@ it("a cluster without an IAM role refuses roles, and another cluster's role is r
   const other = importedCluster(testStack(), { clusterName: "other", masterRoleArn: EXISTING });
 
   expect(() => new TaskRole(stack, "Role", { cluster })).toThrow("on hosts of your own, put an access key");
-  expect(() => new MesosTask(stack, "Web", { cluster, ...WEB, role: existing })).toThrow("must have masters with an IAM role");
-  expect(() => new MesosTask(other, "Web", { cluster: other, ...WEB, role })).toThrow(`'role' must be of the task's cluster "other"`);
+  expect(() => new MesosTask(stack, "Web", { cluster, ...WEB, role: existing })).toThrow(
+    "must have masters with an IAM role",
+  );
+  expect(() => new MesosTask(other, "Web", { cluster: other, ...WEB, role })).toThrow(
+    `'role' must be of the task's cluster "other"`,
+  );
 });
 
 it.each<[object, string]>([
@@ -146,5 +191,9 @@ it("the guard refuses the roles that control the account", () => {
   Aspects.of(stack).add(new SecurityGuard());
 
   expect(() => configurationOf(stack)).toThrow("or accept administrator-role");
-  expect(stack.node.validate().map((text) => text.split(":")[0])).toEqual(["test/All", "test/Rest", "test/Managed"]);
+  expect(stack.node.validate().map((text) => text.split(":")[0])).toEqual([
+    "test/All",
+    "test/Rest",
+    "test/Managed",
+  ]);
 });

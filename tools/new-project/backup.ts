@@ -11,7 +11,8 @@ const LOGINS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 };
 
 /** A bucket of Amazon S3, outside GovCloud and China, whose ARNs differ. */
-const AMAZON_BUCKET = /^s3:(?:(?:https:)?\/\/)?s3(?![^/]*-gov-)[a-z0-9.-]*\.amazonaws\.com\/([a-z0-9.-]+)(?:\/|$)/;
+const AMAZON_BUCKET =
+  /^s3:(?:(?:https:)?\/\/)?s3(?![^/]*-gov-)[a-z0-9.-]*\.amazonaws\.com\/([a-z0-9.-]+)(?:\/|$)/;
 
 const REPOSITORY = /^(?:(?:local:)?\/|(s3|b2|azure|sftp|rest|gs|swift|rclone):)\P{Cc}+$/u;
 
@@ -58,7 +59,10 @@ export function planBackup(repository: string, isOnAws: boolean, env: NodeJS.Pro
           ]
         : []),
     ],
-    todos: bucket === undefined ? loginTodos(kind, missing) : [`Create the bucket ${bucket} in the cluster's AWS account, unless it exists.`],
+    todos:
+      bucket === undefined
+        ? loginTodos(kind, missing)
+        : [`Create the bucket ${bucket} in the cluster's AWS account, unless it exists.`],
   };
 }
 

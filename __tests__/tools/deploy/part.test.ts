@@ -91,12 +91,18 @@ it("a deploy of one service shows and changes only the rights of its own role, a
     synthesized((stack) => {
       const cluster = importedCluster(stack, { masterRoleArn: "arn:aws:iam::123456789012:role/masters" });
       for (const taskName of ["shop-web", "other"]) {
-        const role = new TaskRole(stack, `${taskName}-role`, { cluster, statements: [{ actions, resources: ["*"] }] });
+        const role = new TaskRole(stack, `${taskName}-role`, {
+          cluster,
+          statements: [{ actions, resources: ["*"] }],
+        });
         new MesosTask(stack, taskName, { cluster, taskName, image: "web:1", role });
       }
     });
 
-  const { items, access, changes } = await deployWeb(withRoles("s3:A", "s3:B"), withRoles("s3:B", "s3:C", "s3:D"));
+  const { items, access, changes } = await deployWeb(
+    withRoles("s3:A", "s3:B"),
+    withRoles("s3:B", "s3:C", "s3:D"),
+  );
 
   expect(items).toEqual(["change shop-web"]);
   expect(access?.[0]?.detail).toBe("its role gains s3:C, s3:D on *; loses s3:A on *");

@@ -20,7 +20,10 @@ interface Right {
 /** Lists the services and jobs whose `TaskRole` gets other statements. */
 export function roleItems(changes: readonly Change[], { services, jobs }: Tasks): Summary["access"] {
   return changes
-    .filter(({ type, action, after }) => action && type === "aws_iam_role_policy" && after?.name === ROLE_POLICY_NAME)
+    .filter(
+      ({ type, action, after }) =>
+        action && type === "aws_iam_role_policy" && after?.name === ROLE_POLICY_NAME,
+    )
     .flatMap((policy) =>
       [...services, ...jobs]
         .filter(({ resource }) => listOf(resource.block?.depends_on).includes(policy.address))

@@ -2,7 +2,12 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { validateKnown, validateKnownList } from "../../../private/known-at-synth";
-import { type PropertyKinds, refuseUnknown, validateKind, validateKinds } from "../../../private/property-kinds";
+import {
+  type PropertyKinds,
+  refuseUnknown,
+  validateKind,
+  validateKinds,
+} from "../../../private/property-kinds";
 import { validateStack } from "../task-properties/task-spec";
 import type { TaskRoleStatement } from "./policy-statement";
 import type { TaskRoleProps } from "./task-role-props";
@@ -83,7 +88,10 @@ export function validateStatement(scope: Construct, statement: TaskRoleStatement
       validateKnown(scope, "conditions", `${operator} ${key}`, "its operators and keys as plain strings");
       // JSON would leave the condition out.
       if (value === undefined)
-        throw new ValidationError(scope, `'conditions' must have a value for ${JSON.stringify(key)}, got nothing`);
+        throw new ValidationError(
+          scope,
+          `'conditions' must have a value for ${JSON.stringify(key)}, got nothing`,
+        );
     }
   }
 }
@@ -102,7 +110,12 @@ function validateOneList(scope: Construct, lists: Record<string, string[] | unde
   for (const entry of list) validateForm(scope, property, entry, form);
 }
 
-function validateForm(scope: Construct, property: string, text: string | undefined, [pattern, words]: Form): void {
+function validateForm(
+  scope: Construct,
+  property: string,
+  text: string | undefined,
+  [pattern, words]: Form,
+): void {
   if (text === undefined || Token.isUnresolved(text) || pattern.test(text)) return;
   throw new ValidationError(scope, `'${property}' must be ${words}, got ${JSON.stringify(text)}`);
 }

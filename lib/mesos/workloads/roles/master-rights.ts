@@ -28,7 +28,11 @@ export function masterRoleOf(scope: Construct, cluster: IMesosCluster): string {
  *
  * @see https://docs.aws.amazon.com/STS/latest/APIReference/API_AssumeRole.html
  */
-export function allowMasters(scope: Construct, cluster: IMesosCluster, roleArn: string): ITerraformDependable {
+export function allowMasters(
+  scope: Construct,
+  cluster: IMesosCluster,
+  roleArn: string,
+): ITerraformDependable {
   const policy = new AwsRolePolicy(scope, "RoleRights", {
     role: Fn.basename(masterRoleOf(scope, cluster)),
     policy: policyDocument(scope, [{ actions: ["sts:AssumeRole"], resources: [roleArn] }]),

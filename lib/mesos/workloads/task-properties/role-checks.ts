@@ -4,7 +4,8 @@ import { ValidationError } from "../../../errors";
 import type { ContainerOptions } from "./container-options";
 
 /** Variables from which AWS SDKs would take other credentials than those of the role. */
-const CREDENTIALS = /^AWS_(?:ACCESS_KEY(?:_ID)?|SECRET_(?:ACCESS_)?KEY|SESSION_TOKEN|WEB_IDENTITY_TOKEN_FILE)$/;
+const CREDENTIALS =
+  /^AWS_(?:ACCESS_KEY(?:_ID)?|SECRET_(?:ACCESS_)?KEY|SESSION_TOKEN|WEB_IDENTITY_TOKEN_FILE)$/;
 
 /** @throws ValidationError if a task has another kind of role, or variables that would take the place of its role */
 export function validateRoleUse(
