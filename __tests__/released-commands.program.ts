@@ -17,7 +17,7 @@ interface Syntax {
   readonly counts: number[];
 }
 
-/** Has a program print the `Syntax` of its commands, instead of running one. */
+/** Makes a program print the `Syntax` of its commands, instead of running one. */
 const DESCRIBE = `
 const flagsOf = ({ long, short, required, optional }) =>
   [long, short].filter(Boolean).flatMap((flag) => required ? flag + " VALUE" : optional ? [flag, flag + " VALUE"] : flag);

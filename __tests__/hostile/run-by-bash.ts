@@ -10,7 +10,7 @@ import type { Taken } from "./check-inputs";
 /** Finds no program, so that each command only tells its words. */
 const TELL = 'enable -n test; command_not_found_handle() { printf "<%s>" "$@"; echo; }\n';
 
-/** Has bash itself read what it is given of each text, and compares with what it makes of a good one. */
+/** Makes bash itself read what it is given of each text, and compares with what it makes of a good one. */
 export function runByBash(place: Case<string>, taken: readonly Taken[]): void {
   const [like] = place.like;
   if (like === undefined || taken.length === 0) return;

@@ -46,7 +46,7 @@ export class PrometheusServer extends StartedTask {
     this.list("own_metrics", [new URL(this.url).host]);
   }
 
-  /** Has it find the replicas and targets that the model has now. */
+  /** Makes Prometheus find the replicas and targets that the model has now. */
   public async follow(): Promise<void> {
     const found: Record<string, string[]> = {};
     // these are only counted

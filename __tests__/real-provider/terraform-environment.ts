@@ -20,7 +20,7 @@ export function terraformEnvironment(home: string, motoUrl: string, version?: st
   };
 }
 
-/** Has the rehearsals of this test file take the AWS provider from where it is installed, as from a user's mirror. */
+/** Makes the rehearsals of this test file take the AWS provider from where it is installed, as from a user's mirror. */
 export function useInstalledProvider(folder: string, version: string): void {
   const mirror = join(process.env.REAL_PROVIDER ?? "", `aws-${version}`, "plugins");
   const settings = join(folder, "settings.tfrc");

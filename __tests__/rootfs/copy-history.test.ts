@@ -29,7 +29,7 @@ describe("copy-history", () => {
   });
   afterEach(() => sandbox.remove());
 
-  /** Has the master report the task. */
+  /** Makes the master report the task. */
   function runs(copy: object = {}, agent = "10.0.16.5"): void {
     const copies = [
       { service: "monitoring", mesos: [{ task: TASK, state: "TASK_RUNNING", agent }], ...copy },

@@ -53,7 +53,7 @@ describe("count-resources", () => {
   });
   afterEach(() => sandbox.remove());
 
-  /** Has the agent start on a host with these resources, and returns what it then offers. */
+  /** Makes the agent start on a host with these resources, and returns what it then offers. */
   async function offered(declared: string, known: string): Promise<string | undefined> {
     sandbox.settings({ MESOS_RESOURCES: known });
     sandbox.write("etc/cdktf-mesos/node.env", `NODE_ROLE=agent\nMESOS_RESOURCES="${declared}"\n`);

@@ -85,7 +85,7 @@ export class Sandbox {
     return root;
   }
 
-  /** Has a script of the sandbox use a path below the sandbox instead of the machine's. */
+  /** Makes a script of the sandbox use a path below the sandbox instead of the machine's. */
   relocate(script: string, path: string): void {
     const content = this.read(script);
     if (!content.includes(path)) throw new Error(`${script} does not name ${path}`);

@@ -215,7 +215,7 @@ describeTerraform("a deploy with traceable secrets", () => {
     });
   }
 
-  /** Has the masters load the module that `keepSecret` writes. Without that, their script fails before it sends a request. */
+  /** Makes the masters load the module that `keepSecret` writes. Without that, their script fails before it sends a request. */
   function redirectAws(): void {
     const script = join(directory, "fetch-secrets");
     const text = readFileSync(shipped("mesos/launcher/bin/fetch-secrets"), "utf8");
@@ -223,7 +223,7 @@ describeTerraform("a deploy with traceable secrets", () => {
     fetchSecretsWith(script, stack.directory);
   }
 
-  /** Has a simulated AWS answer the master that is there now. */
+  /** Makes a simulated AWS answer the master that is there now. */
   async function keepSecret(): Promise<void> {
     const store = new SecretStore(directory);
     const { root } = master();

@@ -26,7 +26,7 @@ describeTerraform("the host key of a machine", () => {
   });
   afterAll(() => hosts.close());
 
-  /** Has the stack know the machine by this id. */
+  /** Makes the stack know the machine by this id. */
   function declare(instanceId: string, addTo?: (stack: TerraformStack) => void): void {
     hosts.project.synth((app) => {
       const known = new TerraformStack(app, "known");

@@ -43,7 +43,7 @@ describeTerraform("machines join their cluster", () => {
     rmSync(directory, { recursive: true });
   });
 
-  /** Has every machine get the scripts before anybody can reach it. */
+  /** Makes every machine get the scripts before anybody can reach it. */
   function equipping(hooks: CloudHooks): CloudHooks {
     return {
       updated: (...args) => hooks.updated?.(...args) as Promise<void>,

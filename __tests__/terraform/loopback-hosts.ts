@@ -16,7 +16,7 @@ import { nodeFiles } from "../tools/simulation/rehearsal/node-files";
 export const NOWHERE = "127.255.255.255";
 
 /**
- * Has a state know some hosts by that address, as if their machines were gone from a cloud. Their own addresses would refuse
+ * Makes a state know some hosts by that address, as if their machines were gone from a cloud. Their own addresses would refuse
  * connections, and our scripts try again for minutes then, as a firewall may do that too.
  */
 export function leadNowhere(stateFile: string, hosts: readonly string[]): void {

@@ -6,7 +6,7 @@ import { rehearse } from "./rehearse";
 
 const PASSWORD = "password-of-the-trial";
 
-/** Has the installed tools create a project for a Compose file, inside the application's folder, and rehearses it unchanged. */
+/** Makes the installed tools create a project for a Compose file, inside the application's folder, and rehearses it unchanged. */
 export function tryCompose(project: string): void {
   const application = join(project, "blog");
   for (const name of ["compose.yaml", "nginx.conf"])

@@ -104,7 +104,7 @@ export async function awaitAllGone(
   for (;;) {
     const view = await context.launcher.view(0, names.length === 1 ? names[0] : undefined);
     const isLeading = leads(context, view);
-    const left = remaindersOf(view, names).filter((one) => isLeading || !ended.hasStartedAgain(one));
+    const left = remainingFrameworks(view, names).filter((one) => isLeading || !ended.hasStartedAgain(one));
     // Agents that a new leader lacks may return with tasks.
     const isSettling = view.leader !== undefined && !isSettled(view, clock.now(), periods);
     if (view.leader !== undefined && !isSettling && left.length === 0) return [];
@@ -144,7 +144,7 @@ class Ended {
   }
 }
 
-function remaindersOf({ frameworks, tasks }: View, names: readonly string[]): RemainingFramework[] {
+function remainingFrameworks({ frameworks, tasks }: View, names: readonly string[]): RemainingFramework[] {
   const services = new Set(names);
   const replicas = new Map(tasks.map(({ framework, replica }) => [framework, replica]));
   const remainders: RemainingFramework[] = [];

@@ -3,7 +3,7 @@ import { PATHS, RoutedAgent, routeLine, SECRET } from "./routed-agent";
 
 let agent: RoutedAgent;
 
-/** Has a master share one replica with this name. */
+/** Makes a master share one replica with this name. */
 function share(
   master: string,
   time: number,

@@ -11,7 +11,7 @@ export interface Edit {
 /** A mounted file with the word `as-shipped`, which both the application and an update change. */
 export interface Conflict {
   readonly file: string;
-  /** Has the application write the file. */
+  /** Makes the application write the file. */
   readonly write: (browser: Browser) => Promise<unknown>;
   /** @throws Error unless the file has what was written */
   readonly check: (browser: Browser) => Promise<unknown>;

@@ -11,7 +11,7 @@ const EXEC = "npx cdktf-mesos exec";
 /** Memory by which two runs may differ, in MiB. It covers the code that Node compiles when it runs for longer. */
 const NOISE_MIB = 16;
 
-/** Has the command print its peak memory in KiB. */
+/** Makes the command print its peak memory in KiB. */
 const LOCAL_PEAK = `process.on("exit", () => process.argv[2] === "cp" && console.error("peak", process.resourceUsage().maxRSS))`;
 
 /** Waits for the agent's end of a copy, and prints its peak memory in KiB once it has ended. */

@@ -65,14 +65,14 @@ export class Probes {
     });
   }
 
-  /** Has each of these services open a connection to its `ADDRESS PORT`, and use it in every round. */
+  /** Makes each of these services open a connection to its `ADDRESS PORT`, and use it in every round. */
   public hold(held: Readonly<Record<string, string>>): void {
     this.held = held;
     this.changes++;
   }
 
   /**
-   * Has every task try every target, and returns the tasks with all answers since this call. A round has thousands of connections, so on
+   * Makes every task try every target, and returns the tasks with all answers since this call. A round has thousands of connections, so on
    * a busy machine a few answers of almost every round come too late.
    *
    * @param counts the number of tasks that run, by service

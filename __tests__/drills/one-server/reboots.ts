@@ -31,7 +31,7 @@ export async function rebootForUpdates(stack: ServerStack): Promise<void> {
   await requireCleanStops(stack, since);
 }
 
-/** Has `renew` change the only host in place, which no task may notice, and then reboot it. */
+/** Makes `renew` change the only host in place, which no task may notice, and then reboot it. */
 export async function renew(stack: ServerStack): Promise<void> {
   const { machine } = stack.server;
   const since = `@${Math.floor(Date.now() / 1000)}`;

@@ -61,7 +61,7 @@ export const LOST_MASTERS_EVENTS: readonly Row[] = [
   },
 ];
 
-/** Has another master lead, whose launcher then takes all frameworks over. */
+/** Makes another master lead, whose launcher then takes all frameworks over. */
 async function leadElsewhere(cluster: StayUpCluster): Promise<void> {
   const { nodes } = cluster;
   const former = nodes.leader as string;

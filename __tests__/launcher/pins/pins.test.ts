@@ -20,7 +20,7 @@ function latest(id: string, hash = "h1", more: Partial<TaskInfo> = {}): TaskInfo
   return definitionOf(id, { [LABELS.definition]: hash }, { ...more, container });
 }
 
-/** Has the agent answer for the sandbox of a start, and returns the list of all questions. */
+/** Makes the agent answer for the sandbox of a start, and returns the list of all questions. */
 function sandboxHas(host: TestHost, framework: string, task: string, digest: string): string[] {
   const asked: string[] = [];
   const file = `/frameworks/${framework}/executors/${task}/runs/latest/image-digest`;

@@ -25,7 +25,7 @@ export function record(host: TestHost, task: string, more: Partial<TaskRecord>):
   host.files.put(recordFile(host, task), JSON.stringify({ ...NEW_RECORD, ...more }));
 }
 
-/** Has `A-1` answer with its flags, and with files such as `F1/stdout`, of which it returns at most 64 KiB at once. */
+/** Makes `A-1` answer with its flags, and with files such as `F1/stdout`, of which it returns at most 64 KiB at once. */
 export function serveFiles(host: TestHost, files: Record<string, string>, flags?: object): void {
   host.mesos.read = async (endpoint, path) => {
     if (endpoint !== "10.0.1.1:5051") return undefined;

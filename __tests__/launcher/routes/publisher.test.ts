@@ -15,7 +15,7 @@ describe("the publishing of routes", () => {
   let host: RoutedHost;
   /** Lets a second pass, and has the part take a step with a new view, and others if it asks for them. */
   let step: () => Promise<PollIntervals | undefined>;
-  /** Has the launcher want a definition with this hash for the replica `web-1`. */
+  /** Makes the launcher want a definition with this hash for the replica `web-1`. */
   let deploy: (hash: string) => void;
 
   function start(): void {

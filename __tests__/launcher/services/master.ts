@@ -43,7 +43,7 @@ export class Master extends TestHost {
     return [...this.files.texts].filter(([, content]) => content.includes(text)).map(([path]) => path);
   }
 
-  /** Has the leader know these tasks, in the frameworks `F-1`, `F-2` and so on. */
+  /** Makes the leader know these tasks, in the frameworks `F-1`, `F-2` and so on. */
   public runs(...tasks: (string | (TaskOptions & { id: string }))[]): void {
     const frameworks = tasks.map((task, index) =>
       frameworkJson(`F-${index + 1}`, typeof task === "string" ? taskJson(task) : taskJson(task.id, task)),
@@ -55,7 +55,7 @@ export class Master extends TestHost {
     this.state = { ...(this.state ?? masterState()), leader: "master@10.0.0.2:5050" };
   }
 
-  /** Has the leader be elected just now, and lack an agent. */
+  /** Simulates a newly elected leader that lacks an agent. */
   public lackAgent(): void {
     const lacks = { elected_time: this.clock.now(), recovered_slaves: [{ id: "A-2", hostname: "10.0.1.2" }] };
     this.state = { ...(this.state ?? masterState()), ...lacks };

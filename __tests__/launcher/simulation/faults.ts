@@ -270,7 +270,7 @@ export function scale(scene: Scene): Promise<void> {
   return alone(scene, name, () => scene.operator.scale(name, random.pick([0, 1, 2, 3, 4])));
 }
 
-/** Has the leading master miss a change, and then lead again. */
+/** Makes the leading master miss a change, and then lead again. */
 export async function leadAfterMissing(
   { world, cluster, masters }: Pick<Scene, "world" | "cluster" | "masters">,
   change: () => Promise<unknown>,

@@ -92,7 +92,7 @@ export class LauncherMachine {
     return new Promise((done) => process.atExit.add(() => done(outcome)));
   }
 
-  /** Has the command that was started last be killed once it has changed so many files. */
+  /** Kills the latest command once it has changed so many files. */
   public killCommandAfter(changes: number): void {
     if (this.command !== undefined) this.command.changesLeft = changes;
   }

@@ -36,7 +36,7 @@ function accept(task: string, publishedPorts: PublishedPort[], routes: object[] 
   return machine.begin(`accept-routes ${task} '${machine.write("upload", upload)}' /dev/null`).ended;
 }
 
-/** Has the master share news, and waits until the router has applied them. */
+/** Makes the master share news, and waits until the router has applied them. */
 async function publish(ports: PublishedPort[], replicas: string[], routes: object[] = []): Promise<void> {
   shared.routes = (await accept("db", ports, routes)).stdout.trim();
   const line = (replica: string, at: number) =>

@@ -94,7 +94,7 @@ function definitionsIn(template: Template): Record<string, TaskInfo> {
   );
 }
 
-/** Has a real launcher answer, whose only agent runs all services. */
+/** Makes a real launcher answer, whose only agent runs all services. */
 function runOn({ cpus, memoryMiB }: typeof RENTED, template: Template): void {
   const master = new TestMaster();
   const { backup, ...services } = definitionsIn(template);

@@ -25,7 +25,7 @@ new HostCluster(stack, "Mesos", {
 const synthesized = Testing.synth(stack);
 const template = JSON.parse(synthesized) as Template;
 
-/** Has the hosts answer with their declared settings, changed by a function. */
+/** Makes the hosts answer with their declared settings, changed by a function. */
 function hostsHave(change: (settings: string, host: string) => string, status = 0): void {
   const declared = (synthesized.match(/"CLUSTER_NAME=.*"/g) ?? []).map((text) => JSON.parse(text) as string);
   const of = (host: string) => declared.find((one) => one.includes(host === MASTER ? '"master"' : '"agent"'));
