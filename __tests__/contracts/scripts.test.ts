@@ -1,10 +1,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { TABLE_NAME } from "../../agent/addresses/rules";
+import { ROLES_FOLDER } from "../../agent/roles/renew-credentials";
 import { mainFileOf, MARKERS } from "../../lib/contracts/databases";
 import { IMAGE_VOLUMES_PATH } from "../../lib/contracts/definition-format";
 import { HOST_KEYS_FOLDER, PUBLIC_KEYS_FOLDER } from "../../lib/contracts/file-paths";
 import { EXECUTE_ADDRESS, RECORD_SERVERS } from "../../lib/contracts/ports";
+import { ROLE_VARIABLE } from "../../lib/contracts/role-format";
 import { HTPASSWD_LINE, ROUTER_HEALTH_PATH, STATE_PATH } from "../../lib/contracts/router";
 import { FAILED_DEPENDENCY, ONLY_STARTED } from "../../lib/contracts/script-lines";
 import { BEGIN_LINE, TURN_MS } from "../../lib/contracts/ssh-sessions";
@@ -33,6 +35,9 @@ describe("a script that repeats a value of the TypeScript code", () => {
     [`${LOCAL}/turns.sh`, `TURN_SEC=${TURN_MS / 1000}\n`],
     [`${LOCAL}/applications.sh`, `ONLY_STARTED=${ONLY_STARTED}\n`],
     [`${LOCAL}/applications.sh`, `"${FAILED_DEPENDENCY}$service"`],
+    ["tools/commands/exec/bin/enter-task", `"${ROLES_FOLDER}/`],
+    [`${UNITS}/mesos-network.service`, ROLES_FOLDER.replace("/run/", " ")],
+    ["lib/mesos/workloads/volumes/backups/bin/back-up-volume", `{${ROLE_VARIABLE}:-}`],
     [`${ROUTER}/router.sh`, `ROUTER_HEALTH_PATH=${ROUTER_HEALTH_PATH}\n`],
     [`${ROUTER}/router.sh`, `ROUTER_STATE_PATH=${STATE_PATH}\n`],
     [`${ROUTER}/copies.lua`, `MOST_HELD = ${MOST_HELD} `],

@@ -149,8 +149,7 @@ describe("fetch-secrets", () => {
     expect(await fetch(variable("A", "ssm:a"))).toEqual({
       code: 1,
       stdout: "",
-      stderr:
-        "fetch-secrets: this machine has no role in AWS; give it an instance profile\n",
+      stderr: "fetch-secrets: this machine has no role in AWS; give it an instance profile\n",
     });
   });
 

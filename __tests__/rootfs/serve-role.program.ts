@@ -49,7 +49,9 @@ describe("serve-role", () => {
     await once(silent, "connect");
 
     expect([stderr, sandbox.mode(FOLDER)]).toEqual(["launch\n", "700"]);
-    expect(sandbox.read(`${FOLDER}/variables`)).toBe(`${url.name}=${url.value}\n${token.name}=${token.value}\n`);
+    expect(sandbox.read(`${FOLDER}/variables`)).toBe(
+      `${url.name}=${url.value}\n${token.name}=${token.value}\n`,
+    );
     expect(await get(token.value)).toBe(`200 ${CREDENTIALS}`);
     for (const wrong of [undefined, "0".repeat(64)]) expect(await get(wrong)).toMatch(/^403 send/);
     sandbox.write(`${FOLDER}/credentials`, "{}");
@@ -89,11 +91,16 @@ describe("serve-role", () => {
     sandbox.write("variables", `${variables.join("\0")}\0`);
     sandbox.write("fetched/credentials", CREDENTIALS);
     // Without the variable, restic would try the metadata service.
-    sandbox.command("restic", '[[ $AWS_CONTAINER_CREDENTIALS_FULL_URI ]] && PATH=${PATH#*:} exec restic "$@"');
+    sandbox.command(
+      "restic",
+      '[[ $AWS_CONTAINER_CREDENTIALS_FULL_URI ]] && PATH=${PATH#*:} exec restic "$@"',
+    );
     const script = `cd; sed "s|=/opt/|=$HOME/opt/|" "$1" >volume-data; mv fetched ".${ROLES_FOLDER}/backup.$$"
       exec bash volume-data restic --no-cache cat config <variables`;
 
-    await sandbox.run(sandbox.write("call", script), [shipped("mesos/workloads/volumes/backups/bin/volume-data")]);
+    await sandbox.run(sandbox.write("call", script), [
+      shipped("mesos/workloads/volumes/backups/bin/volume-data"),
+    ]);
     s3.close();
 
     expect([...tokens]).toEqual([LOGIN.Token]);

@@ -45,7 +45,12 @@ export class Aws {
   }
 
   /** Sends a signed request to a service in this machine's region. */
-  public async call(service: string, own: AwsRequest["headers"], body: string, limitSec = CALL_LIMIT_SEC): Promise<WebAnswer> {
+  public async call(
+    service: string,
+    own: AwsRequest["headers"],
+    body: string,
+    limitSec = CALL_LIMIT_SEC,
+  ): Promise<WebAnswer> {
     const access = await this.access();
     if (access === undefined) return { ok: false, text: "the metadata service has no credentials of a role" };
     const { region, domain, credentials } = access;

@@ -54,6 +54,8 @@ function fieldOf(json: string, key: string): string | undefined {
   if (value === undefined || value === null) return undefined;
   if (typeof value !== "number") return typeof value === "string" ? value : JSON.stringify(value);
   // A long number has lost digits, so it is read again as text.
-  const quoted = json.replace(/"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g, (one) => (one[0] === '"' ? one : `"${one}"`));
+  const quoted = json.replace(/"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g, (one) =>
+    one[0] === '"' ? one : `"${one}"`,
+  );
   return fieldOf(quoted, key);
 }

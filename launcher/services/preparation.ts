@@ -13,7 +13,8 @@ const lastFetches = new WeakMap<Host, Promise<unknown>>();
  * @param name of the task or job, for messages
  */
 export async function withStoredSecrets(host: Host, name: string, definition: TaskInfo): Promise<Fetched> {
-  if (!hasStoredSecrets(definition) && roleOf(definition) === undefined) return { definition: JSON.stringify(definition) };
+  if (!hasStoredSecrets(definition) && roleOf(definition) === undefined)
+    return { definition: JSON.stringify(definition) };
   const fetched = (lastFetches.get(host) ?? Promise.resolve()).then(() =>
     fetchSecrets(host, name, definition),
   );

@@ -93,7 +93,9 @@ export class FedCluster {
 
   public state(): MasterState | undefined {
     if (this.leader === undefined) return undefined;
-    const agents = this.agents.map((_, index) => agentJson(index + 1, { resources: { "level-3": 1, [`backups@${index + 1}`]: 1 } }));
+    const agents = this.agents.map((_, index) =>
+      agentJson(index + 1, { resources: { "level-3": 1, [`backups@${index + 1}`]: 1 } }),
+    );
     const known = [...this.containers].filter(({ agent }) => agent !== this.awaited);
     const frameworks = known.map(({ id, service, address, agent, since, labels }) => {
       const place = {
@@ -102,7 +104,10 @@ export class FedCluster {
       };
       const statuses = [{ state: "TASK_RUNNING", timestamp: since, container_status: place }];
       const slave = `A-${this.agents.indexOf(agent) + 1}`;
-      return frameworkJson(id, taskJson(`${service}-${id}-20260101000000`, { statuses, labels, slave_id: slave }));
+      return frameworkJson(
+        id,
+        taskJson(`${service}-${id}-20260101000000`, { statuses, labels, slave_id: slave }),
+      );
     });
     return masterState(frameworks, {
       ...{ id: this.leader, leader: `master@${this.leader}:5050`, elected_time: this.clock.now() },

@@ -13,8 +13,8 @@ const ARN = "arn:aws:iam::123456789012:role/team/web+1";
 const ROLE = { name: ROLE_VARIABLE, value: ARN };
 const DENIED = "<Error><Code>AccessDenied</Code><Message>not authorized</Message></Error>";
 const KEY = "secret/of+the+task";
-/** A tenth of the real life, so that less time must pass. */
-const LIFE_SEC = 360;
+/** A thirtieth of the real life, so that less time must pass. */
+const LIFE_SEC = 120;
 
 let cluster: FedCluster;
 let own: ProtectedAgent, other: ProtectedAgent;
@@ -96,7 +96,7 @@ describe("the credentials of a role", () => {
     cluster.kill(cluster.leader as string);
     cluster.leader = MASTERS[2];
     restartAgent(own);
-    await cluster.clock.pass(LIFE_SEC + 30);
+    await cluster.clock.pass(LIFE_SEC + 10);
 
     expect(secondsLeft(id)).toBeGreaterThan((LIFE_SEC * 5) / 6);
     expect(assumed).toHaveLength(8);

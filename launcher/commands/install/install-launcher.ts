@@ -16,12 +16,7 @@ const LOCK_SEC = 300;
 /** Time for which the command `ping` waits for the process. */
 export const START_SEC = 60;
 const SCRIPTS = ["bin/fetch-secrets", "bin/fill-volumes"];
-const LIBRARIES = [
-  "lib/count-failures",
-  "lib/launcher.sh",
-  "lib/mesos.sh",
-  "lib/sandbox.sh",
-];
+const LIBRARIES = ["lib/count-failures", "lib/launcher.sh", "lib/mesos.sh", "lib/sandbox.sh"];
 
 interface Installation {
   /** The folder that the deploy has uploaded. */
@@ -89,13 +84,12 @@ function installProgram(host: Host, { upload, launchers }: Installation): void {
 function installCommands(host: Host, installation: Installation): void {
   const { node, commands } = installation;
   const { files, paths } = host;
-  const texts = new Map(
-    [...SCRIPTS, ...LIBRARIES].map((file) => [file, filledIn(host, installation, file)]),
-  );
+  const texts = new Map([...SCRIPTS, ...LIBRARIES].map((file) => [file, filledIn(host, installation, file)]));
   const hosted = filledIn(host, installation, "lib/hosted-command");
   for (const [name, command] of Object.entries(commands)) {
     const alone = `#!/bin/sh\nexec ${node} ${paths.root}/launcher.js ${name} "$@"\n`;
-    if (name !== "install-launcher" && !texts.has(`bin/${name}`)) texts.set(`bin/${name}`, command.isHosted ? hosted : alone);
+    if (name !== "install-launcher" && !texts.has(`bin/${name}`))
+      texts.set(`bin/${name}`, command.isHosted ? hosted : alone);
   }
   for (const [file, text] of texts)
     files.write(`${paths.root}/${file}`, text, file.startsWith("bin/") ? 0o755 : 0o644);

@@ -85,7 +85,10 @@ export function nodeFiles(roles: NodeRoles, place: NodePlace = "cloud"): Machine
 }
 
 /** The programs in TypeScript that come with the files of each role. */
-const PROGRAMS: Readonly<Record<NodeRole, readonly string[]>> = { master: ["reboots"], agent: ["agent", "registry"] };
+const PROGRAMS: Readonly<Record<NodeRole, readonly string[]>> = {
+  master: ["reboots"],
+  agent: ["agent", "registry"],
+};
 
 function programFile(name: string): MachineFile {
   return { path: `/opt/cdktf-mesos/lib/${name}.js`, mode: "0644", content: programText(name) };
