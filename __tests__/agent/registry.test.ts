@@ -1,7 +1,8 @@
 import { type Agent, requestFile } from "../../agent/registry/request-file";
 
 const FILE = "https://a.example/v2/app/blobs/1";
-const BEARER = 'WWW-Authenticate: Basic realm="x"\r\nWWW-Authenticate: Bearer realm="https://a.example/token"\r\n';
+const BEARER =
+  'WWW-Authenticate: Basic realm="x"\r\nWWW-Authenticate: Bearer realm="https://a.example/token"\r\n';
 const FIRST = { location: "", authorization: "", onlyIpv4: false };
 
 const answer = (status: number, body = "", headers = "", url = FILE) =>
@@ -18,22 +19,26 @@ function agentWith(login: string, ...answers: string[]) {
       return { status: stdout === "" ? 7 : 0, stdout, stderr: "" };
     },
   };
-  const get = (isHead = false, last = FIRST) => requestFile(agent, "app", { url: FILE, headers: [], isHead }, last);
+  const get = (isHead = false, last = FIRST) =>
+    requestFile(agent, "app", { url: FILE, headers: [], isHead }, last);
   return { get, calls };
 }
 
 test.each([
   ["secret", "Authorization: Basic secret"],
   ["", ""],
-])("an agent with the login %j gets one token for several files, and none is in an argument", (login, header) => {
-  const token = answer(200, '{"access_token":"secret"}');
-  const { get, calls } = agentWith(login, answer(401, "", BEARER), token, answer(200), answer(200, "{}\n"));
+])(
+  "an agent with the login %j gets one token for several files, and none is in an argument",
+  (login, header) => {
+    const token = answer(200, '{"access_token":"secret"}');
+    const { get, calls } = agentWith(login, answer(401, "", BEARER), token, answer(200), answer(200, "{}\n"));
 
-  expect(get(false, get()).body).toBe("{}\n");
-  const bearer = "Authorization: Bearer secret";
-  expect(calls.map(({ input }) => input)).toEqual(["", header, bearer, bearer]);
-  expect(calls.map(({ args }) => args).join()).not.toContain("secret");
-});
+    expect(get(false, get()).body).toBe("{}\n");
+    const bearer = "Authorization: Bearer secret";
+    expect(calls.map(({ input }) => input)).toEqual(["", header, bearer, bearer]);
+    expect(calls.map(({ args }) => args).join()).not.toContain("secret");
+  },
+);
 
 test("a refused HEAD leaves the verdict to the download, but a refused token does not", () => {
   expect(agentWith("x", answer(403)).get(true).location).toBe(FILE);

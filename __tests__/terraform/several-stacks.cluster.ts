@@ -112,7 +112,9 @@ describeTerraform("a network, its cluster, a load balancer and two tasks in a st
     declare({ shop: "shop", blog: "shop", lost: "shop" });
     expect(await terraform.project.stack("shop").apply()).toMatchObject({ code: 0 });
     declare({ shop: "blog", blog: "shop", lost: "blog" });
-    expect((await run("deploy shop --skip-synth --auto-approve")).output).toContain("lost: moved to another stack");
+    expect((await run("deploy shop --skip-synth --auto-approve")).output).toContain(
+      "lost: moved to another stack",
+    );
     declare({ shop: "blog", blog: "shop" });
 
     const { output } = await run("deploy blog --skip-synth --auto-approve");

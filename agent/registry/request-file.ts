@@ -1,5 +1,11 @@
 /** Asks a registry for one file of an image, with the logins of this agent. */
-import { type Answer, hostOf, originOf, RegistryClient, type Request } from "../../lib/contracts/registry-client";
+import {
+  type Answer,
+  hostOf,
+  originOf,
+  RegistryClient,
+  type Request,
+} from "../../lib/contracts/registry-client";
 import { Curl, type Run } from "./curl";
 
 /** How the last file was reached. The next request, or the download of a layer, starts from that. */
@@ -18,7 +24,12 @@ export interface Agent {
 }
 
 /** @throws Error with the reason, for the message of the task */
-export function requestFile(agent: Agent, repository: string, request: Request, last: Access): Answer & Access {
+export function requestFile(
+  agent: Agent,
+  repository: string,
+  request: Request,
+  last: Access,
+): Answer & Access {
   let usedLogin: string | undefined;
   const find = (host: string) => {
     const { login, source } = agent.loginFor(host);

@@ -21,15 +21,18 @@ export function forwardModules(folder: string): void {
 }
 
 /**
- * Makes a copy of `tools/` import the library by its package's name. The `upgrade` of 0.4.0 installs this folder of the new version
+ * Makes a copy of `tools/` import the library's values by its package's name. The `upgrade` of 0.4.0 installs this folder of the new version
  * as `cdktf-mesos-tools`, where no relative path leads to `lib/`.
  */
 export function importLibraryByName(folder: string): void {
   for (const file of filesIn(folder, /\.ts$/)) {
-    const relative = `from "${"../".repeat(file.split("/").length)}lib/`;
+    const imports = new RegExp(
+      `^((?:im|ex)port [{*][^"]* from ")(?:\\.\\./){${file.split("/").length}}lib/`,
+      "gm",
+    );
     const source = fs.readFileSync(path.join(folder, file), "utf8");
-    if (source.includes(relative))
-      fs.writeFileSync(path.join(folder, file), source.replaceAll(relative, 'from "cdktf-mesos/lib/'));
+    const changed = source.replace(imports, "$1cdktf-mesos/lib/");
+    if (changed !== source) fs.writeFileSync(path.join(folder, file), changed);
   }
 }
 

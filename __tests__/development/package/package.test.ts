@@ -1,5 +1,14 @@
 import { spawnSync } from "node:child_process";
-import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { checkInStep, readManifest, tarball } from "../../../development/package/manifest";
@@ -126,6 +135,15 @@ describe("files of a package", () => {
     expect(Object.entries(bin)).toEqual(inClone.map(([command, file]) => [command, `tools/${file}`]));
     expect(Object.values(bin).filter((file) => !existsSync(join(installed, file)))).toEqual([]);
     expect(dependencies).toHaveProperty("commander");
+
+    // By the package's name, an import finds no folder, and an earlier release's path may lead elsewhere.
+    const search = ["-rhoP", '(?<=from "cdktf-mesos/lib/)[^"]+', "tools"];
+    const paths = spawnSync("grep", search, { cwd: installed, encoding: "utf8" }).stdout.trim().split("\n");
+    const table = readFileSync(join(REPOSITORY, "lib/legacy/import-paths.json"), "utf8");
+    const routes = Object.assign({}, ...Object.values<object>(JSON.parse(table))) as Record<string, string[]>;
+    const isFound = (path: string) =>
+      existsSync(join(REPOSITORY, `lib/${path}.ts`)) && (routes[path] ?? [path]).includes(path);
+    expect(paths.filter((path) => !isFound(path))).toEqual([]);
   });
 
   it("of the tools forward to the library, and come with the repository's documents", () => {

@@ -151,7 +151,9 @@ function scriptRole({ provisioner, triggers }: Block): Role | undefined {
     const name = pattern.exec(commands.join("\n"))?.[1];
     if (name === undefined) continue;
     const isUnstarted = (triggers as Block | undefined)?.unstarted !== undefined;
-    return isUnstarted ? { kind, name, create: "installing", result: "installed without a start" } : { kind, name, create, result };
+    return isUnstarted
+      ? { kind, name, create: "installing", result: "installed without a start" }
+      : { kind, name, create, result };
   }
   return undefined;
 }

@@ -105,7 +105,8 @@ export class Tracker {
     const subject = this.subjectOf(role);
     // The result of a job's run wins over that of its installation, in any order.
     const earlier = role?.kind === "job" && subject.result;
-    if (role !== undefined && action === "create") subject.result = role.result ?? (earlier || RESULTS[role.kind]);
+    if (role !== undefined && action === "create")
+      subject.result = role.result ?? (earlier || RESULTS[role.kind]);
     else if (role?.removes && action === "delete") subject.result ||= "removed";
     subject.left = ++subject.total;
     this.work.set(`${action} ${address}`, {

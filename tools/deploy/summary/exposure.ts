@@ -7,7 +7,8 @@
  * @param from the old value, as it may be shown; undefined if there was none
  */
 export function exposureText(key: string, subject: string, from?: string, to?: string): string | undefined {
-  if (key.endsWith(": password")) return `${subject} ${to === undefined ? "NO LONGER" : "now"} asks for a password`;
+  if (key.endsWith(": password"))
+    return `${subject} ${to === undefined ? "NO LONGER" : "now"} asks for a password`;
   const isPort = /^(?:tcp|udp) \d+$/.test(key);
   if (!isPort && !key.endsWith(": cidrs")) return undefined;
   if (isPort && to === undefined) return `closes ${subject}`;

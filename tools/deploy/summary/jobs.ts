@@ -36,7 +36,9 @@ function effectOf(job: Job, tasks: Tasks): Pick<JobItem, "action" | "detail"> {
   const comparison = declaration && withMasters(job, declaration, tasks);
   const moves = arrival(declaration, tasks.teardownOf(name, resource.cluster));
   const [before, after] = triggersOf(resource);
-  const resumption = before.unstarted ? "starts its schedule" : "it was stopped by hand, and this deploy resumes it";
+  const resumption = before.unstarted
+    ? "starts its schedule"
+    : "it was stopped by hand, and this deploy resumes it";
   const reasons = [
     ...moves,
     ...(comparison?.reasons ?? []),

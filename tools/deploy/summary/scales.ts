@@ -57,7 +57,8 @@ export function scalingOf(
   const isSamePolicy = was === text && (!policy || (declaration?.scale?.declared ?? known ?? most) === most);
   const reasons = [
     change !== 0 && `from ${before} to ${plural(replicas, "replica")}`,
-    isByHand(declaration) && (change === 0 ? "keeps the number of replicas that was set by hand" : "undoes a scale by hand"),
+    isByHand(declaration) &&
+      (change === 0 ? "keeps the number of replicas that was set by hand" : "undoes a scale by hand"),
     !isSamePolicy && (policy ? policyWords(policy, most) : "no longer scales by load"),
   ];
   return {

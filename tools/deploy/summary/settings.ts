@@ -1,7 +1,15 @@
 /** Turns definitions and routes back into the properties that a program has set. */
 import { type Init, REPLICAS_PREFIX } from "../../../lib/contracts/container-format";
 import { ENDLESS_FAILURES } from "../../../lib/contracts/lifecycle-format";
-import { FOLLOWS_PREFIX, LABEL_PREFIX, type Mount, type TaskInfo, VALUES_MARK, type Variable, VARIABLE_PREFIX } from "../../../lib/contracts/definition-format";
+import {
+  FOLLOWS_PREFIX,
+  LABEL_PREFIX,
+  type Mount,
+  type TaskInfo,
+  VALUES_MARK,
+  type Variable,
+  VARIABLE_PREFIX,
+} from "../../../lib/contracts/definition-format";
 
 /**
  * - `number`: it cannot be a secret
@@ -171,8 +179,6 @@ function variableEntries({ name, value, type, secret }: Variable): Entry[] {
       return [["dropped capabilities", "name", value]];
     case "unkeptVolumes":
       return [["image volumes that are not kept", "name", value?.replaceAll("\n", " ")]];
-    case "awsRole":
-      return [["role", "name", value]];
     case "mayComplete":
     case "readOnlyRoot":
       return [member(property)];
@@ -230,16 +236,23 @@ function healthCheck({ health_check: given }: Partial<TaskInfo>): Entry[] {
 
 function labelEntries(key: string, value: string): Entry[] {
   if (!key.startsWith(LABEL_PREFIX)) return [[`labels.${key}`, "text", value]];
-  if (key.startsWith(FOLLOWS_PREFIX)) return [[`${key.slice(FOLLOWS_PREFIX.length)} (restartWith)`, "hidden", value]];
+  if (key.startsWith(FOLLOWS_PREFIX))
+    return [[`${key.slice(FOLLOWS_PREFIX.length)} (restartWith)`, "hidden", value]];
   const words = value.split(" ");
   const rest = (from: number) => words.slice(from).join(" ") || undefined;
   switch (key.slice(LABEL_PREFIX.length)) {
     case "update":
       return [["updateStrategy", "name", value]];
     case "restart":
-      return [["restart policy", "name", value === "unlimited" ? "without a limit" : `with at most ${value} retries`]];
+      return [
+        [
+          "restart policy",
+          "name",
+          value === "unlimited" ? "without a limit" : `with at most ${value} retries`,
+        ],
+      ];
     case "retries":
-      return [["healthCheck: retries", "number", value]];
+      return [["healthCheck: failures until unhealthy", "number", value]];
     case "secrets": {
       const [given, hash] = value.split(VALUES_MARK);
       return [

@@ -1,8 +1,5 @@
 /** Finds the files that a deploy uploads into volumes. Only their agents know what tasks have written there. */
-import type {
-  UploadManifest,
-  UploadPreview,
-} from "../../../lib/contracts/upload-format";
+import type { UploadManifest, UploadPreview } from "../../../lib/contracts/upload-format";
 import { clusterOf, type DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { ownOutputs, type StackOutputs } from "../../cluster-client/outputs/cluster-outputs";
 import { readOutputs } from "../../cluster-client/outputs/read-outputs";

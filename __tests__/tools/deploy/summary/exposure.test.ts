@@ -3,7 +3,9 @@ import { type Routes, routeSettings } from "../../../../tools/deploy/summary/set
 
 const [OFFICE, SECRET, ALL] = ["192.0.2.0/24", "198.51.100.0/24", "0.0.0.0/0"];
 const site = (more: object = {}): Routes => ({ routes: [{ host: "a.example", ...more }] });
-const port = (cidr: string): Routes => ({ ports: [{ protocol: "tcp", port: 25, taskPort: 25, cidrs: [cidr] }] });
+const port = (cidr: string): Routes => ({
+  ports: [{ protocol: "tcp", port: 25, taskPort: 25, cidrs: [cidr] }],
+});
 
 test.each<[string, Routes, Routes]>([
   [`opens a.example to EVERYONE instead of ${OFFICE}`, site({ cidrs: [OFFICE] }), site()],

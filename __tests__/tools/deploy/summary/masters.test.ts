@@ -293,21 +293,24 @@ test("the only replica of a site has its requests held, if it keeps a route", as
 
   expect(await text(site("a:2"))).toContain("down meanwhile");
   master.serve("web", { routes: [{ path: "", port: 80 }] });
-  expect(await text(site("a:2"))).toContain("not rolling, but the routers hold its web requests for up to 30 s");
+  expect(await text(site("a:2"))).toContain(
+    "not rolling, but the routers hold its web requests for up to 30 s",
+  );
   expect(await text(web({ image: "a:2", updateStrategy }))).toContain("down meanwhile");
 });
 
 test("the step to V11 names no internal variable", async () => {
-  const compose = 'services: {db: {image: "app:1", restart: always, healthcheck: {test: "true"}}, web: {image: "app:1"}}';
+  const compose = 'services: {db: {image: "app:1", restart: always, healthcheck: {test: "true"}}}';
   const files = [writeProject({ "compose.yaml": compose })];
   const at = (defaultsVersion: DefaultsVersion) =>
     synthesized((stack) => {
       const cluster = importedCluster(stack, { defaultsVersion });
-      const props = { cluster, files, services: { web: { routes: [{ port: 80 }] } } };
-      withKnownImages(() => new ComposeApplication(stack, "blog", props));
+      withKnownImages(() => new ComposeApplication(stack, "blog", { cluster, files }));
     });
 
-  expect(await services(at(DefaultsVersion.V10), at(DefaultsVersion.V11))).toEqual(["TODO"]);
+  expect(await services(at(DefaultsVersion.V10), at(DefaultsVersion.V11))).toEqual([
+    expect.stringMatching(/memoryMiB from \d+ to \d+, adds Docker-like container, healthCheck [^_]*$/),
+  ]);
 });
 
 test("--no-start names the changes of a stopped service", async () => {
@@ -315,7 +318,9 @@ test("--no-start names the changes of a stopped service", async () => {
   for (const { triggers = {} } of Object.values(after.resource?.null_resource ?? {}))
     if ("definition" in (triggers as object)) Object.assign(triggers as object, { unstarted: "yes" });
 
-  expect(textOf(await planned(WEB, after))).toMatch(/install +web +image from nginx:1.27 to nginx:1.28; stays stopped/);
+  expect(textOf(await planned(WEB, after))).toMatch(
+    /install +web +image from nginx:1.27 to nginx:1.28; stays stopped/,
+  );
 });
 
 test("the newest declaration counts, if at least half of the masters answer", () => {

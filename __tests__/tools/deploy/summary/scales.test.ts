@@ -41,7 +41,11 @@ async function withThree(props: Props) {
 
 test.each<[Props, Props, RegExp]>([
   [{}, { replicas: 2 }, /^scale web: from 3 to 2 replicas, undoes a scale by hand; the others keep running$/],
-  [{}, { replicas: 3 }, /^check web: keeps the number of replicas that was set by hand; running tasks continue$/],
+  [
+    {},
+    { replicas: 3 },
+    /^check web: keeps the number of replicas that was set by hand; running tasks continue$/,
+  ],
   [{ replicas: 3 }, upTo(5), /^check web: scales by load between 1 and 5 replicas \(target: 70 % CPU\);/],
   [upTo(5), { ...upTo(5), image: "nginx:1.28" }, /^restart web: [^,]*1.28; rolling$/],
   [upTo(5), upTo(2), /^scale web: from 3 to 2 replicas, scales by load between 1 and 2/],
