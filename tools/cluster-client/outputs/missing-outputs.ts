@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { BACKEND_RECORD, dataFolder, selectedWorkspace } from "../../stacks/data-folder";
 import { hasStack, readStack, stackFolder, stackNames } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
 import { NotDeployed } from "../not-deployed";
@@ -30,11 +31,14 @@ export function missingOutputs(project: string, stack: string, read: FailedRead)
         "or if you have added one or updated the library, deploy the stack",
     );
   }
+  const fix = fixFor(project, stack, configuration, read);
+  const lacksState = configuration !== undefined && lacksLocalState(folder, configuration);
+  if (lacksState && !mayHaveOtherState(folder, read))
+    return new NotDeployed(`nothing of the stack ${stack} is deployed from ${JSON.stringify(project)}; ${fix}`);
   const why =
     configuration === undefined ? notSynthesized(project) : status === 0 ? "no outputs" : reason(printed);
-  const fix = fixFor(project, stack, configuration, read);
   const message = `the stack ${stack} must be deployed in ${JSON.stringify(project)}, got ${JSON.stringify(why)}; ${fix}`;
-  const mayBeNew = configuration !== undefined && (status === 0 || lacksLocalState(folder, configuration));
+  const mayBeNew = configuration !== undefined && (status === 0 || lacksState);
   return mayBeNew ? new NotDeployed(message) : new Error(message);
 }
 
@@ -61,7 +65,7 @@ function fixFor(
       ? "deploy it"
       : "deploy it if it is new. If you have lost its server, do not deploy, but run: npx cdktf-mesos recover";
   if (lacksLocalState(stackFolder(project, stack), configuration))
-    return `if it is deployed, go to the folder where that was done, because its state is there; otherwise ${deploy}`;
+    return `if it was deployed from another folder, go to that one, because its state is there; otherwise ${deploy}`;
   if (status === 0) return deploy;
   if (/credential|ExpiredToken|AccessDenied/i.test(printed))
     return "set credentials that can read the state, for example with AWS_PROFILE";
@@ -76,6 +80,12 @@ function notSynthesized(project: string): string {
 function lacksLocalState(folder: string, { terraform }: Template): boolean {
   const path = terraform?.backend?.local?.path;
   return typeof path === "string" && !existsSync(resolve(folder, path));
+}
+
+/** Whether the state may be in a workspace or an earlier backend. Terraform's error in a folder without `init` is no sign of one. */
+function mayHaveOtherState(folder: string, { status }: FailedRead): boolean {
+  if (status === 0) return selectedWorkspace(folder) !== undefined;
+  return existsSync(join(dataFolder(folder), BACKEND_RECORD));
 }
 
 /** The line that names the error in what Terraform printed. */

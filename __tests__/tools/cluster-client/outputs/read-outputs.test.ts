@@ -46,11 +46,24 @@ describe("readOutputs", () => {
     const got = `the stack mesos must be deployed in "${project}", got "no outputs"; `;
 
     expect(() => readOutputs(project, "mesos")).toThrow(
-      `${got}if it is deployed, go to the folder where that was done, because its state is there; otherwise deploy it`,
+      "; if it was deployed from another folder, go to that one, because its state is there; otherwise deploy it",
     );
     writeFileSync(join(project, "terraform.mesos.tfstate"), "{}");
     expect(() => readOutputs(project, "mesos")).toThrow(new Error(`${got}deploy it`));
     expect(() => readOutputs(project, "mesos")).toThrow(NotDeployed);
+  });
+
+  it("says that nothing is deployed, and quotes Terraform only if that was initialized for some state", () => {
+    synthesize("new.tfstate");
+    terraformFails("Error: Backend initialization required");
+
+    expect(() => readOutputs(project, "mesos")).toThrow(
+      `nothing of the stack mesos is deployed from "${project}"; if`,
+    );
+    mkdirSync(join(stack, ".terraform"));
+    writeFileSync(join(stack, ".terraform/terraform.tfstate"), '{"backend":{"type":"s3"}}');
+    expect(() => readOutputs(project, "mesos")).toThrow('got "Error: Backend initialization required"');
+    rmSync(stack, { recursive: true });
   });
 
   it("names recover for own hosts, without a state and in the middle of a recovery", () => {
@@ -61,7 +74,7 @@ describe("readOutputs", () => {
       JSON.stringify({ "//": { mesos_copies: {} }, terraform, output }),
     );
 
-    expect(() => readOutputs(project, "mesos")).toThrow(/go to the folder .* do not deploy, .* recover$/);
+    expect(() => readOutputs(project, "mesos")).toThrow(/go to that one, .* do not deploy, .* recover$/);
     writeFileSync(join(stack, "hosts.tfstate"), "{}");
     expect(() => readOutputs(project, "mesos")).toThrow(/"; deploy it if it is new.* recover$/);
   });
