@@ -870,7 +870,7 @@ export const TEXTS: Places<string> = {
     put: (stack, securityGroupId) => outbound(stack, { securityGroupId }),
   },
   "NodeOptions.artifactFolder": {
-    like: [],
+    like: ["no-such-folder"],
     put: (stack, artifactFolder) => cluster(stack, { artifactFolder }),
   },
   "NodeOptions.artifactMirror": {

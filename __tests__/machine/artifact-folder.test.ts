@@ -2,12 +2,18 @@ import * as fs from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { Readable } from "node:stream";
-import { storedName, verifiedFiles } from "../../lib/contracts/artifact-folder";
+import { storedName, UNUSABLE_FOLDER, verifiedFiles } from "../../lib/contracts/artifact-folder";
 import { savedArtifacts } from "../../lib/mesos/cluster/common/artifact-upload";
 import { writeFolder } from "../../tools/commands/save-artifacts/write-folder";
 import { imageParts } from "../../tools/machine-image/packer-template";
-import { testCluster, testStack } from "../support/stacks";
+import { testCluster, testStack, warningsOf } from "../support/stacks";
 import { type Block, configurationOf } from "../support/template";
+
+function warningFor(folder: string): string | undefined {
+  const stack = testStack();
+  savedArtifacts(stack, folder);
+  return warningsOf(stack)[0];
+}
 
 describe("a folder of artifacts", () => {
   let folder: string;
@@ -62,8 +68,20 @@ describe("a folder of artifacts", () => {
   });
 
   it("must exist, and not be a file", async () => {
-    expect(() => savedArtifacts(testStack(), pathOf("typo"))).toThrow("which does not exist");
+    expect(warningFor(pathOf("typo"))).toContain("which does not exist");
     await expect(writeFolder(pathOf("SUMS"), async () => {})).rejects.toThrow("which is a file");
+  });
+
+  it("stops the plan of each machine and the build of an image if it is missing, but not the synth", () => {
+    const stack = testStack();
+    testCluster(stack, { artifactFolder: pathOf("typo"), agentCount: 1 });
+    const template = configurationOf(stack);
+    const { terraform_data: checks, aws_instance: machines } = template.resource;
+    const refusing = Object.keys(checks).find((id) => JSON.stringify(checks[id]).includes(UNUSABLE_FOLDER));
+    const waits = { depends_on: expect.arrayContaining([`terraform_data.${refusing}`]) };
+
+    expect(Object.values(machines)).toMatchObject([waits, waits]);
+    expect(() => imageParts(template, "mine", {})).toThrow(UNUSABLE_FOLDER);
   });
 
   it("reads a list that Windows has saved", () => {
@@ -95,8 +113,8 @@ describe("a folder of artifacts", () => {
   ])("is refused if %s", (problem, damage) => {
     damage();
 
-    expect(() => savedArtifacts(testStack(), folder)).toThrow(
-      new RegExp(`^test: 'artifactFolder' must be an intact folder .*${problem}`),
+    expect(warningFor(folder)).toMatch(
+      new RegExp(`^a deploy will be refused: 'artifactFolder' must be an intact folder .*${problem}`),
     );
   });
 });

@@ -12,6 +12,11 @@ export const CHECKSUMS = "SHA256SUMS";
 /** Name of Weave's image on machines. */
 export const WEAVE_FILE = "weave.tar.gz";
 
+/** The error of a plan whose synth has found no intact folder. */
+export const UNUSABLE_FOLDER =
+  "The folder of 'artifactFolder' is missing or damaged; npx cdktf-mesos synth prints the details. " +
+  "Restore it from a copy, save it again with npx cdktf-mesos save-artifacts, or remove the property.";
+
 const LINE = /^([0-9a-f]{64}) [ *][0-9a-f]{12}-(weave\.tar\.gz|mesos-[a-z]+-[\d.]+\.deb)$/;
 
 /** A file of the folder. */

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { NODE_ENV_PATH } from "../../lib/contracts/file-paths";
 import { listOf, resourcesOf, type Template } from "../stacks/template";
 import { userDataFiles } from "../stacks/user-data";
+import { UNUSABLE_FOLDER } from "../../lib/contracts/artifact-folder";
 
 /** Where Packer makes an image. */
 export interface ImagePlace {
@@ -41,7 +42,7 @@ const SCRIPT = join(__dirname, "prepare-image");
  *
  * @param template the synthesized stack
  * @param name of the image
- * @throws Error if the stack has no master
+ * @throws Error if the stack has no master, or its `artifactFolder` is missing or damaged
  */
 export function imageParts(template: Template, name: string, place: ImagePlace): ImageParts {
   const master = masterOf(template);
@@ -113,6 +114,8 @@ function sshUserOf(template: Template): string {
 
 /** The steps with which Terraform uploads `artifactFolder`, in Packer's form. The master's user-data waits for them. */
 function artifactUpload(template: Template): object[] {
+  const checks = resourcesOf(template, "terraform_data").map(({ args }) => args.lifecycle);
+  if (JSON.stringify(checks).includes(UNUSABLE_FOLDER)) throw new Error(UNUSABLE_FOLDER);
   for (const { args } of resourcesOf(template, "null_resource")) {
     const steps = listOf(args.provisioner) as Provisioner[];
     const last = steps.findIndex((step) =>

@@ -1,11 +1,12 @@
 /** Uploads `artifactFolder` to new machines. Terraform does not compare provisioners, so live machines do not notice the folder. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import type { FileProvisioner, RemoteExecProvisioner } from "cdktf";
+import { Annotations, type FileProvisioner, type RemoteExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
-import { ValidationError } from "../../../errors";
-import { folderPath, type SavedFile, storedName, verifiedFiles } from "../../../contracts/artifact-folder";
+import { folderPath, type SavedFile, storedName, UNUSABLE_FOLDER, verifiedFiles } from "../../../contracts/artifact-folder";
 import { validateKnown } from "../../../private/known-at-synth";
+import { shellWord } from "../../../private/shell-word";
+import type { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { UPLOADS } from "../../ssh/connection";
 
@@ -20,11 +21,12 @@ export interface SavedArtifact extends SavedFile {
 const AWAITED = "/var/lib/cdktf-mesos/saved";
 
 /**
- * The files of `artifactFolder`; none without a folder.
+ * The files of `artifactFolder`; none without an intact folder. A missing or damaged one stops plans, but not the synth, which a destroy
+ * needs too.
  *
- * @throws ValidationError if the folder is missing or damaged
+ * @param check the resource that all machines wait for; without it, only the synth warns
  */
-export function savedArtifacts(scope: Construct, folder: string | undefined): SavedArtifact[] {
+export function savedArtifacts(scope: Construct, folder: string | undefined, check?: TerraformData): SavedArtifact[] {
   if (folder === undefined) return [];
   validateKnown(scope, "artifactFolder", folder);
   const path = folderPath(folder);
@@ -32,12 +34,22 @@ export function savedArtifacts(scope: Construct, folder: string | undefined): Sa
     return verifiedFiles(path).map((file) => ({ ...file, path: resolve(path, storedName(file)) }));
   } catch (error) {
     const problem = existsSync(path) ? `in which ${(error as Error).message}` : "which does not exist";
-    throw new ValidationError(
-      scope,
-      `'artifactFolder' must be an intact folder from save-artifacts, got ${JSON.stringify(folder)}, ${problem}; ` +
-        "restore it from a copy, or leave the property out until you have run: npx cdktf-mesos save-artifacts",
+    Annotations.of(scope).addWarning(
+      `a deploy will be refused: 'artifactFolder' must be an intact folder from save-artifacts, got ${JSON.stringify(folder)}, ${problem}; ` +
+        "restore it from a copy, remove the property, or save it again: " +
+        `npx cdktf-mesos save-artifacts ${shellWord(path)}`,
     );
+    if (check !== undefined) refusePlans(check);
+    return [];
   }
+}
+
+/** Terraform checks no preconditions in a destroy. */
+function refusePlans(check: TerraformData): void {
+  const { precondition = [], ...others } = check.lifecycle ?? {};
+  // A condition must refer to something.
+  const never = { condition: '${terraform.workspace == ""}', errorMessage: UNUSABLE_FOLDER };
+  check.lifecycle = { ...others, precondition: [...precondition, never] };
 }
 
 /**

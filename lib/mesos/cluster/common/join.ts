@@ -128,7 +128,7 @@ export class Join extends Construct {
     this.secret = clusterSecret({ ...options, clusterName, keyText: ofKey, changed, fetched, generated });
     if (options.clusterSecret === undefined)
       this.keyChecksum = keyChecksum(record, clusterSecret({ clusterName, keyText: ofKey, fetched }));
-    this.saved = props.machines.length === 0 ? [] : savedArtifacts(scope, options.artifactFolder);
+    this.saved = props.machines.length === 0 ? [] : savedArtifacts(scope, options.artifactFolder, privateKey);
     const joined = this.join("master", masters, reach);
     if (masters.length > 1) {
       for (const [index, master] of joined.entries()) {

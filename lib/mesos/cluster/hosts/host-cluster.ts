@@ -79,7 +79,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     const privateKey = checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh), props.dependsOn);
     const files = this.#createSharedFiles(props);
     const guard = this.#createGuard(props);
-    const reach = this.#setUp(props, files, guard);
+    const reach = this.#setUp(props, files, guard, privateKey);
     const join = new Join(this, "Join", {
       clusterName: this.clusterName,
       masters: this.masters,
@@ -244,7 +244,7 @@ export class HostCluster extends Construct implements IMesosCluster {
   }
 
   /** Sets up every host, and returns the resources that exist once all are nodes. */
-  #setUp(props: HostClusterProps, shared: SharedHostFiles, guard: MasterGuard): ITerraformDependable[] {
+  #setUp(props: HostClusterProps, shared: SharedHostFiles, guard: MasterGuard, privateKey: TerraformData): ITerraformDependable[] {
     const { masters, agents, ssh, weave } = this.#plan;
     const { registryAuth, forget = false, gone = [] } = props;
     keepWeaveRange(this, weave.ipRange);
@@ -255,7 +255,7 @@ export class HostCluster extends Construct implements IMesosCluster {
       );
     }
     const removalProps = { clusterName: this.clusterName, isNew: guard.isNew, ssh, forget, gone, dependsOn };
-    const saved = savedArtifacts(this, props.artifactFolder);
+    const saved = savedArtifacts(this, props.artifactFolder, privateKey);
     const isAlone = nodesOf(this.#plan).length === 1;
     const setUp = (host: PlannedHost, removal: ITerraformDependable) => {
       const roles = rolesOf(host, this.#plan);
