@@ -10,6 +10,7 @@ import { Construct } from "constructs";
 import { validateIdentifier } from "../private/identifier";
 import { validateRetentionDays } from "../private/retention-days";
 import { tags } from "../private/tags";
+import { refuseHcl } from "../private/refuse-hcl";
 
 /** Arguments of an `aws_flow_log` that define the destination of its records. */
 type Destination = Pick<
@@ -67,6 +68,7 @@ export class FlowLogs {
 
 /** @see https://docs.aws.amazon.com/vpc/latest/userguide/flow-logs-iam-role.html */
 function toCloudWatch(scope: Construct, owner: string, days: number, kmsKeyId?: string): Destination {
+  refuseHcl(scope);
   const group = new AwsLogGroup(scope, "Group", {
     namePrefix: `${owner}-flow-logs-`,
     retentionInDays: days,

@@ -26,6 +26,7 @@ import { longestPrefix, MAX_ZONES, subnetCidrs } from "./subnet-cidrs";
 import type { INetwork } from "./i-network";
 import { counted } from "../private/counted";
 import { warnOfUnknownProperties } from "../private/unknown-properties";
+import { refuseHcl } from "../private/refuse-hcl";
 
 /** NAT gateways, through which machines in private subnets reach the internet. */
 export enum NatGateways {
@@ -246,6 +247,7 @@ function availableZones(scope: Construct, zones: number): string[] {
       { name: "opt-in-status", values: ["opt-in-not-required"] },
     ],
   });
+  refuseHcl(scope);
   lookup.lifecycle = {
     postcondition: [
       {

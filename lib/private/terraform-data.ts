@@ -1,5 +1,6 @@
 import { type TerraformMetaArguments, TerraformResource } from "cdktf";
 import type { Construct } from "constructs";
+import { refuseHcl } from "./refuse-hcl";
 
 /** Arguments of `TerraformData`. */
 export interface TerraformDataConfig extends TerraformMetaArguments {
@@ -24,6 +25,8 @@ export class TerraformData extends TerraformResource {
     private readonly config: TerraformDataConfig,
   ) {
     super(scope, id, { ...config, terraformResourceType: "terraform_data" });
+    // Ours carry conditions or provisioners, and every cluster has some.
+    refuseHcl(this);
   }
 
   protected override synthesizeAttributes(): Record<string, unknown> {
