@@ -10,6 +10,7 @@ import { scriptDirectory } from "../../../machine/script-directory";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { withMetadata } from "../../../private/with-metadata";
 import { Applications } from "./applications";
+import { warnOfAwsMistakes } from "./aws-warnings";
 import { AgentCheck } from "./agent-check";
 import { Amendments } from "../task-definitions/amendments";
 import { type AgentPool, fixedCount } from "../placement/agent-pool";
@@ -247,6 +248,7 @@ export class Launcher extends Construct implements ClusterLauncher {
    */
   public addService(scope: Construct, spec: TaskSpec): ITerraformDependable[] {
     this.tasks.add(scope, spec);
+    warnOfAwsMistakes(scope, this, spec);
     const routers = this.routes.add(scope, spec);
     this.teardown.add(spec.taskName);
     this.folderImages?.addTask(spec.image, spec.taskName);
@@ -260,6 +262,7 @@ export class Launcher extends Construct implements ClusterLauncher {
    */
   public addJob(scope: Construct, spec: TaskSpec, runsOnDeploy: boolean): ITerraformDependable[] {
     this.tasks.addJob(scope, spec, runsOnDeploy);
+    warnOfAwsMistakes(scope, this, spec);
     this.teardown.addJob(spec.taskName);
     this.folderImages?.addTask(spec.image, spec.taskName);
     return [this.teardown.services, ...this.upload()];

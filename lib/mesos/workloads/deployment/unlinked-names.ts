@@ -38,7 +38,8 @@ export function unlinkedNames(
   return [...warnings.values()];
 }
 
-function plainTexts({
+/** The settings of a task that the synth can read, each after the name of its property. */
+export function plainTexts({
   environment = {},
   secrets = {},
   command = [],
