@@ -268,7 +268,7 @@ describe("the stack mesos", () => {
       "mesos_volumes_sock-shop": {
         description: "Volumes of the cluster, for the command cdktf-mesos",
         value: Object.fromEntries(
-          ["carts-db", "orders-db", "user-db"].map((name) => [
+          ["carts-db", "orders-db", "user-db", "session-db"].map((name) => [
             name,
             {
               id: expect.stringContaining(`Cluster_Volumes_${name}_Record_`),

@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { synthesizedMachines } from "../drills/synthesized-user-data";
-import { SHOP_VOLUMES } from "../../lib/sock-shop/shop-volumes";
+import { NEWEST_DEFAULTS } from "../../lib/mesos/workloads/task-properties/defaults-version";
+import { shopVolumeNames } from "../../lib/sock-shop/shop-volumes";
 import { eventually } from "../../tools/simulation/aws/account/eventually";
 import { leftBehind } from "../../tools/simulation/aws/account/leftovers";
 import { printable } from "../../tools/terminal/printable";
@@ -112,7 +113,7 @@ describe("the cycle of a deployment", () => {
     expect(toMaster).toBeGreaterThanOrEqual(ofItself);
     expect(toMaster).toBeLessThanOrEqual(ofItself + 3 * ROUTED_SHOP.length);
     // one for each, and one to offer them
-    const ofVolumes = SHOP_VOLUMES.length + 1;
+    const ofVolumes = shopVolumeNames(NEWEST_DEFAULTS).length + 1;
     const ofAgent = JOIN + ROUTER + SHARED;
     const [withVolumes, ...others] = Object.values(toAgents).sort((a, b) => b - a);
     expect(others).toEqual([ofAgent, ofAgent]);
@@ -146,7 +147,7 @@ describe("the cycle of a deployment", () => {
     expect(code).toBe(0);
     // the checks of the key, one of the stack and one of the cluster; what removes the router of each machine learns the path
     expect(plans(output)).toEqual([
-      `2 to add, ${3 + SHOP_VOLUMES.length + 4} to change, 2 to destroy`,
+      `2 to add, ${3 + shopVolumeNames(NEWEST_DEFAULTS).length + 4} to change, 2 to destroy`,
       `2 to add, ${ROUTED_SHOP.length + 1} to change, 2 to destroy`,
     ]);
     expect(sshConnections(project.account)).toEqual(before.connections);

@@ -224,6 +224,15 @@ describe("the shop of a rehearsal", () => {
     await regular.expectOrders(1);
   });
 
+  it("takes the order of a customer who has logged in before session-db restarted", async () => {
+    const patient = new Shopper(shop.url, "patient");
+    await patient.visit();
+
+    expect(await sockShop("restart", "session-db")).toMatchObject({ code: 0 });
+    await regular.expectOrders(1);
+    expect(await patient.orderAgain()).toBe(201);
+  });
+
   it("has the orders of a backup again after a restore", async () => {
     const restic = { RESTIC_PASSWORD: "rehearsal", RESTIC_REPOSITORY: join(directory, "backups") };
     const backup = await sockShopWith(restic, "backup", "orders-db");

@@ -13,7 +13,7 @@ import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { SockShop, type SockShopProps } from "../../lib/sock-shop/sock-shop";
 import { definitionsOf } from "../support/connecting";
 import { expectGolden } from "../support/golden";
-import { importedCluster, testStack, warningsOf } from "../support/stacks";
+import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { type Block, configurationOf, resourcesById } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
 
@@ -358,6 +358,41 @@ describe("SockShop", () => {
     expect(() => services({ registry })).toThrow(
       `test/Shop: 'registry' must be a Docker registry like "registry.example:5000/mirror", got ${JSON.stringify(registry)}`,
     );
+  });
+});
+
+describe("the sessions of SockShop", () => {
+  function onAws(defaultsVersion: DefaultsVersion, ownVolumes: string[] = []) {
+    const stack = testStack();
+    const cluster = testCluster(stack, { defaultsVersion });
+    const volumes = Object.fromEntries(ownVolumes.map((name) => [name, cluster.addVolume(name, { sizeGiB: 1, agent: 2 })]));
+    const shop = new SockShop(stack, "Shop", { cluster, volumes, routes: [] });
+    const resources = shop.node.children.map(({ node }) => [node.id, node.defaultChild as NullResource] as const);
+    return { cluster, shop, resources: new Map(resources) };
+  }
+
+  it("get a volume beside that of user-db with V11, which changes no other definition", () => {
+    const [old, now] = [onAws(DefaultsVersion.V10), onAws(DefaultsVersion.V11)];
+    const hashOf = ({ resources }: typeof old, id: string) => resources.get(id)?.triggersInput?.definition;
+    const waitsOf = ({ resources }: typeof old) => resources.get("FrontEnd")?.dependsOn?.length ?? 0;
+
+    expect([old, now].map(({ shop }) => shop.volumes["session-db"]?.volumeId)).toEqual([undefined, "session-db@agent-1"]);
+    expect([...now.resources.keys()].filter((id) => hashOf(old, id) !== hashOf(now, id))).toEqual(["SessionDb"]);
+    expect(now.cluster._launcher.specs.find(({ taskName }) => taskName === "session-db")?.args?.join(" ")).toBe(
+      "redis-server --dir /data --appendonly yes --maxmemory 64mb --maxmemory-policy allkeys-lru",
+    );
+    expect(now.cluster._launcher.waitingFor("session-db")).toEqual(["front-end"]);
+    expect(waitsOf(now)).toBe(waitsOf(old) + 1);
+    expect(now.cluster._launcher.amendments.text().match(/^\S+(?= .*"mayMove")/gm)).toEqual(
+      now.shop.serviceNames.filter((name) => !/-db$|rabbitmq/.test(name)),
+    );
+  });
+
+  it("get a warning instead if user-db has a volume of the user's", () => {
+    const { shop } = onAws(DefaultsVersion.V11, ["user-db"]);
+
+    expect(shop.volumes["session-db"]).toBeUndefined();
+    expect(shop.node.metadata[0]?.data).toContain('give "session-db" a volume on the same agent');
   });
 });
 

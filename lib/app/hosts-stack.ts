@@ -6,7 +6,7 @@ import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
 import { HOST_MTU } from "../mesos/cluster/hosts/host-plan";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { addProperties, VOLUMES } from "../private/added-members";
-import { addShopVolumes, SHOP_VOLUMES } from "../sock-shop/shop-volumes";
+import { addShopVolumes, shopVolumeNames } from "../sock-shop/shop-volumes";
 import { WeaveNetwork } from "../weave/weave-network";
 import { agentResources } from "./agent-resources";
 import {
@@ -74,7 +74,8 @@ export class HostsStack extends TerraformStack {
       registryAuthVersion: settings.registryAuthVersion,
     });
     this.#openShop(cluster, settings, variables.shopCidrs);
-    this[VOLUMES] = addShopVolumes(cluster, hasShopVolumes(settings, cluster) ? SHOP_VOLUMES : [], host);
+    const names = hasShopVolumes(settings, cluster) ? shopVolumeNames(cluster._launcher.defaultsVersion) : [];
+    this[VOLUMES] = addShopVolumes(cluster, names, host);
     prepareMonitoring(cluster, settings);
     addClusterOutputs(this, cluster, settings, variables, bastion);
     this.#addOutputs(cluster, hosts);

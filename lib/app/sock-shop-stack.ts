@@ -13,7 +13,7 @@ import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { keepValue } from "../private/kept-value";
 import type { TerraformData } from "../private/terraform-data";
 import { CATCH_ALL, SHOP_ROUTES_VERSION } from "../sock-shop/shop-routes";
-import { SHOP_VOLUMES } from "../sock-shop/shop-volumes";
+import { shopVolumeNames } from "../sock-shop/shop-volumes";
 import { ownProps } from "../private/unknown-properties";
 import { SockShop } from "../sock-shop/sock-shop";
 import { agentResources } from "./agent-resources";
@@ -106,7 +106,7 @@ function routesOf({ _launcher: launcher }: IMesosCluster, { shopRoutes }: Settin
 
 /** The volumes that the stack `mesos` adds for the shop, by the names of their services. */
 function volumesOf(cluster: IMesosCluster, settings: Settings): Record<string, IVolume> {
-  const names = hasShopVolumes(settings, cluster) ? SHOP_VOLUMES : [];
+  const names = hasShopVolumes(settings, cluster) ? shopVolumeNames(cluster._launcher.defaultsVersion) : [];
   const agent = volumeMachine(settings);
   return Object.fromEntries(names.map((name) => [name, Volume.fromId(cluster, `${name}@${agent}`)]));
 }

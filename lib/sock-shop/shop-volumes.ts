@@ -1,3 +1,4 @@
+import { Annotations } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
@@ -6,12 +7,18 @@ import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { SOCK_SHOP_SERVICES } from "./services";
+import { KEPT_SESSIONS_VERSION, SESSION_DB } from "./sessions";
 
 /** Names of the services that keep data of customers. Their volumes have the same names. */
 export const SHOP_VOLUMES = SOCK_SHOP_SERVICES.filter(({ dataPath }) => dataPath).map(({ name }) => name);
 
 /** The first version of the defaults in which they have volumes. */
 export const SHOP_VOLUMES_VERSION = DefaultsVersion.V3;
+
+/** Names of the services that have volumes with a version of the defaults, if any has one. */
+export function shopVolumeNames(version: DefaultsVersion): string[] {
+  return version < KEPT_SESSIONS_VERSION ? SHOP_VOLUMES : [...SHOP_VOLUMES, SESSION_DB];
+}
 
 /**
  * Adds volumes for databases of the shop: folders on one agent, which cost nothing, and go with a destroy.
@@ -20,7 +27,7 @@ export const SHOP_VOLUMES_VERSION = DefaultsVersion.V3;
  */
 export function addShopVolumes(
   cluster: MesosCluster | HostCluster,
-  names: readonly string[] = SHOP_VOLUMES,
+  names: readonly string[] = shopVolumeNames(cluster._launcher.defaultsVersion),
   host?: string,
 ): Record<string, IVolume> {
   const props = { deleteOnRemoval: true, ...(host !== undefined && { host }) };
@@ -38,11 +45,12 @@ export function shopVolumes(
   enabled: readonly string[],
   given: Readonly<Record<string, IVolume>> = {},
 ): Record<string, IVolume> {
-  const unknown = Object.keys(given).find((name) => !SHOP_VOLUMES.includes(name));
+  const known = shopVolumeNames(KEPT_SESSIONS_VERSION);
+  const unknown = Object.keys(given).find((name) => !known.includes(name));
   if (unknown !== undefined) {
     throw new ValidationError(
       scope,
-      `'volumes' must name databases of Sock Shop, got ${JSON.stringify(unknown)}; there are ${SHOP_VOLUMES.join(", ")}`,
+      `'volumes' must name databases of Sock Shop, got ${JSON.stringify(unknown)}; there are ${known.join(", ")}`,
     );
   }
   const twice = Object.values(given).find(
@@ -54,8 +62,17 @@ export function shopVolumes(
       `'volumes' must differ for each database, got ${JSON.stringify(twice.volumeName)} twice; add another volume`,
     );
   }
+  const version = cluster._launcher.defaultsVersion;
+  let missing = shopVolumeNames(version).filter((name) => enabled.includes(name) && given[name] === undefined);
+  // A default folder could tie logins to a second agent, or be lost where the given volume is not.
+  if (given["user-db"] !== undefined && missing.includes(SESSION_DB)) {
+    missing = missing.filter((name) => name !== SESSION_DB);
+    Annotations.of(scope).addWarning(
+      `'volumes' has "user-db" but not "${SESSION_DB}", so a restart loses the sessions, and the next order crashes the front end; ` +
+        `give "${SESSION_DB}" a volume on the same agent`,
+    );
+  }
   const holdsVolumes = cluster instanceof MesosCluster || cluster instanceof HostCluster;
-  if (!holdsVolumes || cluster._launcher.defaultsVersion < SHOP_VOLUMES_VERSION) return given;
-  const missing = SHOP_VOLUMES.filter((name) => enabled.includes(name) && given[name] === undefined);
+  if (!holdsVolumes || version < SHOP_VOLUMES_VERSION) return given;
   return { ...given, ...addShopVolumes(cluster, missing) };
 }

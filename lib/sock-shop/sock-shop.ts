@@ -20,6 +20,7 @@ import { corrections } from "./corrections";
 import { imageName } from "./image-name";
 import { type SockShopServiceOptions, validateServices } from "./service-options";
 import { SOCK_SHOP_SERVICES } from "./services";
+import { afterSessionDb, KEPT_SESSIONS_VERSION, keepingSessions, SESSION_DB } from "./sessions";
 import type { SockShopService } from "./sock-shop-service";
 import { EDGE_ROUTER, FRONT_END, shopRoutes } from "./shop-routes";
 import { shopVolumes } from "./shop-volumes";
@@ -98,10 +99,11 @@ export interface SockShopProps {
    */
   readonly services?: Record<string, SockShopServiceOptions>;
   /**
-   * Volumes for the databases `carts-db`, `orders-db` and `user-db`, by these names. To give one to a live database with its data, run
-   * `sock-shop move-data` instead of a deploy.
+   * Volumes for the databases `carts-db`, `orders-db`, `user-db` and `session-db`, by these names. To give one to a live database with
+   * its data, run `sock-shop move-data` instead of a deploy.
    *
-   * @default - from `DefaultsVersion.V3` on, folders on the first agent, which a destroy deletes; none on an imported cluster
+   * @default - from `DefaultsVersion.V3` on, folders on the first agent, which a destroy deletes; none on an imported cluster.
+   * `session-db` gets one from `V11` on, unless `user-db` has a volume of yours
    */
   readonly volumes?: Record<string, IVolume>;
   /**
@@ -139,7 +141,7 @@ export class SockShop extends Construct {
     this.serviceNames = enabled.map(({ name }) => name);
     this[VOLUMES] = shopVolumes(this, props.cluster, this.serviceNames, props.volumes);
     const shop = { ...props, routes, volumes: this[VOLUMES] };
-    for (const service of enabled) this.#createTask(service, shop, services[service.name] ?? {});
+    for (const service of enabled) this.#createTask(adapted(service, shop), shop, services[service.name] ?? {});
     const { monitoring, clusterMetrics, monitoringOptions } = props;
     if (monitoring === true || clusterMetrics === true || monitoringOptions !== undefined)
       this.#monitor(enabled, props);
@@ -164,11 +166,13 @@ export class SockShop extends Construct {
     validateKind(this, `services.${name}.links`, options.links, { kind: "objects" });
     const volume = shop.volumes?.[name];
     const routes = name === FRONT_END ? shop.routes : undefined;
-    const { amendments, policies, servedPorts } = Launcher.of(shop.cluster);
+    const { amendments, defaultsVersion, policies, servedPorts } = Launcher.of(shop.cluster);
     const corrected = corrections(service);
     if (corrected !== undefined) amendments.set(name, corrected);
     // The edge router edits its settings, which belong to root.
     amendments.setUser(name, "root");
+    // On a live cluster, `session-db` may need room on the agent of its new volume.
+    if (defaultsVersion >= KEPT_SESSIONS_VERSION) amendments.allowMoves(name);
     // The demo shop has no settings for single services.
     const alternative = "set protection to report";
     policies.setOrigin(name, { place: `services["${name}"] of the SockShop`, alternative });
@@ -204,6 +208,13 @@ export interface SockShop {
 }
 
 addProperties(SockShop, { volumes: (owner) => ({ ...owner[VOLUMES] }) });
+
+/** A service with the settings that depend on the shop's volumes and on the defaults of its cluster. */
+function adapted(service: SockShopService, { cluster, volumes, services }: SockShopProps): SockShopService {
+  if (service.name === SESSION_DB && volumes?.[SESSION_DB] !== undefined)
+    return keepingSessions(service, given(services?.[SESSION_DB] ?? {}).memoryMiB);
+  return Launcher.of(cluster).defaultsVersion < KEPT_SESSIONS_VERSION ? service : afterSessionDb(service);
+}
 
 /** The options that have a value. The others must not replace those of the service. */
 function given(options: SockShopServiceOptions): SockShopServiceOptions {

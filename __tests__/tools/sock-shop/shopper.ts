@@ -21,6 +21,11 @@ export class Shopper {
     }
   }
 
+  /** Orders the cart again without a new login, and returns the status of the answer. */
+  public async orderAgain(): Promise<number> {
+    return (await this.ask({ method: "POST", path: "/orders" })).status;
+  }
+
   /** Logs in again, and counts the orders. If the shop refuses either, its answer is returned instead. */
   public async orders(): Promise<number | string> {
     this.cookie = "";

@@ -2,6 +2,7 @@ import { Lazy, type TerraformStack } from "cdktf";
 import type { IMesosCluster } from "../../mesos/workloads/i-mesos-cluster";
 import { DefaultsVersion, NEWEST_DEFAULTS } from "../../mesos/workloads/task-properties/defaults-version";
 import type { TerraformData } from "../../private/terraform-data";
+import { KEPT_SESSIONS_VERSION } from "../../sock-shop/sessions";
 import { SHOP_ROUTES_VERSION } from "../../sock-shop/shop-routes";
 import { SHOP_VOLUMES_VERSION } from "../../sock-shop/shop-volumes";
 import type { Settings } from "../settings/settings";
@@ -137,6 +138,7 @@ function sameDefaults(cluster: IMesosCluster, settings: Settings, live: string) 
   const hadRoutes = `(${settings.shopRoutes === true} || ${live} >= ${SHOP_ROUTES_VERSION})`;
   const sameShop =
     `${hadVolumes} == ${hasShopVolumes(settings, cluster)} && ` +
+    `(${live} >= ${KEPT_SESSIONS_VERSION}) == ${launcher.defaultsVersion >= KEPT_SESSIONS_VERSION} && ` +
     `${hadRoutes} == ${hasShopRoutes(settings, launcher.defaultsVersion)}`;
   return {
     condition: Lazy.stringValue({

@@ -1,6 +1,7 @@
 import { SOCK_SHOP_SERVICES } from "../../../../lib/sock-shop/services";
 import { runLoad } from "../../../../tools/sock-shop/run-load";
 import { SimulatedShop } from "./simulated-shop";
+import { Shopper } from "../../sock-shop/shopper";
 
 let shop: SimulatedShop;
 beforeEach(async () => {
@@ -86,6 +87,30 @@ describe("the simulated shop", () => {
     expect(shop.crashes).toEqual([]);
     await expect(ask("POST /cart", { id: "" })).rejects.toThrow();
     expect(shop.crashes).toEqual(["front-end"]);
+  });
+
+  it("crashes at an order whose session is lost, and at a login without session-db", async () => {
+    const shopper = new Shopper(`http://${shop.address("front-end")}`, "early");
+    await shopper.visit();
+    expect(await shopper.orderAgain()).toBe(201);
+    for (const { asked } of shop.calls.filter(({ to }) => to === "session-db"))
+      await fetch(`http://${shop.address("session-db")}${asked.split(" ")[1]}`, { method: "DELETE" });
+
+    await expect(shopper.orderAgain()).rejects.toThrow();
+    shop.close("session-db");
+    await expect(shopper.orders()).rejects.toThrow();
+    expect(shop.crashes).toEqual(["front-end", "front-end"]);
+  });
+
+  it("still shows socks, and does not crash, without the agent of its volumes", async () => {
+    const url = `http://${shop.address("front-end")}`;
+    const shopper = new Shopper(url, "early");
+    await shopper.visit();
+    shop.close("carts-db", "orders-db", "user-db", "session-db");
+
+    expect([await shopper.orderAgain(), await shopper.orders()]).toEqual([500, "login: 401"]);
+    expect(await (await fetch(`${url}/catalogue`)).text()).toContain("Colourful");
+    expect(shop.crashes).toEqual([]);
   });
 
   it("has a service user that does not start once its database took duplicates without its index", async () => {

@@ -112,6 +112,7 @@ const FRONT_END = {
     if (request.cookies.logged_in === undefined) return loggedOut;
     const { customer } = await sessionOf(request);
     const { body } = await request.ask(`user GET /customers/${customer}`);
+    // also if the browser has its cookie, but session-db has lost the session
     if (body._links === undefined) throw new Crash("TypeError: Cannot read property 'customer' of undefined");
     const order = { customer, address: body.addresses > 0, card: body.cards > 0 };
     const answer = await request.ask("orders POST /orders", order);
