@@ -25,7 +25,12 @@ const database = (engine: string, port?: number) =>
 
 function warningsFor(props: Partial<MesosJobProps>): string[] {
   const jobName = newId();
-  const job = new MesosJob(TerraformStack.of(props.cluster ?? cluster), jobName, { cluster, jobName, image: "app:1", ...props });
+  const job = new MesosJob(TerraformStack.of(props.cluster ?? cluster), jobName, {
+    cluster,
+    jobName,
+    image: "app:1",
+    ...props,
+  });
   for (const aspect of Aspects.of(job).all) aspect.visit(job);
   return job.node.metadata.filter(({ type }) => type === "@cdktf/warn").map(({ data }) => String(data));
 }
@@ -36,10 +41,19 @@ describe("the warning of a closed database", () => {
   const HOST = "shop.c1a2b3c4d5e6.us-east-2.rds.amazonaws.com";
   const postgres = database("postgres");
   const environment = { HOST: postgres.address, URL: `postgres://${postgres.endpoint}/shop` };
-  new VpcSecurityGroupEgressRule(stack, "Own", { securityGroupId: cluster.agentSecurityGroupId, ipProtocol: "tcp", fromPort: 1433, toPort: 1433 });
+  new VpcSecurityGroupEgressRule(stack, "Own", {
+    securityGroupId: cluster.agentSecurityGroupId,
+    ipProtocol: "tcp",
+    fromPort: 1433,
+    toPort: 1433,
+  });
 
   it.each([
-    ["an attribute", postgres.address, "add { port: 5432, securityGroupId: GROUP.id } to 'outbound' of test/Cluster"],
+    [
+      "an attribute",
+      postgres.address,
+      "add { port: 5432, securityGroupId: GROUP.id } to 'outbound' of test/Cluster",
+    ],
     ["a function", Fn.join("/", [postgres.endpoint, "shop"]), "port: 5432"],
     ["a port that only the cluster's own machines have open", database("mysql", 5050).address, "port: 5050"],
     ["a literal", `postgres://${HOST}:5433/shop`, "port: 5433"],
@@ -86,7 +100,11 @@ describe("the warning of an unreadable secret", () => {
     ["a key's id", fromSecretsManager(near.arn, { keyArn: key.keyId }), "pass the key's 'arn'"],
     ["an ARN in another region", fromSecretsManager(arn("eu-west-1")), FAR],
     ["a secret of another provider", fromSecretsManager(far.arn), FAR],
-    ["a database of another provider", fromSecretsManager(database("mysql").masterUserSecret.get(0).secretArn), FAR],
+    [
+      "a database of another provider",
+      fromSecretsManager(database("mysql").masterUserSecret.get(0).secretArn),
+      FAR,
+    ],
     ["an ARN in the cluster's region", fromSecretsManager(arn("us-east-2")), ""],
     ["an ARN in an unknown region", fromSecretsManager(arn(variable.stringValue)), ""],
     ["a secret of the cluster's provider", fromSecretsManager(near.id, { keyArn: key.arn }), ""],

@@ -365,9 +365,13 @@ describe("the sessions of SockShop", () => {
   function onAws(defaultsVersion: DefaultsVersion, ownVolumes: string[] = []) {
     const stack = testStack();
     const cluster = testCluster(stack, { defaultsVersion });
-    const volumes = Object.fromEntries(ownVolumes.map((name) => [name, cluster.addVolume(name, { sizeGiB: 1, agent: 2 })]));
+    const volumes = Object.fromEntries(
+      ownVolumes.map((name) => [name, cluster.addVolume(name, { sizeGiB: 1, agent: 2 })]),
+    );
     const shop = new SockShop(stack, "Shop", { cluster, volumes, routes: [] });
-    const resources = shop.node.children.map(({ node }) => [node.id, node.defaultChild as NullResource] as const);
+    const resources = shop.node.children.map(
+      ({ node }) => [node.id, node.defaultChild as NullResource] as const,
+    );
     return { cluster, shop, resources: new Map(resources) };
   }
 
@@ -376,11 +380,16 @@ describe("the sessions of SockShop", () => {
     const hashOf = ({ resources }: typeof old, id: string) => resources.get(id)?.triggersInput?.definition;
     const waitsOf = ({ resources }: typeof old) => resources.get("FrontEnd")?.dependsOn?.length ?? 0;
 
-    expect([old, now].map(({ shop }) => shop.volumes["session-db"]?.volumeId)).toEqual([undefined, "session-db@agent-1"]);
-    expect([...now.resources.keys()].filter((id) => hashOf(old, id) !== hashOf(now, id))).toEqual(["SessionDb"]);
-    expect(now.cluster._launcher.specs.find(({ taskName }) => taskName === "session-db")?.args?.join(" ")).toBe(
-      "redis-server --dir /data --appendonly yes --maxmemory 64mb --maxmemory-policy allkeys-lru",
-    );
+    expect([old, now].map(({ shop }) => shop.volumes["session-db"]?.volumeId)).toEqual([
+      undefined,
+      "session-db@agent-1",
+    ]);
+    expect([...now.resources.keys()].filter((id) => hashOf(old, id) !== hashOf(now, id))).toEqual([
+      "SessionDb",
+    ]);
+    expect(
+      now.cluster._launcher.specs.find(({ taskName }) => taskName === "session-db")?.args?.join(" "),
+    ).toBe("redis-server --dir /data --appendonly yes --maxmemory 64mb --maxmemory-policy allkeys-lru");
     expect(now.cluster._launcher.waitingFor("session-db")).toEqual(["front-end"]);
     expect(waitsOf(now)).toBe(waitsOf(old) + 1);
     expect(now.cluster._launcher.amendments.text().match(/^\S+(?= .*"mayMove")/gm)).toEqual(

@@ -13,7 +13,9 @@ export function referencesIn(value: unknown): Reference[] {
   return Tokenization.reverse(value).flatMap((token) => {
     const { originStack, ...parts } = token as Partial<Reference>;
     const inner = Object.values(parts).flat().flatMap(referencesIn);
-    return originStack === undefined ? inner : [{ identifier: parts.identifier ?? "", originStack }, ...inner];
+    return originStack === undefined
+      ? inner
+      : [{ identifier: parts.identifier ?? "", originStack }, ...inner];
   });
 }
 
@@ -31,7 +33,10 @@ function targetOf(token: unknown): Reference | undefined {
 }
 
 /** The resource or data source to which a reference points. */
-export function elementOf({ identifier, originStack }: Reference): TerraformResource | TerraformDataSource | undefined {
+export function elementOf({
+  identifier,
+  originStack,
+}: Reference): TerraformResource | TerraformDataSource | undefined {
   const [type, id] = identifier.replace(/^data\./, "").split(".");
   return originStack.node
     .findAll()

@@ -63,7 +63,9 @@ export function shopVolumes(
     );
   }
   const version = cluster._launcher.defaultsVersion;
-  let missing = shopVolumeNames(version).filter((name) => enabled.includes(name) && given[name] === undefined);
+  let missing = shopVolumeNames(version).filter(
+    (name) => enabled.includes(name) && given[name] === undefined,
+  );
   // A default folder could tie logins to a second agent, or be lost where the given volume is not.
   if (given["user-db"] !== undefined && missing.includes(SESSION_DB)) {
     missing = missing.filter((name) => name !== SESSION_DB);

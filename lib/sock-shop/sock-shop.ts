@@ -141,7 +141,8 @@ export class SockShop extends Construct {
     this.serviceNames = enabled.map(({ name }) => name);
     this[VOLUMES] = shopVolumes(this, props.cluster, this.serviceNames, props.volumes);
     const shop = { ...props, routes, volumes: this[VOLUMES] };
-    for (const service of enabled) this.#createTask(adapted(service, shop), shop, services[service.name] ?? {});
+    for (const service of enabled)
+      this.#createTask(adapted(service, shop), shop, services[service.name] ?? {});
     const { monitoring, clusterMetrics, monitoringOptions } = props;
     if (monitoring === true || clusterMetrics === true || monitoringOptions !== undefined)
       this.#monitor(enabled, props);

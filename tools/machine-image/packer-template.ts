@@ -89,7 +89,11 @@ export function imageParts(template: Template, name: string, place: ImagePlace):
  *
  * @throws Error if it has none
  */
-export function masterOf(template: Template): { readonly address: string; readonly ami: string; readonly userData: Buffer } {
+export function masterOf(template: Template): {
+  readonly address: string;
+  readonly ami: string;
+  readonly userData: Buffer;
+} {
   for (const { address, args } of resourcesOf(template, "aws_instance")) {
     const [text] = /[A-Za-z0-9+/=]{200,}/.exec(String(args.user_data_base64)) ?? [""];
     const settings = userDataFiles(text).find(({ path }) => path === NODE_ENV_PATH);

@@ -34,7 +34,9 @@ export function missingOutputs(project: string, stack: string, read: FailedRead)
   const fix = fixFor(project, stack, configuration, read);
   const lacksState = configuration !== undefined && lacksLocalState(folder, configuration);
   if (lacksState && !mayHaveOtherState(folder, read))
-    return new NotDeployed(`nothing of the stack ${stack} is deployed from ${JSON.stringify(project)}; ${fix}`);
+    return new NotDeployed(
+      `nothing of the stack ${stack} is deployed from ${JSON.stringify(project)}; ${fix}`,
+    );
   const why =
     configuration === undefined ? notSynthesized(project) : status === 0 ? "no outputs" : reason(printed);
   const message = `the stack ${stack} must be deployed in ${JSON.stringify(project)}, got ${JSON.stringify(why)}; ${fix}`;

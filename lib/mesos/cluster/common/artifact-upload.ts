@@ -3,7 +3,13 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { Annotations, type FileProvisioner, type RemoteExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
-import { folderPath, type SavedFile, storedName, UNUSABLE_FOLDER, verifiedFiles } from "../../../contracts/artifact-folder";
+import {
+  folderPath,
+  type SavedFile,
+  storedName,
+  UNUSABLE_FOLDER,
+  verifiedFiles,
+} from "../../../contracts/artifact-folder";
 import { validateKnown } from "../../../private/known-at-synth";
 import { shellWord } from "../../../private/shell-word";
 import type { TerraformData } from "../../../private/terraform-data";
@@ -26,7 +32,11 @@ const AWAITED = "/var/lib/cdktf-mesos/saved";
  *
  * @param check the resource that all machines wait for; without it, only the synth warns
  */
-export function savedArtifacts(scope: Construct, folder: string | undefined, check?: TerraformData): SavedArtifact[] {
+export function savedArtifacts(
+  scope: Construct,
+  folder: string | undefined,
+  check?: TerraformData,
+): SavedArtifact[] {
   if (folder === undefined) return [];
   validateKnown(scope, "artifactFolder", folder);
   const path = folderPath(folder);

@@ -244,7 +244,12 @@ export class HostCluster extends Construct implements IMesosCluster {
   }
 
   /** Sets up every host, and returns the resources that exist once all are nodes. */
-  #setUp(props: HostClusterProps, shared: SharedHostFiles, guard: MasterGuard, privateKey: TerraformData): ITerraformDependable[] {
+  #setUp(
+    props: HostClusterProps,
+    shared: SharedHostFiles,
+    guard: MasterGuard,
+    privateKey: TerraformData,
+  ): ITerraformDependable[] {
     const { masters, agents, ssh, weave } = this.#plan;
     const { registryAuth, forget = false, gone = [] } = props;
     keepWeaveRange(this, weave.ipRange);

@@ -36,7 +36,15 @@ const HOST_NAME =
   /\w\.[\w-]+\.(?:[a-z]{2}-[a-z-]+\d\.(?:rds|docdb)|[a-z]+\d\.cache)\.amazonaws\.com(?::(\d{1,5})\b)?/g;
 
 /** Default ports, by a part of the engine's name. */
-const PORTS = { postgres: 5432, mysql: 3306, mariadb: 3306, sqlserver: 1433, oracle: 1521, redis: 6379, valkey: 6379 };
+const PORTS = {
+  postgres: 5432,
+  mysql: 3306,
+  mariadb: 3306,
+  sqlserver: 1433,
+  oracle: 1521,
+  redis: 6379,
+  valkey: 6379,
+};
 
 /** The databases of a task, one for each port. */
 export function databasesOf(spec: TaskSpec): Database[] {
@@ -49,7 +57,8 @@ export function databasesOf(spec: TaskSpec): Database[] {
 
 /** A warning if no rule can let the agents connect to a database. It leaves out the address, which may be part of a secret. */
 export function closedDatabase(cluster: AwsCluster, { property, port }: Database): string | undefined {
-  if (port === 80 || port === 443 || addedRules(cluster).some((rule) => mayOpen(rule, port))) return undefined;
+  if (port === 80 || port === 443 || addedRules(cluster).some((rule) => mayOpen(rule, port)))
+    return undefined;
   return (
     `'${property}' has the address of a database on AWS, but the agents may not connect to its port, so connections will time out; ` +
     `add { port: ${port ?? "PORT"}, securityGroupId: GROUP.id } to 'outbound' of ${cluster.node.path}, with the database's security group`
@@ -84,5 +93,9 @@ function mayOpen(rule: Inputs, port: number | undefined): boolean {
   const { fromPortInput: first = 0, toPortInput: last = 0 } = rule;
   const protocol = rule.ipProtocolInput ?? rule.protocolInput;
   if (protocol !== "tcp") return protocol !== "udp";
-  return port === undefined || [first, last].some((one) => Token.isUnresolved(one)) || (first <= port && port <= last);
+  return (
+    port === undefined ||
+    [first, last].some((one) => Token.isUnresolved(one)) ||
+    (first <= port && port <= last)
+  );
 }
