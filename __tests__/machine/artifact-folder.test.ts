@@ -77,10 +77,11 @@ describe("a folder of artifacts", () => {
     testCluster(stack, { artifactFolder: pathOf("typo"), agentCount: 1 });
     const template = configurationOf(stack);
     const { terraform_data: checks, aws_instance: machines } = template.resource;
-    const refusing = Object.keys(checks).find((id) => JSON.stringify(checks[id]).includes(UNUSABLE_FOLDER));
-    const waits = { depends_on: expect.arrayContaining([`terraform_data.${refusing}`]) };
+    const isRefused = ({ lifecycle = {}, depends_on: earlier = [] }: Block = {}): boolean =>
+      JSON.stringify(lifecycle).includes(UNUSABLE_FOLDER) ||
+      earlier.some((address: string) => isRefused(checks[address.replace("terraform_data.", "")]));
 
-    expect(Object.values(machines)).toMatchObject([waits, waits]);
+    expect(Object.values<Block>(machines).map(isRefused)).toEqual([true, true]);
     expect(() => imageParts(template, "mine", {})).toThrow(UNUSABLE_FOLDER);
   });
 

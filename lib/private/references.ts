@@ -1,5 +1,6 @@
 /** Finds out where a Terraform value comes from. It resolves no token, because that could create outputs for other stacks. */
 import { TerraformDataSource, TerraformResource, type TerraformStack, Tokenization } from "cdktf";
+import { Construct } from "constructs";
 
 /** A reference to a variable or an attribute, as cdktf stores it. */
 export interface Reference {
@@ -8,27 +9,29 @@ export interface Reference {
   readonly originStack: TerraformStack;
 }
 
-/** The references in a Terraform value, also within functions. */
-export function referencesIn(value: unknown): Reference[] {
-  return Tokenization.reverse(value).flatMap((token) => {
-    const { originStack, ...parts } = token as Partial<Reference>;
-    const inner = Object.values(parts).flat().flatMap(referencesIn);
-    return originStack === undefined
-      ? inner
-      : [{ identifier: parts.identifier ?? "", originStack }, ...inner];
-  });
+/** The references in a Terraform value, also within functions, lists and maps. */
+export function referencesIn(value: unknown, seen = new Set<unknown>()): Reference[] {
+  if (seen.has(value) || Construct.isConstruct(value)) return [];
+  seen.add(value);
+  if (isReference(value)) return [value];
+  const members: unknown[] = typeof value === "object" && value !== null ? Object.values(value) : [];
+  return [...Tokenization.reverse(value), ...members].flatMap((one) => referencesIn(one, seen));
+}
+
+function isReference(value: unknown): value is Reference {
+  return (value as Partial<Reference> | null | undefined)?.originStack !== undefined;
 }
 
 /** The reference that is all of a text, or of which it is a member; undefined if a function or other text changes it. */
 export function soleReference(text: string): Reference | undefined {
-  const { length, firstToken } = Tokenization.reverseString(text);
-  return length === 1 ? targetOf(firstToken) : undefined;
+  const fragments = Tokenization.reverseString(text);
+  return fragments.length === 1 ? targetOf(fragments.firstToken) : undefined;
 }
 
 function targetOf(token: unknown): Reference | undefined {
   if (typeof token === "string") return soleReference(token);
-  const { originStack, target } = (token ?? {}) as Partial<Reference> & { readonly target?: unknown };
-  if (originStack !== undefined) return token as Reference;
+  if (isReference(token)) return token;
+  const { target } = (token ?? {}) as { readonly target?: unknown };
   return target === undefined ? undefined : targetOf(target);
 }
 
