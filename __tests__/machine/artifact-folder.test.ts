@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { Readable } from "node:stream";
+import { Testing } from "cdktf";
 import { storedName, UNUSABLE_FOLDER, verifiedFiles } from "../../lib/contracts/artifact-folder";
 import { savedArtifacts } from "../../lib/mesos/cluster/common/artifact-upload";
 import { writeFolder } from "../../tools/commands/save-artifacts/write-folder";
@@ -75,13 +76,12 @@ describe("a folder of artifacts", () => {
   it("stops the plan of each machine and the build of an image if it is missing, but not the synth", () => {
     const stack = testStack();
     testCluster(stack, { artifactFolder: pathOf("typo"), agentCount: 1 });
-    const template = configurationOf(stack);
+    const template = JSON.parse(Testing.synth(stack));
     const { terraform_data: checks, aws_instance: machines } = template.resource;
-    const isRefused = ({ lifecycle = {}, depends_on: earlier = [] }: Block = {}): boolean =>
-      JSON.stringify(lifecycle).includes(UNUSABLE_FOLDER) ||
-      earlier.some((address: string) => isRefused(checks[address.replace("terraform_data.", "")]));
+    const refusing = Object.keys(checks).find((id) => JSON.stringify(checks[id]).includes(UNUSABLE_FOLDER));
+    const waits = { depends_on: expect.arrayContaining([`terraform_data.${refusing}`]) };
 
-    expect(Object.values<Block>(machines).map(isRefused)).toEqual([true, true]);
+    expect(Object.values(machines)).toMatchObject([waits, waits]);
     expect(() => imageParts(template, "mine", {})).toThrow(UNUSABLE_FOLDER);
   });
 

@@ -56,6 +56,8 @@ describe("the warning of a closed database", () => {
     ],
     ["a function", Fn.join("/", [postgres.endpoint, "shop"]), "port: 5432"],
     ["a port that only the cluster's own machines have open", database("mysql", 5050).address, "port: 5050"],
+    ["JSON", Fn.jsonencode({ a: [], b: {}, c: [null], hosts: [postgres.address] }), "port: 5432"],
+    ["a list", Fn.join(",", variable.listValue), ""],
     ["a literal", `postgres://${HOST}:5433/shop`, "port: 5433"],
     ["a cache", "shop.a1b2c3.ng.0001.use2.cache.amazonaws.com:6379", "port: 6379"],
     ["an open port", database("mysql").address, ""],

@@ -1,3 +1,4 @@
+import { DbInstance } from "@cdktf/provider-aws/lib/db-instance";
 import { IamRolePolicy } from "@cdktf/provider-aws/lib/iam-role-policy";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { TerraformVariable } from "cdktf";
@@ -92,6 +93,21 @@ describe("MesosTask with secrets that AWS keeps", () => {
 
     expect(readTemplate(definitionsOf(resource))).toContain(`"name":"secretsmanager:${id}"`);
     expect(Object.values(resourcesById(stack, IamRolePolicy))[0]?.policy).toContain(id);
+  });
+
+  it("accepts the secret of a database in the same stack", () => {
+    const stack = testStack();
+    const { masterUserSecret } = new DbInstance(stack, "Db", { instanceClass: "db.t4g.micro" });
+    const { secretArn, kmsKeyId: keyArn } = masterUserSecret.get(0);
+    const secrets = { A: TaskSecret.fromSecretsManager(secretArn, { field: "password", keyArn }) };
+    const cluster = importedCluster(stack, { masterRoleArn: ROLE });
+    new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx", secrets });
+    const arn = "${aws_db_instance.Db.master_user_secret.0.secret_arn}";
+
+    expect(Object.values(resourcesById(stack, IamRolePolicy))[0]?.policy).toContain(`["${arn}"]`);
+    expect(connectingById(stack).Web_3C8945DB?.provisioner[0].file.content).toContain(
+      `\${jsonencode("secretsmanager:${arn}")}`,
+    );
   });
 
   it("gives no right if there is nothing to read, or the role is not known", () => {

@@ -1,5 +1,5 @@
 /** Finds out where a Terraform value comes from. It resolves no token, because that could create outputs for other stacks. */
-import { TerraformDataSource, TerraformResource, type TerraformStack, Tokenization } from "cdktf";
+import { TerraformDataSource, TerraformResource, type TerraformStack, Token, Tokenization } from "cdktf";
 import { Construct } from "constructs";
 
 /** A reference to a variable or an attribute, as cdktf stores it. */
@@ -15,7 +15,8 @@ export function referencesIn(value: unknown, seen = new Set<unknown>()): Referen
   seen.add(value);
   if (isReference(value)) return [value];
   const members: unknown[] = typeof value === "object" && value !== null ? Object.values(value) : [];
-  return [...Tokenization.reverse(value), ...members].flatMap((one) => referencesIn(one, seen));
+  const tokens = Token.isUnresolved(value) ? Tokenization.reverse(value) : [];
+  return [...tokens, ...members].flatMap((one) => referencesIn(one, seen));
 }
 
 function isReference(value: unknown): value is Reference {
