@@ -569,9 +569,10 @@ describe("the stack sock-shop", () => {
       CDKTF_MESOS_PROTECTION: "enforce",
       CDKTF_MESOS_FIXED_ADDRESSES: "true",
     });
+    const later = appStacks({ CDKTF_MESOS_DEFAULTS_VERSION: "10" });
 
-    expect(resourcesOf(switched.sockShop, NullResource)).toEqual(resourcesOf(sockShop, NullResource));
-    expect(ids(switched.mesos)).toEqual(ids(mesos));
+    expect(resourcesOf(switched.sockShop, NullResource)).toEqual(resourcesOf(later.sockShop, NullResource));
+    expect(ids(switched.mesos)).toEqual(ids(later.mesos));
     expect(ids(mesos)).toEqual(expect.arrayContaining(ids(old.mesos)));
     expect(
       ids(old.mesos).filter((id) => /Route[rs]|Https.*Cidrs/.test(id) && !id.startsWith("Network")),

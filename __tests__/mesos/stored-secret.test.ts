@@ -102,7 +102,7 @@ describe("MesosTask with secrets that AWS keeps", () => {
     const secrets = { A: TaskSecret.fromSecretsManager(secretArn, { field: "password", keyArn }) };
     const cluster = importedCluster(stack, { masterRoleArn: ROLE });
     new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx", secrets });
-    const arn = "${aws_db_instance.Db.master_user_secret.0.secret_arn}";
+    const arn = "${aws_db_instance.Db.master_user_secret[0].secret_arn}";
 
     expect(Object.values(resourcesById(stack, IamRolePolicy))[0]?.policy).toContain(`["${arn}"]`);
     expect(connectingById(stack).Web_3C8945DB?.provisioner[0].file.content).toContain(
