@@ -186,11 +186,21 @@ const launcher = [
   })),
 ];
 
+/** Refuses a spread of an object literal. It is a rule of its own, because each `no-restricted-syntax` replaces the one before it. */
+const noLiteralSpread = {
+  create: (context) => ({
+    "ObjectExpression > SpreadElement > ObjectExpression": (node) =>
+      context.report({ node, message: "write these properties directly into the outer object" }),
+  }),
+};
+
 export default tseslint.config(
   { ignores: generated },
   ...tseslint.configs.strict,
   {
+    plugins: { local: { rules: { "no-import-cycle": noImportCycle, "no-literal-spread": noLiteralSpread } } },
     rules: {
+      "local/no-literal-spread": "error",
       "max-lines-per-function": ["error", { max: 60, skipBlankLines: true, skipComments: true }],
       "@typescript-eslint/no-restricted-imports": ["error", deepProviderImports],
     },
@@ -199,7 +209,6 @@ export default tseslint.config(
   ...launcher,
   {
     files: ["{lib,launcher,agent,tools,development,__tests__/drills}/**/*.{ts,js,mjs}"],
-    plugins: { local: { rules: { "no-import-cycle": noImportCycle } } },
     rules: { "local/no-import-cycle": "error" },
   },
   {

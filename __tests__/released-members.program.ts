@@ -143,16 +143,21 @@ describe("a subclass with its own members of these names", () => {
     const network = new classes.Network(stack, "Network", { networkName: "demo" });
     const weave = new classes.WeaveNetwork(stack, "Weave", {});
     const cluster = new classes.MesosCluster(stack, "Cluster", {
-      ...{ clusterName: "demo", network, weave, keyName: "demo", ssh, adminCidrs: cidrs },
-      ...{ router: { cidrs }, defaultsVersion: library.DefaultsVersion.V8, agentCount: 4 },
+      clusterName: "demo",
+      network,
+      weave,
+      keyName: "demo",
+      ssh,
+      adminCidrs: cidrs,
+      router: { cidrs },
+      defaultsVersion: library.DefaultsVersion.V8,
+      agentCount: 4,
     });
     const hosts = new classes.HostCluster(stack, "Hosts", {
-      ...{
-        clusterName: "home",
-        ssh,
-        masters: [{ host: "192.168.1.11" }],
-        agents: [{ host: "192.168.1.12" }],
-      },
+      clusterName: "home",
+      ssh,
+      masters: [{ host: "192.168.1.11" }],
+      agents: [{ host: "192.168.1.12" }],
       defaultsVersion: library.DefaultsVersion.V8,
     });
     const { settings } = app.readContext({}, {});
@@ -165,10 +170,16 @@ describe("a subclass with its own members of these names", () => {
     const instances = {
       MesosStack: new classes.MesosStack(testApp(), "mesos", settings, state),
       HostsStack: new classes.HostsStack(testApp(), "mesos", settings, state, machines),
-      ...{ Network: network, WeaveNetwork: weave, MesosCluster: cluster, HostCluster: hosts },
+      Network: network,
+      WeaveNetwork: weave,
+      MesosCluster: cluster,
+      HostCluster: hosts,
       NetworkLoadBalancer: new classes.NetworkLoadBalancer(stack, "Balancer", { cluster }),
       MesosTask: new classes.MesosTask(stack, "Game", {
-        ...{ cluster, taskName: "game", image: "game:1", publishedPorts: [{ port: 25565, cidrs }] },
+        cluster,
+        taskName: "game",
+        image: "game:1",
+        publishedPorts: [{ port: 25565, cidrs }],
       }),
       SockShop: new classes.SockShop(stack, "Shop", { cluster, copies: 2, monitoring: true }),
       Monitoring: new classes.Monitoring(stack, "Monitoring", { cluster: hosts }),

@@ -41,7 +41,9 @@ describe("context.hosts", () => {
     expect(Object.keys(provider)).toEqual(["null"]);
     expect(output.agent_addresses.value).toEqual(["192.168.1.12", "192.168.1.13"]);
     expect(output.cluster.value).toMatchObject({
-      ...{ ssh_user: "me", master_url: "zk://10.47.255.240:2181/mesos", master_role_arn: "" },
+      ssh_user: "me",
+      master_url: "zk://10.47.255.240:2181/mesos",
+      master_role_arn: "",
       agents: [
         { host: "192.168.1.12", instance_id: "192.168.1.12" },
         { host: "192.168.1.13", instance_id: "192.168.1.13_2" },

@@ -24,13 +24,17 @@ function stacksOf(project: string): string[] {
   const programs = join(project, "no-programs");
   mkdirSync(programs);
   const env = {
-    ...{ HOME: process.env.HOME, PATH: programs },
-    ...{ CDKTF_OUTDIR: join(project, "cdktf.out"), CDKTF_CONTEXT_JSON: "{}" },
+    HOME: process.env.HOME,
+    PATH: programs,
+    CDKTF_OUTDIR: join(project, "cdktf.out"),
+    CDKTF_CONTEXT_JSON: "{}",
     // newer versions of Node warn of what cdktf itself uses
     NODE_NO_WARNINGS: "1",
   };
   const { stderr } = spawnSync(process.execPath, ["--require", "tsx/cjs", "main.ts"], {
-    ...{ cwd: project, env, encoding: "utf8" },
+    cwd: project,
+    env,
+    encoding: "utf8",
   });
   expect(stderr).toBe("");
   return ["mesos", "sock-shop"].map((stack) =>

@@ -281,8 +281,12 @@ describe("readContext", () => {
   it("reads all keys at once, and the environment overrides them", () => {
     const weave = [{ kind: "onImage" }];
     const context = {
-      ...{ agentCount: 5, monthlyBudget: 300, agentGroups: { Big: { agentType: "m7i.large" } } },
-      ...{ artifacts: { weave }, artifactMirror: "https://files.example.com", owner: "me" },
+      agentCount: 5,
+      monthlyBudget: 300,
+      agentGroups: { Big: { agentType: "m7i.large" } },
+      artifacts: { weave },
+      artifactMirror: "https://files.example.com",
+      owner: "me",
     };
 
     expect(readContext({ CDKTF_MESOS_MONTHLY_BUDGET: "400.5" }, context)).toMatchObject({

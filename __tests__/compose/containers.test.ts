@@ -23,8 +23,11 @@ it("gives a service Docker's container only with V11", () => {
 
   expect(Object.keys(before).join()).not.toMatch(/INIT|SECCOMP|ADDED|NETWORK|NAME|NUMBERED/);
   expect(settingsOf(caseOf("hostname-variable"), "show")).toMatchObject({
-    ...{ INIT: "follows", SECCOMP: "true", ADDED_CAPABILITIES: "AUDIT_WRITE SETFCAP" },
-    ...{ OWN_NETWORK: "true", NUMBERED_FROM: "1" },
+    INIT: "follows",
+    SECCOMP: "true",
+    ADDED_CAPABILITIES: "AUDIT_WRITE SETFCAP",
+    OWN_NETWORK: "true",
+    NUMBERED_FROM: "1",
   });
 });
 

@@ -11,11 +11,7 @@ import {
   UpdateStrategy,
 } from "../../lib";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import {
-  LISTENS_LABEL,
-  RESTART_LABEL,
-  RETRIES_LABEL,
-} from "../../lib/contracts/lifecycle-format";
+import { LISTENS_LABEL, RESTART_LABEL, RETRIES_LABEL } from "../../lib/contracts/lifecycle-format";
 import type { CompleteTask, TaskSpec } from "../../lib/mesos/workloads/task-properties/task-rules";
 import { testCluster, testStack } from "../support/stacks";
 import { declare, type Declared, web } from "./application";

@@ -9,13 +9,17 @@ const inspect = (yaml: string, files?: Files) =>
   inspectWith(yaml, files, { defaultsVersion: DefaultsVersion.V9 });
 
 const FILES: Files = {
-  ...{ Dockerfile: "FROM scratch", "nginx.conf": "", "src/main.js": "", "init/1.sql": "", "data/local": "" },
-  ...{ "conf.d/a.conf": "", "empty/.gitkeep": "", "app.sqlite": "" },
-  ...{
-    "instance/app.db": "SQLite format 3\0",
-    "src/dev.db": "SQLite format 3\0",
-    "conf.d/zone.db": "$TTL 60",
-  },
+  Dockerfile: "FROM scratch",
+  "nginx.conf": "",
+  "src/main.js": "",
+  "init/1.sql": "",
+  "data/local": "",
+  "conf.d/a.conf": "",
+  "empty/.gitkeep": "",
+  "app.sqlite": "",
+  "instance/app.db": "SQLite format 3\0",
+  "src/dev.db": "SQLite format 3\0",
+  "conf.d/zone.db": "$TTL 60",
 };
 
 describe("a mount of a service that is built", () => {

@@ -30,7 +30,10 @@ function onHosts(folder: string, props: Partial<ComposeApplicationProps> = {}, a
   const stack = testStack();
   const agents = [{ host: "192.0.2.1" }, { host: "192.0.2.2" }].slice(0, agentCount);
   const cluster = new HostCluster(stack, "Cluster", {
-    ...{ clusterName: "home", masters: agents.slice(0, 1), agents, defaultsVersion: DefaultsVersion.V11 },
+    clusterName: "home",
+    masters: agents.slice(0, 1),
+    agents,
+    defaultsVersion: DefaultsVersion.V11,
     ssh: { privateKeyFile: "~/.ssh/home", port: 2200 },
     router: { cidrs: MINE },
   });

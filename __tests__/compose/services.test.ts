@@ -30,35 +30,29 @@ deploy:
     );
 
     expect(spec("web")).toMatchObject({
-      ...{
-        image: "app:1",
-        application: "blog",
-        aliases: ["web", "blog_web", "www"],
-        localHostName: "www",
-        user: "app",
-      },
-      ...{
-        workingDirectory: "/srv",
-        stopSignal: "SIGQUIT",
-        killGraceSec: 60,
-        ports: [80, 9000],
-        hostPorts: [],
-        routes: [],
-      },
-      ...{ tmpfs: [{ path: "/tmp", sizeMiB: 10, mode: "755" }], sharedMemoryMiB: 1024, readOnlyRoot: true },
-      ...{
-        capabilities: ["CHOWN", "NET_BIND_SERVICE"],
-        ulimits: { nofile: { soft: 1000, hard: 1000 } },
-        extraHosts: { mail: "192.0.2.25" },
-      },
-      ...{
-        replicas: 2,
-        fixedAddress: false,
-        updateStrategy: UpdateStrategy.STOP_FIRST,
-        memoryMiB: 300,
-        memoryLimitMiB: 1024,
-        cpus: 0.5,
-      },
+      image: "app:1",
+      application: "blog",
+      aliases: ["web", "blog_web", "www"],
+      localHostName: "www",
+      user: "app",
+      workingDirectory: "/srv",
+      stopSignal: "SIGQUIT",
+      killGraceSec: 60,
+      ports: [80, 9000],
+      hostPorts: [],
+      routes: [],
+      tmpfs: [{ path: "/tmp", sizeMiB: 10, mode: "755" }],
+      sharedMemoryMiB: 1024,
+      readOnlyRoot: true,
+      capabilities: ["CHOWN", "NET_BIND_SERVICE"],
+      ulimits: { nofile: { soft: 1000, hard: 1000 } },
+      extraHosts: { mail: "192.0.2.25" },
+      replicas: 2,
+      fixedAddress: false,
+      updateStrategy: UpdateStrategy.STOP_FIRST,
+      memoryMiB: 300,
+      memoryLimitMiB: 1024,
+      cpus: 0.5,
     });
     expect(spec("web").publishedPorts ?? []).toEqual([]);
   });

@@ -53,7 +53,10 @@ describe("a script that repeats a value of the TypeScript code", () => {
   });
 
   it("accepts the same lines of an htpasswd file", () => {
-    const inJq = HTPASSWD_LINE.source.replaceAll("(?:", "(").replaceAll("\\d", "0-9").replace(/\\([${}])/g, "[$1]");
+    const inJq = HTPASSWD_LINE.source
+      .replaceAll("(?:", "(")
+      .replaceAll("\\d", "0-9")
+      .replace(/\\([${}])/g, "[$1]");
 
     expect(find(`${ROUTER}/extended.jq`, /def is_user:\s+test\("(.*)"\)/)).toBe(inJq);
   });

@@ -33,7 +33,9 @@ export function describePlans(
     }
 
     const says = (text: string, stayed: number, started: number, code = 0) => ({
-      ...{ code, stayed, started },
+      code,
+      stayed,
+      started,
       output: expect.stringContaining(text),
     });
 

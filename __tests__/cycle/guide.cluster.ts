@@ -61,7 +61,9 @@ function pretend(steps: readonly Step[], failAt = "none") {
   const given = {
     ...process.env,
     PATH: `${join(folder, "programs")}:${process.env.PATH}`,
-    ...{ TF_VAR_access_key: "x", TF_VAR_secret_key: "x", TF_VAR_aws_key_name: "x" },
+    TF_VAR_access_key: "x",
+    TF_VAR_secret_key: "x",
+    TF_VAR_aws_key_name: "x",
     TF_VAR_private_key_file: join(folder, "key"),
   };
   const env = guideEnvironment(given, GUIDE.requiredVariables, []);
@@ -202,7 +204,8 @@ describeTerraform("the guide, rehearsed", () => {
 
   function start(cwd: string, ...args: string[]) {
     const child = spawn("node", [COMMAND, "guide", ...args, "--rehearse"], {
-      ...{ cwd, env: { ...process.env, PATH } },
+      cwd,
+      env: { ...process.env, PATH },
       stdio: ["ignore", "pipe", "inherit"],
     });
     children.add(child);

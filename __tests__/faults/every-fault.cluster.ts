@@ -29,7 +29,9 @@ function together(outcome: RehearsalFault["outcome"]): NamedFault {
   expect(each.length).toBeLessThanOrEqual(VICTIMS.length);
   const tasks = each.map(({ tasks: planned = {} }, index) => [VICTIMS[index], Object.values(planned)[0]]);
   return {
-    ...{ name: each.map(({ name }) => name).join("+"), description: "several", outcome },
+    name: each.map(({ name }) => name).join("+"),
+    description: "several",
+    outcome,
     texts: each.flatMap(({ texts }) => texts),
     tasks: Object.fromEntries(tasks),
     env: (directory) => Object.assign({}, ...each.map(({ env }) => env?.(directory))),
@@ -69,14 +71,19 @@ describe("a rehearsal with the fault", () => {
       const lines: string[] = [];
 
       const report = await rehearse({
-        ...{ source, fault, stacks: ["mesos", "sock-shop"] },
+        source,
+        fault,
+        stacks: ["mesos", "sock-shop"],
         print: (line) => lines.push(line),
       });
 
       const said = report.success ? "" : lines.join("\n");
       expect({ success: report.success, said }).toEqual({ success: true, said: "" });
       expect(report).toMatchObject({
-        ...{ fault: name, stillInState: [], inNoState: [], leftovers: [] },
+        fault: name,
+        stillInState: [],
+        inNoState: [],
+        leftovers: [],
         steps: [`deploy with ${name}`, "deploy again", "destroy"].map((step) => ({ step, asTold: true })),
       });
       expect(report.services.map(({ service, state, unit }) => `${service} ${state} ${unit}`).sort()).toEqual(

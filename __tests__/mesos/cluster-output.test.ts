@@ -22,7 +22,11 @@ describe("the output of a cluster", () => {
 
     expect(ownOutputs(configurationOf(stack).output)).toEqual([
       {
-        ...{ name: "demo", path: "test/Cluster", ssh_user: "admin", ssh_port: 22, key_file: "/keys/demo" },
+        name: "demo",
+        path: "test/Cluster",
+        ssh_user: "admin",
+        ssh_port: 22,
+        key_file: "/keys/demo",
         bastion: { host: "192.0.2.1", port: 22 },
         masters: [machine],
         agents: [machine, machine, machine],
@@ -38,7 +42,10 @@ describe("the output of a cluster", () => {
     const stack = testStack();
     const first = importedCluster(stack, { masterUrl: "zk://user:password@10.0.0.4:2181/mesos" });
     MesosCluster.fromAttributes(new Construct(stack, "Other"), "Cluster", {
-      ...{ clusterName: "demo", masters: [{ host: "192.0.2.1" }], masterUrl: "192.0.2.1:5050", ssh },
+      clusterName: "demo",
+      masters: [{ host: "192.0.2.1" }],
+      masterUrl: "192.0.2.1:5050",
+      ssh,
     });
     const [masters, agents] = [[{ host: "192.0.2.2" }], [{ host: "192.0.2.3" }]];
     new HostCluster(stack, "Hosts", { clusterName: "hosts", masters, agents, ssh });

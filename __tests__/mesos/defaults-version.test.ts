@@ -15,8 +15,10 @@ const CLUSTERS: readonly (readonly [name: string, cluster: ClusterOf])[] = [
     "HostCluster",
     (stack, options) =>
       new HostCluster(stack, "Cluster", {
-        ...{ clusterName: "demo", ssh: { user: "admin", privateKeyFile: "~/.ssh/demo" } },
-        ...{ masters: [{ host: "192.0.2.1" }], agents: [{ host: "192.0.2.2" }] },
+        clusterName: "demo",
+        ssh: { user: "admin", privateKeyFile: "~/.ssh/demo" },
+        masters: [{ host: "192.0.2.1" }],
+        agents: [{ host: "192.0.2.2" }],
         ...options,
       }),
   ],

@@ -3,7 +3,9 @@ import { testCluster, testStack, warningsOf } from "../support/stacks";
 
 const router = { cidrs: ["203.0.113.7/32"] };
 const PROXY = {
-  ...{ taskName: "proxy", image: "caddy:2", application: "proxy" },
+  taskName: "proxy",
+  image: "caddy:2",
+  application: "proxy",
   publishedPorts: [{ port: 443, cidrs: ["0.0.0.0/0"], keepClientAddress: true }],
 };
 
@@ -28,7 +30,10 @@ describe("a task that takes a port of the routers", () => {
     const stack = testStack();
     const hosts = [{ host: "192.0.2.1" }];
     const cluster = new HostCluster(stack, "Cluster", {
-      ...{ clusterName: "home", masters: hosts, agents: hosts, router },
+      clusterName: "home",
+      masters: hosts,
+      agents: hosts,
+      router,
       ssh: { privateKeyFile: "~/.ssh/home" },
     });
     new MesosTask(stack, "Proxy", { cluster, ...PROXY });

@@ -83,7 +83,9 @@ describe("ImageStore.ECR", () => {
       };
     const hosts = (scope: TerraformStack) =>
       new HostCluster(scope, "Hosts", {
-        ...{ clusterName: "demo", masters: [{ host: "192.0.2.1" }], agents: [{ host: "192.0.2.2" }] },
+        clusterName: "demo",
+        masters: [{ host: "192.0.2.1" }],
+        agents: [{ host: "192.0.2.2" }],
         ssh: { privateKeyFile: "/keys/demo", user: "admin" },
       });
     const withRoles = (scope: TerraformStack) =>

@@ -104,7 +104,8 @@ describe("the aliases of applications", () => {
     const long = (task: number) => (_: unknown, alias: number) =>
       `${"a".repeat(60)}.`.repeat(4) + `${task}-${alias}`;
     const tasks = Array.from({ length: 13 }, (_, index) => ({
-      ...{ ...web, taskName: `t${index}` },
+      ...web,
+      taskName: `t${index}`,
       aliases: Array.from({ length: 32 }, long(index)),
     }));
 

@@ -15,7 +15,8 @@ volumes: { site: {}, data: {} }
 function synthWith(memoryMiB: number): void {
   const stack = testStack();
   const cluster = testCluster(stack, {
-    ...{ mastersRunTasks: true, router: { cidrs: ["0.0.0.0/0"] } },
+    mastersRunTasks: true,
+    router: { cidrs: ["0.0.0.0/0"] },
     defaultsVersion: DefaultsVersion.V10,
   });
   const files = [writeProject({ "compose.yaml": BLOG })];

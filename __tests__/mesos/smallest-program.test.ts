@@ -58,7 +58,8 @@ it("addAgentGroup returns the new agents", () => {
   const agentResources = { cpus: 1, memoryMiB: 2048 };
 
   expect(cluster.addAgentGroup("Big", { agentType: "t3.large", agentCount: 2, agentResources })).toEqual({
-    ...{ groupName: "Big", agentResources },
+    groupName: "Big",
+    agentResources,
     agents: [cluster.agents[1], cluster.agents[2]],
     agentAddresses: [cluster.agentAddresses[1], cluster.agentAddresses[2]],
   });

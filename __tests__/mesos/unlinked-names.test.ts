@@ -113,12 +113,13 @@ describe("tasks that other constructs declare", () => {
     });
     new SockShop(stack, "Shop", { cluster, routes: [], services: { carts: { ...NAMED, links } } });
     new VolumeBackup(stack, "Backup", {
-      ...{ volume: cluster.addVolume("data", { sizeGiB: 1 }), schedule: "hourly", timeZone: "UTC", keep: 1 },
-      ...{
-        repository: `rest:http://${DB}:5432/`,
-        password: TaskSecret.fromVariable(stack, "password"),
-        links,
-      },
+      volume: cluster.addVolume("data", { sizeGiB: 1 }),
+      schedule: "hourly",
+      timeZone: "UTC",
+      keep: 1,
+      repository: `rest:http://${DB}:5432/`,
+      password: TaskSecret.fromVariable(stack, "password"),
+      links,
     });
     const mail = { to: ["me@example.com"], sender: "me@example.com", server: DB, port: 5432 };
     new Monitoring(stack, "Monitoring", { cluster, alerts: { mail, links } });

@@ -23,8 +23,13 @@ function declared() {
   const password = TaskSecret.fromTerraform(new TerraformVariable(stack, "password", {}).stringValue);
   const backUp = (name: string, host: string, props: Partial<VolumeBackupProps> = {}) =>
     new VolumeBackup(stack, name, {
-      ...{ volume: cluster.addVolume(name, { host }), schedule: "03:00", timeZone: "UTC", keep: 7 },
-      ...{ repository: "sftp:me@nas:/backups", password, ...props },
+      volume: cluster.addVolume(name, { host }),
+      schedule: "03:00",
+      timeZone: "UTC",
+      keep: 7,
+      repository: "sftp:me@nas:/backups",
+      password,
+      ...props,
     });
   const resources = () =>
     (JSON.parse(Testing.synth(stack).replace(/_[0-9A-F]{8}\b/g, "")) as { resource: Record<string, unknown> })

@@ -23,7 +23,9 @@ function declare(files: Record<string, string>) {
   }
   const stack = testStack();
   const cluster = new HostCluster(stack, "Mesos", {
-    ...{ clusterName: "home", masters: [{ host: "192.0.2.1" }], agents: [{ host: "192.0.2.2" }] },
+    clusterName: "home",
+    masters: [{ host: "192.0.2.1" }],
+    agents: [{ host: "192.0.2.2" }],
     ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" },
   });
   const volume = cluster.addVolume("data");

@@ -41,7 +41,9 @@ async function open(): Promise<void> {
         server: "127.0.0.1",
         port: inbox.mailPort,
         // On loopback, it logs in without TLS too.
-        ...{ requireTls: false, user: "me", password: TaskSecret.fromParameter("mail") },
+        requireTls: false,
+        user: "me",
+        password: TaskSecret.fromParameter("mail"),
       },
       ...Object.fromEntries(URL_CHANNELS.map((name) => [name, TaskSecret.fromParameter(name)])),
     },

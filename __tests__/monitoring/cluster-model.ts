@@ -113,13 +113,16 @@ export class ClusterModel {
           mesos_master_elected: state === "leads" ? 1 : 0,
           mesos_master_slaves_active: state === "leads" ? agents : 0,
           mesos_master_uptime_secs: now - this.begin + 400_000,
-          ...{ mesos_system_load_1min: 0.3, mesos_system_cpus_total: 2 },
+          mesos_system_load_1min: 0.3,
+          mesos_system_cpus_total: 2,
         }),
       }).concat(
         state === "down"
           ? []
           : labelled(`master="${master}",name="report"`, {
-              ...{ mesos_job_running: 0, mesos_job_failed: 0, mesos_job_late: 0 },
+              mesos_job_running: 0,
+              mesos_job_failed: 0,
+              mesos_job_late: 0,
               mesos_job_succeeded_timestamp_seconds: this.begin - 36_000,
               mesos_job_due_timestamp_seconds: this.begin + 50_400,
             }),
@@ -151,15 +154,17 @@ export class ClusterModel {
         node_filesystem_avail_bytes: 70,
       }),
       ...labelled(own, {
-        ...{ mesos_up: 1, weave_connected_peers: others.length - 1, mesos_router_up: 1 },
-        ...{
-          mesos_slave_tasks_running: 8,
-          mesos_slave_executors_running: 8,
-          mesos_slave_executors_registering: 0,
-        },
+        mesos_up: 1,
+        weave_connected_peers: others.length - 1,
+        mesos_router_up: 1,
+        mesos_slave_tasks_running: 8,
+        mesos_slave_executors_running: 8,
+        mesos_slave_executors_registering: 0,
         // with the executors, more than the agent has
-        ...{ mesos_slave_cpus_total: 2, mesos_slave_cpus_used: 2.4 - 0.2 * index },
-        ...{ mesos_slave_mem_total: 6912, mesos_slave_mem_used: 3712 },
+        mesos_slave_cpus_total: 2,
+        mesos_slave_cpus_used: 2.4 - 0.2 * index,
+        mesos_slave_mem_total: 6912,
+        mesos_slave_mem_used: 3712,
       }),
       [`mesos_route_responses_total{${route},code="2xx"}`, this.responses.ok],
       [`mesos_route_responses_total{${route},code="5xx"}`, this.responses.failed],
@@ -170,23 +175,21 @@ export class ClusterModel {
       ...(index > 0
         ? []
         : labelled(`${own},volume="db-data"`, {
-            ...{
-              mesos_volume_present: 1,
-              mesos_volume_used_bytes: 4096 * MIB,
-              mesos_volume_free_bytes: 6144 * MIB,
-            },
-            ...{ mesos_volume_backup_failed: 0, mesos_volume_backup_timestamp_seconds: this.begin - 36_000 },
+            mesos_volume_present: 1,
+            mesos_volume_used_bytes: 4096 * MIB,
+            mesos_volume_free_bytes: 6144 * MIB,
+            mesos_volume_backup_failed: 0,
+            mesos_volume_backup_timestamp_seconds: this.begin - 36_000,
           })),
       ...APPLICATION.filter((task) => task.agent === index && this.running[task.taskName] !== 0).flatMap(
         ({ taskName, cpus, memory }) =>
           labelled(`${own},task="${taskName}",copy="1",version="1"`, {
             mesos_task_deployed_seconds: this.begin - 7_200 * (1 + index),
             mesos_task_started_seconds: this.begin - 7_200 * (1 + index) + 20,
-            ...{ mesos_task_cpu_seconds_total: cpus[0] * seconds, mesos_task_cpus_reserved: cpus[1] },
-            ...{
-              mesos_task_memory_bytes: memory[0] * MIB,
-              mesos_task_memory_reserved_bytes: memory[1] * MIB,
-            },
+            mesos_task_cpu_seconds_total: cpus[0] * seconds,
+            mesos_task_cpus_reserved: cpus[1],
+            mesos_task_memory_bytes: memory[0] * MIB,
+            mesos_task_memory_reserved_bytes: memory[1] * MIB,
           }),
       ),
     ]);

@@ -90,7 +90,8 @@ describe("Monitoring", () => {
 
   it("does not let tasks that depend on each other suppress each other's alerts", () => {
     const specs = Object.entries({ web: ["api"], api: ["db", "web"], db: [] }).map(([taskName, links]) => ({
-      ...{ taskName, replicas: 2 },
+      taskName,
+      replicas: 2,
       links: links.map((other) => ({ taskName: other, port: 80 })),
     }));
 
@@ -314,7 +315,9 @@ describe("the demo shop", () => {
         /^(alerts|monitoring)_/.test(name),
       );
       expect(Object.fromEntries(variables.map(([name, { ephemeral }]) => [name, ephemeral]))).toEqual({
-        ...{ alerts_mail_password: true, alerts_slack_url: true, monitoring_password: true },
+        alerts_mail_password: true,
+        alerts_slack_url: true,
+        monitoring_password: true,
       });
     }
     expect(waysOut(mesos)).toEqual(["sock-shop-agents > internet: tcp 587 over the internet"]);

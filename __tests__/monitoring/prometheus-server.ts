@@ -33,7 +33,10 @@ export class PrometheusServer extends StartedTask {
     const task = prometheusTask({ ...this.cluster.props, charts }, this.cluster.tasks);
     const config = JSON.parse(task.environment?.CONFIG as string) as { scrape_configs: Job[] };
     const jobs = config.scrape_configs.map((job) => ({
-      ...{ ...job, dns_sd_configs: undefined, static_configs: undefined, metrics_path: undefined },
+      ...job,
+      dns_sd_configs: undefined,
+      static_configs: undefined,
+      metrics_path: undefined,
       scrape_timeout: undefined,
       file_sd_configs: [{ files: [this.path(`targets/${job.job_name}.json`)] }],
     }));

@@ -26,7 +26,9 @@ export function results(expr: string, time: number, values: Readonly<Record<stri
 export function play(cluster: ClusterModel, story: Story): string {
   const interval = `${story.step ?? 10}s`;
   const test = {
-    ...{ interval, input_series: inputSeries(cluster, story), alert_rule_test: story.checks?.alerts },
+    interval,
+    input_series: inputSeries(cluster, story),
+    alert_rule_test: story.checks?.alerts,
     promql_expr_test: [...alertChecks(story), ...(story.checks?.queries ?? [])],
   };
   return promtool(["test", "rules", "test.yml"], {

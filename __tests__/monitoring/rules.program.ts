@@ -50,7 +50,8 @@ const repairs: Change = (cluster) => {
 };
 
 const texts = (alertname: string, time: number, who: string, annotations: object) => ({
-  ...{ alertname, eval_time: `${time}s` },
+  alertname,
+  eval_time: `${time}s`,
   exp_alerts: [{ exp_labels: { who, severity: "critical" }, exp_annotations: annotations }],
 });
 
@@ -71,11 +72,11 @@ const STORIES: Readonly<Record<string, Story & { readonly masters?: number }>> =
     checks: {
       alerts: [
         texts("CopiesMissing", 240, "db", {
-          ...{ summary: "db is down", since: "Jan 1 00:01 UTC", affects: "api, web" },
-          ...{
-            next: "npx cdktf-mesos logs db",
-            hint: "If somebody has stopped it: npx cdktf-mesos start db",
-          },
+          summary: "db is down",
+          since: "Jan 1 00:01 UTC",
+          affects: "api, web",
+          next: "npx cdktf-mesos logs db",
+          hint: "If somebody has stopped it: npx cdktf-mesos start db",
         }),
       ],
       // Mesos counts 2.4 of 2 CPUs there
@@ -103,11 +104,9 @@ const STORIES: Readonly<Record<string, Story & { readonly masters?: number }>> =
     checks: {
       alerts: [
         texts("AgentLost", 240, FIRST, {
-          ...{
-            summary: `Agent ${FIRST} does not answer`,
-            since: "Jan 1 00:01 UTC",
-            next: "npx cdktf-mesos status",
-          },
+          summary: `Agent ${FIRST} does not answer`,
+          since: "Jan 1 00:01 UTC",
+          next: "npx cdktf-mesos status",
           affects:
             "Its tasks move to other agents, if these have room. Tasks with these volumes are down until it is back: db-data",
           hint: "Start the machine. If it does not come back on AWS, replace it with: npx cdktf-mesos replace",
@@ -163,7 +162,8 @@ const STORIES: Readonly<Record<string, Story & { readonly masters?: number }>> =
     alerts: {},
   },
   "an agent and a master that do not come back, and a new service that never starts": {
-    ...{ masters: 3, step: 60 },
+    masters: 3,
+    step: 60,
     events: [
       [0, runs({ web: 0 })],
       [60, masterIs(FOLLOWER, "down")],
@@ -197,17 +197,15 @@ const STORIES: Readonly<Record<string, Story & { readonly masters?: number }>> =
     ],
     end: 4320,
     alerts: {
-      ...{
-        "VolumeFillsUp db-data": [600, 4320],
-        "BackupFailed db-data": [2040, 4320],
-        "VolumeMissing lost": [1200, 4320],
-      },
-      ...{
-        "CertificateExpires a.example.com": [600, 4320],
-        "CertificateMissing b.example.com": [3840, 4320],
-      },
-      ...{ [`DiskFillsUp ${SECOND}`]: [600, 4320], [`MemoryRunsOut ${SECOND}`]: [600, 4320] },
-      ...{ "JobFailed report": [360, 4320], "JobLate report": [840, 4320] },
+      "VolumeFillsUp db-data": [600, 4320],
+      "BackupFailed db-data": [2040, 4320],
+      "VolumeMissing lost": [1200, 4320],
+      "CertificateExpires a.example.com": [600, 4320],
+      "CertificateMissing b.example.com": [3840, 4320],
+      [`DiskFillsUp ${SECOND}`]: [600, 4320],
+      [`MemoryRunsOut ${SECOND}`]: [600, 4320],
+      "JobFailed report": [360, 4320],
+      "JobLate report": [840, 4320],
     },
   },
   "a volume that will be full tomorrow": {
@@ -248,13 +246,14 @@ const STORIES: Readonly<Record<string, Story & { readonly masters?: number }>> =
     ],
     end: 2040,
     alerts: {
-      ...{ "RequestsFail web": [330, 840], "Restarts db": [450, 2040], "TooManyCopies api": [1290, 1500] },
-      ...{
-        [`RouterDown ${THIRD}`]: [270, 780],
-        [`WeaveDisconnected ${THIRD}`]: [390, 780],
-        "MessagesFail mail": [180, 1140],
-      },
-      ...{ "MastersNotMeasured cluster": [930, 1200], "NoAnswer monitoring-alerts": [930, 1200] },
+      "RequestsFail web": [330, 840],
+      "Restarts db": [450, 2040],
+      "TooManyCopies api": [1290, 1500],
+      [`RouterDown ${THIRD}`]: [270, 780],
+      [`WeaveDisconnected ${THIRD}`]: [390, 780],
+      "MessagesFail mail": [180, 1140],
+      "MastersNotMeasured cluster": [930, 1200],
+      "NoAnswer monitoring-alerts": [930, 1200],
     },
     checks: {
       queries: [30, 300, 1200].map((time) =>
@@ -276,7 +275,9 @@ describe("the rules of Prometheus", () => {
     cluster.masters.set(FIRST, "leads");
     const connected = (peers: number) => sets(THIRD, { [`weave_connected_peers{agent="${THIRD}"}`]: peers });
     const story: Story = {
-      ...{ step: 30, end: 780, alerts: { [`WeaveDisconnected ${THIRD}`]: [390, 780] } },
+      step: 30,
+      end: 780,
+      alerts: { [`WeaveDisconnected ${THIRD}`]: [390, 780] },
       events: [
         [60, connected(1)],
         [600, connected(2)],

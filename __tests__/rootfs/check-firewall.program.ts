@@ -67,11 +67,12 @@ describe("check-firewall, with real rules", () => {
     const user = process.getuid?.() === 0 ? "" : "--map-root-user";
     const script = sandbox.write("enter", `cd; exec unshare --net ${user} bash -c "$CHECK"`);
     const { code, stdout, stderr } = await sandbox.run(script, [], {
-      ...{ CHECK, LOAD: load, ADDRESS: host.address, FOLLOW: follow ? "yes" : "" },
-      ...{
-        PATH: `${sandbox.path("bin")}:${process.env.PATH}:/usr/sbin`,
-        XTABLES_LOCKFILE: sandbox.path("lock"),
-      },
+      CHECK,
+      LOAD: load,
+      ADDRESS: host.address,
+      FOLLOW: follow ? "yes" : "",
+      PATH: `${sandbox.path("bin")}:${process.env.PATH}:/usr/sbin`,
+      XTABLES_LOCKFILE: sandbox.path("lock"),
     });
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     return {

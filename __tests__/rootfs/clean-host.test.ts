@@ -31,9 +31,15 @@ describe("clean-host", () => {
 
   const clean = (GONE_HOSTS = "", more: Record<string, string> = {}) =>
     sandbox.run(SCRIPT, [], {
-      ...{ SSH_HOSTS: "192.168.1.12/192.168.1.12", SSH_USER: "me", SSH_PORT: "22" },
-      ...{ SSH_KEY_FILE: sandbox.write("key", KEY.private, 0o600), SSH_BASTION: "", SSH_BASTION_PORT: "22" },
-      ...{ LAUNCHER_ROOT: sandbox.path("node"), GONE_HOSTS, TMPDIR: sandbox.path("bin") },
+      SSH_HOSTS: "192.168.1.12/192.168.1.12",
+      SSH_USER: "me",
+      SSH_PORT: "22",
+      SSH_KEY_FILE: sandbox.write("key", KEY.private, 0o600),
+      SSH_BASTION: "",
+      SSH_BASTION_PORT: "22",
+      LAUNCHER_ROOT: sandbox.path("node"),
+      GONE_HOSTS,
+      TMPDIR: sandbox.path("bin"),
       ...more,
     });
   const isRecorded = () => existsSync(sandbox.path(`${RECORDS}/192.168.1.12`));
@@ -90,7 +96,8 @@ describe("clean-host", () => {
     sandbox.write("node/bin/remove-node", "#!/usr/bin/env bash\nexit 1\n", 0o755);
 
     expect(await clean("192.168.1.12")).toEqual({
-      ...{ code: 1, stdout: "" },
+      code: 1,
+      stdout: "",
       stderr: "the node on 192.168.1.12 could not be removed, see above; run this again\n",
     });
     expect(isRecorded()).toBe(true);

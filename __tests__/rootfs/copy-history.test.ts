@@ -40,12 +40,13 @@ describe("copy-history", () => {
 
   const run = (path = "/prometheus") =>
     sandbox.run(SCRIPT, ["monitoring", path, sandbox.path("volume")], {
-      ...{
-        SSH_HOSTS: "192.0.2.1/i-1 192.0.2.4/i-4 192.0.2.5/i-5",
-        AGENT_ADDRESSES: "10.0.16.4 10.0.16.5",
-        VOLUME_AGENT: "0",
-      },
-      ...{ SSH_USER: "ubuntu", SSH_PORT: "22", SSH_BASTION: "", SSH_BASTION_PORT: "22" },
+      SSH_HOSTS: "192.0.2.1/i-1 192.0.2.4/i-4 192.0.2.5/i-5",
+      AGENT_ADDRESSES: "10.0.16.4 10.0.16.5",
+      VOLUME_AGENT: "0",
+      SSH_USER: "ubuntu",
+      SSH_PORT: "22",
+      SSH_BASTION: "",
+      SSH_BASTION_PORT: "22",
       SSH_KEY_FILE: sandbox.write("key", makeKeyPair("").private, 0o600),
       LAUNCHER_ROOT: sandbox.path("launcher"),
     });

@@ -30,13 +30,16 @@ it.each([
     sandbox.command("ssh", 'exec sh -c "${*: -1}"');
     sandbox.command("sudo", 'exec "$@"');
     const result = await sandbox.run(shipped(`mesos/ssh/local-scripts/bin/${script}`), args, {
-      ...{ SSH_HOSTS: "192.0.2.1/i-1", SSH_USER: "admin", SSH_PORT: "22", SSH_TIMEOUT_SEC: "0" },
-      ...{ SSH_BASTION: "", SSH_BASTION_PORT: "22", LAUNCHER_ROOT: sandbox.path("launcher") },
-      ...{
-        MESOS_APPLICATION: "shop today db=1",
-        MESOS_AWAITED: script === "end-update" ? "" : "db",
-        MESOS_STARTED: started,
-      },
+      SSH_HOSTS: "192.0.2.1/i-1",
+      SSH_USER: "admin",
+      SSH_PORT: "22",
+      SSH_TIMEOUT_SEC: "0",
+      SSH_BASTION: "",
+      SSH_BASTION_PORT: "22",
+      LAUNCHER_ROOT: sandbox.path("launcher"),
+      MESOS_APPLICATION: "shop today db=1",
+      MESOS_AWAITED: script === "end-update" ? "" : "db",
+      MESOS_STARTED: started,
       SSH_KEY_FILE: sandbox.write("key", makeKeyPair("").private, 0o600),
     });
 

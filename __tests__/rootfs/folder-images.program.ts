@@ -88,9 +88,13 @@ describe("an image from a folder", () => {
       shipped("mesos/ssh/local-scripts/bin/deploy-image"),
       [imageOf(version), computer.path("files")],
       {
-        ...{ SSH_HOSTS: HOSTS.map((host) => `${host}/${host}`).join(" "), SSH_USER: "me", SSH_PORT: "22" },
-        ...{ SSH_KEY_FILE: computer.path("key"), LAUNCHER_ROOT: "/ROOT" },
-        ...{ CDKTF_MESOS_BUILDER: builder, CONTAINERS_STORAGE_CONF: computer.path("storage.conf") },
+        SSH_HOSTS: HOSTS.map((host) => `${host}/${host}`).join(" "),
+        SSH_USER: "me",
+        SSH_PORT: "22",
+        SSH_KEY_FILE: computer.path("key"),
+        LAUNCHER_ROOT: "/ROOT",
+        CDKTF_MESOS_BUILDER: builder,
+        CONTAINERS_STORAGE_CONF: computer.path("storage.conf"),
       },
     );
   }

@@ -18,8 +18,14 @@ const AGENT = `mount -t tmpfs tmpfs /run; ip link set lo up; ip address add ${AD
 /** Like `gosu app`. */
 const AS_APP = "nsenter -F -S 1234 -G 1234";
 const SETTINGS = {
-  ...{ USER: "", DEFAULTS_VERSION: "7", INIT: "follows", SECCOMP: "true", OWN_NETWORK: "true" },
-  ...{ ADDED_CAPABILITIES: "AUDIT_WRITE SETFCAP", CONTAINER_NAME: "shop-web", NUMBERED_FROM: "1" },
+  USER: "",
+  DEFAULTS_VERSION: "7",
+  INIT: "follows",
+  SECCOMP: "true",
+  OWN_NETWORK: "true",
+  ADDED_CAPABILITIES: "AUDIT_WRITE SETFCAP",
+  CONTAINER_NAME: "shop-web",
+  NUMBERED_FROM: "1",
 };
 
 const { directory, remove } = temporaryDirectory();
@@ -70,11 +76,14 @@ function start(script: string, settings: object = {}, own: object = {}, isQuick 
   };
   const { argv, env } = containerCommand(
     {
-      ...{ root, kind: "whole", sandbox, mounts: [], hostname: "blog-web", network: "weave" },
-      ...{
-        isolators: ["namespaces/pid", "linux/nnp", "linux/capabilities"],
-        capabilities: DEFAULT_CAPABILITIES,
-      },
+      root,
+      kind: "whole",
+      sandbox,
+      mounts: [],
+      hostname: "blog-web",
+      network: "weave",
+      isolators: ["namespaces/pid", "linux/nnp", "linux/capabilities"],
+      capabilities: DEFAULT_CAPABILITIES,
       task: { command: { environment: { variables } } } as unknown as TaskInfo,
       program: { argv: ["sh", "-c", script], env: given, workdir: "/" },
     },
@@ -90,7 +99,10 @@ function start(script: string, settings: object = {}, own: object = {}, isQuick 
   const lines = () => fs.readFileSync(`${sandbox}/stdout`, "utf8").trim().split("\n");
   const executor = () => firstProcessBelow(child.pid ?? 0) as number;
   return {
-    ...{ framework, lines, executor, ended: once(child, "close") },
+    framework,
+    lines,
+    executor,
+    ended: once(child, "close"),
     prints: async (line: string) => {
       await eventually(() => lines().includes(line) || child.exitCode !== null, 60_000);
       expect(lines()).toContain(line);

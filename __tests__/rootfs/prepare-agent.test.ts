@@ -93,7 +93,9 @@ describe("prepare-agent", () => {
       (name) => `var/lib/mesos/store/docker/layers/${name}`,
     );
     const config = {
-      ...{ Entrypoint: ["/start"], StopSignal: "SIGQUIT", Healthcheck: { Test: ["CMD", "/check", "a b"] } },
+      Entrypoint: ["/start"],
+      StopSignal: "SIGQUIT",
+      Healthcheck: { Test: ["CMD", "/check", "a b"] },
       Env: ["A=b", "CDKTF_MESOS_STOP_SIGNAL=KILL", "CDKTF_MESOS_IMAGE_USER=app"],
     };
     for (const file of files) sandbox.write(file, JSON.stringify({ config }));

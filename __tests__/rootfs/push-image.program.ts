@@ -50,9 +50,16 @@ describe("push-image", () => {
 
   const push = (env: Record<string, string>): Promise<Run> =>
     sandbox.run(SCRIPT, [`${registry}/demo/web:${tag(9)}`, sandbox.path("files")], {
-      ...{ SSH_HOSTS: "10.0.0.4/i-4", SSH_USER: "ubuntu", SSH_PORT: "22", SSH_KEY_FILE: sandbox.path("key") },
-      ...{ ECR_ACCOUNT: "123456789012", ECR_REGION: "eu-west-1", ECR_REPOSITORY: "demo/web" },
-      ...{ LAUNCHER_ROOT: "/opt/launcher", TMPDIR: sandbox.path("tmp"), ...env },
+      SSH_HOSTS: "10.0.0.4/i-4",
+      SSH_USER: "ubuntu",
+      SSH_PORT: "22",
+      SSH_KEY_FILE: sandbox.path("key"),
+      ECR_ACCOUNT: "123456789012",
+      ECR_REGION: "eu-west-1",
+      ECR_REPOSITORY: "demo/web",
+      LAUNCHER_ROOT: "/opt/launcher",
+      TMPDIR: sandbox.path("tmp"),
+      ...env,
     });
   const deleted = (): string[] =>
     sandbox

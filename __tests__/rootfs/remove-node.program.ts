@@ -182,7 +182,8 @@ describe("remove-node", () => {
     const again = new NodeSandbox("agent", "host");
 
     expect(await again.node("remove-node")).toEqual({
-      ...{ code: 0, stdout: "" },
+      code: 0,
+      stdout: "",
       stderr: "remove-node: there is no node on this host\n",
     });
     again.remove();

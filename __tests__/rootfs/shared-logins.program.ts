@@ -88,13 +88,12 @@ describe("the steps of a deploy, with the real ssh", () => {
 
   function deploy(steps: string[], env: Record<string, string> = {}) {
     const { pid, ended } = sandbox.start(sandbox.path("terraform"), steps, {
-      ...{
-        SSH_HOSTS: "127.0.0.1/i-1",
-        SSH_USER: "ubuntu",
-        SSH_PORT: `${port()}`,
-        SSH_KEY_FILE: sandbox.path("key"),
-      },
-      ...{ SSH_TIMEOUT_SEC: "60", LAUNCHER_ROOT: sandbox.path("there") },
+      SSH_HOSTS: "127.0.0.1/i-1",
+      SSH_USER: "ubuntu",
+      SSH_PORT: `${port()}`,
+      SSH_KEY_FILE: sandbox.path("key"),
+      SSH_TIMEOUT_SEC: "60",
+      LAUNCHER_ROOT: sandbox.path("there"),
       ...env,
     });
     folders.push(`/tmp/cdktf-mesos-ssh-${process.getuid?.()}-${pid}`);

@@ -363,14 +363,12 @@ describe("scripts around volumes", () => {
         shipped("mesos/ssh/local-scripts/bin/release-volume"),
         ["volume-db@nas", "/volumes/db", fate],
         {
-          ...{
-            SSH_HOSTS: "nas/nas",
-            SSH_USER: "me",
-            SSH_PORT: "22",
-            SSH_KEY_FILE: key,
-            LAUNCHER_ROOT: "/node",
-            ...env,
-          },
+          SSH_HOSTS: "nas/nas",
+          SSH_USER: "me",
+          SSH_PORT: "22",
+          SSH_KEY_FILE: key,
+          LAUNCHER_ROOT: "/node",
+          ...env,
         },
       );
     const kept = {

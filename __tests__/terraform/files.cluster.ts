@@ -45,15 +45,21 @@ describeTerraform("the files of tasks on a cluster", () => {
         "/etc/text": TaskFile.fromText(text),
       };
       new MesosTask(stack, "Web", {
-        ...{ cluster, taskName: "web", image: "nginx", ports: [80], startTimeoutSec: 30 },
-        ...{ files: { ...files, ...more }, tmpfs: [{ path: "/cache" }], readOnlyRoot: true },
+        cluster,
+        taskName: "web",
+        image: "nginx",
+        ports: [80],
+        startTimeoutSec: 30,
+        files: { ...files, ...more },
+        tmpfs: [{ path: "/cache" }],
+        readOnlyRoot: true,
       });
       new MesosJob(stack, "Job", {
-        ...{ cluster, jobName: "job", image: "weaveworksdemos/catalogue-db:0.3.0" },
-        ...{
-          files: { "/job": TaskFile.fromText("#!/bin/sh\nexit 0\n", { mode: "0755" }) },
-          command: ["/job"],
-        },
+        cluster,
+        jobName: "job",
+        image: "weaveworksdemos/catalogue-db:0.3.0",
+        files: { "/job": TaskFile.fromText("#!/bin/sh\nexit 0\n", { mode: "0755" }) },
+        command: ["/job"],
       });
     });
     return project.stack("files").apply();

@@ -66,13 +66,12 @@ describeTerraform("a cluster that was deployed with another zlib", () => {
       new AwsProvider(one, "Aws", { region: "eu-west-1" });
       new NullProvider(one, "Null");
       const cluster = new MesosCluster(one, "Cluster", {
-        ...{
-          clusterName: "demo",
-          keyName: "demo",
-          adminCidrs: ["203.0.113.7/32"],
-          ssh: { privateKeyFile: join(project.directory, "key") },
-        },
-        ...{ agentCount: 1, agentResources: { cpus: 2, memoryMiB } },
+        clusterName: "demo",
+        keyName: "demo",
+        adminCidrs: ["203.0.113.7/32"],
+        ssh: { privateKeyFile: join(project.directory, "key") },
+        agentCount: 1,
+        agentResources: { cpus: 2, memoryMiB },
         network: new Network(one, "Network", { networkName: "demo", zones: 1 }),
       });
       cluster.addScalingGroup("Burst", { agentType: "m7i.large", minCount: 1, maxCount: 2 });

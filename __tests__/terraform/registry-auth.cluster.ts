@@ -81,7 +81,10 @@ describeTerraform("an image in Amazon ECR of a task in the demo shop's stack soc
   /** Plans with a state of the stack mesos that names these roles. */
   function planWith(roles: object) {
     const value = {
-      ...{ name: "sock-shop", master_url: "10.0.0.4:5050", ssh_user: "ubuntu", master_role_arn: "" },
+      name: "sock-shop",
+      master_url: "10.0.0.4:5050",
+      ssh_user: "ubuntu",
+      master_role_arn: "",
       masters: [{ host: "198.51.100.1", instance_id: "i-1" }],
       defaults_version: NEWEST_DEFAULTS,
       ...roles,

@@ -31,16 +31,26 @@ describeTerraform("the machines of a group that AWS scales", () => {
       const { id: securityGroupId } = new SecurityGroup(stack, "Firewall", { vpcId: network.vpcId });
       const masters = { owner: "demo", part: "master", description: "masters" };
       const group = new ScalingGroup(stack, "Burst", {
-        ...{
-          owner: "demo",
-          part: "agent-burst",
-          groupName: "demo-agent-burst",
-          secretName: "demo/agent-burst",
-        },
-        ...{ network, publicAddresses: true, subnetIds: network.publicSubnetIds, securityGroupId },
-        ...{ instanceType, imageId: "ami-1", keyName: "demo", volumeGiB: 50 },
-        ...{ minCount: 1, maxCount: 2, spot: false, dependsOn: [], reach: [] },
-        ...{ passwords: "", files: "", userData: () => ({ files: [], command: ["true"] }) },
+        owner: "demo",
+        part: "agent-burst",
+        groupName: "demo-agent-burst",
+        secretName: "demo/agent-burst",
+        network,
+        publicAddresses: true,
+        subnetIds: network.publicSubnetIds,
+        securityGroupId,
+        instanceType,
+        imageId: "ami-1",
+        keyName: "demo",
+        volumeGiB: 50,
+        minCount: 1,
+        maxCount: 2,
+        spot: false,
+        dependsOn: [],
+        reach: [],
+        passwords: "",
+        files: "",
+        userData: () => ({ files: [], command: ["true"] }),
         masterRoleArn: new NodeInstanceProfile(stack, "Masters", masters).roleArn,
       });
       const resource = group.node.findChild("Resource") as AutoscalingGroup;

@@ -235,7 +235,9 @@ describeTerraform("the variables", () => {
       [
         "temporary ones, beside the shortest cluster secret",
         {
-          ...{ access_key: "ASIAKEY", secret_key: "hunter2", session_token: "hunter3" },
+          access_key: "ASIAKEY",
+          secret_key: "hunter2",
+          session_token: "hunter3",
           cluster_secret: "hunter2-hunter2-",
         },
       ],

@@ -79,8 +79,13 @@ function entryOf(header: Buffer, extended: ReadonlyMap<string, string>, warn: Wa
   const type = TYPES[flag];
   if (type === undefined) return void warn(`skipped ${quoted(path)}, which is a device or a pipe`);
   return {
-    ...{ path, type, size: type === "file" ? number("size") : 0, time: number("mtime") },
-    ...{ mode: number("mode") & 0o7777, uid: number("uid"), gid: number("gid") },
+    path,
+    type,
+    size: type === "file" ? number("size") : 0,
+    time: number("mtime"),
+    mode: number("mode") & 0o7777,
+    uid: number("uid"),
+    gid: number("gid"),
     ...(type.endsWith("link") && { target: extended.get("linkpath") ?? textIn(header, "linkpath") }),
   };
 }

@@ -88,7 +88,9 @@ class Subscription {
     await callLauncher(
       { ...machine, paths: pathsOf("", machine.root) },
       {
-        ...{ master, topic, first: { hello: { address, has, takesStandby } } },
+        master,
+        topic,
+        first: { hello: { address, has, takesStandby } },
         message: ({ version, changes = [], elsewhere, counted, drain }, reply) => {
           if (drain) this.reporters.drains?.watch(drain, () => reply({ drained: drain.id }));
           if (counted) void this.reporters.count?.(counted).then((requests) => reply({ requests }));

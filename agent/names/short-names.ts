@@ -1,9 +1,6 @@
 /** The names that a task in an application has besides those of its agent. */
 import type { Application, NamedTask } from "../../launcher/names/tables";
-import {
-  containerNameIn,
-  REPLICAS_PREFIX,
-} from "../../lib/contracts/container-format";
+import { containerNameIn, REPLICAS_PREFIX } from "../../lib/contracts/container-format";
 import { TASK_DOMAIN } from "../../lib/contracts/task-domain";
 import { isInReplicaRange, type Replica } from "../addresses/replica-addresses";
 import type { Fixed } from "./cluster";

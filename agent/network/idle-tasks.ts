@@ -30,7 +30,9 @@ export async function idleTasks(machine: Machine, drains: readonly Drain[]): Pro
 function mayHaveClients(listing: string, onlyBusy: boolean): boolean {
   const sockets = [...listing.matchAll(SOCKET)]
     .map(([, protocol, state, unread, unsent, address = "", port, details = ""]) => ({
-      ...{ kind: `${protocol} ${state}`, address, port },
+      kind: `${protocol} ${state}`,
+      address,
+      port,
       isBusy: unread !== "0" || unsent !== "0" || mayAwaitAnswer(details),
     }))
     .filter(({ address }) => !/^(127\.|\[::1\]|\[::ffff:127\.)/.test(address));

@@ -18,8 +18,14 @@ export function nodeMachine(root: string): Machine {
   const masters = settings.MASTERS?.match(/\S+/g) ?? [];
   const host = { files, paths: pathsOf("", root), address: settings.NODE_ADDRESS ?? "" };
   return {
-    ...{ root, files, settings, masters, address: host.address },
-    ...{ clock: nodeClock, processes: nodeProcesses, network: nodeNetwork },
+    root,
+    files,
+    settings,
+    masters,
+    address: host.address,
+    clock: nodeClock,
+    processes: nodeProcesses,
+    network: nodeNetwork,
     mesos: {
       ...nodeMesos(host, masters),
       async readBytes(endpoint, path) {

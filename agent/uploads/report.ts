@@ -1,9 +1,5 @@
 /** The words in which plans and uploads report changes and conflicts. */
-import {
-  sizeOf,
-  sizeText,
-  type UploadManifest,
-} from "../../lib/contracts/upload-format";
+import { sizeOf, sizeText, type UploadManifest } from "../../lib/contracts/upload-format";
 import type { Merge, Reason, Step } from "./three-way";
 
 const REASONS: Readonly<Record<Reason, string>> = {

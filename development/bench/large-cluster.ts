@@ -66,8 +66,16 @@ export function framework({ id: agent, machine }: Agent, number: number, labels:
   const resources = parseResources("cpus:0.2;mem:256");
   const task = { info, framework: id, agent, machine, resources, container: randomUUID(), statuses };
   return {
-    ...{ id, process: number, active: true, recovered: false, suppressed: true, refused: {} },
-    ...{ registeredAt: BEGIN, unregisteredAt: 0, unreachable: [], completed: [] },
+    id,
+    process: number,
+    active: true,
+    recovered: false,
+    suppressed: true,
+    refused: {},
+    registeredAt: BEGIN,
+    unregisteredAt: 0,
+    unreachable: [],
+    completed: [],
     info: { user: "root", role: "*", principal: "launcher", checkpoint: true, partitionAware: true },
     tasks: [{ ...task, state: "TASK_RUNNING" }],
   };

@@ -1,7 +1,4 @@
-import {
-  type FixedAddress,
-  MESOS_GRACE_SEC,
-} from "../../lib/contracts/address-format";
+import { type FixedAddress, MESOS_GRACE_SEC } from "../../lib/contracts/address-format";
 import type { Launcher } from "../daemon/part";
 import { isDamaged } from "../model/damage";
 import { hostOf } from "../model/mesos-json";

@@ -154,7 +154,11 @@ function remainingFrameworks({ frameworks, tasks }: View, names: readonly string
   return remainders.sort((a, b) => (a.framework < b.framework ? -1 : 1));
 }
 
-async function endRemainders(context: Context, view: View, left: readonly RemainingFramework[]): Promise<void> {
+async function endRemainders(
+  context: Context,
+  view: View,
+  left: readonly RemainingFramework[],
+): Promise<void> {
   if (view.leader === undefined || left.length === 0) return;
   // On the leading host this is the normal way in which a service stops.
   if (!leads(context, view))

@@ -69,7 +69,11 @@ export class Starter {
   }
 
   /** Once its `mesos-execute` runs, only the removal of the job stops a run: Mesos may have it already, and would kill it. */
-  private startOptions({ name, hash }: Job, task: TaskId, mayStart: () => boolean): Omit<Start, "task" | "leader"> {
+  private startOptions(
+    { name, hash }: Job,
+    task: TaskId,
+    mayStart: () => boolean,
+  ): Omit<Start, "task" | "leader"> {
     const { store, planner } = this;
     let isAtWork = false;
     return {

@@ -1,9 +1,4 @@
-import {
-  FOLLOWS_PREFIX,
-  LABELS,
-  type Label,
-  type TaskInfo,
-} from "../../lib/contracts/definition-format";
+import { FOLLOWS_PREFIX, LABELS, type Label, type TaskInfo } from "../../lib/contracts/definition-format";
 
 export * from "../../lib/contracts/lifecycle-format";
 export * from "../../lib/contracts/definition-format";

@@ -1,11 +1,5 @@
 /** Turns the packets that agents have refused into sentences with their fix. */
-import {
-  accessAdvice,
-  accessFor,
-  hasAccess,
-  linkAdvice,
-  outcomeOf,
-} from "../../lib/contracts/policy-advice";
+import { accessAdvice, accessFor, hasAccess, linkAdvice, outcomeOf } from "../../lib/contracts/policy-advice";
 import { parseJson } from "../model/definition";
 import type { Host } from "../system/ports";
 import { isOnHost, type Member, VISITOR } from "./members";

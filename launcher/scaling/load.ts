@@ -102,7 +102,9 @@ export function loadOf(
     : silent &&
       `the router on ${silent} does not report its requests; deploy the cluster's stack with this release`;
   return {
-    ...{ from: before.at, to: now.at, lack },
+    from: before.at,
+    to: now.at,
+    lack,
     cpuPercent: (100 * sum(cpus)) / (reserved?.scalar.value ?? 1),
     requestsPerSec: sum(rates),
     // A service that is down has no load, which says nothing about its need.

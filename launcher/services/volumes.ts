@@ -45,7 +45,9 @@ export async function volumesObstacle(
   );
   if (unshared.length === 0) return undefined;
   const command = `sudo /opt/cdktf-mesos/bin/volumes offer require ${unshared.map(sharedResource).join(" ")}`;
-  return { why: `the agent with its volumes, ${agent.hostname}, cannot share them yet; run there: ${command}` };
+  return {
+    why: `the agent with its volumes, ${agent.hostname}, cannot share them yet; run there: ${command}`,
+  };
 }
 
 /** Whether a task has all of a volume, and its agent offers no shares of it. */

@@ -127,7 +127,9 @@ function inspectionOf(plan: ApplicationPlan): Inspection {
       .map((planned) => inspected(planned, plan, web))
       .map((service) => (refusals.length > 0 ? withoutValues(service, plan) : service)),
     acmeEmail: plan.services[0]?.acmeEmail,
-    ...{ web, otherPages, ports },
+    web,
+    otherPages,
+    ports,
     differences: differencesIn(
       plan.services.map((planned) => ({
         ...planned,
@@ -222,7 +224,13 @@ function inspected(
     ]),
   );
   return {
-    ...{ name, taskName, isJob, replicas, cpus, memoryMiB, memoryLimitMiB },
+    name,
+    taskName,
+    isJob,
+    replicas,
+    cpus,
+    memoryMiB,
+    memoryLimitMiB,
     startsFirst: startsFirst(planned, web),
     isMemoryKnown: sizes.some(Boolean) || neededMiB(keys.image ?? "") > 0,
     image: build ? `built from ${pathFrom(plan.folder, build.context)}` : (keys.image ?? ""),

@@ -100,8 +100,10 @@ export function aventer(name: string, version: string): AptRoute[] {
   const route = { kind: "apt", package: name, version } as const;
   return [
     ...[copy, ...own].map(([url, site]) => ({
-      ...{ ...route, url },
-      ...{ keyUrl: `${site}/assets/support_aventer.asc`, keyFingerprint: AVENTER_KEY },
+      ...route,
+      url,
+      keyUrl: `${site}/assets/support_aventer.asc`,
+      keyFingerprint: AVENTER_KEY,
     })),
     ...[...own, copy].map(([url]) => ({ ...route, url: url.replace(/^http:/, "https:") })),
   ];

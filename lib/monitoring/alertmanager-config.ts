@@ -18,7 +18,11 @@ const RECEIVERS: Readonly<Record<UrlChannel, object>> = {
   slack: {
     slack_configs: [
       {
-        ...{ api_url_file: "slack", send_resolved: true, title: TITLE, text: TEXT, fallback: TITLE },
+        api_url_file: "slack",
+        send_resolved: true,
+        title: TITLE,
+        text: TEXT,
+        fallback: TITLE,
         title_link: "{{ .CommonLabels.page }}",
       },
     ],
@@ -64,13 +68,18 @@ export function alertmanagerConfig(options: AlertOptions): object {
     matchers: [`alertname=${HEARTBEAT}`],
     receiver: options.heartbeat === undefined ? "nobody" : "heartbeat",
     // It repeats at the first `group_interval` after the `repeat_interval`.
-    ...{ group_wait: "0s", group_interval: "30s", repeat_interval: "50s" },
+    group_wait: "0s",
+    group_interval: "30s",
+    repeat_interval: "50s",
   };
   return {
     templates: ["messages.tmpl"],
     route: {
-      ...{ receiver: "nobody", group_by: ["alertname", "test"] },
-      ...{ group_wait: "20s", group_interval: "1m", repeat_interval: "1d" },
+      receiver: "nobody",
+      group_by: ["alertname", "test"],
+      group_wait: "20s",
+      group_interval: "1m",
+      repeat_interval: "1d",
       routes: [heartbeat, ...people.map(({ name }) => ({ receiver: name, continue: true }))],
     },
     receivers: [{ name: "nobody" }, ...receivers],
@@ -90,10 +99,15 @@ function mailConfig({
   requireTls = true,
 }: MailOptions): object {
   return {
-    ...{ to: to.join(", "), from: sender, smarthost: `${server}:${port}`, send_resolved: true },
+    to: to.join(", "),
+    from: sender,
+    smarthost: `${server}:${port}`,
+    send_resolved: true,
     ...(user !== undefined && { auth_username: user, auth_password_file: "mail" }),
     require_tls: requireTls && port !== IMPLICIT_TLS_PORT,
-    ...{ headers: { Subject: TITLE }, text: TEXT, html: "" },
+    headers: { Subject: TITLE },
+    text: TEXT,
+    html: "",
   };
 }
 

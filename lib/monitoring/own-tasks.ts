@@ -133,7 +133,12 @@ export function standbyTask(prometheus: OwnTask, replicas: number): OwnTask {
 /** The node exporter, on each agent. */
 export function exporterTask(replicas: number): OwnTask {
   return {
-    ...{ taskName: AGENT_TASK, image: NODE_EXPORTER, cpus: 0.05, memoryMiB: 64, replicas, ...SPREAD },
+    taskName: AGENT_TASK,
+    image: NODE_EXPORTER,
+    cpus: 0.05,
+    memoryMiB: 64,
+    replicas,
+    ...SPREAD,
     shellCommand: shippedText("start/node-exporter"),
     environment: { METRICS_PORT: `${METRICS_PORT}` },
     ports: [NODE_EXPORTER_PORT],
@@ -146,15 +151,13 @@ export function exporterTask(replicas: number): OwnTask {
 export function alertsTask(options: AlertOptions, replicas: number): OwnTask {
   const secrets = channelSecrets(options);
   return {
-    ...{
-      taskName: ALERTS_TASK,
-      image: ALERTMANAGER,
-      cpus: 0.05,
-      memoryMiB: 128,
-      replicas,
-      spread: replicas > 1,
-      fixedAddress: false,
-    },
+    taskName: ALERTS_TASK,
+    image: ALERTMANAGER,
+    cpus: 0.05,
+    memoryMiB: 128,
+    replicas,
+    spread: replicas > 1,
+    fixedAddress: false,
     shellCommand: shippedText("start/alertmanager"),
     environment: {
       CONFIG: JSON.stringify(alertmanagerConfig(options)),

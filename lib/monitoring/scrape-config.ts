@@ -1,6 +1,12 @@
 import { TASK_DOMAIN } from "../contracts/task-domain";
 import type { MonitoredTask } from "./monitored-task";
-import { ALERTMANAGER_PORT, ALERTS_TASK, MASTERS_JOB, PAGE_TASK, PROMETHEUS_PORT } from "../contracts/monitoring-names";
+import {
+  ALERTMANAGER_PORT,
+  ALERTS_TASK,
+  MASTERS_JOB,
+  PAGE_TASK,
+  PROMETHEUS_PORT,
+} from "../contracts/monitoring-names";
 
 /** Port for a DNS lookup whose results are only counted. */
 const UNUSED_PORT = 1;
@@ -33,13 +39,11 @@ export function prometheusConfig(tasks: readonly MonitoredTask[], labels?: Recor
       },
       // The metrics of the masters need a password, which the agent has.
       {
-        ...{
-          job_name: "of_masters",
-          metrics_path: "/masters",
-          // The agent waits 4 seconds for a master that is lost.
-          scrape_timeout: "9s",
-          file_sd_configs: [{ files: ["masters.json"] }],
-        },
+        job_name: "of_masters",
+        metrics_path: "/masters",
+        // The agent waits 4 seconds for a master that is lost.
+        scrape_timeout: "9s",
+        file_sd_configs: [{ files: ["masters.json"] }],
         relabel_configs: [{ target_label: "job", replacement: MASTERS_JOB }],
       },
     ],

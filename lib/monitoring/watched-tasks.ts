@@ -36,7 +36,9 @@ export function watchedTasks(
   const reached = new Map(names.map((name) => [name, reachedFrom(name, linked)]));
   const reaches = (from: string, to: string) => reached.get(from)?.has(to) === true;
   return tasks.map(({ taskName, copies, metricsPort, fixedAddress }) => ({
-    ...{ taskName, metricsPort, fixedAddress },
+    taskName,
+    metricsPort,
+    fixedAddress,
     copies: copies ?? leastReplicas(specOf.get(taskName) ?? {}),
     ...(specOf.get(taskName)?.autoscaling && { isScaled: true }),
     mayComplete: specOf.get(taskName)?.mayComplete,

@@ -76,7 +76,9 @@ async function played(guide: Guide, file: string, { env, stepTimeout }: Options)
   const run = new GuideRun(guide, {
     env: guideEnvironment(process.env, guide.requiredVariables, env),
     directory: process.cwd(),
-    ...{ file, write, stepTimeoutSec: stepTimeout },
+    file,
+    write,
+    stepTimeoutSec: stepTimeout,
   });
   const stop = onInterrupts(() => run.interrupt());
   return run.run().finally(stop);

@@ -123,7 +123,10 @@ function faults(): typeof import("../simulation/rehearsal/rehearsal-faults") {
 
 function listFaults({ json }: Options): void {
   const list = Object.entries(faults().REHEARSAL_FAULTS).map(([name, { outcome, description, texts }]) => ({
-    ...{ name, outcome, description, texts },
+    name,
+    outcome,
+    description,
+    texts,
   }));
   if (json) return printJson(list);
   const rows = list.map(({ name, outcome, description }) => [name, outcome, description]);

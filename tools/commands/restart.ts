@@ -81,9 +81,7 @@ async function restart(
 function mentionFiles(declarations: Declarations | undefined, services: readonly string[]): void {
   for (const service of services) {
     const definition = declarations?.get(service)?.definition;
-    const hasFiles = definition?.command?.environment?.variables.some(
-      ({ name }) => name === FILES_VARIABLE,
-    );
+    const hasFiles = definition?.command?.environment?.variables.some(({ name }) => name === FILES_VARIABLE);
     if (hasFiles || labelOf(definition, "uploads") !== undefined)
       warn(
         `${service} keeps the files of its last deploy; if you have edited one, run: npx ${COMMAND} deploy ${service}`,

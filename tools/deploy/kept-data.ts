@@ -85,7 +85,8 @@ function liveData(
   });
   const store = mounts.find(({ path }) => path === IMAGE_VOLUMES_PATH);
   const alike = now === undefined ? all.filter(() => store !== undefined) : [now];
-  const steps = command?.environment?.variables.find(({ name }) => name === MOUNTS_VARIABLE)?.value?.split("\n") ?? [];
+  const steps =
+    command?.environment?.variables.find(({ name }) => name === MOUNTS_VARIABLE)?.value?.split("\n") ?? [];
   const others = [...steps.flatMap((line) => line.split("\t")[3] ?? []), ...(now?.otherPaths ?? [])];
   return {
     task,

@@ -83,7 +83,8 @@ async function play(
   const presets = {
     ...MADE_UP,
     ...project.variables(),
-    ...{ SHOP_URL: shop.url, ...urlEnvironment(shop.url) },
+    SHOP_URL: shop.url,
+    ...urlEnvironment(shop.url),
     // the guide calls cdktf by itself
     NODE_OPTIONS: CDKTF_PRELOADS.map((word) => JSON.stringify(word)).join(" "),
   };

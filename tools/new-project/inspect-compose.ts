@@ -52,7 +52,8 @@ export function serviceOptions(remedies: readonly Remedy[], page?: WebPort): Opt
   const entries = [...remedies, ...(page ? [page] : [])].map(({ service }) => {
     const { skip, skipRoutes, ignoreKeys, mounts } = choicesFor(service, remedies);
     const options = {
-      ...{ skip, ignoreKeys },
+      skip,
+      ignoreKeys,
       mounts: Object.fromEntries([...mounts].map(([target, kind]) => [target, ComposeMount[kind]])),
       ...(skipRoutes && { routes: [] }),
       ...(page?.service === service && { routes: [{ port: page.port }] }),

@@ -94,7 +94,10 @@ export class Customer {
     const { name, item } = this;
     const json = body === undefined ? "" : JSON.stringify(body({ name, item }));
     const options = {
-      ...{ method, signal, agent: this.agent, timeout: TIMEOUT_MS },
+      method,
+      signal,
+      agent: this.agent,
+      timeout: TIMEOUT_MS,
       headers: {
         "Content-Length": Buffer.byteLength(json),
         ...(json === "" ? {} : { "Content-Type": "application/json" }),

@@ -26,7 +26,11 @@ const restart = (wake = (): void => undefined) => void (follower = followAddress
 /** All tasks are protected, and only `web` links to `db`. */
 function protect(): void {
   const members = Object.entries(CONTAINERS).map(([container, address]) => ({
-    ...{ container, address, service: container.replace(/\d/, ""), agent: "10.47.0.1", startedAt: 0 },
+    container,
+    address,
+    service: container.replace(/\d/, ""),
+    agent: "10.47.0.1",
+    startedAt: 0,
   }));
   const policies = new Map<string, Policy>(members.map(({ service }) => [service, { mode: "enforce" }]));
   policies.set("web", {

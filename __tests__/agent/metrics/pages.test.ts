@@ -20,8 +20,12 @@ class MeasuredAgent extends TestHost {
   public readonly asked: string[] = [];
   private answers: Readonly<Record<string, object | string>> = {};
   private readonly pages = metricsPages({
-    ...{ root: "", address: "10.0.1.7", masters: ["10.0.0.4", "10.0.0.20", "10.0.0.36"] },
-    ...{ clock: this.clock, files: this.files, processes: this.processes },
+    root: "",
+    address: "10.0.1.7",
+    masters: ["10.0.0.4", "10.0.0.20", "10.0.0.36"],
+    clock: this.clock,
+    files: this.files,
+    processes: this.processes,
     mesos: { read: async (endpoint, path) => this.answer(endpoint + path) ?? new Promise(() => undefined) },
     web: async ({ url }) => ({ ok: url in this.answers, text: this.answer(url) ?? "refused" }),
   });

@@ -106,22 +106,23 @@ testWith("dnsmasq", "dnsmasq answers from the follower's files, and passes on al
   await start(TASK, "dnsmasq", ["--no-daemon", ...options.split(/\s+/)]);
 
   await expectAnswers(AGENT, {
-    ...{
-      [WEB]: "10.32.0.2",
-      [`${WEB} AAAA`]: "ENODATA",
-      [`no.${WEB}`]: "ENOTFOUND",
-      "_leader._tcp.weave.local": "ENODATA",
-    },
-    ...{
-      "tasks.web": "10.32.0.2",
-      "my.tasks.web": "192.0.2.1",
-      "1.1.0.10.in-addr.arpa PTR": "agent.example",
-    },
+    [WEB]: "10.32.0.2",
+    [`${WEB} AAAA`]: "ENODATA",
+    [`no.${WEB}`]: "ENOTFOUND",
+    "_leader._tcp.weave.local": "ENODATA",
+    "tasks.web": "10.32.0.2",
+    "my.tasks.web": "192.0.2.1",
+    "1.1.0.10.in-addr.arpa PTR": "agent.example",
   });
   expect(await resolver(AGENT).resolve4(WEB, { ttl: true })).toMatchObject([{ ttl: 5 }]);
   await expectAnswers(TASK, {
-    ...{ web: "10.32.0.2", "My_Web.example": "10.32.0.2", early: "10.32.0.9", "web AAAA": "ENODATA" },
-    ...{ app: "ENOTFOUND", "example.app": "192.0.2.1", example: "192.0.2.1" },
+    web: "10.32.0.2",
+    "My_Web.example": "10.32.0.2",
+    early: "10.32.0.9",
+    "web AAAA": "ENODATA",
+    app: "ENOTFOUND",
+    "example.app": "192.0.2.1",
+    example: "192.0.2.1",
   });
 
   // So many that the answers need TCP.

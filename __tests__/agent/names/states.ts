@@ -9,7 +9,8 @@ import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "../../../launcher/na
 export const MASTERS = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
 
 const running = (timestamp: number, ...addresses: string[]) => ({
-  ...{ state: "TASK_RUNNING", timestamp },
+  state: "TASK_RUNNING",
+  timestamp,
   container_status: { network_infos: [{ ip_addresses: addresses.map((one) => ({ ip_address: one })) }] },
 });
 
@@ -37,7 +38,8 @@ export function replica(name: string, address: string, names?: string, changed: 
 
 export function stateOf(tasks: readonly TaskJson[], agents = [1, 2]) {
   return {
-    ...{ id: "ab", leader: "master@10.0.0.1:5050" },
+    id: "ab",
+    leader: "master@10.0.0.1:5050",
     slaves: agents.map((n) => ({
       id: `ab-S${n}`,
       hostname: "",

@@ -34,7 +34,12 @@ export class ProtectedAgent {
   public machine({ clock, network } = this.runtime): Machine {
     const nothing = async (): Promise<undefined> => undefined;
     return {
-      ...{ clock, network, files: this.files, address: this.address, masters: MASTERS, root: "" },
+      clock,
+      network,
+      files: this.files,
+      address: this.address,
+      masters: MASTERS,
+      root: "",
       settings: { WEAVE_RANGE: "10.32.0.0/12" },
       log: (line) => void this.logged.push(line),
       mesos: {

@@ -42,14 +42,12 @@ export class RoutedAgent {
   public restart(settings: object = {}): void {
     this.files.put(PATHS.settings, JSON.stringify(settings));
     const machine = {
-      ...{
-        root: "",
-        address: "",
-        masters: ["a", "b"],
-        clock: this.clock,
-        files: this.files,
-        log: () => undefined,
-      },
+      root: "",
+      address: "",
+      masters: ["a", "b"],
+      clock: this.clock,
+      files: this.files,
+      log: () => undefined,
       processes: { run: async (program: string, args: string[]) => this.run(`${program} ${args[0]}`) },
       mesos: { readBytes: async (endpoint: string, path: string) => this.get(endpoint + path) },
       watch: (_: string, changed: (name: string) => void) => (this.changePackages = changed),

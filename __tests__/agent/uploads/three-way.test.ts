@@ -44,7 +44,10 @@ class Agent implements Remote {
       new Map([...tree].map(([path, content]) => [path, content === "folder" ? undefined : "text"])),
     );
     const entries = [...tree].map(([path, content]) => ({
-      ...{ path, content, database: databaseOf(path), isOpaque: path.endsWith(".bin") },
+      path,
+      content,
+      database: databaseOf(path),
+      isOpaque: path.endsWith(".bin"),
       origin: liesIn(path, "app/ignored") ? computer : undefined,
     }));
     const merged = merge(

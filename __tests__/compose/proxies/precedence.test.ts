@@ -31,7 +31,10 @@ it("sends each request where the rule with the highest priority does, for 300 se
   });
   for (let round = 0; round < 300; round++) {
     const rules = [5, 4, 3, 2, 1].map((priority): ProxyRule => ({
-      ...{ priority, rank: 0, hasTls: false, answer: () => ({ port: priority }) },
+      priority,
+      rank: 0,
+      hasTls: false,
+      answer: () => ({ port: priority }),
       origin: settingOf("rule", { at: { file: "", line: 0 }, value: "" }),
       match: { ...match(), except: pick([[], [], [match()]]) },
     }));

@@ -27,11 +27,9 @@ export function addContainers(cluster: HostCluster, secret: TaskSecret): void {
     tmpfs: [{ path: "/scratch", sizeMiB: 8 }],
   };
   const settings = {
-    ...{
-      workingDirectory: "/usr/src/app",
-      readOnlyRoot: true,
-      ulimits: { nofile: { soft: 123, hard: 456 }, memlock: { soft: -1 } },
-    },
+    workingDirectory: "/usr/src/app",
+    readOnlyRoot: true,
+    ulimits: { nofile: { soft: 123, hard: 456 }, memlock: { soft: -1 } },
     files: {
       "/usr/share/nginx/html/greeting": TaskFile.fromText("hello\n"),
       "/run/secrets/password": TaskFile.fromSecret(secret),
@@ -41,19 +39,32 @@ export function addContainers(cluster: HostCluster, secret: TaskSecret): void {
     healthCheck: HealthCheck.fromImage(often),
   };
   new MesosTask(stack, "Box", {
-    ...{ ...common, ...settings, taskName: "box", image: BOX, aliases: ["db"] },
+    ...common,
+    ...settings,
+    taskName: "box",
+    image: BOX,
+    aliases: ["db"],
     volumes: [{ volume, path: "/shared" }],
     publishedPorts: [{ port: 7070, taskPort: 8080, cidrs: ["0.0.0.0/0"] }],
   });
   new MesosTask(stack, "Peer", {
-    ...{ ...common, taskName: "peer", image: BOX, command: ["serve"], stopSignal: "SIGUSR1" },
+    ...common,
+    taskName: "peer",
+    image: BOX,
+    command: ["serve"],
+    stopSignal: "SIGUSR1",
     volumes: [{ volume, path: "/shared" }],
     healthCheck: HealthCheck.exec(["dd", "if=/proc/self/status", "of=/scratch/checked"], often),
   });
   new ComposeApplication(stack, "Kept", { cluster, files: [__dirname] });
   new MesosTask(stack, "Unknown", {
-    ...{ ...common, ...settings, taskName: "unknown", image: "unknown:1", aliases: ["cache"] },
-    ...{ user: "www-data:www-data", environment: { PATH: "/opt/bin" } },
+    ...common,
+    ...settings,
+    taskName: "unknown",
+    image: "unknown:1",
+    aliases: ["cache"],
+    user: "www-data:www-data",
+    environment: { PATH: "/opt/bin" },
   });
 }
 

@@ -17,7 +17,9 @@ function figures(cost: number, requests: Requests[]): Figures {
 
 describe("the report of the agents", () => {
   const { text, verdicts } = agentsReport({
-    ...{ release: "earlier", hasMesos: true, hasMesosDns: true },
+    release: "earlier",
+    hasMesos: true,
+    hasMesosDns: true,
     earlier: figures(4, [STATE, { ...STATE, isOfAgents: true, perSec: 500 }]),
     ours: figures(0.2, [STATE]),
     prices: { buildSec: 1, sendSec: [[0.04, 0.004], [0.04]] },

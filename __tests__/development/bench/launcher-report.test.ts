@@ -6,7 +6,8 @@ describe("the report on the launcher", () => {
     isReal: false,
     rest: [
       {
-        ...{ tasks: 300, most: 3 },
+        tasks: 300,
+        most: 3,
         ours: { share: 0.031, memoryMiB: 130, running: 300 },
         earlier: { share: 1.9, memoryMiB: 500, running: 240 },
       },

@@ -17,7 +17,11 @@ export function addNotes(app: App): void {
   const { registry, name, tag } = NOTES_IMAGE;
   const serve = "/bin/busybox env >>/data/index.html && exec /bin/busybox httpd -f -p 8080 -h /data";
   new MesosTask(cluster, "Notes", {
-    ...{ cluster, taskName: "notes", image: `${registry}/${name}:${tag}`, cpus: 0.01, memoryMiB: 32 },
+    cluster,
+    taskName: "notes",
+    image: `${registry}/${name}:${tag}`,
+    cpus: 0.01,
+    memoryMiB: 32,
     command: ["/bin/busybox", "sh", "-c", serve],
     volumes: [{ volume: cluster.addVolume("notes", { deleteOnRemoval: true }), path: "/data" }],
     routes: [{ host: NAMES.notes, port: 8080 }],

@@ -31,7 +31,11 @@ function main(): void {
     },
   });
   const onHost = (taskName: string, port: number) => ({
-    ...{ cluster, taskName, image: NODE_IMAGE, command: ["node", "/server.js"], hostPorts: [port] },
+    cluster,
+    taskName,
+    image: NODE_IMAGE,
+    command: ["node", "/server.js"],
+    hostPorts: [port],
     files: { "/server.js": TaskFile.fromPath(path.join(FOLDER, "server.js")) },
     environment: { PORT: String(port), VERSION: taskName },
   });

@@ -44,16 +44,23 @@ const Env = ["PATH=/usr/sbin:/usr/bin:/sbin:/bin", "IMAGE_VARIABLE=set"];
 /** The images. The signals and the links are those of the official ones. */
 export const IMAGES = {
   nginx: {
-    ...{ image: "nginx:1.29", packages: PACKAGES, files: [] },
+    image: "nginx:1.29",
+    packages: PACKAGES,
+    files: [],
     links: { "/var/log/nginx/access.log": "/dev/stdout", "/var/log/nginx/error.log": "/dev/stderr" },
     settings: {
-      ...{ Env, User: "nginx", Cmd: ["nginx", "-g", "daemon off;"], StopSignal: "SIGQUIT" },
+      Env,
+      User: "nginx",
+      Cmd: ["nginx", "-g", "daemon off;"],
+      StopSignal: "SIGQUIT",
       Healthcheck: { Test: ["CMD-SHELL", `${RECORD_CHECK} && curl --fail --silent http://127.0.0.1/health`] },
     },
   },
   // Its command is not the server, which `args` must replace.
   redis: {
-    ...{ image: "redis:8", packages: PACKAGES, files: [] },
+    image: "redis:8",
+    packages: PACKAGES,
+    files: [],
     settings: { Env, User: "redis", Cmd: ["bash"], WorkingDir: "/data" },
   },
   postgres: {

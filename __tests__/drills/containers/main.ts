@@ -61,23 +61,29 @@ function main(): void {
 function addBlog(cluster: MesosCluster, { version }: Declared, token: TaskFile, volume: IVolume): void {
   const application = "blog";
   new MesosTask(cluster, "Web", {
-    ...{ ...nginx(cluster, version, token), taskName: "web", application, networks, links: EVERY_DB },
-    ...{ routes: [{ port: 80 }], drainSec: 0, killGraceSec: 60 },
+    ...nginx(cluster, version, token),
+    taskName: "web",
+    application,
+    networks,
+    links: EVERY_DB,
+    routes: [{ port: 80 }],
+    drainSec: 0,
+    killGraceSec: 60,
     publishedPorts: [{ port: PORTS.udp, taskPort: 7000, protocol: PortProtocol.UDP, cidrs: ALLOWED }],
     startTimeoutSec: version === "bad" ? 30 : undefined,
   });
   new MesosTask(cluster, "Reader", {
-    ...{
-      ...nginx(cluster, "reader", token),
-      taskName: "reader",
-      application,
-      networks,
-      aliases: ["uploads"],
-    },
+    ...nginx(cluster, "reader", token),
+    taskName: "reader",
+    application,
+    networks,
+    aliases: ["uploads"],
     volumes: [{ volume, path: "/srv/shared", subPath: "public", readOnly: true }],
   });
   new MesosTask(cluster, "BlogDb", {
-    ...{ ...redis(cluster, "blog-db"), application, aliases: ["db"] },
+    ...redis(cluster, "blog-db"),
+    application,
+    aliases: ["db"],
     publishedPorts: [{ port: PORTS.redis, taskPort: 6379, cidrs: ALLOWED }],
   });
 }
@@ -86,13 +92,21 @@ function addShop(cluster: MesosCluster, token: TaskFile, volume: IVolume): void 
   const application = "shop";
   new MesosTask(cluster, "ShopDb", { ...redis(cluster, "shop-db"), application, aliases: ["db"] });
   const writer = {
-    ...{ cluster, application, image: pullName(IMAGES.redis), user: "root", links: EVERY_DB },
-    ...{ volumes: [{ volume, path: "/shared" }], workingDirectory: "/shared" },
+    cluster,
+    application,
+    image: pullName(IMAGES.redis),
+    user: "root",
+    links: EVERY_DB,
+    volumes: [{ volume, path: "/shared" }],
+    workingDirectory: "/shared",
   };
   new MesosTask(cluster, "Writer", { ...writer, taskName: "writer", args: ["sleep", "infinity"] });
   const report = `{ ${ASK_DB}; getent hosts reporter; sha256sum /run/secrets/token; } | tee public/report`;
   new MesosJob(cluster, "Report", {
-    ...{ ...writer, jobName: "report", aliases: ["reporter"], runOnDeploy: false },
+    ...writer,
+    jobName: "report",
+    aliases: ["reporter"],
+    runOnDeploy: false,
     files: { "/report.sh": TaskFile.fromText(report), "/run/secrets/token": token },
     args: ["sh", "/report.sh"],
   });
@@ -104,7 +118,9 @@ function addPostgres(cluster: MesosCluster, { database, stopsSlowly }: Declared)
   const lock = `exec 9>/var/lib/postgresql/lock; flock --nonblock 9 || touch ${OVERLAP_FILE}`;
   // With another id too, Terraform creates the new task while it destroys the old one.
   new MesosTask(cluster, database, {
-    ...{ cluster, taskName: database, image: pullName(IMAGES.postgres) },
+    cluster,
+    taskName: database,
+    image: pullName(IMAGES.postgres),
     shellCommand: `${lock}; exec docker-entrypoint.sh postgres`,
     environment: { ...IMAGES.postgres.environment, POSTGRES_HOST_AUTH_METHOD: "trust" },
     files: { "/docker-entrypoint-initdb.d": ownFile("initdb.d") },
@@ -118,7 +134,9 @@ function addPostgres(cluster: MesosCluster, { database, stopsSlowly }: Declared)
 function nginx(cluster: MesosCluster, version: string, token: TaskFile) {
   const location = version === "bad" ? "mistake;" : `location = /version { return 200 "${version}"; }`;
   return {
-    ...{ cluster, image: pullName(IMAGES.nginx), healthCheck: HealthCheck.fromImage(CHECKS) },
+    cluster,
+    image: pullName(IMAGES.nginx),
+    healthCheck: HealthCheck.fromImage(CHECKS),
     files: {
       "/etc/nginx/nginx.conf": ownFile("nginx.conf"),
       "/etc/nginx/version.conf": TaskFile.fromText(location),
@@ -126,9 +144,13 @@ function nginx(cluster: MesosCluster, version: string, token: TaskFile) {
       "/srv/download": TaskFile.fromText("x".repeat(DOWNLOAD_BYTES)),
       "/run/secrets/token": token,
     },
-    ...{ readOnlyRoot: true, tmpfs: [{ path: "/var/cache/nginx", sizeMiB: 8 }], sharedMemoryMiB: 16 },
-    ...{ memoryMiB: 128, memoryLimitMiB: 512 },
-    ...{ ulimits: { nofile: { soft: 1000, hard: 2000 } }, capabilities: ["NET_BIND_SERVICE"] },
+    readOnlyRoot: true,
+    tmpfs: [{ path: "/var/cache/nginx", sizeMiB: 8 }],
+    sharedMemoryMiB: 16,
+    memoryMiB: 128,
+    memoryLimitMiB: 512,
+    ulimits: { nofile: { soft: 1000, hard: 2000 } },
+    capabilities: ["NET_BIND_SERVICE"],
   };
 }
 
@@ -136,7 +158,11 @@ function nginx(cluster: MesosCluster, version: string, token: TaskFile) {
 function redis(cluster: MesosCluster, taskName: string) {
   const settings = ["protected-mode no", 'save ""', `pidfile ${PID_FILE}`, `dbfilename ${taskName}`];
   return {
-    ...{ cluster, taskName, image: pullName(IMAGES.redis), ports: [6379], workingDirectory: "/task" },
+    cluster,
+    taskName,
+    image: pullName(IMAGES.redis),
+    ports: [6379],
+    workingDirectory: "/task",
     args: ["redis-server", "redis-server/redis.conf"],
     files: { "/task/redis-server/redis.conf": TaskFile.fromText(settings.join("\n")) },
     healthCheck: HealthCheck.exec(["sh", "-c", `${RECORD_CHECK} && redis-cli PING`], CHECKS),

@@ -11,7 +11,11 @@ function main(): void {
   const cluster = addHostCluster(app, hosts, { clusterName: "walls" });
   cluster.allowToAgents("Web", PUBLISHED_PORT, ["192.168.0.0/16"], "the web site");
   new MesosTask(cluster, "Web", {
-    ...{ cluster, taskName: TASK.name, image: "weaveworksdemos/front-end:0.3.12", cpus: 0.1, memoryMiB: 128 },
+    cluster,
+    taskName: TASK.name,
+    image: "weaveworksdemos/front-end:0.3.12",
+    cpus: 0.1,
+    memoryMiB: 128,
     command: [
       "/usr/bin/node",
       "--eval",

@@ -43,8 +43,11 @@ export async function bootHosts(
     roles.map(async ([role, number], index) => {
       const host = address(index);
       const machine = await bootPlainMachine(lab, {
-        ...{ number: index + 1, address: host, cidr: networkOf(index).cidr },
-        ...{ name: `home-${role}-${number}`, dnsName: `${role}-${number}.home.arpa` },
+        number: index + 1,
+        address: host,
+        cidr: networkOf(index).cidr,
+        name: `home-${role}-${number}`,
+        dnsName: `${role}-${number}.home.arpa`,
       });
       await prepare(machine, clones);
       return { role, host, machine };

@@ -37,7 +37,9 @@ export function addWriterTask(
     image: "weaveworksdemos/edge-router:0.1.1",
     command: ["/bin/bash", "-c", fs.readFileSync(path.join(__dirname, "write-lines.sh"), "utf8")],
     environment: { VERSION: version },
-    ...{ cpus: 0.01, memoryMiB: 32, killGraceSec: 12 },
+    cpus: 0.01,
+    memoryMiB: 32,
+    killGraceSec: 12,
     volumes: [
       { volume: lines, path: "/var/lib/lines" },
       { volume: filled, path: "/etc/traefik", readOnly: true },

@@ -36,8 +36,11 @@ function main(images: readonly AppImage[]): void {
   for (const image of images) {
     const taskName = taskNameOf(image);
     new MesosTask(stack, taskName, {
-      ...{ cluster, taskName, image: pullName(image) },
-      ...{ environment: image.environment, memoryMiB: image.memoryMiB },
+      cluster,
+      taskName,
+      image: pullName(image),
+      environment: image.environment,
+      memoryMiB: image.memoryMiB,
       healthCheck: HealthCheck.tcp(image.port, { graceSec: START_SEC, timeoutSec: 30 }),
     });
   }

@@ -26,14 +26,17 @@ function main(): void {
     const { hostPorts, replicas } = service;
     const probe = probeOf(taskName, service);
     new MesosTask(cluster, taskName, {
-      ...{ ...service, ...probe, cluster, taskName, image: IMAGE },
-      ...{ ports: hostPorts ? undefined : PORTS, spread: replicas !== undefined },
+      ...service,
+      ...probe,
+      cluster,
+      taskName,
+      image: IMAGE,
+      ports: hostPorts ? undefined : PORTS,
+      spread: replicas !== undefined,
       ...(taskName === "web" && {
-        ...{
-          routes: [{ host: ROUTE, port: 7001, certificate: RouteCertificate.none() }],
-          drainSec: 0,
-          startAfterTasks: ["db"],
-        },
+        routes: [{ host: ROUTE, port: 7001, certificate: RouteCertificate.none() }],
+        drainSec: 0,
+        startAfterTasks: ["db"],
         environment: { ...probe.environment, VERSION: String(declared.version) },
       }),
       // so it gets higher addresses
@@ -51,7 +54,8 @@ function main(): void {
       ];
     });
     new ComposeApplication(stack, application, {
-      ...{ cluster, files: [path.join(__dirname, "compose.yaml")] },
+      cluster,
+      files: [path.join(__dirname, "compose.yaml")],
       services: Object.fromEntries(options) as Record<string, object>,
     });
   }
@@ -62,7 +66,9 @@ function main(): void {
 function probeOf(name: string, { hostPorts = PORTS }: Service) {
   return {
     command: ["/usr/bin/node", "--eval", fs.readFileSync(path.join(__dirname, "probe.js"), "utf8")],
-    ...{ user: "root", cpus: 0.1, memoryMiB: 128 },
+    user: "root",
+    cpus: 0.1,
+    memoryMiB: 128,
     environment: { NAME: name, PORTS: hostPorts.join(" ") },
   };
 }

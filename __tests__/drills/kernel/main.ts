@@ -18,20 +18,24 @@ const PATIENT = { cpus: 0.1, startTimeoutSec: 1800 };
 function main(): void {
   const app = new App();
   const cluster = addHostCluster(app, app.node.getContext("labKernel") as HostAddresses, {
-    ...{ clusterName: "notes", defaultsVersion: DefaultsVersion.V10 },
+    clusterName: "notes",
+    defaultsVersion: DefaultsVersion.V10,
     router: { cidrs: ["0.0.0.0/0"] },
   });
   new MesosTask(cluster, "Database", {
     ...databaseTask(cluster, cluster.addVolume("database", { deleteOnRemoval: true })),
     image: pullName(LATEST_POSTGRES),
-    ...{ ...PATIENT, memoryMiB: 256, healthCheck: HealthCheck.tcp(5432, CHECKS) },
+    ...PATIENT,
+    memoryMiB: 256,
+    healthCheck: HealthCheck.tcp(5432, CHECKS),
   });
   const server = (taskName: string, port: number) => ({
     ...notesTask(cluster, taskName, "1", port),
     ...PATIENT,
   });
   new MesosTask(cluster, "Web", {
-    ...{ ...server("web", WEB_PORT), links: [{ taskName: "database", port: 5432 }] },
+    ...server("web", WEB_PORT),
+    links: [{ taskName: "database", port: 5432 }],
     routes: [{ host: ROUTE, port: WEB_PORT, certificate: RouteCertificate.none() }],
     healthCheck: HealthCheck.http(WEB_PORT, "/health", CHECKS),
   });
@@ -41,7 +45,11 @@ function main(): void {
     memoryLimitMiB: HOST_LIMIT_MIB,
   });
   new MesosTask(cluster, "Small", {
-    ...{ cluster, taskName: "small", image: NODE_IMAGE, ...PATIENT, memoryMiB: SMALL_MIB },
+    cluster,
+    taskName: "small",
+    image: NODE_IMAGE,
+    ...PATIENT,
+    memoryMiB: SMALL_MIB,
     command: ["/bin/bash", "-c", fs.readFileSync(path.join(__dirname, "grow.sh"), "utf8")],
     environment: { MEMORY_MIB: String(SMALL_MIB) },
   });

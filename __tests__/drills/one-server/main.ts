@@ -54,7 +54,13 @@ function main(): void {
 
 function addLedger(cluster: HostCluster, image: string, version: string): void {
   new MesosTask(cluster, "Ledger", {
-    ...{ cluster, image, taskName: "ledger", user: "0", cpus: 0.05, memoryMiB: 64, ports: [8080] },
+    cluster,
+    image,
+    taskName: "ledger",
+    user: "0",
+    cpus: 0.05,
+    memoryMiB: 64,
+    ports: [8080],
     command: ["/bin/busybox", "sh", "-c", LEDGER],
     environment: { VERSION: version },
     volumes: [{ volume: cluster.addVolume("ledger", { deleteOnRemoval: true }), path: "/data" }],
@@ -64,12 +70,20 @@ function addLedger(cluster: HostCluster, image: string, version: string): void {
 
 function addSmallTasks(cluster: HostCluster, image: string, { spread }: Declared): void {
   const running = (script: string) => ({
-    ...{ cluster, image, user: "0", cpus: 0.05, memoryMiB: 32 },
+    cluster,
+    image,
+    user: "0",
+    cpus: 0.05,
+    memoryMiB: 32,
     command: ["/bin/busybox", "sh", "-c", script],
   });
   new MesosTask(cluster, "Hello", {
     ...running("test $PASSWORD && exec httpd -f -p 8080 -h /site"),
-    ...{ taskName: "hello", replicas: 2, spread, ports: [8080], drainSec: 0 },
+    taskName: "hello",
+    replicas: 2,
+    spread,
+    ports: [8080],
+    drainSec: 0,
     secrets: { PASSWORD: TaskSecret.fromTerraform(Fn.lower(PASSWORD.toUpperCase())) },
     routes: [{ host: new URL(HELLO_URL).host, certificate: RouteCertificate.none() }],
   });
@@ -91,7 +105,10 @@ function addSmallTasks(cluster: HostCluster, image: string, { spread }: Declared
   new MesosJob(cluster, "Greedy", {
     // It asks for more than the host has, and less than its own limit.
     ...running("dd if=/dev/zero of=/dev/null bs=2000M count=1"),
-    ...{ jobName: "greedy", memoryLimitMiB: 4096, tries: 1, runOnDeploy: false },
+    jobName: "greedy",
+    memoryLimitMiB: 4096,
+    tries: 1,
+    runOnDeploy: false,
   });
 }
 

@@ -141,9 +141,12 @@ export class ServerStack {
 export async function bootHost(lab: Lab, number: number, roles: Roles): Promise<PlainHost> {
   const host = `192.168.1.${10 + number}`;
   const machine = await bootPlainMachine(lab, {
-    ...{ number, address: host, cidr: "192.168.1.0/24" },
+    number,
+    address: host,
+    cidr: "192.168.1.0/24",
     memoryMiB: roles === "agent" ? undefined : 2048,
-    ...{ name: `home${number}-${roles}-${number}`, dnsName: `server-${number}.home.arpa` },
+    name: `home${number}-${roles}-${number}`,
+    dnsName: `server-${number}.home.arpa`,
   });
   // sudo notes in a file that somebody has used it
   await machine.run(["su", "--login", "admin", "--command", "sudo true"]);

@@ -65,7 +65,8 @@ async function readmeBlog(place: LabPlace, { print }: RunOptions): Promise<Steps
     ...(await useAgentKey(place, machine)),
     // Commands must find the key that `new` has chosen.
     TF_VAR_private_key_file: "",
-    ...{ XDG_CACHE_HOME: path.dirname(cacheDirectory(process.env)), RESTIC_PASSWORD: PASSWORD },
+    XDG_CACHE_HOME: path.dirname(cacheDirectory(process.env)),
+    RESTIC_PASSWORD: PASSWORD,
   };
   const type = shellOf(project, print, env);
   const browser = new Browser(`http://${host}`, (port) => machine.connect(port));

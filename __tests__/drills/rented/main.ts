@@ -24,7 +24,8 @@ function main(): void {
   });
   if (hasNotes)
     new MesosTask(cluster, "Notes", {
-      ...{ ...small, taskName: "notes" },
+      ...small,
+      taskName: "notes",
       volumes: [{ volume: cluster.addVolume("data", { host }), path: "/data", subPath: "notes" }],
       files: { "/etc/greeting": TaskFile.fromText("hello\n") },
       tmpfs: [{ path: "/scratch", sizeMiB: 1 }],

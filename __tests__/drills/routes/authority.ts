@@ -42,8 +42,11 @@ export async function startAuthority(
   const pebble = {
     listenAddress: `${WEB_ADDRESS}:${AUTHORITY_PORT}`,
     managementListenAddress: `${WEB_ADDRESS}:${MANAGEMENT_PORT}`,
-    ...{ certificate: save("pebble.pem", cert), privateKey: save("pebble.key", key) },
-    ...{ httpPort: 80, tlsPort: 443, certificateValidityPeriod: lifeSec },
+    certificate: save("pebble.pem", cert),
+    privateKey: save("pebble.key", key),
+    httpPort: 80,
+    tlsPort: 443,
+    certificateValidityPeriod: lifeSec,
   };
   const config = save("pebble.json", JSON.stringify({ pebble }));
   lab.network.start(["pebble", "-config", config, "-dnsserver", `${RESOLVER}:53`], {

@@ -29,8 +29,10 @@ function main(): void {
   if (declared.jobSchedule === undefined) addDatabase(cluster, declared);
   else
     new MesosJob(cluster, "Tick", {
-      ...{ ...work(cluster, "1", 1), jobName: "tick" },
-      ...{ schedule: declared.jobSchedule, timeZone: "UTC" },
+      ...work(cluster, "1", 1),
+      jobName: "tick",
+      schedule: declared.jobSchedule,
+      timeZone: "UTC",
     });
   const { version, replicas, port, stopsFirst = false, moreRoutes = false } = declared;
   const route = { host: NAMES.notes, port, healthPath: "/health" };

@@ -11,7 +11,10 @@ export const NODE_IMAGE = "weaveworksdemos/front-end:0.3.12";
 /** The task "database": PostgreSQL on a volume, without a password. */
 export function databaseTask(cluster: HostCluster, volume: IVolume): MesosTaskProps {
   return {
-    ...{ cluster, taskName: "database", image: pullName(POSTGRES), ports: [5432] },
+    cluster,
+    taskName: "database",
+    image: pullName(POSTGRES),
+    ports: [5432],
     environment: { ...POSTGRES.environment, POSTGRES_HOST_AUTH_METHOD: "trust" },
     volumes: [{ volume, path: "/var/lib/postgresql/data" }],
   };
@@ -25,7 +28,11 @@ export function notesTask(
   port: number,
 ): MesosTaskProps {
   return {
-    ...{ cluster, taskName, image: NODE_IMAGE, cpus: 0.1, memoryMiB: 128 },
+    cluster,
+    taskName,
+    image: NODE_IMAGE,
+    cpus: 0.1,
+    memoryMiB: 128,
     command: ["/usr/bin/node", "--eval", fs.readFileSync(path.join(__dirname, "application.js"), "utf8")],
     environment: { VERSION: version, PORT: String(port), DATABASE: `database.${TASK_DOMAIN}` },
   };

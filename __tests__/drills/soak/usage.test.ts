@@ -17,7 +17,10 @@ describe("the resource usage of a machine", () => {
     ];
 
     expect(parseUsage(lines.join("\n"))).toEqual({
-      ...{ [MASTER]: 33, "processes of getty@": 2, "memory of tasks": 300, "files of /run": 12 },
+      [MASTER]: 33,
+      "processes of getty@": 2,
+      "memory of tasks": 300,
+      "files of /run": 12,
     });
   });
 

@@ -3,8 +3,14 @@ export type Usage = Readonly<Record<string, number>>;
 
 /** How much each kind may grow, in its own unit. Each is less than one for each run of the job between the two looks. */
 const SLACK: Readonly<Record<string, number>> = {
-  ...{ processes: 3, descriptors: 12, files: 12, mounts: 3, interfaces: 3, groups: 6 },
-  ...{ memory: 32 * 1024, disk: 2 * 1024 },
+  processes: 3,
+  descriptors: 12,
+  files: 12,
+  mounts: 3,
+  interfaces: 3,
+  groups: 6,
+  memory: 32 * 1024,
+  disk: 2 * 1024,
 };
 
 /** Heaps also grow by a part of their size before their garbage is collected. */

@@ -45,7 +45,11 @@ function main(): void {
     routes: [{ port: 8080 }],
   });
   new MesosTask(cluster, "Keeper", {
-    ...{ cluster, ...SMALL, taskName: "keeper", image: PULLED_IMAGE, command: ["/bin/bash", "-c", COUNT] },
+    cluster,
+    ...SMALL,
+    taskName: "keeper",
+    image: PULLED_IMAGE,
+    command: ["/bin/bash", "-c", COUNT],
     volumes: [{ volume: cluster.addVolume("data", { host: declared.agents.at(-1) }), path: "/data" }],
   });
   if (declared.hasNewTasks === true) addNewTasks(cluster);
@@ -63,16 +67,14 @@ function addNewTasks(cluster: HostCluster): void {
     aliases: ["api"],
   });
   new MesosTask(cluster, "Reader", {
-    ...{
-      cluster,
-      ...SMALL,
-      taskName: "reader",
-      image: NEW_IMAGE,
-      files,
-      application: "blog",
-      replicas: 2,
-      spread: true,
-    },
+    cluster,
+    ...SMALL,
+    taskName: "reader",
+    image: NEW_IMAGE,
+    files,
+    application: "blog",
+    replicas: 2,
+    spread: true,
     command: ["/bin/bash", "-c", READ, "bash", "api"],
     links: [pulled.link()],
   });
@@ -80,7 +82,11 @@ function addNewTasks(cluster: HostCluster): void {
 
 function server(cluster: HostCluster, taskName: string) {
   return {
-    ...{ cluster, ...SMALL, taskName, image: PULLED_IMAGE, ports: [8080] },
+    cluster,
+    ...SMALL,
+    taskName,
+    image: PULLED_IMAGE,
+    ports: [8080],
     command: ["/usr/bin/node", "--eval", SERVE],
     healthCheck: HealthCheck.tcp(8080),
   };

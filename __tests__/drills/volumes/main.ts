@@ -20,7 +20,10 @@ function main(): void {
   const disk = (name: string) => cluster.addVolume(name, { sizeGiB: 1, useKeptData });
   const database = disk(DATABASE);
   new MesosTask(stack, "Database", {
-    ...{ cluster, taskName: DATABASE, image: pullName(POSTGRES), hostPorts: [PORT] },
+    cluster,
+    taskName: DATABASE,
+    image: pullName(POSTGRES),
+    hostPorts: [PORT],
     environment: {
       ...POSTGRES.environment,
       POSTGRES_HOST_AUTH_METHOD: "trust",
@@ -38,8 +41,13 @@ function main(): void {
     const password = TaskSecret.fromTerraform(variable.stringValue);
     for (const volume of [database, filled]) {
       new VolumeBackup(stack, `Backup-${volume.volumeName}`, {
-        ...{ volume, schedule: "minutely", timeZone: "UTC", keep: KEEP },
-        ...{ repository, password, memoryMiB: 256 },
+        volume,
+        schedule: "minutely",
+        timeZone: "UTC",
+        keep: KEEP,
+        repository,
+        password,
+        memoryMiB: 256,
       });
     }
   }

@@ -113,7 +113,10 @@ export class RunningLauncher extends TestHost {
   private execute(args: readonly string[], environment: object | undefined, to: ProcessListener) {
     const file = args.find((word) => word.startsWith("--task="))?.replace("--task=file://", "") ?? "";
     const execute: Execute = {
-      ...{ args, environment, isRunning: true, startedAt: this.clock.elapsed() },
+      args,
+      environment,
+      isRunning: true,
+      startedAt: this.clock.elapsed(),
       definition: JSON.parse(this.files.read(file) ?? "") as TaskInfo,
       framework: `${this.state?.id}-${this.executes.length}`,
       print: (...lines) => lines.forEach((line) => to.line(line)),

@@ -10,8 +10,10 @@ const FIX =
 let host: TestHost;
 
 const needs = (property: string, ...where: string[]): AgentRequirement => ({
-  ...{ property, where },
-  ...{ tasks: ["web", "db"], resource: "level-1" },
+  property,
+  where,
+  tasks: ["web", "db"],
+  resource: "level-1",
 });
 const check = (...requirements: AgentRequirement[]) =>
   host.run("check-agents", checkAgents, [], { input: `${JSON.stringify(requirements)}\n` });

@@ -334,8 +334,14 @@ describe("job-status", () => {
 
     expect(JSON.parse((await run("job-status")).stdout)).toEqual([
       {
-        ...{ job: "job", schedule: "hourly", timeZone: "UTC", next: START + 3600, failed: true, late: true },
-        ...{ waits: "no leading master answers", succeeded: START + 1 },
+        job: "job",
+        schedule: "hourly",
+        timeZone: "UTC",
+        next: START + 3600,
+        failed: true,
+        late: true,
+        waits: "no leading master answers",
+        succeeded: START + 1,
         last: {
           task: RUN,
           state: "TASK_FAILED",

@@ -254,20 +254,21 @@ describe("a record", () => {
 
 describe("at 99 s, a run in an answer of Mesos", () => {
   const status = (state: string, timestamp: number, more: Partial<StatusV1> = {}): StatusV1 => ({
-    ...{ task_id: { value: "" }, state: `TASK_${state}`, timestamp, ...more },
+    task_id: { value: "" },
+    state: `TASK_${state}`,
+    timestamp,
+    ...more,
   });
   const json = (
     statuses: StatusV1[],
     id = `job-${FIRST}`,
     keys: string[] = [LABELS.job, LABELS.definition],
   ): TaskV1 => ({
-    ...{
-      task_id: { value: id },
-      framework_id: { value: "F1" },
-      agent_id: { value: "S1" },
-      state: "",
-      statuses,
-    },
+    task_id: { value: id },
+    framework_id: { value: "F1" },
+    agent_id: { value: "S1" },
+    state: "",
+    statuses,
     labels: { labels: keys.map((key) => ({ key, value: "hash" })) },
   });
   const RAN = [status("STARTING", 1), status("RUNNING", 2.5)];

@@ -12,11 +12,7 @@ import { membersOf } from "../../../launcher/protection/members";
 import { servicesWithOneOffs, withOwnNetworks } from "../../../launcher/protection/one-offs";
 import { permissionsOf } from "../../../launcher/protection/permissions";
 import type { Policy } from "../../../launcher/protection/policies";
-import {
-  CANNOT_HOLD,
-  type OneOffRequest,
-  UNFILLED,
-} from "../../../lib/contracts/one-off-format";
+import { CANNOT_HOLD, type OneOffRequest, UNFILLED } from "../../../lib/contracts/one-off-format";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 

@@ -33,7 +33,9 @@ const ON_HOST = { address: "10.0.0.5" };
 const AMONG_OTHERS: Scene = {
   from: { ports: ["10.32.0.3 . tcp . 5432"], whole: ["10.32.0.4"] },
   to: { ports: ["10.32.0.5 . udp . 514"], whole: ["10.32.0.4", "10.32.0.6"] },
-  ...{ open: ["10.32.1.1"], reporting: ["10.32.1.2"], enforcing: ["10.32.1.3"] },
+  open: ["10.32.1.1"],
+  reporting: ["10.32.1.2"],
+  enforcing: ["10.32.1.3"],
 };
 const LETS_PEERS_IN = [
   "ether saddr $node_macs accept",

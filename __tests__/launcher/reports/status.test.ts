@@ -77,16 +77,16 @@ describe("status", () => {
 
     expect(await ask()).toEqual([
       {
-        ...{
-          task: "db-1-20260101000000",
-          service: "db",
-          image: null,
-          unit: "active",
-          restarts: 0,
-          state: "",
-          decision: "",
-        },
-        ...{ routed: true, volumes: [{ name: "orders", path: "/data" }], mesos: [] },
+        task: "db-1-20260101000000",
+        service: "db",
+        image: null,
+        unit: "active",
+        restarts: 0,
+        state: "",
+        decision: "",
+        routed: true,
+        volumes: [{ name: "orders", path: "/data" }],
+        mesos: [],
       },
       {
         task: TASK,
@@ -289,7 +289,11 @@ describe("tell-status", () => {
     };
     expect(head).toBe("HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nConnection: close");
     expect(JSON.parse(body)).toEqual({
-      ...{ version: 4, terraform_version: "1.0.0", serial: 1, lineage: "services", resources: [] },
+      version: 4,
+      terraform_version: "1.0.0",
+      serial: 1,
+      lineage: "services",
+      resources: [],
       outputs: { services: { value, type: ["map", "string"] } },
     });
   });

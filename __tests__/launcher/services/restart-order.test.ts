@@ -20,8 +20,13 @@ import { type PendingReplica, precedenceOf } from "../../../launcher/services/pr
 const NOW = 1000;
 const idOf = (replica: string): TaskId => parseTaskId(`${replica}-20261224020000`) as TaskId;
 const installed = (replica: string, more: Partial<Installed> = {}): Installed => ({
-  ...{ ...idOf(replica), hash: "h1", stopsFirst: false, hasVolumes: false, restarts: [] },
-  ...{ resources: [{ name: "cpus", type: "SCALAR", scalar: { value: 1 } }], ...more },
+  ...idOf(replica),
+  hash: "h1",
+  stopsFirst: false,
+  hasVolumes: false,
+  restarts: [],
+  resources: [{ name: "cpus", type: "SCALAR", scalar: { value: 1 } }],
+  ...more,
 });
 
 describe("the next try of a task", () => {

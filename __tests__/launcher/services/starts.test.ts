@@ -533,8 +533,11 @@ it("reads the settings of curl in all forms that it allows", () => {
     '# user = no\r\nuser="operator:a \\"b\\""\r\nproto-default = https\r\n  --cacert /ca\ncert: /c\n-k\n';
 
   expect(Object.fromEntries(parseCurlSettings(text))).toEqual({
-    ...{ user: 'operator:a "b"', "proto-default": "https" },
-    ...{ cacert: "/ca", cert: "/c", insecure: "" },
+    user: 'operator:a "b"',
+    "proto-default": "https",
+    cacert: "/ca",
+    cert: "/c",
+    insecure: "",
   });
 });
 

@@ -65,7 +65,10 @@ export function report({ seed, violation, trace }: Result, lines = 60): string {
 async function bundle(mutation: Mutation | undefined): Promise<string> {
   const { outputFiles } = await build({
     entryPoints: [join(__dirname, "worker.ts")],
-    ...{ bundle: true, write: false, platform: "node", logLevel: "silent" },
+    bundle: true,
+    write: false,
+    platform: "node",
+    logLevel: "silent",
     plugins: mutation === undefined ? [] : [mutating(mutation)],
   });
   return outputFiles?.[0]?.text ?? "";

@@ -58,7 +58,9 @@ const TIME_LIMIT_SEC = 60;
 
 /** The resources of the agents. Three hold all services during an update, and two without one. */
 export const AGENTS = [["volume-db"], ["volume-files", SHARED], []].map((volumes) => ({
-  ...{ cpus: volumes.includes(SHARED) ? 16 : 8, mem: 8192, spread: "[0-999999]" },
+  cpus: volumes.includes(SHARED) ? 16 : 8,
+  mem: 8192,
+  spread: "[0-999999]",
   ...Object.fromEntries(volumes.flatMap((name) => [name, sharedResource(name)]).map((name) => [name, 1])),
 }));
 

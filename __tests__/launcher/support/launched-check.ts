@@ -10,7 +10,11 @@ export function launchedCheck(words: string[], labels: Record<string, string> = 
   const script = readFileSync(shipped("mesos/launcher/lib/count-failures"), "utf8");
   host.files.put(`${host.paths.root}/lib/count-failures`, script);
   const given = {
-    ...{ type: "COMMAND", delay_seconds: 2, timeout_seconds: 60, grace_period_seconds: 60, ...timing },
+    type: "COMMAND",
+    delay_seconds: 2,
+    timeout_seconds: 60,
+    grace_period_seconds: 60,
+    ...timing,
     command: { shell: false, value: "", arguments: words },
   };
   return withRetries(host, definitionOf("web", labels, { health_check: given })).health_check as typeof given;

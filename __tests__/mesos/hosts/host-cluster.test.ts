@@ -60,12 +60,19 @@ describe("HostCluster", () => {
 
     expect(cluster.masterUrl).toBe("zk://10.47.255.240:2181/mesos");
     expect(master).toMatchObject({
-      ...{ MASTERS: "10.47.255.240", HOST_ADDRESS: "10.47.255.240", MASTER_ID: "1", MESOS_QUORUM: "1" },
-      ...{ WEAVE_PEERS: "", WEAVE_RANGE: "10.32.0.0/13", WEAVE_SUBNET: "10.32.0.0/12", WEAVE_MTU: "1376" },
+      MASTERS: "10.47.255.240",
+      HOST_ADDRESS: "10.47.255.240",
+      MASTER_ID: "1",
+      MESOS_QUORUM: "1",
+      WEAVE_PEERS: "",
+      WEAVE_RANGE: "10.32.0.0/13",
+      WEAVE_SUBNET: "10.32.0.0/12",
+      WEAVE_MTU: "1376",
       HOST_PORTS: "tcp/5050 tcp/5052 tcp/2181 tcp/2888 tcp/3888 tcp/6783 udp/6783 udp/6784",
     });
     expect(agent).toMatchObject({
-      ...{ HOST_ADDRESS: "10.40.1.12", WEAVE_PEERS: "192.168.1.11" },
+      HOST_ADDRESS: "10.40.1.12",
+      WEAVE_PEERS: "192.168.1.11",
       MESOS_RESOURCES:
         "ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1;level-6:1",
     });

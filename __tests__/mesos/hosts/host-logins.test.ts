@@ -13,7 +13,9 @@ function synthesize(props: Partial<HostClusterProps> = {}): Template {
   const stack = new TerraformStack(testApp(), "home");
   new NullProvider(stack, "Null");
   const cluster = new HostCluster(stack, "Mesos", {
-    ...{ clusterName: "home", ssh: SSH, router: { cidrs: [] } },
+    clusterName: "home",
+    ssh: SSH,
+    router: { cidrs: [] },
     masters: [{ host: "192.168.1.11" }],
     agents: [{ host: "192.168.1.12" }],
     ...props,
@@ -65,8 +67,12 @@ describe("hosts with names and logins of their own", () => {
     const to = (host: string) => connectionsIn(stack).find(({ block }) => block.host === host)?.block;
 
     expect(to("192.168.1.12")).toMatchObject({
-      ...{ port: 2222, user: "ops", private_key: expect.stringContaining("/keys/ops") },
-      ...{ bastion_port: 22, bastion_user: "me", bastion_private_key: expect.stringContaining("/keys/all") },
+      port: 2222,
+      user: "ops",
+      private_key: expect.stringContaining("/keys/ops"),
+      bastion_port: 22,
+      bastion_user: "me",
+      bastion_private_key: expect.stringContaining("/keys/all"),
       host_key: expect.stringContaining('"192.168.1.12", 2222,'),
     });
     expect(to("192.168.1.11")).not.toHaveProperty("bastion_user");

@@ -33,7 +33,9 @@ class Master extends RouterMachine {
   constructor(settings: object = {}, more: Record<string, string> = {}) {
     super(network, { ...SETTINGS, ...settings });
     const variables = {
-      ...{ EXEC_POLLING_INTERVAL: "1", TOKEN: "a secret $token", ...more },
+      EXEC_POLLING_INTERVAL: "1",
+      TOKEN: "a secret $token",
+      ...more,
       ...("dnsProvider" in settings ? {} : { EXEC_PATH: authority.path("bin/provider") }),
       LEGO_CA_CERTIFICATES: authority.path("chain.pem"),
     };
@@ -108,7 +110,8 @@ beforeAll(async () => {
     "exec pebble-challtestsrv -dns01 127.0.0.1:53 -management 127.0.0.1:8055 -http01= -https01= -tlsalpn01= -defaultIPv6=",
   );
   authority.begin(`exec pebble -config '${configuration}' -dnsserver 127.0.0.1:53`, {
-    ...{ PEBBLE_VA_NOSLEEP: "1", PEBBLE_WFE_NONCEREJECT: "0" },
+    PEBBLE_VA_NOSLEEP: "1",
+    PEBBLE_WFE_NONCEREJECT: "0",
   });
   for (const port of [53, 8055, 14000]) {
     await becomes(async () => (await network.connect(port)).destroy().destroyed, true);

@@ -154,7 +154,8 @@ describe("the router", () => {
 
   it("shows a page of any text while no replica serves", async () => {
     expect(await router.ask("http://changing.lan/")).toMatchObject({
-      ...{ status: 503, body: PAGE },
+      status: 503,
+      body: PAGE,
       headers: { "content-type": "text/html; charset=utf-8", "cache-control": "no-store" },
     });
   });
@@ -208,8 +209,12 @@ describe("the router", () => {
   });
 
   const claims = {
-    ...{ "x-forwarded-for": "192.0.2.1, 198.51.100.7", "x-real-ip": "192.0.2.1", forwarded: "for=192.0.2.1" },
-    ...{ "x-forwarded-proto": "https", "x-forwarded-host": "other.lan", "x-forwarded-port": "1" },
+    "x-forwarded-for": "192.0.2.1, 198.51.100.7",
+    "x-real-ip": "192.0.2.1",
+    forwarded: "for=192.0.2.1",
+    "x-forwarded-proto": "https",
+    "x-forwarded-host": "other.lan",
+    "x-forwarded-port": "1",
     Proxy: "http://192.0.2.1",
   };
   it.each([
@@ -446,9 +451,15 @@ describe("router-status", () => {
 
     expect([running, routes.length]).toEqual([true, 19]);
     expect(routes).toContainEqual({
-      ...{ route: "own.lan", task: "secure", certificate: "own", certificateEnd: end(), redirectTo: null },
+      route: "own.lan",
+      task: "secure",
+      certificate: "own",
+      certificateEnd: end(),
+      redirectTo: null,
       responses: { "1xx": 0, "2xx": 2, "3xx": 1, "4xx": 0, "5xx": 0 },
-      ...{ copies: 1, averageMs: expect.any(Number), longestMs: expect.any(Number) },
+      copies: 1,
+      averageMs: expect.any(Number),
+      longestMs: expect.any(Number),
     });
   });
 

@@ -8,7 +8,12 @@ import { temporaryDirectory } from "../simulation/rehearsal/support";
 const PROGRAM = join(__dirname, "../../../tools/bin/cdktf-mesos.js");
 
 const CLUSTER = {
-  ...{ name: "blog", ssh_user: "admin", ssh_port: 22, key_file: "key", outdated: [], urls: [] },
+  name: "blog",
+  ssh_user: "admin",
+  ssh_port: 22,
+  key_file: "key",
+  outdated: [],
+  urls: [],
   masters: [{ host: "192.0.2.1" }],
   agents: [{ host: "192.0.2.7" }],
   node_addresses: ["10.0.1.4", "10.0.1.5"],
@@ -22,13 +27,15 @@ const REPLICAS = [
   { name: "cache", restarts_with: ["blog-db"] },
   { name: "mail", unit: "inactive" },
 ].map(({ name, ...rest }) => ({
-  ...{
-    task: `blog-${name}-1-20260101000000`,
-    service: `blog-${name}`,
-    application: "blog",
-    image: `${name}:1`,
-  },
-  ...{ unit: "active", restarts: 0, state: "", mesos: [], ...rest },
+  task: `blog-${name}-1-20260101000000`,
+  service: `blog-${name}`,
+  application: "blog",
+  image: `${name}:1`,
+  unit: "active",
+  restarts: 0,
+  state: "",
+  mesos: [],
+  ...rest,
 }));
 
 const DECLARATIONS = [

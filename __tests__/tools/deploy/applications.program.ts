@@ -36,8 +36,12 @@ function program(version: string): Template {
   project.synth((app) => {
     const [stack, hosts] = [new TerraformStack(app, "test"), [{ host: "192.0.2.1" }]];
     const cluster = new HostCluster(stack, "Mesos", {
-      ...{ clusterName: "home", masters: hosts, agents: hosts, ssh: { privateKeyFile: "/keys/none" } },
-      ...{ router: { cidrs: ["0.0.0.0/0"] }, defaultsVersion: DefaultsVersion.V11 },
+      clusterName: "home",
+      masters: hosts,
+      agents: hosts,
+      ssh: { privateKeyFile: "/keys/none" },
+      router: { cidrs: ["0.0.0.0/0"] },
+      defaultsVersion: DefaultsVersion.V11,
     });
     for (const [id, applicationName] of Object.entries({ First: "shop", Second: "shop-live" })) {
       const services = {

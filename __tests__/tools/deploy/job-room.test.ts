@@ -51,8 +51,10 @@ jest.mock("../../../tools/deploy/deployed-clusters", () => ({
 }));
 
 const COMMON = {
-  ...{ clusterName: "demo", defaultsVersion: DefaultsVersion.V11 },
-  ...{ ssh: { privateKeyFile: "~/.ssh/key" }, router: { cidrs: ["203.0.113.7/32"] } },
+  clusterName: "demo",
+  defaultsVersion: DefaultsVersion.V11,
+  ssh: { privateKeyFile: "~/.ssh/key" },
+  router: { cidrs: ["203.0.113.7/32"] },
 };
 
 const onHost = (stack: TerraformStack) =>
@@ -81,8 +83,14 @@ function blog(
     const volume = new ComposeApplication(stack, "Blog", { cluster, files }).volume as IVolume;
     new Monitoring(stack, "Monitoring", { cluster, alerts: { slack: secret }, ...monitoring });
     new VolumeBackup(stack, "Backup", {
-      ...{ volume, jobName: "backup", schedule: "03:00", timeZone: "UTC", keep: 14 },
-      ...{ repository: "/backups", password: secret, ...backup },
+      volume,
+      jobName: "backup",
+      schedule: "03:00",
+      timeZone: "UTC",
+      keep: 14,
+      repository: "/backups",
+      password: secret,
+      ...backup,
     });
   });
 }

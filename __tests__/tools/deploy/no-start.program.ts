@@ -46,8 +46,12 @@ function program(version: number): Template {
   project.synth((app) => {
     const [stack, hosts] = [new TerraformStack(app, "test"), [{ host: "192.0.2.1" }]];
     const cluster = new HostCluster(stack, "Mesos", {
-      ...{ clusterName: "home", masters: hosts, agents: hosts, ssh: { privateKeyFile: "/keys/none" } },
-      ...{ router: { cidrs: ["0.0.0.0/0"] }, defaultsVersion: DefaultsVersion.V11 },
+      clusterName: "home",
+      masters: hosts,
+      agents: hosts,
+      ssh: { privateKeyFile: "/keys/none" },
+      router: { cidrs: ["0.0.0.0/0"] },
+      defaultsVersion: DefaultsVersion.V11,
     });
     const services = {
       web: { routes: [{ port: 80 }] },

@@ -39,8 +39,13 @@ function shop({
     });
     new MesosTask(stack, other, { cluster, taskName: other, image: "other:1", links });
     new MesosTask(stack, "Web", {
-      ...{ cluster, taskName: "shop-web", image: `web:${web}`, links },
-      ...{ startAfterTasks: ["db"], startAfterJobs: ["migrate"], restartWith: follows ? ["db"] : [] },
+      cluster,
+      taskName: "shop-web",
+      image: `web:${web}`,
+      links,
+      startAfterTasks: ["db"],
+      startAfterJobs: ["migrate"],
+      restartWith: follows ? ["db"] : [],
     });
   });
 }

@@ -104,7 +104,10 @@ function network(blocked: readonly number[]): Network {
 function site(routes: string, more: Partial<Site> = {}): Site {
   return {
     routes: routes.split(" ").map((route) => ({ route, hasCertificate: true })),
-    ...{ fronts: [`http://${CLUSTER}`], agents: [CLUSTER], isOnAws: false, cidrs: ["0.0.0.0/0"] },
+    fronts: [`http://${CLUSTER}`],
+    agents: [CLUSTER],
+    isOnAws: false,
+    cidrs: ["0.0.0.0/0"],
     uncertified: new Map(),
     ownAddress: async () => "198.51.100.4",
     ...more,
@@ -230,8 +233,20 @@ it("sends all requests of a simulation to its own port", async () => {
 
 it("an internal load balancer that is out of reach gets a hint, unless it must answer", async () => {
   const fronts = ["http://inner.test"];
-  const inner = { routes: [], fronts, internalFronts: fronts, hasFront: true, agents: [], isOnAws: true, uncertified: new Map<string, string>(), ownAddress: async () => undefined };
-  const outside: Network = { request: async () => ({ code: 28, text: "", error: "" }), lookUp: async () => [] };
+  const inner = {
+    routes: [],
+    fronts,
+    internalFronts: fronts,
+    hasFront: true,
+    agents: [],
+    isOnAws: true,
+    uncertified: new Map<string, string>(),
+    ownAddress: async () => undefined,
+  };
+  const outside: Network = {
+    request: async () => ({ code: 28, text: "", error: "" }),
+    lookUp: async () => [],
+  };
   const cause = [expect.stringContaining("http://inner.test\n  The load balancer is internal")];
 
   expect(await checkUrls(inner, outside)).toEqual({ warnings: [], hints: cause });

@@ -39,7 +39,9 @@ export function containerSite({ finder: [program = "", ...words], volumes }: InC
   );
   const kept = volumes.filter((folder) => fs.existsSync(folder)).map(originOnAgent);
   return {
-    ...{ tree, confirm, mounts },
+    tree,
+    confirm,
+    mounts,
     resolve: (typed, followsLast) => resolved(typed, (path) => tree.link(path), followsLast),
     shown: (path) => quoted(`/${path}`),
     barred: (path) =>
@@ -71,7 +73,9 @@ export function volumeSite({ folder, mount, others, isOfImage }: InVolume): Volu
     tree.type(joined(subPath, ".filled", createHash("md5").update(`/${path}\n`, "latin1").digest("hex"))) ===
     "file";
   return {
-    ...{ tree, confirm, mounts: [{ path: "", origin, isWritable: true, isOfKernel: false }] },
+    tree,
+    confirm,
+    mounts: [{ path: "", origin, isWritable: true, isOfKernel: false }],
     resolve: (typed, followsLast) => {
       const found = resolved(typed, (path) => tree.link(moved(path, at, subPath) ?? ""), followsLast);
       const inVolume = moved(found, at, subPath);

@@ -1,10 +1,5 @@
 import * as fs from "fs";
-import {
-  findDatabases,
-  mainFileOf,
-  marksDatabase,
-  natureOf,
-} from "../../../lib/contracts/databases";
+import { findDatabases, mainFileOf, marksDatabase, natureOf } from "../../../lib/contracts/databases";
 import { parentOf } from "../../../lib/contracts/upload-format";
 import { nameOf } from "../paths";
 import type { AgentSite } from "./agent-sites";

@@ -7,12 +7,7 @@ import { dirname, join } from "path";
 import { pipeline, Readable } from "stream";
 import { promisify } from "util";
 import { createGzip } from "zlib";
-import {
-  lineage,
-  sizeOf,
-  type UploadEntry,
-  type UploadManifest,
-} from "../../../lib/contracts/upload-format";
+import { lineage, sizeOf, type UploadEntry, type UploadManifest } from "../../../lib/contracts/upload-format";
 import { shownPath } from "../report";
 import type { Part, Request } from "../request";
 

@@ -1,11 +1,7 @@
 import * as fs from "fs";
 import { basename, dirname } from "path";
 import { digestOf } from "../../../lib/contracts/file-digest";
-import {
-  type Content,
-  parentOf,
-  type UploadEntry,
-} from "../../../lib/contracts/upload-format";
+import { type Content, parentOf, type UploadEntry } from "../../../lib/contracts/upload-format";
 import { type Access, accessOfNew, accessOfReplaced } from "../modes";
 import { plain, type Remote, type Step } from "../three-way";
 import { GroupOnly } from "./group-only";

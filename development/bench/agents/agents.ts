@@ -35,7 +35,9 @@ export async function measureAgents(mesosMaster?: string, mesosDns?: string): Pr
     const requests = [withDns(leader[0].requests), leader[1].requests] as const;
     const args = [JSON.stringify(requests), ...(mesosMaster === undefined ? [] : [resolve(mesosMaster)])];
     return agentsReport({
-      ...{ release: LOOPS_RELEASE, hasMesos: mesosMaster !== undefined, hasMesosDns: mesosDns !== undefined },
+      release: LOOPS_RELEASE,
+      hasMesos: mesosMaster !== undefined,
+      hasMesosDns: mesosDns !== undefined,
       earlier: { small: small[0], agent: agent[0], leader: { ...leader[0], requests: requests[0] } },
       ours: { small: small[1], agent: agent[1], leader: leader[1] },
       prices: await inOwnNetwork<Prices>(join(__dirname, "price-requests.ts"), args),

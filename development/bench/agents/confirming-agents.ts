@@ -21,7 +21,9 @@ export async function connectAgents(
     const has = hashes[topic];
     for (; ; await sleep(1000)) {
       await callLauncher(host, {
-        ...{ master: MASTER, topic, first: { hello: { address, has, takesStandby: false } } },
+        master: MASTER,
+        topic,
+        first: { hello: { address, has, takesStandby: false } },
         message({ version, changes = [] }, reply) {
           if (version === undefined) return;
           for (const { name, hash } of changes) has[name] = hash;

@@ -121,8 +121,13 @@ const TRIALS: { [Kind in keyof Figures]: () => Promise<Figures[Kind]> } = {
     const beyondRest = ({ usedSec, seconds }: Omit<typeof rest, "result">, times = CHANGED.length) =>
       each(usedSec, (used, unit) => (used - seconds * (restShare[unit] ?? 0)) / times);
     return {
-      ...{ restShare, memory, monitoredMemory: agent.memory(), waitSec: update.result },
-      ...{ routeSec: beyondRest(route), updateSec: beyondRest(update), metricsSec: beyondRest(metrics, 1) },
+      restShare,
+      memory,
+      monitoredMemory: agent.memory(),
+      waitSec: update.result,
+      routeSec: beyondRest(route),
+      updateSec: beyondRest(update),
+      metricsSec: beyondRest(metrics, 1),
     };
   },
   async small() {

@@ -24,15 +24,17 @@ const SETTINGS = {
 };
 /** As `role.sh` of the earlier release has them, with the master in the place of ZooKeeper. */
 export const MESOS_DNS = {
-  ...{
-    masters: [`${MASTER}:5050`],
-    stateTimeoutSeconds: 3,
-    IPSources: ["netinfo"],
-    refreshSeconds: 2,
-    ttl: 5,
-  },
-  ...{ domain: "weave.local", listener: AGENT, resolvers: [SETTINGS.NODE_RESOLVERS], httpon: false },
-  ...{ mesosAuthentication: "basic", mesosCredentials: { principal: "mesos-dns", secret: "bench" } },
+  masters: [`${MASTER}:5050`],
+  stateTimeoutSeconds: 3,
+  IPSources: ["netinfo"],
+  refreshSeconds: 2,
+  ttl: 5,
+  domain: "weave.local",
+  listener: AGENT,
+  resolvers: [SETTINGS.NODE_RESOLVERS],
+  httpon: false,
+  mesosAuthentication: "basic",
+  mesosCredentials: { principal: "mesos-dns", secret: "bench" },
 };
 
 /** The real units of one version, at their real paths in the namespaces of this process. */

@@ -56,15 +56,17 @@ function taskMessage({ info, framework, agent, container, statuses }: Task): Mes
   };
   const healthCheck = { 1: { 1: PORT, 2: "/health" }, 8: 2 };
   return {
-    ...{
-      1: info.name,
-      2: id,
-      3: { 1: framework },
-      5: { 1: agent },
-      6: 1,
-      7: resources({ cpus: 0.2, mem: 256 }),
-    },
-    ...{ 8: updates, 11: labels, 12: discovery, 13: containerInfo, 15: healthCheck },
+    1: info.name,
+    2: id,
+    3: { 1: framework },
+    5: { 1: agent },
+    6: 1,
+    7: resources({ cpus: 0.2, mem: 256 }),
+    8: updates,
+    11: labels,
+    12: discovery,
+    13: containerInfo,
+    15: healthCheck,
   };
 }
 

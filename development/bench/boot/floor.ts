@@ -33,7 +33,11 @@ async function bootPlain(
   const userData = gzipSync(`#cloud-config\n${JSON.stringify(config)}\n`).toString("base64");
   const subnet = `10.90.${index}.0/24`;
   const machine = await RefusedMachine.boot(lab, {
-    ...{ name: `plain-${index}`, role, address: `10.90.${index}.4`, subnet, userData },
+    name: `plain-${index}`,
+    role,
+    address: `10.90.${index}.4`,
+    subnet,
+    userData,
   });
   const { errors } = await machine.booted(900);
   if (errors.length > 0) throw new Error(`a plain machine must boot, got ${errors.join("; ")}`);

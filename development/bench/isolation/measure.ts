@@ -30,7 +30,9 @@ const agent = new KernelAgent(MASTER);
 const agents = mesos.state.agents.length;
 
 const own = mesos.tasksOn(AGENT).map(({ info, container, statuses }) => ({
-  ...{ service: info.name, container, address: statuses[0]?.container?.address ?? "" },
+  service: info.name,
+  container,
+  address: statuses[0]?.container?.address ?? "",
 }));
 /** All tasks link to the first task of the measured agent, so each change concerns it. */
 const [db, client] = own as [(typeof own)[0], (typeof own)[0]];

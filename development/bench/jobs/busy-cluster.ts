@@ -98,8 +98,14 @@ export class BusyCluster {
     response.write(`${MESSAGES.subscribed(framework)}\n`);
     await sleep(OFFER_MS);
     const staging: Task = {
-      ...{ info, framework, agent, machine: agent, container: framework },
-      ...{ resources: resourcesOf(info), state: "TASK_STAGING", statuses: [] },
+      info,
+      framework,
+      agent,
+      machine: agent,
+      container: framework,
+      resources: resourcesOf(info),
+      state: "TASK_STAGING",
+      statuses: [],
     };
     const running = updated(staging, { state: "TASK_RUNNING", source: "SOURCE_EXECUTOR" }, Date.now() / 1000);
     const index = this.runs.push(running) - 1;

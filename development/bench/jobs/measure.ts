@@ -78,7 +78,11 @@ async function measure(): Promise<JobFigures> {
     (one, index) => (processorSec(one) - (before[index] ?? 0)) / (MINUTES * 60),
   );
   return {
-    ...{ view, leader, follower, censusSec: census, agentRequests: cluster.agentRequests - censusRequests },
+    view,
+    leader,
+    follower,
+    censusSec: census,
+    agentRequests: cluster.agentRequests - censusRequests,
     baselineSec,
     runs: cluster.runs.length,
     distinct: new Set(cluster.runs.map(({ info }) => info.task_id.value)).size,

@@ -88,7 +88,10 @@ export class LauncherMachine extends MachineFolder {
       { key: LABELS.definition, value: hash },
     ];
     const definition = {
-      ...{ name, task_id: { value: task }, agent_id: { value: "" }, labels: { labels } },
+      name,
+      task_id: { value: task },
+      agent_id: { value: "" },
+      labels: { labels },
       resources: amounts.map(([kind, value]) => ({ name: kind, type: "SCALAR", scalar: { value } })),
       ...this.mesos.programOf(name),
     };

@@ -36,7 +36,10 @@ export const listPins: Command = {
       const pin = pinOf(context, name, current?.definition);
       if (current === undefined || pin === undefined) continue;
       listed.push({
-        ...{ ...pin, name, isJob: service === undefined, generation: Number(current.generation) },
+        ...pin,
+        name,
+        isJob: service === undefined,
+        generation: Number(current.generation),
         running:
           service && !pin.isPulled ? await runningDigests(context, view, service, tasks.get(name)) : [],
         versions: readHistory(context, name, pin.tag),

@@ -72,7 +72,13 @@ function routesOf(host: Host, name: string): object | undefined {
   const line = host.files.read(routesFile(host, name))?.slice(name.length);
   const all = parseJson<{ routes?: Record<string, unknown>[]; ports?: object[] }>(line);
   const routes = all?.routes?.map(({ host, path, port, redirectTo, cidrs, certificate, login, ...more }) => ({
-    ...{ host, path, port, redirectTo, certificate, pathMatch: more.pathMatch, taskPath: more.taskPath },
+    host,
+    path,
+    port,
+    redirectTo,
+    certificate,
+    pathMatch: more.pathMatch,
+    taskPath: more.taskPath,
     cidrs: ((more.extended ?? { cidrs }) as { cidrs?: unknown }).cidrs,
     hasPassword: login !== undefined,
   }));

@@ -75,13 +75,14 @@ async function install(
   const amendment = options.isUnamended ? {} : parseAmendment(name, amendmentText(context, name));
   const first = parseJson<TaskInfo>(upload.definition.split("\n", 1)[0]);
   const pin = chosenPin(context, name, first && amended(first, amendment), options);
-  const desiredTasks = await desiredTasksOf(context, service, upload, { amendment, image: pulledImage(pin) }, generation);
-  if (isOutranked(service, desiredTasks, generation))
+  const additions = { amendment, image: pulledImage(pin) };
+  const desired = await desiredTasksOf(context, service, upload, additions, generation);
+  if (isOutranked(service, desired, generation))
     throw new Failure(
       `${name}: another deploy has changed it meanwhile, and its version stays; to replace that, deploy again`,
     );
   // `--no-start` begins no deploy on the masters, so the failure that they know is that of an earlier one.
-  if (isUpdate(service, desiredTasks) && !options.staysStopped)
+  if (isUpdate(service, desired) && !options.staysStopped)
     requireNoFailure(context, name, options.application);
   const routes = await prepareRoutes(context, name, upload);
   installFiles(context, name, first, upload);
@@ -92,21 +93,21 @@ async function install(
       volumeResources(one.resources ?? []),
     ),
   );
-  if (isUpdate(service, desiredTasks)) {
+  if (isUpdate(service, desired)) {
     const current = options.autoscaling ? service : inUse(service);
-    const hashes = new Set(desiredTasks.map(({ hash }) => hash));
+    const hashes = new Set(desired.map(({ hash }) => hash));
     keepPrevious(context, current, await context.launcher.view(0, name), first, hashes);
     const [served] = readPrevious(context, name);
     await noteOutcome(context, service, served, first);
     if (served !== undefined) await noteVersion(context, served, served.task_id.value.slice(-14));
   }
-  noteUpdate(context, service, generation, desiredTasks[0]?.hash, options);
+  noteUpdate(context, service, generation, desired[0]?.hash, options);
   installPin(context, name, pin);
   if (options.staysStopped && !service.isPaused)
     context.files.write(pausedFile(context, name), `${context.clock.now()}\n`);
   // In this order, no spare replica starts in between.
-  if (options.autoscaling) await installPolicy(context, service, options.autoscaling, desiredTasks.length);
-  logStopped(context, await installWanted(context, service, desiredTasks, generation));
+  if (options.autoscaling) await installPolicy(context, service, options.autoscaling, desired.length);
+  logStopped(context, await installWanted(context, service, desired, generation));
   if (!options.autoscaling) writeScale(context, name, undefined);
   if (options.staysStopped) {
     // Its routes could take requests away from a service that runs.
@@ -118,7 +119,7 @@ async function install(
   await startTasks(
     context,
     name,
-    desiredTasks.map(({ task }) => task),
+    desired.map(({ task }) => task),
   );
 }
 
@@ -131,18 +132,18 @@ async function desiredTasksOf(
 ): Promise<DesiredTask[]> {
   const { name } = service;
   const installedTask = taskFinder(service);
-  const desiredTasks: DesiredTask[] = [];
+  const desired: DesiredTask[] = [];
   let runs: Runs | undefined;
   const lines = upload.definition.replace(/\n$/, "").split("\n");
   const used = lines.length > 1 ? await versionsInUse(context, service) : undefined;
   for (const line of lines) {
     const { replica, uploaded } = parseLine(name, line, generation);
     // A replica that `scale` has added has the hash of the first. It keeps that, so that it does not restart.
-    const declaredHash = sha256(used?.has(`${replica} ${desiredTasks[0]?.hash}`) ? (lines[0] ?? "") : line);
+    const declaredHash = sha256(used?.has(`${replica} ${desired[0]?.hash}`) ? (lines[0] ?? "") : line);
     const hash = image === undefined ? declaredHash : hashWithImage(declaredHash, image);
     const found = installedTask(replica, hash);
     if (found !== undefined) {
-      desiredTasks.push({ replica, task: found, hash });
+      desired.push({ replica, task: found, hash });
       continue;
     }
     const task = `${replica}-${generation}`;
@@ -153,9 +154,9 @@ async function desiredTasksOf(
       upload,
     );
     const definition = image === undefined ? declared : withImage(name, declared, image, true);
-    desiredTasks.push({ replica, task, hash, definition: JSON.stringify(definition) });
+    desired.push({ replica, task, hash, definition: JSON.stringify(definition) });
   }
-  return desiredTasks;
+  return desired;
 }
 
 function parseLine(name: string, line: string, generation: number): { replica: string; uploaded: TaskInfo } {
@@ -191,8 +192,8 @@ function completed(uploaded: TaskInfo, { task, hash, amendment, isRoot }: Additi
 }
 
 /** Whether the first replica gets another definition than the one that this host wants. */
-function isUpdate({ name, wanted }: Service, desiredTasks: readonly DesiredTask[]): boolean {
+function isUpdate({ name, wanted }: Service, desired: readonly DesiredTask[]): boolean {
   const isFirst = ({ replica }: { replica: string }): boolean => replica === `${name}-1`;
-  const [old, desired] = [wanted.find(isFirst), desiredTasks.find(isFirst)];
-  return old !== undefined && desired !== undefined && old.hash !== desired.hash;
+  const [old, next] = [wanted.find(isFirst), desired.find(isFirst)];
+  return old !== undefined && next !== undefined && old.hash !== next.hash;
 }

@@ -49,7 +49,8 @@ export function isOutranked(
   const keyOf = (all: readonly { hash: string }[]): string => all.map(({ hash }) => hash).join();
   // All launchers take the newest task of a replica for the wanted one.
   const later = new Set(installed.filter((one) => one.generation > generation).map(({ replica }) => replica));
-  if (desiredTasks.some(({ replica, definition }) => definition !== undefined && later.has(replica))) return true;
+  if (desiredTasks.some(({ replica, definition }) => definition !== undefined && later.has(replica)))
+    return true;
   if (wanted.some(({ declaredAt }) => declaredAt > generation)) return keyOf(wanted) !== keyOf(desiredTasks);
   return keyOf(wanted.filter(({ declaredAt }) => declaredAt === generation)) > keyOf(desiredTasks);
 }

@@ -44,7 +44,8 @@ export function readContext(
   const optional = OPTIONAL_KEYS.filter((key) => key in context).map((key) => [key, read(key)] as const);
   const settings = { ...settingsWithHosts(given, hosts), ...Object.fromEntries(optional) };
   return {
-    ...{ settings, hosts },
+    settings,
+    hosts,
     artifacts: {
       artifacts: read("artifacts"),
       artifactMirror: read("artifactMirror"),

@@ -1,9 +1,5 @@
 /** The container of a service: its process 1, its rights, and the names of its replicas. */
-import {
-  type Init,
-  INIT_VARIABLE,
-  REPLICAS_PREFIX,
-} from "../../contracts/container-format";
+import { type Init, INIT_VARIABLE, REPLICAS_PREFIX } from "../../contracts/container-format";
 import { capabilityName, DEFAULT_CAPABILITIES } from "../../mesos/workloads/task-properties/limit-checks";
 import { MOST_ALIASES } from "../../mesos/workloads/task-properties/name-checks";
 import type { ReadProject } from "../reading/project";

@@ -46,7 +46,10 @@ export class ServiceMounts {
         const { type, source, target, read_only: isReadOnly = false } = mount;
         if (type !== "bind" || source === undefined) continue;
         this.binds.set(mount, {
-          ...{ service, source, target, isReadOnly },
+          service,
+          source,
+          target,
+          isReadOnly,
           isOwn: this.isOwn(mount),
           context: around.buildOf(service)?.context,
           given: service.guesses ? own(service.options.mounts, target) : choiceOf(service, target),

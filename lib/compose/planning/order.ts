@@ -149,8 +149,13 @@ interface RestartPolicy {
 
 /** The words of `restart`, and those of `deploy.restart_policy.condition`, which takes both. */
 const CONDITIONS: Readonly<Record<string, RestartPolicy["condition"]>> = {
-  ...{ no: "none", false: "none", none: "none", "on-failure": "on-failure" },
-  ...{ always: "any", "unless-stopped": "any", any: "any" },
+  no: "none",
+  false: "none",
+  none: "none",
+  "on-failure": "on-failure",
+  always: "any",
+  "unless-stopped": "any",
+  any: "any",
 };
 
 /** The greatest number of restarts after failures, if the file sets one. A server without any policy should not stay down. */

@@ -91,7 +91,9 @@ function published(planned: PlannedPort, { cidrs, routers }: PortContext, proxy?
   const sites = protocol === "tcp" && isWebPort(planned) ? (proxy?.sites ?? []) : [];
   const hosts = sites.filter(({ isHttps }) => isHttps === (port === 443)).map(({ host }) => host);
   return {
-    ...{ port, taskPort, cidrs: [...cidrs] },
+    port,
+    taskPort,
+    cidrs: [...cidrs],
     protocol: protocol === "udp" ? PortProtocol.UDP : PortProtocol.TCP,
     // With several agents, most services are better off with a port that answers on all of them.
     keepClientAddress: isWebPort(planned) || proxy?.hasAddressRules === true || routers?.agentCount === 1,

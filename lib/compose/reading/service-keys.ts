@@ -94,13 +94,13 @@ const port = needing(
   "target",
   withDefaults(
     object({
-      ...{
-        target: carried(integer),
-        published: carried(text),
-        host_ip: carried(text),
-        protocol: carried(text),
-      },
-      ...{ mode: carried(text), name: carried(text), app_protocol: carried(text) },
+      target: carried(integer),
+      published: carried(text),
+      host_ip: carried(text),
+      protocol: carried(text),
+      mode: carried(text),
+      name: carried(text),
+      app_protocol: carried(text),
     }),
     { mode: "ingress", protocol: "tcp" },
   ),
@@ -118,7 +118,8 @@ const ports = listOf(
 );
 
 const longMount = object({
-  ...{ type: carried(oneOf("volume", "bind", "tmpfs", "image", "npipe", "cluster")), source: carried(text) },
+  type: carried(oneOf("volume", "bind", "tmpfs", "image", "npipe", "cluster")),
+  source: carried(text),
   target: carried(scalar("a path", (value) => posix.normalize(value).replace(/(?<=.)\/$/, ""))),
   read_only: carried(flag),
   volume: carried(
@@ -178,8 +179,12 @@ const dependency = withDefaults(
 );
 
 const healthcheck = object({
-  ...{ test: carried(healthTest), disable: carried(flag), retries: carried(integer) },
-  ...{ interval: carried(duration), timeout: carried(duration), start_period: carried(duration) },
+  test: carried(healthTest),
+  disable: carried(flag),
+  retries: carried(integer),
+  interval: carried(duration),
+  timeout: carried(duration),
+  start_period: carried(duration),
   ...idle("start_interval", "checks are at most 10 seconds apart anyway", duration),
 });
 

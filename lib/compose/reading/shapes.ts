@@ -92,8 +92,15 @@ export function parseBytes(value: string): number {
 export const bytes = scalar("a size like 512m", parseBytes);
 
 const SECONDS: Readonly<Record<string, number>> = {
-  ...{ ns: 1e-9, us: 1e-6, µs: 1e-6, ms: 1e-3 },
-  ...{ s: 1, m: 60, h: 3600, d: 86400, w: 604800 },
+  ns: 1e-9,
+  us: 1e-6,
+  µs: 1e-6,
+  ms: 1e-3,
+  s: 1,
+  m: 60,
+  h: 3600,
+  d: 86400,
+  w: 604800,
 };
 
 /** A duration in seconds. */

@@ -46,7 +46,10 @@ export function alertRule(alert: Alert): object {
     keep_firing_for: SETTLING,
     labels: { severity: alert.isCritical === true ? "critical" : "warning" },
     annotations: {
-      ...{ summary, affects, next, hint },
+      summary,
+      affects,
+      next,
+      hint,
       // Alertmanager only knows when the alert began to fire.
       since: `{{ with ${began} }}{{ (. | first | value | toTime).Format \`Jan 2 15:04 UTC\` }}{{ end }}`,
     },

@@ -26,7 +26,11 @@ function agentAlerts(): Alert[] {
   const volumes = `${lookUp("volume:present{agent='%s'}")} | sortByLabel \`volume\``;
   return [
     {
-      ...{ name: "AgentLost", isCritical: true, when: "agent:lost == 1", about: "agent", after: "90s" },
+      name: "AgentLost",
+      isCritical: true,
+      when: "agent:lost == 1",
+      about: "agent",
+      after: "90s",
       summary: `Agent ${WHO} does not answer`,
       affects:
         `Its tasks move to other agents, if these have room{{ range $i, $one := ${volumes} }}` +
@@ -36,7 +40,9 @@ function agentAlerts(): Alert[] {
     },
     {
       // longer than the replacement or the reboot of an agent takes
-      ...{ name: "AgentsMissing", when: "agents:missing", after: "20m" },
+      name: "AgentsMissing",
+      when: "agents:missing",
+      after: "20m",
       explained: { all: `agent:lost == 1 or ${NO_LEADER}` },
       summary: "The cluster has fewer agents than declared",
       affects: "Tasks with volumes on a missing agent are down, and others may lack room",
@@ -46,7 +52,9 @@ function agentAlerts(): Alert[] {
     {
       name: "WeaveDisconnected",
       when: `weave_connected_peers < scalar(count(agent:present) + (count(${MASTER_UP}) or vector(0))) - 1`,
-      ...{ about: "agent", after: "5m", explained: { all: `${AGENT_AWAY} or ${MASTER_UP} == 0` } },
+      about: "agent",
+      after: "5m",
+      explained: { all: `${AGENT_AWAY} or ${MASTER_UP} == 0` },
       summary: `Weave does not connect agent ${WHO} to all machines`,
       affects: "Its tasks may not reach those on other agents",
       next: `${COMMAND} ssh ${WHO} ${NODE_STATUS}`,
@@ -61,7 +69,10 @@ function masterAlerts(): Alert[] {
   return [
     {
       // longer than the reboot of a single master takes
-      ...{ name: "NoLeader", isCritical: true, when: "masters:leaderless", after: "150s" },
+      name: "NoLeader",
+      isCritical: true,
+      when: "masters:leaderless",
+      after: "150s",
       summary: ifSingle("The only master is down", "No master leads"),
       affects: "Tasks go on, but none is restarted if it ends, no job starts, and deploys fail",
       next: `${COMMAND} ssh master-1 ${NODE_STATUS}`,
@@ -72,7 +83,10 @@ function masterAlerts(): Alert[] {
     },
     {
       // longer than the replacement of a master takes
-      ...{ name: "MasterSilent", when: `${MASTER_UP} == 0`, about: "master", after: "15m" },
+      name: "MasterSilent",
+      when: `${MASTER_UP} == 0`,
+      about: "master",
+      after: "15m",
       explained: { all: NO_LEADER },
       summary: `Master ${WHO} does not answer`,
       affects: "Nothing yet, but deploys may fail, and the cluster needs a majority of its masters",
@@ -95,13 +109,18 @@ function masterAlerts(): Alert[] {
 function loadAlerts(): Alert[] {
   return [
     {
-      ...{ name: "DiskFillsUp", when: fillsUp("agent:disk:ratio"), about: "agent", after: "5m" },
+      name: "DiskFillsUp",
+      when: fillsUp("agent:disk:ratio"),
+      about: "agent",
+      after: "5m",
       summary: `The disk of agent ${WHO} is {{ $value | humanizePercentage }} full`,
       affects: "When it is full, its tasks cannot write, and new ones cannot start",
       next: `${COMMAND} ssh ${WHO} 'sudo du -xh -d 2 /var/lib | sort -h | tail'`,
     },
     {
-      ...{ name: "MemoryRunsOut", about: "agent", after: "5m" },
+      name: "MemoryRunsOut",
+      about: "agent",
+      after: "5m",
       // Tasks that grow reach their common limit before the machine is that full.
       when: "agent:memory:ratio > 0.95 or max by (agent) (mesos_tasks_memory_ratio) > 0.95",
       summary: `Agent ${WHO} uses {{ $value | humanizePercentage }} of its memory`,

@@ -14,7 +14,10 @@ const FAILED_MESSAGES = `sum by (channel) (${relabel(
 /** Alerts for failures that would go unnoticed until it is too late. */
 export const SILENT_ALERTS: readonly Alert[] = [
   {
-    ...{ name: "VolumeFillsUp", when: fillsUp("volume:used:ratio"), about: "volume", after: "5m" },
+    name: "VolumeFillsUp",
+    when: fillsUp("volume:used:ratio"),
+    about: "volume",
+    after: "5m",
     // A folder is as full as the disk of its agent, which has an alert of its own.
     explained: {
       each: relabel(
@@ -30,19 +33,20 @@ export const SILENT_ALERTS: readonly Alert[] = [
   },
   {
     // On a new machine, a folder is missing until its data has been copied there.
-    ...{
-      name: "VolumeMissing",
-      isCritical: true,
-      when: "volume:present == 0",
-      about: "volume",
-      after: "15m",
-    },
+    name: "VolumeMissing",
+    isCritical: true,
+    when: "volume:present == 0",
+    about: "volume",
+    after: "15m",
     summary: `The volume ${WHO} has lost its disk or its data`,
     affects: "Its task cannot start",
     next: `${COMMAND} status`,
   },
   {
-    ...{ name: "BackupFailed", when: "volume:backup:failed == 1", about: "volume", after: "30m" },
+    name: "BackupFailed",
+    when: "volume:backup:failed == 1",
+    about: "volume",
+    after: "30m",
     // A scheduled backup is a job, and is reported as one.
     explained: { all: "job:failed{name=~'backup-.+'} == 1 or job:running{name=~'backup-.+'} == 1" },
     summary: `The last backup of the volume ${WHO} has failed`,
@@ -50,7 +54,10 @@ export const SILENT_ALERTS: readonly Alert[] = [
     next: `${COMMAND} backup ${WHO}`,
   },
   {
-    ...{ name: "JobFailed", when: "job:failed == 1", about: "name", after: "1m" },
+    name: "JobFailed",
+    when: "job:failed == 1",
+    about: "name",
+    after: "1m",
     summary: `The job ${WHO} has failed`,
     affects: "Its work stays undone until a run succeeds",
     next: `${COMMAND} logs ${WHO}`,
@@ -58,19 +65,19 @@ export const SILENT_ALERTS: readonly Alert[] = [
   },
   {
     // If the unit for jobs does not run, it cannot report that one is late.
-    ...{
-      name: "JobLate",
-      when: "job:late == 1 or time() - job:due:seconds > 300",
-      about: "name",
-      after: "5m",
-    },
+    name: "JobLate",
+    when: "job:late == 1 or time() - job:due:seconds > 300",
+    about: "name",
+    after: "5m",
     explained: { all: `${NO_LEADER} or agent:lost == 1` },
     summary: `The job ${WHO} is due, but has not started`,
     affects: "Its work stays undone until it runs",
     next: `${COMMAND} status --jobs`,
   },
   {
-    ...{ name: "CertificateExpires", about: "route", after: "5m" },
+    name: "CertificateExpires",
+    about: "route",
+    after: "5m",
     when: `(route:certificate:end > 0) - time() < ${CERTIFICATE_DAYS} * 86400`,
     summary:
       `The certificate of ${WHO} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration | reReplaceAll \` .*\` \`\` }}` +
@@ -80,13 +87,19 @@ export const SILENT_ALERTS: readonly Alert[] = [
     hint: "If it is a certificate of your own, deploy a new one.",
   },
   {
-    ...{ name: "CertificateMissing", when: "route:certificate:end == 0", about: "route", after: "1h" },
+    name: "CertificateMissing",
+    when: "route:certificate:end == 0",
+    about: "route",
+    after: "1h",
     summary: `${WHO} has no certificate`,
     affects: "Browsers refuse HTTPS to it",
     next: `${COMMAND} status`,
   },
   {
-    ...{ name: "MessagesFail", when: FAILED_MESSAGES, about: "channel", after: "1m" },
+    name: "MessagesFail",
+    when: FAILED_MESSAGES,
+    about: "channel",
+    after: "1m",
     summary: `Messages to ${WHO} fail`,
     affects: "Alerts may not reach you",
     next: `${COMMAND} logs ${ALERTS_TASK}`,

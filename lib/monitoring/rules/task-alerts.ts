@@ -31,7 +31,11 @@ const lacksOther = (range: string) =>
 /** Alerts about tasks and their requests. */
 export const TASK_ALERTS: readonly Alert[] = [
   {
-    ...{ name: "CopiesMissing", isCritical: true, when: TOO_FEW, about: "task", after: "2m" },
+    name: "CopiesMissing",
+    isCritical: true,
+    when: TOO_FEW,
+    about: "task",
+    after: "2m",
     explained: {
       all: NO_LEADER,
       each: `${relabel(EXCUSES.map((one) => `(${one})`).join(" or "), "task", "who")} or (${lacksOther("5m")})`,
@@ -43,14 +47,18 @@ export const TASK_ALERTS: readonly Alert[] = [
   },
   {
     // An update runs one replica too many, for minutes if there are many replicas.
-    ...{ name: "TooManyCopies", when: "task:copies:running > task:copies:declared", about: "task" },
+    name: "TooManyCopies",
+    when: "task:copies:running > task:copies:declared",
+    about: "task",
     after: "20m",
     summary: `${WHO} runs more copies than declared`,
     affects: "Two versions may serve side by side, as after an update that was interrupted",
     next: `${COMMAND} status`,
   },
   {
-    ...{ name: "Restarts", when: "max by (task) (changes(copy:started:seconds[30m])) >= 4", about: "task" },
+    name: "Restarts",
+    when: "max by (task) (changes(copy:started:seconds[30m])) >= 4",
+    about: "task",
     after: "3m",
     explained: {
       all: "last_over_time(agents:away:long[30m])",
@@ -62,7 +70,10 @@ export const TASK_ALERTS: readonly Alert[] = [
     hint: `To see whether it lacks memory: ${COMMAND} status --usage`,
   },
   {
-    ...{ name: "RequestsFail", isCritical: true, about: "task", after: "3m" },
+    name: "RequestsFail",
+    isCritical: true,
+    about: "task",
+    after: "3m",
     when: "task:failures:rate / task:requests:rate > 0.05",
     explained: { all: `task:missing:since or ${AGENT_AWAY} or masters:leaderless` },
     summary: `${WHO} fails {{ $value | humanizePercentage }} of its requests`,
@@ -71,7 +82,10 @@ export const TASK_ALERTS: readonly Alert[] = [
     hint: `To check the services that it needs: ${COMMAND} health`,
   },
   {
-    ...{ name: "NoAnswer", when: `up{job!='${MASTERS_JOB}'} == 0`, about: "job", after: "5m" },
+    name: "NoAnswer",
+    when: `up{job!='${MASTERS_JOB}'} == 0`,
+    about: "job",
+    after: "5m",
     // Without a leader, DNS keeps listing replicas that have ended.
     explained: {
       all: "masters:leaderless or agent:lost == 1",
@@ -82,7 +96,11 @@ export const TASK_ALERTS: readonly Alert[] = [
     next: `${COMMAND} status`,
   },
   {
-    ...{ name: "RouterDown", isCritical: true, when: "mesos_router_up == 0", about: "agent", after: "3m" },
+    name: "RouterDown",
+    isCritical: true,
+    when: "mesos_router_up == 0",
+    about: "agent",
+    after: "3m",
     // A router whose agent has rebooted waits for a master.
     explained: { all: NO_LEADER },
     summary: `The router of agent ${WHO} is down`,

@@ -22,7 +22,11 @@ export async function askHostKinds(
 ): Promise<HostAnswer[]> {
   return (await onEach(cluster, hosts, COMMAND)).map(({ host, status, stdout, stderr }) => {
     if (status !== 0)
-      return { host, kind: "unreachable", detail: stderr.split("\n").at(-1) || `${NODE_ENV_PATH} is damaged` };
+      return {
+        host,
+        kind: "unreachable",
+        detail: stderr.split("\n").at(-1) || `${NODE_ENV_PATH} is damaged`,
+      };
     const name = /^CLUSTER_NAME="(.*)"$/m.exec(stdout)?.[1];
     if (name === undefined) return { host, kind: "blank", detail: "" };
     const kind = name === cluster.name ? "node" : "foreign";

@@ -101,7 +101,13 @@ function declaredCluster(outputs: StackOutputs): ClusterOutput | undefined {
   const same = ownOutputs(outputs).find((own) => own.masters[0]?.host === masters[0]?.host);
   const hosts = outputs.agent_addresses?.value as readonly string[];
   return {
-    ...{ path: same?.path, ssh_user: user, ssh_port: port, key_file: keyFile, masters, outdated, bastion },
+    path: same?.path,
+    ssh_user: user,
+    ssh_port: port,
+    key_file: keyFile,
+    masters,
+    outdated,
+    bastion,
     name: same?.name,
     reboot_hours: same?.reboot_hours,
     node_addresses: same?.node_addresses,

@@ -33,9 +33,7 @@ async function agentFor(file: string): Promise<KeyAgent | undefined> {
 }
 
 function publicFile({ blob, line }: HeldKey): string {
-  const file = expandHome(
-    `~/${PUBLIC_KEYS_FOLDER}/${createHash("sha256").update(blob).digest("hex")}.pub`,
-  );
+  const file = expandHome(`~/${PUBLIC_KEYS_FOLDER}/${createHash("sha256").update(blob).digest("hex")}.pub`);
   fs.mkdirSync(path.dirname(file), { recursive: true });
   fs.writeFileSync(`${file}.${process.pid}`, `${line}\n`);
   fs.renameSync(`${file}.${process.pid}`, file);

@@ -64,7 +64,9 @@ export function uploadsIn(
 
 function volumesOf(cluster: string, output: Readonly<Record<string, VolumeOutput>>): DeployedVolume[] {
   return Object.entries(output).map(([name, volume]) => ({
-    ...{ ...volume, cluster, name },
+    ...volume,
+    cluster,
+    name,
     folder: `/var/lib/cdktf-mesos-volumes/${cluster}/${name}`,
     resource: `volume-${name}@${volume.agent}`,
   }));

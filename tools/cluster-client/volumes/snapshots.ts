@@ -30,10 +30,7 @@ function placeOf({ region, address, stackFolder }: Disk): AwsPlace {
  *
  * @throws Error if the AWS CLI fails, or there is none
  */
-export function newestSnapshot(
-  { name }: Pick<DeployedVolume, "name">,
-  disk: Disk,
-): string {
+export function newestSnapshot({ name }: Pick<DeployedVolume, "name">, disk: Disk): string {
   const [id, place] = [disk.id, placeOf(disk)];
   const filter = ["--owner-ids", "self", "--filters", `Name=volume-id,Values=${id}`];
   const { Snapshots: all } = aws(place, "ec2", "describe-snapshots", ...filter) as { Snapshots: Snapshot[] };

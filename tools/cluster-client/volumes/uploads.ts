@@ -5,10 +5,7 @@ import * as path from "node:path";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import type {
-  UploadManifest,
-  UploadPreview,
-} from "../../../lib/contracts/upload-format";
+import type { UploadManifest, UploadPreview } from "../../../lib/contracts/upload-format";
 import { metadataOf } from "../../stacks/resource-metadata";
 import type { Template } from "../../stacks/template";
 import { COMMAND } from "../../terminal/command-name";

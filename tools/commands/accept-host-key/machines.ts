@@ -61,8 +61,15 @@ function isRecordName(name: string): boolean {
 
 function loneMachine({ address, port, user, keyFile, record }: Login, bastion?: Bastion): Machine {
   const cluster = {
-    ...{ user, privateKeyFile: keyFile, sshPort: port, instanceIds: new Map([[address, record]]), bastion },
-    ...{ masters: [], agents: [], fronts: [], outdated: [] },
+    user,
+    privateKeyFile: keyFile,
+    sshPort: port,
+    instanceIds: new Map([[address, record]]),
+    bastion,
+    masters: [],
+    agents: [],
+    fronts: [],
+    outdated: [],
   };
   return { name: record, cluster, host: address };
 }

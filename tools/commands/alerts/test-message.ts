@@ -42,7 +42,8 @@ export async function sendTest(ask: AskService, channels: readonly string[]): Pr
     labels: { ...heartbeat?.labels, alertname: TEST, who: "test", test: randomUUID() },
     annotations: { summary: "This is a test", since: "now", affects: "Nothing", next: "nothing to do" },
     // An alert that is older than its group's wait is sent at once.
-    ...{ startsAt, endsAt },
+    startsAt,
+    endsAt,
   };
   ask({ path: "/api/v2/alerts", body: [alert], toAll: true });
   const deadline = Date.now() + WAIT_SEC * 1000;

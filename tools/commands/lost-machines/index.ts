@@ -52,7 +52,10 @@ interface UnknownMachines extends AwsPlace {
  * @throws Error if the state or AWS cannot be read, or if a deploy is running, whose machines may not be in the state yet
  */
 async function findLostMachines(stack: StackRunner): Promise<UnknownMachines[]> {
-  const clusters = deployedClusters(await stack.state<State>()).map((cluster) => ({ ...cluster, provider: providerSettings(stack.template, cluster.address) }));
+  const clusters = deployedClusters(await stack.state<State>()).map((cluster) => ({
+    ...cluster,
+    provider: providerSettings(stack.template, cluster.address),
+  }));
   const [first] = clusters;
   if (first === undefined) {
     throw new Error(
@@ -103,7 +106,7 @@ function describeMachines({ lost, undecided, ...place }: UnknownMachines): strin
           "",
           "Terminate them, then deploy or destroy:",
           `  aws ec2 terminate-instances ${placeOptions(place)} --instance-ids ${ids}`,
-...roleNote(place),
+          ...roleNote(place),
           "",
         ]),
     ...(undecided.length === 0

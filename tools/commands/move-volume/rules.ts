@@ -54,7 +54,9 @@ export function movesOf(
     const diskWay =
       disk && disk.availability_zone === machine?.values.availability_zone ? "attach" : "snapshot";
     return {
-      ...{ from, to: to.agent, record },
+      from,
+      to: to.agent,
+      record,
       way: from.disk === undefined ? "copy" : diskWay,
       agent: listOf(args?.depends_on)
         .map(String)

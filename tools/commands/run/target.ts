@@ -37,7 +37,8 @@ export interface Target extends Live {
  */
 export async function findTarget(typed: string): Promise<Target> {
   const live = await askCluster().catch((error: Error) => {
-    if (error instanceof NotDeployed && fullName(typed, readDeclared())) error.message += `\n${notDeployed(typed).message}`;
+    if (error instanceof NotDeployed && fullName(typed, readDeclared()))
+      error.message += `\n${notDeployed(typed).message}`;
     throw error;
   });
   const read = () => readDeclared().filter((one) => one.cluster === (live.deployed.name ?? one.cluster));

@@ -27,7 +27,8 @@ export function scriptOutputs(output: readonly string[]): ReadonlyMap<string, Sc
     if (line.kind === "begun") scripts.set(line.address, { isRemoval: line.action === "delete", lines: [] });
     if (line.kind === "script") script?.lines.splice(0);
     if (line.kind !== "output" || script === undefined) continue;
-    if (line.text.startsWith(FAILED_DEPENDENCY)) script.failedDependency = line.text.slice(FAILED_DEPENDENCY.length);
+    if (line.text.startsWith(FAILED_DEPENDENCY))
+      script.failedDependency = line.text.slice(FAILED_DEPENDENCY.length);
     else script.lines.push(line.text);
   }
   return scripts;

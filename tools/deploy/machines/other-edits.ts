@@ -99,7 +99,11 @@ export function effectLines(stack: string, summary: Summary): string[] {
     images: summary.images.filter(changes),
     uploads: summary.uploads.filter(changes),
     others: summary.others.filter(({ type }) => !STEP.test(type)),
-    ...{ data: [], cost: null, outputsChange: false, warnings: [], notes: [] },
+    data: [],
+    cost: null,
+    outputsChange: false,
+    warnings: [],
+    notes: [],
   }).slice(1);
   return lines.length === 0 ? [] : [`this step also changes in ${stack}:`, ...lines];
 }

@@ -9,7 +9,14 @@ import { AMENDMENTS_FILE } from "../../../lib/contracts/amendment-format";
 import { DEPLOY_ID, PARTIAL_DEPLOY } from "../../../lib/contracts/deploy-id";
 import type { BuiltImage, RelatedTasks } from "../../../lib/contracts/resource-metadata";
 import { metadataOf } from "../../stacks/resource-metadata";
-import { allResourcesOf, type Block, environmentsIn, listOf, provisionersIn, type Template } from "../../stacks/template";
+import {
+  allResourcesOf,
+  type Block,
+  environmentsIn,
+  listOf,
+  provisionersIn,
+  type Template,
+} from "../../stacks/template";
 import { type Change, isTainted, triggersOf } from "../summary/changes";
 import { labelOf } from "../summary/settings";
 import { changedTriggers, type Job, type Leaving, stoppedBy, type Tasks } from "../summary/tasks";
@@ -132,7 +139,10 @@ function keepOutputs(template: Template, targets: readonly string[]): void {
 
 function markAsPartial(block: Block): void {
   for (const variables of environmentsIn(block))
-    variables.MESOS_APPLICATION &&= variables.MESOS_APPLICATION.replace(` ${DEPLOY_ID}`, ` ${PARTIAL_DEPLOY}${DEPLOY_ID}`);
+    variables.MESOS_APPLICATION &&= variables.MESOS_APPLICATION.replace(
+      ` ${DEPLOY_ID}`,
+      ` ${PARTIAL_DEPLOY}${DEPLOY_ID}`,
+    );
 }
 
 /** Adds the tasks that share a volume with these, or restart them. Their amendments must change together. */

@@ -27,9 +27,6 @@ export function amended(definition: Partial<TaskInfo>, { info = {}, user }: Amen
   const whole = merged(definition, info) as Partial<TaskInfo>;
   if (user === undefined) return whole;
   // Of two variables with one name, the last one counts.
-  const variables = [
-    { name: USER_VARIABLE, value: user },
-    ...(whole.command?.environment?.variables ?? []),
-  ];
+  const variables = [{ name: USER_VARIABLE, value: user }, ...(whole.command?.environment?.variables ?? [])];
   return merged(whole, { command: { environment: { variables } } }) as Partial<TaskInfo>;
 }

@@ -48,7 +48,10 @@ export function changesOf({ resource_changes: changes = [] }: Plan, template: Te
     const block = blocks.get(base);
     const launcher = listOf(block?.depends_on).find((other) => /Teardown_Services/.test(String(other)));
     return {
-      ...{ address, type, planned, block },
+      address,
+      type,
+      planned,
+      block,
       action: actionOf(planned),
       before: masked(change.before ?? undefined, change.before_sensitive) as Values | undefined,
       after: masked(change.after ?? undefined, change.after_sensitive) as Values | undefined,

@@ -85,7 +85,9 @@ export function tasksOf(
     return { ...one, former: formerResources(changes, { ...one, isOnly }) };
   };
   return {
-    ...{ services, jobs, teardownOf },
+    services,
+    jobs,
+    teardownOf,
     leaving: teardowns
       .filter(({ teardown }) => teardown.action === "destroy")
       .map(leaving)

@@ -25,8 +25,10 @@ export function membersOf(stack: Stack, path: string, tasks: readonly Task[]): M
   const byName = new Map(tasks.map((task) => [task.name, task]));
   const policies = new Map(amendmentsOf(stack, path).map(policyIn));
   return [...new Set([...byName.keys(), ...policies.keys()])].map((name) => ({
-    ...{ name, stack: stack.name },
-    ...{ task: byName.get(name), policy: policies.get(name) ?? {} },
+    name,
+    stack: stack.name,
+    task: byName.get(name),
+    policy: policies.get(name) ?? {},
   }));
 }
 

@@ -1,5 +1,11 @@
 import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
-import { existingResources, type Plan, type ResourceChange, type StateResource, tagOf } from "../../terraform/plan";
+import {
+  existingResources,
+  type Plan,
+  type ResourceChange,
+  type StateResource,
+  tagOf,
+} from "../../terraform/plan";
 
 /** Effect of a plan on a master. */
 export type Loss = "destroyed" | "replaced" | "stopped";

@@ -3,7 +3,13 @@ import type { Outcome } from "../../../lib/contracts/policy-advice";
 import type { PolicyLink } from "../../../lib/contracts/policy-format";
 import { DNS_PORT } from "../../../lib/contracts/ports";
 import type { Cluster, Member } from "../clusters";
-import { accessAdvice, accessFor, hasAccess, linkAdvice, outcomeOf } from "../../../lib/contracts/policy-advice";
+import {
+  accessAdvice,
+  accessFor,
+  hasAccess,
+  linkAdvice,
+  outcomeOf,
+} from "../../../lib/contracts/policy-advice";
 import { MACHINES, titleOf } from "./task-list";
 
 /** A port; without a number, any port. */

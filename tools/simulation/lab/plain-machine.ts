@@ -48,7 +48,11 @@ export async function bootPlainMachine(lab: MachineMaker, plain: PlainMachine): 
   const [id, subnet] = [`i-${digits}`, `subnet-${digits}`];
   await lab.hooks.created?.("aws_subnet", { id: subnet, cidr_block: cidr, ...(gateway && { gateway }) });
   await lab.hooks.created?.("aws_instance", {
-    ...{ id, subnet_id: subnet, private_ip: address, private_dns: dnsName, tags: { Name: name } },
+    id,
+    subnet_id: subnet,
+    private_ip: address,
+    private_dns: dnsName,
+    tags: { Name: name },
     associate_public_ip_address: true,
     ...(memoryMiB && { memory_mib: memoryMiB }),
   });

@@ -63,7 +63,8 @@ export function agentDown(state: ClusterState, event: Of<"agentDown">, rules: Cl
   const down = replaceAgent(state, { ...found, downSince, seemsUp: true });
   const silent = { agent: found.id, downSince };
   const later = (afterSec: number, kind: "agentNoticed" | "agentLost"): ClusterEffect => ({
-    ...{ kind: "later", afterSec },
+    kind: "later",
+    afterSec,
     event: { kind, ...silent },
   });
   const lost = later(rules.agentTimeoutSec, "agentLost");

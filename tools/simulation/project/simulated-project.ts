@@ -133,7 +133,12 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
       });
       const images = folderImages && new FolderImages(account.images, builderFolder(directory), folderImages);
       const sandbox = await TerraformSandbox.start({
-        ...{ directory, project, account, warn, realProvider, s3Port },
+        directory,
+        project,
+        account,
+        warn,
+        realProvider,
+        s3Port,
         home: path.join(directory, HOME),
         providers: [...Object.values(provider.addresses), ...(realProvider ? [realProvider.server] : [])],
         prepareImages: images && ((stacks) => images.prepare(stacks)),

@@ -109,9 +109,12 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
       own.sshServerAt(address, port) ?? bastions.at(address) ?? sshServerAt(address),
     addBastion: (address, user) => bastions.add(address, user),
     addHosts: (hosts) => own.add(hosts),
-    ...{ adoptHost: ADOPT_HOST, fetchSecrets: FETCH_SECRETS },
+    adoptHost: ADOPT_HOST,
+    fetchSecrets: FETCH_SECRETS,
     addCluster: (masters) => existing.add(masters),
-    ...{ privateKeyFile, publicKey, images },
+    privateKeyFile,
+    publicKey,
+    images,
     machines: () => cloud.machines(),
     placements: () => clusters.placements(),
     routers: () => withRouters(instances()),
@@ -128,9 +131,7 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
     close: async () => {
       await cloud.close();
       disks.clear();
-      await bastions.powerOff();
-      await existing.powerOff();
-      await own.powerOff();
+      for (const hosts of [bastions, existing, own]) await hosts.powerOff();
       await clusters.close();
       unlockDirectory(directory, "rehearsal");
     },

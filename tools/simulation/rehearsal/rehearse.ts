@@ -42,19 +42,16 @@ export interface RehearseOptions extends Omit<PlayOptions, "directory" | "stacks
  *
  * @throws Error that names the fix, when this host cannot run a rehearsal
  */
-export async function rehearse({
-  source,
-  realProvider = false,
-  images = [],
-  build = true,
-  ...options
-}: RehearseOptions): Promise<RehearsalReport> {
+export async function rehearse(given: RehearseOptions): Promise<RehearsalReport> {
+  const { source, realProvider = false, images = [], build = true, ...options } = given;
   requireLinux(process.platform);
   const terraform = requirePrograms();
   options.print(timedLine(process.uptime(), "copying the project, and starting a simulated AWS account"));
   const directory = await makeRehearsalDirectory(source);
   const project = await startRehearsedProject({
-    ...{ source, directory, images },
+    source,
+    directory,
+    images,
     connected: options.keep === true || options.visit !== undefined || images.length > 0,
     folderImages: { build, print: options.print },
     realProvider: realProvider ? { print: options.print } : undefined,
@@ -92,8 +89,16 @@ export async function rehearse({
   const success = wentAsExpected && !interrupt.happened && inNoState.length + leftovers.length === 0;
   const fault = options.fault?.name;
   return {
-    ...{ success, fault, versions, host: hostOf() },
-    ...{ steps, services, machines, stillInState, inNoState, leftovers },
+    success,
+    fault,
+    versions,
+    host: hostOf(),
+    steps,
+    services,
+    machines,
+    stillInState,
+    inNoState,
+    leftovers,
   };
 }
 

@@ -208,7 +208,12 @@ export class Play {
     // what was deployed is what must go; in Python, another synth takes half a minute
     const args = verb === "destroy" ? [SKIP_SYNTH] : [];
     const run = await runNarrated(this.project, {
-      ...{ verb, stacks, args, verbose, print, interrupt: this.interrupt },
+      verb,
+      stacks,
+      args,
+      verbose,
+      print,
+      interrupt: this.interrupt,
       // the output of a fault is searched for its texts
       live: live && fault === undefined,
       env: fault?.env?.(directory),

@@ -107,7 +107,9 @@ function textsOf({ provisioners, command }: Adoption) {
 
 function setupOf(values: Record<keyof ReturnType<typeof textsOf>, string>): Setup {
   const login = (host: string, port: string, user: string) => ({
-    ...{ host: host.toLowerCase(), port: Number(port), user },
+    host: host.toLowerCase(),
+    port: Number(port),
+    user,
   });
   const { host, port, user, bastion_host, bastion_port, bastion_user, entry, settings } = values;
   return {

@@ -27,8 +27,13 @@ async function store(browser: Browser, entry: string): Promise<void> {
 
 async function register(browser: Browser): Promise<void> {
   await browser.submit("/doku.php", {
-    ...{ do: "register", save: "1", login: "anna", fullname: "Anna", email: "anna@example.com" },
-    ...{ pass: PASSWORD, passchk: PASSWORD },
+    do: "register",
+    save: "1",
+    login: "anna",
+    fullname: "Anna",
+    email: "anna@example.com",
+    pass: PASSWORD,
+    passchk: PASSWORD,
   });
 }
 

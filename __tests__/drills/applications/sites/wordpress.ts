@@ -31,8 +31,12 @@ export const WORDPRESS: Application = {
 
 async function setUp(browser: Browser): Promise<void> {
   const { body } = await browser.submit("/wp-admin/install.php?step=2", {
-    ...{ weblog_title: "Journal", user_name: "anna", admin_email: "anna@example.com", blog_public: "0" },
-    ...{ admin_password: PASSWORD, admin_password2: PASSWORD },
+    weblog_title: "Journal",
+    user_name: "anna",
+    admin_email: "anna@example.com",
+    blog_public: "0",
+    admin_password: PASSWORD,
+    admin_password2: PASSWORD,
   });
   requireText("the installation", body, /Success!/);
   await browser.submit("/wp-login.php", { log: "anna", pwd: PASSWORD });
@@ -62,7 +66,9 @@ async function store(browser: Browser, entry: string): Promise<void> {
 
 async function editTheme(browser: Browser): Promise<void> {
   const { body } = await browser.submit("/wp-admin/admin-ajax.php", {
-    ...{ action: "edit-theme-plugin-file", theme: "journal", file: "style.css" },
+    action: "edit-theme-plugin-file",
+    theme: "journal",
+    file: "style.css",
     nonce: await browser.field("/wp-admin/theme-editor.php?theme=journal&file=style.css", "nonce"),
     newcontent: "/*\nTheme Name: Journal\nDescription: from-the-editor\n*/\n",
   });

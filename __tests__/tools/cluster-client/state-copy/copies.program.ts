@@ -363,9 +363,15 @@ describe("a plain apply", () => {
     write(`${clone}/mesos.tfstate`, stateText(serial));
     const env = {
       ...process.env,
-      ...{ SSH_HOSTS: `${HOSTS[0]}/first`, SSH_USER: "me", SSH_PORT: "22", SSH_KEY_FILE: key },
-      ...{ CLUSTER_NAME: "home", STATE_KEY: "default@mesos", STATE_RUN: clone + serial },
-      ...{ STATE_FILE: join(root, clone, "mesos.tfstate"), STATE_LOCK: key },
+      SSH_HOSTS: `${HOSTS[0]}/first`,
+      SSH_USER: "me",
+      SSH_PORT: "22",
+      SSH_KEY_FILE: key,
+      CLUSTER_NAME: "home",
+      STATE_KEY: "default@mesos",
+      STATE_RUN: clone + serial,
+      STATE_FILE: join(root, clone, "mesos.tfstate"),
+      STATE_LOCK: key,
     };
     return spawnSync("bash", [SCRIPT, action], { env, encoding: "utf8" }).stderr;
   }

@@ -28,8 +28,12 @@ describeTerraform("a cluster with a secret of the user", () => {
     secret.addOverride("ephemeral", true);
     const hosts = [{ host: HOST }];
     new HostCluster(scope, "Mesos", {
-      ...{ clusterName: "home", masters: hosts, agents: hosts, ssh: { privateKeyFile: at("key") } },
-      ...{ clusterSecret: secret.stringValue, router: { cidrs: ["10.0.0.0/8"] } },
+      clusterName: "home",
+      masters: hosts,
+      agents: hosts,
+      ssh: { privateKeyFile: at("key") },
+      clusterSecret: secret.stringValue,
+      router: { cidrs: ["10.0.0.0/8"] },
     });
     for (const one of scope.node.findAll().filter((any) => any instanceof TerraformResource)) {
       one.provisioners = one.provisioners?.filter(

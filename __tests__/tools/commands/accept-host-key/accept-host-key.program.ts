@@ -104,8 +104,13 @@ describe("accept-host-key, with the real ssh and no deployed cluster", () => {
     fs.writeFileSync(records(jump), line("old").replace("web", jump));
     const check = () =>
       run(["bash", join(ROOT, "lib/mesos/ssh/local-scripts/bin/check-host-keys")], {
-        ...{ SSH_HOSTS: "127.0.0.1/web", SSH_PORT: host.port, SSH_USER: "me", SSH_TIMEOUT_SEC: "0" },
-        ...{ SSH_BASTION: "127.0.0.1", SSH_BASTION_PORT: bastion.port, SSH_KEY_FILE: join(home, "user") },
+        SSH_HOSTS: "127.0.0.1/web",
+        SSH_PORT: host.port,
+        SSH_USER: "me",
+        SSH_TIMEOUT_SEC: "0",
+        SSH_BASTION: "127.0.0.1",
+        SSH_BASTION_PORT: bastion.port,
+        SSH_KEY_FILE: join(home, "user"),
       });
 
     for (const [name, key] of Object.entries({ [jump]: "jump", web: "new" })) {

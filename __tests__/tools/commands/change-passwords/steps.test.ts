@@ -62,8 +62,12 @@ async function play(
   };
   const steps = {
     cluster: { name: "demo", masters: MASTERS, agents: [], instanceIds: new Map() },
-    ...{ home: { template }, path: "s/C", signal: new AbortController().signal, state: () => STATE },
-    ...{ ask: step("ask-again"), apply: step("apply") },
+    home: { template },
+    path: "s/C",
+    signal: new AbortController().signal,
+    state: () => STATE,
+    ask: step("ask-again"),
+    apply: step("apply"),
     plan: (_targets: string[], replaced: string[]) =>
       note(`plan:${replaced.join().replace(/\w+\./g, "")}`, {
         plan: { resource_changes: [record, ...others] },

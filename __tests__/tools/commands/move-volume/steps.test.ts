@@ -31,15 +31,14 @@ async function play(way: Move["way"], failing = "", options: MoveOptions = {}): 
   };
   const cluster = { agents: ["old", "new"], volumes: [from] };
   const steps = {
-    ...{
-      cluster,
-      home: {},
-      signal: new AbortController().signal,
-      state: () => [],
-      clusterAfter: () => ({ volumes: [{ ...from, host: "new" }] }),
-      clusterNow: () => ({ volumes: [{ ...from, host: "new" }] }),
-    },
-    ...{ ask: step("ask"), deployOthers: step("others") },
+    cluster,
+    home: {},
+    signal: new AbortController().signal,
+    state: () => [],
+    clusterAfter: () => ({ volumes: [{ ...from, host: "new" }] }),
+    clusterNow: () => ({ volumes: [{ ...from, host: "new" }] }),
+    ask: step("ask"),
+    deployOthers: step("others"),
     plan: () => ({ source: JSON.parse(process.env.TF_VAR_mesos_volume_sources ?? "")["a/db"] }),
     apply: ({ source }: { source: string }) => step(`apply${source && `:${source}`}`)(),
   };

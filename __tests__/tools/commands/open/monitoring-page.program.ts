@@ -26,7 +26,8 @@ function openMonitoring(services: Readonly<Record<string, string>>, ...args: str
   const program = (file: string, text: string) =>
     writeFileSync(join(folder, file), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
   const replicas = Object.entries(services).map(([service, state]) => ({
-    ...{ task: `${service}-1`, service },
+    task: `${service}-1`,
+    service,
     mesos: [{ state, agent: "10.0.16.4" }],
   }));
   program("terraform", `echo '${JSON.stringify(OUTPUTS)}'`);

@@ -35,8 +35,11 @@ function program(masters: string[], agents: string[], more: Partial<HostClusterP
   const app = testApp();
   const [home, other] = [new TerraformStack(app, "home"), new TerraformStack(app, "other")];
   const cluster = new HostCluster(home, "Mesos", {
-    ...{ clusterName: "blog", ssh: { privateKeyFile: "/no/key", user: "me" } },
-    ...{ masters: masters.map((host) => ({ host })), agents: agents.map((host) => ({ host })), ...more },
+    clusterName: "blog",
+    ssh: { privateKeyFile: "/no/key", user: "me" },
+    masters: masters.map((host) => ({ host })),
+    agents: agents.map((host) => ({ host })),
+    ...more,
   });
   const [db, files] = [cluster.addVolume("db", { host: agents.at(-1) }), cluster.addVolume("files")];
   for (const volume of [db, files])

@@ -21,7 +21,10 @@ it("lets a cluster get a new secret, but only if the old one is lost", async () 
   project.synth((app) => {
     const hosts = [{ host: "192.0.2.1" }];
     const cluster = new HostCluster(new TerraformStack(app, "test"), "Mesos", {
-      ...{ clusterName: "blog", masters: hosts, agents: hosts, ssh: { privateKeyFile: key } },
+      clusterName: "blog",
+      masters: hosts,
+      agents: hosts,
+      ssh: { privateKeyFile: key },
     });
     // no agent has the key
     (cluster.node.findChild("PrivateKey") as TerraformResource).provisioners = undefined;

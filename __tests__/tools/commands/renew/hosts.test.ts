@@ -19,7 +19,9 @@ const CLUSTER = { masters: [MASTER], agents: [AGENT] } as unknown as DeployedClu
 const stack = new TerraformStack(testApp(), "home");
 new NullProvider(stack, "Null");
 new HostCluster(stack, "Mesos", {
-  ...{ clusterName: "home", masters: [{ host: MASTER }], agents: [{ host: AGENT }] },
+  clusterName: "home",
+  masters: [{ host: MASTER }],
+  agents: [{ host: AGENT }],
   ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" },
 });
 const synthesized = Testing.synth(stack);

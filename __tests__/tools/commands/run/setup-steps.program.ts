@@ -8,17 +8,23 @@ import { temporaryDirectory } from "../../simulation/rehearsal/support";
 const PROGRAM = join(__dirname, "../../../../tools/bin/cdktf-mesos.js");
 
 const CLUSTER = {
-  ...{ name: "home", ssh_user: "admin", ssh_port: 22, key_file: "key", outdated: [], urls: [] },
-  ...{
-    masters: [{ host: "192.0.2.1" }],
-    agents: [{ host: "192.0.2.1" }],
-    node_addresses: ["10.0.1.4", "10.0.1.4"],
-  },
+  name: "home",
+  ssh_user: "admin",
+  ssh_port: 22,
+  key_file: "key",
+  outdated: [],
+  urls: [],
+  masters: [{ host: "192.0.2.1" }],
+  agents: [{ host: "192.0.2.1" }],
+  node_addresses: ["10.0.1.4", "10.0.1.4"],
 };
 const OUTPUTS = { mesos_cluster_home_0123abcd: { value: CLUSTER } };
 
 const OUTLINE = ["web", "db", "cache", "new", "setup"].map((name) => ({
-  ...{ name, service: `shop-${name}`, application: "shop", cluster: "home" },
+  name,
+  service: `shop-${name}`,
+  application: "shop",
+  cluster: "home",
   needs: name === "web" ? [{ service: "shop-db", isAwaited: true }, { service: "shop-cache" }] : [],
   isInactive: name === "setup",
 }));

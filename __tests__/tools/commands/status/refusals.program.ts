@@ -22,7 +22,8 @@ const OUTPUTS = {
 };
 
 const ofBlog = (name: string): Policy => ({
-  ...{ mode: "enforce", networks: [`blog/${name}`] },
+  mode: "enforce",
+  networks: [`blog/${name}`],
   origin: { place: `services["${name}"] of the ComposeApplication`, composeName: name },
 });
 

@@ -22,8 +22,13 @@ const REPLICAS = [
   { mesos: [], last_state: "TASK_FAILED", why: "it keeps crashing" },
   { mesos: [], why: "no room" },
 ].map((replica, index) => ({
-  ...{ task: `web-${index + 1}-20260101000000`, service: "web", image: "web:1" },
-  ...{ unit: "active", restarts: 0, state: "", ...replica },
+  task: `web-${index + 1}-20260101000000`,
+  service: "web",
+  image: "web:1",
+  unit: "active",
+  restarts: 0,
+  state: "",
+  ...replica,
 }));
 
 const { directory, remove } = temporaryDirectory();

@@ -64,8 +64,11 @@ it("status --usage has the agents measure each replica, and says which needs oth
 
 test("compares a task that may grow with its limit, and names it while it uses more than it has reserved", () => {
   const growing = (copy: string, usedMiB: number) => ({
-    ...{ copy, restarts: 0, memory_bytes: usedMiB * 2 ** 20 },
-    ...{ memory_reserved_bytes: 64 * 2 ** 20, memory_limit_bytes: 512 * 2 ** 20 },
+    copy,
+    restarts: 0,
+    memory_bytes: usedMiB * 2 ** 20,
+    memory_reserved_bytes: 64 * 2 ** 20,
+    memory_limit_bytes: 512 * 2 ** 20,
   });
 
   expect(usageLines(TERMINAL_WORDS, [growing("a-1", 90), growing("b-1", 200), growing("c-1", 500)])).toEqual([

@@ -34,10 +34,17 @@ function add(program: Program, random: Random): boolean {
   const key = ++program.count;
   const isJob = random.chance(0.2);
   const task: Task = {
-    ...{ key, id: `Task${key}`, name: `task-${key}x`, stack: random.pick(STACKS), isJob, level: "l0" },
+    key,
+    id: `Task${key}`,
+    name: `task-${key}x`,
+    stack: random.pick(STACKS),
+    isJob,
+    level: "l0",
     image: random.pick([`redis:good-${key}`, `web:good-${key}`, `site:${folderTag(key)}`]),
     replicas: isJob ? 1 : random.pick([1, 1, 2, 3]),
-    ...{ stopsFirst: random.chance(0.4), isChecked: random.chance(0.6), hasSecrets: random.chance(0.3) },
+    stopsFirst: random.chance(0.4),
+    isChecked: random.chance(0.6),
+    hasSecrets: random.chance(0.3),
   };
   program.tasks.push(task);
   if (random.chance(0.3)) EDITS.mount(program, task, random);

@@ -155,7 +155,14 @@ class Story {
       .flat()
       .includes("move");
     this.steps.push({
-      ...{ seed: this.seed, edits, renamed, rolledBack, hasSucceeded, before, events, after },
+      seed: this.seed,
+      edits,
+      renamed,
+      rolledBack,
+      hasSucceeded,
+      before,
+      events,
+      after,
       plans: { ...plans, unanswered: isStopped || movedLately ? undefined : plans.unanswered },
     });
   }

@@ -65,7 +65,10 @@ export function synthesize(program: Program): Record<StackName, Template> {
     TerraformStack,
   ];
   const common = {
-    ...{ clusterName: "demo", protection, repair, ssh: { privateKeyFile: "/keys/demo", user: "admin" } },
+    clusterName: "demo",
+    protection,
+    repair,
+    ssh: { privateKeyFile: "/keys/demo", user: "admin" },
     masters: Array.from({ length: program.masters }, (_, index) => ({ host: `192.0.2.${index + 1}` })),
   };
   const own = new HostCluster(base, "Mesos", { ...common, agents: [{ host: AGENT }] });
@@ -108,7 +111,8 @@ function declare(
     follows,
   } of tasks) {
     const container = {
-      ...{ cluster, image },
+      cluster,
+      image,
       environment: { LEVEL: level, ...(hasSecrets && { PLACE: covert }) },
       secrets: hasSecrets ? { PASSWORD: password } : undefined,
       volumes: mount && [{ volume: volumeOf(mount.volume), path: mount.path }],
@@ -119,7 +123,11 @@ function declare(
     }
     const leader = tasks.find(({ key }) => key === follows);
     new MesosTask(stack, id, {
-      ...{ ...container, replicas, taskName: name, ports: [80], startTimeoutSec: 120 },
+      ...container,
+      replicas,
+      taskName: name,
+      ports: [80],
+      startTimeoutSec: 120,
       updateStrategy: stopsFirst ? UpdateStrategy.STOP_FIRST : undefined,
       healthCheck: isChecked ? HealthCheck.tcp(80) : undefined,
       links: leader && [{ taskName: leader.name, port: 80, restartAfter: true }],

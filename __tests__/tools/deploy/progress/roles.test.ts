@@ -42,11 +42,9 @@ describe("the roles of resources", () => {
   it("name hosts of your own by their name or address", () => {
     const stack = testStack();
     const cluster = new HostCluster(stack, "Hosts", {
-      ...{
-        clusterName: "hosts",
-        ssh: { privateKeyFile: "/keys/demo", user: "admin" },
-        router: { cidrs: [] },
-      },
+      clusterName: "hosts",
+      ssh: { privateKeyFile: "/keys/demo", user: "admin" },
+      router: { cidrs: [] },
       masters: [{ host: "192.0.2.1" }],
       agents: [{ host: "192.0.2.2" }, { host: "192.0.2.3", name: "attic" }],
     });

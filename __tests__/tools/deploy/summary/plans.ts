@@ -81,7 +81,10 @@ export function planFrom(before: State, declared: Template | undefined, options:
     const both = replaced.has(address) ? ["delete", "create"] : [isSame(old, now) ? "no-op" : "update"];
     const isRequested = options.replace?.test(address) ? "replace_by_request" : undefined;
     return {
-      ...{ address, mode: "managed", type: address.split(".")[0], index: /\["(.*)"\]$/.exec(address)?.[1] },
+      address,
+      mode: "managed",
+      type: address.split(".")[0],
+      index: /\["(.*)"\]$/.exec(address)?.[1],
       action_reason: options.tainted?.test(address) ? "replace_because_tainted" : isRequested,
       change: {
         actions: old && now ? both : [old ? "delete" : "create"],

@@ -61,7 +61,10 @@ describe("the command rehearse", () => {
     expect(lines.map((line) => line.split(" ")[0])).toEqual(Object.keys(REHEARSAL_FAULTS));
     expect(list).toEqual(
       Object.entries(REHEARSAL_FAULTS).map(([name, { outcome, description, texts }]) => ({
-        ...{ name, outcome, description, texts },
+        name,
+        outcome,
+        description,
+        texts,
       })),
     );
   });

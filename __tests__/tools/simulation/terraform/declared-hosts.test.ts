@@ -12,7 +12,9 @@ function stackWith(props: (stack: TerraformStack) => Partial<HostClusterProps>):
   const stack = new TerraformStack(Testing.app(), "test");
   new NullProvider(stack, "Null");
   new HostCluster(stack, "Mesos", {
-    ...{ clusterName: "home", masters: [{ host: "192.0.2.11" }], agents: [{ host: "192.0.2.12" }] },
+    clusterName: "home",
+    masters: [{ host: "192.0.2.11" }],
+    agents: [{ host: "192.0.2.12" }],
     ssh: { privateKeyFile: "~/.ssh/key", user: "me" },
     ...props(stack),
   });

@@ -178,7 +178,10 @@ function locationsOf(service: ComposeService, around: Surroundings): Location[] 
         "the cluster's router sends only plain HTTP/1.1; use a port that serves that, or put a web server in front of the service",
       );
     return {
-      ...{ service, variables, origin, host: hostFrom(host, origin) },
+      service,
+      variables,
+      origin,
+      host: hostFrom(host, origin),
       path: path ? pathFrom(path.value, path) : "/",
       port: port ? portFrom(port) : defaultPort(service, origin, around),
       taskPath: dest?.value ? pathFrom(dest.value, dest) : undefined,

@@ -216,7 +216,10 @@ class Routers {
       );
     };
     const common = {
-      ...{ service, origin: rule, hasTls, answer },
+      service,
+      origin: rule,
+      hasTls,
+      answer,
       // A route serves both protocols, and redirects HTTP to HTTPS.
       rank: hasTls ? 1 : 0,
       priority: (Number(settings.get("priority")?.value) || rule.value.length) - (yields && hasTls ? 0.5 : 0),

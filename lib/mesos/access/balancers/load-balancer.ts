@@ -218,7 +218,8 @@ function validateSubnets(scope: Construct, props: LoadBalancerProps): void {
   validateKind(scope, "internal", props.internal, { kind: "flag" });
   const zones = subnetsOf(props).length;
   if (zones >= 2) return;
-  const fix = zones === 0 ? "give its network 'publicSubnetIds', or set 'internal'" : "give its network another zone";
+  const fix =
+    zones === 0 ? "give its network 'publicSubnetIds', or set 'internal'" : "give its network another zone";
   throw new ValidationError(
     scope,
     `'cluster' must be in a network with ${props.internal ? "" : "public "}subnets in two zones or more, got ${zones}; ${fix}`,

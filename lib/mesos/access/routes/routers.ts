@@ -266,7 +266,10 @@ export class Routers extends Construct {
     ];
     const { all } = this.published;
     return {
-      ...{ ...common, trustedProxies, sharedAddress, peers: sharedAddress && this.props.peers },
+      ...common,
+      trustedProxies,
+      sharedAddress,
+      peers: sharedAddress && this.props.peers,
       ...(all.length > 0 && { publishesPorts: true, routeCidrs: this.routeCidrs(options) }),
       ...(networkBalancer && all.some(({ port }) => port === DNS_PORT) && { dnsPort: BALANCED_DNS_PORT }),
     };
@@ -298,7 +301,9 @@ export class Routers extends Construct {
   private createRemoval(): TerraformData {
     const { ssh, forget, environment, clusterName, join: nodes } = this.props;
     const removal = onDestroy(this, "Removal", {
-      ...{ ssh, forget, environment },
+      ssh,
+      forget,
+      environment,
       hosts: "${each.value}",
       root: ROOT,
       command: `on-router remove ${clusterName}`,

@@ -359,7 +359,12 @@ export class MesosCluster extends Construct implements IMesosCluster {
     { ssh }: ClusterPlan,
   ): Routers {
     const routers = new Routers(this, "Routers", {
-      ...{ clusterName, ssh, forget, options: router, masters: this.masters, join: this.#join },
+      clusterName,
+      ssh,
+      forget,
+      options: router,
+      masters: this.masters,
+      join: this.#join,
       environment: { ON_AWS: "yes" },
       mirror: artifactMirror,
       hasPlainImage: image?._isKnown ?? true,

@@ -33,7 +33,10 @@ export interface NodesProps {
 }
 
 /** Properties in which the kinds of agents differ. */
-export type AgentKindProps = Pick<AgentsProps, "instanceType" | "count" | "group" | "spot" | "subnetIds" | "rootDiskGiB"> & {
+export type AgentKindProps = Pick<
+  AgentsProps,
+  "instanceType" | "count" | "group" | "spot" | "subnetIds" | "rootDiskGiB"
+> & {
   readonly resources: MachineSize;
 };
 

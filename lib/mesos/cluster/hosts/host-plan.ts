@@ -96,14 +96,16 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
   );
   const agents = props.agents.map((host, index) => {
     const id = agentId(nameOf(host), index);
-    return (
-      masters[masterOf[index] as number] ?? planned(host, id, addressAt(nodes, placeOf(id, cidrSize(nodes))))
-    );
+    const master = masters[masterOf[index] as number];
+    return master ?? planned(host, id, addressAt(nodes, placeOf(id, cidrSize(nodes))));
   });
   const all = nodesOf({ masters, agents });
   refuseSamePlace(scope, all);
   return {
-    ...{ masters, agents, weave, startTimeoutSec },
+    masters,
+    agents,
+    weave,
+    startTimeoutSec,
     rebootHours: planRebootHours(scope, props.rebootHours),
     taskRange: formatCidr(tasks),
     nodeRange: formatCidr(nodes),

@@ -76,7 +76,11 @@ function cleaning(
 ): TerraformData {
   const cluster = `${clusterName}%{ if !${isNew} } UNKNOWN%{ endif }`;
   const removal = onDestroy(scope, id, {
-    ...{ ...props, ...more, root: ROOT, command: "clean-host", own: { cluster } },
+    ...props,
+    ...more,
+    root: ROOT,
+    command: "clean-host",
+    own: { cluster },
     environment: {
       GONE_HOSTS: gone.join(" "),
       CLUSTER_NAMES: clusterName && `${clusterName} \${try(self.output.cluster, "UNKNOWN")}`,

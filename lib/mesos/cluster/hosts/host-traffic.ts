@@ -1,6 +1,12 @@
 import { Fn, Token } from "cdktf";
 import { addressAt, type Cidr, parseCidr } from "../../../network/cidr";
-import { MESOS_MASTER_PORT, METRICS_PORT, type OpenPort, PORT_RULES, type PortRule } from "../../../contracts/ports";
+import {
+  MESOS_MASTER_PORT,
+  METRICS_PORT,
+  type OpenPort,
+  PORT_RULES,
+  type PortRule,
+} from "../../../contracts/ports";
 import type { RouterOptions } from "../../node/router-options";
 import type { ClusterPort } from "../../access/routes/published-ports";
 import type { PlannedHost } from "./cluster-host";

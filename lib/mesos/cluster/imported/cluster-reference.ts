@@ -42,8 +42,16 @@ export function referenceTo(shared: SharedCluster, options: ClusterReferenceOpti
   const { defaultsVersion, protection, fixedAddresses, directory } = shared.options;
   return {
     attributes: ownProps({
-      ...{ defaultsVersion, protection, fixedAddresses, directory, ...given(options) },
-      ...{ clusterName, masters: hosts, masterUrl, masterType, masterRoleArn },
+      defaultsVersion,
+      protection,
+      fixedAddresses,
+      directory,
+      ...given(options),
+      clusterName,
+      masters: hosts,
+      masterUrl,
+      masterType,
+      masterRoleArn,
       ssh: { ...shared.ssh, ...given(options.ssh ?? {}) },
     }),
     // only the cluster's own stack drains its machines

@@ -49,11 +49,7 @@ export function needsOf(scope: Construct, launcher: Launcher, spec: CompleteTask
 }
 
 /** The masters' right to read the task's secrets in AWS. If their role is not known, you must grant it yourself. */
-function secretRights(
-  scope: Construct,
-  launcher: Launcher,
-  spec: CompleteTask,
-): ITerraformDependable[] {
+function secretRights(scope: Construct, launcher: Launcher, spec: CompleteTask): ITerraformDependable[] {
   const { masterRoleArn: roleArn } = launcher;
   const secrets = Object.values(spec.secrets).flatMap(({ _stored }) => _stored ?? []);
   if (roleArn === undefined || secrets.length === 0) return [];

@@ -41,8 +41,14 @@ export interface ImagePlan {
 }
 
 const OPTIONS: PropertyKinds<FolderImageOptions> = {
-  ...{ name: "text", dockerfile: "text", dockerfileText: "text", exclude: "texts", target: "text" },
-  ...{ buildArgs: "object", version: "text", store: "text" },
+  name: "text",
+  dockerfile: "text",
+  dockerfileText: "text",
+  exclude: "texts",
+  target: "text",
+  buildArgs: "object",
+  version: "text",
+  store: "text",
 };
 
 /** Key of the context in which a rehearsal names the project that it has copied. The copy has only the folders below the project. */

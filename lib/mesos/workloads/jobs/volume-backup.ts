@@ -17,14 +17,26 @@ import { jobInfo, jobSpec } from "./job-spec";
 import type { VolumeBackupProps } from "./volume-backup-props";
 
 const REQUIRED: PropertyKinds<VolumeBackupProps> = {
-  ...{ volume: "object", schedule: "text", timeZone: "text" },
-  ...{ keep: "number", password: "object" },
+  volume: "object",
+  schedule: "text",
+  timeZone: "text",
+  keep: "number",
+  password: "object",
 };
 
 const OPTIONAL: PropertyKinds<VolumeBackupProps> = {
-  ...{ repository: "text", environment: "object", secrets: "object", secretsVersion: "text" },
-  ...{ jobName: "text", timeLimitSec: "number", tries: "number", cpus: "number", memoryMiB: "number" },
-  ...{ links: "objects", heartbeatUrl: "object", memoryLimitMiB: "number" },
+  repository: "text",
+  environment: "object",
+  secrets: "object",
+  secretsVersion: "text",
+  jobName: "text",
+  timeLimitSec: "number",
+  tries: "number",
+  cpus: "number",
+  memoryMiB: "number",
+  links: "objects",
+  heartbeatUrl: "object",
+  memoryLimitMiB: "number",
   dependsOn: "objects",
   role: "object",
 };
@@ -63,8 +75,13 @@ export class VolumeBackup extends Construct {
     const backups = agent.allowBackups(volume);
     const { memoryMiB, limits } = backupMemory(this, { memoryMiB: props.memoryMiB, memoryLimitMiB });
     const job = jobSpec(this, {
-      ...{ ...shared, cluster: cluster as IMesosCluster, jobName: this.jobName, image: "none" },
-      ...{ tries: props.tries ?? 3, cpus: props.cpus ?? 0.1, memoryMiB },
+      ...shared,
+      cluster: cluster as IMesosCluster,
+      jobName: this.jobName,
+      image: "none",
+      tries: props.tries ?? 3,
+      cpus: props.cpus ?? 0.1,
+      memoryMiB,
       // It is a script of the agent, without a container.
       protection: Protection.OFF,
       // for the script to remove its lock from the repository

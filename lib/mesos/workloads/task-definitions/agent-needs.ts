@@ -3,7 +3,13 @@ import { Protection } from "../task-properties/protection-options";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { ADDRESS_LEVEL } from "../../../contracts/address-format";
 import { CONTAINER_LEVEL, INIT_VARIABLE } from "../../../contracts/container-format";
-import { IMAGE_VOLUMES_PATH, needsWrapper, type TaskInfo, USER_VARIABLE, VARIABLE_PREFIX } from "../../../contracts/definition-format";
+import {
+  IMAGE_VOLUMES_PATH,
+  needsWrapper,
+  type TaskInfo,
+  USER_VARIABLE,
+  VARIABLE_PREFIX,
+} from "../../../contracts/definition-format";
 import { PROTECTION_LEVEL } from "../../../contracts/policy-format";
 import { ROLE_LEVEL, ROLE_VARIABLE } from "../../../contracts/role-format";
 import { volumeInfo } from "./volume-info";

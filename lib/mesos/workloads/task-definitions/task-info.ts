@@ -3,7 +3,15 @@ import { LEVEL_NEEDED } from "../placement/level";
 import { agentNeeds } from "./agent-needs";
 import { atAnyAddress, identityVariables } from "./container-info";
 import { limitVariables, memoryLimit } from "./limit-info";
-import { type CommandInfo, LABELS, levelResource, type Ranges, type Scalar, type TaskInfo, USER_VARIABLE } from "../../../contracts/definition-format";
+import {
+  type CommandInfo,
+  LABELS,
+  levelResource,
+  type Ranges,
+  type Scalar,
+  type TaskInfo,
+  USER_VARIABLE,
+} from "../../../contracts/definition-format";
 import { ROLE_VARIABLE } from "../../../contracts/role-format";
 import { spreadResource } from "../placement/spread";
 import { secretReference } from "../task-properties/stored-secret";

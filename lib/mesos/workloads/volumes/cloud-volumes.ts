@@ -84,7 +84,9 @@ export class CloudVolumes extends Volumes {
   ): Own {
     const { volumeName } = volume;
     const disk = new Disk(volume, "Disk", {
-      ...{ ...props, volumeName, machine },
+      ...props,
+      volumeName,
+      machine,
       clusterName: this.props.clusterName,
       restored: `lookup(var.${VOLUME_SOURCES}, ${this.keyOf(volume)}, "")`,
       dependsOn: [this.report],

@@ -129,7 +129,8 @@ export abstract class Volumes extends Construct {
     const kept = () =>
       this.volumes.filter(({ fate }) => fate === "keep").map(({ volume }) => volume.volumeName);
     const removal = onDestroy(this, "Removal", {
-      ...{ ssh, forget },
+      ssh,
+      forget,
       hosts: "${each.value.machine}",
       root: VolumeHost.ROOT,
       command: 'release-volume "${self.output.resource}" "${self.output.folder}" "${self.output.fate}"',
@@ -141,8 +142,12 @@ export abstract class Volumes extends Construct {
       dependsOn: ready,
     });
     this.forEachVolume(removal, ({ volume: { _place: place }, machine, fate, mount, owner }) => ({
-      ...{ machine: machineList([machine]), resource: place.resource, folder: place.folder },
-      ...{ fate, mount, owner },
+      machine: machineList([machine]),
+      resource: place.resource,
+      folder: place.folder,
+      fate,
+      mount,
+      owner,
     }));
     return removal;
   }

@@ -82,13 +82,17 @@ export async function launchTask(given: Launch): Promise<MachineCommand | OwnTas
     const sandbox = sandboxOf(framework, task);
     makeSandbox(machine.root + sandbox);
     const mounts = await prepareVolumes(task.container?.volumes ?? [], {
-      ...{ root: image ? `${folder}/rootfs` : "/", sandbox },
+      root: image ? `${folder}/rootfs` : "/",
+      sandbox,
       locate: (file) => machine.locate(file),
       unpack: (volume, index) =>
         images.provision(machine, volume, `${folder}/${index}`, task).then(() => `${folder}/${index}`),
     });
     const provisioned = {
-      ...{ folder, sandbox, mounts, program: programOf(launch, image, sandbox) },
+      folder,
+      sandbox,
+      mounts,
+      program: programOf(launch, image, sandbox),
       entrance: (await network?.add(launch)) ?? [],
       nameServer: network?.nameServer ?? machine.address,
     };

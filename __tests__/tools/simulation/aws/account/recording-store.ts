@@ -7,7 +7,11 @@ export function recordingStore(calls: string[]): DiskStore {
     async (...args: readonly (string | number | undefined)[]) =>
       void calls.push([name, ...args].join(" ").trimEnd());
   return {
-    ...{ create: record("create"), grow: record("grow"), snapshot: record("snapshot") },
-    ...{ attach: record("attach"), detach: record("detach"), remove: record("remove") },
+    create: record("create"),
+    grow: record("grow"),
+    snapshot: record("snapshot"),
+    attach: record("attach"),
+    detach: record("detach"),
+    remove: record("remove"),
   };
 }

@@ -567,7 +567,9 @@ describe("mesos-agent", () => {
         "mongo",
         AS_LAUNCHER,
         volumes.map(([container_path, mode, host_path = "/etc/test/volume"]) => ({
-          ...{ container_path, mode, host_path },
+          container_path,
+          mode,
+          host_path,
         })),
       );
 

@@ -211,9 +211,17 @@ describe("TLS between the parts of Mesos", () => {
     // Agents of earlier releases run Mesos-DNS. This master is in no ZooKeeper.
     const [config, pem] = ["/etc/test/mesos-dns.json", `${SECRETS}/tls.pem`];
     const settings = {
-      ...{ masters: [`${master.address}:5050`], domain: "weave.local", listener: agent.address },
-      ...{ refreshSeconds: 2, resolvers: [master.address], httpon: false, mesosAuthentication: "basic" },
-      ...{ mesosHTTPSOn: true, caCertFile: pem, certFile: pem, keyFile: pem },
+      masters: [`${master.address}:5050`],
+      domain: "weave.local",
+      listener: agent.address,
+      refreshSeconds: 2,
+      resolvers: [master.address],
+      httpon: false,
+      mesosAuthentication: "basic",
+      mesosHTTPSOn: true,
+      caCertFile: pem,
+      certFile: pem,
+      keyFile: pem,
       mesosCredentials: { principal: "mesos-dns", secret: "0".repeat(64) },
     };
     await agent.write(config, JSON.stringify(settings));

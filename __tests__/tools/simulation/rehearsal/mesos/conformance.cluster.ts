@@ -28,7 +28,10 @@ describe("the simulator matches the recordings of a real Mesos", () => {
 
   const form = (world: World, options: Partial<ClusterOptions> = {}) =>
     machines.form({
-      ...{ name: world.cluster, masters: world.masters, agents: world.agents, resources: AGENT },
+      name: world.cluster,
+      masters: world.masters,
+      agents: world.agents,
+      resources: AGENT,
       ...options,
     });
   const inManyWorlds = (check: (world: World) => Promise<void>) =>

@@ -57,7 +57,14 @@ describe("a cluster of machines", () => {
     const mode = await namespaceMode();
     const files = userDataFiles(userData(settings));
     const instance = await Instance.launch({
-      ...{ directory, id, mode, publicKey: "", faults, clusters, address, files },
+      directory,
+      id,
+      mode,
+      publicKey: "",
+      faults,
+      clusters,
+      address,
+      files,
     });
     instances.push(instance);
     return instance;

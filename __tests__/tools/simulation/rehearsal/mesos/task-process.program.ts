@@ -22,7 +22,9 @@ const { V6, V7 } = DefaultsVersion;
 /** Settings of the images, by their names. Each has the user `app`, and the folder `/data`. */
 const IMAGES = {
   server: {
-    ...{ Entrypoint: null, Cmd: ["id", "-un"], StopSignal: "SIGUSR1" },
+    Entrypoint: null,
+    Cmd: ["id", "-un"],
+    StopSignal: "SIGUSR1",
     Healthcheck: { Test: ["CMD-SHELL", 'test "$(id -un) $PWD $COLOR $OWN" = "app /data blue own"'] },
     Env: ["COLOR=blue", "PATH=/bin", "CDKTF_MESOS_WORKING_DIRECTORY=/etc"],
   },

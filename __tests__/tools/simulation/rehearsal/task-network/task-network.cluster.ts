@@ -90,7 +90,11 @@ function protectedServices(options: Partial<NodeClusterOptions>) {
 function definitionOf(name: string): object {
   const labels = { labels: [{ key: "cdktf-mesos:names", value: `blog ${name}-alias` }] };
   return {
-    ...{ name, labels, task_id: { value: `${name}-1` }, agent_id: { value: "" }, command: { shell: false } },
+    name,
+    labels,
+    task_id: { value: `${name}-1` },
+    agent_id: { value: "" },
+    command: { shell: false },
     resources: [{ name: "cpus", type: "SCALAR", scalar: { value: 0.6 } }],
     container: {
       type: "MESOS",

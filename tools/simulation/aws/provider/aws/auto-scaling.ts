@@ -134,7 +134,8 @@ async function launch(
     vpc_security_group_ids: network?.security_groups ?? null,
     associate_public_ip_address: network?.associate_public_ip_address === "true",
     user_data_base64: template.user_data ?? null,
-    ...{ tags, tags_all: tags },
+    tags,
+    tags_all: tags,
   };
   const computed = INSTANCE.create?.(planned, world) ?? {};
   const machine = { ...planned, ...computed } as CloudObject;

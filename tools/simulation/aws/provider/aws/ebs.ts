@@ -52,7 +52,9 @@ function createVolume(object: Fields, world: World): Computed {
   const isEncrypted = object.encrypted === true || source?.encrypted === true;
   return {
     ...identity("vol", "volume", world),
-    ...{ type, size: source?.volume_size ?? 0, encrypted: isEncrypted },
+    type,
+    size: source?.volume_size ?? 0,
+    encrypted: isEncrypted,
     kms_key_id: isEncrypted ? arn("kms", world, "key/00000000-0000-4000-8000-000000000000") : "",
     iops: type === "gp3" ? 3000 : 100,
     throughput: type === "gp3" ? 125 : 0,
@@ -79,7 +81,11 @@ function snapshotOf(volume: CloudObject, world: World): CloudObject {
   const { encrypted = false, kms_key_id = "", size: volume_size = 0 } = volume;
   return {
     ...identity("snap", "snapshot", world),
-    ...{ region: world.region, volume_id: volume.id, volume_size, encrypted, kms_key_id },
+    region: world.region,
+    volume_id: volume.id,
+    volume_size,
+    encrypted,
+    kms_key_id,
     storage_tier: "standard",
   };
 }
