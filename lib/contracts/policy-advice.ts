@@ -5,10 +5,13 @@ import type { Access, Policy, PolicyLink } from "./policy-format";
 /** `reported` connections pass, but `status` and `events` show them. */
 export type Outcome = "allowed" | "reported" | "dropped";
 
+/** The TCP ports of machines that a value of `clusterAccess` opens, apart from the one that opens all. */
+export const ACCESS_PORTS = { routes: ROUTER_PORTS.map(({ port }): number => port), metrics: [METRICS_PORT] };
+
 /** The least `clusterAccess` that opens a port of the machines. */
 export function accessFor(port: number): Access {
   if (port === METRICS_PORT) return "metrics";
-  return ROUTER_PORTS.some((one) => one.port === port) ? "routes" : "machines";
+  return ACCESS_PORTS.routes.includes(port) ? "routes" : "machines";
 }
 
 /** Whether a task's `clusterAccess` opens a port of the machines. */
