@@ -40,7 +40,7 @@ const OF_OTHERS = [
 
 /** Messages that our code composes of shorter parts. */
 const COMPOSED: Readonly<Record<string, readonly string[]>> = {
-  "… answers 429": ["$asked answers "],
+  "… answers 429": ["`answers ${status}: "],
   "no sufficient offer within …": ["sufficient offer", "within"],
 };
 
@@ -59,7 +59,7 @@ function tables(head = "| message | what to do |"): string[][][] {
 
 /** The text of each source file, in which a message that is written in several parts is whole. */
 function sources(): string[] {
-  return ["lib", "launcher", "tools"]
+  return ["lib", "launcher", "agent", "tools"]
     .flatMap((folder) =>
       readdirSync(join(ROOT, folder), { encoding: "utf8", recursive: true }).map((name) =>
         join(ROOT, folder, name),
