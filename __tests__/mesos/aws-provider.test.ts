@@ -5,7 +5,26 @@ import { Lb } from "@cdktf/provider-aws/lib/lb";
 import { AwsProvider, type AwsProviderConfig } from "@cdktf/provider-aws/lib/provider";
 import { type App, TerraformStack, TerraformVariable, Token } from "cdktf";
 
-import { ComposeApplication, CostReport, DefaultsVersion, FlowLogs, ImageStore, type IMesosCluster, LoadBalancer, MesosCluster, MesosJob, MesosTask, Monitoring, NatGateways, Network, NetworkLoadBalancer, TaskImage, TaskRole, TaskSecret, VolumeBackup } from "../../lib";
+import {
+  ComposeApplication,
+  CostReport,
+  DefaultsVersion,
+  FlowLogs,
+  ImageStore,
+  type IMesosCluster,
+  LoadBalancer,
+  MesosCluster,
+  MesosJob,
+  MesosTask,
+  Monitoring,
+  NatGateways,
+  Network,
+  NetworkLoadBalancer,
+  TaskImage,
+  TaskRole,
+  TaskSecret,
+  VolumeBackup,
+} from "../../lib";
 import { tagScaledMachines } from "../../lib/mesos/cluster/aws/default-tags";
 import { hostsOf } from "../../tools/inspect/reach/hosts";
 import { withKnownImages } from "../compose/known-images";
@@ -18,7 +37,11 @@ const secrets = { KEY: TaskSecret.fromParameter("/key") };
 /** A stack whose only provider has the alias `west`. */
 function westStack(config: AwsProviderConfig = {}, app: App = testApp(), name = "test") {
   const stack = new TerraformStack(app, name);
-  return { app, stack, provider: new AwsProvider(stack, "West", { alias: "west", region: "us-west-2", ...config }) };
+  return {
+    app,
+    stack,
+    provider: new AwsProvider(stack, "West", { alias: "west", region: "us-west-2", ...config }),
+  };
 }
 
 /** The address and the provider of each resource and data source of AWS. */
@@ -26,11 +49,16 @@ function providersIn(stack: TerraformStack): [string, string | undefined][] {
   const { resource = {}, data = {} } = configurationOf(stack);
   return [...Object.entries<Block>(resource), ...Object.entries<Block>(data)]
     .filter(([type]) => type.startsWith("aws_"))
-    .flatMap(([type, blocks]) => Object.entries<Block>(blocks).map(([id, block]): [string, string] => [`${type}.${id}`, block.provider]));
+    .flatMap(([type, blocks]) =>
+      Object.entries<Block>(blocks).map(([id, block]): [string, string] => [`${type}.${id}`, block.provider]),
+    );
 }
 
-const distinctProviders = (stack: TerraformStack) => [...new Set(providersIn(stack).map(([, provider]) => provider))];
-const providerWarnings = (stack: TerraformStack) => warningsOf(stack).filter((text) => text.includes("'provider'"));
+const distinctProviders = (stack: TerraformStack) => [
+  ...new Set(providersIn(stack).map(([, provider]) => provider)),
+];
+const providerWarnings = (stack: TerraformStack) =>
+  warningsOf(stack).filter((text) => text.includes("'provider'"));
 
 function addTask(stack: TerraformStack, cluster: IMesosCluster): void {
   new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx:1.27", secrets });
@@ -42,9 +70,19 @@ describe("a stack with every construct, and a second cluster in another region",
     assumeRole: [{ roleArn: "arn:aws:iam::210987654321:role/deploy" }],
     defaultTags: [{ tags: { Team: "shop", Name: "other" } }],
   });
-  const network = new Network(stack, "Network", { networkName: "demo", provider, natGateways: NatGateways.ONE, flowLogs: FlowLogs.cloudWatch(7) });
+  const network = new Network(stack, "Network", {
+    networkName: "demo",
+    provider,
+    natGateways: NatGateways.ONE,
+    flowLogs: FlowLogs.cloudWatch(7),
+  });
   const cluster = testCluster(stack, {
-    network, agentCount: 2, rootDiskGiB: 80, masterRootDiskGiB: 30, taskLogDays: 7, defaultsVersion: DefaultsVersion.V11,
+    network,
+    agentCount: 2,
+    rootDiskGiB: 80,
+    masterRootDiskGiB: 30,
+    taskLogDays: 7,
+    defaultsVersion: DefaultsVersion.V11,
     router: { cidrs: ["10.0.0.0/16"] },
     outbound: [{ port: 5432, cidrs: ["10.0.0.0/16"] }],
   });
@@ -52,19 +90,51 @@ describe("a stack with every construct, and a second cluster in another region",
   cluster.addScalingGroup("Burst", { agentType: "m7i.large", maxCount: 2 });
   new LoadBalancer(stack, "Inner", { cluster, port: 31080, cidrs: ["10.0.0.0/16"], internal: true });
   new NetworkLoadBalancer(stack, "Outer", { cluster, domainNames: ["a.example.com"], hostedZoneId: "Z1" });
-  const folder = writeProject({ Dockerfile: "FROM scratch\n", "compose.yaml": "services: {app: {image: 'nginx:1.27'}}" });
+  const folder = writeProject({
+    Dockerfile: "FROM scratch\n",
+    "compose.yaml": "services: {app: {image: 'nginx:1.27'}}",
+  });
   const image = TaskImage.fromFolder(folder, { name: "web", store: ImageStore.ECR });
-  const role = new TaskRole(stack, "Role", { cluster, statements: [{ actions: ["sqs:SendMessage"], resources: ["*"] }] });
+  const role = new TaskRole(stack, "Role", {
+    cluster,
+    statements: [{ actions: ["sqs:SendMessage"], resources: ["*"] }],
+  });
   const existing = TaskRole.fromRoleArn(stack, "Existing", "arn:aws:iam::210987654321:role/job");
   const volume = cluster.addVolume("data", { sizeGiB: 10 });
-  new MesosTask(stack, "Web", { cluster, taskName: "web", image, secrets, role, publishedPorts: [{ port: 2222, cidrs: ["10.0.0.0/16"] }] });
+  new MesosTask(stack, "Web", {
+    cluster,
+    taskName: "web",
+    image,
+    secrets,
+    role,
+    publishedPorts: [{ port: 2222, cidrs: ["10.0.0.0/16"] }],
+  });
   new MesosJob(stack, "Job", { cluster, jobName: "job", image, secrets, role: existing });
-  new VolumeBackup(stack, "Backup", { volume, schedule: "0 3 * * *", repository: "s3:s3.amazonaws.com/backups", password: secrets.KEY, role });
-  withKnownImages(() => new ComposeApplication(stack, "App", { cluster, applicationName: "app", files: [`${folder}/compose.yaml`], services: { app: { secrets } } }));
+  new VolumeBackup(stack, "Backup", {
+    volume,
+    schedule: "0 3 * * *",
+    repository: "s3:s3.amazonaws.com/backups",
+    password: secrets.KEY,
+    role,
+  });
+  withKnownImages(
+    () =>
+      new ComposeApplication(stack, "App", {
+        cluster,
+        applicationName: "app",
+        files: [`${folder}/compose.yaml`],
+        services: { app: { secrets } },
+      }),
+  );
   new Monitoring(stack, "Monitoring", { cluster });
   const costs = new CostReport(stack, "Costs", { region: "us-west-2" });
   new MesosCluster(stack, "Second", {
-    clusterName: "second", keyName: "key", ssh: { privateKeyFile: "~/.ssh/demo" }, adminCidrs: ["203.0.113.7/32"], mastersRunTasks: true, rootDiskGiB: 60,
+    clusterName: "second",
+    keyName: "key",
+    ssh: { privateKeyFile: "~/.ssh/demo" },
+    adminCidrs: ["203.0.113.7/32"],
+    mastersRunTasks: true,
+    rootDiskGiB: 60,
     provider: new AwsProvider(stack, "East", { alias: "east", region: "us-east-1" }),
   });
 
@@ -72,7 +142,9 @@ describe("a stack with every construct, and a second cluster in another region",
     const all = providersIn(stack);
 
     expect(all.length).toBeGreaterThan(150);
-    expect(all.filter(([address, name]) => name !== (address.includes(".Second") ? "aws.east" : "aws.west"))).toEqual([]);
+    expect(
+      all.filter(([address, name]) => name !== (address.includes(".Second") ? "aws.east" : "aws.west")),
+    ).toEqual([]);
     expect(providerWarnings(stack)).toEqual([]);
   });
 
@@ -99,9 +171,18 @@ describe("a stack with every construct, and a second cluster in another region",
   });
 
   it("sizes the root disks", () => {
-    const sizes = resourcesOf(stack, Instance).map((one) => [one.tags.Name, one.root_block_device.volume_size]);
+    const sizes = resourcesOf(stack, Instance).map((one) => [
+      one.tags.Name,
+      one.root_block_device.volume_size,
+    ]);
 
-    expect(Object.fromEntries(sizes)).toEqual({ "demo-master-1": 30, "demo-agent-1": 80, "demo-agent-2": 80, "demo-agent-big-1": 200, "second-master-1": 60 });
+    expect(Object.fromEntries(sizes)).toEqual({
+      "demo-master-1": 30,
+      "demo-agent-1": 80,
+      "demo-agent-2": 80,
+      "demo-agent-big-1": 200,
+      "second-master-1": 60,
+    });
     expect(resourcesOf(stack, LaunchTemplate)[0].block_device_mappings[0].ebs.volume_size).toBe(80);
   });
 
@@ -110,8 +191,14 @@ describe("a stack with every construct, and a second cluster in another region",
     const subnet = expect.stringContaining("Network_Private");
     const hosts = hostsOf({ resource: { ...resource, aws_launch_template: {} } });
 
-    expect(resourcesOf(stack, Lb)).toMatchObject([{ internal: true, subnets: [subnet, subnet] }, { internal: false }]);
-    expect(hosts.filter(({ address }) => address.startsWith("aws_lb."))).toMatchObject([{ isPublic: false }, { isPublic: true }]);
+    expect(resourcesOf(stack, Lb)).toMatchObject([
+      { internal: true, subnets: [subnet, subnet] },
+      { internal: false },
+    ]);
+    expect(hosts.filter(({ address }) => address.startsWith("aws_lb."))).toMatchObject([
+      { isPublic: false },
+      { isPublic: true },
+    ]);
     expect(JSON.stringify(output)).toMatch(/"internal_urls":\["http:..\$\{aws_lb.Inner\w+.dns_name\}"\]/);
   });
 });
@@ -119,9 +206,13 @@ describe("a stack with every construct, and a second cluster in another region",
 it("Terraform merges default tags that only it knows", () => {
   const { stack, provider } = westStack();
   provider.defaultTags = [{ tags: Token.asStringMap(new TerraformVariable(stack, "tags", {}).value) }];
-  tagScaledMachines(new LaunchTemplate(stack, "Template", { provider, tagSpecifications: [{ tags: { "a:b": "c" } }] }));
+  tagScaledMachines(
+    new LaunchTemplate(stack, "Template", { provider, tagSpecifications: [{ tags: { "a:b": "c" } }] }),
+  );
 
-  expect(resourcesOf(stack, LaunchTemplate)[0].tag_specifications).toEqual([{ tags: '${merge(var.tags, {"a:b" = "c"})}' }]);
+  expect(resourcesOf(stack, LaunchTemplate)[0].tag_specifications).toEqual([
+    { tags: '${merge(var.tags, {"a:b" = "c"})}' },
+  ]);
 });
 
 describe("provider", () => {
@@ -140,18 +231,25 @@ describe("provider", () => {
   it("is inherited by its alias in another stack, which must have the same region", () => {
     const { app, stack, provider } = westStack();
     const cluster = importedCluster(stack, { provider, masterRoleArn });
-    const [same, other] = [westStack({}, app, "same").stack, westStack({ alias: undefined, region: "eu-west-1" }, app, "other").stack];
+    const [same, other] = [
+      westStack({}, app, "same").stack,
+      westStack({ alias: undefined, region: "eu-west-1" }, app, "other").stack,
+    ];
     for (const one of [same, other]) addTask(one, MesosCluster.fromCluster(one, "Mesos", cluster));
 
     expect(distinctProviders(same)).toEqual(["aws.west"]);
-    expect(() => configurationOf(other)).toThrow("'provider' of other/Mesos must be in the region of test/Cluster (us-west-2), got eu-west-1");
+    expect(() => configurationOf(other)).toThrow(
+      "'provider' of other/Mesos must be in the region of test/Cluster (us-west-2), got eu-west-1",
+    );
   });
 
   it("must be in the region of the network", () => {
     const { stack, provider } = westStack();
     new AwsProvider(stack, "Aws", { region: "eu-west-1" });
 
-    expect(testCluster(stack, { provider }).node.validate()).toEqual([expect.stringContaining("region of test/Network (eu-west-1), got us-west-2")]);
+    expect(testCluster(stack, { provider }).node.validate()).toEqual([
+      expect.stringContaining("region of test/Network (eu-west-1), got us-west-2"),
+    ]);
   });
 
   it("must be in the same stack", () => {

@@ -112,7 +112,10 @@ describeTerraform("a cluster with a provider", () => {
   withProject();
   const cluster = (name: string, region?: string, rootDiskGiB?: number) =>
     synth(name, (stack) => {
-      const provider = new AwsProvider(stack, "Aws", { region: region ?? "eu-west-1", alias: region && "own" });
+      const provider = new AwsProvider(stack, "Aws", {
+        region: region ?? "eu-west-1",
+        alias: region && "own",
+      });
       const network = testNetwork(stack, { provider: region === undefined ? undefined : provider });
       testCluster(stack, { network, clusterName: name, agentCount: 1, ssh: { privateKeyFile }, rootDiskGiB });
     });
@@ -124,8 +127,12 @@ describeTerraform("a cluster with a provider", () => {
 
     const stack = cluster("live", "eu-west-1", 80);
     const { resource_changes: changes, output_changes: outputs } = await stack.planJson();
-    expect(changes.filter(({ change }: Json) => change.actions[0] !== "no-op").map(({ address }: Json) => address)).toEqual([]);
-    expect(Object.values<Json>(outputs).flatMap(({ after }) => after?.outdated ?? [])).toEqual(["live-agent-1"]);
+    expect(
+      changes.filter(({ change }: Json) => change.actions[0] !== "no-op").map(({ address }: Json) => address),
+    ).toEqual([]);
+    expect(Object.values<Json>(outputs).flatMap(({ after }) => after?.outdated ?? [])).toEqual([
+      "live-agent-1",
+    ]);
 
     // as a refresh in another account does
     const inAws = changes.map(({ address }: Json) => address).filter((one: string) => one.startsWith("aws_"));
@@ -134,7 +141,8 @@ describeTerraform("a cluster with a provider", () => {
   });
 
   it("keeps the account of its first deploy", async () => {
-    const inOtherAccount = (text: string) => text.replace(/data\.aws_caller_identity\.[\w-]+\.account_id/g, "tostring(210987654321)");
+    const inOtherAccount = (text: string) =>
+      text.replace(/data\.aws_caller_identity\.[\w-]+\.account_id/g, "tostring(210987654321)");
     await deploy(cluster("new", "eu-west-1"), inOtherAccount);
 
     expect(await refusal(cluster("new", "eu-west-1"))).toContain(ELSEWHERE);

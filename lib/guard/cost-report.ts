@@ -106,7 +106,8 @@ export class CostReport extends Construct {
   private report(): string[] {
     const configuration = configurationOf(this.stack, CHARGED);
     const regions = this.#otherRegions();
-    const usageIn = (region?: string) => usageOf(configuration, ({ provider }) => regions.get(provider) === region);
+    const usageIn = (region?: string) =>
+      usageOf(configuration, ({ provider }) => regions.get(provider) === region);
     const usage = usageIn();
     const others = [...new Set(regions.values())].map((region) => costsIn(region, usageIn(region)));
     const totalIn = (region: string) => withOtherRegions(costsIn(region, usage), others);

@@ -48,7 +48,9 @@ function sumOf(region: string, parts: readonly Part[], allDates: readonly string
 
 /** Adds the costs of a stack's resources in other regions, whose parts name their region. */
 export function withOtherRegions(own: Costs, others: readonly Costs[]): Costs {
-  const added = others.flatMap(({ region, parts }) => parts.map((part) => ({ ...part, name: `${part.name} in ${region}` })));
+  const added = others.flatMap(({ region, parts }) =>
+    parts.map((part) => ({ ...part, name: `${part.name} in ${region}` })),
+  );
   const dates = [own, ...others].flatMap((costs) => costs.dates);
   return sumOf(own.region, [...own.parts, ...added], dates);
 }

@@ -15,7 +15,16 @@ export const CHARGED: Needs = {
   args: [
     ...["count", "for_each", "instance_type", "root_block_device", "ebs_block_device"],
     ...["associate_public_ip_address", "block_device_mappings", "network_interfaces"],
-    ...["launch_template", "max_size", "type", "size", "load_balancer_type", "internal", "subnets", "provider"],
+    ...[
+      "launch_template",
+      "max_size",
+      "type",
+      "size",
+      "load_balancer_type",
+      "internal",
+      "subnets",
+      "provider",
+    ],
   ],
 };
 
@@ -24,7 +33,10 @@ export const CHARGED: Needs = {
  *
  * @param counts chooses the resources; by default all
  */
-export function usageOf(configuration: Configuration, counts: (block: Block) => boolean = () => true): ReadonlyMap<string, number> {
+export function usageOf(
+  configuration: Configuration,
+  counts: (block: Block) => boolean = () => true,
+): ReadonlyMap<string, number> {
   const sums = new Map<string, number>();
   for (const { type, block } of resourcesOf(configuration)) {
     if (!counts(block)) continue;

@@ -142,7 +142,8 @@ function hasProvider(element: AwsElement): boolean {
 }
 
 function isInAws(one: IConstruct): one is AwsElement {
-  const isElement = TerraformResource.isTerraformResource(one) || TerraformDataSource.isTerraformDataSource(one);
+  const isElement =
+    TerraformResource.isTerraformResource(one) || TerraformDataSource.isTerraformDataSource(one);
   return isElement && one.terraformResourceType.startsWith("aws_");
 }
 

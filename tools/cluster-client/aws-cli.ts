@@ -37,7 +37,8 @@ export function aws(place: AwsPlace, ...args: string[]): unknown {
     );
   } catch (error) {
     // A computer that only makes backups need not have the profile with which you deploy.
-    if (!provider?.profile || !/config profile .* could not be found/.test((error as Error).message)) throw error;
+    if (!provider?.profile || !/config profile .* could not be found/.test((error as Error).message))
+      throw error;
     return aws({ ...place, provider: { ...provider, profile: undefined } }, ...args);
   }
 }

@@ -23,7 +23,12 @@ export interface MadeImage {
  * @param env has the credentials for AWS
  * @throws Error if there is no Packer, or it fails
  */
-export async function makeImage(stack: Template, name: string, place: ImagePlace, env: NodeJS.ProcessEnv): Promise<MadeImage> {
+export async function makeImage(
+  stack: Template,
+  name: string,
+  place: ImagePlace,
+  env: NodeJS.ProcessEnv,
+): Promise<MadeImage> {
   const { template, userData, sshUser } = imageParts(stack, name, place);
   if (!isOnPath("packer")) {
     throw new Error("there is no packer on PATH; install it: https://developer.hashicorp.com/packer/install");

@@ -55,8 +55,13 @@ export function providerSettings(template: Template, address: string): ProviderS
     profile: read("profile"),
     configFile: read("shared_config_files"),
     credentialsFile: read("shared_credentials_files"),
-    keys: AccessKeyId && SecretAccessKey ? { AccessKeyId, SecretAccessKey, SessionToken: read("token") } : undefined,
-    roles: blocksOf(block.assume_role).map(roleOf).filter(({ RoleArn }) => RoleArn !== ""),
+    keys:
+      AccessKeyId && SecretAccessKey
+        ? { AccessKeyId, SecretAccessKey, SessionToken: read("token") }
+        : undefined,
+    roles: blocksOf(block.assume_role)
+      .map(roleOf)
+      .filter(({ RoleArn }) => RoleArn !== ""),
   };
 }
 

@@ -18,11 +18,7 @@ const EXISTING = ["pending", "running", "stopping", "stopped"];
  *
  * @throws Error if the AWS CLI is missing or fails, or has credentials for another account, and in a rehearsal
  */
-export function machinesWithTag(
-  tag: string,
-  values: readonly string[],
-  place: AwsPlace,
-): AwsMachine[] {
+export function machinesWithTag(tag: string, values: readonly string[], place: AwsPlace): AwsMachine[] {
   refuseInRehearsal("lost-machines");
   const filters = [
     { Name: `tag:${tag}`, Values: values },

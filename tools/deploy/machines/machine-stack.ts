@@ -45,7 +45,10 @@ export class MachineStack {
     return allowed.withPlan({ replaced: instances }, ({ plan = {} }) => {
       const alone = masterLosses(plan).filter(({ masters }) => masters === 1);
       const onlyMasters = alone.flatMap(({ lost }) => lost.map(({ address }) => address));
-      const [machines, groups] = [outdatedMachines(plan, cluster.name), outdatedGroups(plan, runner.template)];
+      const [machines, groups] = [
+        outdatedMachines(plan, cluster.name),
+        outdatedGroups(plan, runner.template),
+      ];
       const forAgents = targetsBesideAgentCheck(plan, runner.template);
       return new MachineStack(
         runner,

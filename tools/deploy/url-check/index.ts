@@ -43,7 +43,12 @@ export async function checkUrls(site: Site, network: Network): Promise<Findings>
     warnings: [...new Set(texts)]
       .filter((text) => text !== "" && text !== unchecked)
       .map((text) => `warning: this computer cannot open ${urlsWith(text)}${text}`),
-    hints: [...(unchecked === undefined ? [] : [`not checked from this computer: ${urlsWith(unchecked)}${unchecked}`]), ...(network.isSimulated ? [] : browserHint(pages, site))],
+    hints: [
+      ...(unchecked === undefined
+        ? []
+        : [`not checked from this computer: ${urlsWith(unchecked)}${unchecked}`]),
+      ...(network.isSimulated ? [] : browserHint(pages, site)),
+    ],
   };
 }
 

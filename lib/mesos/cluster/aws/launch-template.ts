@@ -61,7 +61,11 @@ function templateUserData(scope: Construct, config: ScalingGroupConfig): string 
   return userDataBase64(scope, config.userData(), deterministicGzip);
 }
 
-function rootVolume({ rootDiskGiB, volumeGiB, volumeKeyArn }: ScalingGroupConfig): LaunchTemplateBlockDeviceMappingsEbs {
+function rootVolume({
+  rootDiskGiB,
+  volumeGiB,
+  volumeKeyArn,
+}: ScalingGroupConfig): LaunchTemplateBlockDeviceMappingsEbs {
   return {
     volumeType: "gp3",
     volumeSize: rootDiskGiB ?? volumeGiB,

@@ -138,7 +138,11 @@ export class ImportedCluster extends Construct implements IMesosCluster {
     });
     this.agentCount = this._launcher.agentCount;
     this._launcher.upload();
-    waitFor(checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh), attributes.dependsOn), [this], check);
+    waitFor(
+      checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh), attributes.dependsOn),
+      [this],
+      check,
+    );
     if (check !== undefined) waitFor(check, [this]);
   }
 

@@ -30,7 +30,9 @@ export function keepClusterAccount(cluster: Construct, record: TerraformData): v
   const account = `data.aws_caller_identity.${identity.friendlyUniqueId}.account_id`;
   const address = `terraform_data.${record.friendlyUniqueId}`;
   const tag = `tags["${ACCOUNT_TAG}"]`;
-  const first = cluster.node.findAll().find((one) => one instanceof AwsNetworkInterface) as AwsNetworkInterface;
+  const first = cluster.node
+    .findAll()
+    .find((one) => one instanceof AwsNetworkInterface) as AwsNetworkInterface;
   record.addOverride("input.account", identity.accountId);
   first.tags = { ...first.tagsInput, [ACCOUNT_TAG]: identity.accountId };
   keepAttribute(first, tag, "");

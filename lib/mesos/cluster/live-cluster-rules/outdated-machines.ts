@@ -29,7 +29,9 @@ function comparison({ name, address, declared }: Machine): string {
     // An image that is looked up has a new version every few weeks, which is no reason to replace machines.
     ...(Token.isUnresolved(imageId) ? [] : [[`${address}.ami`, imageId]]),
     // a disk may have been enlarged by hand
-    ...(rootDiskGiB === undefined ? [] : [[`${address}.root_block_device[0].volume_size >= ${rootDiskGiB}`, "true"]]),
+    ...(rootDiskGiB === undefined
+      ? []
+      : [[`${address}.root_block_device[0].volume_size >= ${rootDiskGiB}`, "true"]]),
     // a master stays where its network interface is
     ...(attachment.subnetId === undefined ? [] : [[`${address}.subnet_id`, attachment.subnetId]]),
   ];
