@@ -410,12 +410,12 @@ it("produces the same stack mesos from an options object as from the positional 
   const groups = { Big: { agentType: "m7i.large" } };
   const place = {
     network: {
-      ...{ vpcId: "vpc-1", vpcCidr: "10.1.0.0/16", reservedCidr: "10.1.255.0/26" },
-      ...{
-        availabilityZones: ["a", "b"],
-        privateSubnetIds: ["s-1", "s-2"],
-        privateRouteTableIds: ["r", "r"],
-      },
+      vpcId: "vpc-1",
+      vpcCidr: "10.1.0.0/16",
+      reservedCidr: "10.1.255.0/26",
+      availabilityZones: ["a", "b"],
+      privateSubnetIds: ["s-1", "s-2"],
+      privateRouteTableIds: ["r", "r"],
     },
     bastion: { host: "203.0.113.20", securityGroupId: "sg-1" },
   };

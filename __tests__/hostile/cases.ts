@@ -129,8 +129,12 @@ const mail = (stack: TerraformStack, options: Partial<MailOptions>) =>
   monitoring(stack, {
     alerts: {
       mail: {
-        ...{ to: ["a@example.org"], sender: "b@example.org", server: "example.org", user: "c" },
-        ...{ password: TaskSecret.fromParameter("/mail"), ...options },
+        to: ["a@example.org"],
+        sender: "b@example.org",
+        server: "example.org",
+        user: "c",
+        password: TaskSecret.fromParameter("/mail"),
+        ...options,
       },
     },
   });
@@ -226,8 +230,13 @@ const hosts = (stack: TerraformStack, props: Partial<HostClusterProps> = {}) =>
   });
 const backup = (stack: TerraformStack, props: Partial<VolumeBackupProps>) =>
   void new VolumeBackup(stack, "Backup", {
-    ...{ volume: hosts(stack).addVolume("data"), schedule: "03:00", timeZone: "UTC", keep: 3 },
-    ...{ repository: "/backups", password: TaskSecret.fromParameter("/backups/password"), ...props },
+    volume: hosts(stack).addVolume("data"),
+    schedule: "03:00",
+    timeZone: "UTC",
+    keep: 3,
+    repository: "/backups",
+    password: TaskSecret.fromParameter("/backups/password"),
+    ...props,
   });
 
 /** Every way of a text. */

@@ -58,7 +58,9 @@ export class HostsStack extends TerraformStack {
 
     const { user, volumeHost: host, bastion, ...machines } = hosts;
     const cluster = new HostCluster(this, "Cluster", {
-      ...{ clusterName: settings.clusterName, tls: settings.tls, forget: settings.forgetCluster },
+      clusterName: settings.clusterName,
+      tls: settings.tls,
+      forget: settings.forgetCluster,
       ...machines,
       ...artifacts,
       defaultsVersion,

@@ -56,7 +56,8 @@ export class SockShopStack extends TerraformStack {
     const mesos = state.read(this, "mesos", { [CLUSTER_OUTPUT]: absentClusterOutput(settings.masterCount) });
     const { sshUser: user, agentRoleArns, ...facts } = readClusterOutput(mesos, settings.masterCount);
     const cluster = MesosCluster.fromAttributes(this, "Cluster", {
-      ...{ clusterName: settings.clusterName, ...facts },
+      clusterName: settings.clusterName,
+      ...facts,
       masters: withLogins(facts.masters, settings),
       ...(settings.onOwnHosts !== true && { agentRoleArns, masterType: settings.masterType }),
       ssh: { user, ...variables.ssh, ...bastionAccess(settings.ownMasters?.bastion ?? bastion) },
@@ -64,13 +65,16 @@ export class SockShopStack extends TerraformStack {
       mastersRunTasks: settings.hasCombinedHost ?? settings.mastersRunTasks,
       agentResources: sizeOfAll(this, settings, groups),
       defaultsVersion: clusterDefaults(this, settings, state, "mesos"),
-      ...{ repair: variables.repair, forget: settings.forgetCluster },
+      repair: variables.repair,
+      forget: settings.forgetCluster,
       protection: protectionOf(settings),
       fixedAddresses: settings.fixedAddresses || undefined,
     });
     warnOfOldDefaults(cluster, settings);
     const shop = new SockShop(this, "SockShop", {
-      ...{ cluster, copies: settings.copies, volumes: volumesOf(cluster, settings) },
+      cluster,
+      copies: settings.copies,
+      volumes: volumesOf(cluster, settings),
       monitoringOptions: monitoringOptions(cluster, settings, variables),
       routes: routesOf(cluster, settings),
       startTimeoutSec: variables.taskTimeoutSec,

@@ -110,7 +110,9 @@ export class FedCluster {
       );
     });
     return masterState(frameworks, {
-      ...{ id: this.leader, leader: `master@${this.leader}:5050`, elected_time: this.clock.now() },
+      id: this.leader,
+      leader: `master@${this.leader}:5050`,
+      elected_time: this.clock.now(),
       slaves: agents.filter(({ hostname }) => hostname !== this.awaited?.address),
       recovered_slaves: agents.filter(({ hostname }) => hostname === this.awaited?.address),
     });

@@ -176,7 +176,12 @@ export class HostCluster extends Construct implements IMesosCluster {
     const { clusterName, masters } = this;
     const { ssh, agents } = this.#plan;
     const routers = new Routers(this, "Routers", {
-      ...{ clusterName, ssh, forget, masters, join, options: router },
+      clusterName,
+      ssh,
+      forget,
+      masters,
+      join,
+      options: router,
       environment: { GONE_HOSTS: gone.join(" ") },
       peers: agents.map(({ address }) => address),
       mirror: artifactMirror,
@@ -266,7 +271,13 @@ export class HostCluster extends Construct implements IMesosCluster {
       const roles = rolesOf(host, this.#plan);
       const { files, archive, rules } = shared.of(roles);
       return new HostSetup(this, host.id, {
-        ...{ clusterName: this.clusterName, host, roles, ssh, removal, firewall: rules, files: archive },
+        clusterName: this.clusterName,
+        host,
+        roles,
+        ssh,
+        removal,
+        firewall: rules,
+        files: archive,
         traffic: Lazy.stringValue({
           produce: () =>
             hostTraffic(host, this.#plan, this.#open, this.#routers.options, this.#routers.published.all),

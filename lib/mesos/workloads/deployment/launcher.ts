@@ -212,7 +212,11 @@ export class Launcher extends Construct implements ClusterLauncher {
     new SummaryComment(this, "Summary", scope.node.path, () => this.summary());
     const { clusterName, ssh, hosts: masters, machines, borrowed } = props;
     this.output = new ClusterOutput(this, "Output", {
-      ...{ cluster: scope, clusterName, ssh, masters, borrowed },
+      cluster: scope,
+      clusterName,
+      ssh,
+      masters,
+      borrowed,
       shared: machines && props,
       ...machines,
     });
