@@ -1,8 +1,9 @@
 import { scryptSync } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { App, Aspects, TerraformStack } from "cdktf";
+import { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
+import { writeAtSynth } from "../private/synth-output";
 import { VALUES_MARK } from "../contracts/definition-format";
 import { TaskSecret } from "../mesos/workloads/task-properties/task-secret";
 import { sha256 } from "../private/hash";
@@ -28,12 +29,7 @@ export class SecretFiles extends Construct {
     super(scope, id);
     const stack = TerraformStack.of(this);
     this.path = `secrets/${stack.getLogicalId(this.node)}`;
-    Aspects.of(this).add({
-      visit: () => {
-        const { outdir, manifest } = App.of(this);
-        this.write(join(outdir, manifest.forStack(stack).workingDirectory, this.path));
-      },
-    });
+    writeAtSynth(this, (folder) => this.write(join(folder, this.path)));
   }
 
   /** @param name of a variable, or the path of a file */

@@ -2,7 +2,6 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import {
   Annotations,
-  App,
   Fn,
   Lazy,
   Op,
@@ -14,6 +13,7 @@ import {
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { providersOf } from "../private/aws-provider";
+import { watchSynth, writableStackFolder } from "../private/synth-output";
 import { TerraformData } from "../private/terraform-data";
 import { terraformLiteral } from "../private/terraform-literal";
 import { validateKnownNumber } from "../private/whole-number";
@@ -86,6 +86,7 @@ export class CostReport extends Construct {
     validate(this, props);
     if (props.monthlyBudget !== undefined) this.limit(props.region);
     // Validations run when the stack is complete, after all aspects.
+    watchSynth(this);
     this.node.addValidation({ validate: () => this.report() });
   }
 
@@ -136,7 +137,8 @@ export class CostReport extends Construct {
 
   /** @returns the path of the page */
   private writePage(text: string): string {
-    const folder = join(App.of(this).outdir, "stacks", this.stack.node.id);
+    const folder = writableStackFolder(this);
+    if (folder === undefined) return "costs.md";
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, "costs.md"), text);
     return relative(process.cwd(), join(folder, "costs.md"));

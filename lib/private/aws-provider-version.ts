@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { App, Aspects, type IAspect, TerraformProvider, TerraformStack } from "cdktf";
+import { Aspects, type IAspect, TerraformProvider, TerraformStack } from "cdktf";
 import type { IConstruct } from "constructs";
+import { writableStackFolder } from "./synth-output";
 
 /**
  * First minor version 6.x of the AWS provider that plans to create a firewall rule again after somebody deleted it. Older ones
@@ -30,7 +31,8 @@ class ProviderVersion implements IAspect {
     const stack = TerraformStack.of(node);
     if (!isFaulty(node.terraformGeneratorMetadata?.providerVersion) || hasOwnVersion(stack)) return;
     stack.addOverride("terraform.required_providers.aws.version", `~> 6.${FIRST_MINOR}`);
-    forgetLocked(join(App.of(stack).outdir, "stacks", stack.node.id, ".terraform.lock.hcl"));
+    const folder = writableStackFolder(stack);
+    if (folder !== undefined) forgetLocked(join(folder, ".terraform.lock.hcl"));
   }
 }
 

@@ -5,6 +5,7 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { DOCKER_IMAGE } from "../../private/docker-image";
 import { decodeText } from "../../private/text-file";
+import { isUnitTest } from "../../private/unit-test";
 import {
   configurationOf,
   type ImageConfiguration,
@@ -31,7 +32,8 @@ const GIVEN_IMAGES = "cdktf-mesos:givenImages";
 /**
  * The configurations of images: from the project's record, or else from their registries, or else from a builder on this computer.
  *
- * A failure is recorded too. Otherwise a lookup that succeeds later would restart a task that nobody has changed.
+ * A failure is recorded too. Otherwise a lookup that succeeds later would restart a task that nobody has changed. So a unit test,
+ * which may lack the network and the logins, only reads the record.
  */
 export class ImageCatalog {
   private readonly file: string;
@@ -64,11 +66,12 @@ export class ImageCatalog {
         .map(fullName)
         .filter((name) => !known.has(name) && !this.added.has(name)),
     );
-    if (this.isOn()) this.lookUp([...missing]);
+    const whyOff = this.whyOff();
+    if (whyOff === "") this.lookUp([...missing]);
     const resultOf = (name: string) => {
       const recorded = known.get(name);
       if (recorded?.unread) return unread(`${recorded.unread}; to try again, remove it from ${RECORD_FILE}`);
-      return recorded ?? this.added.get(name) ?? unread("CDKTF_MESOS_IMAGE_LOOKUP is off");
+      return recorded ?? this.added.get(name) ?? unread(whyOff);
     };
     return new Map(
       names.map((name) => [
@@ -102,9 +105,13 @@ export class ImageCatalog {
     }
   }
 
-  private isOn(): boolean {
-    const value = this.env.CDKTF_MESOS_IMAGE_LOOKUP || "on";
-    if (["on", "off"].includes(value)) return value === "on";
+  /** The reason why nothing is looked up; empty if lookups are on. */
+  private whyOff(): string {
+    const value = this.env.CDKTF_MESOS_IMAGE_LOOKUP;
+    if (!value && isUnitTest(this.scope, this.env))
+      return `a test reads only ${RECORD_FILE}; to fill that, run npx cdktf-mesos synth`;
+    if (!value || value === "on") return "";
+    if (value === "off") return "CDKTF_MESOS_IMAGE_LOOKUP is off";
     throw new ValidationError(
       this.scope,
       `CDKTF_MESOS_IMAGE_LOOKUP must be "on" or "off", got ${JSON.stringify(value)}`,

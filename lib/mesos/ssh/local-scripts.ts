@@ -1,8 +1,11 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
-import { App, Aspects, type TerraformAsset, TerraformStack } from "cdktf";
+import { join } from "node:path";
+import { type TerraformAsset, TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
+import { writableStackFolder, writeAtSynth } from "../../private/synth-output";
 import { scriptDirectory } from "../../machine/script-directory";
+
+const COPY_SETTINGS = "state-copy";
 
 const DIRECTORY = join(__dirname, "local-scripts");
 
@@ -32,21 +35,17 @@ export function sharingScript(scope: Construct, name: string): string {
 /** Writes the settings that `state-copy.sh` reads. Call it during the synth. */
 export function writeCopySettings(stack: TerraformStack, lines: readonly string[]): void {
   stacksWithCopy.add(stack);
-  mkdirSync(dirname(copySettingsFile(stack)), { recursive: true });
-  writeFileSync(copySettingsFile(stack), `${lines.join("\n")}\n`);
+  const folder = writableStackFolder(stack);
+  if (folder === undefined) return;
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, COPY_SETTINGS), `${lines.join("\n")}\n`);
 }
 
 /** With the settings of an earlier synth, the scripts would log in to masters that the stack no longer uses. */
 function addScripts(stack: TerraformStack, id: string): Construct {
   const files = scriptDirectory(stack, id, DIRECTORY);
-  Aspects.of(files).add({
-    visit: () => {
-      if (!stacksWithCopy.has(stack)) rmSync(copySettingsFile(stack), { force: true });
-    },
+  writeAtSynth(files, (folder) => {
+    if (!stacksWithCopy.has(stack)) rmSync(join(folder, COPY_SETTINGS), { force: true });
   });
   return files;
-}
-
-function copySettingsFile(stack: TerraformStack): string {
-  return resolve(App.of(stack).outdir, "stacks", stack.node.id, "state-copy");
 }

@@ -1,7 +1,8 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { App, Aspects, TerraformStack } from "cdktf";
+import { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
+import { writeAtSynth } from "../../../private/synth-output";
 import { copyContext } from "./build-context";
 import type { ImagePlan } from "./image-plan";
 
@@ -21,12 +22,7 @@ export class BuildFiles extends Construct {
     const stack = TerraformStack.of(this);
     const versions = `assets/${stack.getLogicalId(this.node)}`;
     this.path = `${versions}/${plan.tag}`;
-    Aspects.of(this).add({
-      visit: () => {
-        const { outdir, manifest } = App.of(this);
-        write(join(outdir, manifest.forStack(stack).workingDirectory, versions), plan);
-      },
-    });
+    writeAtSynth(this, (folder) => write(join(folder, versions), plan));
   }
 }
 

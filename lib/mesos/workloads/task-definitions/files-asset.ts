@@ -1,7 +1,8 @@
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
-import { App, Aspects, TerraformStack } from "cdktf";
+import { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
+import { writeAtSynth } from "../../../private/synth-output";
 import type { FilesArchive } from "../task-properties/files-archive";
 
 /**
@@ -16,16 +17,13 @@ export class FilesAsset extends Construct {
     super(scope, id);
     const stack = TerraformStack.of(this);
     this.path = `assets/${stack.getLogicalId(this.node)}/${hash.slice(0, 16)}`;
-    Aspects.of(this).add({
-      visit: () => {
-        const { outdir, manifest } = App.of(this);
-        const file = join(outdir, manifest.forStack(stack).workingDirectory, this.path);
-        if (fs.existsSync(file)) return;
-        fs.rmSync(dirname(file), { recursive: true, force: true });
-        fs.mkdirSync(dirname(file), { recursive: true });
-        fs.writeFileSync(`${file}.new`, gzipped.toString("base64"), { mode: 0o600 });
-        fs.renameSync(`${file}.new`, file);
-      },
+    writeAtSynth(this, (folder) => {
+      const file = join(folder, this.path);
+      if (fs.existsSync(file)) return;
+      fs.rmSync(dirname(file), { recursive: true, force: true });
+      fs.mkdirSync(dirname(file), { recursive: true });
+      fs.writeFileSync(`${file}.new`, gzipped.toString("base64"), { mode: 0o600 });
+      fs.renameSync(`${file}.new`, file);
     });
   }
 }

@@ -9,14 +9,14 @@ const SETTLED_MS = 2000;
 /**
  * The digests of a source's files, by their paths. A file is read only if it has changed since the last synth.
  *
- * @param cache the file that keeps them
+ * @param cache the file that keeps them, if any
  */
 export function cachedDigests(
   source: string,
   entries: readonly SourceEntry[],
-  cache: string,
+  cache: string | undefined,
 ): Map<string, FileDigest> {
-  const known = readCache(cache);
+  const known = cache === undefined ? new Map<string, FileDigest>() : readCache(cache);
   const [digests, kept] = [new Map<string, FileDigest>(), new Map<string, FileDigest>()];
   const settled = Date.now() - SETTLED_MS;
   for (const { path, kind, size, inode, changedAt } of entries) {
@@ -26,7 +26,7 @@ export function cachedDigests(
     digests.set(path, digest);
     if (changedAt < settled) kept.set(key, digest);
   }
-  if ([...kept.keys()].some((key) => !known.has(key))) {
+  if (cache !== undefined && [...kept.keys()].some((key) => !known.has(key))) {
     fs.mkdirSync(dirname(cache), { recursive: true });
     fs.writeFileSync(cache, JSON.stringify([...kept]), { mode: 0o600 });
   }

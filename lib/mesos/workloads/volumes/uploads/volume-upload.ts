@@ -4,7 +4,6 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import {
   Annotations,
   App,
-  Aspects,
   dependable,
   type ITerraformDependable,
   Lazy,
@@ -13,6 +12,7 @@ import {
   TerraformStack,
 } from "cdktf";
 import { Construct } from "constructs";
+import { writableOutdir, writeAtSynth } from "../../../../private/synth-output";
 import { UPLOAD_OUTPUT } from "../../../../contracts/terraform-names";
 import { ValidationError } from "../../../../errors";
 import { bundledLibrary } from "../../../../machine/programs";
@@ -118,7 +118,7 @@ export class VolumeUpload extends Construct {
     withMetadata(this.uploaded, () => ({ uploadFolder: this.path }));
     this.settled = this.createSettled();
     DECLARED.set(volume, [...VolumeUpload.into(volume), this]);
-    Aspects.of(this).add({ visit: (node) => node === this && this.write() });
+    writeAtSynth(this, (folder) => this.write(join(folder, this.path)));
   }
 
   /** Its files, links and folders. */
@@ -162,9 +162,7 @@ export class VolumeUpload extends Construct {
     };
   }
 
-  private write(): void {
-    const { outdir, manifest: stacks } = App.of(this);
-    const folder = join(outdir, stacks.forStack(TerraformStack.of(this)).workingDirectory, this.path);
+  private write(folder: string): void {
     const { root, leftOut } = this.manifest;
     const inner = VolumeUpload.into(this.props.volume)
       .map(({ props }) => props.subPath)
@@ -208,11 +206,8 @@ function readSource(scope: Construct, props: VolumeUploadProps): Omit<UploadMani
       Annotations.of(scope).addWarning(
         `these paths are not uploaded: ${skipped.slice(0, MOST_NAMED).join(", ")}${rest}`,
       );
-    const cache = join(
-      outdir,
-      "upload-digests",
-      `${sha256(`${scope.node.path} ${source}`).slice(0, 16)}.json`,
-    );
+    const key = sha256(`${scope.node.path} ${source}`).slice(0, 16);
+    const cache = writableOutdir(scope) && join(outdir, "upload-digests", `${key}.json`);
     const listed = uploadEntries(upload, files, cachedDigests(source, files.entries, cache), widensModes);
     const { length } = listed.entries.filter(({ content }) => content !== "folder");
     const total = `${length} ${length === 1 ? "file" : "files"} (${sizeText(files.bytes)})`;

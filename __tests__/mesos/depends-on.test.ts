@@ -1,0 +1,77 @@
+import { DataAwsRegion } from "@cdktf/provider-aws/lib/data-aws-region";
+import { Resource } from "@cdktf/provider-null/lib/resource";
+import { type ITerraformDependable, TerraformHclModule, TerraformStack, Testing } from "cdktf";
+import { ComposeApplication, HostCluster, MesosJob, MesosTask, SockShop } from "../../lib";
+import { dependenciesOf, withDependents } from "../../tools/deploy/part/dependencies";
+import { allResourcesOf, type Template } from "../../tools/stacks/template";
+import { writeProject } from "../compose/projects";
+import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
+
+type Declare = (stack: TerraformStack, dependsOn?: ITerraformDependable[]) => unknown;
+
+const [image, ssh, hosts] = ["app:1", { privateKeyFile: "/keys/demo", user: "admin" }, [{ host: "192.0.2.1" }]];
+const files = [writeProject({ "compose.yaml": "services: { web: { image: app:1 }, db: { image: db:1 } }" })];
+
+const task: Declare = (stack, dependsOn) =>
+  new MesosTask(stack, "Web", { cluster: importedCluster(stack), taskName: "web", image, dependsOn });
+
+/** Each construct, with a pattern for the resources that must wait. */
+const CASES: [string, RegExp, Declare][] = [
+  ["a cluster on AWS", /^aws_instance\./, (stack, dependsOn) => testCluster(stack, { dependsOn, agentCount: 1 })],
+  ["a cluster of hosts", /^null_resource\.Hosts|_Claim_/, (stack, dependsOn) => new HostCluster(stack, "Hosts", { clusterName: "demo", masters: hosts, agents: hosts, ssh, dependsOn })],
+  ["an imported cluster", /_Launcher_/, (stack, dependsOn) => importedCluster(stack, { dependsOn })],
+  ["a task", /\.Web_/, task],
+  ["a job", /\.Job_(?!Version)/, (stack, dependsOn) => new MesosJob(stack, "Job", { cluster: importedCluster(stack), jobName: "job", image, dependsOn })],
+  ["an application", /\.Blog_(?:web|db)_/, (stack, dependsOn) => new ComposeApplication(stack, "Blog", { cluster: importedCluster(stack), files, dependsOn })],
+  ["the shop", /^null_resource\.Shop_/, (stack, dependsOn) => new SockShop(stack, "Shop", { cluster: importedCluster(stack), monitoring: true, dependsOn })],
+];
+
+function synthesize(declare: Declare, waits: boolean): Template {
+  const stack = testStack();
+  const own = [
+    new Resource(stack, "Own"),
+    new DataAwsRegion(stack, "Read"),
+    new TerraformHclModule(stack, "Module", { source: "example/module/aws" }),
+  ];
+  declare(stack, waits ? own : undefined);
+  return JSON.parse(Testing.synth(stack)) as Template;
+}
+
+function withoutOrder(template: Template): string {
+  return JSON.stringify(template, (key, value: unknown) => (key === "depends_on" ? undefined : value), 1);
+}
+
+describe("dependsOn", () => {
+  it.each(CASES)("has %s wait, and changes nothing else", (_, pattern, declare) => {
+    const [before, after] = [synthesize(declare, false), synthesize(declare, true)];
+    const waiting = withDependents(dependenciesOf(after), ["null_resource.Own"]);
+    const resources = allResourcesOf(after);
+    const expected = resources.filter(({ address }) => pattern.test(address));
+
+    expect(new Set(expected.map(({ address }) => waiting.has(address)))).toEqual(new Set([true]));
+    expect(JSON.stringify(after)).toContain('"null_resource.Own","data.aws_region.Read","module.Module"');
+    expect(withoutOrder(after)).toBe(withoutOrder(before));
+    // Terraform would read such a data source only in the apply, and pass this lifecycle on to the user's resources.
+    expect(after.data).toEqual(before.data);
+    expect(JSON.stringify(resources.filter(({ address }) => waiting.has(address)))).not.toContain("create_before_destroy");
+  });
+
+  it("waits for the whole stack of a resource elsewhere", () => {
+    const stack = testStack();
+    const other = new TerraformStack(stack.node.root, "other");
+    task(stack, [new Resource(other, "Elsewhere")]);
+
+    expect(stack.dependsOn(other)).toBe(true);
+    expect(Testing.synth(stack)).not.toContain("Elsewhere");
+  });
+
+  it("warns of other entries, and ignores them", () => {
+    const stack = testStack();
+    task(stack, ["db", stack] as never);
+
+    expect(warningsOf(stack)).toEqual([
+      expect.stringContaining("'dependsOn' must list Terraform resources, data sources or modules, got a value of type string"),
+      expect.stringContaining("got test, which is ignored; for a task or a job, use 'startAfterTasks'"),
+    ]);
+  });
+});
