@@ -21,5 +21,10 @@ export function guideActions(): string[] {
 export function settingsActions(): string[] {
   const page = readFileSync(join(DOCS, "reference/settings.md"), "utf8");
   const section = /\n## AWS permissions\n[^]*?(?=\n## |$)/.exec(page)?.[0] ?? "";
-  return [...section.matchAll(/`([a-z0-9]+:[A-Z*][A-Za-z*]*)`/g)].map(([, action = ""]) => action);
+  return actionsIn(section);
+}
+
+/** API actions that a text names in backticks. */
+export function actionsIn(text: string): string[] {
+  return [...text.matchAll(/`([a-z0-9]+:[A-Z*][A-Za-z*]*)`/g)].map(([, action = ""]) => action);
 }

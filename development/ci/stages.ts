@@ -158,6 +158,7 @@ export const STAGES: readonly Stage[] = [
       "main.ts",
       "tools/simulation/aws",
       "development/real-provider",
+      "examples/existing-vpc",
       ".ci/checkov",
       ".ci/checks/checkov",
     ],

@@ -21,6 +21,7 @@ const LISTS: readonly (readonly [service: string, version: string, actions: read
   ["iam", "2010-05-08", ["ListInstanceProfiles", "ListRoles"]],
   ["elasticloadbalancing", "2015-12-01", ["DescribeLoadBalancers", "DescribeTargetGroups"]],
   ["autoscaling", "2011-01-01", ["DescribeAutoScalingGroups"]],
+  ["rds", "2014-10-31", ["DescribeDBInstances", "DescribeDBSubnetGroups"]],
 ];
 
 /** JSON services, with the call that lists what stacks create. */
@@ -29,13 +30,14 @@ const JSON_LISTS = { logs: "Logs_20140328.DescribeLogGroups", secretsmanager: "s
 /** Ids and ARNs in an answer. The id of a request is neither. */
 const IDS = /\b(?:eipalloc|eni|fl|igw|lt|rtb|sg|subnet|vol|vpc)-[0-9a-f]{8,}\b|arn:aws:[^<"]+/g;
 
-/** Ids and ARNs of everything that exists in moto. */
-export async function inventory(moto: Moto): Promise<string[]> {
+/** Ids and ARNs of everything that exists in a region of moto, and in IAM. */
+export async function inventory(moto: Moto, region?: string): Promise<string[]> {
   const queries = LISTS.flatMap(([service, Version, actions]) =>
-    actions.map((Action) => moto.send(service, { body: new URLSearchParams({ Version, Action }) })),
+    actions.map((Action) => moto.send(service, { region, body: new URLSearchParams({ Version, Action }) })),
   );
   const others = Object.entries(JSON_LISTS).map(([service, target]) =>
     moto.send(service, {
+      region,
       headers: { "content-type": "application/x-amz-json-1.1", "x-amz-target": target },
       body: "{}",
     }),

@@ -20,7 +20,8 @@ export function writeOneProject(
   const modules = Object.entries(stacks).map(([name, stack]) => {
     const template = readStack(stack);
     mkdirSync(join(folder, name), { recursive: true });
-    writeFileSync(join(folder, name, "cdk.tf.json"), replaceAll(asModule(template), replacements));
+    const asModule = { ...withoutLogins(template), provider: undefined };
+    writeFileSync(join(folder, name, "cdk.tf.json"), replaceAll(asModule, replacements));
     // a stack names its files relative to the folder in which Terraform runs
     if (existsSync(join(stack, "assets"))) {
       cpSync(join(stack, "assets"), join(folder, "assets"), { recursive: true });
@@ -46,15 +47,14 @@ export function writeBackend(folder: string, url: string): void {
   writeFileSync(join(folder, "backend.tf.json"), JSON.stringify({ terraform: { backend } }));
 }
 
-/** The stack without what only the root of a project may have, and without all steps that would log in to machines. */
-function asModule({ resource = {}, ...template }: Template): object {
+/** The stack without its backend, and without all steps that would log in to machines. */
+export function withoutLogins({ resource = {}, ...template }: Template): object {
   const resources = Object.entries(resource).map(([type, ofType]) => [
     type,
     Object.fromEntries(Object.entries(ofType).map(([id, args]) => [id, withoutSteps(args)])),
   ]);
   return {
     ...template,
-    provider: undefined,
     terraform: { ...template.terraform, backend: undefined, cloud: undefined },
     resource: Object.fromEntries(resources) as object,
   };

@@ -1,4 +1,4 @@
-/** Synthesizes the app with different settings, and every example: `synthesize.ts FOLDER`. Each gets a folder of its own in there. */
+/** Synthesizes the app with different settings, and the examples: `synthesize.ts FOLDER`. Each gets a folder of its own in there. */
 import { existsSync, readdirSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -42,6 +42,8 @@ if (folder === "") throw new Error("the folder for the stacks must be given");
 synthesize(join(folder, "default"), "main.ts", {});
 synthesize(join(folder, "everything"), "main.ts", EVERYTHING);
 for (const example of readdirSync(join(REPOSITORY, "examples"))) {
+  // Its provider has an alias, so it cannot be a module beside the others. existing-vpc.cluster.ts deploys it.
+  if (example === "existing-vpc") continue;
   const program = join("examples", example, "main.ts");
   if (existsSync(join(REPOSITORY, program))) synthesize(join(folder, example), program, {});
 }
