@@ -47,6 +47,7 @@ function declare(app: App): TerraformStack {
     defaultsVersion: DefaultsVersion.V11,
   });
   new ComposeApplication(stack, "Blog", { cluster });
+  stack.prepareStack();
   return stack;
 }
 
