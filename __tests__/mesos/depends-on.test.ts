@@ -9,7 +9,11 @@ import { importedCluster, testCluster, testStack, warningsOf } from "../support/
 
 type Declare = (stack: TerraformStack, dependsOn?: ITerraformDependable[]) => unknown;
 
-const [image, ssh, hosts] = ["app:1", { privateKeyFile: "/keys/demo", user: "admin" }, [{ host: "192.0.2.1" }]];
+const [image, ssh, hosts] = [
+  "app:1",
+  { privateKeyFile: "/keys/demo", user: "admin" },
+  [{ host: "192.0.2.1" }],
+];
 const files = [writeProject({ "compose.yaml": "services: { web: { image: app:1 }, db: { image: db:1 } }" })];
 
 const task: Declare = (stack, dependsOn) =>
@@ -17,13 +21,37 @@ const task: Declare = (stack, dependsOn) =>
 
 /** Each construct, with a pattern for the resources that must wait. */
 const CASES: [string, RegExp, Declare][] = [
-  ["a cluster on AWS", /^aws_instance\./, (stack, dependsOn) => testCluster(stack, { dependsOn, agentCount: 1 })],
-  ["a cluster of hosts", /^null_resource\.Hosts|_Claim_/, (stack, dependsOn) => new HostCluster(stack, "Hosts", { clusterName: "demo", masters: hosts, agents: hosts, ssh, dependsOn })],
+  [
+    "a cluster on AWS",
+    /^aws_instance\./,
+    (stack, dependsOn) => testCluster(stack, { dependsOn, agentCount: 1 }),
+  ],
+  [
+    "a cluster of hosts",
+    /^null_resource\.Hosts|_Claim_/,
+    (stack, dependsOn) =>
+      new HostCluster(stack, "Hosts", { clusterName: "demo", masters: hosts, agents: hosts, ssh, dependsOn }),
+  ],
   ["an imported cluster", /_Launcher_/, (stack, dependsOn) => importedCluster(stack, { dependsOn })],
   ["a task", /\.Web_/, task],
-  ["a job", /\.Job_(?!Version)/, (stack, dependsOn) => new MesosJob(stack, "Job", { cluster: importedCluster(stack), jobName: "job", image, dependsOn })],
-  ["an application", /\.Blog_(?:web|db)_/, (stack, dependsOn) => new ComposeApplication(stack, "Blog", { cluster: importedCluster(stack), files, dependsOn })],
-  ["the shop", /^null_resource\.Shop_/, (stack, dependsOn) => new SockShop(stack, "Shop", { cluster: importedCluster(stack), monitoring: true, dependsOn })],
+  [
+    "a job",
+    /\.Job_(?!Version)/,
+    (stack, dependsOn) =>
+      new MesosJob(stack, "Job", { cluster: importedCluster(stack), jobName: "job", image, dependsOn }),
+  ],
+  [
+    "an application",
+    /\.Blog_(?:web|db)_/,
+    (stack, dependsOn) =>
+      new ComposeApplication(stack, "Blog", { cluster: importedCluster(stack), files, dependsOn }),
+  ],
+  [
+    "the shop",
+    /^null_resource\.Shop_/,
+    (stack, dependsOn) =>
+      new SockShop(stack, "Shop", { cluster: importedCluster(stack), monitoring: true, dependsOn }),
+  ],
 ];
 
 function synthesize(declare: Declare, waits: boolean): Template {
@@ -53,7 +81,9 @@ describe("dependsOn", () => {
     expect(withoutOrder(after)).toBe(withoutOrder(before));
     // Terraform would read such a data source only in the apply, and pass this lifecycle on to the user's resources.
     expect(after.data).toEqual(before.data);
-    expect(JSON.stringify(resources.filter(({ address }) => waiting.has(address)))).not.toContain("create_before_destroy");
+    expect(JSON.stringify(resources.filter(({ address }) => waiting.has(address)))).not.toContain(
+      "create_before_destroy",
+    );
   });
 
   it("waits for the whole stack of a resource elsewhere", () => {
@@ -70,7 +100,9 @@ describe("dependsOn", () => {
     task(stack, ["db", stack] as never);
 
     expect(warningsOf(stack)).toEqual([
-      expect.stringContaining("'dependsOn' must list Terraform resources, data sources or modules, got a value of type string"),
+      expect.stringContaining(
+        "'dependsOn' must list Terraform resources, data sources or modules, got a value of type string",
+      ),
       expect.stringContaining("got test, which is ignored; for a task or a job, use 'startAfterTasks'"),
     ]);
   });

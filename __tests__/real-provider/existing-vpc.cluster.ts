@@ -71,7 +71,9 @@ describe("the example existing-vpc, with the real provider and a shell in anothe
     const state = readFileSync(join(folder, "terraform.tfstate"), "utf8");
     return (JSON.parse(state) as { resources: StateResource[] }).resources
       .filter(({ mode, type, name }) => mode === "managed" && `${type}.${name}`.startsWith(prefix))
-      .flatMap(({ instances }) => instances.map(({ attributes, dependencies }) => ({ ...attributes, dependencies })));
+      .flatMap(({ instances }) =>
+        instances.map(({ attributes, dependencies }) => ({ ...attributes, dependencies })),
+      );
   }
 
   const valuesOf = (prefix: string, attribute: string): unknown[] => [
@@ -88,7 +90,9 @@ describe("the example existing-vpc, with the real provider and a shell in anothe
   it("puts everything into the provider's region and the existing VPC", async () => {
     const elsewhere = await inventory(moto, SHELL_REGION);
 
-    expect(elsewhere.filter((id) => !beforeElsewhere.includes(id) && !id.startsWith("arn:aws:iam:"))).toEqual([]);
+    expect(elsewhere.filter((id) => !beforeElsewhere.includes(id) && !id.startsWith("arn:aws:iam:"))).toEqual(
+      [],
+    );
     expect(valuesOf("aws_", "region")).toEqual(["eu-west-1"]);
     expect(valuesOf("aws_", "vpc_id")).toEqual(["vpc-0123456789abcdef0"]);
     expect(deployed("aws_lb.")).toMatchObject([{ internal: true }]);
@@ -96,28 +100,44 @@ describe("the example existing-vpc, with the real provider and a shell in anothe
 
   it("gives everything the default tags, also the machines that AWS scales and their disks", async () => {
     const tags = expect.objectContaining({ team: "payments" });
-    const machines = await moto.ec2("DescribeInstances", { "Filter.1.Name": "tag:team", "Filter.1.Value.1": "payments" });
+    const machines = await moto.ec2("DescribeInstances", {
+      "Filter.1.Name": "tag:team",
+      "Filter.1.Value.1": "payments",
+    });
 
     for (const all of valuesOf("aws_", "tags_all")) expect(all).toEqual(tags);
-    expect(new Set(machines.match(/(?<=<instanceId>)[^<]+/g)).size).toBe(deployed("aws_instance.").length + 1);
-    expect(valuesOf("aws_launch_template.", "tag_specifications")).toContainEqual({ resource_type: "volume", tags });
-    expect(valuesOf("aws_launch_template.", "block_device_mappings")).toMatchObject([{ ebs: [{ volume_size: 60 }] }]);
+    expect(new Set(machines.match(/(?<=<instanceId>)[^<]+/g)).size).toBe(
+      deployed("aws_instance.").length + 1,
+    );
+    expect(valuesOf("aws_launch_template.", "tag_specifications")).toContainEqual({
+      resource_type: "volume",
+      tags,
+    });
+    expect(valuesOf("aws_launch_template.", "block_device_mappings")).toMatchObject([
+      { ebs: [{ volume_size: 60 }] },
+    ]);
   });
 
   it("gives the queue to the task's role, and that role and the database's secret to the masters", () => {
     const [[masters], [role]] = [deployed("aws_iam_role.Mesos_Masters"), deployed("aws_iam_role.ApiRole")];
     const [secret] = valuesOf("aws_db_instance.", "master_user_secret") as Block[];
     const rolesWith = (arn: unknown) =>
-      deployed("aws_iam_role_policy.").flatMap((one) => (String(one.policy).includes(String(arn)) ? one.role : []));
+      deployed("aws_iam_role_policy.").flatMap((one) =>
+        String(one.policy).includes(String(arn)) ? one.role : [],
+      );
 
     expect(secret?.secret_arn).toContain(":secret:rds!db-");
     expect(rolesWith(secret?.secret_arn)).toEqual([masters?.name]);
     expect(rolesWith(valuesOf("aws_sqs_queue.Queue", "arn")[0])).toEqual([role?.name]);
-    expect(JSON.parse(String(role?.assume_role_policy))).toMatchObject({ Statement: [{ Principal: { AWS: masters?.arn } }] });
+    expect(JSON.parse(String(role?.assume_role_policy))).toMatchObject({
+      Statement: [{ Principal: { AWS: masters?.arn } }],
+    });
   });
 
   it("plans no change afterwards", async () => {
-    expect(await terraform("plan")).toContain("No changes.");
+    const plan = await terraform("plan");
+
+    expect(plan.replace(/^.*: (?:Refreshing|Read).*\n/gm, "")).toContain("No changes.");
   });
 
   it("changes nothing else when the resources in dependsOn are replaced", async () => {

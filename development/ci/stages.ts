@@ -206,15 +206,7 @@ export const STAGES: readonly Stage[] = [
     name: "launcher",
     tier: "clusters",
     proves: "services stay up through failures and takeovers of earlier releases",
-    covers: [
-      ...LAUNCHER,
-      ...REHEARSAL,
-      ...COMMANDS,
-      "lib",
-      "agent",
-      "main.ts",
-      "__tests__/drills/harness",
-    ],
+    covers: [...LAUNCHER, ...REHEARSAL, ...COMMANDS, "lib", "agent", "main.ts", "__tests__/drills/harness"],
     steps: [
       {
         ...clusters("earlier-releases", 2, ["cycle/takeover.cluster.ts", "cycle/*takeover.cluster.ts"]),

@@ -20,7 +20,9 @@ export function tryExamples(project: string): void {
   const imported = readFileSync(join(EXAMPLES, "existing-vpc/stack.ts"), "utf8");
   checkTypes(project, { ...Object.fromEntries(examples), stack: imported });
   for (const [example, program] of examples) {
-    const others = readdirSync(join(EXAMPLES, example)).filter((name) => /\.(?:yaml|conf)$|^stack\.ts$/.test(name));
+    const others = readdirSync(join(EXAMPLES, example)).filter((name) =>
+      /\.(?:yaml|conf)$|^stack\.ts$/.test(name),
+    );
     for (const name of others) copyFileSync(join(EXAMPLES, example, name), join(project, name));
     const stacks = synthesize(project, program, `examples/${example}`);
     if (/new (?:MesosTask|ComposeApplication)\(/.test(program) && !ONLY_PLANNED.includes(example)) {

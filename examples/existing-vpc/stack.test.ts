@@ -14,13 +14,18 @@ describe("the payments stack", () => {
 
   it("lets the agents into the database", () => {
     expect(resources("aws_vpc_security_group_ingress_rule")).toContainEqual(
-      expect.objectContaining({ from_port: 5432, security_group_id: "${aws_security_group.DatabaseGroup.id}" }),
+      expect.objectContaining({
+        from_port: 5432,
+        security_group_id: "${aws_security_group.DatabaseGroup.id}",
+      }),
     );
   });
 
   it("lets the service send to its queue", () => {
     expect(resources("aws_iam_role_policy")).toContainEqual(
-      expect.objectContaining({ policy: expect.stringMatching(/sqs:SendMessage.*aws_sqs_queue\.Queue\.arn/) }),
+      expect.objectContaining({
+        policy: expect.stringMatching(/sqs:SendMessage.*aws_sqs_queue\.Queue\.arn/),
+      }),
     );
   });
 });

@@ -6,7 +6,15 @@ import { SqsQueue } from "@cdktf/provider-aws/lib/sqs-queue";
 import { SqsQueueRedrivePolicy } from "@cdktf/provider-aws/lib/sqs-queue-redrive-policy";
 import { VpcEndpoint } from "@cdktf/provider-aws/lib/vpc-endpoint";
 import { TerraformOutput, TerraformStack } from "cdktf";
-import { DefaultsVersion, LoadBalancer, MesosCluster, MesosTask, Network, TaskRole, TaskSecret } from "cdktf-mesos";
+import {
+  DefaultsVersion,
+  LoadBalancer,
+  MesosCluster,
+  MesosTask,
+  Network,
+  TaskRole,
+  TaskSecret,
+} from "cdktf-mesos";
 import type { Construct } from "constructs";
 
 const REGION = "eu-west-1";
@@ -60,7 +68,12 @@ export class PaymentsStack extends TerraformStack {
       dependsOn: [redrive],
     });
 
-    const balancer = new LoadBalancer(this, "Balancer", { cluster, internal: true, port: 80, cidrs: [VPC.vpcCidr] });
+    const balancer = new LoadBalancer(this, "Balancer", {
+      cluster,
+      internal: true,
+      port: 80,
+      cidrs: [VPC.vpcCidr],
+    });
     new TerraformOutput(this, "dns_name", { value: balancer.dnsName });
   }
 }

@@ -1,15 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import {
-  Annotations,
-  Fn,
-  Lazy,
-  Op,
-  TerraformLocal,
-  TerraformStack,
-  TerraformVariable,
-  Token,
-} from "cdktf";
+import { Annotations, Fn, Lazy, Op, TerraformLocal, TerraformStack, TerraformVariable, Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { providersOf } from "../private/aws-provider";

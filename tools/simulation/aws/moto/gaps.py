@@ -4,6 +4,7 @@ Each function takes the place of one method of moto, and gets that method as its
 """
 
 import copy
+import json
 import threading
 
 from flask import has_request_context, request
@@ -23,6 +24,7 @@ from moto.ec2.exceptions import DependencyViolationError, EC2ClientError
 from moto.ec2.responses import instances as instance_calls
 from moto.ec2.utils import random_spot_request_id
 from moto.iam import access_control
+from moto.sqs.models import SQSBackend
 
 # moto has no locks, so a request fails now and then if another one changes what it reads. Terraform sends ten at a time.
 turn = threading.Lock()
@@ -243,3 +245,12 @@ def _(former, self, subnet_id):
     if any(interface.subnet_id == subnet_id for interface in self.enis.values()):
         raise DependencyViolationError(f"The subnet '{subnet_id}' has dependencies and cannot be deleted.")
     return former(self, subnet_id)
+
+
+# moto adds blanks to a queue's redrive policy, which the provider plans to remove.
+@instead_of(SQSBackend, "get_queue_attributes")
+def _(former, self, *values, **named):
+    attributes = former(self, *values, **named)
+    if attributes.get("RedrivePolicy"):
+        attributes["RedrivePolicy"] = json.dumps(json.loads(attributes["RedrivePolicy"]), separators=(",", ":"))
+    return attributes
