@@ -88,7 +88,7 @@ describe("a stack with every construct, and a second cluster in another region",
   });
   cluster.addAgentGroup("Big", { agentType: "m7i.large", rootDiskGiB: 200 });
   cluster.addScalingGroup("Burst", { agentType: "m7i.large", maxCount: 2 });
-  new LoadBalancer(stack, "Inner", { cluster, port: 31080, cidrs: ["10.0.0.0/16"], internal: true });
+  new LoadBalancer(stack, "Inner", { cluster, port: 31080, cidrs: ["10.0.0.0/16"], internetFacing: false });
   new NetworkLoadBalancer(stack, "Outer", { cluster, domainNames: ["a.example.com"], hostedZoneId: "Z1" });
   const folder = writeProject({
     Dockerfile: "FROM scratch\n",
@@ -113,6 +113,8 @@ describe("a stack with every construct, and a second cluster in another region",
   new VolumeBackup(stack, "Backup", {
     volume,
     schedule: "0 3 * * *",
+    timeZone: "UTC",
+    keep: { daily: 7 },
     repository: "s3:s3.amazonaws.com/backups",
     password: secrets.KEY,
     role,

@@ -22,7 +22,7 @@ export const PROPERTY_NAMES = {
   HostVolumeProps: "host deleteOnRemoval useKeptData startEmpty",
   LauncherOptions: "directory repair defaultsVersion protection fixedAddresses forget dependsOn",
   LimitOptions: "memoryLimitMiB ulimits:TaskUlimit* capabilities",
-  LoadBalancerProps: "cluster port cidrs healthCheckPath domainName hostedZoneId certificateArn accessLogBucket internal provider",
+  LoadBalancerProps: "cluster port cidrs healthCheckPath domainName hostedZoneId certificateArn accessLogBucket internetFacing provider",
   MachineSize: "cpus memoryMiB",
   MailOptions: "to sender server port user password requireTls",
   MesosClusterAttributes: "clusterName masters:MesosHost* masterUrl ssh:SshAccess agentCount mastersRunTasks agentResources:MachineSize masterType masterRoleArn agentRoleArns provider directory repair defaultsVersion protection fixedAddresses forget dependsOn",

@@ -1,4 +1,4 @@
-import { aws } from "../../../../tools/cluster-client/aws-cli";
+import { aws, roleNote } from "../../../../tools/cluster-client/aws-cli";
 import { becomesHealthy } from "../../../../tools/cluster-client/service-control";
 import { onEach } from "../../../../tools/cluster-client/ssh/run";
 import {
@@ -85,6 +85,7 @@ async function play(
   jest.mocked(pause.stopWorkloads).mockImplementation(step("stop"));
   jest.mocked(pause.stopMesos).mockImplementation(async ({ masters }) => note(`mesos:${masters.join()}`));
   jest.mocked(pause.startWorkloads).mockImplementation(step("start"));
+  jest.mocked(roleNote).mockReturnValue([]);
   jest.mocked(aws).mockImplementation(({ region }) => note(`refresh:${region}`));
   jest.mocked(becomesHealthy).mockImplementation(async ({ masters }) => note("wait", masters[0] !== lacking));
   const down = {

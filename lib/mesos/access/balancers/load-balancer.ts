@@ -22,7 +22,7 @@ import { ROUTER_PORTS, SSH_PORT } from "../../../contracts/ports";
 
 /** Properties for `LoadBalancer`. */
 export interface LoadBalancerProps {
-  /** The cluster whose agents get the requests. Its network needs at least 2 zones, with public subnets unless `internal` is set. */
+  /** The cluster whose agents get the requests. Its network needs at least 2 zones, with public subnets unless `internetFacing` is false. */
   readonly cluster: MesosCluster;
   /**
    * Port at which every agent serves HTTP. It must not be one that the machines use among themselves.
@@ -45,7 +45,7 @@ export interface LoadBalancerProps {
    */
   readonly domainName?: string;
   /**
-   * Id of the Route 53 zone that gets a record for `domainName`. With `internal`, it may be a private zone.
+   * Id of the Route 53 zone that gets a record for `domainName`. For an internal load balancer, it may be a private zone.
    *
    * @default - no record; point `domainName` to `dnsName` yourself
    */
@@ -65,14 +65,14 @@ export interface LoadBalancerProps {
    */
   readonly accessLogBucket?: string;
   /**
-   * Whether the load balancer has only private addresses, for clients in the VPC and in networks that are connected to it. Put their
-   * private ranges into `cidrs`. It uses the private subnets if the network has any.
+   * Whether the load balancer has public addresses. If not, it is internal: for clients in the VPC and in networks that are connected to
+   * it. Put their private ranges into `cidrs`. It then uses the private subnets if the network has any.
    *
    * A change replaces the load balancer, which takes some minutes and changes `dnsName`.
    *
-   * @default false
+   * @default true
    */
-  readonly internal?: boolean;
+  readonly internetFacing?: boolean;
   /**
    * The `AwsProvider` of the load balancer. It must be for the cluster's region and account.
    *
@@ -113,7 +113,7 @@ export class LoadBalancer extends Construct {
     validateLoadBalancer(this, props);
     requireAwsProvider(this);
     followProvider(this, props.cluster, props.provider);
-    const { cluster, port, accessLogBucket, internal = false } = props;
+    const { cluster, port, accessLogBucket, internetFacing = true } = props;
     this.owner = cluster.clusterName;
     cluster._launcher.servedPorts.add(port);
     if (leadsToRouters(props)) {
@@ -126,7 +126,7 @@ export class LoadBalancer extends Construct {
     parts.allowToAgents("", port);
     const balancer = parts.createBalancer({
       loadBalancerType: "application",
-      internal,
+      internal: !internetFacing,
       subnets: subnetsOf(props),
       dropInvalidHeaderFields: true,
       accessLogs: accessLogBucket === undefined ? undefined : { bucket: accessLogBucket, enabled: true },
@@ -137,7 +137,7 @@ export class LoadBalancer extends Construct {
     this.dnsName = balancer.dnsName;
     const scheme = props.certificateArn === undefined ? "http" : "https";
     this.url = `${scheme}://${props.domainName ?? this.dnsName}`;
-    cluster._launcher.output.addUrl(this, this.url, internal);
+    cluster._launcher.output.addUrl(this, this.url, !internetFacing);
   }
 
   private allowFromNetworks(parts: BalancerParts): void {
@@ -210,19 +210,19 @@ function leadsToRouters({ cluster, port }: LoadBalancerProps): boolean {
   return cluster[ROUTERS].options !== undefined && port === ROUTER_HTTP;
 }
 
-function subnetsOf({ cluster: { network }, internal }: LoadBalancerProps): string[] {
-  return internal && network.privateSubnetIds.length > 0 ? network.privateSubnetIds : network.publicSubnetIds;
+function subnetsOf({ cluster: { network }, internetFacing = true }: LoadBalancerProps): string[] {
+  return !internetFacing && network.privateSubnetIds.length > 0 ? network.privateSubnetIds : network.publicSubnetIds;
 }
 
 function validateSubnets(scope: Construct, props: LoadBalancerProps): void {
-  validateKind(scope, "internal", props.internal, { kind: "flag" });
+  validateKind(scope, "internetFacing", props.internetFacing, { kind: "flag" });
   const zones = subnetsOf(props).length;
   if (zones >= 2) return;
   const fix =
-    zones === 0 ? "give its network 'publicSubnetIds', or set 'internal'" : "give its network another zone";
+    zones === 0 ? "give its network 'publicSubnetIds', or set 'internetFacing' to false" : "give its network another zone";
   throw new ValidationError(
     scope,
-    `'cluster' must be in a network with ${props.internal ? "" : "public "}subnets in two zones or more, got ${zones}; ${fix}`,
+    `'cluster' must be in a network with ${props.internetFacing === false ? "" : "public "}subnets in two zones or more, got ${zones}; ${fix}`,
   );
 }
 
