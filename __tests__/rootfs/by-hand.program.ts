@@ -58,7 +58,7 @@ function sockShop(log: string, ...args: string[]) {
     "mesos-execute": `cp "\${2#*file://}" task.json; cat log; grep -q Submitted log || exec sleep 30`,
     "bin/status": `echo '${JSON.stringify(COPIES)}'`,
     "bin/is-leading": "",
-    "bin/job-status": `echo '[{"job": "backup"}]'`,
+    "bin/job-status": `echo '[{"job": "backup"}, {"job": "code"}]'`,
   };
   for (const [name, text] of Object.entries(files))
     writeFileSync(join(folder, name), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
@@ -95,6 +95,12 @@ describe("sock-shop run IMAGE", () => {
 
     expect(run).toMatchObject({ status: 2, stderr: expect.stringContaining("did you mean web?") });
     expect(() => run.read("task.json")).toThrow("ENOENT");
+  });
+
+  it("runs an official image, although a job has a similar name", () => {
+    const run = sockShop(ended("TASK_FINISHED", ""), "run", "node", "env");
+
+    expect(run).toMatchObject({ status: 0, stderr: expect.stringContaining("runs the image node:latest") });
   });
 
   it("prints both outputs, exits as the command does, and keeps values out of arguments", () => {

@@ -11,6 +11,7 @@ import { COMMAND } from "../../terminal/command-name";
 import { warn } from "../../terminal/print";
 import { dependencySteps, mentionCompleted, mentionStopped, startDependencies } from "./dependencies";
 import { entrypointWords } from "./entrypoint-words";
+import { OFFICIAL_IMAGES } from "./official-images";
 import { runImage } from "./run-image";
 import { runJob } from "./run-job";
 import { runService } from "./run-service";
@@ -33,7 +34,8 @@ option, a job of a Compose file gets a container as a service does.
 
 Any other name is an image, if it has ":" or "/" or a command follows. That
 command replaces the entrypoint, gets no input, and must print text. If the name
-is one typo away from that of a service or a job, the image needs its tag.
+is one typo away from that of a service or a job, an image that is not well
+known needs its tag.
 
 Examples:
   $ npx ${COMMAND} run web python manage.py migrate
@@ -133,6 +135,7 @@ async function run(name: string, words: string[], options: RunOptions): Promise<
 
 /** Without a command, another error lists the services and jobs that are deployed. */
 function refuseTypo(name: string, { replicas, jobs, declared }: Target, words: readonly string[]): void {
+  if (words.length > 0 && OFFICIAL_IMAGES.includes(name)) return;
   const live = words.length > 0 ? [...replicas, ...jobs] : [];
   const meant = mistypedName(name, [...live, ...declared.filter(({ isInactive }) => isInactive)]);
   if (meant !== undefined)
