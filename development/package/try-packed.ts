@@ -63,7 +63,7 @@ function useTools(project: string): void {
   match(help, /^Usage: cdktf-mesos-tools /);
   const program = `import { manifestUrl } from "cdktf-mesos-tools/deploy/pull/registries";
 console.log(manifestUrl("redis:7"));`;
-  for (const file of ["imports.cts", "imports.mts"]) {
+  for (const file of ["imports.ts", "imports.mts"]) {
     writeFileSync(join(project, file), program);
     match(command(project, "node_modules/.bin/tsx", file), /library\/redis\/manifests\/7/);
     rmSync(join(project, file));

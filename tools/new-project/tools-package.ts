@@ -17,7 +17,10 @@ export const LIBRARY_AS_PEER = {
 
 /** In a copy of `tools/`, replaces each module with one that forwards to `cdktf-mesos`. Shell scripts and data keep their paths too. */
 export function forwardModules(folder: string): void {
-  for (const file of filesIn(folder, /\.[jt]s$/)) fs.writeFileSync(path.join(folder, file), forwarder(file));
+  for (const file of filesIn(folder, /\.[jt]s$/)) {
+    const place = path.join(folder, file);
+    fs.writeFileSync(place, forwarder(file, fs.readFileSync(place, "utf8")));
+  }
 }
 
 /**
@@ -36,9 +39,11 @@ export function importLibraryByName(folder: string): void {
   }
 }
 
-function forwarder(file: string): string {
+function forwarder(file: string, source: string): string {
   const target = JSON.stringify(`${TOOLS}/${file.replace(/\.ts$/, "")}`);
-  if (file.endsWith(".ts")) return `export * from ${target};\n`;
+  // The star brings the types. An ES module finds only the values that are named.
+  if (file.endsWith(".ts"))
+    return `export * from ${target};\nexport { ${exportedValues(source).join(", ")} } from ${target};\n`;
   if (!file.startsWith("bin/")) return `module.exports = require(${target});\n`;
   return `#!/usr/bin/env node
 try {
@@ -49,6 +54,18 @@ try {
 }
 require(${target});
 `;
+}
+
+function exportedValues(source: string): string[] {
+  const declared = source.matchAll(
+    /^export (?:async |abstract )?(?:function\*?|const|let|class|enum) (\w+)/gm,
+  );
+  const listed = source.matchAll(/^export (?:const )?[{[]([^}\]]*)/gm);
+  const names = [...declared, ...listed]
+    .flatMap(([, list = ""]) => list.split(","))
+    .filter((entry) => !/^\s*type /.test(entry))
+    .flatMap((entry) => /\w+$/.exec(entry.trim()) ?? []);
+  return [...new Set(names)];
 }
 
 function filesIn(folder: string, pattern: RegExp): string[] {

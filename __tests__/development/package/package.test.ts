@@ -153,8 +153,8 @@ describe("files of a package", () => {
     const missing = ["CHANGELOG.md", "LICENSE", "README.md"].filter((name) => !existsSync(join(stage, name)));
 
     expect(readManifest(stage).dependencies).toBeUndefined();
-    expect(readFileSync(join(stage, "stacks/template.ts"), "utf8")).toBe(
-      'export * from "cdktf-mesos/tools/stacks/template";\n',
+    expect(readFileSync(join(stage, "stacks/template.ts"), "utf8")).toMatch(
+      /^export \* from ("cdktf-mesos\/tools\/stacks\/template");\nexport \{ .*blocksOf.* \} from \1;\n$/,
     );
     expect(spawnSync(join(stage, "bin/sock-shop.js"), { encoding: "utf8" })).toMatchObject({
       status: 2,
