@@ -75,15 +75,26 @@ export class HostsStack extends TerraformStack {
       registryAuth: variables.registryAuth,
       registryAuthVersion: settings.registryAuthVersion,
     });
-    this.#openShop(cluster, settings, variables.shopCidrs);
-    const names = hasShopVolumes(settings, cluster) ? shopVolumeNames(cluster._launcher.defaultsVersion) : [];
-    this[VOLUMES] = addShopVolumes(cluster, names, host);
-    prepareMonitoring(cluster, settings);
+    this[VOLUMES] = this.#prepareShop(cluster, settings, variables, host);
     addClusterOutputs(this, cluster, settings, variables, bastion);
     this.#addOutputs(cluster, hosts);
     const record = recordDefaults(recordSettings(this, recorded, {}), settings, cluster);
     keepClusterData(record, settings, [hostsKey(true)], state.selectedFile(this), live);
     checkPrivateKeyFirst(this, variables.privateKeyFile, record);
+  }
+
+  /** Opens the shop's port, prepares its monitoring, and returns its volumes. */
+  #prepareShop(
+    cluster: HostCluster,
+    settings: Settings,
+    variables: Variables,
+    host: HostSettings["volumeHost"],
+  ): Record<string, IVolume> {
+    this.#openShop(cluster, settings, variables.shopCidrs);
+    const names = hasShopVolumes(settings, cluster) ? shopVolumeNames(cluster._launcher.defaultsVersion) : [];
+    const volumes = addShopVolumes(cluster, names, host);
+    prepareMonitoring(cluster, settings);
+    return volumes;
   }
 
   #createWeave(settings: Settings): WeaveNetwork | undefined {

@@ -71,6 +71,17 @@ export class SockShopStack extends TerraformStack {
       fixedAddresses: settings.fixedAddresses || undefined,
     });
     warnOfOldDefaults(cluster, settings);
+    this.#addShop(cluster, settings, variables);
+
+    const deployed = `data.terraform_remote_state.${mesos.friendlyUniqueId}.outputs.${CLUSTER_OUTPUT}`;
+    const record = keepWorkspace(compareWithCluster(this, settings, deployed), state.workspaceOf("mesos"));
+    const live = readDeployedCluster(state.selectedFile(this));
+    keepShopData(record, settings, hasShopVolumes(settings, cluster), live);
+    const checked = requireDefaults(record, settings, cluster, deployed);
+    checkPrivateKeyFirst(this, variables.privateKeyFile, requireMonitoring(checked, settings, deployed));
+  }
+
+  #addShop(cluster: IMesosCluster, settings: Settings, variables: Variables): void {
     const shop = new SockShop(this, "SockShop", {
       cluster,
       copies: settings.copies,
@@ -79,14 +90,7 @@ export class SockShopStack extends TerraformStack {
       routes: routesOf(cluster, settings),
       startTimeoutSec: variables.taskTimeoutSec,
     });
-
     addOutput(this, "services", "Names of the services", shop.serviceNames);
-    const deployed = `data.terraform_remote_state.${mesos.friendlyUniqueId}.outputs.${CLUSTER_OUTPUT}`;
-    const record = keepWorkspace(compareWithCluster(this, settings, deployed), state.workspaceOf("mesos"));
-    const live = readDeployedCluster(state.selectedFile(this));
-    keepShopData(record, settings, hasShopVolumes(settings, cluster), live);
-    const checked = requireDefaults(record, settings, cluster, deployed);
-    checkPrivateKeyFirst(this, variables.privateKeyFile, requireMonitoring(checked, settings, deployed));
   }
 }
 

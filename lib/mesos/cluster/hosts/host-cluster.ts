@@ -260,9 +260,8 @@ export class HostCluster extends Construct implements IMesosCluster {
     keepWeaveRange(this, weave.ipRange);
     const dependsOn = [guard.passed];
     if (registryAuth !== undefined) {
-      dependsOn.push(
-        new TerraformData(this, "Logins", { lifecycle: usableRegistryAuth(this, registryAuth) }),
-      );
+      const lifecycle = usableRegistryAuth(this, registryAuth);
+      dependsOn.push(new TerraformData(this, "Logins", { lifecycle }));
     }
     const removalProps = { clusterName: this.clusterName, isNew: guard.isNew, ssh, forget, gone, dependsOn };
     const saved = savedArtifacts(this, props.artifactFolder, privateKey);

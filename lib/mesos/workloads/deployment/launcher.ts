@@ -210,19 +210,23 @@ export class Launcher extends Construct implements ClusterLauncher {
       forget,
     });
     new SummaryComment(this, "Summary", scope.node.path, () => this.summary());
-    const { clusterName, ssh, hosts: masters, machines, borrowed } = props;
-    this.output = new ClusterOutput(this, "Output", {
-      cluster: scope,
+    this.output = this.createOutput(scope);
+    provideNullProvider(this);
+    Aspects.of(this).add({ visit: (node) => node === this && this.checkProtection(scope) });
+    Aspects.of(this).add({ visit: (node) => node === this && followRenamedProject(this) });
+  }
+
+  private createOutput(cluster: Construct): ClusterOutput {
+    const { clusterName, ssh, hosts: masters, machines, borrowed } = this.props;
+    return new ClusterOutput(this, "Output", {
+      cluster,
       clusterName,
       ssh,
       masters,
       borrowed,
-      shared: machines && props,
+      shared: machines && this.props,
       ...machines,
     });
-    provideNullProvider(this);
-    Aspects.of(this).add({ visit: (node) => node === this && this.checkProtection(scope) });
-    Aspects.of(this).add({ visit: (node) => node === this && followRenamedProject(this) });
   }
 
   private checkProtection(cluster: Construct): void {
