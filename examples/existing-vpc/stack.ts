@@ -70,7 +70,7 @@ export class PaymentsStack extends TerraformStack {
 
     const balancer = new LoadBalancer(this, "Balancer", {
       cluster,
-      internal: true,
+      internetFacing: false,
       port: 80,
       cidrs: [VPC.vpcCidr],
     });

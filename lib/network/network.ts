@@ -139,17 +139,14 @@ export class Network extends Construct implements INetwork {
     this.vpcCidr = formatCidr(cidr);
     this.availabilityZones = props.availabilityZones ?? availableZones(this, zones);
     this.#allocator = new CidrAllocator(this, parseCidr(cidrs.reserved) as Cidr);
-    const vpc = (this.#vpc = createVpc(this, owner, this.vpcCidr));
-    this.vpcId = vpc.id;
-    props.flowLogs?._record(this, owner, vpc.id);
+    this.#vpc = createVpc(this, owner, this.vpcCidr);
+    const vpcId = (this.vpcId = this.#vpc.id);
+    props.flowLogs?._record(this, owner, vpcId);
 
-    const gateway = new AwsInternetGateway(this, "InternetGateway", {
-      vpcId: vpc.id,
-      tags: tags(owner, "internet"),
-    });
+    const gateway = new AwsInternetGateway(this, "InternetGateway", { vpcId, tags: tags(owner, "internet") });
     const publicSubnets = new PublicSubnets(this, "Public", {
       owner,
-      vpcId: vpc.id,
+      vpcId,
       internetGatewayId: gateway.id,
       zones: this.availabilityZones,
       cidrs: cidrs.publicCidrs,
@@ -162,7 +159,7 @@ export class Network extends Construct implements INetwork {
       (props.privateSubnets ?? natGateways !== NatGateways.NONE)
         ? new PrivateSubnets(this, "Private", {
             owner,
-            vpcId: vpc.id,
+            vpcId,
             zones: this.availabilityZones,
             cidrs: cidrs.privateCidrs,
             natSubnetIds: natSubnetIds(natGateways, publicSubnets.subnetIds),

@@ -211,7 +211,9 @@ function leadsToRouters({ cluster, port }: LoadBalancerProps): boolean {
 }
 
 function subnetsOf({ cluster: { network }, internetFacing = true }: LoadBalancerProps): string[] {
-  return !internetFacing && network.privateSubnetIds.length > 0 ? network.privateSubnetIds : network.publicSubnetIds;
+  return !internetFacing && network.privateSubnetIds.length > 0
+    ? network.privateSubnetIds
+    : network.publicSubnetIds;
 }
 
 function validateSubnets(scope: Construct, props: LoadBalancerProps): void {
@@ -219,7 +221,9 @@ function validateSubnets(scope: Construct, props: LoadBalancerProps): void {
   const zones = subnetsOf(props).length;
   if (zones >= 2) return;
   const fix =
-    zones === 0 ? "give its network 'publicSubnetIds', or set 'internetFacing' to false" : "give its network another zone";
+    zones === 0
+      ? "give its network 'publicSubnetIds', or set 'internetFacing' to false"
+      : "give its network another zone";
   throw new ValidationError(
     scope,
     `'cluster' must be in a network with ${props.internetFacing === false ? "" : "public "}subnets in two zones or more, got ${zones}; ${fix}`,
