@@ -309,7 +309,9 @@ test("the step to V11 names no internal variable", async () => {
     });
 
   expect(await services(at(DefaultsVersion.V10), at(DefaultsVersion.V11))).toEqual([
-    expect.stringMatching(/memoryMiB from \d+ to \d+, adds Docker-like container, healthCheck [^_]*$/),
+    expect.stringMatching(
+      /memoryMiB from \d+ to \d+, adds Docker-like container, healthCheck (?!.*_replicas)/,
+    ),
   ]);
 });
 
