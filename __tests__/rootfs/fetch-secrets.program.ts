@@ -131,6 +131,11 @@ describe("fetch-secrets", () => {
       `AccessDeniedException, ${DENIED}; let the role demo-node-1 read it, and decrypt by its key`,
     ],
     ["is missing", { __type: "ParameterNotFound" }, "ParameterNotFound; create it there, or name another"],
+    [
+      "has a wrong signature",
+      { __type: "InvalidSignatureException", message: `wrong\nx-amz-security-token:${LOGIN.Token}` },
+      "InvalidSignatureException, wrong",
+    ],
     ["lacks the field", '{"other":"hunter2"}', 'it has no field "password"; name another'],
     ["is not JSON", "hunter2", 'it has no field "password"; name another'],
   ])("reports which secret %s, with the fix", async (_, kept, told) => {

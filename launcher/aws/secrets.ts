@@ -42,10 +42,11 @@ export async function withValue(aws: Aws, { region, role }: Access, variable: Va
 
 function refusalIn({ __type: type, message, Message }: SecretAnswer, role: string): string | undefined {
   if (type === undefined) return undefined;
-  const cause = [type.replace(/.*#/, ""), message ?? Message].filter(Boolean).join(", ");
+  // For a wrong signature, the further lines quote the request with this machine's session token.
+  const cause = [type.replace(/.*#/, ""), (message ?? Message)?.split("\n")[0]].filter(Boolean).join(", ");
   if (type.includes("NotFound")) return `${cause}; create it there, or name another`;
   if (type.includes("AccessDenied")) return `${cause}; let the role ${role} read it, and decrypt by its key`;
-  return `${cause}; name another`;
+  return cause;
 }
 
 function fieldOf(json: string, key: string): string | undefined {

@@ -2,7 +2,7 @@ import { Aws } from "../aws/aws";
 import { withValue } from "../aws/secrets";
 import { assumeRole } from "../aws/sts";
 import { parseJson, type TaskInfo, type Variable } from "../model/definition";
-import { roleOf, withRole } from "../roles/definition";
+import { roleOf, sessionOf, withRole } from "../roles/definition";
 import { type Command, Failure, requireName } from "./command";
 
 /** Prints a definition with the current values of its secrets in AWS. It fails if this master cannot assume the task's role. */
@@ -24,7 +24,7 @@ export const fetchSecrets: Command = {
 
     const role = roleOf(definition);
     if (role === undefined) return context.print(`${JSON.stringify(definition)}\n`);
-    const answer = await assumeRole(aws, role, name);
+    const answer = await assumeRole(aws, role, sessionOf(declared.task_id?.value) ?? name);
     if ("problem" in answer) throw new Failure(answer.problem);
     context.print(`${JSON.stringify(withRole(definition, role, access.region))}\n`);
   },

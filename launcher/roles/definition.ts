@@ -1,5 +1,7 @@
 import { ROLE_VARIABLE } from "../../lib/contracts/role-format";
 import { imageOf, type TaskInfo, type Variable } from "../model/definition";
+import { parseTaskId } from "../model/ids";
+import { parseOneOffId } from "../model/one-off";
 
 /** Has the ARN. Mesos lists a task's labels, so every master knows its role, also after its definition has been replaced. */
 export const ROLE_LABEL = "cdktf-mesos:aws-role";
@@ -12,15 +14,21 @@ export function roleOf({ command }: TaskInfo): string | undefined {
   return command?.environment?.variables?.find(({ name }) => name === ROLE_VARIABLE)?.value;
 }
 
+/** The name of a task's sessions in AWS: that of its service or job. A trust policy may require it. */
+export function sessionOf(taskId = ""): string | undefined {
+  return (parseTaskId(taskId) ?? parseOneOffId(taskId))?.service;
+}
+
 /** Adds the label and a region. A backup, which has no image, gets no region: restic then finds that of its bucket. */
 export function withRole(definition: TaskInfo, arn: string, region: string): TaskInfo {
   const { command, labels } = definition;
   const own = command.environment?.variables ?? [];
   const added = imageOf(definition) === undefined ? [] : missingRegions(own, region);
+  const others = (labels?.labels ?? []).filter(({ key }) => key !== ROLE_LABEL);
   return {
     ...definition,
     command: { ...command, environment: { variables: [...own, ...added] } },
-    labels: { labels: [...(labels?.labels ?? []), { key: ROLE_LABEL, value: arn }] },
+    labels: { labels: [...others, { key: ROLE_LABEL, value: arn }] },
   };
 }
 

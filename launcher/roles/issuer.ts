@@ -5,11 +5,10 @@ import type { Launcher } from "../daemon/part";
 import type { RoleRequest } from "../feed/messages";
 import { jobFile } from "../jobs/job-files";
 import { parseJson, type TaskInfo, valueIn } from "../model/definition";
-import { isName, parseTaskId } from "../model/ids";
+import { isName } from "../model/ids";
 import { type AgentJson, endpointOf, hostOf, isLive, type MasterState } from "../model/mesos-json";
-import { parseOneOffId } from "../model/one-off";
 import type { Host } from "../system/ports";
-import { ROLE_LABEL, roleOf } from "./definition";
+import { ROLE_LABEL, roleOf, sessionOf } from "./definition";
 
 interface Grant {
   readonly arn: string;
@@ -53,7 +52,7 @@ function grantOfContainer(state: MasterState, agent: AgentJson, container: strin
     .filter((one) => one.slave_id === agent.id && isLive(one.state))
     .find(({ statuses }) => statuses?.some((one) => one.container_status?.container_id?.value === container));
   const arn = valueIn(task?.labels, ROLE_LABEL);
-  const name = task && (parseTaskId(task.id) ?? parseOneOffId(task.id))?.service;
+  const name = sessionOf(task?.id);
   return arn && name ? { arn, name } : undefined;
 }
 

@@ -1,6 +1,7 @@
 import { renewCredentials, ROLES_FOLDER } from "../../../agent/roles/renew-credentials";
 import { fetchSecrets } from "../../../launcher/commands/fetch-secrets";
 import type { Variable } from "../../../launcher/model/definition";
+import { oneOffId } from "../../../launcher/model/one-off";
 import { ROLE_LABEL } from "../../../launcher/roles/definition";
 import type { Web } from "../../../launcher/system/ports";
 import { ROLE_VARIABLE } from "../../../lib/contracts/role-format";
@@ -158,10 +159,10 @@ describe("the start of a task with a role", () => {
   const IMAGE = { mesos: { image: { docker: { name: "web" } } } };
   const region = (value: string) => ["AWS_REGION", "AWS_DEFAULT_REGION"].map((name) => ({ name, value }));
 
-  function prepare(container: object, variables: Variable[] = []) {
+  function prepare(container: object, variables: Variable[] = [], more = {}) {
     const host = Object.assign(new TestHost(), { web: aws });
     const command = { environment: { variables: [ROLE, ...variables] } };
-    host.files.put(`${host.paths.tasks}/web.json`, JSON.stringify({ container, command }));
+    host.files.put(`${host.paths.tasks}/web.json`, JSON.stringify({ container, command, ...more }));
     return host.run("fetch-secrets", fetchSecrets, ["web"]);
   }
 
@@ -175,6 +176,23 @@ describe("the start of a task with a role", () => {
       command: { environment: { variables: [ROLE, ...expected] } },
       labels: { labels: [{ key: ROLE_LABEL, value: ARN }] },
     });
+  });
+
+  it("checks the role with the session name that its renewals will have", async () => {
+    for (const value of [
+      "api-1-20260101000000",
+      oneOffId({ service: "api", isAlone: false }, "0123456789ab"),
+    ])
+      await prepare(IMAGE, [], { task_id: { value } });
+
+    expect(assumed).toEqual([`${ARN} api`, `${ARN} api`]);
+  });
+
+  it("lets no label of the task choose another role", async () => {
+    const labels = { labels: [{ key: ROLE_LABEL, value: `${ARN}-other` }] };
+    const { stdout } = await prepare(IMAGE, [], { labels });
+
+    expect(JSON.parse(stdout).labels.labels).toEqual([{ key: ROLE_LABEL, value: ARN }]);
   });
 
   it.each([
