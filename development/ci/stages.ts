@@ -45,7 +45,7 @@ const WITH_DEBIAN_JQ = [
 ];
 
 const LAB = ["tools/simulation/lab", "tools/simulation/project"];
-const MACHINES = ["lib/machine", "lib/weave", "lib/mesos/node", "lib/mesos/ssh"];
+const MACHINES = ["lib/contracts", "lib/machine", "lib/weave", "lib/mesos/node", "lib/mesos/ssh"];
 const LAUNCHER = ["launcher", "lib/mesos/launcher", "lib/mesos/workloads", "tools/simulation/mesos"];
 const COMMANDS = ["tools/commands", "tools/cluster-client"];
 const REHEARSAL = [
@@ -387,6 +387,7 @@ export const STAGES: readonly Stage[] = [
       "launcher",
       "tools/simulation/mesos",
       "lib/compose",
+      "lib/contracts",
       "development/mutants",
       "__tests__/launcher",
       "lib/mesos/workloads",

@@ -39,7 +39,6 @@ export enum DefaultsVersion {
    * The services of a Compose file restart in containers like Docker's, for which agents of earlier releases must be renewed first.
    * Compose services start, restart and update as in Docker, and the check that a route or a published port adds kills nothing.
    * `session-db` of `SockShop` restarts with a volume, and the front end starts after it.
-   * This version may change until 0.5.0 is released.
    */
   V11 = 11,
 }
