@@ -41,6 +41,7 @@ Parts, each a folder of Jest tests in __tests__/drills:
   isolation  has tasks try every port of each other and of the cluster during updates and failures, and compares that with the links
   routes     updates, drains and renews under load through a balancer, with real HAProxy and certificates, and counts failed requests
   jobs       runs jobs on schedules, in deploys and by hand while masters and agents fail, and counts the runs on the agents
+  roles      has the AWS SDKs and restic use IAM roles while credentials expire and the leader fails, and checks that others get nothing
   soak       leaves a cluster with routes and a job running, and checks that what its machines use stays level
   alerts     stops a database, and switches off agents and the only master, and counts the messages in a mailbox and a webhook
   upgrades   takes over clusters of earlier releases, on AWS and on hosts, and checks that an owner's Docker stays as it is

@@ -7,7 +7,7 @@ export interface AppImage {
   /** Its special requirement or behaviour, for the title of its drill. */
   readonly needs: string;
   readonly packages: readonly string[];
-  /** Folders in `files` whose content is in the image too. */
+  /** Folders whose content is in the image too: those in `files`, or absolute paths. */
   readonly files: readonly string[];
   readonly settings: ImageSettings;
   /** The variables that its documentation asks people to set. */

@@ -118,7 +118,7 @@ class ImageLayout {
   private async ownFiles({ files, links = {} }: BuiltImage): Promise<Blob> {
     const root = path.join(this.directory, "root");
     fs.mkdirSync(root);
-    for (const folder of files) fs.cpSync(path.join(FILES, folder), root, { recursive: true });
+    for (const folder of files) fs.cpSync(path.resolve(FILES, folder), root, { recursive: true });
     for (const [link, target] of Object.entries(links)) {
       fs.mkdirSync(path.dirname(path.join(root, link)), { recursive: true });
       fs.symlinkSync(target, path.join(root, link));

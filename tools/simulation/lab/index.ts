@@ -17,6 +17,7 @@ import {
   EVERYWHERE,
 } from "./circumstances";
 import { groupOf as controlGroupOf } from "./control-group-name";
+import type { Iam } from "./iam";
 import { userDataOf } from "./instance-facts";
 import { LabNamespace } from "./lab-namespace";
 import { LoopDisks } from "./loop-disks";
@@ -71,6 +72,8 @@ export interface Lab extends SimulatedAccount {
   addName(name: string, address: string): void;
   /** Puts a subnet with one host behind a router, so that it reaches all others, but cannot be reached. */
   hide(subnet: string, host: string): Promise<void>;
+  /** The credentials of machines and tasks, with which a server of your own can check requests. */
+  readonly iam: Iam;
   /** Texts that machines have written to a stream in CloudWatch, in the order they came. */
   logTexts(group: string, stream: string): readonly string[];
   /** Sets the circumstances of the machine at an address, before it is created or while it runs. */
@@ -114,8 +117,14 @@ async function openAccount(
     const place = privatePlace(object.private_ip, subnet?.cidr_block, subnet?.gateway);
     services.register(object);
     return LabMachine.boot({
-      ...{ directory: path.join(directory, MACHINES), group: controlGroupOf(directory) },
-      ...{ lab, tree, accelerator, mesosDisk, id: object.id, place },
+      directory: path.join(directory, MACHINES),
+      group: controlGroupOf(directory),
+      lab,
+      tree,
+      accelerator,
+      mesosDisk,
+      id: object.id,
+      place,
       privateDns: String(object.private_dns),
       publicKey: key.publicKey,
       certificate: services.certificate,
@@ -130,8 +139,11 @@ async function openAccount(
   const own = new OwnHosts({ hooks, machine, names: services.names, publicKey: key.publicKey });
   const bastions = new Bastions({ ...key, directory, mode, forwardTo: forwardingTo(own, cloud) });
   return {
-    ...{ ...key, hooks, machine },
-    ...{ sshPort: network.sshPort, sshPorts: new Set([22, network.sshPort]) },
+    ...key,
+    hooks,
+    machine,
+    sshPort: network.sshPort,
+    sshPorts: new Set([22, network.sshPort]),
     ...sshServers({ cloud, own, bastions }, lab),
     addCluster: async ([master]) => {
       throw new Error(`lab: a master must be a machine of the stack, got ${JSON.stringify(master?.name)}`);
@@ -141,6 +153,7 @@ async function openAccount(
     network: lab,
     addName: (name, address) => services.names.register(address, name),
     hide: (subnet, host) => lab.hide(subnet, host),
+    iam: services.aws.iam,
     logTexts: (group, stream) => services.aws.logs.texts(group, stream),
     setForAll: (wanted) => void circumstances.set(EVERYWHERE, wanted),
     setCircumstances: async (address, wanted) => {

@@ -128,7 +128,8 @@ export class VpcServices {
       const { hostsGone = [], hostsSilent = [], metadataOffSec, metadataSilent } = circumstances;
       if (request.socket.localAddress !== METADATA_ADDRESS) {
         if (hostsGone.includes(hostOf(request))) request.socket.destroy();
-        else if (AWS_HOSTS.includes(hostOf(request))) void this.aws.serve(request, response);
+        else if (AWS_HOSTS.includes(hostOf(request)))
+          this.aws.serve(request, response).catch(() => response.destroy());
         else if (!hostsSilent.includes(hostOf(request))) serveFiles(sites, request, response);
       } else if (!metadataSilent) {
         if (metadataOffSec !== undefined) response.setHeader("date", dateIn(metadataOffSec));
