@@ -253,8 +253,9 @@ export default tseslint.config(
       "no-restricted-syntax": [
         "error",
         {
-          selector: String.raw`ImportDeclaration[importKind="value"][source.value=/^(\.\.\x2f)+(launcher|agent)(\x2f|$)/]`,
-          message: "launcher and agent are published only as bundles; put shared values into lib/contracts",
+          selector: String.raw`ImportDeclaration[importKind="value"][source.value=/^(\.\.\x2f)+(launcher|agent|lib(?!\x2fcontracts\x2f))(\x2f|$)/]`,
+          message:
+            "put shared values into lib/contracts: the library loads cdktf, and launcher and agent are published only as bundles",
         },
       ],
     },

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { RootConstruct } from "constructs";
 import { ImageCatalog, RECORD_FILE } from "../../lib/compose/image-lookup/image-catalog";
-import { fullName, parseImageName } from "../../lib/compose/image-lookup/image-name";
+import { fullName, parseImageName } from "../../lib/contracts/image-name";
 import { askRegistry } from "../../lib/compose/image-lookup/registry";
 import type { Answer, Request } from "../../lib/compose/image-lookup/requests";
 import { givenImagesContext } from "../../tools/simulation/mesos/registry/image-configs";

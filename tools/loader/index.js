@@ -2,7 +2,8 @@
 "use strict";
 const { join } = require("node:path");
 
-const TOOLS = join(__dirname, "../");
+const ROOT = join(__dirname, "../../");
+const FOLDERS = [join(__dirname, "../"), join(ROOT, "lib/contracts/")];
 const PACKAGES = join(require.resolve("tsx/package.json"), "../..");
 
 require("tsx/cjs");
@@ -10,7 +11,9 @@ try {
   // Without a place for that cache, tsx is faster, because it has one in the temporary folder.
   if (require("./code-cache.ts").canCacheIn(PACKAGES))
     require("./cached-modules.ts").cacheModules(PACKAGES, "cdktf-mesos-commands", (file) =>
-      file.startsWith(TOOLS) && file.endsWith(".ts") ? file.slice(TOOLS.length) : undefined,
+      file.endsWith(".ts") && FOLDERS.some((folder) => file.startsWith(folder))
+        ? file.slice(ROOT.length)
+        : undefined,
     );
 } catch {
   // Those two files are links, which a clone from Windows lacks. The program must still start, to report such a clone.

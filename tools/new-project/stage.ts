@@ -4,7 +4,7 @@ import { basename, join } from "node:path";
 import { isStray } from "../../lib/contracts/stray-files";
 import { readJson, type Versions, writeJson } from "./json-file";
 import { type ImportRoutes, stageReleasedPaths } from "./released-paths";
-import { forwardModules, importLibraryByName, LIBRARY_AS_PEER } from "./tools-package";
+import { forwardModules, importLibraryByName, LIBRARY_AS_PEER, restoreMovedExports } from "./tools-package";
 
 /** Documents that are published with the code. */
 export const DOCUMENTS = ["README.md", "LICENSE", "CHANGELOG.md"];
@@ -93,6 +93,7 @@ export function libraryManifest(text: string, released?: ImportRoutes): string {
 function copyTools(repository: string, target: string): void {
   // npm packs no links, and one script is a link to that of the library.
   cpSync(join(repository, "tools"), target, { recursive: true, dereference: true, filter: isPublished });
+  restoreMovedExports(target);
 }
 
 function amendManifest(stage: string, keys: Manifest): void {

@@ -1,6 +1,7 @@
 /** Keeps `cdktf-mesos-tools` working, the package in which earlier releases have the commands. */
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { readJson } from "./json-file";
 
 /** The commands' folder, as other packages import it. */
 const TOOLS = "cdktf-mesos/tools";
@@ -14,6 +15,25 @@ export const LIBRARY_AS_PEER = {
   peerDependencies: { "cdktf-mesos": "*" },
   peerDependenciesMeta: { "cdktf-mesos": { optional: true } },
 };
+
+/** For each module of a release, the modules that now have some of its exports, and their names. */
+type MovedExports = Record<string, Record<string, string>>;
+
+/** In a copy of `tools/`, exports each name that has moved from its released path too. */
+export function restoreMovedExports(folder: string): void {
+  const table = path.join(folder, "new-project/moved-exports.json");
+  // Earlier releases have none.
+  if (!fs.existsSync(table)) return;
+  for (const [released, homes] of Object.entries(readJson<MovedExports>(table))) {
+    const file = path.join(folder, `${released}.ts`);
+    const lines = Object.entries(homes)
+      .map(([home, names]) => `export { ${names} } from "${home}";\n`)
+      .join("");
+    // The copy of an installed package already has them.
+    if (!fs.existsSync(file) || !fs.readFileSync(file, "utf8").endsWith(lines))
+      fs.appendFileSync(file, lines);
+  }
+}
 
 /** In a copy of `tools/`, replaces each module with one that forwards to `cdktf-mesos`. Shell scripts and data keep their paths too. */
 export function forwardModules(folder: string): void {
@@ -56,7 +76,8 @@ require(${target});
 `;
 }
 
-function exportedValues(source: string): string[] {
+/** The names of the values that a module exports. */
+export function exportedValues(source: string): string[] {
   const declared = source.matchAll(
     /^export (?:async |abstract )?(?:function\*?|const|let|class|enum) (\w+)/gm,
   );

@@ -10,11 +10,12 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { checkInStep, readManifest, tarball } from "../../../development/package/manifest";
 import { programs, synthesizes } from "../../../development/package/documented";
 import { checkScripts, checkWhole } from "../../../development/package/shipped-files";
 import { addCommands, libraryManifest, stageTools } from "../../../tools/new-project/stage";
+import { exportedValues } from "../../../tools/new-project/tools-package";
 
 const REPOSITORY = join(__dirname, "../../..");
 
@@ -146,6 +147,23 @@ describe("files of a package", () => {
     expect(paths.filter((path) => !isFound(path))).toEqual([]);
   });
 
+  it("of the tools find each moved value at its new place", () => {
+    const read = (file: string) => readFileSync(join(REPOSITORY, file), "utf8");
+    const table = JSON.parse(read("tools/new-project/moved-exports.json")) as Record<
+      string,
+      Record<string, string>
+    >;
+
+    for (const [released, homes] of Object.entries(table))
+      for (const [home, names] of Object.entries(homes)) {
+        const file = home.startsWith(".")
+          ? join("tools", dirname(released), home)
+          : home.replace("cdktf-mesos/", "");
+        const wanted = exportedValues(`export { ${names.replace(/ as \w+/g, "")} }`);
+        expect(exportedValues(read(`${file}.ts`))).toEqual(expect.arrayContaining(wanted));
+      }
+  });
+
   it("of the tools forward to the library, and come with the repository's documents", () => {
     const stage = join(directory, "stage");
     stageTools(REPOSITORY, stage);
@@ -160,6 +178,8 @@ describe("files of a package", () => {
       status: 2,
       stderr: expect.stringContaining("only forwards to the package cdktf-mesos, which is missing"),
     });
+    expect(readFileSync(join(stage, "terraform/plan.ts"), "utf8")).toContain("CLUSTER_TAG");
+    expect(readFileSync(join(stage, "system/stray-files.ts"), "utf8")).toContain("export { isStray }");
     expect(missing).toEqual([]);
     expect(() =>
       checkWhole(join(REPOSITORY, "tools/simulation/rehearsal"), join(stage, "simulation/rehearsal")),

@@ -1,3 +1,4 @@
+import type { Declaration, Routes } from "../../../lib/contracts/declaration-format";
 import { readFixedAddress } from "../../addresses/address-files";
 import { isPaused, jobFile, jobNames, readJob } from "../../jobs/job-files";
 import { readDefinition, readServices, type Service } from "../../model/declared";
@@ -12,7 +13,7 @@ import { readClaims } from "../owners";
 
 /**
  * Prints the services and jobs that this master wants, without secrets, so that a plan can compare a program with them. It is a JSON array
- * of `Declaration` in `tools/deploy/summary/declarations.ts`. Commands of all releases read these keys.
+ * of `Declaration`.
  */
 export const listDeclarations: Command = {
   usage: "",
@@ -20,7 +21,7 @@ export const listDeclarations: Command = {
   async run(context) {
     const services = [...readServices(context).values()].flatMap((one) => ofService(context, one) ?? []);
     const jobs = jobNames(context).map((name) => ofJob(context, name));
-    const all = [...services, ...jobs].map((one) => ({
+    const all = [...services, ...jobs].map((one): Declaration => ({
       ...one,
       policy: readPolicy(context, one.name),
       owners: readClaims(context, one.name),
@@ -29,7 +30,10 @@ export const listDeclarations: Command = {
   },
 };
 
-function ofService(host: Host, { name, wanted, installed, isPaused, scale }: Service) {
+function ofService(
+  host: Host,
+  { name, wanted, installed, isPaused, scale }: Service,
+): Declaration | undefined {
   const [first] = wanted;
   if (first === undefined) return undefined;
   const ids = new Set(wanted.map(({ id }) => id));
@@ -48,7 +52,7 @@ function ofService(host: Host, { name, wanted, installed, isPaused, scale }: Ser
   };
 }
 
-function ofJob(host: Host, name: string) {
+function ofJob(host: Host, name: string): Declaration {
   return {
     name,
     isJob: true,
@@ -67,10 +71,15 @@ function withoutSecrets(definition: TaskInfo | undefined): TaskInfo | undefined 
   return { ...definition, command: { ...definition.command, environment: { variables } } };
 }
 
+type AcceptedRoute = NonNullable<Routes["routes"]>[number] & {
+  readonly login?: unknown;
+  readonly extended?: { readonly cidrs?: readonly string[] };
+};
+
 /** The line of `accept-routes` also has the keys of certificates, and the hashes of passwords. */
-function routesOf(host: Host, name: string): object | undefined {
+function routesOf(host: Host, name: string): Routes | undefined {
   const line = host.files.read(routesFile(host, name))?.slice(name.length);
-  const all = parseJson<{ routes?: Record<string, unknown>[]; ports?: object[] }>(line);
+  const all = parseJson<{ routes?: AcceptedRoute[]; ports?: Routes["ports"] }>(line);
   const routes = all?.routes?.map(({ host, path, port, redirectTo, cidrs, certificate, login, ...more }) => ({
     host,
     path,
@@ -79,7 +88,7 @@ function routesOf(host: Host, name: string): object | undefined {
     certificate,
     pathMatch: more.pathMatch,
     taskPath: more.taskPath,
-    cidrs: ((more.extended ?? { cidrs }) as { cidrs?: unknown }).cidrs,
+    cidrs: (more.extended ?? { cidrs }).cidrs,
     hasPassword: login !== undefined,
   }));
   return all && { routes, ports: all.ports };

@@ -15,7 +15,7 @@ import {
   textOf,
   unread,
 } from "./image-configuration";
-import { fullName, parseImageName } from "./image-name";
+import { fullName, parseImageName } from "../../contracts/image-name";
 import { storedImages, storedLogin } from "./local-builders";
 import { askRegistry } from "./registry";
 import { converse } from "./requests";

@@ -8,7 +8,7 @@ import {
   textOf,
   unread,
 } from "./image-configuration";
-import { type ImageName, registryOf, repositoryUrl } from "./image-name";
+import { type ImageName, registryOf, repositoryUrl } from "../../contracts/image-name";
 
 const FORMATS = [
   "application/vnd.docker.distribution.manifest.v2+json",

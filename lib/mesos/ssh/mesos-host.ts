@@ -1,3 +1,5 @@
+import type { MachineOutput } from "../../contracts/output-format";
+
 /** A machine of a Mesos cluster. */
 export interface MesosHost {
   /** Address or host name to which the machine that runs Terraform connects. */
@@ -53,8 +55,8 @@ export function hasOwnLogin({ name, port, user, privateKeyFile }: MesosHost): bo
   return [name, port, user, privateKeyFile].some((value) => value !== undefined);
 }
 
-/** A machine in the outputs; `tools/cluster-client/outputs/cluster-outputs.ts` reads it. */
-export function machineOutput(machine: MesosHost): object {
+/** A machine in the outputs. */
+export function machineOutput(machine: MesosHost): MachineOutput {
   const { host, name, port, user, privateKeyFile } = machine;
   return { host, instance_id: instanceIdOf(machine), name, port, user, key_file: privateKeyFile };
 }

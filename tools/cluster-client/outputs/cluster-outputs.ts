@@ -1,57 +1,11 @@
 import { spawnSync } from "node:child_process";
+import type { ClusterHome, ClusterOutput, MachineOutput } from "../../../lib/contracts/output-format";
 import { isClusterOutput } from "../../../lib/contracts/terraform-names";
-import type { Bastion } from "../ssh/bastion";
+
+export type { ClusterHome, ClusterOutput, MachineOutput };
 
 /** The outputs of a stack, as `terraform output -json` prints them, or as its configuration declares them. */
 export type StackOutputs = Readonly<Record<string, { readonly value?: unknown }>>;
-
-/** A machine, with the name and login that only some hosts of your own have. */
-export interface MachineOutput {
-  readonly host: string;
-  readonly name?: string;
-  readonly port?: number | string;
-  readonly user?: string;
-  readonly key_file?: string;
-  /** Absent if the user's own stack does not output it. */
-  readonly instance_id?: string;
-}
-
-/** A cluster as `lib/mesos/workloads/deployment/cluster-output.ts` writes it. */
-export interface ClusterOutput {
-  /** Absent for a cluster that only the outputs `DECLARED` describe. */
-  readonly name?: string;
-  /** Path of its construct; absent likewise, if an earlier release deployed it. */
-  readonly path?: string;
-  readonly ssh_user: string;
-  readonly ssh_port: number | string;
-  readonly key_file: string;
-  readonly bastion?: Bastion;
-  readonly masters: readonly MachineOutput[];
-  readonly agents: readonly MachineOutput[];
-  /** Addresses by which Mesos knows the masters, and then the agents; absent if it is imported, or an earlier release deployed it. */
-  readonly node_addresses?: readonly string[];
-  readonly outdated: readonly string[];
-  /** Absent if machines do not reboot by themselves. */
-  readonly reboot_hours?: string;
-  /** URLs of its load balancers, or those that the program outputs itself. */
-  readonly urls: readonly string[];
-  /** Those of internal load balancers; absent if there are none. */
-  readonly internal_urls?: readonly string[];
-  /** Set if another project creates the cluster. */
-  readonly home?: ClusterHome;
-}
-
-/** The place of a cluster that `MesosCluster.fromProject` refers to. */
-export interface ClusterHome {
-  /** Folder of that project, relative to this one. */
-  readonly project: string;
-  readonly stack: string;
-  readonly workspace: string;
-  /** Name of the cluster's output there. */
-  readonly output: string;
-  /** Whether this project logs in differently. */
-  readonly own_ssh: boolean;
-}
 
 /** Outputs with which a program describes a cluster itself, as the demo shop does. */
 const DECLARED = ["cluster", "agent_addresses", "exports"] as const;

@@ -1,13 +1,7 @@
+import type { Bastion } from "../../../lib/contracts/output-format";
 import { shellWord } from "../../terminal/shell-word";
 
-/** Bastion through which ssh reaches the machines of a cluster. */
-export interface Bastion {
-  readonly host: string;
-  readonly port: number;
-  /** This and `key_file` are absent if they are the cluster's. */
-  readonly user?: string;
-  readonly key_file?: string;
-}
+export type { Bastion };
 
 /**
  * Option with which ssh connects through a bastion. The option ProxyJump would not pass our key and options on to it.

@@ -1,30 +1,12 @@
 import { resolve } from "node:path";
+import type { VolumeOutput } from "../../../lib/contracts/output-format";
 import { UPLOAD_OUTPUT, VOLUME_SOURCES, VOLUMES_OUTPUT } from "../../../lib/contracts/terraform-names";
 import type { Plan } from "../../terraform/plan";
 
-/** A volume as the output of its stack lists it. */
-interface VolumeOutput {
-  /** Changes if the volume is removed and declared again. */
-  readonly id: string;
-  /** A name like `agent-1`, or the address of a host of your own. */
-  readonly agent: string;
-  /** Address for ssh. */
-  readonly host: string;
-  /** Tag `Name` of its machine; absent on a host of your own. */
-  readonly machine?: string;
-  /** Absent for a folder. `address` is that in Terraform, and `kept` whether AWS makes a snapshot before it deletes the disk. */
-  readonly disk?: {
-    readonly id: string;
-    readonly region: string;
-    readonly address: string;
-    readonly kept: boolean;
-    /** Not in the output: the synthesized stack, which has its provider. */
-    readonly stackFolder?: string;
-  };
-}
-
 /** A volume of a deployed cluster. */
 export interface DeployedVolume extends VolumeOutput {
+  /** `stackFolder` is the synthesized stack, which has the provider of the disk. */
+  readonly disk?: NonNullable<VolumeOutput["disk"]> & { readonly stackFolder?: string };
   readonly cluster: string;
   readonly name: string;
   /** Its folder on the agent. The data is in `data` below it. */

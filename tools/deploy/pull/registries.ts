@@ -1,7 +1,7 @@
 /** Asks registries for the digests of tags. An agent does that, because it has the logins and the network with which it will pull. */
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { DOCKER_HUB, parseImageName, repositoryUrl } from "../../../lib/compose/image-lookup/image-name";
+import { DOCKER_HUB, parseImageName, repositoryUrl } from "../../../lib/contracts/image-name";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { onEach } from "../../cluster-client/ssh/run";
 import { shellWord } from "../../terminal/shell-word";

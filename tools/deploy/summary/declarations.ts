@@ -1,42 +1,8 @@
 /** The services and jobs that the masters have. The state has only hashes, and knows nothing of rollbacks and of other stacks. */
-import type { TaskInfo } from "../../../lib/contracts/definition-format";
-import type { Policy } from "../../../lib/contracts/policy-format";
-import type { Scale } from "../../../lib/contracts/scale-format";
+import type { Declaration } from "../../../lib/contracts/declaration-format";
 import { parsed } from "./definitions";
-import type { Routes } from "./settings";
 
-/** A service or a job that the masters want, as `list-declarations` of the launcher prints it. */
-export interface Declaration {
-  readonly name: string;
-  readonly isJob?: boolean;
-  /** Time of the deploy or the rollback that declared it last. */
-  readonly generation: number;
-  /** That of the first replica, with the launcher's additions; absent if it is damaged. */
-  readonly definition?: Partial<TaskInfo>;
-  /** Whether it was stopped by hand. */
-  readonly isPaused: boolean;
-  readonly policy?: Policy;
-  /** The stacks that have a claim on it; see `launcher/commands/owners.ts`. */
-  readonly owners?: readonly {
-    readonly id: string;
-    readonly stack: string;
-    readonly kind: string;
-    readonly hasLeft?: boolean;
-  }[];
-  /** Only a service has this and the rest. */
-  readonly replicas?: number;
-  /** Present if it was scaled by hand, or scales by load. `replicas` is the current number then. */
-  readonly scale?: Scale;
-  /** Hash of the first replica's definition, as it was uploaded. */
-  readonly hash?: string;
-  /** Whether replicas may still run another version. */
-  readonly isUpdating?: boolean;
-  /** Whether it has returned with a service of its application that failed. The next deploy updates it again. */
-  readonly isUndone?: boolean;
-  /** Present if it has a fixed address. */
-  readonly address?: object;
-  readonly routes?: Routes;
-}
+export type { Declaration };
 
 /** The services and jobs of a cluster, by their names. */
 export type Declarations = ReadonlyMap<string, Declaration>;

@@ -1,4 +1,5 @@
 /** Turns definitions and routes back into the properties that a program has set. */
+import type { Routes } from "../../../lib/contracts/declaration-format";
 import { type Init, REPLICAS_PREFIX } from "../../../lib/contracts/container-format";
 import { ENDLESS_FAILURES } from "../../../lib/contracts/lifecycle-format";
 import {
@@ -11,6 +12,8 @@ import {
   VARIABLE_PREFIX,
 } from "../../../lib/contracts/definition-format";
 
+export type { Routes };
+
 /**
  * - `number`: it cannot be a secret
  * - `name`: it is shown unless Terraform calls it sensitive
@@ -22,29 +25,6 @@ export type Kind = "number" | "name" | "text" | "hidden" | "member";
 
 /** Values by the names of their properties. */
 export type Settings = ReadonlyMap<string, { readonly kind: Kind; readonly value: string }>;
-
-/** The routes and published ports of a service, from `lib/mesos/workloads/task-definitions/route-upload.ts` or from the masters. */
-export interface Routes {
-  readonly routes?: readonly {
-    readonly host?: string;
-    readonly path?: string;
-    readonly port?: number;
-    readonly pathMatch?: string;
-    readonly taskPath?: string;
-    readonly redirectTo?: string;
-    readonly cidrs?: readonly string[];
-    readonly certificate?: string;
-    /** The upload has this if the route has a password, and the masters have `hasPassword`. */
-    readonly user?: string;
-    readonly hasPassword?: boolean;
-  }[];
-  readonly ports?: readonly {
-    readonly protocol: string;
-    readonly port: number;
-    readonly taskPort: number;
-    readonly cidrs: readonly string[];
-  }[];
-}
 
 /** A property without a value is left out. */
 type Entry = readonly [name: string, kind: Kind, value: string | number | undefined];

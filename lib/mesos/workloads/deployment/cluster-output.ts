@@ -1,5 +1,6 @@
 import { Lazy, TerraformOutput, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
+import type { Bastion, ClusterOutput as OutputValue } from "../../../contracts/output-format";
 import { clusterOutputName } from "../../../contracts/terraform-names";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { machineOutput, type MesosHost } from "../../ssh/mesos-host";
@@ -28,7 +29,7 @@ export interface ClusterOutputProps {
 }
 
 /**
- * The output in which the command `cdktf-mesos` finds a cluster; `tools/cluster-client/outputs/cluster-outputs.ts` reads it.
+ * The output in which the command `cdktf-mesos` finds a cluster.
  *
  * It has only settings, addresses, names and the path of the key, which the state has in resources too, so none of them is ephemeral. It is marked
  * sensitive because Terraform would otherwise refuse it if one of them comes from a sensitive variable.
@@ -40,7 +41,7 @@ export class ClusterOutput extends Construct {
   constructor(scope: Construct, id: string, props: ClusterOutputProps) {
     super(scope, id);
     const { cluster, clusterName, ssh, masters, agents = [], outdated = [] } = props;
-    const produce = () => ({
+    const produce = (): OutputValue => ({
       name: clusterName,
       path: terraformLiteral(cluster.node.path),
       ssh_user: ssh.user,
@@ -72,7 +73,7 @@ export class ClusterOutput extends Construct {
   }
 }
 
-function bastionOf(ssh: ResolvedSshAccess): object | undefined {
+function bastionOf(ssh: ResolvedSshAccess): Bastion | undefined {
   const { bastionHost: host, bastionPort: port, bastionUser: user, bastionPrivateKeyFile: key_file } = ssh;
   return host === undefined ? undefined : { host, port, user, key_file };
 }

@@ -1,5 +1,6 @@
 import { dependable, type ITerraformDependable, Lazy, TerraformOutput, Token } from "cdktf";
 import { Construct } from "constructs";
+import type { VolumeOutput } from "../../../contracts/output-format";
 import { VOLUMES_OUTPUT } from "../../../contracts/terraform-names";
 import { ValidationError } from "../../../errors";
 import { validateOwnerName } from "../../../private/owner-name";
@@ -39,7 +40,7 @@ export interface RegisteredVolume {
   /** The id by which its agent knows who has it, if another stack could take it over. */
   readonly owner?: string;
   /** More members of its entry in the output. */
-  readonly facts?: Readonly<Record<string, unknown>>;
+  readonly facts?: Pick<VolumeOutput, "machine" | "disk">;
 }
 
 /**
@@ -158,7 +159,7 @@ export abstract class Volumes extends Construct {
   }
 
   private createOutput(): void {
-    const entry = ({ volume, machine, record, facts }: RegisteredVolume) => [
+    const entry = ({ volume, machine, record, facts }: RegisteredVolume): [string, VolumeOutput] => [
       volume.volumeName,
       { id: record.getStringAttribute("id"), agent: volume._place.host, host: machine.host, ...facts },
     ];

@@ -1,0 +1,60 @@
+/** The answer of `list-declarations`. Commands of all releases read these keys. */
+import type { TaskInfo } from "./definition-format";
+import type { Policy } from "./policy-format";
+import type { Scale } from "./scale-format";
+
+/** A service or a job that the masters want, as `list-declarations` of the launcher prints it. */
+export interface Declaration {
+  readonly name: string;
+  readonly isJob?: boolean;
+  /** Time of the deploy or the rollback that declared it last. */
+  readonly generation: number;
+  /** That of the first replica, with the launcher's additions; absent if it is damaged. */
+  readonly definition?: Partial<TaskInfo>;
+  /** Whether it was stopped by hand. */
+  readonly isPaused: boolean;
+  readonly policy?: Policy;
+  /** The stacks that have a claim on it; see `launcher/commands/owners.ts`. */
+  readonly owners?: readonly {
+    readonly id: string;
+    readonly stack: string;
+    readonly kind: string;
+    readonly hasLeft?: boolean;
+  }[];
+  /** Only a service has this and the rest. */
+  readonly replicas?: number;
+  /** Present if it was scaled by hand, or scales by load. `replicas` is the current number then. */
+  readonly scale?: Scale;
+  /** Hash of the first replica's definition, as it was uploaded. */
+  readonly hash?: string;
+  /** Whether replicas may still run another version. */
+  readonly isUpdating?: boolean;
+  /** Whether it has returned with a service of its application that failed. The next deploy updates it again. */
+  readonly isUndone?: boolean;
+  /** Present if it has a fixed address. */
+  readonly address?: object;
+  readonly routes?: Routes;
+}
+
+/** The routes and published ports of a service, as a deploy uploads them or the masters list them. */
+export interface Routes {
+  readonly routes?: readonly {
+    readonly host?: string;
+    readonly path?: string;
+    readonly port?: number;
+    readonly pathMatch?: string;
+    readonly taskPath?: string;
+    readonly redirectTo?: string;
+    readonly cidrs?: readonly string[];
+    readonly certificate?: string;
+    /** The upload has this if the route has a password, and the masters have `hasPassword`. */
+    readonly user?: string;
+    readonly hasPassword?: boolean;
+  }[];
+  readonly ports?: readonly {
+    readonly protocol: string;
+    readonly port: number;
+    readonly taskPort: number;
+    readonly cidrs: readonly string[];
+  }[];
+}

@@ -1,2 +1,0 @@
-/** Keeps this import path of `cdktf-mesos-tools` working. */
-export * from "../../../lib/contracts/one-off-format";
