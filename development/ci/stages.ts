@@ -352,6 +352,13 @@ export const STAGES: readonly Stage[] = [
     steps: [clusters("disasters", 1, drillsIn("disasters"))],
   },
   {
+    name: "roles",
+    tier: "clusters",
+    proves: "the real AWS SDKs and restic keep the IAM role of their task, and no other task gets it",
+    covers: [...SERVICES, "lib/compose"],
+    steps: [clusters("roles", 1, drillsIn("roles"))],
+  },
+  {
     name: "docker",
     tier: "clusters",
     proves: "Compose files behave as under a real Docker engine, apart from the deliberate differences",
