@@ -32,7 +32,7 @@ export class Clone {
 
   /** All files with the suffix of a test, the largest first. */
   testFiles(): string[] {
-    return this.paths("ls-files", "--cached", "--others", "--exclude-standard")
+    return this.paths("ls-files", "--cached", "--others", "--exclude-standard", "__tests__")
       .filter((file) => TEST_FILE.test(file))
       .flatMap((file) => {
         const stats = statSync(join(this.root, file), { throwIfNoEntry: false });
