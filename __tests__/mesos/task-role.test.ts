@@ -1,5 +1,13 @@
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
-import { Aspects, TerraformStack, TerraformVariable } from "cdktf";
+import { SqsQueue } from "@cdktf/provider-aws/lib/sqs-queue";
+import {
+  Aspects,
+  TerraformHclModule,
+  TerraformLocal,
+  type TerraformResource,
+  TerraformStack,
+  TerraformVariable,
+} from "cdktf";
 
 import {
   ComposeApplication,
@@ -16,7 +24,7 @@ import {
 } from "../../lib";
 import { withKnownImages } from "../compose/known-images";
 import { writeProject } from "../compose/projects";
-import { importedCluster, testCluster, testStack } from "../support/stacks";
+import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { allResources, type Block, configurationOf } from "../support/template";
 
 const MASTERS = "arn:aws:iam::123456789012:role/masters";
@@ -67,6 +75,49 @@ it("only masters may assume a role, whose rights exist from before its task star
   expect(resource(stack, "Web").triggers.value_1).toBe(arnOf(stack));
   expect(resource(stack, "Web").triggers).toEqual(resource(declare().stack, "Web").triggers);
 });
+
+it("rights that depend on another task make no cycle", () => {
+  const { stack, cluster } = declare({ statements: [READ] });
+  const web = stack.node.findChild("Web").node.defaultChild as TerraformResource;
+  const queue = new SqsQueue(stack, "Queue", { dependsOn: [web] });
+  const variables = { queue: new TerraformLocal(stack, "Local", queue.arn).asString };
+  const arn = new TerraformHclModule(stack, "Module", { source: "a/b/aws", variables }).getString("arn");
+  const [late, existing] = [
+    new TaskRole(stack, "Late", { cluster }),
+    TaskRole.fromRoleArn(stack, "Old", arn),
+  ];
+  new MesosTask(stack, "One", { cluster, ...WEB, taskName: "one", role: late });
+  new MesosTask(stack, "Two", { cluster, ...WEB, taskName: "two", role: existing });
+  late.addToPolicy({ ...READ, resources: [queue.arn] });
+  const rightsOf = (name: string) =>
+    new Set(
+      resource(stack, name)
+        .depends_on.join()
+        .match(/(?<=aws_iam_\w+\.)\w+(?=_)/g),
+    );
+
+  expect(rightsOf("Cluster_Launcher_Teardown_Services")).toEqual(new Set(["Role", "Role_Policy", "Late"]));
+  expect(rightsOf("One")).toEqual(new Set(["Late", "Late_Policy"]));
+  expect(rightsOf("Two")).toEqual(new Set(["Two_RoleRights"]));
+});
+
+it("the synth warns of another attribute in the place of an ARN", () => {
+  const { stack, role } = declare();
+  const { arn, id, name, url } = new SqsQueue(stack, "Queue");
+  role.addToPolicy({ ...READ, resources: [url, `${id}/*`, arn, `arn:aws:sqs:*:*:${name}`] });
+  TaskRole.fromRoleArn(stack, "Existing", role.roleName);
+
+  expect(warningsOf(stack)).toEqual([
+    expect.stringContaining("'resources' has aws_sqs_queue.Queue.url, which is not an ARN"),
+    expect.stringContaining("Queue.id"),
+    expect.stringContaining("'roleArn' has aws_iam_role."),
+  ]);
+});
+
+it("a role refuses managed policies without names", () =>
+  expect(() => declare({ managedPolicyArns: ["arn:aws:iam::aws:policy/Read"] as never })).toThrow(
+    "give each policy a name",
+  ));
 
 it("Terraform quotes its own values in a statement", () => {
   const { stack, role } = declare();
@@ -159,6 +210,7 @@ it.each<[object, string]>([
   [{ secrets: { AWS_ACCESS_KEY_ID: TaskSecret.fromParameter("id") } }, "got also AWS_ACCESS_KEY_ID, which"],
   [{ environment: { AWS_CONTAINER_CREDENTIALS_FULL_URI: "" } }, "only source of AWS credentials"],
   [{ role: undefined, environment: { CDKTF_MESOS_AWS_ROLE: EXISTING } }, "use 'role'"],
+  [{ role: EXISTING }, "use TaskRole.fromRoleArn"],
   [{ role: { arn: EXISTING } }, "use TaskRole.fromRoleArn"],
 ])("a task refuses %j", (task, message) => expect(() => declare({}, task)).toThrow(message));
 
@@ -171,6 +223,7 @@ it("a role refuses wrong statements", () => {
     [{ notActions: ["s3:*"] }, "got both"],
     [{ actions: [] }, "'actions' must have an entry"],
     [{ actions: ["GetObject"] }, "must be a service and an action"],
+    [{ resources: [""] }, "must be an ARN"],
     [{ resources: ["files"] }, "must be an ARN"],
     [{ effect: "deny" }, "must be StatementEffect"],
   ];

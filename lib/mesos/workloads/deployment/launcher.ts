@@ -4,6 +4,7 @@ import { Construct } from "constructs";
 import { AMENDMENTS_FILE } from "../../../contracts/amendment-format";
 import type { ClusterSummary } from "../../../contracts/summary-format";
 import { ValidationError } from "../../../errors";
+import { dropCircularWaits } from "../../../private/circular-waits";
 import { provideNullProvider } from "../../../private/null-provider";
 import { followRenamedProject } from "../../../private/renamed-project";
 import { scriptDirectory } from "../../../machine/script-directory";
@@ -382,7 +383,10 @@ export class Launcher extends Construct implements ClusterLauncher {
 
   /** Has a task's role, if it has one, exist from before the task starts until it has stopped. */
   public useRole(scope: Construct, { role, cluster }: CompleteTask, start: NullResource): void {
-    role?._bind(scope, cluster, [start, this.teardown.services]);
+    if (role === undefined) return;
+    role._bind(scope, cluster, [start, this.teardown.services]);
+    // All tasks wait for this one resource, so it cannot wait for rights that depend on another task.
+    dropCircularWaits(this.teardown.services, /^aws_iam_role/);
   }
 
   /** The served ports that no task of a group of agents takes. */

@@ -11,6 +11,7 @@ import {
 import { validateStack } from "../task-properties/task-spec";
 import type { TaskRoleStatement } from "./policy-statement";
 import type { TaskRoleProps } from "./task-role-props";
+import { warnOfNoArn } from "./wrong-attribute";
 
 type Form = readonly [pattern: RegExp, words: string];
 
@@ -57,6 +58,13 @@ export function validateRoleProps(scope: Construct, props: TaskRoleProps): void 
   validateStack(scope, props);
   validateKnownList(scope, "statements", props.statements);
   validateKnown(scope, "managedPolicyArns", props.managedPolicyArns, "the object itself");
+  // With positions as names, the removal of one entry could detach the policies after it.
+  if (Array.isArray(props.managedPolicyArns)) {
+    throw new ValidationError(
+      scope,
+      "'managedPolicyArns' must be an object, got a list; give each policy a name, like { reports: policy.arn }",
+    );
+  }
   for (const arn of Object.values(props.managedPolicyArns ?? {}))
     validateForm(scope, "managedPolicyArns", arn, POLICY_ARN);
   validateForm(scope, "permissionsBoundary", props.permissionsBoundary, POLICY_ARN);
@@ -110,12 +118,10 @@ function validateOneList(scope: Construct, lists: Record<string, string[] | unde
   for (const entry of list) validateForm(scope, property, entry, form);
 }
 
-function validateForm(
-  scope: Construct,
-  property: string,
-  text: string | undefined,
-  [pattern, words]: Form,
-): void {
-  if (text === undefined || Token.isUnresolved(text) || pattern.test(text)) return;
+function validateForm(scope: Construct, property: string, text: string | undefined, form: Form): void {
+  if (text === undefined) return;
+  if ([ROLE_ARN, POLICY_ARN, RESOURCE].includes(form)) warnOfNoArn(scope, property, text);
+  const [pattern, words] = form;
+  if (Token.isUnresolved(text) || pattern.test(text)) return;
   throw new ValidationError(scope, `'${property}' must be ${words}, got ${JSON.stringify(text)}`);
 }

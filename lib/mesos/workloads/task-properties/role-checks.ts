@@ -7,7 +7,17 @@ import type { ContainerOptions } from "./container-options";
 const CREDENTIALS =
   /^AWS_(?:ACCESS_KEY(?:_ID)?|SECRET_(?:ACCESS_)?KEY|SESSION_TOKEN|WEB_IDENTITY_TOKEN_FILE)$/;
 
-/** @throws ValidationError if a task has another kind of role, or variables that would take the place of its role */
+/** @throws ValidationError if a task has another kind of role, such as an ARN or an `IamRole` */
+export function validateRoleKind(scope: Construct, { role }: Pick<ContainerOptions, "role">): void {
+  if (role !== undefined && typeof role?._bind !== "function") {
+    throw new ValidationError(
+      scope,
+      "'role' must be a TaskRole, got something else; for an existing role, use TaskRole.fromRoleArn",
+    );
+  }
+}
+
+/** @throws ValidationError if a task has variables that would take the place of its role */
 export function validateRoleUse(
   scope: Construct,
   { role, environment = {}, secrets = {} }: ContainerOptions,
@@ -18,12 +28,6 @@ export function validateRoleUse(
     throw new ValidationError(scope, `'${property}' must not have "${ROLE_VARIABLE}"; use 'role'`);
   }
   if (role === undefined) return;
-  if (typeof role._bind !== "function") {
-    throw new ValidationError(
-      scope,
-      "'role' must be a TaskRole, got something else; for an existing role, use TaskRole.fromRoleArn",
-    );
-  }
   // SDKs ignore an empty key, so a program can blank that of an image or a Compose file.
   const others = Object.keys(variables).filter(
     (name) => name.startsWith("AWS_CONTAINER_") || (CREDENTIALS.test(name) && variables[name] !== ""),
@@ -32,6 +36,6 @@ export function validateRoleUse(
   throw new ValidationError(
     scope,
     `'role' must be the task's only source of AWS credentials, got also ${others.join(", ")}, which AWS SDKs would prefer; ` +
-      "remove those variables, or the role",
+      `remove those variables, or blank the keys of a Compose file with environment: { NAME: "" }`,
   );
 }

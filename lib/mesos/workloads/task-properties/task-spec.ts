@@ -10,7 +10,7 @@ import { validateNameUse } from "./name-checks";
 import { validateCpus } from "./number-checks";
 import { validateNetworkUse } from "./protection-checks";
 import { withPublishedPorts } from "./published-port-checks";
-import { validateRoleUse } from "./role-checks";
+import { validateRoleKind, validateRoleUse } from "./role-checks";
 import { withRoutes } from "./route-checks";
 import { validateAutoscalingUse } from "./task-autoscaling";
 import { type CompleteTask, TASK_RULES, type TaskRule, versionedDefaults } from "./task-rules";
@@ -27,6 +27,7 @@ const RULES = Object.entries<TaskRule<unknown>>(TASK_RULES) as [keyof MesosTaskP
  */
 export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask {
   const dependsOn = props.dependsOn && givenDependencies(scope, props.dependsOn);
+  validateRoleKind(scope, props);
   for (const [name, rule] of RULES) if (name !== "dependsOn") validateKind(scope, name, props[name], rule);
   validateKnownLists(scope, props);
   validateStack(scope, props);
