@@ -95,6 +95,13 @@ describe("dependsOn", () => {
     expect(Testing.synth(stack)).not.toContain("Elsewhere");
   });
 
+  it("takes a list as an entry, such as a cluster's 'ready'", () => {
+    const stack = testStack();
+    task(stack, [[new Resource(stack, "Own")]] as never);
+
+    expect(Testing.synth(stack)).toContain('"null_resource.Own"');
+  });
+
   it("warns of other entries, and ignores them", () => {
     const stack = testStack();
     task(stack, ["db", stack] as never);

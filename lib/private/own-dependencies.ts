@@ -24,7 +24,8 @@ export function ownDependencies(
  * with this name.
  */
 export function givenDependencies(scope: Construct, dependsOn: unknown): ITerraformDependable[] {
-  const entries: unknown[] = [dependsOn ?? []].flat();
+  // An entry may be a list itself, as in `[cluster.ready]`.
+  const entries: unknown[] = [dependsOn ?? []].flat(2);
   for (const wrong of entries.filter((entry) => !isDependable(entry))) {
     const got = Construct.isConstruct(wrong) ? wrong.node.path : `a value of type ${typeof wrong}`;
     Annotations.of(scope).addWarning(
