@@ -56,5 +56,6 @@ export interface Routes {
     readonly port: number;
     readonly taskPort: number;
     readonly cidrs: readonly string[];
+    readonly keepClientAddress?: boolean;
   }[];
 }

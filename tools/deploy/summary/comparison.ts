@@ -151,10 +151,14 @@ function compare(
 
 function sameSettings(old: Partial<TaskInfo> | undefined, now: Partial<TaskInfo>): string {
   if (old === undefined) return "new definition";
+  const host = newVolumeHost(old, now);
+  return host ? `follows its volume to ${host}` : "only the order or format of its properties changes";
+}
+
+/** The machine to which a task's volume moves, if it does. */
+export function newVolumeHost(old: Partial<TaskInfo> = {}, now: Partial<TaskInfo> = {}): string | undefined {
   const [from, to] = [old, now].map(
     ({ resources }) => resources?.find(({ name }) => name.startsWith("volume-"))?.name.split("@")[1],
   );
-  return from && to && from !== to
-    ? `follows its volume to ${to}`
-    : "only the order or format of its properties changes";
+  return from && from !== to ? to : undefined;
 }

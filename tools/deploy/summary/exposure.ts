@@ -9,6 +9,8 @@
 export function exposureText(key: string, subject: string, from?: string, to?: string): string | undefined {
   if (key.endsWith(": password"))
     return `${subject} ${to === undefined ? "NO LONGER" : "now"} asks for a password`;
+  if (key.endsWith(": keepClientAddress"))
+    return `${subject} ${to === undefined ? "no longer" : "now"} sees its clients' addresses`;
   const isPort = /^(?:tcp|udp) \d+$/.test(key);
   if (!isPort && !key.endsWith(": cidrs")) return undefined;
   if (isPort && to === undefined) return `closes ${subject}`;

@@ -2,7 +2,7 @@ import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import { HOLD_SEC } from "../../../lib/contracts/lifecycle-format";
 import type { ClusterSummary } from "../../stacks/cluster-summary";
 import { byName, type Change, isTainted, scriptCall, triggersOf } from "./changes";
-import { type Comparison, withMasters, withPull, withState } from "./comparison";
+import { type Comparison, newVolumeHost, withMasters, withPull, withState } from "./comparison";
 import type { Declaration } from "./declarations";
 import { arrival } from "./moves";
 import { keepsWebRoutes } from "./routes";
@@ -195,9 +195,12 @@ function update(
     if (labelOf(definition.info, "update") !== "STOP_FIRST")
       return { ...common, outcome: "rolling", hasDowntime: false };
     if (replicas > 1) return { ...common, outcome: "rolling, each replica stops first", hasDowntime: false };
-    const outcome = keepsWebRoutes(task, declaration)
-      ? `not rolling, but the routers hold its web requests for up to ${HOLD_SEC} s`
-      : "not rolling, so it is down meanwhile";
+    // A move stops the service, and routers hold no requests for a stopped one.
+    const staysOnHost = newVolumeHost(declaration?.definition, definition.info) === undefined;
+    const outcome =
+      staysOnHost && keepsWebRoutes(task, declaration)
+        ? `not rolling, but the routers hold its web requests for up to ${HOLD_SEC} s`
+        : "not rolling, so it is down meanwhile";
     return { ...common, outcome, hasDowntime: true };
   }
   if (change !== 0)

@@ -82,9 +82,10 @@ export function routeSettings({ routes = [], ports = [] }: Routes): Settings {
         [`${title}: password`, "name", (route.hasPassword ?? route.user !== undefined) ? "set" : undefined],
       ];
     }),
-    ...ports.flatMap(({ protocol, port, taskPort, cidrs }): Entry[] => [
+    ...ports.flatMap(({ protocol, port, taskPort, cidrs, keepClientAddress }): Entry[] => [
       [`${protocol} ${port}`, "name", cidrs.join(" ")],
       [`${protocol} ${port}: taskPort`, "number", taskPort === port ? undefined : taskPort],
+      [`${protocol} ${port}: keepClientAddress`, "name", keepClientAddress ? "set" : undefined],
     ]),
   ]);
 }

@@ -3,8 +3,8 @@ import { type Routes, routeSettings } from "../../../../tools/deploy/summary/set
 
 const [OFFICE, SECRET, ALL] = ["192.0.2.0/24", "198.51.100.0/24", "0.0.0.0/0"];
 const site = (more: object = {}): Routes => ({ routes: [{ host: "a.example", ...more }] });
-const port = (cidr: string): Routes => ({
-  ports: [{ protocol: "tcp", port: 25, taskPort: 25, cidrs: [cidr] }],
+const port = (cidr: string, keepClientAddress?: boolean): Routes => ({
+  ports: [{ protocol: "tcp", port: 25, taskPort: 25, cidrs: [cidr], keepClientAddress }],
 });
 
 test.each<[string, Routes, Routes]>([
@@ -16,6 +16,7 @@ test.each<[string, Routes, Routes]>([
   [`opens tcp 25 to ${OFFICE}`, {}, port(OFFICE)],
   [`opens tcp 25 to EVERYONE (${ALL}) instead of ${OFFICE}`, port(OFFICE), port(ALL)],
   [`limits tcp 25 to ${OFFICE}`, port(ALL), port(OFFICE)],
+  ["tcp 25 no longer sees its clients' addresses", port(ALL, true), port(ALL)],
   ["closes tcp 25", port(ALL), {}],
 ])("a plan says: %s", (text, before, after) => {
   const discretion = { sensitive: [SECRET, "covert"], knowsOld: false };

@@ -299,6 +299,20 @@ test("the only replica of a site has its requests held, if it keeps a route", as
   expect(await text(web({ image: "a:2", updateStrategy }))).toContain("down meanwhile");
 });
 
+test("a site is down while its volume moves", async () => {
+  const on = (agent: string, routes = [{ port: 80 }]) =>
+    web((_, cluster) => ({
+      routes,
+      volumes: [{ volume: Volume.fromId(cluster, `data@${agent}`), path: "/data" }],
+    }));
+  const master = await TestMaster.with(on("agent-1", []));
+  master.serve("web", { routes: [{ path: "", port: 80 }] });
+
+  expect(await services(on("agent-1"), on("agent-2"), {}, master)).toEqual([
+    expect.stringContaining("not rolling, so it is down meanwhile"),
+  ]);
+});
+
 test("the step to V11 names no internal variable", async () => {
   const compose = 'services: {db: {image: "app:1", restart: always, healthcheck: {test: "true"}}}';
   const files = [writeProject({ "compose.yaml": compose })];
