@@ -39,12 +39,16 @@ function drop(resource: TerraformResource, optional: RegExp): void {
       ([address]) => byAddress.get(address) ?? [],
     );
 
+  // Most entries lead to the same elements, which are slow to resolve.
+  const references = new Map<TerraformElement, TerraformElement[]>();
   const isCircular = (entry: string): boolean => {
     const needed = new Set(namedIn(entry));
     // The loop also visits what it adds.
     for (const element of needed) {
       if (element === resource) return true;
-      for (const next of namedIn(element.toTerraform())) needed.add(next);
+      const named = references.get(element) ?? namedIn(element.toTerraform());
+      references.set(element, named);
+      for (const next of named) needed.add(next);
     }
     return false;
   };
