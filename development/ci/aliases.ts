@@ -51,6 +51,7 @@ export const ALIASES: Aliases = {
     "everyday",
     "servers",
     "disasters",
+    "roles",
     "docker",
   ],
   "test:machines": ["programs", "thorough", "simulated-machines"],

@@ -55,6 +55,16 @@ const REHEARSAL = [
   "tools/terraform",
   "tools/deploy",
 ];
+const REHEARSED = [
+  "lib",
+  "launcher",
+  "agent",
+  "tools",
+  "examples",
+  "main.ts",
+  "package-lock.json",
+  "__tests__/support",
+];
 const SERVICES = [
   ...LAB,
   ...MACHINES,
@@ -178,17 +188,8 @@ export const STAGES: readonly Stage[] = [
   {
     name: "rehearsals",
     tier: "clusters",
-    proves: "deploys, changes, interrupts and injected faults, on simulated machines",
-    covers: [
-      "lib",
-      "launcher",
-      "agent",
-      "tools",
-      "examples",
-      "main.ts",
-      "package-lock.json",
-      "__tests__/support",
-    ],
+    proves: "deploys, changes and interrupts, on simulated machines",
+    covers: REHEARSED,
     steps: [
       clusters("life-cycle", 3, [
         "cycle/cycle.cluster.ts",
@@ -199,8 +200,14 @@ export const STAGES: readonly Stage[] = [
         "!cycle/*takeover.*",
         "!cycle/guide.*",
       ]),
-      { ...clusters("faults", 1, ["faults/*.cluster.ts"]), weight: 2 },
     ],
+  },
+  {
+    name: "faults",
+    tier: "clusters",
+    proves: "deploys with injected faults, on simulated machines",
+    covers: REHEARSED,
+    steps: [{ ...clusters("faults", 1, ["faults/*.cluster.ts"]), weight: 2 }],
   },
   {
     name: "launcher",
