@@ -7,7 +7,7 @@ import { LoopbackNetwork, refuse } from "../aws/account/loopback-network";
 import { namespaceMode } from "../aws/account/namespace";
 import type { SimulatedAccount } from "../aws/account/simulated-account";
 import { endProcessesOf } from "../aws/account/stale-processes";
-import { type CloudHooks, groupOf } from "../aws/provider";
+import { type CloudHooks, type CloudObject, groupOf } from "../aws/provider";
 import { Bastions } from "../rehearsal/bastions";
 import type { Forwarding } from "../rehearsal/ssh-server";
 import {
@@ -109,30 +109,14 @@ async function openAccount(
   services: VpcServices,
   circumstances: CircumstancesByAddress,
 ): Promise<Lab> {
-  const { directory, tree, accelerator, mesosDisk } = options;
+  const { directory, accelerator } = options;
   const key = keptKeyPair(directory, "lab");
   const mode = await namespaceMode();
   const network = await LoopbackNetwork.claim();
-  const cloud = new LoopbackCloud(network, (object, subnet) => {
-    const place = privatePlace(object.private_ip, subnet?.cidr_block, subnet?.gateway);
-    services.register(object);
-    return LabMachine.boot({
-      directory: path.join(directory, MACHINES),
-      group: controlGroupOf(directory),
-      lab,
-      tree,
-      accelerator,
-      mesosDisk,
-      id: object.id,
-      place,
-      privateDns: String(object.private_dns),
-      publicKey: key.publicKey,
-      certificate: services.certificate,
-      userData: userDataOf(object),
-      image: circumstancesOf(circumstances, place.address).image,
-      memoryMiB: object.memory_mib as number | undefined,
-    });
-  });
+  const cloud = new LoopbackCloud(
+    network,
+    machineBooter({ ...options, publicKey: key.publicKey }, lab, services, circumstances),
+  );
   const disks = new LoopDisks(lab, path.join(directory, DISKS));
   const hooks = (accelerator ? withoutDisks : withDisks)(hooksOf(cloud, services, circumstances), disks);
   const machine = (id: string) => cloud.instance(id);
@@ -168,6 +152,35 @@ async function openAccount(
       await sweepLab(directory);
       unlockDirectory(directory, "lab");
     },
+  };
+}
+
+/** Makes the function that boots the machine of a new instance. */
+function machineBooter(
+  { directory, tree, accelerator, mesosDisk, publicKey }: LabOptions & { readonly publicKey: string },
+  lab: LabNamespace,
+  services: VpcServices,
+  circumstances: CircumstancesByAddress,
+): (object: CloudObject, subnet: CloudObject | undefined) => Promise<LabMachine> {
+  return (object, subnet) => {
+    const place = privatePlace(object.private_ip, subnet?.cidr_block, subnet?.gateway);
+    services.register(object);
+    return LabMachine.boot({
+      directory: path.join(directory, MACHINES),
+      group: controlGroupOf(directory),
+      lab,
+      tree,
+      accelerator,
+      mesosDisk,
+      id: object.id,
+      place,
+      privateDns: String(object.private_dns),
+      publicKey,
+      certificate: services.certificate,
+      userData: userDataOf(object),
+      image: circumstancesOf(circumstances, place.address).image,
+      memoryMiB: object.memory_mib as number | undefined,
+    });
   };
 }
 
