@@ -133,7 +133,7 @@
   {
    "path": "/etc/cdktf-mesos/node.env",
    "permissions": "0644",
-   "content": "CLUSTER_NAME=\"demo\"\nMASTERS=\"10.0.0.4\"\nMESOS_QUORUM=\"1\"\nMESOS_RESOURCES=\"cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1;level-6:1\"\nNODE_GENERATION=\"755450c4f6a4\"\nNODE_ROLE=\"agent\"\nWEAVE_ENCRYPTED=\"true\"\nWEAVE_MTU=\"8916\"\nWEAVE_RANGE=\"10.32.0.0/12\"\n"
+   "content": "CLUSTER_NAME=\"demo\"\nMASTERS=\"10.0.0.4\"\nMESOS_QUORUM=\"1\"\nMESOS_RESOURCES=\"cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1;level-6:1\"\nNODE_GENERATION=\"0811919c65ba\"\nNODE_ROLE=\"agent\"\nWEAVE_ENCRYPTED=\"true\"\nWEAVE_MTU=\"8916\"\nWEAVE_RANGE=\"10.32.0.0/12\"\n"
   }
  ],
  "runcmd": [

@@ -43,6 +43,15 @@ describe("set-up-router on an agent with the router of an earlier release", () =
     ]);
   });
 
+  it("writes its files to the disk although another program's draft vanishes", async () => {
+    box.write("upload/node-js.sh", "find_node() { echo /usr/bin/nodejs; }");
+    box.write("etc/systemd/system/other.service.new", "");
+    box.command("sync", 'rm -f ~/etc/systemd/system/*.new; stat "$@" >/dev/null && echo "$1" >~/synced');
+
+    expect(await install()).toMatchObject({ code: 0, stderr: "" });
+    expect(box.read("synced")).toBe("--file-system\n");
+  });
+
   it.each(["check", "install"])("refuses to %s while another program has port 443", async (verb) => {
     box.command("ss", `echo 'LISTEN 0 511 *:443 *:* users:(("nginx",pid=9999999,fd=3))'`);
 
