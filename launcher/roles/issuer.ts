@@ -25,9 +25,12 @@ export class RoleIssuer {
 
   /** @param caller the address from which the connection comes. All nodes know the feed's secret, so only this tells them apart */
   public async answer(request: RoleRequest, caller: string): Promise<RoleAnswer> {
-    // A container that is just starting is not in the last view.
-    if (this.grantFor(request, caller) === undefined) await this.launcher.refresh();
-    const grant = this.grantFor(request, caller);
+    let grant = this.grantFor(request, caller);
+    if (grant === undefined) {
+      // A container that is just starting is not in the last view.
+      await this.launcher.refresh();
+      grant = this.grantFor(request, caller);
+    }
     if (grant !== undefined) return assumeRole(this.aws, grant.arn, grant.name);
     if (this.launcher.state === undefined) return { problem: "no leading Mesos master answers" };
     return { problem: `the masters know no such task with a role on the agent ${caller}` };
