@@ -1,3 +1,4 @@
+import { DataAwsSecretsmanagerSecret } from "@cdktf/provider-aws/lib/data-aws-secretsmanager-secret";
 import { DbInstance } from "@cdktf/provider-aws/lib/db-instance";
 import { KmsKey } from "@cdktf/provider-aws/lib/kms-key";
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
@@ -91,6 +92,8 @@ describe("the warning of an unreadable secret", () => {
   const near = new SecretsmanagerSecret(stack, "Near", { provider });
   const far = new SecretsmanagerSecret(stack, "Far");
   const moved = new SecretsmanagerSecret(stack, "Moved", { region: "us-east-2" });
+  const namesake = new DataAwsSecretsmanagerSecret(stack, "Namesake", { provider, name: "shop" });
+  namesake.overrideLogicalId("Far");
   const parameter = new SsmParameter(stack, "Parameter", { provider, name: "a", type: "String" });
   const key = new KmsKey(stack, "Key", { provider });
   const FAR = "is in eu-west-1, but the masters read secrets only in us-east-2";
@@ -111,6 +114,7 @@ describe("the warning of an unreadable secret", () => {
     ["an ARN in an unknown region", fromSecretsManager(arn(variable.stringValue)), ""],
     ["a secret of the cluster's provider", fromSecretsManager(near.id, { keyArn: key.arn }), ""],
     ["a secret with a region of its own", fromSecretsManager(moved.arn), ""],
+    ["a data source with the id of a resource elsewhere", fromSecretsManager(namesake.arn), ""],
     ["a replica", fromSecretsManager(Fn.replace(far.arn, "eu-west-1", "us-east-2")), ""],
     ["a variable", fromSecretsManager(variable.stringValue), ""],
     ["a parameter's name", fromParameter(parameter.name), ""],

@@ -101,6 +101,26 @@ it("rights that depend on another task make no cycle", () => {
   expect(rightsOf("Two")).toEqual(new Set(["Two_RoleRights"]));
 });
 
+it("rights for a resource of another stack need one output, and are not mistaken for a cycle", () => {
+  const { stack, cluster } = declare();
+  const web = stack.node.findChild("Web").node.defaultChild as TerraformResource;
+  new SqsQueue(stack, "Queue", { dependsOn: [web] });
+  const other = new TerraformStack(stack.node.root, "other");
+  new AwsProvider(other, "Aws");
+  const { arn } = new SqsQueue(other, "Queue");
+  const role = new TaskRole(stack, "Far", { cluster, statements: [{ ...READ, resources: [arn] }] });
+  new MesosTask(stack, "One", { cluster, ...WEB, taskName: "one", role });
+  // cdktf does this for every stack before it runs aspects.
+  stack.prepareStack();
+  const policy = resource(stack, "Far_Policy");
+
+  expect(policy.policy).toContain("data.terraform_remote_state.");
+  expect(resource(stack, "Cluster_Launcher_Teardown_Services").depends_on).toContain(policy.address);
+  expect(Object.values(configurationOf(other).output ?? {})).toEqual([
+    { value: "${aws_sqs_queue.Queue.arn}", sensitive: true },
+  ]);
+});
+
 it("the synth warns of another attribute in the place of an ARN", () => {
   const { stack, role } = declare();
   const { arn, id, name, url } = new SqsQueue(stack, "Queue");

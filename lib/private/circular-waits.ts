@@ -2,17 +2,12 @@ import {
   Aspects,
   DefaultTokenResolver,
   StringConcat,
-  TerraformDataSource,
-  TerraformElement,
-  TerraformLocal,
-  TerraformModule,
-  TerraformResource,
+  type TerraformElement,
+  type TerraformResource,
   TerraformStack,
   Tokenization,
 } from "cdktf";
-
-/** The address of a resource, data source, module or local value. */
-const ADDRESS = /\b(?:data\.)?\w+\.[\w-]+/g;
+import { elementsByAddress, elementsIn } from "./references";
 
 const watched = new WeakSet<TerraformResource>();
 
@@ -31,13 +26,12 @@ export function dropCircularWaits(resource: TerraformResource, optional: RegExp)
 function drop(resource: TerraformResource, optional: RegExp): void {
   const scope = TerraformStack.of(resource);
   const resolver = new DefaultTokenResolver(new StringConcat());
-  const resolve = (value: unknown): unknown => Tokenization.resolve(value, { scope, resolver });
-  const elements = scope.node.findAll().filter((one) => TerraformElement.isTerraformElement(one));
-  const byAddress = new Map(elements.map((one) => [addressOf(one), one]));
-  const namedIn = (value: unknown) =>
-    [...JSON.stringify(resolve(value)).matchAll(ADDRESS)].flatMap(
-      ([address]) => byAddress.get(address) ?? [],
-    );
+  // cdktf creates outputs for other stacks only while it is `preparing`.
+  const resolve = (value: unknown): unknown =>
+    Tokenization.resolve(value, { scope, resolver, preparing: false });
+  const byAddress = elementsByAddress(scope);
+  const namedIn = (value: unknown): TerraformElement[] =>
+    elementsIn(JSON.stringify(resolve(value)), byAddress);
 
   // Most entries lead to the same elements, which are slow to resolve.
   const references = new Map<TerraformElement, TerraformElement[]>();
@@ -55,11 +49,4 @@ function drop(resource: TerraformResource, optional: RegExp): void {
   resource.dependsOn = resource.dependsOn?.filter(
     (entry) => !optional.test(String(resolve(entry))) || !isCircular(entry),
   );
-}
-
-function addressOf(one: TerraformElement): string | undefined {
-  if (one instanceof TerraformResource) return `${one.terraformResourceType}.${one.friendlyUniqueId}`;
-  if (one instanceof TerraformDataSource) return `data.${one.terraformResourceType}.${one.friendlyUniqueId}`;
-  if (one instanceof TerraformModule) return `module.${one.friendlyUniqueId}`;
-  return one instanceof TerraformLocal ? `local.${one.friendlyUniqueId}` : undefined;
 }

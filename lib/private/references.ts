@@ -1,6 +1,18 @@
 /** Finds out where a Terraform value comes from. It resolves no token, because that could create outputs for other stacks. */
-import { TerraformDataSource, TerraformResource, type TerraformStack, Token, Tokenization } from "cdktf";
+import {
+  TerraformDataSource,
+  TerraformElement,
+  TerraformLocal,
+  TerraformModule,
+  TerraformResource,
+  type TerraformStack,
+  Token,
+  Tokenization,
+} from "cdktf";
 import { Construct } from "constructs";
+
+/** The address of a resource, data source, module or local value. */
+const ADDRESS = /\b(?:data\.)?\w+\.[\w-]+/g;
 
 /** A reference to a variable or an attribute, as cdktf stores it. */
 export interface Reference {
@@ -36,14 +48,32 @@ function targetOf(token: unknown): Reference | undefined {
   return target === undefined ? undefined : targetOf(target);
 }
 
-/** The resource or data source to which a reference points. */
-export function elementOf({
-  identifier,
-  originStack,
-}: Reference): TerraformResource | TerraformDataSource | undefined {
-  const [type, id] = identifier.replace(/^data\./, "").split(".");
-  return originStack.node
-    .findAll()
-    .filter((one) => one instanceof TerraformResource || one instanceof TerraformDataSource)
-    .find((one) => one.terraformResourceType === type && one.friendlyUniqueId === id);
+/** The resource, data source, module or local value to which a reference points. */
+export function elementOf({ identifier, originStack }: Reference): TerraformElement | undefined {
+  return elementsIn(identifier, elementsByAddress(originStack))[0];
+}
+
+/** The elements whose addresses are in a text. */
+export function elementsIn(
+  text: string,
+  byAddress: ReadonlyMap<string, TerraformElement>,
+): TerraformElement[] {
+  return [...text.matchAll(ADDRESS)].flatMap(([address]) => byAddress.get(address) ?? []);
+}
+
+/** The resources, data sources, modules and local values of a stack. */
+export function elementsByAddress(stack: TerraformStack): Map<string, TerraformElement> {
+  const byAddress = new Map<string, TerraformElement>();
+  for (const element of stack.node.findAll().filter((one) => TerraformElement.isTerraformElement(one))) {
+    const address = addressOf(element);
+    if (address !== undefined) byAddress.set(address, element);
+  }
+  return byAddress;
+}
+
+function addressOf(one: TerraformElement): string | undefined {
+  if (one instanceof TerraformResource) return `${one.terraformResourceType}.${one.friendlyUniqueId}`;
+  if (one instanceof TerraformDataSource) return `data.${one.terraformResourceType}.${one.friendlyUniqueId}`;
+  if (one instanceof TerraformModule) return `module.${one.friendlyUniqueId}`;
+  return one instanceof TerraformLocal ? `local.${one.friendlyUniqueId}` : undefined;
 }
