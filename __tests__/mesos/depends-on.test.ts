@@ -1,7 +1,15 @@
 import { DataAwsRegion } from "@cdktf/provider-aws/lib/data-aws-region";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import { type ITerraformDependable, TerraformHclModule, TerraformStack, Testing } from "cdktf";
-import { ComposeApplication, HostCluster, MesosJob, MesosTask, SockShop } from "../../lib";
+import {
+  ComposeApplication,
+  HostCluster,
+  MesosJob,
+  MesosTask,
+  SockShop,
+  TaskSecret,
+  VolumeBackup,
+} from "../../lib";
 import { dependenciesOf, withDependents } from "../../tools/deploy/part/dependencies";
 import { allResourcesOf, type Template } from "../../tools/stacks/template";
 import { writeProject } from "../compose/projects";
@@ -39,6 +47,20 @@ const CASES: [string, RegExp, Declare][] = [
     /\.Job_(?!Version)/,
     (stack, dependsOn) =>
       new MesosJob(stack, "Job", { cluster: importedCluster(stack), jobName: "job", image, dependsOn }),
+  ],
+  [
+    "a backup",
+    /\.Backup_[0-9A-F]{8}$/,
+    (stack, dependsOn) =>
+      new VolumeBackup(stack, "Backup", {
+        volume: testCluster(stack, { agentCount: 1 }).addVolume("data", { sizeGiB: 1 }),
+        schedule: "03:00",
+        timeZone: "UTC",
+        keep: 1,
+        repository: "s3:s3.amazonaws.com/files",
+        password: TaskSecret.fromParameter("password"),
+        dependsOn,
+      }),
   ],
   [
     "an application",
