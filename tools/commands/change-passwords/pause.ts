@@ -13,6 +13,7 @@ import {
 import { onLaunchers } from "../../cluster-client/service-control";
 import { onMaster } from "../../cluster-client/ssh/run";
 import { outputOf, startScript } from "../../cluster-client/ssh/stream";
+import { COMMAND } from "../../terminal/command-name";
 import { progress } from "../../terminal/print";
 import { shellWord } from "../../terminal/shell-word";
 
@@ -53,14 +54,48 @@ export function workloadsAmong(
   return { services: [...new Set(active.map(({ service }) => service))], jobs: jobs.map(({ name }) => name) };
 }
 
-/** Asks the masters. A cluster without tasks has no launcher, and an old launcher has no `list-declarations`. */
+/**
+ * Asks the masters.
+ *
+ * @throws Error if a master could not start one of them again
+ */
 export async function askWorkloads(cluster: DeployedCluster): Promise<Workloads> {
+  const { replicas, declarations } = installedOn(cluster);
+  const noted = (await onMasters(cluster, "noted")).flatMap((lines) => lines.split("\n")).filter(Boolean);
+  const workloads = workloadsAmong(replicas, declarations, noted);
+  // After an interruption, or without Mesos, only this command can bring the cluster back.
+  if (noted.length === 0 && cluster.masters.length > 1 && mesosAnswers(cluster))
+    requireOnAllMasters(cluster, [...workloads.services, ...workloads.jobs]);
+  return workloads;
+}
+
+/** Each master starts the services again from its own definitions. A new one has none until a deploy has finished. */
+function requireOnAllMasters(cluster: DeployedCluster, names: readonly string[]): void {
+  const problems = cluster.masters.slice(1).flatMap((master) => {
+    const { replicas, declarations } = installedOn({ ...cluster, masters: [master] });
+    const known = [...replicas.map(({ service }) => service), ...declarations.map(({ name }) => name)];
+    const missing = names.filter((name) => !known.includes(name));
+    return missing.length === 0 ? [] : `  ${master}: ${missing.join(", ")}`;
+  });
+  if (problems.length === 0) return;
+  throw new Error(
+    [
+      "nothing was changed, because these masters lack services or jobs, and could not start them again:",
+      ...problems,
+      `If add-masters has failed, run it again; otherwise run: npx ${COMMAND} deploy --repair`,
+      "If you cannot deploy because the secret is lost, stop each of them first:",
+      `  npx ${COMMAND} ssh ${cluster.masters[0]} -- sudo /opt/cdktf-mesos/launcher/bin/pause-service NAME`,
+    ].join("\n"),
+  );
+}
+
+/** Asks the first master. A cluster without tasks has no launcher, and an old launcher has no `list-declarations`. */
+function installedOn(cluster: DeployedCluster): { replicas: ReplicaStatus[]; declarations: Declaration[] } {
   const scripts = scriptsOf(cluster);
   const declarations = scripts.includes("list-declarations")
     ? (JSON.parse(onMaster(cluster, launcherScript("list-declarations")).stdout) as Declaration[])
     : [];
-  const noted = (await onMasters(cluster, "noted")).flatMap((lines) => lines.split("\n"));
-  return workloadsAmong(installedReplicas(cluster, scripts), declarations, noted);
+  return { replicas: installedReplicas(cluster, scripts), declarations };
 }
 
 /** The replicas that the first master declares, or none if it has no launcher. */

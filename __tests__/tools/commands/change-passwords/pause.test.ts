@@ -1,0 +1,61 @@
+import { Readable } from "node:stream";
+import type { DeployedCluster } from "../../../../tools/cluster-client/deployed-cluster";
+import { onMaster } from "../../../../tools/cluster-client/ssh/run";
+import { outputOf } from "../../../../tools/cluster-client/ssh/stream";
+import { askWorkloads, type Workloads } from "../../../../tools/commands/change-passwords/pause";
+
+jest.mock("../../../../tools/cluster-client/ssh/run");
+jest.mock("../../../../tools/cluster-client/ssh/stream");
+
+const ALL = ["web", "backup"];
+const WORKLOADS: Workloads = { services: ["web"], jobs: ["backup"] };
+
+/** @param masters the names that each has: the job `backup` and services. One without a list has no launcher */
+function ask(
+  masters: Record<string, string[] | undefined>,
+  { noted = "", mesosAnswers = true, stopped = false } = {},
+): Promise<Workloads> {
+  const answer = (names: string[] | undefined, command: string): string => {
+    if (command.startsWith("sudo ls")) return names ? "status\nlist-declarations\n" : "";
+    if (names === undefined || (command.includes("--must-answer") && !mesosAnswers))
+      throw new Error("failed");
+    if (command.includes("list-declarations"))
+      return JSON.stringify(names.map((name) => ({ name, isJob: name === "backup", isPaused: stopped })));
+    const unit = stopped ? "inactive" : "active";
+    const services = names.filter((name) => name !== "backup");
+    return JSON.stringify(services.map((service) => ({ service, unit, state: "", mesos: [] })));
+  };
+  jest.mocked(onMaster).mockImplementation(({ masters: [host = ""] }, command) => ({
+    host,
+    status: 0,
+    stdout: answer(masters[host], command),
+    stderr: "",
+  }));
+  jest.mocked(outputOf).mockImplementation(async function* () {
+    yield* Readable.from([Buffer.from(noted)]);
+  });
+  return askWorkloads({ masters: Object.keys(masters), agents: [] } as unknown as DeployedCluster);
+}
+
+describe("the services and jobs that change-passwords stops", () => {
+  it("are those of the first master, if the others have them too", async () => {
+    expect(await ask({ m1: ALL, m2: ALL, m3: [...ALL, "shop"] })).toEqual(WORKLOADS);
+  });
+
+  it("are refused if a master lacks one, or has no launcher, as after a failed add-masters", async () => {
+    await expect(ask({ m1: ALL, m2: ["web"], m3: undefined })).rejects.toThrow(
+      /^nothing was changed.*\n {2}m2: backup\n {2}m3: web, backup\nIf add-masters has failed/,
+    );
+  });
+
+  it("are not refused after an interruption, or if Mesos does not answer", async () => {
+    const masters = { m1: ALL, m2: [], m3: [] };
+
+    expect(await ask(masters, { noted: "web\nbackup\n" })).toEqual(WORKLOADS);
+    expect(await ask(masters, { mesosAnswers: false })).toEqual(WORKLOADS);
+  });
+
+  it("leave out those that the user has stopped, which the other masters may lack", async () => {
+    expect(await ask({ m1: ALL, m2: [], m3: [] }, { stopped: true })).toEqual({ services: [], jobs: [] });
+  });
+});
