@@ -8,7 +8,12 @@ import { HOST_KEYS_FOLDER, PUBLIC_KEYS_FOLDER } from "../../lib/contracts/file-p
 import { EXECUTE_ADDRESS, RECORD_SERVERS } from "../../lib/contracts/ports";
 import { ROLE_VARIABLE } from "../../lib/contracts/role-format";
 import { HTPASSWD_LINE, ROUTER_HEALTH_PATH, STATE_PATH } from "../../lib/contracts/router";
-import { FAILED_DEPENDENCY, ONLY_STARTED } from "../../lib/contracts/script-lines";
+import {
+  FAILED_DEPENDENCY,
+  OLDEST_FORMAT,
+  ONLY_STARTED,
+  TOO_LITTLE_DISK,
+} from "../../lib/contracts/script-lines";
 import { BEGIN_LINE, TURN_MS } from "../../lib/contracts/ssh-sessions";
 import { DEFAULT_CAPABILITIES } from "../../lib/mesos/workloads/task-properties/limit-checks";
 import { LOOK_MS, MOST_HELD, RELEASE_MS } from "../../tools/simulation/rehearsal/router/holds";
@@ -35,6 +40,8 @@ describe("a script that repeats a value of the TypeScript code", () => {
     [`${LOCAL}/turns.sh`, `TURN_SEC=${TURN_MS / 1000}\n`],
     [`${LOCAL}/applications.sh`, `ONLY_STARTED=${ONLY_STARTED}\n`],
     [`${LOCAL}/applications.sh`, `"${FAILED_DEPENDENCY}$service"`],
+    ["lib/mesos/workloads/volumes/backups/bin/volume-data", `${TOO_LITTLE_DISK} ($((free >> 20)) MiB)`],
+    ["tools/deploy/pull/bin/ask-registries", `echo "${OLDEST_FORMAT}"`],
     ["tools/commands/exec/bin/enter-task", `"${ROLES_FOLDER}/`],
     [`${UNITS}/mesos-network.service`, ROLES_FOLDER.replace("/run/", " ")],
     ["lib/mesos/workloads/volumes/backups/bin/back-up-volume", `{${ROLE_VARIABLE}:-}`],

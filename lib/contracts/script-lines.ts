@@ -11,3 +11,12 @@ export const QUEUED = "waits for its turn";
 
 /** Prefix of a line with the name of a service. A step prints it if it fails while it waits for that service, before its own work. */
 export const FAILED_DEPENDENCY = "failed-dependency=";
+
+/** Part of the reason that `status` gives for a replica that waits for CPUs, memory or ports. */
+export const NO_ROOM = "no agent has this free: ";
+
+/** `volume-data` prints this, and then `(N MiB)`, if the agent's disk has no room for a copy. */
+export const TOO_LITTLE_DISK = "which has less free";
+
+/** The answer of `ask-registries` for an image with a manifest of schema 1, whose digest cannot be computed. */
+export const OLDEST_FORMAT = "the image has Docker's oldest format";

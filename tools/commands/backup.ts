@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { TOO_LITTLE_DISK } from "../../lib/contracts/script-lines";
 import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { fullName } from "../cluster-client/service-names";
@@ -120,7 +121,7 @@ export async function* archiveOf(
   } catch (error) {
     // This refusal comes before the first byte.
     const { message } = error as Error;
-    const [, free] = /which has less free \((\d+) MiB\)/.exec(message) ?? [];
+    const [, free] = new RegExp(`${TOO_LITTLE_DISK} \\((\\d+) MiB\\)`).exec(message) ?? [];
     if (free === undefined) throw error;
     if (Number(free) > FULL_MIB)
       throw new Error(`${message}\nor add --direct, which pauses its tasks for the whole transfer`, {

@@ -1,6 +1,7 @@
 /** Chooses the port that gets the route of a new project. */
 import type { ListedPort } from "../../lib/compose/ports/summary";
 import type { WebPort } from "../../lib/compose/web-port";
+import { ONE_ADDRESS, ONLY_LOCALHOST } from "../../lib/contracts/port-reasons";
 import { routeLines } from "./compose-program";
 import type { Inspection } from "./inspect-compose";
 import { answerTo, type Surroundings } from "./surroundings";
@@ -30,7 +31,9 @@ export async function choosePage(
 export function pageNotes({ web, otherPages, ports }: Inspection): string[] {
   if (web === undefined) return [];
   const isPage = ({ service, taskPort }: ListedPort) => service === web.service && taskPort === web.port;
-  const isLocal = ports.closed.some((one) => isPage(one) && /localhost|one address/.test(one.reason));
+  const isLocal = ports.closed.some(
+    (one) => isPage(one) && [ONLY_LOCALHOST, ONE_ADDRESS].includes(one.reason),
+  );
   const flags =
     otherPages
       .slice(0, 3)

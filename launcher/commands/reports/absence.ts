@@ -1,4 +1,5 @@
 /** Explains why a replica is not running. */
+import { NO_ROOM } from "../../../lib/contracts/script-lines";
 import { type Attempt, reasonOf } from "../../model/attempts";
 import type { Installed } from "../../model/declared";
 import { isLevel, type Ranges, type Scalar } from "../../model/definition";
@@ -55,7 +56,7 @@ export function recentLackOfMemory(attempts: readonly Attempt[], now: number): s
 
 function noRoom(agents: readonly Agent[], needs: Installed["resources"]): string | undefined {
   if (agents.some((agent) => hasRoom(agent, needs))) return undefined;
-  return `no agent has this free: ${needs.map(inWords).join(", ")}`;
+  return `${NO_ROOM}${needs.map(inWords).join(", ")}`;
 }
 
 function inWords(need: Scalar | Ranges): string {

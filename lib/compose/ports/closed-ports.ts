@@ -1,4 +1,5 @@
 /** The reasons why a port that a Compose file publishes stays closed. */
+import { ONE_ADDRESS, ONLY_LOCALHOST } from "../../contracts/port-reasons";
 import type { Routers } from "../../mesos/access/routes/routers";
 import { DNS_PORT } from "../../contracts/ports";
 import { isWebPort } from "../../mesos/workloads/task-properties/published-port";
@@ -37,10 +38,10 @@ export function hostPortOf({ published = "0" }: Port): number {
 /** Why a port stays closed; undefined if it opens. */
 export function closureOf(planned: PlannedService, port: Port, context: PortContext): Closure | undefined {
   const { target, protocol, host_ip: address = "" } = port;
-  if (isLoopback(address)) return { reason: "the file publishes it only on localhost" };
+  if (isLoopback(address)) return { reason: ONLY_LOCALHOST };
   const danger = dangerOf(planned.service, port);
   if (danger !== undefined) return { reason: danger };
-  if (!isEverywhere(address)) return { reason: "the file publishes it on one address only" };
+  if (!isEverywhere(address)) return { reason: ONE_ADDRESS };
   if (hostPortOf(port) === 0) return { reason: "the file gives it no fixed port of the host" };
   if (protocol !== "tcp" && protocol !== "udp") return { reason: "only TCP and UDP can be published" };
   if (protocol === "tcp" && isGuarded(planned, target, context.cidrs))

@@ -1,4 +1,4 @@
-import { ALERTS_TASK } from "../../../lib/contracts/monitoring-names";
+import { ALERTMANAGER_PORT, ALERTS_TASK } from "../../../lib/contracts/monitoring-names";
 import { COMMAND } from "../../terminal/command-name";
 import type { DeployedCluster } from "../deployed-cluster";
 import { firstToAnswer } from "../ssh/run";
@@ -6,8 +6,6 @@ import { type AskService, serviceThrough } from "./ask-service";
 
 /** Alerts that are no problems: the one that always fires, and that of `alerts --test`. */
 export const [HEARTBEAT, TEST] = ["Heartbeat", "Test"];
-
-const ALERTMANAGER_PORT = 9093;
 
 /** An alert, as Alertmanager lists it. */
 export interface SentAlert {

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { NO_ROOM } from "../../../lib/contracts/script-lines";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { launcherScript } from "../../cluster-client/launcher-directory";
 import { hostOf } from "../../cluster-client/nodes";
@@ -53,7 +54,7 @@ async function makeRoom(cluster: DeployedCluster, stateless: RegExp, done: Set<s
 
 /** Whether a replica waits for CPUs or memory on the agent of its volumes. */
 export function lacksRoom({ volumes, why = "" }: ReplicaStatus): boolean {
-  return volumes !== undefined && why.includes("no agent has this free");
+  return volumes !== undefined && why.includes(NO_ROOM);
 }
 
 /** Whether a replica runs, and loses nothing by a restart. */

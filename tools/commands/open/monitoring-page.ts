@@ -1,4 +1,4 @@
-import { PAGE_TASK, STANDBY_TASK } from "../../../lib/contracts/monitoring-names";
+import { PAGE_TASK, PROMETHEUS_PORT, STANDBY_TASK } from "../../../lib/contracts/monitoring-names";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { serviceThrough } from "../../cluster-client/monitoring/ask-service";
 import { nodeNames, serviceHost } from "../../cluster-client/nodes";
@@ -7,8 +7,6 @@ import { forwardPort } from "../../cluster-client/ssh/forward-port";
 import { firstToAnswer } from "../../cluster-client/ssh/run";
 import { COMMAND } from "../../terminal/command-name";
 import { progress } from "../../terminal/print";
-
-const PROMETHEUS_PORT = 9090;
 
 /** Reconnect only if the last connection lasted this long, which shows that it worked. In milliseconds. */
 const WORKED_MS = 15_000;

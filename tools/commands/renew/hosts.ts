@@ -1,3 +1,4 @@
+import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { applyShown } from "../../deploy/apply";
 import { agentsFirst, nodeNames } from "../../cluster-client/nodes";
@@ -21,7 +22,7 @@ export interface OutdatedHost {
 type Settings = Readonly<Record<string, string | undefined>>;
 
 /** Prints the settings of a node, and one more if a renewal has not ended. */
-const ASK = `cat /etc/cdktf-mesos/node.env && if [ -e /var/lib/cdktf-mesos/host/renewal ]; then echo 'UNFINISHED="true"'; fi`;
+const ASK = `cat ${NODE_ENV_PATH} && if [ -e /var/lib/cdktf-mesos/host/renewal ]; then echo 'UNFINISHED="true"'; fi`;
 
 /** Settings that its files, the links of running tasks, or all other hosts, rely on. */
 const FIXED = ["NODE_ROLE", "WEAVE_MTU", "WEAVE_ENCRYPTED"];

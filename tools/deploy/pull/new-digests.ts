@@ -1,6 +1,7 @@
 /** Decides which services and jobs a pull changes. */
 import { isTag, type ListedPin } from "../../../lib/contracts/pin-format";
-import { type Pin } from "../../cluster-client/pins";
+import { OLDEST_FORMAT } from "../../../lib/contracts/script-lines";
+import type { Pin } from "../../cluster-client/pins";
 import { amended } from "../summary/amendments";
 import { UNKNOWN } from "../summary/definitions";
 import { imageOf } from "../summary/settings";
@@ -55,7 +56,7 @@ export function newDigests(
     const { name, resource } = task;
     const answer = found.get(tag) ?? { problem: "its registry was not asked" };
     if (answer.digest === undefined) {
-      if (listed === undefined || answer.problem.includes("oldest format"))
+      if (listed === undefined || answer.problem.includes(OLDEST_FORMAT))
         pulled.notes.push(`${name} is not pulled: ${answer.problem}`);
       else if (isSimulated && listed.digest === undefined)
         pulled.notes.push(`${name} is not pulled: this simulation has no registry with its image`);

@@ -1,3 +1,5 @@
+import { LABELS } from "../../../lib/contracts/definition-format";
+import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import type { ListedPin } from "../../../lib/contracts/pin-format";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { LAUNCHER_DIRECTORY, launcherScript } from "../../cluster-client/launcher-directory";
@@ -25,9 +27,9 @@ const SEPARATOR = "--next--";
 /** Only a definition with another image than the declared one can have a tag that was rolled back. */
 const COMMAND = [
   `all=$(${launcherScript("list-declarations")} 2>/dev/null); printf %s "$all"`,
-  `case $all in *cdktf-mesos:declared*) ${launcherScript("list-pins")} 2>/dev/null ;; esac`,
+  `case $all in *${LABELS.declared}*) ${launcherScript("list-pins")} 2>/dev/null ;; esac`,
   launcherScript("status", "--must-answer"),
-  `[ -d ${LAUNCHER_DIRECTORY} ] || [ -e /etc/cdktf-mesos/node.env ] || echo blank`,
+  `[ -d ${LAUNCHER_DIRECTORY} ] || [ -e ${NODE_ENV_PATH} ] || echo blank`,
 ].join(`; echo; echo ${SEPARATOR}; `);
 
 /** Asks all masters what they want and what runs, with one login each. It changes nothing there. */

@@ -6,6 +6,9 @@ import { type FileKind, kindOf } from "../../../../private/file-kind";
 /** Each synth looks at all files, links and folders of an upload, so more would make every command slow. */
 export const MOST_ENTRIES = 200_000;
 
+/** Begins the reason for a path that is skipped because reading it has failed. */
+export const UNREADABLE = "cannot be read";
+
 /** Terraform's states, plans and variables, and the folders with copies of them. They may hold secrets, and change with each deploy. */
 const OF_TERRAFORM =
   /(?:^|\/)(?:\.terraform|cdktf\.out|\.rehearsal|\.lab|tfplan(?:\.json)?|[^/]*\.tf(?:state|plan|vars)(?:\.[^/]*)?)$/;
@@ -78,7 +81,7 @@ function examine(source: string, path: string): { entry: SourceEntry; names: str
     };
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    if (code !== "ENOENT") return `cannot be read (${code})`;
+    if (code !== "ENOENT") return `${UNREADABLE} (${code})`;
     return path.includes("\ufffd") ? "has a name that is not UTF-8" : undefined;
   }
 }
