@@ -139,6 +139,11 @@ it("a role refuses managed policies without names", () =>
     "give each policy a name",
   ));
 
+it("a role refuses the provider of another stack", () =>
+  expect(() => declare({ provider: new AwsProvider(testStack(), "Far", { alias: "far" }) })).toThrow(
+    "'provider' must be in the same stack",
+  ));
+
 it("Terraform quotes its own values in a statement", () => {
   const { stack, role } = declare();
   const { listValue, stringValue, numberValue } = new TerraformVariable(stack, "v", {});

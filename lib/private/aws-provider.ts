@@ -83,7 +83,13 @@ function usable(scope: IConstruct, provider: unknown): AwsProvider | undefined {
     );
     return undefined;
   }
-  if (isSameStack(provider, scope)) return provider;
+  validateProviderStack(scope, provider);
+  return provider;
+}
+
+/** @throws ValidationError if the `provider` of a construct is in another stack */
+export function validateProviderStack(scope: IConstruct, provider: unknown): void {
+  if (!TerraformProvider.isTerraformProvider(provider) || isSameStack(provider, scope)) return;
   throw new ValidationError(
     scope,
     `'provider' must be in the same stack, got ${provider.node.path}; declare an AwsProvider in this stack`,

@@ -1,6 +1,7 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
+import { validateProviderStack } from "../../../private/aws-provider";
 import { validateKnown, validateKnownList } from "../../../private/known-at-synth";
 import {
   type PropertyKinds,
@@ -56,6 +57,7 @@ export function validateRoleProps(scope: Construct, props: TaskRoleProps): void 
   validateKinds(scope, props, { required: { cluster: "object" }, optional: OPTIONAL });
   refuseUnknown(scope, "props", props, ["cluster", ...Object.keys(OPTIONAL)]);
   validateStack(scope, props);
+  validateProviderStack(scope, props.provider);
   validateKnownList(scope, "statements", props.statements);
   validateKnown(scope, "managedPolicyArns", props.managedPolicyArns, "the object itself");
   // With positions as names, the removal of one entry could detach the policies after it.
