@@ -176,6 +176,12 @@ export const FOLLOWS_PREFIX = "cdktf-mesos:follows:";
 /** Variable of a task with `mayComplete`. The launcher reads it, and so does the agent's `supervise-task`. */
 export const COMPLETE_VARIABLE = "CDKTF_MESOS_MAY_COMPLETE";
 
+/** Variable with the number of a task's `args`, by which its agent tells them from the entrypoint. */
+export const ARGS_VARIABLE = "CDKTF_MESOS_ARGS";
+
+/** Variable with the source of a health check that the agent runs itself. */
+export const HEALTH_CHECK_VARIABLE = "CDKTF_MESOS_HEALTH_CHECK";
+
 /** Variable with the user of a task, by which agents start it as Docker does. The launcher adds it to definitions without a user. */
 export const USER_VARIABLE = "CDKTF_MESOS_USER";
 

@@ -2,8 +2,10 @@
 import { ONE_OFF_NAME, type OneOffRequest } from "../../../lib/contracts/one-off-format";
 import {
   ALIAS_NETWORK_NAME,
+  ARGS_VARIABLE,
   type CommandInfo,
   COMPLETE_VARIABLE,
+  HEALTH_CHECK_VARIABLE,
   IMAGE_VOLUMES_PATH,
   labelOf,
   LABELS,
@@ -21,8 +23,6 @@ const RESERVED = { cpus: 0.01, mem: 32 };
 
 /** The least amount that Mesos counts. */
 export const LITTLE = 0.001;
-
-const ARGS_VARIABLE = "CDKTF_MESOS_ARGS";
 
 export interface OneOffPlan {
   readonly id: string;
@@ -83,7 +83,7 @@ export function oneOffDefinition(service: TaskInfo, request: OneOffRequest, plan
       [USER_VARIABLE]: request.user ?? valueOf(command, USER_VARIABLE) ?? "0",
       ...(request.workdir !== undefined && { CDKTF_MESOS_WORKING_DIRECTORY: request.workdir }),
       CDKTF_MESOS_HELD: request.isHeld ? "yes" : undefined,
-      CDKTF_MESOS_HEALTH_CHECK: undefined,
+      [HEALTH_CHECK_VARIABLE]: undefined,
       [COMPLETE_VARIABLE]: undefined,
     }),
     container: { ...container, hostname: ONE_OFF_NAME, network_infos: [networkOf(service)], volumes },

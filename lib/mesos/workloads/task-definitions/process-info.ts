@@ -1,6 +1,10 @@
 /** How a task's program is started, stopped and checked: the settings for `task-process.sh` on the agents. */
 import type { TaskSpec } from "../task-properties/task-rules";
-import { COMPLETE_VARIABLE } from "../../../contracts/definition-format";
+import {
+  ARGS_VARIABLE,
+  COMPLETE_VARIABLE,
+  HEALTH_CHECK_VARIABLE,
+} from "../../../contracts/definition-format";
 
 /** The variables of a task that tell its agent about its process. */
 export function processVariables(spec: TaskSpec): Record<string, string> {
@@ -10,10 +14,10 @@ export function processVariables(spec: TaskSpec): Record<string, string> {
     // The first version with these rules: a later one that keeps them must not restart tasks.
     ...(followsDocker && { CDKTF_MESOS_DEFAULTS_VERSION: "7" }),
     // Mesos puts them after the entrypoint, or else after the first word of the image's command.
-    ...(followsDocker && args !== undefined && { CDKTF_MESOS_ARGS: `${args.length}` }),
+    ...(followsDocker && args !== undefined && { [ARGS_VARIABLE]: `${args.length}` }),
     ...(workingDirectory !== undefined && { CDKTF_MESOS_WORKING_DIRECTORY: workingDirectory }),
     ...(stopSignal !== undefined && { CDKTF_MESOS_STOP_SIGNAL: stopSignal }),
-    ...(source !== undefined && { CDKTF_MESOS_HEALTH_CHECK: source }),
+    ...(source !== undefined && { [HEALTH_CHECK_VARIABLE]: source }),
     ...(spec.mayComplete && { [COMPLETE_VARIABLE]: "true" }),
   };
 }
