@@ -1,3 +1,4 @@
+import { pausedFile } from "../commands/services/service-files";
 import { type AgentState, isLive } from "../model/mesos-json";
 import { nextLookSec } from "../model/periods";
 import { groupBy, type Task, type View } from "../model/view";
@@ -20,7 +21,7 @@ export class Shutdowns {
 
   /** @param ended called when `addTo` would list fewer tasks */
   constructor(
-    private readonly host: Pick<Host, "clock" | "mesos">,
+    private readonly host: Host,
     private readonly ended: () => void,
   ) {}
 
@@ -28,14 +29,19 @@ export class Shutdowns {
   public addTo(view: View): View {
     if (view.leader === undefined) return view;
     const frameworks = new Set(view.frameworks.map(({ id }) => id));
-    const gone = this.listed.filter(({ framework }) => !frameworks.has(framework));
+    const gone = this.listed.filter((task) => !frameworks.has(task.framework) && this.isAwaited(task));
     for (const [agent, tasks] of groupBy(gone, (task) => task.agent)) {
       const endpoint = view.agents.find(({ id, isReachable }) => id === agent && isReachable)?.endpoint;
       if (endpoint !== undefined) void this.follow(tasks, endpoint);
     }
     for (const task of this.stopping) if (frameworks.has(task.framework)) this.stopping.delete(task);
-    this.listed = view.tasks.filter((task) => task.isLikeDocker && task.isLive && !task.isFill);
+    this.listed = view.tasks.filter((task) => task.isLive && !task.isFill);
     return this.stopping.size === 0 ? view : { ...view, stopping: [...this.stopping] };
+  }
+
+  /** After a stop by hand, users and commands may copy a service's files, so its task must really have ended. */
+  private isAwaited({ isLikeDocker, service }: Task): boolean {
+    return isLikeDocker ?? this.host.files.exists(pausedFile(this.host, service));
   }
 
   private async follow(tasks: readonly Task[], endpoint: string): Promise<void> {

@@ -31,7 +31,7 @@ export interface View {
   readonly tasks: readonly Task[];
   /** The tasks with other ids that run, such as those of `cdktf-mesos run`, if there are any. */
   readonly visitors?: readonly Visitor[];
-  /** The tasks with `isLikeDocker` that the leader has forgotten, and that are still shutting down, if there are any. */
+  /** The tasks that the leader has forgotten, and that are still shutting down: those with `isLikeDocker`, and those of stopped services. */
   readonly stopping?: readonly Task[];
 }
 

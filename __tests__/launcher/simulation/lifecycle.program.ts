@@ -79,6 +79,15 @@ it.each([
   }),
 );
 
+it("any other service that takes a minute to shut down has ended when stop returns", () =>
+  Story.play(async (story) => {
+    await story.operator.deploy(WEB, false);
+    for (const executor of story.agentOf("web-1").executors.values()) executor.graceSec = () => 60;
+
+    expect(await story.master.run("pause-service", ["web"])).toMatchObject({ code: 0 });
+    expect(story.running).toEqual([]);
+  }));
+
 describe("a Compose service that takes a minute to shut down", () => {
   const labels = { [RESTART_LABEL]: "unlimited" };
   const play = (steps: (story: Story) => Promise<void>): Promise<void> =>
