@@ -442,7 +442,8 @@ describe("the command sock-shop", () => {
       expect(sockShop(folder, name, "cart")).toEqual({
         status: 2,
         stdout: "",
-        stderr: 'sock-shop: SERVICE must be a deployed service, got "cart"; deployed: carts, user\n',
+        stderr:
+          'sock-shop: SERVICE must be a deployed service, got "cart"; did you mean carts? deployed: carts, user\n',
       });
     },
   );
@@ -575,7 +576,7 @@ esac
 
   it.each([
     ["a service that wrote nothing", "carts", "true", 0, /^sock-shop: carts wrote nothing from /],
-    ["an unknown service", "cart", "true", 2, /got "cart"; deployed: carts\n$/],
+    ["an unknown service", "cart", "true", 2, /got "cart"; did you mean carts\? deployed: carts\n$/],
     ["agents that keep none", "carts", OLD, 2, /192\.0\.2\.7 keeps no logs.*192\.0\.2\.8 keeps no logs/],
   ])("logs --since reports %s", (_, service, answer, status, words) => {
     expect(sockShop(keeping(answer, answer), "logs", service, "--since", "1h")).toEqual({

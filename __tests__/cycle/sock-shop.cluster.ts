@@ -221,7 +221,7 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
 
     expect(code).toBe(2);
     expect(all).toMatch(
-      /^sock-shop: SERVICE must be a deployed service, got "cart"; deployed: carts, carts-db, /,
+      /^sock-shop: SERVICE must be a deployed service, got "cart"; did you mean carts\? deployed: carts, carts-db, /,
     );
   });
 });

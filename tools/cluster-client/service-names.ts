@@ -104,9 +104,14 @@ export class UnknownService extends Error {
 function choicesFor(typed: string, known: readonly (Named | string)[]): string {
   const members = serviceNames([], membersOf(typed, known));
   if (members.length > 0) return `that is an application, so name one of its services: ${members.join(", ")}`;
-  const meant = known
+  return `${typoHint(typed, known)}deployed: ${serviceNames([], known).join(", ") || "none"}`;
+}
+
+function typoHint(typed: string, known: readonly (Named | string)[]): string {
+  const application = known
     .flatMap((one) => (typeof one === "string" ? [] : (one.application ?? [])))
     .find((name) => isTypo(typed, name));
-  const hint = meant === undefined ? "" : `there is an application ${meant}; `;
-  return `${hint}deployed: ${serviceNames([], known).join(", ") || "none"}`;
+  if (application !== undefined) return `there is an application ${application}; `;
+  const service = mistypedName(typed, known);
+  return service === undefined ? "" : `did you mean ${service}? `;
 }

@@ -55,6 +55,11 @@ describe("a name on the command line", () => {
     expect(() => serviceName("blog-staging", KNOWN)).toThrow(/one of its services: blog-staging-db$/);
   });
 
+  it("suggests the service that a typo misses, and only then", () => {
+    expect(() => serviceNames(["wbe"], ["blog-web"])).toThrow('"wbe"; did you mean blog-web? deployed: ');
+    expect(() => serviceNames(["db"], ["blog-web"])).toThrow('"db"; deployed: blog-web');
+  });
+
   it("counts once, however it is spelt", () => {
     expect(serviceNames(["web", "queue", "blog-web"], KNOWN)).toEqual(["blog-web", "queue"]);
   });

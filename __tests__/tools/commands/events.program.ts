@@ -170,7 +170,12 @@ describe("the command events", () => {
   it.each([
     ["no master has it", OLDER, "web", /no master could be queried: .*deploy first\n$/],
     ["no master has it, and the error quotes its path", QUOTED, "web", /earlier release; deploy first\n$/],
-    ["the service is unknown", ":", "wob", /SERVICE must be a deployed service, got "wob"; deployed: web\n$/],
+    [
+      "the service is unknown",
+      ":",
+      "wob",
+      /SERVICE must be a deployed service, got "wob"; did you mean web\? deployed: web\n$/,
+    ],
     ["the service name is invalid", prints(started), "a b", /SERVICE must be a deployed service, got "a b"/],
   ])("fails if %s", async (_, answer, service, message) => {
     expect(await run([answer, answer], [service])).toEqual({
