@@ -165,7 +165,7 @@ describeTerraform("rehearse", () => {
       expect(last).toBe(
         `To destroy everything and remove its files, press Ctrl-C here, or run: kill ${child.pid}`,
       );
-      expect(told("npx")).toBe("npx cdktf-mesos deploy small");
+      expect(told("npx cdktf-mesos deploy")).toBe("npx cdktf-mesos deploy small");
       expect(hostname.stdout.toString()).toMatch(/^i-\w+\n$/);
       expect({ code, end: lines.slice(-2) }).toEqual({
         code: 0,
