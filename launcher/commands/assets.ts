@@ -2,6 +2,7 @@
 import { dirname } from "path";
 import { parseJson } from "../model/definition";
 import type { Host } from "../system/ports";
+import { holding } from "./command";
 
 export const MASTER_PORT = 5050;
 
@@ -16,13 +17,17 @@ const isLinkOf = (name: string) => (path: string) => path.endsWith(`/assets/${na
 
 /** Serves a file or a folder. The result is false if the master does not answer, or the link cannot be made. */
 export async function linkAsset(host: Host, name: string, path: string): Promise<boolean> {
-  const { files } = host;
-  if (madeOn(host).some((one) => isLinkOf(name)(one) && files.exists(one))) return true;
+  if (madeOn(host).some((one) => isLinkOf(name)(one) && host.files.exists(one))) return true;
   const answer = await host.mesos.read(`${host.address}:${MASTER_PORT}`, "/flags");
   const webUi = parseJson<{ flags?: { webui_dir?: string } }>(answer)?.flags?.webui_dir ?? "";
   if (!/^\/./.test(webUi)) return false;
 
-  const assets = `${webUi}/assets`;
+  // A deploy runs several commands at once, and an entry that one of them overwrote would never be removed.
+  return holding(host, "assets", () => addLink(host, `${webUi}/assets`, name, path));
+}
+
+async function addLink(host: Host, assets: string, name: string, path: string): Promise<boolean> {
+  const { files } = host;
   const link = `${assets}/${name}`;
   const made = [link];
   for (let folder = assets; !files.exists(folder); folder = dirname(folder)) made.push(folder);

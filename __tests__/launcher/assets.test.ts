@@ -1,0 +1,21 @@
+import { linkAsset } from "../../launcher/commands/assets";
+import { holding } from "../../launcher/commands/command";
+import { TestHost } from "./support/test-host";
+
+it("lists an asset's link for removal while another command is adding its own", async () => {
+  const host = new TestHost();
+  const list = `${host.paths.root}/etc/assets`;
+  host.mesos.read = async () => '{"flags":{"webui_dir":"/webui"}}';
+  host.processes.run = async () => ({ code: 0, stdout: "", stderr: "" });
+  host.files.makeFolder("/webui/assets", 0o755);
+  host.files.put(list, "");
+
+  const other = holding(host, "assets", async () => {
+    const before = host.files.read(list);
+    await host.clock.sleep(1);
+    host.files.write(list, `${before}/webui/assets/names\n`);
+  });
+  await host.clock.until(Promise.all([other, linkAsset(host, "images", "/images")]));
+
+  expect(host.files.read(list)).toBe("/webui/assets/names\n/webui/assets/images\n");
+});
