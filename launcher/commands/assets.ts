@@ -6,6 +6,9 @@ import { holding } from "./command";
 
 export const MASTER_PORT = 5050;
 
+/** A deploy runs several commands at once. One could overwrite another's entry in the list, or remove the folder that it has just made. */
+const LOCK = "assets";
+
 /** Lists the links in the folder of the web UI, and the folders that were made for them, the deepest first: a package may lack the web UI. */
 const listOf = ({ paths }: Host): string => `${paths.root}/etc/assets`;
 
@@ -21,9 +24,7 @@ export async function linkAsset(host: Host, name: string, path: string): Promise
   const answer = await host.mesos.read(`${host.address}:${MASTER_PORT}`, "/flags");
   const webUi = parseJson<{ flags?: { webui_dir?: string } }>(answer)?.flags?.webui_dir ?? "";
   if (!/^\/./.test(webUi)) return false;
-
-  // A deploy runs several commands at once, and an entry that one of them overwrote would never be removed.
-  return holding(host, "assets", () => addLink(host, `${webUi}/assets`, name, path));
+  return holding(host, LOCK, () => addLink(host, `${webUi}/assets`, name, path));
 }
 
 async function addLink(host: Host, assets: string, name: string, path: string): Promise<boolean> {
@@ -44,8 +45,11 @@ async function addLink(host: Host, assets: string, name: string, path: string): 
 
 /** Removes a link, and the folders that nothing needs then. */
 export async function unlinkAsset(host: Host, name: string): Promise<void> {
-  const made = madeOn(host);
-  for (const link of made.filter(isLinkOf(name))) host.files.remove(link);
-  // It refuses the links of other assets, and folders that are not empty.
-  if (made.length > 0) await host.processes.run("rmdir", ["--", ...made]);
+  if (madeOn(host).length === 0) return;
+  await holding(host, LOCK, async () => {
+    const made = madeOn(host);
+    for (const link of made.filter(isLinkOf(name))) host.files.remove(link);
+    // It refuses the links of other assets, and folders that are not empty.
+    await host.processes.run("rmdir", ["--", ...made]);
+  });
 }
