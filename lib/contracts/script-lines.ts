@@ -15,6 +15,9 @@ export const FAILED_DEPENDENCY = "failed-dependency=";
 /** Part of the reason that `status` gives for a replica that waits for CPUs, memory or ports. */
 export const NO_ROOM = "no agent has this free: ";
 
+/** Start of the error of `status --must-answer` on a master that finds no leader. */
+export const NO_LEADER = "no leading Mesos master answers";
+
 /** `volume-data` prints this, and then `(N MiB)`, if the agent's disk has no room for a copy. */
 export const TOO_LITTLE_DISK = "which has less free";
 

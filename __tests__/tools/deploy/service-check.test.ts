@@ -154,7 +154,7 @@ test("a deploy fails at once if the masters have lost its tasks, or have another
 
 test.each<[Partial<MasterAnswer>, RegExp, string, number]>([
   [{ fault: "unreachable", error: "refused" }, /cannot be reached: refused\n +Start it/, "deploy", 0],
-  [{ fault: "unreachable", error: "run accept-host-key" }, /run accept-host-key$/, "deploy", 0],
+  [{ fault: "changed-host-key", error: "run accept-host-key" }, /run accept-host-key$/, "deploy", 0],
   [{ fault: "blank" }, /none of the cluster's files/, "recover", 0],
   [{ fault: "no-launcher" }, /missing or damaged$/, "deploy --repair", 0],
   [{ fault: "no-leader" }, /no leading Mesos master/, "deploy", 45],

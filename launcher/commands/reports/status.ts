@@ -1,4 +1,5 @@
 import type { Scale } from "../../../lib/contracts/scale-format";
+import { NO_LEADER } from "../../../lib/contracts/script-lines";
 import { type Attempt, attemptsIn } from "../../model/attempts";
 import {
   hasCompleted,
@@ -85,7 +86,7 @@ export const status: Command = {
   async run(context, [option]) {
     const state = await context.mesos.state();
     if (state?.leader === undefined && option === "--must-answer") {
-      context.printError("no leading Mesos master answers, so nobody knows what runs\n");
+      context.printError(`${NO_LEADER}, so nobody knows what runs\n`);
       throw new Failure("");
     }
     const replicas = await statusOf(context, [...readServices(context).values()].map(inUse), state);

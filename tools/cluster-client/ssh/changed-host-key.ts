@@ -19,6 +19,13 @@ export const WITHOUT_LOGIN = [
 /** ssh names the record, which may be the bastion's. */
 const REFUSED = /ost key (?:is known )?for (\S+) (?:has changed )?and you have requested strict checking/;
 
+const EXPLANATION = "has a different host key than the recorded one";
+
+/** Whether these errors have the explanation of `explainedRefusal`. */
+export function isChangedHostKey(stderr: string): boolean {
+  return stderr.includes(EXPLANATION);
+}
+
 /** Replaces ssh's warning, whose advice would leave a record that accepts no key. Other errors stay as they are. */
 export function explainedRefusal(stderr: string): string {
   const record = REFUSED.exec(stderr)?.[1];
@@ -26,7 +33,7 @@ export function explainedRefusal(stderr: string): string {
   // Machines on AWS have the id of their instance, and bastions a port.
   const reinstalled = /^i-|:/.test(record) ? "" : `If you have reinstalled it, run npx ${COMMAND} recover. `;
   return (
-    `Host key verification failed: ${record} has a different host key than the recorded one. ${reinstalled}` +
+    `Host key verification failed: ${record} ${EXPLANATION}. ${reinstalled}` +
     `To check the new key and accept it, run: npx ${COMMAND} accept-host-key ${shellWord(record)}`
   );
 }

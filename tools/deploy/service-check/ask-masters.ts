@@ -1,10 +1,12 @@
 import { LABELS } from "../../../lib/contracts/definition-format";
 import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import type { ListedPin } from "../../../lib/contracts/pin-format";
+import { NO_LEADER } from "../../../lib/contracts/script-lines";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { LAUNCHER_DIRECTORY, launcherScript } from "../../cluster-client/launcher-directory";
 import { shownNames } from "../../cluster-client/nodes";
 import type { ReplicaStatus } from "../../cluster-client/replicas";
+import { isChangedHostKey } from "../../cluster-client/ssh/changed-host-key";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
 import type { Declaration } from "../summary/declarations";
 import { parsed } from "../summary/definitions";
@@ -13,7 +15,7 @@ import { parsed } from "../summary/definitions";
 export interface MasterAnswer {
   readonly name: string;
   /** Why it cannot say what runs. A blank one has neither the launcher nor the settings of a node. */
-  readonly fault?: "unreachable" | "blank" | "no-launcher" | "no-leader";
+  readonly fault?: "unreachable" | "changed-host-key" | "blank" | "no-launcher" | "no-leader";
   /** The last line of its errors. */
   readonly error?: string;
   readonly replicas?: readonly ReplicaStatus[];
@@ -41,11 +43,12 @@ export async function askWhatRuns(cluster: DeployedCluster): Promise<MasterAnswe
 
 function answerOf(name: string, { status, stdout, stderr }: RemoteRun): MasterAnswer {
   const error = stderr.split("\n").at(-1);
-  if (status !== 0) return { name, fault: "unreachable", error };
+  if (status !== 0)
+    return { name, fault: isChangedHostKey(stderr) ? "changed-host-key" : "unreachable", error };
   const [declarations, pins, listed, rest = ""] = stdout.split(`\n${SEPARATOR}\n`);
   const replicas = parsed<ReplicaStatus[]>(listed);
   if (replicas !== undefined)
     return { name, replicas, declarations: parsed(declarations), pins: parsed(pins) };
   if (rest.includes("blank")) return { name, fault: "blank" };
-  return { name, fault: stderr.includes("no leading Mesos master") ? "no-leader" : "no-launcher", error };
+  return { name, fault: stderr.includes(NO_LEADER) ? "no-leader" : "no-launcher", error };
 }

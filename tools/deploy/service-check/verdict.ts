@@ -68,14 +68,17 @@ function masterFault(
   advice: Advice,
 ): { text: string; next: string[] } {
   const onIt = (line: string) => advice.command(`ssh ${shellWord(name)} -- sudo ${line}`);
-  if (fault === "unreachable") {
-    // The error about a changed host key has its own advice.
-    const fix = error.includes("accept-host-key")
-      ? ""
-      : "\n  Start it if it is down, and check that its firewall lets this computer log in." +
-        `\n  If it is a host of your own that is lost, put a new server's address into your program, and run: ${advice.command("recover")}`;
-    return { text: `${name} cannot be reached: ${error}${fix}`, next: [advice.deploy()] };
-  }
+  // This error has its own advice.
+  if (fault === "changed-host-key")
+    return { text: `${name} cannot be reached: ${error}`, next: [advice.deploy()] };
+  if (fault === "unreachable")
+    return {
+      text:
+        `${name} cannot be reached: ${error}` +
+        "\n  Start it if it is down, and check that its firewall lets this computer log in." +
+        `\n  If it is a host of your own that is lost, put a new server's address into your program, and run: ${advice.command("recover")}`,
+      next: [advice.deploy()],
+    };
   if (fault === "blank" && advice.ownsMachines)
     return {
       text: `${name} has none of the cluster's files, so it must be set up again`,
