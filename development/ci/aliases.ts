@@ -25,7 +25,7 @@ export const ALIASES: Aliases = {
   "lab-files": drillsIn("files"),
   "lab-hosts": ["hosts"],
   "lab-isolation": drillsIn("isolation"),
-  "lab-kernel": ["kernel"],
+  "lab-kernel": ["kernel", "power-cut"],
   "lab-one-server": drillsIn("one-server"),
   "lab-rented": drillsIn("rented", "saved-artifacts"),
   "lab-soak": drillsIn("soak"),

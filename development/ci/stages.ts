@@ -90,6 +90,11 @@ function clusters(name: string, atOnce: number, files: readonly string[]): Step 
   return { name, weight: Math.min(atOnce, 2), atOnce, files, prefix: NEWEST_JQ };
 }
 
+/** A stage's share of the drills on emulated machines, which run alone. */
+function emulated(name: string): Step {
+  return { name, weight: Infinity, files: drillsIn("kernel"), prefix: `KERNEL_STAGE=${name} ${NEWEST_JQ}` };
+}
+
 export const STAGES: readonly Stage[] = [
   {
     name: "test",
@@ -153,9 +158,16 @@ export const STAGES: readonly Stage[] = [
   {
     name: "kernel",
     tier: "clusters",
-    proves: "on emulated machines: the firewall, Open vSwitch, the limits of tasks, and a power cut",
+    proves: "on emulated machines: the firewall, Open vSwitch, and the limits of tasks",
     covers: [...LAB, ...MACHINES],
-    steps: [{ ...clusters("kernel", 1, drillsIn("kernel")), weight: Infinity }],
+    steps: [emulated("kernel")],
+  },
+  {
+    name: "power-cut",
+    tier: "clusters",
+    proves: "on emulated machines: data and the firewall survive a power cut",
+    covers: [...LAB, ...MACHINES],
+    steps: [{ ...emulated("power-cut"), repeats: true }],
   },
   {
     name: "aws",

@@ -1,7 +1,6 @@
 // Firewall, limits and data must hold on Debian's own kernel. There are always two virtual machines.
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { describeCluster, lab } from "../harness";
-import { session } from "../harness/session";
 import { buildImages } from "../images/image-layout";
 import { DRILLS } from "../recovery";
 import { onItsCluster, recovery } from "../recovery/drill";
@@ -19,23 +18,20 @@ import { checkBridges, checkFastPath, checkHostPort, checkIsolation, checkVxlanP
 import { removeBehindAgent, restartDatabase } from "./task-checks";
 
 /**
- * Emulated, `latest` and `agent-reboots` take eight minutes, for which the stage has no room. The parts `containers` and `recovery` play
- * the same functions in their stages, so here only `npm run drills` does.
+ * Emulated, the drills take too long for one stage, so the stages `kernel` and `power-cut` share them. Both leave out `latest` and
+ * `agent-reboots`, which the parts `containers` and `recovery` play in their stages. Outside a stage, this is undefined and all drills run.
  */
-const IS_STAGE = (session.request ?? session.catalog) === undefined;
+const STAGE = process.env.KERNEL_STAGE;
 
-const COMMON_FAULTS = ["weave-restarts", "all-lose-power", ...(IS_STAGE ? [] : ["agent-reboots"])];
+/** After each fault, the database must have all its rows. */
+const fault = (name: string) => DRILLS.filter((drill) => drill.name === name).map(onItsCluster);
 
-/** After each of these, the database must have all its rows. */
-const FAULTS = [
-  // Tasks may restart here: Mesos gives executors 2 seconds to reconnect, which an emulated processor can miss.
-  recovery(
-    "agent-mesos-agent-killed",
-    "the process of mesos-agent is killed on an agent",
-    ({ agents: [agent] }) => killProcess(agent as LabMachine, "mesos-agent"),
-  ),
-  ...DRILLS.filter(({ name }) => COMMON_FAULTS.includes(name)),
-];
+// Tasks may restart here: Mesos gives executors 2 seconds to reconnect, which an emulated processor can miss.
+const KILLED_AGENT = recovery(
+  "agent-mesos-agent-killed",
+  "the process of mesos-agent is killed on an agent",
+  ({ agents: [agent] }) => killProcess(agent as LabMachine, "mesos-agent"),
+);
 
 describeCluster(
   {
@@ -57,32 +53,40 @@ describeCluster(
     destroy: { title: "a destroy leaves the hosts as they were", play: (stack) => stack.destroy() },
   },
   (drill) => {
-    drill("fast-path", "packets between the machines pass Open vSwitch", checkFastPath);
-    drill("bridges", "udev leaves the address of Weave's bridge alone", checkBridges);
-    drill("vxlan-port", "the port of the fast data path takes only IPsec", checkVxlanPort);
-    drill("host-port", "a master reaches a task with `hostPorts`", checkHostPort);
-    drill("links", "tasks find each other by name, and reach only their links", checkIsolation);
-    drill("process-limit", "the number of a task's processes is limited", checkProcesses);
-    drill("memory-limit", "a task cannot exceed its memory, also with swap", checkMemory);
-    drill("visible-limit", "a task sees its `memoryLimitMiB` in its control group", checkVisibleLimit);
-    drill("system-memory", "tasks cannot take the memory of the system and our units", checkSystemMemory);
-    drill("task-usage", "the agent reports the processor time and memory of a task", checkUsage);
-    if (!IS_STAGE)
+    if (STAGE !== "power-cut") {
+      drill("fast-path", "packets between the machines pass Open vSwitch", checkFastPath);
+      drill("bridges", "udev leaves the address of Weave's bridge alone", checkBridges);
+      drill("vxlan-port", "the port of the fast data path takes only IPsec", checkVxlanPort);
+      drill("host-port", "a master reaches a task with `hostPorts`", checkHostPort);
+      drill("links", "tasks find each other by name, and reach only their links", checkIsolation);
+      drill("process-limit", "the number of a task's processes is limited", checkProcesses);
+      drill("memory-limit", "a task cannot exceed its memory, also with swap", checkMemory);
+      drill("visible-limit", "a task sees its `memoryLimitMiB` in its control group", checkVisibleLimit);
+      drill("system-memory", "tasks cannot take the memory of the system and our units", checkSystemMemory);
+      drill("task-usage", "the agent reports the processor time and memory of a task", checkUsage);
+      drill.each([onItsCluster(KILLED_AGENT), ...fault("weave-restarts")]);
+    }
+    if (STAGE === undefined) {
       drill("latest", "a task with the tag `latest` restarts without its registry", restartDatabase);
-    drill.each(FAULTS.map(onItsCluster));
-    drill(
-      "network-restored",
-      "after the power cut, bridges, firewall and links are as before",
-      async (stack) => {
-        for (const check of [checkBridges, checkVxlanPort, checkIsolation]) await check(stack);
-      },
-      { after: ["all-lose-power"] },
-    );
-    drill(
-      "late-agent",
-      "a removed service does not return with an agent that has missed its removal",
-      removeBehindAgent,
-      { lasting: true },
-    );
+      drill.each(fault("agent-reboots"));
+    }
+    if (STAGE !== "kernel") {
+      drill.each(fault("all-lose-power"));
+      drill(
+        "network-restored",
+        "after the power cut, bridges, firewall and links are as before",
+        async (stack) => {
+          for (const check of [checkBridges, checkVxlanPort, checkIsolation]) await check(stack);
+        },
+        { after: ["all-lose-power"] },
+      );
+    }
+    if (STAGE !== "power-cut")
+      drill(
+        "late-agent",
+        "a removed service does not return with an agent that has missed its removal",
+        removeBehindAgent,
+        { lasting: true },
+      );
   },
 );
