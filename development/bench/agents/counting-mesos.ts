@@ -16,6 +16,7 @@ export class CountingMesos extends RunningTasks {
   run = "";
   /** When it was told to end each task, in milliseconds since 1970. */
   readonly ended: number[] = [];
+  private readonly ending = new Set<string>();
   private seen: Omit<Requests, "perSec">[] = [];
   private readonly sockets = new WeakSet<object>();
   private readonly states = new WeakMap<object, Answer>();
@@ -37,7 +38,11 @@ export class CountingMesos extends RunningTasks {
   }
 
   protected override order(order: AgentOrder): void {
-    if (order.kind !== "launch") this.ended.push(Date.now());
+    // The master sends the shutdown of a framework to every agent.
+    if (order.kind !== "launch" && !this.ending.has(order.framework)) {
+      this.ending.add(order.framework);
+      this.ended.push(Date.now());
+    }
     super.order(order);
   }
 
