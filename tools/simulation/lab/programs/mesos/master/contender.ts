@@ -4,7 +4,7 @@ import { leadingNode, MASTER_NODE, MasterInfo } from "../../zookeeper/master-inf
 import type { ZkUrl } from "../../zookeeper/zk-url";
 import { Zoo } from "../../zookeeper/zoo";
 import { Fatal, log } from "../program";
-import { isReadable, newestNodes, nextStatus, RegisteredAgent, Replica, ReplicaStatus } from "./registry";
+import { isReadable, newestNodes, RegisteredAgent, Replica, ReplicaStatus } from "./registry";
 
 /** Options of a master that shares a ZooKeeper with others. */
 export interface ContenderOptions {
@@ -72,12 +72,12 @@ export class Contender {
   /** Reads the status of all replicas of the registry, and fills this master's replica when that is allowed. */
   private async learn(zoo: Zoo, ownNode: string, names: readonly string[]): Promise<void> {
     const { replica, quorum } = this.options;
-    const all = await readStatuses(zoo, names);
-    const before = replica.status;
-    if (before === "EMPTY" && nextStatus(before, all, quorum) === "VOTING") {
-      replica.fill();
-      log("I", "recover.cpp:568", "Updating replica status to VOTING");
-      await zoo.write(ownNode, replica.status);
+    while (replica.advance(await readStatuses(zoo, names), quorum)) {
+      const { status } = replica;
+      log("I", "recover.cpp:568", `Updating replica status to ${status}`);
+      await zoo.write(ownNode, status);
+      // If that request was repeated, it may have overwritten a later status from another call.
+      if (replica.status !== status) await zoo.write(ownNode, replica.status);
     }
     this.replicas = await readStatuses(zoo, names);
     if (isReadable(this.replicas, quorum)) {
@@ -144,5 +144,5 @@ function refuse(error: Error): never {
 /** Status of each replica of the registry. A replica that has just disappeared counts as empty. */
 async function readStatuses(zoo: Zoo, names: readonly string[]): Promise<ReplicaStatus[]> {
   const reads = newestNodes(names).map((name) => zoo.read(`${REGISTRY}/${name}`).catch(() => "EMPTY"));
-  return (await Promise.all(reads)).map((status) => (status === "VOTING" ? "VOTING" : "EMPTY"));
+  return (await Promise.all(reads)) as ReplicaStatus[];
 }

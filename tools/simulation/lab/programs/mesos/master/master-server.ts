@@ -165,7 +165,7 @@ function metricsOf(view: MasterView): JsonObject {
   const { leader, replica, info, startedAt } = view;
   // the state of a leader is as old as its election, but metrics are those of its process
   const itself = { ...(leader?.state ?? followerState(view)), up: [{ address: info.hostname, startedAt }] };
-  const registry = { hasCopy: replica?.status !== "EMPTY", isRead: leader !== undefined };
+  const registry = { hasCopy: !replica || replica.status === "VOTING", isRead: leader !== undefined };
   return metricsSnapshot(itself, info.hostname, now(), registry);
 }
 

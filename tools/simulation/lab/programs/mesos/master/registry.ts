@@ -8,18 +8,20 @@ import {
 } from "../../../../mesos/cluster-state";
 
 /** Whether a master's replica of the registry may take part in decisions. */
-export type ReplicaStatus = "EMPTY" | "VOTING";
+export type ReplicaStatus = "EMPTY" | "STARTING" | "VOTING";
 
 /**
- * Next status of a replica, given the status of all present replicas (including this one). An empty replica may vote once a quorum of
- * replicas votes. If the registry is new, it may vote once 2 × quorum - 1 empty replicas are present. That is the largest number of
- * masters, as more could form two quorums.
+ * Next status of a replica, given the status of all present replicas (including this one). It may vote once a quorum votes.
+ *
+ * A new registry needs all 2 × quorum - 1 replicas, and none votes until all are starting. Otherwise the others would take the first
+ * voter for the rest of an old registry, and wait for a quorum forever: https://github.com/apache/mesos/blob/1.11.0/src/log/recover.cpp
  */
 export function nextStatus(own: ReplicaStatus, all: readonly ReplicaStatus[], quorum: number): ReplicaStatus {
-  if (own === "VOTING") return own;
-  const voting = all.filter((status) => status === "VOTING").length;
-  const empty = all.length - voting;
-  return voting >= quorum || empty >= 2 * quorum - 1 ? "VOTING" : "EMPTY";
+  if (own === "VOTING" || isReadable(all, quorum)) return "VOTING";
+  const areAll = (...statuses: ReplicaStatus[]): boolean =>
+    all.filter((status) => statuses.includes(status)).length >= 2 * quorum - 1;
+  if (own === "EMPTY") return areAll("EMPTY", "STARTING") ? "STARTING" : own;
+  return areAll("STARTING", "VOTING") ? "VOTING" : own;
 }
 
 /**
@@ -64,7 +66,7 @@ export function isReadable(all: readonly ReplicaStatus[], quorum: number): boole
   return all.filter((status) => status === "VOTING").length >= quorum;
 }
 
-/** A master's replica of the registry in its work directory. It only records whether it was ever filled. */
+/** A master's replica of the registry in its work directory. It only records its status. */
 export class Replica {
   private readonly file: string;
 
@@ -75,11 +77,15 @@ export class Replica {
   }
 
   public get status(): ReplicaStatus {
-    return fs.existsSync(this.file) ? "VOTING" : "EMPTY";
+    if (!fs.existsSync(this.file)) return "EMPTY";
+    return fs.readFileSync(this.file, "utf8") === "STARTING\n" ? "STARTING" : "VOTING";
   }
 
-  /** Marks it as filled. */
-  public fill(): void {
-    fs.writeFileSync(this.file, "VOTING\n");
+  /** Takes the next step of `nextStatus` if it can, and returns whether it has. */
+  public advance(all: readonly ReplicaStatus[], quorum: number): boolean {
+    const next = nextStatus(this.status, all, quorum);
+    if (next === this.status) return false;
+    fs.writeFileSync(this.file, `${next}\n`);
+    return true;
   }
 }

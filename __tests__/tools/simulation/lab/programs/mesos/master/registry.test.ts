@@ -16,15 +16,27 @@ const replicas = (voting: number, empty: number): ReplicaStatus[] => [
 
 describe("a replica of the registry", () => {
   it.each([
-    [1, 0, 1, true, "a single master's own, when it is new"],
-    [2, 0, 2, false, "one of two new ones, where there may be three"],
-    [2, 0, 3, true, "one of three new ones"],
-    [2, 1, 1, false, "a new one with one that votes"],
-    [2, 2, 1, true, "a new one with a quorum that votes"],
-    [3, 0, 4, false, "one of four new ones, where there may be five"],
-    [3, 0, 5, true, "one of five new ones"],
-  ])("with quorum %i, %i that vote and %i empty ones: may vote %s, as %s", (quorum, voting, empty, votes) => {
-    expect(nextStatus("EMPTY", replicas(voting, empty), quorum)).toBe(votes ? "VOTING" : "EMPTY");
+    [1, 0, 1, "STARTING", "a single master's own, when it is new"],
+    [2, 0, 2, "EMPTY", "one of two new ones, where there may be three"],
+    [2, 0, 3, "STARTING", "one of three new ones"],
+    [2, 1, 1, "EMPTY", "a new one with one that votes"],
+    [2, 1, 2, "EMPTY", "one of two new ones with one that votes"],
+    [2, 2, 1, "VOTING", "a new one with a quorum that votes"],
+    [3, 0, 4, "EMPTY", "one of four new ones, where there may be five"],
+    [3, 0, 5, "STARTING", "one of five new ones"],
+  ])("with quorum %i, %i that vote and %i empty ones: is %s next, as %s", (quorum, voting, empty, next) => {
+    expect(nextStatus("EMPTY", replicas(voting, empty), quorum)).toBe(next);
+  });
+
+  it.each([1, 2, 3])("votes in a new cluster with quorum %i, in whatever order the masters act", (quorum) => {
+    const outcomes = (all: readonly ReplicaStatus[]): ReplicaStatus[] => {
+      const later = all.flatMap((own, index) => {
+        const next = nextStatus(own, all, quorum);
+        return next === own ? [] : outcomes(all.map((other, at) => (at === index ? next : other)));
+      });
+      return [...new Set(later.length > 0 ? later : all)];
+    };
+    expect(outcomes(replicas(0, 2 * quorum - 1))).toEqual(["VOTING"]);
   });
 
   it("keeps its vote", () => expect(nextStatus("VOTING", replicas(1, 0), 2)).toBe("VOTING"));
