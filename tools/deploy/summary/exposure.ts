@@ -24,6 +24,11 @@ function audience(cidrs: string | undefined): string {
   return isEveryone(cidrs) ? `EVERYONE (${cidrs})` : cidrs;
 }
 
-function isEveryone(cidrs = ""): boolean {
-  return cidrs.split(" ").some((cidr) => cidr.endsWith("/0"));
+function isEveryone(cidrs: string): boolean {
+  return wholeInternet(cidrs) !== undefined;
+}
+
+/** The first of these networks that contains all addresses, such as `0.0.0.0/0`. */
+export function wholeInternet(cidrs: string): string | undefined {
+  return cidrs.split(" ").find((cidr) => cidr.endsWith("/0"));
 }

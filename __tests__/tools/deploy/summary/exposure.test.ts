@@ -16,6 +16,9 @@ test.each<[string, Routes, Routes]>([
   [`opens tcp 25 to ${OFFICE}`, {}, port(OFFICE)],
   [`opens tcp 25 to EVERYONE (${ALL}) instead of ${OFFICE}`, port(OFFICE), port(ALL)],
   [`limits tcp 25 to ${OFFICE}`, port(ALL), port(OFFICE)],
+  [`opens tcp 25 to EVERYONE (${ALL}) instead of (not shown)`, port(SECRET), port(ALL)],
+  ["limits a.example to (not shown)", site({ cidrs: [ALL] }), site({ cidrs: [SECRET] })],
+  ["opens tcp 25 to (not shown) instead of (not shown)", port(OFFICE), port(SECRET)],
   ["tcp 25 no longer sees its clients' addresses", port(ALL, true), port(ALL)],
   ["closes tcp 25", port(ALL), {}],
 ])("a plan says: %s", (text, before, after) => {
