@@ -9,6 +9,7 @@ import { EXECUTE_ADDRESS, RECORD_SERVERS } from "../../lib/contracts/ports";
 import { ROLE_VARIABLE } from "../../lib/contracts/role-format";
 import { HTPASSWD_LINE, ROUTER_HEALTH_PATH, STATE_PATH } from "../../lib/contracts/router";
 import {
+  CHANGED_HOST_KEY,
   FAILED_DEPENDENCY,
   OLDEST_FORMAT,
   ONLY_STARTED,
@@ -41,6 +42,7 @@ describe("a script that repeats a value of the TypeScript code", () => {
     [`${LOCAL}/applications.sh`, `ONLY_STARTED=${ONLY_STARTED}\n`],
     [`${LOCAL}/applications.sh`, `"${FAILED_DEPENDENCY}$service"`],
     ["lib/mesos/workloads/volumes/backups/bin/volume-data", `${TOO_LITTLE_DISK} ($((free >> 20)) MiB)`],
+    [`${LOCAL}/host-keys.sh`, CHANGED_HOST_KEY],
     ["tools/deploy/pull/bin/ask-registries", `echo "${OLDEST_FORMAT}"`],
     ["tools/commands/exec/bin/enter-task", `"${ROLES_FOLDER}/`],
     [`${UNITS}/mesos-network.service`, ROLES_FOLDER.replace("/run/", " ")],

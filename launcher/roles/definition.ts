@@ -3,7 +3,7 @@ import { imageOf, type TaskInfo, type Variable } from "../model/definition";
 import { parseTaskId } from "../model/ids";
 import { parseOneOffId } from "../model/one-off";
 
-/** Has the ARN. Mesos lists a task's labels, so every master knows its role, also after its definition has been replaced. */
+/** Label with the role's ARN. Mesos lists labels, so every master knows a task's role, even after its definition is replaced. */
 export const ROLE_LABEL = "cdktf-mesos:aws-role";
 
 /** boto3 reads only the second, and most other SDKs only the first. */

@@ -1,4 +1,5 @@
 /** Decides which agent gets the credentials of which role. It keeps nothing, so any master can answer. */
+import { NO_LEADER } from "../../lib/contracts/script-lines";
 import { Aws } from "../aws/aws";
 import { assumeRole, type RoleAnswer } from "../aws/sts";
 import type { Launcher } from "../daemon/part";
@@ -32,7 +33,7 @@ export class RoleIssuer {
       grant = this.grantFor(request, caller);
     }
     if (grant !== undefined) return assumeRole(this.aws, grant.arn, grant.name);
-    if (this.launcher.state === undefined) return { problem: "no leading Mesos master answers" };
+    if (this.launcher.state === undefined) return { problem: NO_LEADER };
     return { problem: `the masters know no such task with a role on the agent ${caller}` };
   }
 

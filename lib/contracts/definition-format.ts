@@ -219,6 +219,9 @@ export const UNKEPT_VARIABLE = "CDKTF_MESOS_UNKEPT_VOLUMES";
 /** Variable with the lines of `VOLUMES_VARIABLE` whose mounts have `is_bind`. */
 export const BINDS_VARIABLE = "CDKTF_MESOS_BINDS";
 
+/** Variable with the folder in which the task's command starts. */
+export const WORKDIR_VARIABLE = "CDKTF_MESOS_WORKING_DIRECTORY";
+
 /** Beginning of the names of secret variables that stand for a word of the command, or of the health check. */
 export const WORD_VARIABLE = "CDKTF_MESOS_WORD_";
 

@@ -18,6 +18,9 @@ export const NO_ROOM = "no agent has this free: ";
 /** Start of the error of `status --must-answer` on a master that finds no leader. */
 export const NO_LEADER = "no leading Mesos master answers";
 
+/** Follows the name of a machine whose host key was refused, in the errors of `host-keys.sh` and of the commands. */
+export const CHANGED_HOST_KEY = "has a different host key than the recorded one";
+
 /** `volume-data` prints this, and then `(N MiB)`, if the agent's disk has no room for a copy. */
 export const TOO_LITTLE_DISK = "which has less free";
 

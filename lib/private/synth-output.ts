@@ -25,7 +25,7 @@ export function writableStackFolder(scope: IConstruct): string | undefined {
   return outdir && join(outdir, "stacks", TerraformStack.of(scope).node.id);
 }
 
-/** Has each synth call a function that writes files into the stack's folder. */
+/** Makes each synth call a function that writes files into the stack's folder. */
 export function writeAtSynth(scope: IConstruct, write: (stackFolder: string) => void): void {
   watchSynth(scope);
   Aspects.of(scope).add({

@@ -1,4 +1,5 @@
 /** Derives the definition of a one-off task from that of its service. */
+import { WORKDIR_VARIABLE } from "../../../lib/contracts/definition-format";
 import { ONE_OFF_NAME, type OneOffRequest } from "../../../lib/contracts/one-off-format";
 import {
   ALIAS_NETWORK_NAME,
@@ -81,7 +82,7 @@ export function oneOffDefinition(service: TaskInfo, request: OneOffRequest, plan
     command: withSettings(programOf(command, request, plan.entrypointWords), {
       // Tasks of the first releases have no user, and run as root.
       [USER_VARIABLE]: request.user ?? valueOf(command, USER_VARIABLE) ?? "0",
-      ...(request.workdir !== undefined && { CDKTF_MESOS_WORKING_DIRECTORY: request.workdir }),
+      ...(request.workdir !== undefined && { [WORKDIR_VARIABLE]: request.workdir }),
       CDKTF_MESOS_HELD: request.isHeld ? "yes" : undefined,
       [HEALTH_CHECK_VARIABLE]: undefined,
       [COMPLETE_VARIABLE]: undefined,

@@ -1,5 +1,6 @@
 import { randomBytes } from "crypto";
 import { type OneOffRequest, UNFILLED } from "../../../lib/contracts/one-off-format";
+import { NO_LEADER } from "../../../lib/contracts/script-lines";
 import { parseJson, type TaskInfo } from "../../model/definition";
 import { oneOffId } from "../../model/one-off";
 import { withFiles } from "../../model/task-files";
@@ -35,8 +36,7 @@ export const oneOffTask: Command = {
     const name = requireName(request.service);
     const { task, installed, wanted, isOff, mayBeUnfilled } = sourceOf(context, name);
     const view = await context.launcher.view(0);
-    if (view.leader === undefined)
-      throw new Failure("no leading Mesos master answers; see: npx cdktf-mesos status");
+    if (view.leader === undefined) throw new Failure(`${NO_LEADER}; see: npx cdktf-mesos status`);
     requireCurrent(context, wanted, view);
 
     const own = withoutImageVolumes(pinned(context, name, installed, view));

@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { Annotations } from "cdktf";
 import type { Construct } from "constructs";
+import { GIVEN_IMAGES } from "../../contracts/context-keys";
 import { ValidationError } from "../../errors";
 import { DOCKER_IMAGE } from "../../private/docker-image";
 import { decodeText } from "../../private/text-file";
@@ -25,9 +26,6 @@ export const RECORD_FILE = "compose-images.json";
 
 const NOTE =
   "Written by the synth; commit it. To read an image again, remove its entry. That may restart its tasks.";
-
-/** Key of the context in which a simulation has the member `config` of each image from `--image`, by the image's name. */
-const GIVEN_IMAGES = "cdktf-mesos:givenImages";
 
 /**
  * The configurations of images: from the project's record, or else from their registries, or else from a builder on this computer.

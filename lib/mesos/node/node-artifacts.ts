@@ -1,5 +1,6 @@
 import type { Construct } from "constructs";
 import { Token } from "cdktf";
+import { LAB_ARTIFACTS } from "../../contracts/context-keys";
 import { ValidationError } from "../../errors";
 import type { ArtifactRoute } from "../../machine/artifact-route";
 import { isAddress, routeProblem, trustProblem } from "../../machine/artifact-rules";
@@ -51,9 +52,6 @@ export interface NodeArtifacts {
   readonly docker?: ArtifactSource[];
 }
 
-/** Key of the context in which the lab replaces the default sources, which its machines cannot reach. */
-const LAB_ROUTES = "cdktf-mesos:labArtifacts";
-
 /**
  * Checks the sources of all components, and returns the file that lists them for the machines.
  *
@@ -67,7 +65,7 @@ export function artifactsFile(
 ): MachineFile {
   if (mirror !== undefined) validateMirror(scope, mirror);
   const names = Object.keys(ARTIFACTS) as ArtifactName[];
-  const inLab = (scope.node.tryGetContext(LAB_ROUTES) ?? {}) as Partial<
+  const inLab = (scope.node.tryGetContext(LAB_ARTIFACTS) ?? {}) as Partial<
     Record<ArtifactName, ArtifactRoute[]>
   >;
   const routes = names.map((name) => {

@@ -1,11 +1,13 @@
-import { ALERTMANAGER_PORT, ALERTS_TASK } from "../../../lib/contracts/monitoring-names";
+import { ALERTMANAGER_PORT, ALERTS_TASK, HEARTBEAT } from "../../../lib/contracts/monitoring-names";
 import { COMMAND } from "../../terminal/command-name";
 import type { DeployedCluster } from "../deployed-cluster";
 import { firstToAnswer } from "../ssh/run";
 import { type AskService, serviceThrough } from "./ask-service";
 
-/** Alerts that are no problems: the one that always fires, and that of `alerts --test`. */
-export const [HEARTBEAT, TEST] = ["Heartbeat", "Test"];
+export { HEARTBEAT };
+
+/** The alert of `alerts --test`. Like the heartbeat, it reports no problem. */
+export const TEST = "Test";
 
 /** An alert, as Alertmanager lists it. */
 export interface SentAlert {

@@ -1,5 +1,6 @@
 /** Explains that ssh has refused the host key of a machine. */
 import { spawnSync } from "node:child_process";
+import { CHANGED_HOST_KEY } from "../../../lib/contracts/script-lines";
 import { COMMAND } from "../../terminal/command-name";
 import { warn } from "../../terminal/print";
 import { shellWord } from "../../terminal/shell-word";
@@ -19,13 +20,6 @@ export const WITHOUT_LOGIN = [
 /** ssh names the record, which may be the bastion's. */
 const REFUSED = /ost key (?:is known )?for (\S+) (?:has changed )?and you have requested strict checking/;
 
-const EXPLANATION = "has a different host key than the recorded one";
-
-/** Whether these errors have the explanation of `explainedRefusal`. */
-export function isChangedHostKey(stderr: string): boolean {
-  return stderr.includes(EXPLANATION);
-}
-
 /** Replaces ssh's warning, whose advice would leave a record that accepts no key. Other errors stay as they are. */
 export function explainedRefusal(stderr: string): string {
   const record = REFUSED.exec(stderr)?.[1];
@@ -33,7 +27,7 @@ export function explainedRefusal(stderr: string): string {
   // Machines on AWS have the id of their instance, and bastions a port.
   const reinstalled = /^i-|:/.test(record) ? "" : `If you have reinstalled it, run npx ${COMMAND} recover. `;
   return (
-    `Host key verification failed: ${record} ${EXPLANATION}. ${reinstalled}` +
+    `Host key verification failed: ${record} ${CHANGED_HOST_KEY}. ${reinstalled}` +
     `To check the new key and accept it, run: npx ${COMMAND} accept-host-key ${shellWord(record)}`
   );
 }

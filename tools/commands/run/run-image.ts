@@ -1,4 +1,4 @@
-import { USER_VARIABLE } from "../../../lib/contracts/definition-format";
+import { USER_VARIABLE, WORKDIR_VARIABLE } from "../../../lib/contracts/definition-format";
 import { ONE_OFF_NAME } from "../../../lib/contracts/one-off-format";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { visiting } from "../../cluster-client/visits";
@@ -34,7 +34,7 @@ function imageTask(id: string, run: ImageRun): object {
   const all = Object.entries({
     ...variables,
     [USER_VARIABLE]: user,
-    ...(workdir !== undefined && { CDKTF_MESOS_WORKING_DIRECTORY: workdir }),
+    ...(workdir !== undefined && { [WORKDIR_VARIABLE]: workdir }),
   });
   const isLatest = /(^|\/)[^/:@]+(:latest)?$/.test(image);
   return {

@@ -1,3 +1,4 @@
+import { CHANGED_HOST_KEY } from "../../../lib/contracts/script-lines";
 import { shellWord } from "../../terminal/shell-word";
 import { CHANGED_BACKEND, REMOTE_RUNS, UNSAVED_PLAN } from "../../terraform/backend-errors";
 import { terraformIn } from "../../terraform/command-text";
@@ -39,7 +40,7 @@ export function knownCause(error: Diagnostic, failed: FailedCommand): Cause | un
 function changedHostKey({ detail }: Diagnostic): Cause | undefined {
   if (!detail.join(" ").includes("knownhosts: key mismatch")) return undefined;
   return {
-    text: "a machine has a different host key than the recorded one; nothing was sent to it",
+    text: `a machine ${CHANGED_HOST_KEY}; nothing was sent to it`,
     next: ["npx cdktf-mesos accept-host-key"],
   };
 }

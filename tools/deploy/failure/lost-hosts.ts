@@ -1,4 +1,5 @@
 /** Recognizes the failures that a lost or reinstalled host of your own causes. */
+import { CHANGED_HOST_KEY } from "../../../lib/contracts/script-lines";
 import { clusterOf } from "../../cluster-client/deployed-cluster";
 import { askHostKinds } from "../../cluster-client/machines/host-kinds";
 import { nodeNames } from "../../cluster-client/nodes";
@@ -12,7 +13,7 @@ import type { Cause, FailedCommand } from "./cause";
 
 const LOST_VOLUME = /has lost its data or its disk|the volume \S+ is missing on this host/;
 
-const OTHER_HOST = /has a different host key than|The node on \S+ was not removed/;
+const NOT_REMOVED = /The node on \S+ was not removed/;
 
 /** Advice for the output of a failed deploy; none if that does not point to a loss. */
 export function lossAdvice(output: readonly string[], { template, again }: FailedCommand): Cause[] {
@@ -26,7 +27,7 @@ export function lossAdvice(output: readonly string[], { template, again }: Faile
         only: [recover],
       },
     ];
-  return output.some((line) => OTHER_HOST.test(line))
+  return output.some((line) => line.includes(CHANGED_HOST_KEY) || NOT_REMOVED.test(line))
     ? [{ text: `If you have reinstalled or lost that host, run this instead: ${recover}` }]
     : [];
 }

@@ -1,12 +1,11 @@
 import { LABELS } from "../../../lib/contracts/definition-format";
 import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import type { ListedPin } from "../../../lib/contracts/pin-format";
-import { NO_LEADER } from "../../../lib/contracts/script-lines";
+import { CHANGED_HOST_KEY, NO_LEADER } from "../../../lib/contracts/script-lines";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { LAUNCHER_DIRECTORY, launcherScript } from "../../cluster-client/launcher-directory";
 import { shownNames } from "../../cluster-client/nodes";
 import type { ReplicaStatus } from "../../cluster-client/replicas";
-import { isChangedHostKey } from "../../cluster-client/ssh/changed-host-key";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
 import type { Declaration } from "../summary/declarations";
 import { parsed } from "../summary/definitions";
@@ -44,7 +43,7 @@ export async function askWhatRuns(cluster: DeployedCluster): Promise<MasterAnswe
 function answerOf(name: string, { status, stdout, stderr }: RemoteRun): MasterAnswer {
   const error = stderr.split("\n").at(-1);
   if (status !== 0)
-    return { name, fault: isChangedHostKey(stderr) ? "changed-host-key" : "unreachable", error };
+    return { name, fault: stderr.includes(CHANGED_HOST_KEY) ? "changed-host-key" : "unreachable", error };
   const [declarations, pins, listed, rest = ""] = stdout.split(`\n${SEPARATOR}\n`);
   const replicas = parsed<ReplicaStatus[]>(listed);
   if (replicas !== undefined)

@@ -1,3 +1,4 @@
+import { ACCESS_PORTS } from "../../../lib/contracts/policy-advice";
 import { BALANCED_DNS_PORT, DNS_PORT } from "../../../lib/contracts/ports";
 import type { Template } from "../../stacks/template";
 import { isEverywhere, networksOf, type Reach, reachability, trafficText } from "../reach";
@@ -5,9 +6,6 @@ import { roleId, taskId } from "./cluster-boxes";
 import type { Cluster } from "../clusters";
 import type { Arrow, Box } from "./drawing";
 import type { Place } from "./places";
-
-/** Ports at which the routers of agents serve the routes of tasks. */
-const ROUTER_PORTS = [80, 443];
 
 /** Ports at which all machines download from the internet. */
 const DOWNLOAD_PORTS = [80, 443];
@@ -96,7 +94,9 @@ function tasksOn(cluster: Cluster, port: number, protocol: string): string[] | u
       hostPorts.includes(port) ||
       publishedPorts.some((one) => one.port === published && one.protocol === protocol),
   );
-  const routed = cluster.tasks.filter(({ routes }) => routes !== undefined && ROUTER_PORTS.includes(port));
+  const routed = cluster.tasks.filter(
+    ({ routes }) => routes !== undefined && ACCESS_PORTS.routes.includes(port),
+  );
   const tasks = own === undefined ? routed : [own];
   return tasks.length === 0 ? undefined : tasks.map(({ name }) => taskId(cluster, name));
 }

@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { LAB_ARTIFACTS } from "../../../lib/contracts/context-keys";
 import { defaultStacks } from "../project/default-stacks";
 import { makeRunDirectory } from "../project/run-directory";
 import { SimulatedProject, type SimulatedProjectOptions } from "../project/simulated-project";
@@ -99,7 +100,7 @@ export function runLab(
   const { build = true, print } = options;
   return inLab(options, async ({ standIns, directory, interrupt, startProject }) => {
     // the demo shop reads the key `artifacts`, and the clusters of other programs read this one
-    const context = { "cdktf-mesos:labArtifacts": standIns.routes };
+    const context = { [LAB_ARTIFACTS]: standIns.routes };
     const project = await startProject({ context, folderImages: { build, print } });
     const stacks = options.stacks ?? defaultStacks(project, ["mesos"]);
     return new LabRun(project, { ...options, directory, stacks }, interrupt).play();

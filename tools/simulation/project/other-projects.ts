@@ -1,12 +1,10 @@
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { PROJECT_COPIES } from "../../../lib/contracts/context-keys";
 import { readCdktfJson } from "../../stacks/cdktf-json";
 import { readStack, stackFolder } from "../../stacks/stack-files";
 import { ORIGINAL_PROJECT, type SimulatedProject } from "./simulated-project";
 import { changeContext, stageProject } from "./staged-project";
-
-/** Key of the context in which `MesosCluster.fromProject` finds the copies of other projects, by their folders. */
-const COPIES = "cdktf-mesos:projectCopies";
 
 /**
  * Copies the projects whose clusters a synthesized project uses, and synthesizes them with the simulation's context. Their own synths
@@ -27,7 +25,7 @@ export function stageOtherProjects(simulated: SimulatedProject): string[] {
     return [source, copy] as const;
   });
   if (copies.length > 0)
-    changeContext(path.join(project, "cdktf.json"), { [COPIES]: Object.fromEntries(copies) });
+    changeContext(path.join(project, "cdktf.json"), { [PROJECT_COPIES]: Object.fromEntries(copies) });
   return stacks;
 }
 

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { ORIGINAL_PROJECT } from "../../../lib/contracts/context-keys";
 import { temporaryFolder } from "../aws/account/leftovers";
 import type { MachineSummary } from "../aws/account/loopback-cloud";
 import type { SimulatedAccount } from "../aws/account/simulated-account";
@@ -87,8 +88,7 @@ export interface RunOptions {
 const ACCOUNT =
   /^(AWS_|TF_[^V]|TF_VAR_(.*_)?(access_key|secret_key|session_token|token)$|SSH_AUTH_SOCK$|SSH_AGENT_PID$)/;
 
-/** Key of the context by which `TaskImage.fromFolder` finds folders outside the copy of a project. */
-export const ORIGINAL_PROJECT = "cdktf-mesos:originalProject";
+export { ORIGINAL_PROJECT };
 
 const CDKTF_MESOS = path.join(__dirname, "../../bin/cdktf-mesos.js");
 

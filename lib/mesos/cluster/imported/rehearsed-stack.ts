@@ -2,14 +2,13 @@ import { cpSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
+import { PROJECT_COPIES } from "../../../contracts/context-keys";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import type { SynthesizedStack } from "./synthesized-project";
 
 /** The folder in which a simulation has synthesized another project, if it has: see `tools/simulation/project/other-projects.ts`. */
 export function copyOf(scope: Construct, project: string): string | undefined {
-  return (scope.node.tryGetContext("cdktf-mesos:projectCopies") as Record<string, string> | undefined)?.[
-    project
-  ];
+  return (scope.node.tryGetContext(PROJECT_COPIES) as Record<string, string> | undefined)?.[project];
 }
 
 /** A stack of another project, which a rehearsal deploys first, with an empty state of its own. */

@@ -381,7 +381,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     return this.imageRights.add(image, roleArns);
   }
 
-  /** Has a task's role, if it has one, exist from before the task starts until it has stopped. */
+  /** Creates a task's role, if any, before the task starts, and keeps it until the task has stopped. */
   public useRole(scope: Construct, { role, cluster }: CompleteTask, start: NullResource): void {
     if (role === undefined) return;
     role._bind(scope, cluster, [start, this.teardown.services]);

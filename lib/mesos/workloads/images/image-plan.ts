@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { Annotations, App, Token } from "cdktf";
 import type { Construct } from "constructs";
+import { ORIGINAL_PROJECT } from "../../../contracts/context-keys";
 import { ValidationError } from "../../../errors";
 import { statsOf } from "../../../private/file-stats";
 import { sha256 } from "../../../private/hash";
@@ -50,9 +51,6 @@ const OPTIONS: PropertyKinds<FolderImageOptions> = {
   version: "text",
   store: "text",
 };
-
-/** Key of the context in which a rehearsal names the project that it has copied. The copy has only the folders below the project. */
-const ORIGINAL_PROJECT = "cdktf-mesos:originalProject";
 
 /** Left out unless `.dockerignore` takes them in with `!`, because they change without a change of the code. */
 const IGNORED = [".git", "**/.DS_Store"];

@@ -4,6 +4,7 @@ import {
   ARGS_VARIABLE,
   COMPLETE_VARIABLE,
   HEALTH_CHECK_VARIABLE,
+  WORKDIR_VARIABLE,
 } from "../../../contracts/definition-format";
 
 /** The variables of a task that tell its agent about its process. */
@@ -15,7 +16,7 @@ export function processVariables(spec: TaskSpec): Record<string, string> {
     ...(followsDocker && { CDKTF_MESOS_DEFAULTS_VERSION: "7" }),
     // Mesos puts them after the entrypoint, or else after the first word of the image's command.
     ...(followsDocker && args !== undefined && { [ARGS_VARIABLE]: `${args.length}` }),
-    ...(workingDirectory !== undefined && { CDKTF_MESOS_WORKING_DIRECTORY: workingDirectory }),
+    ...(workingDirectory !== undefined && { [WORKDIR_VARIABLE]: workingDirectory }),
     ...(stopSignal !== undefined && { CDKTF_MESOS_STOP_SIGNAL: stopSignal }),
     ...(source !== undefined && { [HEALTH_CHECK_VARIABLE]: source }),
     ...(spec.mayComplete && { [COMPLETE_VARIABLE]: "true" }),

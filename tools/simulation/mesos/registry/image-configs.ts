@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { GIVEN_IMAGES } from "../../../../lib/contracts/context-keys";
 import { repositoryFolder } from "./image-archive";
 import { parseImageName } from "./image-name";
 
@@ -30,5 +31,5 @@ export function givenImagesContext(registries: string, names: readonly string[])
     const { Volumes, ExposedPorts, OnBuild } = config ?? {};
     return config ? [[name, { Volumes, ExposedPorts, OnBuild }]] : [];
   });
-  return configs.length === 0 ? {} : { "cdktf-mesos:givenImages": Object.fromEntries(configs) };
+  return configs.length === 0 ? {} : { [GIVEN_IMAGES]: Object.fromEntries(configs) };
 }

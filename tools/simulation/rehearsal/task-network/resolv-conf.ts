@@ -1,3 +1,4 @@
+import { LABELS } from "../../../../lib/contracts/definition-format";
 import { TASK_DOMAIN } from "../../../../lib/contracts/task-domain";
 import type { TaskInfo } from "../../mesos/task-info";
 
@@ -7,7 +8,7 @@ export const APPLICATION_DNS = "127.0.0.11";
 /** The application of a task and then its aliases, or nothing. */
 export function namesOf({ container }: TaskInfo): readonly string[] {
   const labels = container?.network_infos?.[0]?.labels?.labels;
-  return labels?.find(({ key }) => key === "cdktf-mesos:names")?.value?.split(" ") ?? [];
+  return labels?.find(({ key }) => key === LABELS.names)?.value?.split(" ") ?? [];
 }
 
 /**

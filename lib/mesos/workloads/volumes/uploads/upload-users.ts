@@ -1,12 +1,10 @@
 /** Connects services and jobs to the uploads that they mount. */
 import { dependable, type TerraformResource } from "cdktf";
+import { LABELS } from "../../../../contracts/definition-format";
 import type { IVolume } from "../volume";
 import { versionOf } from "./upload-entries";
 import { liesIn } from "../../../../contracts/upload-format";
 import { VolumeUpload } from "./volume-upload";
-
-/** Label with the version of the uploaded files that a task sees. The launcher reads it as `LABELS.uploads`. */
-const UPLOADS_LABEL = "cdktf-mesos:uploads";
 
 /** The part of a task that decides which uploads it uses. */
 interface Mounting {
@@ -46,7 +44,7 @@ export function withUploads<Task extends Mounting>(task: Task): Task {
   if (seen.length === 0) return task;
   // With a salt for each task, their labels together would be a long hash.
   const salt = task.volumes[0]?.volume._place.folder ?? "";
-  return { ...task, labels: { ...task.labels, [UPLOADS_LABEL]: versionOf(seen, salt) } };
+  return { ...task, labels: { ...task.labels, [LABELS.uploads]: versionOf(seen, salt) } };
 }
 
 /**
