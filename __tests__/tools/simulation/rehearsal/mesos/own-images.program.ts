@@ -46,7 +46,7 @@ describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name"
     remove();
   });
 
-  /** Starts a task, waits for a text of mesos-execute, looks at the task, and ends it. */
+  /** Starts a task, waits for a text of mesos-execute, looks at the task, ends it, and checks that it leaves nothing. */
   async function run(
     image: string,
     text: string,
@@ -87,6 +87,9 @@ describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name"
     await cluster.mustRun(master, `until grep '${text}' /said; do sleep 0.1; done`);
     const seen = await look();
     await command.end(0);
+    // Or the next test may find this container beside its own.
+    const left = `ip -oneline link | grep ' veth' || true; ls ${MESOS}/provisioner/containers || true`;
+    await within(20, "the end of the container", async () => expect(await onAgents(left)).toEqual(["", ""]));
     return { seen, said: await cluster.mustRun(master, "cat /said") };
   }
 
@@ -102,8 +105,6 @@ describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name"
     expect(images.advice?.split(",")[0]).toBe(
       mode.hasAllUsers ? undefined : "All files of a task belonged to its user",
     );
-    const left = `ip -oneline link | grep ' veth' || true; ls ${MESOS}/provisioner/containers || true`;
-    await within(20, "the end of the container", async () => expect(await onAgents(left)).toEqual(["", ""]));
   });
 
   it("passes its very first check as a Compose service, though that begins before it listens", async () => {
