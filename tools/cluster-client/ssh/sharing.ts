@@ -47,7 +47,9 @@ export function socketIn(args: readonly string[]): string | undefined {
 
 /** Whether the connection of a socket has ended. */
 export function isClosed(socket: string): boolean {
-  return spawnSync("ssh", ["-F", "none", "-S", socket, "-O", "check", "any"]).status !== 0;
+  // Without the proxy, ssh would connect to a host named "any" if the socket closes before it answers.
+  const args = ["-F", "none", "-o", "ProxyCommand=false", "-S", socket, "-O", "check", "any"];
+  return spawnSync("ssh", args).status !== 0;
 }
 
 /** The socket of a login's connection, if that is open. */

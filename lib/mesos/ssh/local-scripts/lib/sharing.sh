@@ -44,7 +44,8 @@ sharing_keep() {
     sleep 0.5
   done
   # A step that is still there keeps its session.
-  for socket in "$sharing_folder"/*.socket; do ssh -F none -S "$socket" -O stop any || true; done
+  # Without the proxy, ssh would connect to a host named "any" if the socket closes before it answers.
+  for socket in "$sharing_folder"/*.socket; do ssh -F none -o ProxyCommand=false -S "$socket" -O stop any || true; done
   rm -rf "$sharing_folder"
 }
 
