@@ -2,6 +2,7 @@
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { describeCluster, lab } from "../harness";
 import { buildImages } from "../images/image-layout";
+import { runScript } from "../lab-cluster";
 import { DRILLS } from "../recovery";
 import { onItsCluster, recovery } from "../recovery/drill";
 import { killProcess } from "../recovery/recoveries";
@@ -33,6 +34,15 @@ const KILLED_AGENT = recovery(
   ({ agents: [agent] }) => killProcess(agent as LabMachine, "mesos-agent"),
 );
 
+/**
+ * The database's image adds a line to `pg_hba.conf` without a sync, so a power cut in the next 30 seconds locks its clients out.
+ * Only that file is synced here: the rows and our own files must survive without help.
+ */
+async function deploy(stack: KernelStack): Promise<void> {
+  await stack.deploy();
+  await runScript(stack.agent, 'sync "$(find "$1" -name pg_hba.conf)"', "/var/lib/cdktf-mesos-volumes");
+}
+
 describeCluster(
   {
     name: "kernel",
@@ -45,10 +55,7 @@ describeCluster(
       }),
     }),
     start: KernelStack.start,
-    deploy: {
-      title: "a web program and a database with a volume run behind a route",
-      play: (stack) => stack.deploy(),
-    },
+    deploy: { title: "a web program and a database with a volume run behind a route", play: deploy },
     recover: ({ cluster }) => cluster.untilHealthy(),
     destroy: { title: "a destroy leaves the hosts as they were", play: (stack) => stack.destroy() },
   },
