@@ -1,9 +1,10 @@
-import { execFile, execFileSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { findProgram } from "../../../../tools/terminal/find-program";
 
 const REPOSITORY = join(__dirname, "../../../..");
 
@@ -22,8 +23,7 @@ test.each([
   const [sockets, dialed] = [join(folder, "sockets"), join(folder, "dialed")];
   fs.mkdirSync(sockets);
   // The first ProxyCommand counts, so this one runs only where ssh would have used the network.
-  const ssh = execFileSync("sh", ["-c", "command -v ssh"], { encoding: "utf8" }).trim();
-  const wrapper = `#!/bin/sh\nexec '${ssh}' "$@" -o 'ProxyCommand=touch ${dialed}'\n`;
+  const wrapper = `#!/bin/sh\nexec '${findProgram("ssh")}' "$@" -o 'ProxyCommand=touch ${dialed}'\n`;
   fs.writeFileSync(join(folder, "ssh"), wrapper, { mode: 0o755 });
   let requests = 0;
   const server = createServer((socket) => {
