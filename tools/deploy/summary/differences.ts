@@ -1,7 +1,7 @@
 /** Words the differences between two versions of some settings. If a value may be a secret, only its property is named. */
 import { WORD_VARIABLE } from "../../../lib/contracts/definition-format";
 import { UNKNOWN } from "./definitions";
-import { exposureText, wholeInternet } from "./exposure";
+import { exposureText } from "./exposure";
 import { isPlainText } from "./plain-text";
 import { SECRET_VALUES, type Settings } from "./settings";
 
@@ -65,12 +65,9 @@ function worded(
     return kind === "name" || isPlainText(key, value);
   };
   const isShown = [old, now].every((one) => one === undefined || mayShow(one));
-  // One hidden side hides the other, but never that it lets everyone in.
-  const masked = (one: Setting): string =>
-    (mayShow(one) ? wholeInternet(one.value) : undefined) ?? "(not shown)";
-  const [before, after] = [old, now].map((one) => one && (isShown ? one.value : masked(one)));
   const isName = (old ?? now)?.kind === "name";
-  const exposure = isName && exposureText(key, shownKey.replace(/: .*/, ""), before, after);
+  const change = { from: old?.value, to: now?.value, isShown };
+  const exposure = isName && exposureText(key, shownKey.replace(/: .*/, ""), change);
   if (exposure) return exposure;
   const [from, to] = excerpts(old, now);
   if (old === undefined) return `adds ${name}${isShown ? ` ${to}` : ""}`;

@@ -3,8 +3,8 @@ import { type Routes, routeSettings } from "../../../../tools/deploy/summary/set
 
 const [OFFICE, SECRET, ALL] = ["192.0.2.0/24", "198.51.100.0/24", "0.0.0.0/0"];
 const site = (more: object = {}): Routes => ({ routes: [{ host: "a.example", ...more }] });
-const port = (cidr: string, keepClientAddress?: boolean): Routes => ({
-  ports: [{ protocol: "tcp", port: 25, taskPort: 25, cidrs: [cidr], keepClientAddress }],
+const port = (cidrs: string | string[], keepClientAddress?: boolean): Routes => ({
+  ports: [{ protocol: "tcp", port: 25, taskPort: 25, cidrs: [cidrs].flat(), keepClientAddress }],
 });
 
 test.each<[string, Routes, Routes]>([
@@ -16,7 +16,13 @@ test.each<[string, Routes, Routes]>([
   [`opens tcp 25 to ${OFFICE}`, {}, port(OFFICE)],
   [`opens tcp 25 to EVERYONE (${ALL}) instead of ${OFFICE}`, port(OFFICE), port(ALL)],
   [`limits tcp 25 to ${OFFICE}`, port(ALL), port(OFFICE)],
-  [`opens tcp 25 to EVERYONE (${ALL}) instead of (not shown)`, port(SECRET), port(ALL)],
+  ["opens tcp 25 to EVERYONE instead of (not shown)", port(SECRET), port(ALL)],
+  ["opens tcp 25 to EVERYONE instead of (not shown)", port(SECRET), port([SECRET, ALL])],
+  ["opens tcp 25 to EVERYONE", {}, port([SECRET, ALL])],
+  ["tcp 25 stays open to EVERYONE", port(ALL), port([ALL, SECRET])],
+  ["limits tcp 25 to (not shown)", port([ALL, SECRET]), port(SECRET)],
+  [`a.example stays open to EVERYONE (${ALL})`, site(), site({ cidrs: [ALL] })],
+  ["a.example stays open to EVERYONE", site({ cidrs: [ALL] }), site()],
   ["limits a.example to (not shown)", site({ cidrs: [ALL] }), site({ cidrs: [SECRET] })],
   ["opens tcp 25 to (not shown) instead of (not shown)", port(OFFICE), port(SECRET)],
   ["tcp 25 no longer sees its clients' addresses", port(ALL, true), port(ALL)],
@@ -25,4 +31,12 @@ test.each<[string, Routes, Routes]>([
   const discretion = { sensitive: [SECRET, "covert"], knowsOld: false };
 
   expect(differences(routeSettings(before), routeSettings(after), discretion).certain).toEqual([text]);
+});
+
+test("a plan does not call a sensitive network with all addresses a limit, and does not print it", () => {
+  const [before, after] = [routeSettings(site()), routeSettings(site({ cidrs: [ALL] }))];
+
+  expect(differences(before, after, { sensitive: [ALL], knowsOld: true }).certain).toEqual([
+    "a.example stays open to EVERYONE",
+  ]);
 });
