@@ -1,11 +1,15 @@
 import { gzipSync } from "node:zlib";
 import type { PlannedMachine } from "../../../__tests__/drills/refusals/planned-machines";
 import { RefusedMachine } from "../../../__tests__/drills/refusals/refused-machine";
+import { hostNode } from "../../../tools/simulation/lab/host-node";
 import { measureInLab } from "./measure-in-lab";
 
 /** Packages of Debian that all nodes install. Masters also need ZooKeeper. */
-const PACKAGES =
-  "dnsmasq-base nftables conntrack nodejs jq libapr1 libsasl2-modules libsvn1 libunwind8 iptables gpg";
+const PACKAGES = [
+  "dnsmasq-base nftables conntrack jq libapr1 libsasl2-modules libsvn1 libunwind8 iptables gpg",
+  // If the lab mounts your Node at /usr/bin/node, nodes skip the package, and dpkg could not unpack it.
+  ...(hostNode() === undefined ? ["nodejs"] : []),
+].join(" ");
 
 /**
  * Boots as many plain machines as a cluster has, which do nothing but install the same packages of Debian with one command.
@@ -17,7 +21,10 @@ export function floorOnce(directory: string): Promise<number> {
   return measureInLab(directory, async ({ lab }) => {
     const began = Date.now();
     const machines = ["master", "master", "master", "agent", "agent", "agent"] as const;
-    await Promise.all(machines.map((role, index) => bootPlain(lab, role, index)));
+    const boots = machines.map((role, index) => bootPlain(lab, role, index));
+    // If the lab closed at the first failure, we would wait for the other machines until their time limit.
+    await Promise.allSettled(boots);
+    await Promise.all(boots);
     return (Date.now() - began) / 1000;
   });
 }
@@ -40,5 +47,7 @@ async function bootPlain(
     userData,
   });
   const { errors } = await machine.booted(900);
-  if (errors.length > 0) throw new Error(`a plain machine must boot, got ${errors.join("; ")}`);
+  if (errors.length === 0) return;
+  const { stdout } = await machine.bash("tail -n 30 /var/log/cloud-init-output.log");
+  throw machine.complaint("a plain machine must install its packages", [...errors, stdout].join("\n"));
 }
