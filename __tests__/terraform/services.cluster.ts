@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { TerraformStack } from "cdktf";
 
 import { MesosTask, type MesosTaskProps } from "../../lib";
+import { within } from "../../tools/simulation/lab/within";
 import { describeTerraform, type StackFolder } from "../support/terraform";
 import { killedApply } from "./killed-apply";
 import {
@@ -18,6 +19,7 @@ import { bash, taskEnvironment, taskPid } from "./running-task";
 const MASTERS = ["10.0.0.4", "10.0.0.5", "10.0.0.6"];
 /** Where no machine is. */
 const ELSEWHERE = ["127.0.0.2", "127.0.0.3", "127.0.0.4"];
+const RECORDS = "/run/cdktf-mesos/records";
 const RUNNING = { image: "weaveworksdemos/catalogue:0.3.5", command: ["/bin/sleep", "infinity"] };
 
 /** Services, by name: the version in the environment of each, and what else is said of it. */
@@ -68,7 +70,7 @@ describeTerraform("services", () => {
   /** Files of a service on every master. */
   const filesOf = (service: string) =>
     onMasters(
-      `ls -d /opt/cdktf-mesos/launcher/tasks/${service}-1* /run/cdktf-mesos/records/${service}-1-* 2>/dev/null || true`,
+      `ls -d /opt/cdktf-mesos/launcher/tasks/${service}-1* ${RECORDS}/${service}-1-* 2>/dev/null || true`,
     );
 
   it("that do not start fail the apply, each with its diagnosis, while the others run", async () => {
@@ -115,11 +117,20 @@ describeTerraform("services", () => {
   });
 
   it("are installed on every master in the same generation, and launched by the one that leads", async () => {
+    // The launcher cannot remove the old record while the deploy holds the service's lock, so it may do that just after the apply.
+    await within(10, "one record of web", async () => {
+      const counts = await onMasters(`ls ${RECORDS}/web-1-*.json | wc -l`);
+      expect(counts.map(Number)).toEqual([1, 1, 1]);
+    });
     const wanted = await onMasters("cat /opt/cdktf-mesos/launcher/tasks/*.wanted");
-    const launching = await onMasters(`grep -l '"decision":"go"' /run/cdktf-mesos/records/* | wc -l`);
+    const launched = await onMasters(`cd ${RECORDS}; grep -l '"decision":"go"' *.json || true`);
 
     expect(new Set(wanted).size).toBe(1);
-    expect(launching.map(Number).sort()).toEqual([0, 0, 4]);
+    expect(launched.map((files) => files.replace(/-\d{14}\.json/g, "")).sort()).toEqual([
+      "",
+      "",
+      "broken-1\nkeep-1\nrefused-1\nweb-1\n",
+    ]);
     expect((await onMasters("pgrep -fc '[m]esos-execute --master' || true")).map(Number)).toEqual([0, 0, 0]);
   });
 
