@@ -5,11 +5,8 @@ import { hostNode } from "../../../tools/simulation/lab/host-node";
 import { measureInLab } from "./measure-in-lab";
 
 /** Packages of Debian that all nodes install. Masters also need ZooKeeper. */
-const PACKAGES = [
-  "dnsmasq-base nftables conntrack jq libapr1 libsasl2-modules libsvn1 libunwind8 iptables gpg",
-  // If the lab mounts your Node at /usr/bin/node, nodes skip the package, and dpkg could not unpack it.
-  ...(hostNode() === undefined ? ["nodejs"] : []),
-].join(" ");
+const PACKAGES =
+  "dnsmasq-base nftables conntrack jq libapr1 libsasl2-modules libsvn1 libunwind8 iptables gpg";
 
 /**
  * Boots as many plain machines as a cluster has, which do nothing but install the same packages of Debian with one command.
@@ -34,7 +31,9 @@ async function bootPlain(
   role: PlannedMachine["role"],
   index: number,
 ): Promise<void> {
-  const packages = role === "master" ? `${PACKAGES} zookeeper` : PACKAGES;
+  // If the lab mounts your Node at /usr/bin/node, nodes skip the package, and dpkg could not unpack it.
+  const common = hostNode() === undefined ? `${PACKAGES} nodejs` : PACKAGES;
+  const packages = role === "master" ? `${common} zookeeper` : common;
   const install = `apt-get update && apt-get install --yes --no-install-recommends ${packages}`;
   const config = { runcmd: [["env", "DEBIAN_FRONTEND=noninteractive", "sh", "-c", install]] };
   const userData = gzipSync(`#cloud-config\n${JSON.stringify(config)}\n`).toString("base64");
