@@ -1,7 +1,7 @@
 /** Words the differences between two versions of some settings. If a value may be a secret, only its property is named. */
 import { WORD_VARIABLE } from "../../../lib/contracts/definition-format";
 import { UNKNOWN } from "./definitions";
-import { exposureText } from "./exposure";
+import { exposureText, opensToEveryone } from "./exposure";
 import { isPlainText } from "./plain-text";
 import { SECRET_VALUES, type Settings } from "./settings";
 
@@ -35,16 +35,19 @@ export function differences(before: Settings, after: Settings, redaction: Redact
   // The value of a new secret is often one that was a plain text until now.
   const addsSecret = names.some((name) => /^(?:secrets\.|files \()/.test(name) && !before.has(name));
   const own = { ...redaction, knowsOld: redaction.knowsOld && !addsSecret };
-  const isOpen = (name: string) => before.has(name) && after.get(name)?.value.includes(UNKNOWN);
+  const isUncertain = (name: string) => {
+    const [from, to] = [before.get(name)?.value, after.get(name)?.value];
+    return from !== undefined && to?.includes(UNKNOWN) && !opensToEveryone(name, from, to);
+  };
   // The hash of the values also changes with each secret that comes or goes.
   const isImplied = (name: string) =>
     name === SECRET_VALUES &&
     names.some((other) => /^secrets(?:\.|Version)/.test(other) && before.has(other) !== after.has(other));
   return {
     certain: names
-      .filter((name) => !isOpen(name) && !isImplied(name))
+      .filter((name) => !isUncertain(name) && !isImplied(name))
       .map((name) => worded(name, before.get(name), after.get(name), own)),
-    possible: names.filter(isOpen),
+    possible: names.filter(isUncertain),
   };
 }
 

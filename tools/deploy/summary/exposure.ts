@@ -8,6 +8,9 @@ interface Change {
   readonly isShown: boolean;
 }
 
+/** The key of a published port, whose value is its networks. */
+const PORT = /^(?:tcp|udp) \d+$/;
+
 /**
  * The effect of a changed setting from `routeSettings`; undefined if it is not about access.
  *
@@ -19,20 +22,36 @@ export function exposureText(key: string, subject: string, change: Change): stri
     return `${subject} ${to === undefined ? "NO LONGER" : "now"} asks for a password`;
   if (key.endsWith(": keepClientAddress"))
     return `${subject} ${to === undefined ? "no longer" : "now"} sees its clients' addresses`;
-  const isPort = /^(?:tcp|udp) \d+$/.test(key);
-  if (!isPort && !key.endsWith(": cidrs")) return undefined;
+  if (!holdsNetworks(key)) return undefined;
+  const isPort = PORT.test(key);
   if (isPort && to === undefined) return `closes ${subject}`;
 
   const shown = (cidrs: string): string => (isShown ? cidrs : "(not shown)");
   const wasOpen = from === undefined ? !isPort : isEveryone(from);
   const instead = from === undefined ? "" : ` instead of ${shown(from)}`;
-  if (to !== undefined && !isEveryone(to))
-    return wasOpen ? `limits ${subject} to ${shown(to)}` : `opens ${subject} to ${shown(to)}${instead}`;
+  if (to !== undefined && !isEveryone(to)) {
+    const networks = shown(to) + (hasAll(to, "IPv6") ? " (EVERYONE on IPv6)" : "");
+    return wasOpen ? `limits ${subject} to ${networks}` : `opens ${subject} to ${networks}${instead}`;
+  }
   const everyone = to !== undefined && isShown ? `EVERYONE (${to})` : "EVERYONE";
   return wasOpen ? `${subject} stays open to ${everyone}` : `opens ${subject} to ${everyone}${instead}`;
 }
 
-/** Whether one of these networks contains all addresses, such as `0.0.0.0/0`. */
+/** Whether a changed setting opens a route or a port to everyone, whatever the other networks in its new list turn out to be. */
+export function opensToEveryone(key: string, from: string, to: string): boolean {
+  return holdsNetworks(key) && !isEveryone(from) && isEveryone(to);
+}
+
+function holdsNetworks(key: string): boolean {
+  return PORT.test(key) || key.endsWith(": cidrs");
+}
+
+/** The routers listen only on IPv4, so `::/0` admits only the visitors whose IPv6 address a trusted proxy reports. */
 function isEveryone(cidrs: string): boolean {
-  return cidrs.split(" ").some((cidr) => cidr.endsWith("/0"));
+  return hasAll(cidrs, "IPv4");
+}
+
+/** Whether one of these networks contains all addresses of a family. */
+function hasAll(cidrs: string, family: "IPv4" | "IPv6"): boolean {
+  return cidrs.split(" ").some((cidr) => cidr.endsWith("/0") && cidr.includes(":") === (family === "IPv6"));
 }

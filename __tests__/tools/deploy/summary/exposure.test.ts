@@ -1,3 +1,4 @@
+import { UNKNOWN } from "../../../../tools/deploy/summary/definitions";
 import { differences } from "../../../../tools/deploy/summary/differences";
 import { type Routes, routeSettings } from "../../../../tools/deploy/summary/settings";
 
@@ -26,6 +27,12 @@ test.each<[string, Routes, Routes]>([
   ["limits a.example to (not shown)", site({ cidrs: [ALL] }), site({ cidrs: [SECRET] })],
   ["opens tcp 25 to (not shown) instead of (not shown)", port(OFFICE), port(SECRET)],
   ["tcp 25 no longer sees its clients' addresses", port(ALL, true), port(ALL)],
+  [`opens a.example to EVERYONE instead of ${OFFICE} ::/0`, site({ cidrs: [OFFICE, "::/0"] }), site()],
+  [`opens a.example to EVERYONE (${ALL}) instead of ::/0`, site({ cidrs: ["::/0"] }), site({ cidrs: [ALL] })],
+  ["limits a.example to ::/0 (EVERYONE on IPv6)", site(), site({ cidrs: ["::/0"] })],
+  ["limits a.example to (not shown) (EVERYONE on IPv6)", site(), site({ cidrs: [SECRET, "::/0"] })],
+  [`a.example stays open to EVERYONE (${ALL} ::/0)`, site(), site({ cidrs: [ALL, "::/0"] })],
+  ["opens tcp 25 to EVERYONE instead of (not shown)", port(OFFICE), port([UNKNOWN, ALL])],
   ["closes tcp 25", port(ALL), {}],
 ])("a plan says: %s", (text, before, after) => {
   const discretion = { sensitive: [SECRET, "covert"], knowsOld: false };
@@ -39,4 +46,16 @@ test("a plan does not call a sensitive network with all addresses a limit, and d
   expect(differences(before, after, { sensitive: [ALL], knowsOld: true }).certain).toEqual([
     "a.example stays open to EVERYONE",
   ]);
+});
+
+test.each([
+  [[OFFICE], [UNKNOWN]],
+  [[ALL], [ALL, UNKNOWN]],
+])("a change from %j to networks that are not known yet is only possible", (before, after) => {
+  const redaction = { sensitive: [], knowsOld: true };
+
+  expect(differences(routeSettings(port(before)), routeSettings(port(after)), redaction)).toEqual({
+    certain: [],
+    possible: ["tcp 25"],
+  });
 });
