@@ -10,6 +10,7 @@ interface Change {
 
 /** The key of a published port, whose value is its networks. */
 const PORT = /^(?:tcp|udp) \d+$/;
+const FAMILIES = ["IPv4", "IPv6"] as const;
 
 /**
  * The effect of a changed setting from `routeSettings`; undefined if it is not about access.
@@ -30,28 +31,29 @@ export function exposureText(key: string, subject: string, change: Change): stri
   const wasOpen = from === undefined ? !isPort : isEveryone(from);
   const instead = from === undefined ? "" : ` instead of ${shown(from)}`;
   if (to !== undefined && !isEveryone(to)) {
-    const networks = shown(to) + (hasAll(to, "IPv6") ? " (EVERYONE on IPv6)" : "");
+    const family = FAMILIES.find((one) => hasAll(to, one));
+    const networks = shown(to) + (family ? ` (EVERYONE on ${family})` : "");
     return wasOpen ? `limits ${subject} to ${networks}` : `opens ${subject} to ${networks}${instead}`;
   }
   const everyone = to !== undefined && isShown ? `EVERYONE (${to})` : "EVERYONE";
   return wasOpen ? `${subject} stays open to ${everyone}` : `opens ${subject} to ${everyone}${instead}`;
 }
 
-/** Whether a changed setting opens a route or a port to everyone, whatever the other networks in its new list turn out to be. */
+/** Whether a changed setting opens a route or a port to everyone on IPv4, whatever the other networks in its new list turn out to be. */
 export function opensToEveryone(key: string, from: string, to: string): boolean {
-  return holdsNetworks(key) && !isEveryone(from) && isEveryone(to);
+  return holdsNetworks(key) && !hasAll(from, "IPv4") && hasAll(to, "IPv4");
 }
 
 function holdsNetworks(key: string): boolean {
   return PORT.test(key) || key.endsWith(": cidrs");
 }
 
-/** The routers listen only on IPv4, so `::/0` admits only the visitors whose IPv6 address a trusted proxy reports. */
+/** For the routers, `0.0.0.0/0` also admits the IPv6 visitors of a trusted proxy, unless the list names IPv6 networks. */
 function isEveryone(cidrs: string): boolean {
-  return hasAll(cidrs, "IPv4");
+  return hasAll(cidrs, "IPv4") && (!cidrs.includes(":") || hasAll(cidrs, "IPv6"));
 }
 
 /** Whether one of these networks contains all addresses of a family. */
-function hasAll(cidrs: string, family: "IPv4" | "IPv6"): boolean {
+function hasAll(cidrs: string, family: (typeof FAMILIES)[number]): boolean {
   return cidrs.split(" ").some((cidr) => cidr.endsWith("/0") && cidr.includes(":") === (family === "IPv6"));
 }

@@ -3,6 +3,7 @@ import { differences } from "../../../../tools/deploy/summary/differences";
 import { type Routes, routeSettings } from "../../../../tools/deploy/summary/settings";
 
 const [OFFICE, SECRET, ALL] = ["192.0.2.0/24", "198.51.100.0/24", "0.0.0.0/0"];
+const SOME_IPV6 = "2001:db8::/32";
 const site = (more: object = {}): Routes => ({ routes: [{ host: "a.example", ...more }] });
 const port = (cidrs: string | string[], keepClientAddress?: boolean): Routes => ({
   ports: [{ protocol: "tcp", port: 25, taskPort: 25, cidrs: [cidrs].flat(), keepClientAddress }],
@@ -33,6 +34,8 @@ test.each<[string, Routes, Routes]>([
   ["limits a.example to (not shown) (EVERYONE on IPv6)", site(), site({ cidrs: [SECRET, "::/0"] })],
   [`a.example stays open to EVERYONE (${ALL} ::/0)`, site(), site({ cidrs: [ALL, "::/0"] })],
   ["opens tcp 25 to EVERYONE instead of (not shown)", port(OFFICE), port([UNKNOWN, ALL])],
+  [`limits a.example to ${ALL} ${SOME_IPV6} (EVERYONE on IPv4)`, site(), site({ cidrs: [ALL, SOME_IPV6] })],
+  [`opens a.example to EVERYONE instead of ${ALL} ${SOME_IPV6}`, site({ cidrs: [ALL, SOME_IPV6] }), site()],
   ["closes tcp 25", port(ALL), {}],
 ])("a plan says: %s", (text, before, after) => {
   const discretion = { sensitive: [SECRET, "covert"], knowsOld: false };
