@@ -12,7 +12,8 @@ export const CRASH: Scene = [
   inside("store", "touch /data/before-crash /etc/before-crash"),
   mark,
   // These come first, so that they have had time to restart when the others are back.
-  compose("exec built sh -c 'kill -USR1 1'"),
+  // On a busy machine, the container may end before the shell does, and that kills the shell.
+  compose("exec built sh -c 'kill -USR1 1' || [ $? = 137 ]"),
   exit("plain", 1),
   exit("store", 1),
   exit("peers", 0),
