@@ -11,6 +11,7 @@ interface Change {
 /** The key of a published port, whose value is its networks. */
 const PORT = /^(?:tcp|udp) \d+$/;
 const FAMILIES = ["IPv4", "IPv6"] as const;
+type Family = (typeof FAMILIES)[number];
 
 /**
  * The effect of a changed setting from `routeSettings`; undefined if it is not about access.
@@ -31,17 +32,22 @@ export function exposureText(key: string, subject: string, change: Change): stri
   const wasOpen = from === undefined ? !isPort : isEveryone(from);
   const instead = from === undefined ? "" : ` instead of ${shown(from)}`;
   if (to !== undefined && !isEveryone(to)) {
-    const family = FAMILIES.find((one) => hasAll(to, one));
+    const family = openFamily(to);
     const networks = shown(to) + (family ? ` (EVERYONE on ${family})` : "");
-    return wasOpen ? `limits ${subject} to ${networks}` : `opens ${subject} to ${networks}${instead}`;
+    const isLimit = wasOpen || (family === undefined && openFamily(from ?? "") !== undefined);
+    return isLimit ? `limits ${subject} to ${networks}` : `opens ${subject} to ${networks}${instead}`;
   }
   const everyone = to !== undefined && isShown ? `EVERYONE (${to})` : "EVERYONE";
   return wasOpen ? `${subject} stays open to ${everyone}` : `opens ${subject} to ${everyone}${instead}`;
 }
 
-/** Whether a changed setting opens a route or a port to everyone on IPv4, whatever the other networks in its new list turn out to be. */
+/** Whether a changed setting opens a route or a port to everyone on IPv4 or IPv6, whatever the rest of its new list turns out to be. */
 export function opensToEveryone(key: string, from: string, to: string): boolean {
-  return holdsNetworks(key) && !hasAll(from, "IPv4") && hasAll(to, "IPv4");
+  return (
+    holdsNetworks(key) &&
+    !isEveryone(from) &&
+    FAMILIES.some((family) => !hasAll(from, family) && hasAll(to, family))
+  );
 }
 
 function holdsNetworks(key: string): boolean {
@@ -53,7 +59,12 @@ function isEveryone(cidrs: string): boolean {
   return hasAll(cidrs, "IPv4") && (!cidrs.includes(":") || hasAll(cidrs, "IPv6"));
 }
 
+/** The first family of which these networks admit all addresses. */
+function openFamily(cidrs: string): Family | undefined {
+  return FAMILIES.find((family) => hasAll(cidrs, family));
+}
+
 /** Whether one of these networks contains all addresses of a family. */
-function hasAll(cidrs: string, family: (typeof FAMILIES)[number]): boolean {
+function hasAll(cidrs: string, family: Family): boolean {
   return cidrs.split(" ").some((cidr) => cidr.endsWith("/0") && cidr.includes(":") === (family === "IPv6"));
 }

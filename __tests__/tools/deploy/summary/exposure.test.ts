@@ -36,6 +36,13 @@ test.each<[string, Routes, Routes]>([
   ["opens tcp 25 to EVERYONE instead of (not shown)", port(OFFICE), port([UNKNOWN, ALL])],
   [`limits a.example to ${ALL} ${SOME_IPV6} (EVERYONE on IPv4)`, site(), site({ cidrs: [ALL, SOME_IPV6] })],
   [`opens a.example to EVERYONE instead of ${ALL} ${SOME_IPV6}`, site({ cidrs: [ALL, SOME_IPV6] }), site()],
+  [`limits a.example to ${OFFICE}`, site({ cidrs: [ALL, SOME_IPV6] }), site({ cidrs: [OFFICE] })],
+  ["limits a.example to (not shown)", site({ cidrs: [SECRET, "::/0"] }), site({ cidrs: [SECRET] })],
+  [
+    "opens a.example to (not shown) (EVERYONE on IPv6) instead of (not shown)",
+    site({ cidrs: [OFFICE] }),
+    site({ cidrs: [UNKNOWN, "::/0"] }),
+  ],
   ["closes tcp 25", port(ALL), {}],
 ])("a plan says: %s", (text, before, after) => {
   const discretion = { sensitive: [SECRET, "covert"], knowsOld: false };
@@ -54,6 +61,7 @@ test("a plan does not call a sensitive network with all addresses a limit, and d
 test.each([
   [[OFFICE], [UNKNOWN]],
   [[ALL], [ALL, UNKNOWN]],
+  [[ALL], ["::/0", UNKNOWN]],
 ])("a change from %j to networks that are not known yet is only possible", (before, after) => {
   const redaction = { sensitive: [], knowsOld: true };
 
