@@ -15,7 +15,7 @@ import { ListedRuns } from "./listed-runs";
 import { metricsText, type PlannedJob } from "./metrics";
 import { dueNow } from "./plan";
 import { Planner } from "./planner";
-import { Starter } from "./starter";
+import { isRefusal, Starter } from "./starter";
 
 export function jobsPart(launcher: Launcher): Part {
   return new JobRunner(launcher);
@@ -67,7 +67,7 @@ class JobRunner implements Part {
     const job = this.store.get(update.service);
     if (job === undefined || update.isFill) return;
     // Any other end may be only the master's assumption. Its list of tasks shows who reported it.
-    if (update.state === "TASK_ERROR") this.starter.noteError(job, update);
+    if (isRefusal(update)) this.starter.noteRefusal(job, update);
     else this.hasNews = true;
   }
 

@@ -8,6 +8,14 @@ import type { Planner } from "./planner";
 import { oneLine, runId } from "./runs";
 import { refused, type Start, startRun } from "./start-run";
 
+/** The reason of a `TASK_LOST` for a task whose offer was withdrawn before it was submitted, as when the drain of its agent begins. */
+const OFFER_WITHDRAWN = "REASON_INVALID_OFFERS";
+
+/** Whether the master has refused the task, so that it has never reached an agent. */
+export function isRefusal({ state, reason }: Update): boolean {
+  return state === "TASK_ERROR" || reason === OFFER_WITHDRAWN;
+}
+
 /** Starts runs, one of a job at a time, and records the result of each start. */
 export class Starter {
   private readonly starting = new Set<string>();
@@ -59,10 +67,13 @@ export class Starter {
   }
 
   /** Records a run that Mesos has refused. Neither the leader nor an agent ever lists it. */
-  public noteError(job: Job, { id, number, generation, state, framework, message }: Update): void {
+  public noteRefusal(job: Job, { id, number, generation, reason, framework, message }: Update): void {
     const known = job.runs.find(({ task }) => task.id === id);
+    // Another master has started the same run.
+    if (known !== undefined && known.framework !== framework) return;
     const { began = this.planner.now(), hash = job.hash, agent = "-" } = known ?? {};
     const task = runId(job.name, number, generation);
+    const state = reason === OFFER_WITHDRAWN ? "TASK_DROPPED" : "TASK_ERROR";
     this.store.learn([
       { task, state, began, ended: began, hash, agent, framework, message: oneLine(message) },
     ]);

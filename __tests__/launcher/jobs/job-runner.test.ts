@@ -394,6 +394,16 @@ describe("the end of a run", () => {
     ]);
   });
 
+  it("uses no try if its offer was withdrawn, even if the agent is gone", async () => {
+    await askRun("1 100 600 UTC");
+    cluster.last.atLeader = cluster.last.atAgent = undefined;
+    cluster.master = { slaves: [agentJson(2)] };
+    cluster.launcher.part.update?.({ ...update, state: "TASK_LOST", reason: "REASON_INVALID_OFFERS" });
+    await cluster.pass(15);
+
+    expect(cluster.started).toEqual([RUN, `job-2-${ASKED}`]);
+  });
+
   it("does not count while only the master has concluded it", async () => {
     await askRun("2 100 600 UTC");
     cluster.report("RUNNING");

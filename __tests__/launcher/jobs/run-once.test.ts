@@ -6,7 +6,7 @@ import { JobStore } from "../../../launcher/jobs/job-store";
 import { ListedRuns } from "../../../launcher/jobs/listed-runs";
 import { Planner } from "../../../launcher/jobs/planner";
 import { type Run, runId } from "../../../launcher/jobs/runs";
-import { Starter } from "../../../launcher/jobs/starter";
+import { isRefusal, Starter } from "../../../launcher/jobs/starter";
 import { LABELS } from "../../../launcher/model/definition";
 import type { FrameworkJson, GetTasks, MasterState } from "../../../launcher/model/mesos-json";
 import { type Task, type View, viewOf } from "../../../launcher/model/view";
@@ -365,7 +365,7 @@ describe("the start of a run", () => {
     record("TASK_STAGING", known);
     const update: Update = { ...RUN, state: "TASK_ERROR", framework: "F1", message: "bad\nvalue" };
 
-    starter.noteError(job(), update);
+    starter.noteRefusal(job(), update);
 
     expect(job().runs[0]).toMatchObject({
       task: RUN,
@@ -374,5 +374,25 @@ describe("the start of a run", () => {
       message: "bad value",
       ...expected,
     });
+  });
+
+  const WITHDRAWN: Update = { ...RUN, state: "TASK_LOST", reason: "REASON_INVALID_OFFERS", framework: "F1" };
+
+  it.each<[Partial<Update>, boolean]>([
+    [{}, true],
+    [{ state: "TASK_ERROR", reason: "REASON_TASK_INVALID" }, true],
+    [{ reason: "REASON_SLAVE_REMOVED" }, false],
+  ])("counts the update %j as a refusal: %s", (more, expected) => {
+    expect(isRefusal({ ...WITHDRAWN, ...more })).toBe(expected);
+  });
+
+  it.each([
+    ["drops its run if the offer was withdrawn", "F1", "TASK_DROPPED"],
+    ["leaves the same run of another master alone", "F2", "TASK_STAGING"],
+  ])("%s", (_, framework, expected) => {
+    record("TASK_STAGING", { framework });
+    starter.noteRefusal(job(), WITHDRAWN);
+
+    expect(job().runs[0]?.state).toBe(expected);
   });
 });
