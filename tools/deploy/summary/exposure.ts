@@ -34,7 +34,7 @@ export function exposureText(key: string, subject: string, change: Change): stri
   if (to !== undefined && !isEveryone(to)) {
     const family = openFamily(to);
     const networks = shown(to) + (family ? ` (EVERYONE on ${family})` : "");
-    const isLimit = wasOpen || (family === undefined && openFamily(from ?? "") !== undefined);
+    const isLimit = wasOpen || (family === undefined && onlyCloses(from ?? "", to));
     return isLimit ? `limits ${subject} to ${networks}` : `opens ${subject} to ${networks}${instead}`;
   }
   const everyone = to !== undefined && isShown ? `EVERYONE (${to})` : "EVERYONE";
@@ -59,6 +59,13 @@ function isEveryone(cidrs: string): boolean {
   return hasAll(cidrs, "IPv4") && (!cidrs.includes(":") || hasAll(cidrs, "IPv6"));
 }
 
+/** Whether the old networks were open to everyone on one family, and the new ones admit nobody new on the other. */
+function onlyCloses(from: string, to: string): boolean {
+  const wasAdmitted = (cidr: string): boolean =>
+    hasAll(from, familyOf(cidr)) || from.split(" ").includes(cidr);
+  return openFamily(from) !== undefined && to.split(" ").every(wasAdmitted);
+}
+
 /** The first family of which these networks admit all addresses. */
 function openFamily(cidrs: string): Family | undefined {
   return FAMILIES.find((family) => hasAll(cidrs, family));
@@ -66,5 +73,9 @@ function openFamily(cidrs: string): Family | undefined {
 
 /** Whether one of these networks contains all addresses of a family. */
 function hasAll(cidrs: string, family: Family): boolean {
-  return cidrs.split(" ").some((cidr) => cidr.endsWith("/0") && cidr.includes(":") === (family === "IPv6"));
+  return cidrs.split(" ").some((cidr) => cidr.endsWith("/0") && familyOf(cidr) === family);
+}
+
+function familyOf(cidr: string): Family {
+  return cidr.includes(":") ? "IPv6" : "IPv4";
 }

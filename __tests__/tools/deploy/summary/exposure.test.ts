@@ -38,6 +38,7 @@ test.each<[string, Routes, Routes]>([
   [`opens a.example to EVERYONE instead of ${ALL} ${SOME_IPV6}`, site({ cidrs: [ALL, SOME_IPV6] }), site()],
   [`limits a.example to ${OFFICE}`, site({ cidrs: [ALL, SOME_IPV6] }), site({ cidrs: [OFFICE] })],
   ["limits a.example to (not shown)", site({ cidrs: [SECRET, "::/0"] }), site({ cidrs: [SECRET] })],
+  [`opens a.example to ${OFFICE} instead of ::/0`, site({ cidrs: ["::/0"] }), site({ cidrs: [OFFICE] })],
   [
     "opens a.example to (not shown) (EVERYONE on IPv6) instead of (not shown)",
     site({ cidrs: [OFFICE] }),
