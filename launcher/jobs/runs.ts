@@ -74,7 +74,10 @@ function isBefore(one: TaskId, other: TaskId): boolean {
 
 /** An end is final, unless this master has only assumed it. */
 function isNews(run: Run, known: Run): boolean {
-  if (run.ended === 0) return known.ended === 0 && run.state !== known.state && run.state !== "TASK_STAGING";
+  // A new leader that never heard of a dropped try starts it under the same id.
+  const mayBeLive =
+    known.ended === 0 || (known.state === "TASK_DROPPED" && run.framework !== known.framework);
+  if (run.ended === 0) return mayBeLive && run.state !== known.state && run.state !== "TASK_STAGING";
   if (known.ended === 0) return true;
   return run.state !== known.state && /^TASK_(DROPPED|GONE|UNREACHABLE|UNKNOWN)/.test(known.state);
 }

@@ -11,7 +11,7 @@ import { refused, type Start, startRun } from "./start-run";
 /** The reason of a `TASK_LOST` for a task whose offer was withdrawn before it was submitted, as when the drain of its agent begins. */
 const OFFER_WITHDRAWN = "REASON_INVALID_OFFERS";
 
-/** Whether the master has refused the task, so that it has never reached an agent. */
+/** Whether Mesos has refused the task before its command began. */
 export function isRefusal({ state, reason }: Update): boolean {
   return state === "TASK_ERROR" || reason === OFFER_WITHDRAWN;
 }

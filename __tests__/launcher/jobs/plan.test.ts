@@ -235,6 +235,16 @@ describe("a record", () => {
     expect(recordOf([news]).map(describeRun)).toEqual([`job-${FIRST} ${words}`]);
   });
 
+  it.each([
+    ["DROPPED", "F2", "RUNNING"],
+    ["DROPPED", "F1", "DROPPED"],
+    ["GONE", "F2", "GONE"],
+  ])("after %s in F1, has the same try that runs in %s as %s", (known, framework, expected) => {
+    const live = { ...(recordOf([[FIRST, "RUNNING", 5]])[0] as Run), framework };
+
+    expect(withRun(recordOf([[FIRST, known, 1, 2]]), live)[0]?.state).toBe(`TASK_${expected}`);
+  });
+
   it("keeps the last 100 runs", () => {
     const record = recordOf(
       Array.from({ length: 102 }, (_, index) => [`${index + 1}-20270101030000`, "FAILED", 1, 2]),

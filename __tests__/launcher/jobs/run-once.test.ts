@@ -388,7 +388,7 @@ describe("the start of a run", () => {
 
   it.each([
     ["drops its run if the offer was withdrawn", "F1", "TASK_DROPPED"],
-    ["leaves the same run of another master alone", "F2", "TASK_STAGING"],
+    ["ignores that if another master has started the run", "F2", "TASK_STAGING"],
   ])("%s", (_, framework, expected) => {
     record("TASK_STAGING", { framework });
     starter.noteRefusal(job(), WITHDRAWN);
