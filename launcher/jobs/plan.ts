@@ -65,7 +65,7 @@ function nextTry(job: Job, failure: Run, freeAt: number, periods: Periods): Due 
   return { task: runId(job.name, number + 1, generation), at: freeAt + waitSec };
 }
 
-/** Only the last try decides. Other masters never hear of a dropped try, and all must agree on whether the run has failed. */
+/** Only the last try decides. Other masters may never hear of a dropped try, and all must agree on whether the run has failed. */
 function triesAfter({ tries }: Job, { state, message }: Run, periods: Periods): number {
   // Its command has not begun, so another try is safe.
   if (state === "TASK_DROPPED" || /REASON_(CONTAINER_LAUNCH_FAILED|TASK_KILLED_DURING_LAUNCH)/.test(message))

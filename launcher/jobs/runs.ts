@@ -62,10 +62,15 @@ export function withRun(runs: readonly Run[], run: Run): readonly Run[] {
   const index = found < 0 ? runs.length : found;
   const known = runs[index]?.task.id === run.task.id ? runs[index] : undefined;
   if (index >= RUNS_KEPT || (known !== undefined && !isNews(run, known))) return runs;
-  return [...runs.slice(0, index), run, ...runs.slice(known === undefined ? index : index + 1)].slice(
-    0,
-    RUNS_KEPT,
-  );
+  const newer = runs.slice(0, index);
+  const older = runs.slice(known === undefined ? index : index + 1);
+  // A new leader has started a dropped try again. The tries that were dropped after it must go, or they would lead to one more.
+  const kept = known?.state === "TASK_DROPPED" ? newer.filter((one) => !isDroppedTryOf(run, one)) : newer;
+  return [...kept, run, ...older].slice(0, RUNS_KEPT);
+}
+
+function isDroppedTryOf(run: Run, { task, state }: Run): boolean {
+  return state === "TASK_DROPPED" && task.generation === run.task.generation;
 }
 
 function isBefore(one: TaskId, other: TaskId): boolean {

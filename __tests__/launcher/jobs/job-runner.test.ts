@@ -394,7 +394,7 @@ describe("the end of a run", () => {
     ]);
   });
 
-  it("uses no try if its offer was withdrawn, even if the agent is gone", async () => {
+  it("gets another try if its offer was withdrawn, even if the agent is gone", async () => {
     await askRun("1 100 600 UTC");
     cluster.last.atLeader = cluster.last.atAgent = undefined;
     cluster.master = { slaves: [agentJson(2)] };

@@ -245,6 +245,18 @@ describe("a record", () => {
     expect(withRun(recordOf([[FIRST, known, 1, 2]]), live)[0]?.state).toBe(`TASK_${expected}`);
   });
 
+  // prettier-ignore
+  it.each<[string, News, News, string[]]>([
+    ["forgets a later dropped try", [FIRST, "DROPPED", 1, 1], [SECOND, "DROPPED", 2, 2], ["FINISHED"]],
+    ["keeps a later try that has begun", [FIRST, "DROPPED", 1, 1], [SECOND, "RUNNING", 2], ["RUNNING", "FINISHED"]],
+    ["keeps a dropped try of a later run", [FIRST, "DROPPED", 1, 1], ["1-20270102030000", "DROPPED", 2, 2], ["DROPPED", "FINISHED"]],
+    ["keeps a later dropped try if the first had begun", [FIRST, "GONE", 1, 1], [SECOND, "DROPPED", 2, 2], ["DROPPED", "FINISHED"]],
+  ])("when the first try succeeds after all, %s", (_, first, later, expected) => {
+    const record = recordOf([first, later, [FIRST, "FINISHED", 5, 9]]);
+
+    expect(record.map(({ state }) => state)).toEqual(expected.map((state) => `TASK_${state}`));
+  });
+
   it("keeps the last 100 runs", () => {
     const record = recordOf(
       Array.from({ length: 102 }, (_, index) => [`${index + 1}-20270101030000`, "FAILED", 1, 2]),
