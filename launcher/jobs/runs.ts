@@ -64,9 +64,14 @@ export function withRun(runs: readonly Run[], run: Run): readonly Run[] {
   if (index >= RUNS_KEPT || (known !== undefined && !isNews(run, known))) return runs;
   const newer = runs.slice(0, index);
   const older = runs.slice(known === undefined ? index : index + 1);
-  // A new leader has started a dropped try again. The tries that were dropped after it must go, or they would lead to one more.
-  const kept = known?.state === "TASK_DROPPED" ? newer.filter((one) => !isDroppedTryOf(run, one)) : newer;
+  // The new leader has not heard of the tries that were dropped later either. If they stayed, this master would start one more.
+  const kept = isStartedAgain(run, known) ? newer.filter((one) => !isDroppedTryOf(run, one)) : newer;
   return [...kept, run, ...older].slice(0, RUNS_KEPT);
+}
+
+/** A new leader that never heard of a dropped try starts it under the same id. */
+function isStartedAgain(run: Run, known: Run | undefined): boolean {
+  return known?.state === "TASK_DROPPED" && run.framework !== known.framework;
 }
 
 function isDroppedTryOf(run: Run, { task, state }: Run): boolean {
@@ -79,9 +84,7 @@ function isBefore(one: TaskId, other: TaskId): boolean {
 
 /** An end is final, unless this master has only assumed it. */
 function isNews(run: Run, known: Run): boolean {
-  // A new leader that never heard of a dropped try starts it under the same id.
-  const mayBeLive =
-    known.ended === 0 || (known.state === "TASK_DROPPED" && run.framework !== known.framework);
+  const mayBeLive = known.ended === 0 || isStartedAgain(run, known);
   if (run.ended === 0) return mayBeLive && run.state !== known.state && run.state !== "TASK_STAGING";
   if (known.ended === 0) return true;
   return run.state !== known.state && /^TASK_(DROPPED|GONE|UNREACHABLE|UNKNOWN)/.test(known.state);

@@ -246,13 +246,15 @@ describe("a record", () => {
   });
 
   // prettier-ignore
-  it.each<[string, News, News, string[]]>([
-    ["forgets a later dropped try", [FIRST, "DROPPED", 1, 1], [SECOND, "DROPPED", 2, 2], ["FINISHED"]],
-    ["keeps a later try that has begun", [FIRST, "DROPPED", 1, 1], [SECOND, "RUNNING", 2], ["RUNNING", "FINISHED"]],
-    ["keeps a dropped try of a later run", [FIRST, "DROPPED", 1, 1], ["1-20270102030000", "DROPPED", 2, 2], ["DROPPED", "FINISHED"]],
-    ["keeps a later dropped try if the first had begun", [FIRST, "GONE", 1, 1], [SECOND, "DROPPED", 2, 2], ["DROPPED", "FINISHED"]],
-  ])("when the first try succeeds after all, %s", (_, first, later, expected) => {
-    const record = recordOf([first, later, [FIRST, "FINISHED", 5, 9]]);
+  it.each<[string, string, News, string, string[]]>([
+    ["forgets a later dropped try", "DROPPED", [SECOND, "DROPPED", 2, 2], "F2", ["FINISHED"]],
+    ["keeps it if no new leader has started the first", "DROPPED", [SECOND, "DROPPED", 2, 2], "F1", ["DROPPED", "FINISHED"]],
+    ["keeps it if the first had begun", "GONE", [SECOND, "DROPPED", 2, 2], "F2", ["DROPPED", "FINISHED"]],
+    ["keeps a later try that has begun", "DROPPED", [SECOND, "RUNNING", 2], "F2", ["RUNNING", "FINISHED"]],
+    ["keeps a dropped try of a later run", "DROPPED", ["1-20270102030000", "DROPPED", 2, 2], "F2", ["DROPPED", "FINISHED"]],
+  ])("when the first try succeeds after all, %s", (_, known, later, framework, expected) => {
+    const success = { ...(recordOf([[FIRST, "FINISHED", 5, 9]])[0] as Run), framework };
+    const record = withRun(recordOf([[FIRST, known, 1, 1], later]), success);
 
     expect(record.map(({ state }) => state)).toEqual(expected.map((state) => `TASK_${state}`));
   });
