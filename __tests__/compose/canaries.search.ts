@@ -87,6 +87,7 @@ const VALUES = fc.sample(value, { seed: seedsOr([20261231])[0], numRuns: TEMPLAT
 it.each<[string, string, DefaultsVersion]>([
   ["$A", "canary", DefaultsVersion.V10],
   ["./$A:/$A", "canary", DefaultsVersion.V9],
+  ["x${A:?}y", "canary\ncanary", DefaultsVersion.V10],
   ...TEMPLATES.map((text, index): [string, string, DefaultsVersion] => [
     text,
     VALUES[index] as string,

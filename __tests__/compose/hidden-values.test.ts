@@ -24,6 +24,20 @@ it.each([
   expect(hidden.hide(message, path)).toBe(expected ?? message);
 });
 
+it.each([
+  ["x${A}y", "canary\ncanary", '"${A}${A}"'],
+  ["x${A}y", "canary\u0001canary", '"${A}${A}"'],
+  ["x\t${A}", "canary", '"x${A}"'],
+  ["${A}\necho", "canary", '"${A}\\necho"'],
+])("%j with the value %j is shown as %s, although an escape joins a word", (template, value, expected) => {
+  const [hidden, path] = [new HiddenValues(), ["services", "web", "user"]];
+  const text = template.replace("${A}", value);
+  hidden.allow(template);
+  hidden.addCompleted(path, new Map([["A", value]]), text);
+
+  expect(hidden.hide(JSON.stringify(text), path)).toBe(expected);
+});
+
 it("values that are only passed on change no message about another key", () => {
   const yaml = web("env_file: .env\nprivileged: true\ncap_add: [NET_ADMIN]\nvolumes: [postgres:/data]");
 

@@ -4,6 +4,9 @@ import { OWN_VARIABLES, type Path } from "./tree";
 /** Messages split, join and escape values, but leave their words whole. */
 const WORD = /[\p{L}\p{N}]+/gu;
 
+/** With the control character before it, whose escape joins it: a line break and `abc` are shown as `\nabc`. */
+const WORD_AFTER_CONTROL = /(\p{Cc}?)([\p{L}\p{N}]+)/gu;
+
 /** In a message, also the examples of a rule, which come from no file. */
 const WORD_OR_EXAMPLES = /like "[^"]*"(?:(?:,| or) "[^"]*")*|[\p{L}\p{N}]+/gu;
 
@@ -75,7 +78,9 @@ export class HiddenValues {
   public addCompleted(path: Path, values: ReadonlyMap<string, string>, text: string): void {
     for (const [name, value] of values) this.add(path, [name], value);
     const own = new Set([...values.values()].join(" ").match(WORD));
-    const formed = (text.match(WORD) ?? []).filter((word) => !own.has(word) && !this.written.has(word));
+    const formed = [...text.matchAll(WORD_AFTER_CONTROL)]
+      .filter(([, control, word = ""]) => !this.written.has(word) && (control !== "" || !own.has(word)))
+      .map(([whole]) => whole);
     this.add(path, [...values.keys()], formed.join("|"));
   }
 
