@@ -25,17 +25,28 @@ it.each([
 });
 
 it.each([
-  ["x${A}y", "canary\ncanary", '"${A}${A}"'],
-  ["x${A}y", "canary\u0001canary", '"${A}${A}"'],
-  ["x\t${A}", "canary", '"x${A}"'],
+  ["x${A}y", "canary\ncanary", '"${A}\\n${A}"'],
+  ["x${A}y", "canary\u0001canary", '"${A}\\u0001${A}"'],
+  ["x\t${A}", "top-canary", '"x\\t${A}"'],
+  ["${A}${B}", "canary\n", '"${A}${B}"'],
   ["${A}\necho", "canary", '"${A}\\necho"'],
+  ["x\n${A}", "nothing.example.com", '"x\\n${A}"'],
 ])("%j with the value %j is shown as %s, although an escape joins a word", (template, value, expected) => {
   const [hidden, path] = [new HiddenValues(), ["services", "web", "user"]];
-  const text = template.replace("${A}", value);
+  const text = template.replace("${A}", value).replace("${B}", "secret");
+  const values = Object.entries({ A: value, B: "secret" }).filter(([name]) => template.includes(name));
   hidden.allow(template);
-  hidden.addCompleted(path, new Map([["A", value]]), text);
+  hidden.addCompleted(path, new Map(values), text);
 
-  expect(hidden.hide(JSON.stringify(text), path)).toBe(expected);
+  expect(hidden.hide(`nothing is at ${JSON.stringify(text)}`, path)).toBe(`nothing is at ${expected}`);
+});
+
+it("a value is hidden although the match before it has ended inside it", () => {
+  const [hidden, path] = [new HiddenValues(), ["services", "web", "user"]];
+  hidden.add(path, ["A"], "first-season");
+  hidden.add(path, ["B"], "secret");
+
+  expect(hidden.hide('got "first-secret"', path)).toBe('got "${A}${B}"');
 });
 
 it("values that are only passed on change no message about another key", () => {

@@ -4,11 +4,11 @@ import { OWN_VARIABLES, type Path } from "./tree";
 /** Messages split, join and escape values, but leave their words whole. */
 const WORD = /[\p{L}\p{N}]+/gu;
 
-/** With the control character before it, whose escape joins it: a line break and `abc` are shown as `\nabc`. */
-const WORD_AFTER_CONTROL = /(\p{Cc}?)([\p{L}\p{N}]+)/gu;
-
 /** In a message, also the examples of a rule, which come from no file. */
 const WORD_OR_EXAMPLES = /like "[^"]*"(?:(?:,| or) "[^"]*")*|[\p{L}\p{N}]+/gu;
+
+/** What follows the backslash in an escape of JSON. */
+const ESCAPE = /^(?:[bfnrt]|u[0-9a-f]{4})/;
 
 /** A word that a message has cut off is known by this many characters. */
 const BEGINNING = 6;
@@ -78,9 +78,7 @@ export class HiddenValues {
   public addCompleted(path: Path, values: ReadonlyMap<string, string>, text: string): void {
     for (const [name, value] of values) this.add(path, [name], value);
     const own = new Set([...values.values()].join(" ").match(WORD));
-    const formed = [...text.matchAll(WORD_AFTER_CONTROL)]
-      .filter(([, control, word = ""]) => !this.written.has(word) && (control !== "" || !own.has(word)))
-      .map(([whole]) => whole);
+    const formed = (text.match(WORD) ?? []).filter((word) => !own.has(word) && !this.written.has(word));
     this.add(path, [...values.keys()], formed.join("|"));
   }
 
@@ -92,8 +90,9 @@ export class HiddenValues {
   public hide(message: string, path: Path = []): string {
     if (this.origins.size === 0) return message;
     let [result, done] = ["", 0];
-    for (const { 0: word, index = 0 } of message.matchAll(WORD_OR_EXAMPLES)) {
-      if (index < done || this.written.has(word)) continue;
+    for (const { word, index } of wordsOf(message)) {
+      // A match may have ended inside this word.
+      if (index + word.length <= done || this.written.has(word)) continue;
       const isPassword = /\d/.test(word) && /\D/.test(word);
       const isAlone = message[index - 1] === '"' && message[index + word.length] === '"';
       const find = (scope: string, shortest: number) =>
@@ -128,6 +127,15 @@ export class HiddenValues {
       .flatMap((key) => this.origins.get(key) ?? [])
       .filter(({ text, offset }) => isSame(text.slice(offset, offset + word.length), word));
   }
+}
+
+/** The words of a message, and where they begin. `\nabc` gives both `nabc` and `abc`, because it may be a line break and a word. */
+function wordsOf(message: string): { word: string; index: number }[] {
+  return [...message.matchAll(WORD_OR_EXAMPLES)].flatMap(({ 0: word, index = 0 }) => {
+    const escape = message[index - 1] === "\\" ? (ESCAPE.exec(word)?.[0] ?? "") : "";
+    const rest = { word: word.slice(escape.length), index: index + escape.length };
+    return escape === "" || rest.word === "" ? [{ word, index }] : [{ word, index }, rest];
+  });
 }
 
 /** The key of a service, of whichever service, as `extends` and `volumes_from` carry values to others. Each variable is a scope of its own. */
