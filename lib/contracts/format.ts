@@ -1,0 +1,11 @@
+/** The version of all that a cluster stores: in its states, on its masters and on its agents. `tools/migration` raises an older one. */
+export const FORMAT = 7;
+
+/** The resource that an agent offers if it has this format. Tasks ask for a sliver of it, so no other agent gets them. */
+export const FORMAT_RESOURCE = `format-${FORMAT}`;
+
+/** The Terraform variable by which the migration passes the gate of an older state. Its values are those of `MigrationPhase`. */
+export const MIGRATION_VARIABLE = "cdktf_mesos_migration";
+
+/** `running` lets a plan pass the gate. With `done`, a plan that replaces the gate also records the present format. */
+export type MigrationPhase = "running" | "done";
