@@ -504,7 +504,7 @@ function createChecks(
   plan: ClusterPlan,
   { rules }: Firewall,
 ): [reachable: TerraformData, record: TerraformData] {
-  const { clusterName, network, registryAuth, defaultsVersion = DefaultsVersion.V1 } = props;
+  const { clusterName, network, registryAuth, defaultsVersion = DefaultsVersion.V11 } = props;
   const { allowSameName = defaultsVersion < DefaultsVersion.V6 } = props;
   // Security groups must not wait for these: Terraform would pass their `create_before_destroy` on to the user's resources.
   const given = givenDependencies(cluster, props.dependsOn);

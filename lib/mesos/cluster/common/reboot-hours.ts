@@ -13,7 +13,7 @@ const HOURS = new RegExp(`^(${TIME})-(${TIME}|24:00)(?: (\\S+))?$`);
 const PLAN = "/etc/cdktf-mesos/reboots";
 
 /** The hours of a cluster on AWS that names none. Clusters with earlier defaults must not begin to reboot by surprise. */
-export function defaultRebootHours(version: DefaultsVersion = DefaultsVersion.V1): string {
+export function defaultRebootHours(version: DefaultsVersion = DefaultsVersion.V11): string {
   return version >= DefaultsVersion.V5 ? "02:00-05:00" : OFF;
 }
 

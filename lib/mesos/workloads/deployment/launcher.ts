@@ -121,6 +121,8 @@ export interface LauncherProps {
   readonly agentRoleArns?: (agentGroup?: string) => readonly string[];
   /** The routers, unless the cluster is imported. */
   readonly routers?: Routers;
+  /** Set for a Mesos that this library has not set up. */
+  readonly isPlainMesos?: boolean;
   /** Set for hosts with `firewall: false`. */
   readonly lacksFirewall?: boolean;
   /** Ports of the agents that are open to networks, if no security group in the stack lists them. */
@@ -143,6 +145,8 @@ export class Launcher extends Construct implements ClusterLauncher {
   /** Directory of the launcher's own files on the masters. */
   public readonly root: string;
   public readonly repair: string;
+  /** Whether this library has not set up the cluster, so that its agents have none of our programs. */
+  public readonly isPlainMesos: boolean;
   /** Version of the defaults for tasks on this cluster. */
   public readonly defaultsVersion: DefaultsVersion;
   /** Protection of tasks that set none, if the cluster has one. */
@@ -184,12 +188,13 @@ export class Launcher extends Construct implements ClusterLauncher {
   ) {
     super(scope, id);
     const { directory = "/opt/cdktf-mesos", repair = "", forget = false } = props.options;
-    const { defaultsVersion = DefaultsVersion.V1, protection, fixedAddresses } = props.options;
+    const { defaultsVersion = DefaultsVersion.V11, protection, fixedAddresses } = props.options;
     validateDirectory(this, directory);
     validatePlainText(this, "repair", repair);
     validateDefaultsVersion(this, defaultsVersion);
     if (protection !== undefined) validateProtection(this, "protection", protection);
     validateFlag(this, "fixedAddresses", fixedAddresses ?? false);
+    this.isPlainMesos = props.isPlainMesos ?? false;
     this.protection = protection;
     this.fixedAddresses = fixedAddresses;
     this.ssh = props.ssh;
