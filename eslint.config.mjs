@@ -41,7 +41,6 @@ const LAYERS = {
     "compose",
     "sock-shop",
     "app",
-    "legacy",
   ],
   "lib/mesos": ["node", "ssh", "workloads", "access", "cluster"],
   "lib/mesos/workloads": [

@@ -2,8 +2,7 @@ import { gunzipSync } from "node:zlib";
 
 import { Instance } from "@cdktf/provider-aws/lib/instance";
 
-import { MesosStack, StateLocation } from "../../lib/app/index";
-import { readArtifacts } from "../../lib/legacy/app";
+import { MesosStack, readContext, StateLocation } from "../../lib/app/index";
 import { readSettings } from "../../lib/app/settings/read-settings";
 import { testApp } from "../support/stacks";
 import { resourcesOf } from "../support/template";
@@ -30,6 +29,9 @@ const ROUTES = {
   docker: [{ kind: "distribution", package: "docker.io" }],
 };
 
+const readArtifacts = (artifacts: unknown, artifactMirror: unknown) =>
+  readContext({}, { artifacts, artifactMirror }).artifacts;
+
 /** What the machines of the app are told. */
 function told(artifacts: unknown, mirror?: unknown) {
   const state = StateLocation.from("/", undefined);
@@ -41,7 +43,7 @@ function told(artifacts: unknown, mirror?: unknown) {
   return JSON.parse(file.content);
 }
 
-describe("readArtifacts", () => {
+describe("context.artifacts", () => {
   it("reads sources in the format of machines, and leaves the others unchanged", () => {
     expect(told({ ...ROUTES, mesosDns: ROUTES.weave })).toEqual({
       ...ROUTES,

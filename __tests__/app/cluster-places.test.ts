@@ -4,15 +4,14 @@ import { Subnet } from "@cdktf/provider-aws/lib/subnet";
 
 import type { MesosCluster } from "../../lib";
 import { MesosStack, StateLocation } from "../../lib/app/index";
-import { readGroups } from "../../lib/legacy/app";
-import { readSettings } from "../../lib/app/settings/read-settings";
+import { readKey, readSettings } from "../../lib/app/settings/read-settings";
 import { testApp } from "../support/stacks";
 import { type Block, configurationOf, resourcesOf } from "../support/template";
 
 function stackWith(context: Record<string, unknown>): MesosStack {
   const app = testApp();
   for (const [key, value] of Object.entries(context)) app.node.setContext(key, value);
-  const groups = readGroups(context.agentGroups);
+  const groups = readKey("agentGroups", context.agentGroups);
   const state = StateLocation.from("/", undefined);
   return new MesosStack(app, "mesos", readSettings({}, context), state, {}, { groups });
 }

@@ -1,7 +1,6 @@
 import { Instance } from "@cdktf/provider-aws/lib/instance";
 
-import { MesosStack, SockShopStack, StateLocation } from "../../lib/app/index";
-import { readGroups } from "../../lib/legacy/app";
+import { MesosStack, readContext, SockShopStack, StateLocation } from "../../lib/app/index";
 import { readSettings } from "../../lib/app/settings/read-settings";
 import { definitionsOf } from "../support/connecting";
 import { testApp } from "../support/stacks";
@@ -11,6 +10,8 @@ const GROUPS = {
   Spot: { agentType: "m7i.large", agentCount: 2, spot: true },
   Big: { agentType: "m7i.4xlarge", agentCpus: 12, agentMemoryMiB: 48_000 },
 };
+
+const readGroups = (agentGroups: unknown) => readContext({}, { agentGroups }).groups;
 
 describe("context.agentGroups", () => {
   it("adds agents to the cluster, and before version 4 edge routers for them", () => {

@@ -8,9 +8,8 @@ import { App, type TerraformStack, TerraformVariable, Testing } from "cdktf";
 
 import { CostReport, type CostReportProps, NatGateways } from "../../lib";
 import { MesosStack, StateLocation } from "../../lib/app/index";
-import { readBudget } from "../../lib/legacy/app";
 import { readHosts } from "../../lib/app/settings/host-settings";
-import { readSettings } from "../../lib/app/settings/read-settings";
+import { readKey, readSettings } from "../../lib/app/settings/read-settings";
 import { appStacks } from "../support/app";
 import { testApp, testCluster, testNetwork, testStack } from "../support/stacks";
 import type { Block } from "../support/template";
@@ -148,6 +147,8 @@ describe("CostReport", () => {
 });
 
 describe("monthlyBudget in cdktf.json", () => {
+  const readBudget = (json: unknown, variable?: string) => readKey("monthlyBudget", json, variable);
+
   it("is a number of dollars", () => {
     expect([readBudget(undefined), readBudget(99.5)]).toEqual([undefined, 99.5]);
     expect([readBudget(99.5, ""), readBudget(99.5, "200")]).toEqual([99.5, 200]);

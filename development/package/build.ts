@@ -1,8 +1,7 @@
 import { cpSync, existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { addCommands, stageLibrary, stageTools } from "../../tools/new-project/stage";
+import { addCommands, stageLibrary } from "../../tools/new-project/stage";
 import { command } from "./command";
-import { checkInStep, readManifest } from "./manifest";
 import { buildWheel } from "./python";
 import { compileSamples, generateSourceCode } from "./source-code";
 import { compileLibrary } from "./compile-library";
@@ -15,8 +14,6 @@ const DIST = join(REPOSITORY, "dist");
  * also writes the source code of the packages for Java, C# and Go.
  */
 function build(): void {
-  checkInStep(readManifest(REPOSITORY), readManifest(join(REPOSITORY, "tools")));
-
   const [python, sourceCode] = ["--python", "--source-code"].map((flag) => process.argv.includes(flag));
   removePackages(python ? [".tgz", ".whl"] : [".tgz"]);
   const library = join(DIST, "package");
@@ -34,10 +31,6 @@ function build(): void {
     if (python) process.stdout.write(`dist/${buildWheel(join(generated, "python"), DIST)}\n`);
     if (sourceCode) process.stdout.write("dist/source-code: Java, C# and Go\n");
   }
-
-  const tools = join(DIST, "tools-package");
-  stageTools(REPOSITORY, tools);
-  pack(tools);
 }
 
 /** Removes the packages of earlier builds: the manual's commands match every version in `dist/`. */

@@ -13,22 +13,3 @@ export interface Manifest {
 export function readManifest(directory: string): Manifest {
   return JSON.parse(readFileSync(join(directory, "package.json"), "utf8")) as Manifest;
 }
-
-/** Name of the file that `npm pack` creates for a package. */
-export function tarball({ name, version }: Manifest): string {
-  return `${name}-${version}.tgz`;
-}
-
-/**
- * Makes sure that the two packages can be installed side by side.
- *
- * @throws Error if their versions differ
- */
-export function checkInStep(library: Manifest, tools: Manifest): void {
-  if (library.version !== tools.version) {
-    throw new Error(
-      `${tools.name} has the version ${JSON.stringify(tools.version)}, ${library.name} ${JSON.stringify(library.version)}; ` +
-        "set both with: npm version --no-git-tag-version --workspaces --include-workspace-root X.Y.Z",
-    );
-  }
-}

@@ -1,10 +1,8 @@
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { isStray } from "../../lib/contracts/stray-files";
 import { readJson, type Versions, writeJson } from "./json-file";
-import { type ImportRoutes, stageReleasedPaths } from "./released-paths";
-import { forwardModules, importLibraryByName, LIBRARY_AS_PEER, restoreMovedExports } from "./tools-package";
 
 /** Documents that are published with the code. */
 export const DOCUMENTS = ["README.md", "LICENSE", "CHANGELOG.md"];
@@ -12,11 +10,10 @@ export const DOCUMENTS = ["README.md", "LICENSE", "CHANGELOG.md"];
 /** Keys of package.json that are only for this repository. */
 const NOT_PUBLISHED = ["workspaces", "scripts", "allowScripts", "overrides"];
 
-/** The keys of package.json that differ between the packages. */
-interface Manifest extends Partial<ImportRoutes> {
+/** The keys of package.json that differ between the library alone and the package for npm. */
+interface Manifest {
   readonly bin?: Readonly<Record<string, string>>;
   readonly dependencies?: Versions;
-  readonly peerDependencies?: Versions;
   readonly bundleDependencies?: readonly string[];
 }
 
@@ -28,13 +25,13 @@ interface Manifest extends Partial<ImportRoutes> {
  * @param stage the folder; it is deleted first. Compilers find the packages that are not bundled in a `node_modules` above it
  */
 export function stageLibrary(repository: string, stage: string): void {
-  stageDocuments(repository, stage);
+  rmSync(stage, { recursive: true, force: true });
+  mkdirSync(stage, { recursive: true });
+  for (const name of DOCUMENTS) cpSync(join(repository, name), join(stage, name));
   cpSync(join(repository, "lib"), join(stage, "lib"), { recursive: true, filter: isPublished });
-  const bundler = join(repository, "launcher/bundle.js");
-  // Earlier releases have no bundle.
-  if (existsSync(bundler)) execFileSync(process.execPath, [bundler, join(stage, "lib/mesos/launcher")]);
+  execFileSync(process.execPath, [join(repository, "launcher/bundle.js"), join(stage, "lib/mesos/launcher")]);
   const manifest = readFileSync(join(repository, "package.json"), "utf8");
-  writeFileSync(join(stage, "package.json"), libraryManifest(manifest, stageReleasedPaths(stage)));
+  writeFileSync(join(stage, "package.json"), libraryManifest(manifest));
   // npm packs a bundled package only from the library's own node_modules, and not through a link.
   const { bundleDependencies = [] } = JSON.parse(manifest) as Manifest;
   for (const name of bundleDependencies.map((bundled) => join("node_modules", bundled)))
@@ -46,67 +43,32 @@ export function stageLibrary(repository: string, stage: string): void {
  * languages are made without them.
  */
 export function addCommands(repository: string, stage: string): void {
-  copyTools(repository, join(stage, "tools"));
-  importLibraryByName(join(stage, "tools"));
+  // npm packs no links, and one script is a link to that of the library.
+  cpSync(join(repository, "tools"), join(stage, "tools"), {
+    recursive: true,
+    dereference: true,
+    filter: isPublished,
+  });
   const { bin, dependencies } = readJson<Manifest>(join(repository, "package.json"));
-  amendManifest(stage, { bin, dependencies });
-}
-
-/**
- * Stages `cdktf-mesos-tools`, which forwards to the library, for projects that depend on that name.
- *
- * @param repository this repository, or an installed library
- * @param stage the folder; it is deleted first
- */
-export function stageTools(repository: string, stage: string): void {
-  stageDocuments(repository, stage);
-  copyTools(repository, stage);
-  const library = readJson<Manifest>(join(repository, "package.json"));
-  const { dependencies, peerDependencies } = library;
-  // `upgrade` can also install 0.4.0, which does not export its commands.
-  const canForward = library.exports?.["./tools/*"] !== undefined;
-  if (canForward) forwardModules(stage);
-  amendManifest(stage, canForward ? LIBRARY_AS_PEER : { dependencies, peerDependencies });
+  const file = join(stage, "package.json");
+  writeJson(file, { ...readJson<object>(file), bin, dependencies });
 }
 
 /**
  * Returns the package.json of the library alone. jsii accepts only dependencies that are bundled.
  *
  * @param text the package.json of the repository
- * @param released routes for the import paths of earlier releases
  */
-export function libraryManifest(text: string, released?: ImportRoutes): string {
+export function libraryManifest(text: string): string {
   const own = JSON.parse(text) as Manifest;
   const bundled = Object.entries(own.dependencies ?? {}).filter(([name]) =>
     own.bundleDependencies?.includes(name),
   );
-  const manifest = {
-    ...own,
-    ...(released && { ...released, exports: { ...own.exports, ...released.exports } }),
-    bin: undefined,
-    dependencies: Object.fromEntries(bundled),
-  };
+  const manifest = { ...own, bin: undefined, dependencies: Object.fromEntries(bundled) };
   const published = Object.entries(manifest).filter(([name]) => !NOT_PUBLISHED.includes(name));
   return `${JSON.stringify(Object.fromEntries(published), undefined, 2)}\n`;
 }
 
-function copyTools(repository: string, target: string): void {
-  // npm packs no links, and one script is a link to that of the library.
-  cpSync(join(repository, "tools"), target, { recursive: true, dereference: true, filter: isPublished });
-  restoreMovedExports(target);
-}
-
-function amendManifest(stage: string, keys: Manifest): void {
-  const file = join(stage, "package.json");
-  writeJson(file, { ...readJson<object>(file), ...keys });
-}
-
 function isPublished(source: string): boolean {
   return basename(source) !== "node_modules" && !isStray(basename(source));
-}
-
-function stageDocuments(repository: string, stage: string): void {
-  rmSync(stage, { recursive: true, force: true });
-  mkdirSync(stage, { recursive: true });
-  for (const name of DOCUMENTS) cpSync(join(repository, name), join(stage, name));
 }

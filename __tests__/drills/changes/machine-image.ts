@@ -1,4 +1,4 @@
-import { readArtifacts } from "../../../lib/legacy/app";
+import { readKey } from "../../../lib/app/settings/read-settings";
 import type { Lab } from "../../../tools/simulation/lab";
 import type { StandInArtifacts } from "../../../tools/simulation/lab/stand-in-artifacts";
 import { planMachines } from "../refusals/planned-machines";
@@ -17,7 +17,7 @@ export const PACKAGE_HOSTS = ["packages.lab.internal", "artifacts.lab.internal"]
  * @throws Error with the script's output, when it fails
  */
 export async function makeMachineImage(lab: Lab, { routes }: StandInArtifacts, disk: string): Promise<void> {
-  const { artifacts } = readArtifacts(routes, undefined);
+  const artifacts = readKey("artifacts", routes);
   const master = planMachines(RANGE, [{ artifacts }]).find(({ role }) => role === "master");
   if (master === undefined) throw new Error("a cluster must have a master");
   const machine = await RefusedMachine.boot(lab, master);

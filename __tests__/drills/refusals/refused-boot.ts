@@ -1,4 +1,4 @@
-import { readArtifacts } from "../../../lib/legacy/app";
+import { readKey } from "../../../lib/app/settings/read-settings";
 import type { NodeArtifacts } from "../../../lib/mesos/node/node-artifacts";
 import type { NodeRole } from "../../../lib/mesos/node/node-files";
 import type { BootVerdict, NodeCheck } from "../../../tools/simulation/lab/boot-verdict";
@@ -139,5 +139,5 @@ export async function expectReady(machine: RefusedMachine, secret = SECRET): Pro
 
 /** The stand-ins, as artifact sources of a stack. */
 export function standInSources({ standIns }: RefusalWorld): NodeArtifacts {
-  return readArtifacts(standIns.routes, undefined).artifacts ?? {};
+  return readKey("artifacts", standIns.routes) ?? {};
 }

@@ -1,15 +1,13 @@
-import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { VENDOR } from "../../new-project/packages";
 import { runStep } from "../../new-project/run-step";
-import { stageTools } from "../../new-project/stage";
 import { manifestIn, PACKAGE, packageFolder, SECTIONS } from "./installation";
 import type { Source } from "./source";
 import { npmInstall, type Work } from "./work";
 
-/** The package in which earlier releases have the commands. */
+/** A separate package with the commands, which a project may still depend on. It would hide the new commands. */
 const TOOLS = "cdktf-mesos-tools";
 
 /** The program with which a clone packs itself. */
@@ -30,11 +28,10 @@ export async function replacePackage(work: Work, source: Source): Promise<void> 
   for (const folder of new Set([home, root])) undo.keepPackages(folder);
   if (TOOLS in declared) await dropTools(work);
   await npmInstall(work, "--save", `${PACKAGE}@${tarball ?? source.place}`);
-  const tools = TOOLS in declared && importsTools(home) ? await addTools(work) : undefined;
   // with the tools, npm has removed the links to the commands, even those of a library that has not changed
   if (TOOLS in declared) await runStep(home, ["npm", "rebuild", "--ignore-scripts", PACKAGE], signal);
   for (const old of [vendored(work, PACKAGE), vendored(work, TOOLS)]) {
-    if (old === undefined || [tarball, tools].includes(old)) continue;
+    if (old === undefined || old === tarball) continue;
     undo.keepFile(old);
     fs.rmSync(old, { force: true });
   }
@@ -80,33 +77,4 @@ async function dropTools(work: Work): Promise<void> {
   await runStep(home, ["npm", "pkg", "delete", ...SECTIONS.map((section) => `${section}.${TOOLS}`)], signal);
   if (version !== undefined && !("cdktf-cli" in declared))
     await runStep(home, ["npm", "pkg", "set", `optionalDependencies.cdktf-cli=^${version}`], signal);
-}
-
-/** Whether the project's own files name a file of the tools. If they cannot all be read, they may. */
-function importsTools(home: string): boolean {
-  const skipped = ["node_modules", "cdktf.out", ".git", ".lab", ".rehearsal"].map(
-    (name) => `--exclude-dir=${name}`,
-  );
-  const search = [
-    "-rqIE",
-    "-D",
-    "skip",
-    ...skipped,
-    "--exclude=package-lock.json",
-    `(["']|node_modules/)${TOOLS}/`,
-    ".",
-  ];
-  return spawnSync("grep", search, { cwd: home }).status !== 1;
-}
-
-/** Installs the commands of the new version under the tools' name too. @returns the tarball */
-async function addTools(work: Work): Promise<string> {
-  work.step(`installing ${TOOLS}, because the project uses its files`);
-  const tarball = await vendor(work, (folder) => {
-    const place = path.join(folder, "tools");
-    stageTools(packageFolder(work), place);
-    return pack({ kind: "folder", place }, folder, work.signal);
-  });
-  await npmInstall(work, "--save", tarball);
-  return tarball;
 }

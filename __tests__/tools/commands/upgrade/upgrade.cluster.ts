@@ -113,16 +113,15 @@ describe("a project with both packages in vendor/", () => {
     expect(installed()).toBe("new");
   });
 
-  it("keeps the tools if it imports from them, and vendor/ for a source in git", () => {
-    write("blog/check.ts", 'import "cdktf-mesos-tools/stacks/template";');
+  it("keeps vendor/ for a source in git", () => {
     release("new", { version: "0.4.0" });
 
     expect(upgrade([`file://${parent}/source`, "--no-deploy"])).toEqual({
       status: 0,
       output: expect.not.stringContaining("new deploy"),
     });
-    expect(shell("blog", "node_modules/cdktf-mesos-tools/bin/cdktf-mesos.js")).toBe("new");
-    expect(shell("blog/vendor", "echo *")).toBe("cdktf-mesos-0.4.0.tgz cdktf-mesos-tools-0.3.0.tgz");
+    expect(installed()).toBe("new");
+    expect(shell("blog/vendor", "echo *")).toBe("cdktf-mesos-0.4.0.tgz");
   });
 
   it("stays as it was after a failure, an interrupt or an older source", () => {

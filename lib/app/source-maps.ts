@@ -1,2 +1,0 @@
-/** The `main.ts` of the first release loads this file first. */
-import "./preload";
