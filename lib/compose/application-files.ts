@@ -1,17 +1,16 @@
-/** Reads the files of an application with the variables of the user's shell, by the rules of its version. */
+/** Reads the files of an application with the variables of the user's shell. */
 import { statsOf } from "../private/file-stats";
-import { reportReadingRisks } from "./guesses/reading-risks";
 import { hasPassword, isSecretName } from "./planning/passwords";
 import { Fatal, Findings } from "./reading/findings";
 import { filesIn, locate } from "./reading/location";
 import { type ProjectSource, type ReadProject, readProject } from "./reading/project";
-import { type Environment, processVariables, setterOf, shellVariables } from "./reading/shell";
+import { type Environment, setterOf, shellVariables } from "./reading/shell";
 import type { VariableUse } from "./reading/used-variables";
 
 type Source = Omit<ProjectSource, "shell">;
 
 /**
- * Reads an application. Before `V10`, it also warns of all that this version would read differently.
+ * Reads an application.
  *
  * @returns `undefined` if it cannot be read at all
  */
@@ -20,15 +19,20 @@ export function readApplication(
   findings: Findings,
   environment = ownEnvironment(),
 ): ReadProject | undefined {
-  if (!source.guesses) return readCorrectly(source, findings, environment);
-  const former = readProject({ ...source, shell: processVariables(environment) }, findings);
-  if (former === undefined || findings.hasRefusals) return former;
-  const later = new Findings();
-  const corrected = readCorrectly({ ...source, guesses: false }, later, environment);
-  if (corrected !== undefined) reportReadingRisks(former, corrected, findings);
-  for (const { at, path, text } of later.all.filter(({ level }) => level === "refused"))
-    findings.add("warning", at, path, `DefaultsVersion.V10 will refuse this: ${text}`);
-  return former;
+  const [variables, asked] = [shellVariables(environment), new Set<string>()];
+  const shell = (name: string) => {
+    asked.add(name);
+    return variables(name);
+  };
+  const read = readProject({ ...source, shell }, findings);
+  // After `COLOR=blue npx …`, nothing shows that the user has set it.
+  for (const name of asked) {
+    const setter = setterOf(name, environment);
+    if (setter === undefined || read === undefined || read.lookup(name) !== undefined) continue;
+    const text = `${setter} sets the variable ${name} for itself, so it counts as not set; to give it a value, set it in .env`;
+    findings.add("warning", read.tree.at, [], text);
+  }
+  return read;
 }
 
 /** The name that a project gives itself by `COMPOSE_PROJECT_NAME` or `name`, if it has one and can be read. */
@@ -74,25 +78,4 @@ export function addedServices(application: string): string[] {
 function ownEnvironment(): Environment {
   // eslint-disable-next-line no-restricted-properties -- the variables of the shell are a part of every Compose file
   return process.env;
-}
-
-function readCorrectly(
-  source: Source,
-  findings: Findings,
-  environment: Environment,
-): ReadProject | undefined {
-  const [variables, asked] = [shellVariables(environment), new Set<string>()];
-  const shell = (name: string) => {
-    asked.add(name);
-    return variables(name);
-  };
-  const read = readProject({ ...source, shell }, findings);
-  // After `COLOR=blue npx …`, nothing shows that the user has set it.
-  for (const name of asked) {
-    const setter = setterOf(name, environment);
-    if (setter === undefined || read === undefined || read.lookup(name) !== undefined) continue;
-    const text = `${setter} sets the variable ${name} for itself, so it counts as not set; to give it a value, set it in .env`;
-    findings.add("warning", read.tree.at, [], text);
-  }
-  return read;
 }

@@ -5,7 +5,6 @@ import { Launcher } from "../mesos/workloads/deployment/launcher";
 import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { originalProject } from "../mesos/workloads/images/image-plan";
 import { otherKeyFiles } from "../mesos/ssh/host-logins";
-import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import { Protection } from "../mesos/workloads/task-properties/protection-options";
 import { defaultFixedAddress, defaultProtection } from "../mesos/workloads/task-properties/task-rules";
 import { applicationNameOf, validateFiles, validateNames, validateProps } from "./application-checks";
@@ -62,15 +61,13 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   const folder = originalProject(scope) ?? resolve();
   const absolute = (file: string) => resolve(folder, file);
   validateFiles(scope, { files, envFiles }, absolute);
-  const version = props.defaultsVersion ?? props.cluster._launcher.defaultsVersion;
-  const guesses = version < DefaultsVersion.V10;
   // eslint-disable-next-line no-restricted-properties -- for the logins of Docker, and for proxies
   const catalog = new ImageCatalog(scope, resolve(), process.env);
   const found = new Findings();
   found.hidden.allow(applicationName);
   const hide = (text: string) => found.hidden.hide(text);
   const read = readApplication(
-    { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, added, guesses },
+    { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, added },
     found,
   );
   if (read !== undefined && !found.hasRefusals) validateNames(scope, options, read, hide);
@@ -78,8 +75,6 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     applicationName,
     services: withJobs(options, added),
     project: folder,
-    guesses,
-    isBeforeV11: version < DefaultsVersion.V11,
     catalog,
     ...fromCluster(props),
   };

@@ -89,14 +89,13 @@ export interface ComposeApplicationProps {
   /**
    * Protection of its services. With `ENFORCE`, they reach each other by the `networks` of the file, and other tasks need a link.
    *
-   * @default - that of the cluster, which is `ENFORCE` since `DefaultsVersion.V8`
+   * @default - that of the cluster
    */
   readonly protection?: Protection;
   /**
-   * Version of the rules by which its files become tasks, so that you can take the applications of a live cluster to `V10` one by one.
-   * That step restarts its services, and keeps the data in its volume. Protection and fixed addresses still follow the cluster.
+   * Has no effect.
    *
-   * @default - that of the cluster
+   * @default - none
    */
   readonly defaultsVersion?: DefaultsVersion;
 }

@@ -19,7 +19,7 @@ import { OutlineComment } from "./service-outline";
 /**
  * The services of a Compose file, as tasks and jobs on a cluster. Each synth reads the file, which stays their source.
  *
- * Values from `.env`, `env_file` and the shell are secrets, and since `DefaultsVersion.V10` so are all values of `environment`.
+ * Values from `.env`, `env_file` and the shell are secrets, and so are all values of `environment`.
  * Its `ports` open only to `portCidrs`.
  */
 export class ComposeApplication extends Construct {

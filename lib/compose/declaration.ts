@@ -8,7 +8,6 @@ import { ApplicationUpdate } from "../mesos/workloads/deployment/application-upd
 import { Launcher } from "../mesos/workloads/deployment/launcher";
 import { MesosTask } from "../mesos/workloads/mesos-task";
 import type { Origin } from "../contracts/policy-format";
-import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
 import { TASK_RULES, type TaskRule } from "../mesos/workloads/task-properties/task-rules";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
@@ -64,14 +63,11 @@ export function declareApplication(
   const { cluster } = props;
   validateRouter(scope, cluster, plan);
   const volume = volumeOf(scope, props, plan);
-  const isBeforeV11 = (props.defaultsVersion ?? Launcher.of(cluster).defaultsVersion) < DefaultsVersion.V11;
   if (volume !== undefined)
     for (const planned of plan.services)
-      attempt(planned.service, () => declareUploads(scope, planned, volume, isBeforeV11));
-  if (!isBeforeV11) {
-    updateAsWhole(scope, Launcher.of(cluster), plan);
-    allowMoves(Launcher.of(cluster), plan);
-  }
+      attempt(planned.service, () => declareUploads(scope, planned, volume));
+  updateAsWhole(scope, Launcher.of(cluster), plan);
+  allowMoves(Launcher.of(cluster), plan);
   const secretFiles = new SecretFiles(scope, "Secret files");
   const services = plan.services.flatMap((planned) => {
     const { service, isJob } = planned;
@@ -85,7 +81,7 @@ export function declareApplication(
       application: plan.applicationName,
       protection: props.protection,
       dependsOn: props.dependsOn,
-      ...serviceProps(planned, secretFiles, volume, isBeforeV11),
+      ...serviceProps(planned, secretFiles, volume),
     };
     const declared = passesRules(scope, service, common)
       ? attempt(service, () =>

@@ -2,7 +2,6 @@
 import { App, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
-import { NEWEST_DEFAULTS } from "../mesos/workloads/task-properties/defaults-version";
 import { neededMiB } from "../mesos/workloads/task-properties/image-memory";
 import { isWebPort } from "../mesos/workloads/task-properties/published-port";
 import { type ApplicationPlan, applicationPlan } from "./application-plan";
@@ -99,7 +98,6 @@ export function inspectCompose(
     ...options,
     cluster: new HostCluster(stack, "Cluster", {
       clusterName: "compose",
-      defaultsVersion: NEWEST_DEFAULTS,
       router: { cidrs: [] },
       ...HOSTS,
     }),

@@ -1,14 +1,14 @@
-/** Since `V11`, a service starts, is checked, restarts and is updated as under Docker. */
+/** A service starts, is checked, restarts and is updated as under Docker. */
 import { RESTART_LABEL, RETRIES_LABEL } from "../contracts/lifecycle-format";
 import { UpdateStrategy } from "../mesos/workloads/task-properties/update-strategy";
 import { restartLimitOf } from "./planning/order";
 import type { PlannedService } from "./planning/plan";
-import { withoutGuesses } from "./planning/resources";
+import { leastReservations } from "./planning/resources";
 import { defined, type Properties } from "./planning/service";
 
-/** @param properties those of earlier versions, with the user's options */
+/** @param properties those from the file, with the user's options */
 export function withDockerLifecycle({ service, isJob }: PlannedService, properties: Properties): Properties {
-  const sized = { ...properties, ...withoutGuesses(service) };
+  const sized = { ...properties, ...leastReservations(service) };
   if (isJob) return sized;
   const { healthCheck, updateStrategy, routes = [], labels } = properties;
   const counted = service.options.healthCheck === undefined ? healthCheck?._withRetries() : undefined;

@@ -44,17 +44,13 @@ export class SecretFiles extends Construct {
   }
 
   /** The `secretsVersion` of a task. One that the user gives stands for the values from outside the Compose file: an edit of that always counts. */
-  public versionOf({
-    taskName,
-    guesses,
-    options: { secretsVersion: given },
-  }: ComposeService): string | undefined {
+  public versionOf({ taskName, options: { secretsVersion: given } }: ComposeService): string | undefined {
     const files = [...(this.values.get(taskName) ?? [])].filter(
       ([, { isLiteral }]) => isLiteral || given === undefined,
     );
     const hash = this.hashOf(taskName, files);
     if (hash === undefined) return given;
-    return guesses ? hash : `${given ?? ""}${VALUES_MARK}${hash}`;
+    return `${given ?? ""}${VALUES_MARK}${hash}`;
   }
 
   /**

@@ -1,6 +1,5 @@
 import { IMAGE_VOLUMES_PATH, UNKEPT_VARIABLE } from "../contracts/definition-format";
 import { TRAITS } from "../mesos/workloads/task-definitions/volume-info";
-import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import { TaskFile } from "../mesos/workloads/task-properties/task-file";
 import type { TaskVolume } from "../mesos/workloads/task-properties/task-volume";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
@@ -29,7 +28,6 @@ export function serviceProps(
   planned: PlannedService,
   secretFiles: SecretFiles,
   volume: IVolume | undefined,
-  isBeforeV11: boolean,
 ): Properties {
   const { service, properties, mounts } = planned;
   const { options } = service;
@@ -48,8 +46,6 @@ export function serviceProps(
     ([name]) => !PLANNED.includes(name as keyof ComposeServiceOptions),
   );
   const all = defined({
-    // A newer version must not restart the services of a file that has not changed.
-    defaultsVersion: DefaultsVersion.V7,
     secretsVersion: secretFiles.versionOf(service),
     ...properties,
     routes,
@@ -62,7 +58,7 @@ export function serviceProps(
       ...(options.volumes ?? []),
     ],
   });
-  return isBeforeV11 ? all : withDockerLifecycle(planned, all);
+  return withDockerLifecycle(planned, all);
 }
 
 function taskFile(

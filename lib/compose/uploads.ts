@@ -9,12 +9,7 @@ import type { PlannedService } from "./planning/plan";
  *
  * @throws ValidationError if the volume cannot get one
  */
-export function declareUploads(
-  scope: Construct,
-  { mounts }: PlannedService,
-  volume: IVolume,
-  widensModes = true,
-): void {
+export function declareUploads(scope: Construct, { mounts }: PlannedService, volume: IVolume): void {
   for (const { upload, source: subPath } of mounts) {
     const id = `Upload ${sha256(subPath).slice(0, 12)}`;
     if (upload === undefined || scope.node.tryFindChild(id) !== undefined) continue;
@@ -22,6 +17,6 @@ export function declareUploads(
     // Another stack's volume, or a folder that another application fills, takes no upload, and an empty source needs none.
     const isTaken = VolumeUpload.into(volume).some((other) => other.props.subPath === subPath);
     if (files.length > 0 || (volume._place.agent !== undefined && !isTaken))
-      new VolumeUpload(scope, id, { ...props, volume, subPath, widensModes });
+      new VolumeUpload(scope, id, { ...props, volume, subPath });
   }
 }

@@ -53,10 +53,9 @@ function dataMounts({ service, mounts }: PlannedService, volume: string): DataMo
   return [...ofFile, ...ofProgram];
 }
 
-function kindOf({ traits, upload, key }: PlannedMount): DataMount["kind"] {
+function kindOf({ traits, upload }: PlannedMount): DataMount["kind"] {
   if (upload?.files[0]?.path === "") return "file";
-  // Binds have no traits before `V10`.
-  return traits?.is_bind || /^(?:folders|host)\b/.test(key ?? "") ? "bind" : "volume";
+  return traits?.is_bind ? "bind" : "volume";
 }
 
 function unsetVariables({ service }: PlannedService, variables: ReadonlyMap<string, VariableUse>): string[] {

@@ -1,4 +1,4 @@
-/** Mounts of paths of this computer, and the rules about them that every version of the defaults has. */
+/** Mounts of paths of this computer, and the basic rules about them. */
 import * as fs from "node:fs";
 import type { MountTraits } from "../../contracts/definition-format";
 import type { Level } from "../reading/findings";
@@ -45,10 +45,6 @@ export interface Verdict {
   readonly level: Level;
   /** Empty if there is nothing to report. */
   readonly text: string;
-  /** Whether it would change if the folder got a content. */
-  readonly isFragile?: boolean;
-  /** Whether `V10` would do better. */
-  readonly isRisk?: boolean;
   readonly traits?: MountTraits;
   readonly upload?: PlannedUpload;
   /** The size of an upload that lacks the user's consent. */
@@ -82,7 +78,7 @@ export function judgeSpecial({ source, target }: Bind): Verdict | undefined {
 }
 
 /** `nginx.conf` and `Caddyfile`, but not `conf.d`, `example.com` or `.n8n`. */
-export function looksLikeFile({ source, target }: Bind): boolean {
+function looksLikeFile({ source, target }: Bind): boolean {
   return [source, target].every((path) =>
     /[^/.]\.(?!(?:d|data|com|org|net)$)[a-z]\w{0,9}$|\/[A-Z]\w+file$/.test(path),
   );

@@ -22,7 +22,7 @@ export enum ComposeMount {
   NONE = "none",
   /**
    * A folder or file in the application's volume, to which deploys upload the files on your computer. It gives your consent for more than
-   * 100 MiB, or for a path outside the application, like `~/photos`. It needs `DefaultsVersion.V10`.
+   * 100 MiB, or for a path outside the application, like `~/photos`.
    */
   UPLOAD = "upload",
 }
@@ -47,18 +47,18 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
   /**
    * Whether it runs to its end in a deploy, instead of all the time.
    *
-   * @default - true if it has a `schedule`, or if another service waits for its end; before `DefaultsVersion.V10`, also if it is named like `migrate` or `db-init`
+   * @default - true if it has a `schedule`, or if another service waits for its end
    */
   readonly job?: boolean;
   /**
    * How its mounts are provided, by their paths in the container.
    *
-   * @default - kept in the volume if a task may write there, or before `V10` decided by their names; `cdktf-mesos compose` prints the result
+   * @default - kept in the volume if a task may write there; `cdktf-mesos compose` prints the result
    */
   readonly mounts?: Record<string, ComposeMount>;
   /**
    * Names of variables that are no secrets, so that Terraform's configuration and plans may have their values: those in `environment`, or
-   * those that the file uses, like `LEVEL` in `LOG: ${LEVEL}`. Since `DefaultsVersion.V10`, all other variables are secrets.
+   * those that the file uses, like `LEVEL` in `LOG: ${LEVEL}`. All other variables are secrets.
    *
    * @default - none
    */
@@ -80,7 +80,7 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
    * The service then runs on that volume's agent, and each replica stops before its update. `true` is refused with `START_FIRST` or
    * `spread`. `false` deletes no data, and ends the warnings.
    *
-   * @default - since `DefaultsVersion.V10`, true unless the image is known to have no such `VOLUME`; the synth warns if it cannot be kept
+   * @default - true unless the image is known to have no such `VOLUME`; the synth warns if it cannot be kept
    */
   readonly keepImageVolumes?: boolean;
   /**
@@ -120,7 +120,7 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
    */
   readonly secrets?: Record<string, TaskSecret>;
   /**
-   * Version of the secrets. If it is set, only a change of it restarts the task with new secrets. Since `DefaultsVersion.V10`, so does
+   * Version of the secrets. If it is set, only a change of it restarts the task with new secrets. So does
    * a new value that is written in the Compose file itself.
    *
    * @default - 20 bits of a slow hash of the secrets from the file, so that a new value updates the task
@@ -135,13 +135,13 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
   /**
    * CPUs that are reserved for it. It may use more while they are idle.
    *
-   * @default - as in the file; else 0.01, or 0.1 with `autoscaling` or before `V11`
+   * @default - as in the file; else 0.01, or 0.1 with `autoscaling`
    */
   readonly cpus?: number;
   /**
    * Memory that is reserved for it, in MiB.
    *
-   * @default - as in the file; else 32. Before `V11`, what a well-known image needs, or 128
+   * @default - as in the file; else 32
    */
   readonly memoryMiB?: number;
   /**
@@ -225,7 +225,7 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
   /**
    * Order in which an update starts the new version and stops the old one.
    *
-   * @default - as in the file, or as for `MesosTask`; since `V11`, STOP_FIRST without `routes`
+   * @default - as in the file; else STOP_FIRST without `routes`, and as for `MesosTask` with them
    */
   readonly updateStrategy?: UpdateStrategy;
   /**

@@ -6,12 +6,12 @@ import type { ReadProject } from "../reading/project";
 import { NAME_VARIABLE } from "../reading/project-name";
 import { type ComposeService, defined, type Properties } from "./service";
 
-/** Docker's default capabilities that services have since `V11`. `NET_RAW` would bypass protection, and `MKNOD` would reach the disks. */
+/** Docker's default capabilities that services have beyond those of a task. `NET_RAW` would bypass protection, and `MKNOD` would reach the disks. */
 const ADDED = ["AUDIT_WRITE", "SETFCAP"];
 
 /** Capabilities without which most programs go on. */
 const DISPENSABLE = [
-  ...[...ADDED, "NET_RAW", "MKNOD", "IPC_LOCK"],
+  ...["NET_RAW", "MKNOD", "IPC_LOCK"],
   ...["SYS_NICE", "SYS_RESOURCE", "SYS_PTRACE", "DAC_READ_SEARCH"],
 ];
 
@@ -35,23 +35,18 @@ export function containerPrefixOf(
 /**
  * Adds those of the container to the properties of a service, and reports what a task cannot get.
  *
- * @param project from `containerPrefixOf`; undefined before `V11`, whose definitions must stay as they are
+ * @param project from `containerPrefixOf`
  */
-export function withContainer(
-  service: ComposeService,
-  project: string | undefined,
-  given: Properties,
-): Properties {
+export function withContainer(service: ComposeService, project: string, given: Properties): Properties {
   const { read_only, platform, security_opt = [] } = service.keys;
-  reportCapabilities(service, project === undefined ? [] : ADDED);
-  reportSecurityOptions(service, project !== undefined);
+  reportCapabilities(service);
+  reportSecurityOptions(service);
   if (platform && !/^(?:linux\/)?(?:amd64|x86_64)(?:\/v\d)?$|^linux$/.test(platform))
     service.report("refused", ["platform"], "agents are linux/amd64; remove it");
   // Under Docker, ports below 1024 need no capability.
   const kept = DEFAULT_CAPABILITIES.filter((name) => name === "NET_BIND_SERVICE" || keeps(service, name));
   const capabilities = kept.length < DEFAULT_CAPABILITIES.length ? kept : undefined;
   const properties = defined({ ...given, readOnlyRoot: read_only || undefined, capabilities });
-  if (project === undefined) return properties;
   const added = ADDED.filter((name) => keeps(service, name));
   const environment = {
     ...given.environment,
@@ -84,9 +79,9 @@ function withReplicaNames(
   return [...aliases, REPLICAS_PREFIX + (isValid && !usual.endsWith(".localhost") ? usual : taskName)];
 }
 
-function reportCapabilities(service: ComposeService, added: readonly string[]): void {
+function reportCapabilities(service: ComposeService): void {
   service.keys.cap_add?.map(capabilityName).forEach((name, index) => {
-    if (DEFAULT_CAPABILITIES.includes(name) || added.includes(name)) return;
+    if (DEFAULT_CAPABILITIES.includes(name) || ADDED.includes(name)) return;
     const path = ["cap_add", index];
     if (DISPENSABLE.includes(name))
       service.report("warning", path, `a task does not get ${name}; most programs run without it`);
@@ -95,13 +90,11 @@ function reportCapabilities(service: ComposeService, added: readonly string[]): 
   });
 }
 
-function reportSecurityOptions(service: ComposeService, hasFilter: boolean): void {
+function reportSecurityOptions(service: ComposeService): void {
   service.keys.security_opt?.forEach((option, index) => {
     const warn = (text: string): void => service.report("warning", ["security_opt", index], text);
     if (/^no-new-privileges(?:[:=]true)?$/.test(option)) return;
-    if (!hasFilter)
-      warn("has no effect: tasks have no profiles for seccomp or AppArmor, and never gain privileges");
-    else if (!option.startsWith("seccomp"))
+    if (!option.startsWith("seccomp"))
       warn("has no effect: tasks have no profiles for AppArmor or SELinux, and never gain privileges");
     else if (!/^seccomp[:=](?:unconfined|builtin)$/.test(option))
       warn("the profile is not read, so the service runs without a filter; remove it to get the default one");

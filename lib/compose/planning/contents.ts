@@ -21,16 +21,14 @@ export interface PlannedFile {
   readonly options: TaskFileOptions;
 }
 
-/**
- * The files for the secrets and configs of a service. Those that the user replaces are left out.
- *
- * @param mode the default for all but configs from files, which keep theirs
- */
+/** The default for all but configs from files, which keep their modes. */
+const MODE = 0o444;
+
+/** The files for the secrets and configs of a service. Those that the user replaces are left out. */
 export function grantedFiles(
   service: ComposeService,
   secrets: ServiceSecrets,
   project: ReadProject,
-  mode?: number,
 ): PlannedFile[] {
   return (["secrets", "configs"] as const).flatMap((kind) =>
     (service.keys[kind] ?? []).flatMap((grant, index) => {
@@ -38,7 +36,7 @@ export function grantedFiles(
       if (own(service.options.files, path) !== undefined) return [];
       const content = service.attempt([kind, index], () => contentOf(kind, grant.source, secrets, project));
       if (content === undefined) return [];
-      return [{ path, content, options: optionsOf("source" in content ? grant : { mode, ...grant }) }];
+      return [{ path, content, options: optionsOf("source" in content ? grant : { mode: MODE, ...grant }) }];
     }),
   );
 }

@@ -46,7 +46,7 @@ export function variablesOf(service: ComposeService): ServiceVariable[] {
   return all.slice(0, MOST_VARIABLES).flatMap(([name, tree]) => {
     if (tree.value === null || (own(environment, name) ?? own(secrets, name)) !== undefined) return [];
     const value = tree.value as string;
-    const names = service.guesses ? [name] : [name, wholeVariable(name, tree)];
+    const names = [name, wholeVariable(name, tree)];
     const variable = { name, value, tree, isPlain: plainVariables.some((one) => names.includes(one)) };
     return service.attempt(["environment"], () => checked(variable)) ?? [];
   });

@@ -103,7 +103,7 @@ function planOwn(
   if (!(wish ?? (open.length > 0 || unread !== undefined))) return undefined;
   const outside = open.filter((path) => !isInVolume(planned, path));
   const obstacle = obstacleOf(planned, source);
-  if (obstacle !== undefined || (service.guesses && !wish)) {
+  if (obstacle !== undefined) {
     reportLoss(planned, outside, unread, obstacle);
     return undefined;
   }
@@ -140,8 +140,8 @@ function notRead(cause: string): string {
 function reportLoss(
   { service, isJob }: MountedService,
   paths: readonly string[],
-  unread?: string,
-  obstacle?: string,
+  unread: string | undefined,
+  obstacle: string,
 ): void {
   if (service.options.keepImageVolumes)
     return service.report("refused", [], `keepImageVolumes cannot be true, because ${obstacle}`);
@@ -151,9 +151,7 @@ function reportLoss(
       : unread && `${notRead(unread)}. One that the file does not mount`;
   if (!subject) return;
   const loss = `${subject} loses its data ${isJob ? "after each run" : "at each restart"}`;
-  if (obstacle === undefined)
-    service.reportRisk([], isJob ? loss : `${loss}, so export it before any update, also the one to V10`);
-  else service.report("warning", [], `${loss}, because ${obstacle}, or ${DECLINE}`);
+  service.report("warning", [], `${loss}, because ${obstacle}, or ${DECLINE}`);
 }
 
 /** The reason why a service cannot have the folder, and the fix. */

@@ -11,11 +11,9 @@ import { ComposeService } from "./service";
 
 /** Gives the `build` of a service that is skipped, or has no replicas, to the services that run its image. */
 export function withLentBuilds(read: ReadProject, options: PlanOptions, findings: Findings): ReadProject {
-  if (options.isBeforeV11) return read;
   const project = read.lookup(NAME_VARIABLE);
   const services = [...membersOf(find(read.tree, "services"))].map(
-    ([name, keys]) =>
-      new ComposeService(name, name, keys, own(options.services, name) ?? {}, findings, false),
+    ([name, keys]) => new ComposeService(name, name, keys, own(options.services, name) ?? {}, findings),
   );
   const runs = (one: ComposeService) => !one.options.skip && mostReplicasOf(one) > 0;
   const tree = mapServices(read.tree, (keys, name) => {

@@ -8,7 +8,6 @@ import { ComposeMount } from "./compose-service-options";
 import { pathFrom } from "../reading/findings";
 import type { Mount, Project } from "../reading/model";
 import { parseBytes } from "../reading/shapes";
-import { guessBinds, looksLikePackages } from "../guesses/bind-mounts";
 import { isWithin, type ServiceBind, type Verdict } from "./bind-mounts";
 import { judgeBinds, type Surroundings } from "./bind-verdicts";
 import { BuiltFiles } from "./built-files";
@@ -52,14 +51,14 @@ export class ServiceMounts {
           isReadOnly,
           isOwn: this.isOwn(mount),
           context: around.buildOf(service)?.context,
-          given: service.guesses ? own(service.options.mounts, target) : choiceOf(service, target),
+          given: choiceOf(service, target),
           name: this.shown(mount, source),
           folder: this.folderFor(mount, source),
         });
       }
     }
     const binds = [...this.binds.values()];
-    this.verdicts = services[0]?.guesses ? guessBinds(binds) : judgeBinds(binds, project, around);
+    this.verdicts = judgeBinds(binds, project, around);
   }
 
   /** Its own mounts, and those of `volumes_from`. */
@@ -76,7 +75,7 @@ export class ServiceMounts {
       );
     });
     const mounts = [
-      ...(service.guesses ? [] : this.bridges(service)),
+      ...this.bridges(service),
       ...borrowed,
       ...(service.keys.volumes ?? []).flatMap((mount, index) => this.plan(service, mount, index) ?? []),
     ];
@@ -111,8 +110,7 @@ export class ServiceMounts {
 
   private plan(service: ComposeService, mount: Mount, index: number): PlannedMount | undefined {
     const { type, target: path, read_only: isReadOnly = false } = mount;
-    const report: Report = ({ level, text, isRisk }) =>
-      isRisk ? service.reportRisk(["volumes", index], text) : service.report(level, ["volumes", index], text);
+    const report: Report = ({ level, text }) => service.report(level, ["volumes", index], text);
     if (choiceOf(service, path) === ComposeMount.NONE || type === "tmpfs") return undefined;
     if (type === "volume") return this.volume(service, mount, report);
     const bind = this.binds.get(mount);
@@ -133,16 +131,12 @@ export class ServiceMounts {
 
   private volume(service: ComposeService, mount: Mount, report: Report): PlannedMount | undefined {
     const { source: name, target: path, read_only: isReadOnly = false, volume } = mount;
-    const follows = !name && !service.guesses && !volume?.nocopy && this.liesInCode(service, path);
-    const source = name
-      ? this.named(service, name, mount, report)
-      : anonymous(service, path, follows, report);
+    const follows = !name && !volume?.nocopy && this.liesInCode(service, path);
+    const source = name ? this.named(name, mount, report) : anonymous(service, path, follows, report);
     if (source === undefined) return undefined;
     const planned = { kind: ComposeMount.VOLUME, path, source, isReadOnly };
     if (!volume?.nocopy) return follows ? { ...planned, traits: { fill: "follow" } } : planned;
-    if (!service.guesses) return { ...planned, traits: { fill: "never" } };
-    report({ level: "warning", text: `${path} gets the image's files in spite of nocopy`, isRisk: true });
-    return planned;
+    return { ...planned, traits: { fill: "never" } };
   }
 
   /** Developers put an anonymous volume there so that their mounted code does not hide the image's packages. */
@@ -154,15 +148,10 @@ export class ServiceMounts {
     );
   }
 
-  private named(
-    service: ComposeService,
-    name: string,
-    { volume }: Mount,
-    report: Report,
-  ): string | undefined {
+  private named(name: string, { volume }: Mount, report: Report): string | undefined {
     let declared = own(this.project.volumes, name);
     // Docker refuses it. Keeping it is harmless, unless a folder was meant.
-    if (declared === undefined && !service.guesses && statsOf(posix.join(this.folder, name)) === undefined) {
+    if (declared === undefined && statsOf(posix.join(this.folder, name)) === undefined) {
       report({
         level: "warning",
         text: `the file does not declare the volume ${name}, which is kept anyway; add it under volumes: at the top`,
@@ -206,7 +195,7 @@ export class ServiceMounts {
   }
 }
 
-type Report = (verdict: Pick<Verdict, "level" | "text" | "isRisk">) => void;
+type Report = (verdict: Pick<Verdict, "level" | "text">) => void;
 
 /** A mount that the user replaces with a volume or a file is left out. */
 function choiceOf({ options }: ComposeService, path: string): ComposeMount | undefined {
@@ -214,17 +203,7 @@ function choiceOf({ options }: ComposeService, path: string): ComposeMount | und
   return volumes.some((one) => one.path === path) || own(files, path) ? ComposeMount.NONE : own(mounts, path);
 }
 
-function anonymous(
-  service: ComposeService,
-  path: string,
-  follows: boolean,
-  report: Report,
-): string | undefined {
-  if (service.guesses && looksLikePackages(path) && choiceOf(service, path) === undefined) {
-    const text = `${path} is left out because of its name, so what the task writes there is lost`;
-    report({ level: "warning", text, isRisk: true });
-    return undefined;
-  }
+function anonymous(service: ComposeService, path: string, follows: boolean, report: Report): string {
   const kept = `${path} is kept under the name of the service`;
   report(
     follows
@@ -234,8 +213,8 @@ function anonymous(
   return posix.join("services", service.name, path);
 }
 
-/** Folders in memory, from `tmpfs` and from mounts of that type. Before `V11`, they all belong to root. */
-export function tmpfsOf(service: ComposeService, allowsOwner = false): TaskTmpfs[] {
+/** Folders in memory, from `tmpfs` and from mounts of that type. */
+export function tmpfsOf(service: ComposeService): TaskTmpfs[] {
   const { tmpfs = [], volumes = [] } = service.keys;
   const short = tmpfs.map((entry, index): TaskTmpfs => {
     const [path = "", text = ""] = entry.split(":");
@@ -243,14 +222,14 @@ export function tmpfsOf(service: ComposeService, allowsOwner = false): TaskTmpfs
       text.split(",").map((option) => `${option}=`.split("=")),
     );
     const owner = `${others.uid ?? 0}:${others.gid ?? 0}`;
-    const hasOwner = allowsOwner && OWNER.test(owner);
+    const hasOwner = OWNER.test(owner);
     const known = ["", "rw", "exec", "nosuid", "nodev", ...(hasOwner ? ["uid", "gid"] : [])];
     const unused = Object.keys(others).filter((name) => !known.includes(name));
     if (unused.length > 0)
       service.report(
         "no effect",
         ["tmpfs", index],
-        `of its options only ${allowsOwner ? "size, mode and numbers for uid and gid" : "size and mode"} count, not ${unused.join(", ")}`,
+        `of its options only size, mode and numbers for uid and gid count, not ${unused.join(", ")}`,
       );
     // Without an owner, only these permissions let that user in.
     return {

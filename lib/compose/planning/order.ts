@@ -1,6 +1,5 @@
 /** Which services are jobs, what each waits for, and when it starts again. */
 import { startsAfter, type TaskLink } from "../../mesos/workloads/task-properties/task-link";
-import { isJobByName, reportEndlessRestarts } from "../guesses/jobs-by-name";
 import { find, own, plain, type Path } from "../reading/tree";
 import { listeningPorts, networksOf } from "./network";
 import type { ComposeService, Properties } from "./service";
@@ -87,8 +86,7 @@ export class ServiceOrder {
     const { keys, options } = service;
     if (options.job !== undefined) return options.job;
     if (options.schedule !== undefined || keys.deploy?.mode?.endsWith("-job")) return true;
-    if (this.isAwaited(service, "service_completed_successfully")) return true;
-    return service.guesses && isJobByName(service);
+    return this.isAwaited(service, "service_completed_successfully");
   }
 }
 
@@ -129,13 +127,7 @@ export function startedBefore(service: ComposeService, all: readonly ComposeServ
 /** The names of the tasks and jobs that have `restart: true` in its `depends_on`, if there are any. */
 function followedBy(service: ComposeService, awaited: readonly ComposeService[]): string[] | undefined {
   const followed = awaited.filter(({ name }) => own(service.keys.depends_on, name)?.restart);
-  if (!service.guesses) return followed.length > 0 ? followed.map(({ taskName }) => taskName) : undefined;
-  for (const { name } of followed)
-    service.reportRisk(
-      ["depends_on", name, "restart"],
-      `it does not restart when ${name} is updated or restarted`,
-    );
-  return undefined;
+  return followed.length > 0 ? followed.map(({ taskName }) => taskName) : undefined;
 }
 
 /** When Docker would start a service again. */
@@ -161,7 +153,7 @@ const CONDITIONS: Readonly<Record<string, RestartPolicy["condition"]>> = {
 /** The greatest number of restarts after failures, if the file sets one. A server without any policy should not stay down. */
 export function restartLimitOf({ keys }: ComposeService): number | undefined {
   // `restartsOf` has made the reports.
-  const silent = { keys, guesses: false, report: () => undefined };
+  const silent = { keys, report: () => undefined };
   const { condition, retries, path } = policyOfDeploy(silent) ?? policyOfRestart(silent);
   if (path === undefined || condition === "any") return undefined;
   return condition === "none" ? 0 : retries || undefined;
@@ -175,18 +167,11 @@ export function restartsOf(service: ComposeService, isJob: boolean): Properties 
   const { healthcheck, ports } = service.keys;
   for (const [key, value] of Object.entries({ healthcheck, ports }))
     if (value !== undefined) service.report("no effect", [key], "a job has none");
-  if (!service.guesses) return { tries: triesOf(policy) };
-  if (triesOf(policy) !== triesOf(short))
-    service.reportRisk(policy.path ?? [], "it does not set the tries of this job");
-  return { tries: triesOf(short) };
+  return { tries: triesOf(policy) };
 }
 
 function taskRestarts(service: ComposeService, { condition, retries, path }: RestartPolicy): Properties {
   if (condition === "any") return {};
-  if (service.guesses) {
-    reportEndlessRestarts(service, path);
-    return {};
-  }
   if (path !== undefined && (condition === "none" || retries !== undefined))
     service.report(
       "decided",
@@ -208,7 +193,7 @@ function triesOf({ condition, retries }: RestartPolicy): number | undefined {
   return retries === undefined ? TRIES_ON_FAILURE : Math.min(retries + 1, 100);
 }
 
-type PolicySource = Pick<ComposeService, "keys" | "guesses" | "report">;
+type PolicySource = Pick<ComposeService, "keys" | "report">;
 
 function policyOfRestart(service: PolicySource): RestartPolicy {
   const { restart } = service.keys;
@@ -220,7 +205,6 @@ function policyOfRestart(service: PolicySource): RestartPolicy {
   return { condition: own(CONDITIONS, word) ?? "any", retries: countOf(retries), path: ["restart"] };
 }
 
-/** Its shape is checked only here, because versions before `V10` accept anything. */
 function policyOfDeploy(service: PolicySource): RestartPolicy | undefined {
   const given = service.keys.deploy?.restart_policy;
   if (!given) return undefined;
@@ -228,7 +212,7 @@ function policyOfDeploy(service: PolicySource): RestartPolicy | undefined {
   const word = given.condition ?? "any";
   const condition =
     typeof given === "object" && typeof word !== "object" ? own(CONDITIONS, `${word}`) : undefined;
-  if (condition === undefined && !service.guesses)
+  if (condition === undefined)
     service.report("refused", path, "its condition must be none, on-failure or any");
   for (const key of ["delay", "window"] as const)
     if (given[key] !== undefined)

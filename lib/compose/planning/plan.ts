@@ -58,10 +58,6 @@ export interface PlanOptions {
   readonly keyFiles?: readonly string[];
   /** Whether connections between its networks are dropped. */
   readonly isProtected: boolean;
-  /** Whether it has a version before `V10`, which guess from names. */
-  readonly guesses: boolean;
-  /** Before `V11`, its Compose files count as a part of its images, and its containers have no process 1 of their own. */
-  readonly isBeforeV11: boolean;
   readonly catalog: ImageCatalog;
   readonly volume: VolumeSource;
 }
@@ -81,12 +77,17 @@ const PLAIN_KEYS = [
 
 /** Plans the services of a project that are to run, and reports all that a user must know about them. */
 export function planServices(read: ReadProject, options: PlanOptions, findings: Findings): PlannedService[] {
-  const tree = withoutUnusedBuilds(chosen(read.tree, options.services), options, findings);
+  const tree = withoutUnusedBuilds(chosen(read.tree, options.services), options.catalog, findings);
   const project = plain(tree) as Project;
   const { services, skipped, proxies } = divided(read, tree, options, findings);
   const order = new ServiceOrder(services, skipped, read.inactive);
   const secretsFor = secretsOf(services);
-  const images = imagesOf(services, read, options);
+  const images = new ServiceImages(
+    services,
+    options.project,
+    composeFilesOf(read),
+    read.lookup(NAME_VARIABLE),
+  );
   const configurations = imageConfigurations(services, images, options.catalog);
   const mounts = new ServiceMounts(services, project, read.folder, {
     ...options,
@@ -98,7 +99,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
   if (!options.isProtected && separates(services)) warnOfNetworks(tree, findings);
   const tasks = services.filter((one) => !order.isJob(one));
   const routesOf = proxies.routes(tasks, configurations);
-  const prefix = options.isBeforeV11 ? undefined : containerPrefixOf(read, services, options.applicationName);
+  const prefix = containerPrefixOf(read, services, options.applicationName);
   const planned = services.map((service) => {
     const [secrets, isJob] = [secretsFor(service), order.isJob(service)];
     secrets.reportPlain(PLAIN_KEYS.map((key) => [key]));
@@ -106,7 +107,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
     const properties = withContainer(service, prefix, {
       image: images.imageOf(service),
       environment: Object.fromEntries(secrets.environment),
-      tmpfs: tmpfsOf(service, !options.isBeforeV11),
+      tmpfs: tmpfsOf(service),
       ...(!isJob && loadSec > 0 && { startTimeoutSec: DEFAULT_START_TIMEOUT_SEC + loadSec }),
       ...processOf(service, secrets),
       ...sizeOf(service),
@@ -116,7 +117,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
       ...(!isJob && { ports: listeningPorts(service), ...scalingOf(service) }),
       ...(!isJob && healthOf(service, secrets, order.isAwaited(service, "service_healthy"), loadSec)),
     });
-    const files = grantedFiles(service, secrets, read, options.isBeforeV11 ? undefined : 0o444);
+    const files = grantedFiles(service, secrets, read);
     const hidden = { secrets: secrets.values, literals: secrets.literals };
     return { service, isJob, properties, mounts: mounts.of(service), files, ...hidden, ...routesOf(service) };
   });
@@ -134,7 +135,7 @@ function divided(
   const wanted = servicesOf({ ...read, tree }, options, findings);
   const unwanted = [...all]
     .filter(([name]) => own(options.services, name)?.skip)
-    .map(([name, keys]) => new ComposeService(name, name, keys, { skip: true }, findings, options.guesses));
+    .map(([name, keys]) => new ComposeService(name, name, keys, { skip: true }, findings));
   const proxies = new Proxies(wanted, unwanted, read, findings);
   const replaced = [...proxies.replaced].map(({ name }) => name);
   reportFates(
@@ -144,12 +145,6 @@ function divided(
   const services = wanted.filter((one) => !proxies.replaced.has(one));
   const skipped = [...all.keys()].filter((name) => !services.some((one) => one.name === name));
   return { services, skipped, proxies };
-}
-
-function imagesOf(services: ComposeService[], read: ReadProject, options: PlanOptions): ServiceImages {
-  const leftOut = options.isBeforeV11 ? [] : composeFilesOf(read);
-  const composeName = options.isBeforeV11 ? undefined : read.lookup(NAME_VARIABLE);
-  return new ServiceImages(services, options.project, leftOut, composeName);
 }
 
 function warnOfNetworks(tree: Tree, findings: Findings): void {
@@ -169,14 +164,7 @@ function servicesOf(
   const taken = new Map<string, string>();
   const services = [...membersOf(find(tree, "services"))].flatMap(([name, keys]) => {
     const taskName = taskNameOf(options.applicationName, name);
-    const service = new ComposeService(
-      name,
-      taskName,
-      keys,
-      own(options.services, name) ?? {},
-      findings,
-      options.guesses,
-    );
+    const service = new ComposeService(name, taskName, keys, own(options.services, name) ?? {}, findings);
     if (!/^[\w.-]+$/.test(name))
       service.report("refused", [], "a name must have only letters, digits and ._-; rename it");
     else if (taken.has(taskName))

@@ -13,24 +13,15 @@ const textAt = (service: Tree, key: string): string => String(find(service, key)
  *
  * The catalog records each answer, so a service never changes between the two by itself.
  */
-export function withoutUnusedBuilds(
-  project: Tree,
-  { catalog, isBeforeV11 }: { readonly catalog: ImageCatalog; readonly isBeforeV11: boolean },
-  findings: Findings,
-): Tree {
+export function withoutUnusedBuilds(project: Tree, catalog: ImageCatalog, findings: Findings): Tree {
   const undecided = [...membersOf(find(project, "services")).values()].filter(mayPull);
   if (undecided.length === 0) return project;
-  const images = catalog.read(isBeforeV11 ? [] : undecided.map((one) => textAt(one, "image")));
+  const images = catalog.read(undecided.map((one) => textAt(one, "image")));
   return mapServices(project, (service, name) => {
     if (!mayPull(service)) return service;
     const hasPolicy = textAt(service, "pull_policy") !== "";
     const report = (level: Level, key: string, text: string) =>
       findings.add(level, (find(service, key) ?? service).at, ["services", name, key], text);
-    if (isBeforeV11) {
-      if (hasPolicy)
-        report("no effect", "pull_policy", "before DefaultsVersion.V11, the image is always built");
-      return service;
-    }
     const reason = reasonToBuild(images.get(textAt(service, "image")), hasPolicy);
     if (reason !== undefined) {
       report("decided", "image", `it is built, because ${reason}`);

@@ -1,7 +1,6 @@
 /** The size of a service, and its replicas. */
 import { neededMiB } from "../../mesos/workloads/task-properties/image-memory";
 import { UpdateStrategy } from "../../mesos/workloads/task-properties/update-strategy";
-import { javaHeapMiB } from "../guesses/java-heap";
 import type { ComposeService, Properties } from "./service";
 import { type StatedMemory, statedMemory } from "./stated-memory";
 
@@ -18,23 +17,17 @@ export function mebibytes(bytes: number | undefined): number | undefined {
   return bytes !== undefined && bytes > 0 ? Math.ceil(bytes / 2 ** 20) : undefined;
 }
 
-/** The CPU and memory reservations of a service, and its limits. */
+/** The CPUs and memory that a service states or probably needs, and its limits. */
 export function sizeOf(service: ComposeService): Properties {
-  const { keys, options, guesses } = service;
+  const { keys, options } = service;
   const cpus = keys.deploy?.resources?.reservations?.cpus;
   const stated = statedMemory(service);
-  const right = memoryOf(service, stated);
-  const memory = guesses ? memoryOf(service, { filledMiB: javaHeapMiB(keys), mostMiB: 0 }) : right;
-  if (right.memoryLimitMiB <= stated.filledMiB)
+  const memory = memoryOf(service, stated);
+  if (memory.memoryLimitMiB <= stated.filledMiB)
     service.report(
       "warning",
       [],
       "its heap or cache takes all of its memory limit, so it is killed once that fills; raise the limit",
-    );
-  else if (memory.memoryLimitMiB < right.memoryLimitMiB)
-    service.reportRisk(
-      [],
-      "its memory limit leaves too little room for its heap or cache, so it may be killed",
     );
   return {
     cpus: cpus ? Math.max(cpus, LEAST_CPUS) : RESERVED.cpus,
@@ -44,8 +37,8 @@ export function sizeOf(service: ComposeService): Properties {
   };
 }
 
-/** The least reservations in place of those that `sizeOf` has guessed, which could keep another service from starting. */
-export function withoutGuesses({ keys, options }: ComposeService): Properties {
+/** The least reservations in place of those that `sizeOf` has estimated, which could keep another service from starting. */
+export function leastReservations({ keys, options }: ComposeService): Properties {
   const { cpus, memory } = keys.deploy?.resources?.reservations ?? {};
   const memoryMiB = options.memoryMiB ?? mebibytes(memory ?? keys.mem_reservation);
   return {

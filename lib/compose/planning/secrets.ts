@@ -1,6 +1,5 @@
 /** Tells secrets from plain values. */
 import { WORD_VARIABLE, wordReference } from "../../contracts/definition-format";
-import { reportExposed } from "../guesses/secret-variables";
 import { entriesOf, find, membersOf, OWN_VARIABLES, type Path, type Tree } from "../reading/tree";
 import { MOST_VARIABLES, reportSize, type ServiceVariable, variablesOf } from "./environment";
 import { hasPassword, isPassword } from "./passwords";
@@ -10,21 +9,15 @@ import type { ComposeService } from "./service";
 /** A variable with a default, as in `${DB_PASSWORD:-changeme}`. */
 const DEFAULT = /\$\{(\w{1,80}):?-([^${}]{1,300})\}/g;
 
-/** A shorter password is a part of too many other words. */
-const SHORTEST_PASSWORD = 4;
-
 /** Divides the values of an application's services. The command of one may repeat a secret of another, as a server does for its client. */
 export function secretsOf(services: readonly ComposeService[]): (service: ComposeService) => ServiceSecrets {
   const variables = services.map((service) => [service, variablesOf(service)] as const);
   const repeats = repeatsOneOf(
-    variables.flatMap(([{ guesses }, all]) =>
-      guesses ? [] : all.filter(mayBeSecret).map(({ value }) => value),
-    ),
+    variables.flatMap(([, all]) => all.filter(mayBeSecret).map(({ value }) => value)),
   );
   const secrets = new Map(
     variables.map(([service, all]) => [service, new ServiceSecrets(service, all, repeats)]),
   );
-  reportExposed(new Map([...secrets].map(([service, { exposed }]) => [service, exposed])));
   return (service) => secrets.get(service) as ServiceSecrets;
 }
 
@@ -37,11 +30,8 @@ export class ServiceSecrets {
   public readonly environment = new Map<string, string>();
   /** The values of its secret variables, including those that stand for words. */
   public readonly values = new Map<string, string>();
-  /** Since `V10`, the secret texts that are written in the Compose file itself. */
+  /** The secret texts that are written in the Compose file itself. */
   public readonly literals = new Set<string>();
-  /** Before `V10`, the variables that are plain only because they look harmless. */
-  public readonly exposed: readonly ServiceVariable[];
-  private readonly passwords: readonly string[];
   /** By template, which all words of a command share. */
   private readonly defaults = new Map<string, readonly string[]>();
 
@@ -51,20 +41,12 @@ export class ServiceSecrets {
     variables: readonly ServiceVariable[],
     private readonly repeats: (text: string) => boolean,
   ) {
-    const candidates = variables.filter(mayBeSecret);
-    const named = service.guesses ? candidates.filter(({ name, value }) => isPassword(name, value)) : [];
-    this.passwords = [...new Set(named.map(({ value }) => value))].filter(
-      ({ length }) => length >= SHORTEST_PASSWORD,
-    );
-    this.exposed = service.guesses
-      ? candidates.filter((one) => !named.includes(one) && !this.isSecret(one.tree))
-      : [];
     for (const variable of variables) {
-      const isSecret = mayBeSecret(variable) && !this.exposed.includes(variable);
+      const isSecret = mayBeSecret(variable);
       (isSecret ? this.values : this.environment).set(variable.name, variable.value);
       if (isSecret) this.noteLiteral(variable.tree);
     }
-    if (!service.guesses) reportSize(service, candidates);
+    reportSize(service, variables.filter(mayBeSecret));
   }
 
   /**
@@ -79,7 +61,7 @@ export class ServiceSecrets {
       this.repeats(text) ||
       hasPassword(text) ||
       (before !== undefined && hasPassword(`${before} ${text}`)) ||
-      [this.passwords, this.defaultPasswords(tree)].some((list) => list.some((one) => text.includes(one)));
+      this.defaultPasswords(tree).some((one) => text.includes(one));
     if (isSecret) this.noteLiteral(tree);
     return isSecret;
   }
@@ -118,8 +100,7 @@ export class ServiceSecrets {
   }
 
   private noteLiteral(tree: Tree): void {
-    if (!this.service.guesses && this.foreignVariables(tree).length === 0)
-      this.literals.add(String(tree.value));
+    if (this.foreignVariables(tree).length === 0) this.literals.add(String(tree.value));
   }
 
   private defaultPasswords({ template = "" }: Tree): readonly string[] {

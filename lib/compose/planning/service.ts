@@ -18,8 +18,6 @@ export class ComposeService {
     public readonly tree: Tree,
     public readonly options: ComposeServiceOptions,
     private readonly findings: Findings,
-    /** Whether its application has a version before `V10`, which guess from names. */
-    public readonly guesses: boolean,
   ) {
     this.keys = plain(tree) as Service;
   }
@@ -29,11 +27,6 @@ export class ComposeService {
     const parts = path.map((_, index) => find(this.tree, ...path.slice(0, index + 1)));
     const { at } = parts.filter((part) => part !== undefined).pop() ?? this.tree;
     this.findings.add(level, at, ["services", this.name, ...path], text);
-  }
-
-  /** Warns of something that only `V10` gets right, because the correction would restart a live task. */
-  public reportRisk(path: Path, text: string): void {
-    this.report("warning", path, `${text}; DefaultsVersion.V10 corrects that`);
   }
 
   /** Whether one of its keys has been refused, and may be missing for that reason. */

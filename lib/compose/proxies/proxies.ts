@@ -12,7 +12,7 @@ import { readNginxProxy, virtualHostOf } from "./nginx/virtual-hosts";
 import { type PlannedRoute, plannedRoutes } from "./planned-routes";
 import type { ProxyRule, ReadProxy, Surroundings } from "./proxy-rule";
 import { reportProxyUsers } from "./proxy-users";
-import { mayBeProxy, mountsSocket, proxiesAmong, type Proxy, reaches } from "./recognition";
+import { mayBeProxy, proxiesAmong, type Proxy, reaches } from "./recognition";
 import { isWritten, Refusal, type Setting, Settings, variablesOf } from "./settings";
 import { readTraefik, traefikRuleOf } from "./traefik/routers";
 
@@ -38,8 +38,6 @@ export class Proxies {
   public readonly replaced: ReadonlySet<ComposeService>;
   private readonly all: readonly ComposeService[];
   private readonly proxies: readonly Proxy[];
-  /** Before `V10`, only a file that was refused for a proxy's socket gets routes. */
-  private readonly isActive: boolean;
   private readonly labels = new Map<ComposeService, Settings>();
   private isRefused = false;
 
@@ -55,11 +53,10 @@ export class Proxies {
     const parts = this.proxies
       .flatMap(({ service, companions }) => [service, ...companions])
       .filter((one) => services.includes(one));
-    this.isActive = services.every(({ guesses }) => !guesses) || parts.some(mountsSocket);
-    this.replaced = new Set(this.isActive ? parts : []);
+    this.replaced = new Set(parts);
     const reading = { findings, budget: new Budget(), lookup: read.lookup };
     for (const service of this.all) {
-      const isRead = this.isActive && !service.options.skip;
+      const isRead = !service.options.skip;
       if (isRead) this.attempt(service, () => checkLabels(service));
       const inFiles = isRead ? this.attempt(service, () => labelsInFiles(service, reading)) : [];
       this.labels.set(service, new Settings([...(inFiles ?? []), ...writtenLabels(service)]));
@@ -141,16 +138,6 @@ export class Proxies {
         return origin === undefined ? [] : [[service, origin] as const];
       }),
     );
-    if (!this.isActive) {
-      for (const [service, origin] of asking)
-        this.report(
-          "warning",
-          service,
-          origin,
-          "gives a route only with DefaultsVersion.V10; until then, use the property routes",
-        );
-      return [];
-    }
     const read = (tasks: readonly ComposeService[], proxy?: Proxy) => {
       const found = this.attempt(undefined, () => READERS[kind](this.surroundings(tasks, imagePorts, proxy)));
       return found === undefined

@@ -22,7 +22,7 @@ function programOf(service: ComposeService): string {
 }
 
 /** Whether a service mounts Docker's socket, and no property replaces that mount. */
-export function mountsSocket({ keys, options }: ComposeService): boolean {
+function mountsSocket({ keys, options }: ComposeService): boolean {
   return (keys.volumes ?? []).some(
     ({ type, source = "", target }) =>
       type === "bind" &&

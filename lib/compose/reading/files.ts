@@ -16,10 +16,8 @@ import { readYaml } from "./yaml-file";
 
 /** The context in which the files of a project are read. */
 export interface FileReading extends Reading {
-  /** Whether to read them as the versions before `V10` do. */
-  readonly guesses?: boolean;
-  /** The name that those versions give the project in a document that has no `name`, or one with a variable. */
-  readonly formerName?: string;
+  /** The project's name in the names of data folders, for a document that has no `name`, or one with a variable. */
+  readonly storedName?: string;
   /** The documents of files that have been parsed already. Each is taken once, so that the budget counts every further use. */
   readonly parsed?: Map<string, Tree[]>;
 }
@@ -66,8 +64,8 @@ export function withEnvFiles(reading: FileReading, files: readonly string[] | un
  *
  * @throws Unreadable if the file cannot be read, and Fatal if it is no YAML
  */
-export function parseFile(file: string, { budget, guesses }: FileReading): Tree[] {
-  return readYaml(file, budget.read(file), budget, guesses).filter(({ value }) => value !== null);
+export function parseFile(file: string, { budget }: FileReading): Tree[] {
+  return readYaml(file, budget.read(file), budget).filter(({ value }) => value !== null);
 }
 
 /** The documents of one file, in their long form. */
@@ -94,11 +92,10 @@ function readDocuments(file: string, reading: FileReading): Tree[] {
 function longForm(document: Tree, reading: FileReading): Tree {
   const read = (one: Reading) => FILE.read(interpolated(document, [], one) as Tree, [], one);
   const name = find(document, "name")?.value;
-  const formerName = typeof name === "string" && !name.includes("$") ? name : reading.formerName;
-  if (formerName === undefined || formerName === reading.lookup(NAME_VARIABLE)) return read(reading);
-  const former = withName(reading, formerName);
-  if (reading.guesses) return read(former);
-  return withKeptFolders(read(reading), read({ ...former, findings: new Findings() }), reading.findings);
+  const storedName = typeof name === "string" && !name.includes("$") ? name : reading.storedName;
+  if (storedName === undefined || storedName === reading.lookup(NAME_VARIABLE)) return read(reading);
+  const stored = withName(reading, storedName);
+  return withKeptFolders(read(reading), read({ ...stored, findings: new Findings() }), reading.findings);
 }
 
 /**
@@ -115,7 +112,7 @@ function withPassedValues(document: Tree, written: Tree, reading: FileReading): 
   };
   const whole = mapMembers(mapMembers(document, "secrets", withValue), "configs", withValue);
   return mapServices(whole, (service, name) =>
-    !reading.guesses && isList(find(written, "services", name, "environment")?.value)
+    isList(find(written, "services", name, "environment")?.value)
       ? mapMembers(service, "environment", (tree, variable) => completed(tree, variable, reading))
       : service,
   );

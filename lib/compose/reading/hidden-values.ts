@@ -1,13 +1,13 @@
 /** Keeps the values of `.env`, `env_file` and the shell out of messages, whichever code has worded them. */
 import { OWN_VARIABLES, type Path } from "./tree";
 
-/** Messages split, join and escape values, but leave their words whole. */
+/** The unit in which values are found, because messages split and join them. An escape may add letters to a word: see `wordsOf`. */
 const WORD = /[\p{L}\p{N}]+/gu;
 
 /** In a message, also the examples of a rule, which come from no file. */
 const WORD_OR_EXAMPLES = /like "[^"]*"(?:(?:,| or) "[^"]*")*|[\p{L}\p{N}]+/gu;
 
-/** What follows the backslash in an escape of JSON. */
+/** A JSON escape without its backslash, such as `n` or `u001b`. */
 const ESCAPE = /^(?:[bfnrt]|u[0-9a-f]{4})/;
 
 /** A word that a message has cut off is known by this many characters. */

@@ -1,37 +1,40 @@
-/** Keeps data in its folder where `${COMPOSE_PROJECT_NAME}` names that folder, and had another value before `V10`. */
+/**
+ * A part of the stored format. In the name of a data folder, `${COMPOSE_PROJECT_NAME}` is the `name` of the same document, as it is written;
+ * else the variable; else the name of the project's folder. Compose may give it another value.
+ */
 import { statsOf } from "../../private/file-stats";
 import type { Findings } from "./findings";
 import { mapMembers } from "./map-members";
 import { entriesOf, find, isList, type Path, type Tree, withMember } from "./tree";
 
 /**
- * Gives the volumes and mounts of a document their former folders. A synth cannot know whether an earlier version has stored data there.
+ * Gives the volumes and mounts of a document their stored folders. A synth cannot know whether there is data in them.
  *
- * @param former the same document, read with the former name of the project
+ * @param stored the same document, read with the stored name of the project
  */
-export function withKeptFolders(document: Tree, former: Tree, findings: Findings): Tree {
+export function withKeptFolders(document: Tree, stored: Tree, findings: Findings): Tree {
   const kept = (now: Tree, before: Tree | undefined, path: Path, key: Path): Tree => {
     if (before === undefined || find(now, ...key)?.value === find(before, ...key)?.value) return now;
     findings.add(
       "warning",
       now.at,
       path,
-      "COMPOSE_PROJECT_NAME keeps the value here that it has before DefaultsVersion.V10, so that no data moves; " +
+      "COMPOSE_PROJECT_NAME has another value here than under Compose, so that no data moves; " +
         "that value may depend on the name of the file's folder, so write the name that cdktf-mesos compose prints, without the variable",
     );
     return before;
   };
   const named = mapMembers(document, "volumes", (volume, name) =>
-    kept(volume, find(former, "volumes", name), ["volumes", name], ["name"]),
+    kept(volume, find(stored, "volumes", name), ["volumes", name], ["name"]),
   );
   return mapMembers(named, "services", (service, name) => {
     const [mounts, path] = [find(service, "volumes"), ["services", name, "volumes"]];
     if (!isList(mounts?.value)) return service;
     const targetOf = (mount: Tree) => find(mount, "target")?.value;
-    const earlier = new Map(entriesOf(find(former, ...path)).map((mount) => [targetOf(mount), mount]));
+    const byTarget = new Map(entriesOf(find(stored, ...path)).map((mount) => [targetOf(mount), mount]));
     const value = mounts.value.map((mount, index) => {
       const key = find(mount, "type")?.value === "bind" ? ["source"] : ["volume", "subpath"];
-      return isUpload(mount) ? mount : kept(mount, earlier.get(targetOf(mount)), [...path, index], key);
+      return isUpload(mount) ? mount : kept(mount, byTarget.get(targetOf(mount)), [...path, index], key);
     });
     return withMember(service, "volumes", { ...mounts, value });
   });

@@ -22,12 +22,6 @@ export interface ProjectSource {
   readonly added?: readonly string[];
   /** The variables of the shell. */
   readonly shell: Lookup;
-  /**
-   * Whether to read it as the versions before `V10` do.
-   *
-   * @default false
-   */
-  readonly guesses?: boolean;
 }
 
 /** The names that Compose looks for, in its order. */
@@ -41,11 +35,11 @@ const OVERRIDES = ["compose.yml", "compose.yaml", "docker-compose.yml", "docker-
  */
 export function locate(source: ProjectSource, findings: Findings): { files: string[]; reading: Reading } {
   const [first = "", ...others] = source.files;
-  const expanded = (path: string) => (isFolder(path) ? filesIn(path, source.guesses) : [path]);
+  const expanded = (path: string) => (isFolder(path) ? filesIn(path) : [path]);
   // People run Compose in the file's folder, but deploy from that of the project.
   const start = isFolder(first) ? first : dirname(first);
   const lookup: Lookup = (name) => (name === "PWD" ? start : source.shell(name));
-  const envFiles = source.envFiles ?? (source.guesses ? undefined : envFilesOf(lookup, start));
+  const envFiles = source.envFiles ?? envFilesOf(lookup, start);
   const reading = withEnvFiles({ findings, budget: new Budget(), lookup, folder: start }, envFiles);
   const usual = { files: source.files.flatMap(expanded), reading };
   const list = reading.lookup("COMPOSE_FILE");
@@ -60,7 +54,6 @@ export function locate(source: ProjectSource, findings: Findings): { files: stri
       );
     return usual;
   }
-  if (source.guesses && filesIn(first).length > 0) return usual;
   requireFiles("COMPOSE_FILE", listed, start, `"${delimiter}", or with COMPOSE_PATH_SEPARATOR`);
   if (source.shell("COMPOSE_FILE"))
     warn(
@@ -75,7 +68,7 @@ export function locate(source: ProjectSource, findings: Findings): { files: stri
 }
 
 /** The files that Compose would read in a folder without `COMPOSE_FILE`: the main one, if there is any, and its override. */
-export function filesIn(folder: string, guesses = false): string[] {
+export function filesIn(folder: string): string[] {
   const first = (names: readonly string[]) =>
     names
       .map((name) => join(folder, name))
@@ -83,7 +76,7 @@ export function filesIn(folder: string, guesses = false): string[] {
       .slice(0, 1);
   const main = first(NAMES);
   if (main.length === 0) return [];
-  return [...main, ...first((guesses ? NAMES : OVERRIDES).map((name) => name.replace(".", ".override.")))];
+  return [...main, ...first(OVERRIDES.map((name) => name.replace(".", ".override.")))];
 }
 
 /** The files that the shell names instead of `.env`. Compose ignores these two variables in `.env` itself. */

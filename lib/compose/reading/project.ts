@@ -47,8 +47,7 @@ export function readProject(source: ProjectSource, findings: Findings): ReadProj
 }
 
 function read(source: ProjectSource, findings: Findings): ReadProject {
-  const { files, reading: located } = locate(source, findings);
-  const known = { ...located, guesses: source.guesses };
+  const { files, reading: known } = locate(source, findings);
   const { folder } = known;
   if (files.length === 0)
     throw new Fatal("this folder has no compose.yaml, and COMPOSE_FILE is not set; name the Compose file", {
@@ -58,11 +57,8 @@ function read(source: ProjectSource, findings: Findings): ReadProject {
   const parsed = new Map(files.map((file) => [file, parseFile(file, known)]));
   const declared = declaredName([...parsed.values()].flat(), known);
   const folderName = normalizedName(basename(folder));
-  const formerName = known.lookup(NAME_VARIABLE) ?? folderName;
-  const reading = withName(
-    { ...known, parsed, formerName },
-    source.guesses ? formerName : (declared ?? folderName),
-  );
+  const storedName = known.lookup(NAME_VARIABLE) ?? folderName;
+  const reading = withName({ ...known, parsed, storedName }, declared ?? folderName);
   const { lookup } = reading;
   const whole = withContexts(readFiles(files, reading), folder);
   const all = [...membersOf(find(whole, "services")).keys()];
@@ -113,7 +109,8 @@ function withVariables(service: Tree, name: string, reading: FileReading): Tree 
     );
     use(found?.size ? path : "");
     reading.budget.spend(entry.at, "values", found?.size ?? 0);
-    for (const [variable, value] of withoutWrappedLines(found ?? [], reading)) fromFiles.set(variable, value);
+    for (const [variable, value] of withoutWrappedLines(found ?? [], reading.findings))
+      fromFiles.set(variable, value);
   });
   const at = find(service, "environment")?.at ?? service.at;
   const whole = withMember(service, "environment", { at, value: new Map([...fromFiles, ...own]) });

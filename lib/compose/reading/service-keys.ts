@@ -308,7 +308,7 @@ export const SERVICE: Shape = object({
     texts,
     "`no-new-privileges` always holds; `seccomp` turns [the filter](containers.md#system-calls) off",
   ),
-  init: carried(flag, "with `V11`, chooses [process 1](containers.md#process-1)"),
+  init: carried(flag, "chooses [process 1](containers.md#process-1)"),
   mem_limit: carried(bytes, "`memoryLimitMiB`"),
   mem_reservation: carried(bytes, "`memoryMiB`"),
   scale: carried(integer, "`replicas`"),

@@ -15,16 +15,11 @@ const OF_REHEARSALS =
 /** The environment of a process. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** All variables that a Compose file may read, including those of npm and cdktf. */
-export function processVariables(environment: Environment): Lookup {
-  return (name) => (DEPLOYERS_OWN.test(name) ? undefined : own(environment, name));
-}
-
 /** The variables that Docker Compose would get in the same shell, as far as they can still be told. */
 export function shellVariables(environment: Environment): Lookup {
-  const all = processVariables(environment);
   return (name) => {
-    const value = setterOf(name, environment) === undefined ? all(name) : undefined;
+    if (DEPLOYERS_OWN.test(name) || setterOf(name, environment) !== undefined) return undefined;
+    const value = own(environment, name);
     if (name !== "PATH" || value === undefined) return value;
     // npm puts its folders first, and this one is the last of them.
     const folders = value.split(delimiter);

@@ -8,26 +8,21 @@ const LAST_LINE = /^(?=.*[a-z])[A-Za-z\d]+==?$/;
 /**
  * The variables of an `env_file`, without the last line of a value in base64 that lacks its quotes. Compose reads that line as a variable,
  * because it ends with `=`, and the name of a variable is no secret.
- *
- * @param guesses before `V10`, the line is only reported
  */
 export function withoutWrappedLines(
   variables: Iterable<[string, Tree]>,
-  { findings, guesses }: { readonly findings: Findings; readonly guesses?: boolean },
+  findings: Findings,
 ): [string, Tree][] {
   return [...variables].filter(([name, { at, value }], index, all) => {
     const [owner, before] = all[index - 1] ?? [];
     const line = `${name}=${value as string}`;
     if (line.length % 4 !== 0 || !LAST_LINE.test(line) || !FULL_LINE.test(String(before?.value))) return true;
-    const result = guesses
-      ? "and is in the Terraform configuration as the name of a variable, which DefaultsVersion.V10 corrects"
-      : "so it is left out";
     findings.add(
       "warning",
       at,
       [],
-      `this line looks like the end of the value of ${owner}, ${result}; as under Compose, only the first line counts, so remove the rest`,
+      `this line looks like the end of the value of ${owner}, so it is left out; as under Compose, only the first line counts, so remove the rest`,
     );
-    return guesses === true;
+    return false;
   });
 }

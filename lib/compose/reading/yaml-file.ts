@@ -16,10 +16,9 @@ export interface YamlTree extends Tree {
 /**
  * The documents of a YAML file, with aliases and merge keys written out.
  *
- * @param rounds whether long numbers like `0x1111…` lose digits, as before `V10`
  * @throws Fatal if it is no YAML, or grows beyond the budget
  */
-export function readYaml(file: string, text: string, budget: Budget, rounds = false): Tree[] {
+export function readYaml(file: string, text: string, budget: Budget): Tree[] {
   // Programs without a Compose file do not wait for it to load.
   const yaml = createRequire(__filename)("yaml") as typeof Yaml;
   const lineCounter = new yaml.LineCounter();
@@ -36,7 +35,7 @@ export function readYaml(file: string, text: string, budget: Budget, rounds = fa
           : `; line ${placeOf(blank).line} has a no-break space, so replace that with a plain one`;
       throw new Fatal(`this is no valid YAML: ${reason}${hint}`, placeOf(error.pos[0]));
     }
-    return new Converter(yaml, placeOf, budget, rounds).tree(contents, { file, line: 1 }, 0);
+    return new Converter(yaml, placeOf, budget).tree(contents, { file, line: 1 }, 0);
   });
 }
 
@@ -57,7 +56,6 @@ class Converter {
     private readonly yaml: typeof Yaml,
     private readonly placeOf: (offset: number) => Place,
     private readonly budget: Budget,
-    private readonly rounds: boolean,
   ) {}
 
   public tree(node: Yaml.ParsedNode | null, at: Place, depth: number): Tree {
@@ -95,7 +93,7 @@ class Converter {
   private value(node: Exclude<Yaml.ParsedNode, Yaml.Alias>, at: Place, depth: number): Tree["value"] {
     if (this.yaml.isScalar(node)) {
       const isText = node.type !== "PLAIN" || node.tag === "tag:yaml.org,2002:str";
-      return isText ? node.source : plainScalar(node.source, this.rounds);
+      return isText ? node.source : plainScalar(node.source);
     }
     if (this.yaml.isSeq(node))
       return node.items.map((item) => this.tree(item, item.range ? this.placeOf(item.range[0]) : at, depth));
@@ -128,7 +126,7 @@ class Converter {
  *
  * @see https://github.com/yaml/go-yaml#compatibility
  */
-function plainScalar(text: string, rounds: boolean): Scalar {
+function plainScalar(text: string): Scalar {
   if (/^(?:|~|null|Null|NULL)$/.test(text)) return null;
   if (/^(?:true|True|TRUE|false|False|FALSE)$/.test(text)) return /^t/i.test(text);
   const [, sign, digits = ""] =
@@ -136,7 +134,7 @@ function plainScalar(text: string, rounds: boolean): Scalar {
   const literal = digits.replace(/^0(?=[0-7]+$)/, "0o");
   const number = Number(literal || NaN);
   if (!Number.isFinite(number)) return text;
-  if (!rounds && /^(?:0[xob]|[1-9]\d*$)/i.test(literal) && !Number.isSafeInteger(number)) {
+  if (/^(?:0[xob]|[1-9]\d*$)/i.test(literal) && !Number.isSafeInteger(number)) {
     // Compose's whole numbers have 64 bits.
     const whole = BigInt(literal) * BigInt(sign === "-" ? -1 : 1);
     return (sign ? BigInt.asIntN(64, whole) : BigInt.asUintN(64, whole)) === whole ? String(whole) : text;

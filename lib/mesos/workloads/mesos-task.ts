@@ -81,7 +81,9 @@ export class MesosTask extends Construct {
     launcher.agentCheck.add(spec, info);
     launcher.prepareFor(spec, resource);
     launcher.useRole(this, spec, resource);
-    if (hasV11(props)) launcher.amendments.allowMoves(spec.taskName);
+    // An application decides that for its services.
+    if (hasV11(props) && ApplicationUpdate.of(this) === undefined)
+      launcher.amendments.allowMoves(spec.taskName);
     launcher.policies.add(this, spec, resource);
     launcher.followed.add(info, resource);
     ApplicationUpdate.of(this)?.addService(spec.taskName, resource);
@@ -132,7 +134,6 @@ interface Rendered {
 
 function specOf(scope: Construct, props: MesosTaskProps): CompleteTask {
   const spec = withMounts(scope, taskSpec(scope, props));
-  // The services of a Compose file name an earlier version, and belong to such an update since V11.
   const isOfCompose = ApplicationUpdate.of(scope) !== undefined;
   return isOfCompose || hasV11(props) ? withHarmlessCheck(spec, props, isOfCompose) : spec;
 }

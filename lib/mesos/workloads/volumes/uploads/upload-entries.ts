@@ -15,7 +15,6 @@ export function uploadEntries(
   { source, root, isWritable }: Pick<UploadManifest, "source" | "root" | "isWritable">,
   files: SourceFiles,
   digests: ReadonlyMap<string, FileDigest>,
-  widensModes = false,
 ): Pick<UploadManifest, "entries" | "leftOut"> {
   const inVolume = (path: string) => posix.join(root, path);
   const natures = new Map(
@@ -36,7 +35,7 @@ export function uploadEntries(
         database: databaseOf(inVolume(path)),
         ...(isWritable && kind === "file" && isOpaque(path, digest?.nature) && { isOpaque: true }),
         ...(isPrivate && { isPrivate }),
-        ...(isGroupOnly && !widensModes && { isGroupOnly }),
+        ...(isGroupOnly && { isGroupOnly }),
       };
     });
   return {

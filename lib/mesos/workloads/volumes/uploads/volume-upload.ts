@@ -43,8 +43,6 @@ export interface VolumeUploadProps {
   readonly isExcluded?: (path: string) => boolean;
   /** Whether a task may write to any part of it. */
   readonly isWritable: boolean;
-  /** Whether the modes 640 and 750 become 644 and 755, as before `V11`. */
-  readonly widensModes?: boolean;
 }
 
 /** A service or a job that mounts some of an upload. */
@@ -195,7 +193,7 @@ function validatePlace(scope: Construct, { volume, subPath, name }: VolumeUpload
 }
 
 function readSource(scope: Construct, props: VolumeUploadProps): Omit<UploadManifest, "mounted"> {
-  const { volume, subPath: root, source, name, isWritable, isExcluded, widensModes } = props;
+  const { volume, subPath: root, source, name, isWritable, isExcluded } = props;
   const outdir = resolve(App.of(scope).outdir);
   const upload = { name, source, root, isWritable, folder: volume._place.folder };
   try {
@@ -208,7 +206,7 @@ function readSource(scope: Construct, props: VolumeUploadProps): Omit<UploadMani
       );
     const key = sha256(`${scope.node.path} ${source}`).slice(0, 16);
     const cache = writableOutdir(scope) && join(outdir, "upload-digests", `${key}.json`);
-    const listed = uploadEntries(upload, files, cachedDigests(source, files.entries, cache), widensModes);
+    const listed = uploadEntries(upload, files, cachedDigests(source, files.entries, cache));
     const { length } = listed.entries.filter(({ content }) => content !== "folder");
     const total = `${length} ${length === 1 ? "file" : "files"} (${sizeText(files.bytes)})`;
     return { ...upload, ...listed, total, version: versionOf(listed.entries, upload.folder) };
