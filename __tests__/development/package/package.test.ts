@@ -14,7 +14,7 @@ import { programs, synthesizes } from "../../../development/package/documented";
 import { checkScripts, checkWhole } from "../../../development/package/shipped-files";
 import { addCommands, libraryManifest } from "../../../tools/new-project/stage";
 
-const REPOSITORY = join(__"../../..");
+const REPOSITORY = join(__dirname, "../../..");
 
 describe("programs", () => {
   it("are the unchanged code blocks that are marked ts", () => {
