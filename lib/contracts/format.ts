@@ -4,8 +4,14 @@ export const FORMAT = 7;
 /** The resource that an agent offers if it has this format. Tasks ask for a sliver of it, so no other agent gets them. */
 export const FORMAT_RESOURCE = `format-${FORMAT}`;
 
+/** The trigger by which the gate knows a cluster that was created in this format. */
+export const NEW_CLUSTER_MARK = `created in format ${FORMAT}`;
+
 /** The Terraform variable by which the migration passes the gate of an older state. Its values are those of `MigrationPhase`. */
-export const MIGRATION_VARIABLE = "cdktf_mesos_migration";
+export const MIGRATION_VARIABLE = "mesos_migration";
 
 /** `running` lets a plan pass the gate. With `done`, a plan that replaces the gate also records the present format. */
 export type MigrationPhase = "running" | "done";
+
+/** Begins the gate's refusal. Terraform gives a failed condition no code, so commands look for this text. */
+export const OLD_FORMAT_ERROR = "An earlier release of cdktf-mesos has deployed the cluster";

@@ -15,6 +15,8 @@ export interface ClusterOutput {
   /** Addresses by which Mesos knows the masters, and then the agents; absent if it is imported, or an earlier release deployed it. */
   readonly node_addresses?: readonly string[];
   readonly outdated: readonly string[];
+  /** `FORMAT`. It is lower or absent until the cluster is migrated. */
+  readonly format?: number;
   /** Absent if machines do not reboot by themselves. */
   readonly reboot_hours?: string;
   /** URLs of its load balancers, or those that the program outputs itself. */

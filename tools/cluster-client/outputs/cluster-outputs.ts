@@ -63,6 +63,7 @@ function declaredCluster(outputs: StackOutputs): ClusterOutput | undefined {
     outdated,
     bastion,
     name: same?.name,
+    format: same?.format,
     reboot_hours: same?.reboot_hours,
     node_addresses: same?.node_addresses,
     internal_urls: same?.internal_urls,

@@ -198,7 +198,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     this.ready = [this.#join.ready];
     this.#volumes = this.#createVolumes(options, plan, privateKey);
     this[ROUTERS] = this.#createRouters(options, plan);
-    this._launcher = this.#createLauncher(options, plan);
+    this._launcher = this.#createLauncher(options, plan, reachable);
     keepDefaultNetwork(this, record, props.network);
     keepClusterRegion(this, options.network);
     keepClusterAccount(this, record);
@@ -410,6 +410,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
   #createLauncher(
     options: MesosClusterProps,
     { ssh, masterType, masterResources, agentCount, agentResources, rebootHours }: ClusterPlan,
+    oldest: TerraformData,
   ): Launcher {
     const outbound = allowOutbound(this, options);
     return new Launcher(this, "Launcher", {
@@ -418,6 +419,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
       ssh,
       masterUrl: this.masterUrl,
       options,
+      oldest,
       mirror: options.artifactMirror,
       // services stop, and agents are drained, before their volumes are released and their routers and outbound rules close
       reach: [...this.ready, this.#volumes.removal, this[ROUTERS].removal, ...outbound],

@@ -10,6 +10,7 @@ import { App, dependable, Fn, type LocalExecProvisioner, TerraformLocal } from "
 import type { Construct } from "constructs";
 import { SECRETS_FOLDER } from "../../../contracts/file-paths";
 import { SECRET_ERROR, SECRETS } from "../../../contracts/terraform-names";
+import { markNewCluster } from "../../../private/new-cluster-mark";
 import type { TerraformData } from "../../../private/terraform-data";
 import { hadNoKey } from "../../ssh/key-text";
 import { localScript } from "../../ssh/local-scripts";
@@ -39,7 +40,7 @@ export function generatedSecret(
   const hasOther = hasOtherSecret(record, clusterSecret);
   const [orFetched, advice] = fetched ? [` || ${fetched("self")} != ""`, FETCH_ADVICE] : ["", ""];
   const isNeeded = `(${hadNoKey("self")} && !${hasOther})`;
-  const mayGenerate = oldest === undefined ? "true" : markNewCluster(oldest);
+  const mayGenerate = oldest === undefined ? "true" : markNewCluster(oldest).isMarked;
   // Not &&, whose result is unknown in a plan that creates the record.
   const needsNoKey = `(${mayGenerate} ? ${hadNoKey("self")} : false)`;
   const isReadable = isKeyReadable(dependable(check), oldest === undefined ? "self" : dependable(oldest));
@@ -91,18 +92,6 @@ function generation(record: TerraformData, file: string, isNeeded: string): Loca
   });
   // Terraform hides the output of the first if it depends on 'clusterSecret'.
   return [run("create", { IS_NEEDED: `\${${isNeeded}}`, RECORD_ID: "${self.id}" }), run("report")];
-}
-
-/**
- * Gives a resource a trigger that is only stored when the resource is created, and never replaces it.
- *
- * @returns condition that is false if a release without this trigger created the cluster
- */
-export function markNewCluster(resource: TerraformData, trigger = "may have a generated secret"): string {
-  resource.addOverride("triggers_replace", trigger);
-  const ignoreChanges = [...(resource.lifecycle?.ignoreChanges ?? []), "triggers_replace"];
-  resource.lifecycle = { ...resource.lifecycle, ignoreChanges };
-  return `(${dependable(resource)}.triggers_replace != null)`;
 }
 
 /** Condition in the record: `change-passwords` or the user has given the cluster a secret. */

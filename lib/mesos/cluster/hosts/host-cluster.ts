@@ -101,7 +101,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     this.ready = [join.ready];
     this.#volumes = this.#createVolumes(props, privateKey);
     this.#routers = this.#createRouters(props, join);
-    this._launcher = this.#createLauncher(props);
+    this._launcher = this.#createLauncher(props, guard);
     this.#protect(props, guard, join);
     waitFor(privateKey, [this], this.#volumes.report);
   }
@@ -201,7 +201,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     return routers;
   }
 
-  #createLauncher(props: HostClusterProps): Launcher {
+  #createLauncher(props: HostClusterProps, guard: MasterGuard): Launcher {
     const offer = { resources: props.agentResources, ports: AGENT_PORTS };
     const both = this.masters.filter((master) => this.agents.includes(master)).length;
     return new Launcher(this, "Launcher", {
@@ -212,6 +212,7 @@ export class HostCluster extends Construct implements IMesosCluster {
       ssh: this.#plan.ssh,
       masterUrl: this.masterUrl,
       options: props,
+      oldest: guard.props.oldest,
       mirror: props.artifactMirror,
       // services stop before their volumes are released and their routers close
       reach: [...this.ready, this.#volumes.removal, this.#routers.removal],

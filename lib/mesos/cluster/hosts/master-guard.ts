@@ -6,7 +6,8 @@ import { sshEnvironment } from "../../ssh/host-keys";
 import { sharingScript } from "../../ssh/local-scripts";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
-import { markNewCluster, passwordHashFile } from "../common/generated-secret";
+import { markNewCluster } from "../../../private/new-cluster-mark";
+import { passwordHashFile } from "../common/generated-secret";
 import type { Join } from "../common/join";
 
 /** Properties for `MasterGuard`. */
@@ -30,7 +31,7 @@ export class MasterGuard {
     private readonly cluster: Construct,
     public readonly props: MasterGuardProps,
   ) {
-    this.isNew = markNewCluster(props.oldest, "has claimed its masters");
+    this.isNew = markNewCluster(props.oldest).isMarked;
     const claim = new TerraformData(cluster, "Claim", {
       dependsOn: [props.oldest],
       provisioners: [

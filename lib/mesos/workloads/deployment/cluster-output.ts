@@ -1,10 +1,11 @@
-import { Lazy, TerraformOutput, TerraformStack } from "cdktf";
+import { Lazy, TerraformOutput, TerraformStack, Token } from "cdktf";
 import { Construct } from "constructs";
 import type { Bastion, ClusterOutput as OutputValue } from "../../../contracts/output-format";
 import { clusterOutputName } from "../../../contracts/terraform-names";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { machineOutput, type MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
+import { outputFormat } from "./format-gate";
 import { type SharedCluster, sharedOutput } from "./shared-cluster";
 
 /** Properties for `ClusterOutput`. */
@@ -41,6 +42,7 @@ export class ClusterOutput extends Construct {
   constructor(scope: Construct, id: string, props: ClusterOutputProps) {
     super(scope, id);
     const { cluster, clusterName, ssh, masters, agents = [], outdated = [] } = props;
+    const format = Token.asNumber(outputFormat(this));
     const produce = (): OutputValue => ({
       name: clusterName,
       path: terraformLiteral(cluster.node.path),
@@ -52,6 +54,7 @@ export class ClusterOutput extends Construct {
       agents: agents.map(machineOutput),
       node_addresses: props.addresses?.(),
       outdated,
+      format,
       reboot_hours: props.rebootHours,
       urls: this.urls,
       internal_urls: this.internalUrls,

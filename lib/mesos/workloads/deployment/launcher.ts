@@ -8,6 +8,7 @@ import { dropCircularWaits } from "../../../private/circular-waits";
 import { provideNullProvider } from "../../../private/null-provider";
 import { followRenamedProject } from "../../../private/renamed-project";
 import { scriptDirectory } from "../../../machine/script-directory";
+import type { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { withMetadata } from "../../../private/with-metadata";
 import { Applications } from "./applications";
@@ -19,6 +20,7 @@ import { ClusterOutput, type ClusterOutputProps } from "./cluster-output";
 import { clusterSummary, SummaryComment } from "./cluster-summary";
 import { DeclaredTasks } from "./declared-tasks";
 import { FolderImages } from "./folder-images";
+import { formatGate } from "./format-gate";
 import { ImageFolder } from "../images/task-image";
 import { launcherFolder } from "./launcher-folder";
 import { nodeJsArguments } from "../../node/node-artifacts";
@@ -111,6 +113,8 @@ export interface LauncherProps {
   readonly mirror?: string;
   /** Resources without which the masters cannot be reached: created before the launcher, and destroyed after it. */
   readonly reach: ITerraformDependable[];
+  /** A resource that the stack has in every format, even without tasks. An imported cluster has none. */
+  readonly oldest?: TerraformData;
   /** The agents, which run the tasks. */
   readonly agents: AgentPool;
   /** Instance type of the masters, if known. */
@@ -177,6 +181,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   private readonly routes: DeclaredRoutes;
   private readonly teardown: Teardown;
   private readonly builds = new Map<string | undefined, Preparations>();
+  private readonly gate?: TerraformData;
   private applications?: Applications;
   private imageRights?: ImageRights;
   private files?: NullResource[];
@@ -215,6 +220,7 @@ export class Launcher extends Construct implements ClusterLauncher {
       agents: props.agents.members ?? [],
       forget,
     });
+    this.gate = props.oldest && formatGate(this, props.clusterName, props.oldest);
     new SummaryComment(this, "Summary", scope.node.path, () => this.summary());
     this.output = this.createOutput(scope);
     provideNullProvider(this);
@@ -445,6 +451,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   private createFiles(): NullResource[] {
     const asset = scriptDirectory(this, "Files", launcherFolder());
     const removal = this.teardown.addLauncher();
+    const gate = this.gate ?? formatGate(this, this.clusterName, removal);
     const steps = this.installation(asset.path);
     return this.hosts.map((machine, index) => {
       const resource = new NullResource(this, `Master${index + 1}`, {
@@ -457,7 +464,7 @@ export class Launcher extends Construct implements ClusterLauncher {
           ...(this.repair !== "" && { repair: terraformLiteral(this.repair) }),
           amendments: Lazy.stringValue({ produce: () => this.amendments.hash() }),
         },
-        dependsOn: [removal],
+        dependsOn: [removal, gate],
         provisioners: onNode(this, this.ssh, machine, steps),
       });
       return withMetadata(resource, () => ({ amendments: this.amendments.relations() }));

@@ -110,7 +110,7 @@ export class Teardown extends Construct {
   }
 
   /** Creates the resource that removes the launcher's files after all services are stopped, unless other stacks use them. */
-  public addLauncher(): ITerraformDependable {
+  public addLauncher(): TerraformData {
     const words = () => ["uninstall-launcher", `\${self.id}/${this.stack}`, ...this.names].join(" ");
     const launcher = this.create("Launcher", Lazy.stringValue({ produce: words }), { own: { service: "" } });
     this.launcher = launcher;

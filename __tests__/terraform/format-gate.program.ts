@@ -1,0 +1,94 @@
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { TerraformOutput, TerraformStack, Testing } from "cdktf";
+import { FORMAT, MIGRATION_VARIABLE } from "../../lib/contracts/format";
+import { formatGate, outputFormat } from "../../lib/mesos/workloads/deployment/format-gate";
+import { TerraformData } from "../../lib/private/terraform-data";
+import { closedGates, type StoredState } from "../../tools/migration/gate";
+import type { Template } from "../../tools/stacks/template";
+import { testApp } from "../support/stacks";
+import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+
+const { directory, remove } = temporaryDirectory();
+afterAll(remove);
+
+const APPLY = ["apply", "-auto-approve"];
+const REFUSAL = "run this command, which shows its plan and asks first: npx cdktf-mesos deploy";
+
+/** A stack's folder. Its first deploy, if any, had no gate and gave the oldest resource this trigger. */
+function project(earlier?: { trigger?: string }) {
+  const folder = mkdtempSync(join(directory, "state-"));
+  const write = (declare: (stack: TerraformStack, oldest: TerraformData) => void): Template => {
+    const stack = new TerraformStack(testApp(), "test");
+    declare(stack, new TerraformData(stack, "Oldest", {}));
+    writeFileSync(join(folder, "main.tf.json"), Testing.synth(stack, false));
+    return stack.toTerraform() as Template;
+  };
+  const terraform = (...args: string[]): string => {
+    const { stdout, stderr } = spawnSync("terraform", [...args, "-no-color"], {
+      cwd: folder,
+      encoding: "utf8",
+    });
+    return (stdout + stderr).replace(/\s+/g, " ");
+  };
+  if (earlier !== undefined) {
+    write((_, oldest) => oldest.addOverride("triggers_replace", earlier.trigger));
+    expect(terraform(...APPLY)).toContain("1 added");
+  }
+  const template = write((stack, oldest) => {
+    formatGate(stack, "blog", oldest);
+    new TerraformOutput(stack, "format", { value: outputFormat(stack) });
+  });
+  const file = join(folder, "terraform.tfstate");
+  const state = (): string => readFileSync(file, "utf8");
+  const closed = (): string[] =>
+    closedGates(template, JSON.parse(state()) as StoredState).map(({ cluster }) => cluster);
+  return { terraform, file, state, closed };
+}
+
+it("lets a new cluster pass, also after a first deploy that was interrupted", () => {
+  const { terraform, closed } = project();
+
+  expect(terraform(...APPLY, "-target=terraform_data.Oldest")).toContain("1 added");
+  expect(closed()).toEqual([]);
+  expect(terraform(...APPLY)).toContain(`format = ${FORMAT}`);
+  expect(closed()).toEqual([]);
+  expect(terraform("plan")).toContain("No changes");
+});
+
+it.each([undefined, "may have a generated secret"])(
+  "stops the deploy of an older cluster with the trigger %s before any change, but not its destroy",
+  (trigger) => {
+    const { terraform, state, closed } = project({ trigger });
+    const resources = (): unknown => (JSON.parse(state()) as StoredState).resources;
+    const before = resources();
+
+    expect(terraform(...APPLY)).toContain(REFUSAL);
+    expect(resources()).toEqual(before);
+    expect(closed()).toEqual(["blog"]);
+    expect(terraform("destroy", "-auto-approve")).toContain("1 destroyed");
+  },
+);
+
+it("stays closed until the migration has ended", () => {
+  const { terraform, closed } = project({});
+
+  expect(terraform(...APPLY, `-var=${MIGRATION_VARIABLE}=running`)).toContain("format = 0");
+  expect(terraform("plan")).toContain(REFUSAL);
+  expect(terraform("plan", "-destroy")).toContain("2 to destroy");
+  expect(closed()).toEqual(["blog"]);
+
+  const last = [`-var=${MIGRATION_VARIABLE}=done`, "-replace=terraform_data.Format"];
+  expect(terraform(...APPLY, ...last)).toContain(`format = ${FORMAT}`);
+  expect(terraform("plan")).toContain("No changes");
+  expect(closed()).toEqual([]);
+});
+
+it("stops the deploy of a cluster in a later format", () => {
+  const { terraform, file, state } = project();
+  terraform(...APPLY);
+  writeFileSync(file, state().replaceAll(`"value": ${FORMAT},`, `"value": ${FORMAT + 1},`));
+
+  expect(terraform("plan")).toContain("Install that release");
+});
