@@ -12,8 +12,6 @@ export interface ClusterSummary {
   /** Agents without a group, then each group. Counts may be unknown. */
   readonly agents: readonly AgentSummary[];
   readonly tasks: readonly TaskSummary[];
-  /** Its `defaultsVersion` and the newest one. Absent if they are the same. */
-  readonly olderDefaults?: { readonly used: number; readonly newest: number };
   /** TCP ports of the masters that no task reaches. Absent unless masters run tasks. */
   readonly closedPorts?: readonly number[];
   /** Its `router.cidrs`. Absent behind a `LoadBalancer`, which has its own. */

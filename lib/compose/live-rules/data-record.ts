@@ -37,7 +37,7 @@ export class DataRecord extends TerraformData {
       dependsOn: launcher.upload(),
     });
     // A deploy that reaches no master, or that an agent refuses, changes no service. The next one must make the same comparison.
-    launcher.agentCheck.passed.hold(this);
+    launcher.agentCheck.hold(this);
     Aspects.of(this).add({ visit: () => this.compareWithState() });
   }
 

@@ -79,9 +79,8 @@ export interface NodeOptions {
    * Hours in which machines that need a reboot for updates get one, drained and one after another, like `"02:00-05:00"` or
    * `"22:00-04:00 Europe/Berlin"`; or `"off"`. Without a time zone, that of the AWS region counts, or that of your first master.
    *
-   * Machines that an earlier release set up take part once they are renewed.
    *
-   * @default - `"02:00-05:00"` on AWS from `DefaultsVersion.V5` on; otherwise `"off"`
+   * @default - `"02:00-05:00"` on AWS, and `"off"` on hosts of your own
    */
   readonly rebootHours?: string;
   /**

@@ -19,12 +19,6 @@ export interface IMesosCluster extends IConstruct {
    */
   readonly agentCount?: number;
   /**
-   * Version of the defaults for tasks on this cluster.
-   *
-   * @default - that of release 0.1.0
-   */
-  readonly defaultsVersion?: DefaultsVersion;
-  /**
    * The launcher through which `MesosTask` runs tasks.
    *
    * @internal
@@ -35,8 +29,9 @@ export interface IMesosCluster extends IConstruct {
 /** The part of a `Launcher` that checks and completes the properties of a task. `Launcher.of` returns all of it. */
 export interface ClusterLauncher {
   readonly defaultsVersion: DefaultsVersion;
-  readonly protection?: Protection;
-  readonly fixedAddresses?: boolean;
+  readonly isPlainMesos: boolean;
+  readonly protection: Protection;
+  readonly fixedAddresses: boolean;
   readonly agents: AgentPool;
   imageName(task: IConstruct, image: string): string;
 }

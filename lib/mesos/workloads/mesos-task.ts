@@ -19,7 +19,6 @@ import { definitionHash, definitionTokens } from "./task-definitions/task-defini
 import { TASK_DOMAIN } from "../../contracts/task-domain";
 import { replicaNames, taskInfo } from "./task-definitions/task-info";
 import { routeSecrets, routeUpload } from "./task-definitions/route-upload";
-import { DefaultsVersion } from "./task-properties/defaults-version";
 import { warnOfLittleMemory } from "./task-properties/image-memory";
 import { withHarmlessCheck } from "./task-definitions/implied-check";
 import { awaitedBy, linkTo, type TaskLink, type TaskLinkOptions } from "./task-properties/task-link";
@@ -78,12 +77,10 @@ export class MesosTask extends Construct {
       provisioners: installation(this, props, spec, rendered),
     });
     useUploads(spec, [resource], launcher);
-    launcher.agentCheck.add(spec, info);
     launcher.prepareFor(spec, resource);
     launcher.useRole(this, spec, resource);
     // An application decides that for its services.
-    if (hasV11(props) && ApplicationUpdate.of(this) === undefined)
-      launcher.amendments.allowMoves(spec.taskName);
+    if (ApplicationUpdate.of(this) === undefined) launcher.amendments.allowMoves(spec.taskName);
     launcher.policies.add(this, spec, resource);
     launcher.followed.add(info, resource);
     ApplicationUpdate.of(this)?.addService(spec.taskName, resource);
@@ -135,7 +132,7 @@ interface Rendered {
 function specOf(scope: Construct, props: MesosTaskProps): CompleteTask {
   const spec = withMounts(scope, taskSpec(scope, props));
   const isOfCompose = ApplicationUpdate.of(scope) !== undefined;
-  return isOfCompose || hasV11(props) ? withHarmlessCheck(spec, props, isOfCompose) : spec;
+  return withHarmlessCheck(spec, props, isOfCompose);
 }
 
 function render(scope: Construct, spec: CompleteTask): Rendered {
@@ -160,28 +157,21 @@ function installation(
   const { cluster, taskName, startTimeoutSec, archive } = spec;
   const secrets = { ...spec.secrets, ...routeSecrets(spec) };
   const whole = ApplicationUpdate.of(scope);
+  // A version that keeps crashing then fails early, even while the old one serves.
+  const givesUp = props.startTimeoutSec === undefined;
   const uploads = {
     secrets,
     routes,
     archive,
     json: definitions,
     policy: spec.autoscaling && loadPolicyOf(spec.autoscaling),
-    options: ` --limit=${startTimeoutSec}${whole?.optionsOf(taskName) ?? (givesUp(props) ? " --gives-up" : "")}`,
+    options: ` --limit=${startTimeoutSec}${whole?.optionsOf(taskName) ?? (givesUp ? " --gives-up" : "")}`,
     environment: whole?.environmentOf(spec),
   };
   return installOnLaunchers(scope, Launcher.of(cluster), taskName, uploads, [
     "start-service",
     `${taskName} \${self.triggers.generation} ${startTimeoutSec}`,
   ]);
-}
-
-/** Whether a version that keeps crashing fails early, even while the old one serves. */
-function givesUp(props: MesosTaskProps): boolean {
-  return hasV11(props) && props.startTimeoutSec === undefined;
-}
-
-function hasV11({ cluster, defaultsVersion }: MesosTaskProps): boolean {
-  return (defaultsVersion ?? Launcher.of(cluster).defaultsVersion) >= DefaultsVersion.V11;
 }
 
 /** A task with volumes stops while their host of your own is set up again, so that deploy waits until it runs again. */

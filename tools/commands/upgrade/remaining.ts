@@ -4,7 +4,7 @@ import { readStack, stackFolder, stackNames } from "../../stacks/stack-files";
 import { shellWord } from "../../terminal/shell-word";
 import { type Installation, programOf } from "./installation";
 
-/** Describes the optional steps that are left after the deploy: machines to renew, then newer defaults, which may need them. */
+/** Describes the optional steps that are left after the deploy: machines to renew. */
 export async function remainingLines(installation: Installation, signal: AbortSignal): Promise<string[]> {
   const { project } = installation;
   const clusters = stackNames(project).flatMap((stack) =>
@@ -23,13 +23,9 @@ export async function remainingLines(installation: Installation, signal: AbortSi
       lines.push(`The machines of ${name} could not be checked; run ${renew} --dry-run.`);
     }
   }
-  const defaults = clusters.flatMap(({ name, olderDefaults: older }) =>
-    older ? `Raise the defaultsVersion of ${name} from ${older.used} to ${older.newest}.` : [],
-  );
-  if (lines.length + defaults.length === 0) return ["Nothing is left to do."];
+  if (lines.length === 0) return ["Nothing is left to do."];
   return [
     "These steps are optional. They can restart services, which then lose data outside volumes; see docs/upgrade.md.",
     ...lines,
-    ...new Set(defaults),
   ];
 }

@@ -13,7 +13,7 @@ import { agentCountOf, DEFAULTS, publicAddresses, validateProps } from "./cluste
 import type { MesosClusterProps } from "./cluster-props";
 import { givenPlaces, type MasterPlace, masterPlaces } from "../common/master-addresses";
 import { validateOutbound } from "../../access/firewall/outbound-checks";
-import { defaultRebootHours, planRebootHours } from "../common/reboot-hours";
+import { CLOUD_REBOOT_HOURS, planRebootHours } from "../common/reboot-hours";
 import { WARN_OF_ADMINISTRATORS } from "../../../private/added-members";
 
 /** The props of a cluster with defaults applied, and the values computed from them. */
@@ -71,7 +71,7 @@ export function planCluster(scope: Construct, props: MesosClusterProps): Cluster
     }),
     scaledArtifacts: artifactsFile(scope, props.artifacts ?? {}, { mirror: props.artifactMirror }),
     startTimeoutSec: props.startTimeoutSec ?? DEFAULTS.startTimeoutSec,
-    rebootHours: planRebootHours(scope, props.rebootHours ?? defaultRebootHours(props.defaultsVersion)),
+    rebootHours: planRebootHours(scope, props.rebootHours ?? CLOUD_REBOOT_HOURS),
   };
 }
 

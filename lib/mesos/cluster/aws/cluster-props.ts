@@ -131,7 +131,7 @@ export interface MesosClusterOptions extends LauncherOptions, NodeOptions {
    * Whether the first deploy continues if a cluster of the same name already runs in the region. Usually, that means that its Terraform
    * state is missing here.
    *
-   * @default - false from `DefaultsVersion.V6` on, and true before
+   * @default false
    */
   readonly allowSameName?: boolean;
   /**

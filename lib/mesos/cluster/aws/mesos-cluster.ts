@@ -56,7 +56,6 @@ import { Routers } from "../../access/routes/routers";
 import { otherKeyFiles } from "../../ssh/host-logins";
 import type { MesosHost } from "../../ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "../../ssh/private-key";
-import { DefaultsVersion } from "../../workloads/task-properties/defaults-version";
 import { groupResource } from "../../workloads/placement/groups";
 import { CloudVolumes } from "../../workloads/volumes/cloud-volumes";
 import type { IVolume, VolumeProps } from "../../workloads/volumes/volume";
@@ -67,7 +66,8 @@ export class MesosCluster extends Construct implements IMesosCluster {
   /**
    * Uses existing hosts as a cluster, in any cloud or on bare metal.
    *
-   * They need sshd, sudo, systemd, bash 4 or newer, curl, jq and mesos-execute. A deploy names those that are missing.
+   * They need sshd, sudo, systemd, bash 4 or newer, curl, jq and mesos-execute. A deploy names those that are missing. If this library has
+   * not set up the cluster, set `plainMesos`.
    */
   public static fromAttributes(
     scope: Construct,
@@ -78,7 +78,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
   }
 
   /**
-   * Uses a `MesosCluster` or `HostCluster` of another stack in this program, with its SSH access, defaults and protection.
+   * Uses a `MesosCluster` or `HostCluster` of another stack in this program, with its SSH access and protection.
    *
    * @throws ValidationError if the cluster is in the same stack
    */
@@ -92,7 +92,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
   }
 
   /**
-   * Uses the `MesosCluster` or `HostCluster` of another project, with its SSH access, defaults and protection.
+   * Uses the `MesosCluster` or `HostCluster` of another project, with its SSH access and protection.
    *
    * The synth reads that project's last synth, and each plan reads the current machines from its state. A plan fails if the cluster is not
    * deployed.
@@ -446,8 +446,6 @@ export class MesosCluster extends Construct implements IMesosCluster {
 }
 
 export interface MesosCluster {
-  /** Version of the defaults for tasks on this cluster. */
-  readonly defaultsVersion: DefaultsVersion | undefined;
   /** Number of agents, with those of groups, and with masters that run tasks. */
   readonly agentCount: number | undefined;
   /**
@@ -464,7 +462,6 @@ export interface MesosCluster {
 }
 
 addProperties(MesosCluster, {
-  defaultsVersion: (cluster) => cluster._launcher.defaultsVersion,
   agentCount: (cluster) => cluster.agents.length,
   agentRoleArns: (cluster) => cluster[NODES].agentRoleArns,
   outdatedMachines: (cluster) => outdatedIn(cluster[NODES]),
@@ -506,8 +503,7 @@ function createChecks(
   plan: ClusterPlan,
   { rules }: Firewall,
 ): [reachable: TerraformData, record: TerraformData] {
-  const { clusterName, network, registryAuth, defaultsVersion = DefaultsVersion.V11 } = props;
-  const { allowSameName = defaultsVersion < DefaultsVersion.V6 } = props;
+  const { clusterName, network, registryAuth, allowSameName = false } = props;
   // Security groups must not wait for these: Terraform would pass their `create_before_destroy` on to the user's resources.
   const given = givenDependencies(cluster, props.dependsOn);
   const reachable = new TerraformData(cluster, "Reachable", {

@@ -2,7 +2,6 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { knownZone } from "../../workloads/jobs/schedule-checks";
-import { DefaultsVersion } from "../../workloads/task-properties/defaults-version";
 
 const OFF = "off";
 
@@ -12,10 +11,8 @@ const HOURS = new RegExp(`^(${TIME})-(${TIME}|24:00)(?: (\\S+))?$`);
 /** The file on the first master, which `launcher/reboots/first-master.ts` describes. */
 const PLAN = "/etc/cdktf-mesos/reboots";
 
-/** The hours of a cluster on AWS that names none. Clusters with earlier defaults must not begin to reboot by surprise. */
-export function defaultRebootHours(version: DefaultsVersion = DefaultsVersion.V11): string {
-  return version >= DefaultsVersion.V5 ? "02:00-05:00" : OFF;
-}
+/** The hours of a cluster on AWS that names none. */
+export const CLOUD_REBOOT_HOURS = "02:00-05:00";
 
 /**
  * Checks `rebootHours`.

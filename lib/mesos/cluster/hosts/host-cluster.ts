@@ -1,6 +1,5 @@
 import { type ITerraformDependable, Lazy } from "cdktf";
 import { Construct } from "constructs";
-import { addProperties } from "../../../private/added-members";
 import { refuseErroredState } from "../../../private/errored-state";
 import { TerraformData } from "../../../private/terraform-data";
 import { warnOfUnknownProperties } from "../../../private/unknown-properties";
@@ -23,7 +22,6 @@ import { Routers } from "../../access/routes/routers";
 import { otherKeyFiles } from "../../ssh/host-logins";
 import type { MesosHost } from "../../ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "../../ssh/private-key";
-import type { DefaultsVersion } from "../../workloads/task-properties/defaults-version";
 import { keepWeaveRange } from "../live-cluster-rules/weave-range";
 import { HostVolumes } from "../../workloads/volumes/host-volumes";
 import type { HostVolumeProps, IVolume } from "../../workloads/volumes/volume";
@@ -334,10 +332,3 @@ export class HostCluster extends Construct implements IMesosCluster {
     );
   }
 }
-
-export interface HostCluster {
-  /** Version of the defaults for tasks on this cluster. */
-  readonly defaultsVersion: DefaultsVersion | undefined;
-}
-
-addProperties(HostCluster, { defaultsVersion: (cluster) => cluster._launcher.defaultsVersion });

@@ -39,14 +39,14 @@ export function referToCluster(
 /** Combines a cluster's own values with the options of a stack that uses it. */
 export function referenceTo(shared: SharedCluster, options: ClusterReferenceOptions): ClusterReference {
   const { clusterName, hosts, masterUrl, masterType, masterRoleArn, agents, agentRoleArns, mirror } = shared;
-  const { defaultsVersion, protection, fixedAddresses, directory } = shared.options;
+  const { protection, fixedAddresses, directory } = shared.options;
   return {
     attributes: ownProps({
-      defaultsVersion,
       protection,
       fixedAddresses,
       directory,
       ...given(options),
+      plainMesos: shared.isPlainMesos ?? false,
       clusterName,
       masters: hosts,
       masterUrl,

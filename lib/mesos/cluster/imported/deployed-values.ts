@@ -58,7 +58,7 @@ export class DeployedValues {
       ["the masters", [sameLength("masters"), ...named].join(" && ")],
       ["the bastion", `can(${this.at(["bastion", "host"])}) == ${hasBastion}`],
       ["the groups of agents", sameLength("shared", "agent_roles", ALL_AGENTS)],
-      ...["defaultsVersion", "protection", "fixedAddresses", "directory"].map(
+      ...["protection", "fixedAddresses", "directory"].map(
         (name) => [`'${name}'`, same("shared", "options", name)] as const,
       ),
     ];

@@ -16,7 +16,7 @@ import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
 import { otherKeyFiles, validateLogins } from "../../ssh/host-logins";
 import { type MesosHost, nameOf } from "../../ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "../../ssh/private-key";
-import type { DefaultsVersion } from "../../workloads/task-properties/defaults-version";
+import { Protection } from "../../workloads/task-properties/protection-options";
 import { resolveSshAccess, type SshAccess, validateHost } from "../../ssh/ssh-access";
 
 /** Attributes of an existing Mesos cluster, for `MesosCluster.fromAttributes`. */
@@ -38,6 +38,13 @@ export interface MesosClusterAttributes extends LauncherOptions {
   readonly masterUrl: string;
   /** SSH access from the machine that runs Terraform to the hosts. */
   readonly ssh: SshAccess;
+  /**
+   * Whether this library has not set up the cluster. Its tasks then have no protection and no fixed addresses, and the synth refuses
+   * properties that need our agents, such as `files`.
+   *
+   * @default - true if `protection` is `Protection.OFF` and there is no `defaultsVersion`
+   */
+  readonly plainMesos?: boolean;
   /**
    * Number of agents, from 1 to 1000. If it and `agentResources` are set, synth refuses tasks that do not fit.
    *
@@ -129,6 +136,7 @@ export class ImportedCluster extends Construct implements IMesosCluster {
       ssh,
       masterUrl: attributes.masterUrl,
       options: attributes,
+      isPlainMesos: isPlainMesos(attributes),
       reach: [],
       agents: { count: agentCount, resources: agentResources, hasMasters: attributes.mastersRunTasks },
       masterType,
@@ -146,11 +154,6 @@ export class ImportedCluster extends Construct implements IMesosCluster {
     if (check !== undefined) waitFor(check, [this]);
   }
 
-  /** Version of the defaults for tasks on this cluster. */
-  public get defaultsVersion(): DefaultsVersion | undefined {
-    return this._launcher.defaultsVersion;
-  }
-
   /**
    * For programs whose types are not checked.
    *
@@ -163,6 +166,10 @@ export class ImportedCluster extends Construct implements IMesosCluster {
         "add it in the stack that creates the cluster, and refer to it here with Volume.fromId",
     );
   }
+}
+
+function isPlainMesos({ plainMesos, protection, defaultsVersion }: MesosClusterAttributes): boolean {
+  return plainMesos ?? (protection === Protection.OFF && defaultsVersion === undefined);
 }
 
 /** Host keys are recorded by a machine's id, so hosts that share one get their name in front of it. */
@@ -185,6 +192,7 @@ function validateAttributes(scope: Construct, attributes: MesosClusterAttributes
   if (agentCount !== undefined) validateWholeNumber(scope, "agentCount", agentCount, [1, 1000]);
   validateAgentResources(scope, agentResources);
   validateKind(scope, "mastersRunTasks", attributes.mastersRunTasks, { kind: "flag" });
+  validateKind(scope, "plainMesos", attributes.plainMesos, { kind: "flag" });
   const { masterType, masterRoleArn, agentRoleArns = [] } = attributes;
   if (masterType !== undefined) validateInstanceType(scope, "masterType", masterType);
   if (masterRoleArn !== undefined) validateIdentifier(scope, "masterRoleArn", masterRoleArn);

@@ -5,7 +5,7 @@ import type { LauncherOptions } from "../../workloads/deployment/launcher";
 /**
  * Options for `MesosCluster.fromCluster`.
  *
- * `defaultsVersion`, `protection`, `fixedAddresses` and `directory` default to those of the cluster.
+ * `protection`, `fixedAddresses` and `directory` default to those of the cluster.
  */
 export interface ClusterReferenceOptions extends LauncherOptions {
   /**

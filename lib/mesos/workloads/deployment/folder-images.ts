@@ -8,7 +8,6 @@ import { type ImagePlan, imagePlan } from "../images/image-plan";
 import { ImageRepository } from "../images/image-repository";
 import { ImageStore } from "../images/image-store";
 import type { ImageFolder } from "../images/task-image";
-import { DefaultsVersion } from "../task-properties/defaults-version";
 import { type LauncherAccess, launcherTriggers, withLaunchers } from "./launcher-access";
 import { checkHostKeys } from "../../ssh/host-keys";
 
@@ -45,7 +44,6 @@ interface Store {
 /** The part of a `Launcher` that images need. */
 interface ImageLauncher extends Construct, LauncherAccess {
   readonly clusterName: string;
-  readonly defaultsVersion: DefaultsVersion;
   readonly hasAgentRoles: boolean;
   upload(): NullResource[];
 }
@@ -69,8 +67,7 @@ export class FolderImages extends Construct {
    * @throws ValidationError if the folder cannot be built, or another image has its name
    */
   public add(task: Construct, source: ImageFolder): string {
-    const seesProject = this.launcher.defaultsVersion < DefaultsVersion.V11;
-    const plan = this.plans.get(source) ?? imagePlan(task, source, seesProject);
+    const plan = this.plans.get(source) ?? imagePlan(task, source);
     if (plan.store === ImageStore.ECR && !this.launcher.hasAgentRoles) {
       throw new ValidationError(
         task,

@@ -1,11 +1,4 @@
-import {
-  type FileProvisioner,
-  Fn,
-  type ITerraformDependable,
-  Lazy,
-  type LocalExecProvisioner,
-  Token,
-} from "cdktf";
+import { type FileProvisioner, Fn, type ITerraformDependable, type LocalExecProvisioner, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { followProvider } from "../../../private/aws-provider";
@@ -25,7 +18,7 @@ import { withLaunchers } from "./launcher-access";
 /** The generation is the time of the plan. It always differs, so only the other triggers may replace a resource. */
 export const KEEP_GENERATION = { ignoreChanges: ['triggers["generation"]'] };
 
-/** Trigger with the time of the plan. It tells the versions of a job apart. A service gets its generation from the masters, unless their launcher is too old. */
+/** Trigger with the time of the plan. It tells the versions of a job apart. A service gets its generation from the masters. */
 export function generationTrigger(): Record<string, string> {
   return { generation: Fn.formatdate("YYYYMMDDhhmmss", Fn.plantimestamp()) };
 }
@@ -109,9 +102,6 @@ export function installOnLaunchers(
   const isAll = Object.values(files).every((file) => file === undefined);
   const uploads = isAll ? [] : uploadToLaunchers(scope, launcher, `${name}${launcher.uploadSuffix}`, files);
   const run = withLaunchers(scope, launcher, script, args);
-  const unamended = Lazy.stringValue({
-    produce: () => (launcher.amendments.has(name) ? "" : " --unamended"),
-  });
   // An empty value overrides one that the user's own environment may have.
   const own = {
     DEFINITIONS: definitions,
@@ -119,7 +109,7 @@ export function installOnLaunchers(
     SECRET_FILES: secretFiles,
     ONLY_DEFINITIONS: isAll ? "yes" : "",
     UPLOAD_SUFFIX: launcher.uploadSuffix,
-    DEPLOY_OPTIONS: `${launcher.ownerOption}${options}${unamended}${policy ? ` --autoscaling=${loadPolicyText(policy)}` : ""}`,
+    DEPLOY_OPTIONS: `${launcher.ownerOption}${options}${policy ? ` --autoscaling=${loadPolicyText(policy)}` : ""}`,
     SSH_TIMEOUT_SEC: `${launcher.ssh.connectTimeoutSec}`,
   };
   return [...uploads, { ...run, environment: { ...run.environment, ...own, ...environment } }];

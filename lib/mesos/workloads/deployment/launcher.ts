@@ -26,7 +26,6 @@ import { launcherFolder } from "./launcher-folder";
 import { nodeJsArguments } from "../../node/node-artifacts";
 import type { OpenPort } from "../../../contracts/ports";
 import { Preparations, waitFor } from "./preparations";
-import { warnOfNoProtection } from "./protection-warning";
 import { DeclaredRoutes } from "./declared-routes";
 import type { Routers } from "../../access/routes/routers";
 import { type NodeStep, onNode, uploadDirectory, UPLOADS } from "../../ssh/connection";
@@ -36,14 +35,10 @@ import { FollowedTasks } from "../task-definitions/followed-tasks";
 import { ImageRights, mayBeInEcr } from "../task-definitions/image-rights";
 import { StartOrder } from "../task-definitions/start-order";
 import type { CompleteTask, TaskSpec } from "../task-properties/task-rules";
-import {
-  DefaultsVersion,
-  NEWEST_DEFAULTS,
-  validateDefaultsVersion,
-} from "../task-properties/defaults-version";
+import { DefaultsVersion, validateDefaultsVersion } from "../task-properties/defaults-version";
 import { validateFlag } from "../task-properties/flag-check";
 import { validateProtection } from "../task-properties/protection-checks";
-import type { Protection } from "../task-properties/protection-options";
+import { Protection } from "../task-properties/protection-options";
 import type { SharedCluster } from "./shared-cluster";
 import { TaskPolicies } from "./task-policies";
 import { validatePlainText } from "../task-properties/text-checks";
@@ -66,24 +61,23 @@ export interface LauncherOptions {
    */
   readonly repair?: string;
   /**
-   * Version of the defaults for tasks on this cluster. Another one restarts the tasks whose defaults differ, so choose the newest for a
-   * new cluster, and keep it.
+   * Has no effect.
    *
-   * @default DefaultsVersion.V1
+   * @default - none
    */
   readonly defaultsVersion?: DefaultsVersion;
   /**
    * Protection of the tasks and jobs of this stack that set none themselves. A change restarts no task. On a live cluster, try
    * `Protection.REPORT` first.
    *
-   * @default - `ENFORCE` since `DefaultsVersion.V8`, and `OFF` before
+   * @default - `ENFORCE`; with `plainMesos`, `OFF`
    */
   readonly protection?: Protection;
   /**
-   * Whether the services of this stack have fixed addresses, unless they set `fixedAddress` themselves. Agents of earlier releases must be
-   * renewed first. A change restarts no task, except the Prometheus of a `Monitoring`.
+   * Whether the services of this stack have fixed addresses, unless they set `fixedAddress` themselves. A change restarts no task,
+   * except the Prometheus of a `Monitoring`.
    *
-   * @default - true since `DefaultsVersion.V9`, and false before
+   * @default - true; with `plainMesos`, false
    */
   readonly fixedAddresses?: boolean;
   /**
@@ -152,11 +146,11 @@ export class Launcher extends Construct implements ClusterLauncher {
   /** Whether this library has not set up the cluster, so that its agents have none of our programs. */
   public readonly isPlainMesos: boolean;
   /** Version of the defaults for tasks on this cluster. */
-  public readonly defaultsVersion: DefaultsVersion;
-  /** Protection of tasks that set none, if the cluster has one. */
-  public readonly protection?: Protection;
-  /** The `fixedAddress` of tasks that set none, if the cluster has one. */
-  public readonly fixedAddresses?: boolean;
+  public readonly defaultsVersion: DefaultsVersion = DefaultsVersion.V11;
+  /** Protection of tasks that set none. */
+  public readonly protection: Protection;
+  /** The `fixedAddress` of tasks that set none. */
+  public readonly fixedAddresses: boolean;
   /** The agents, which run the tasks. */
   public readonly agents: AgentPool;
   /** ARN of the masters' IAM role, if known. */
@@ -165,8 +159,8 @@ export class Launcher extends Construct implements ClusterLauncher {
   public readonly startOrder = new StartOrder();
   /** The versions of tasks, for those that restart with them. */
   public readonly followed = new FollowedTasks();
-  /** Refuses tasks for which agents are too old. */
-  public readonly agentCheck: AgentCheck = new AgentCheck(this, () => this.upload());
+  /** Refuses agents that lack the format. */
+  public readonly agentCheck: AgentCheck = new AgentCheck(this);
   /** The connections that tasks may open. */
   public readonly policies: TaskPolicies = new TaskPolicies(this);
   /** Additions to definitions that restart no task. */
@@ -193,20 +187,21 @@ export class Launcher extends Construct implements ClusterLauncher {
   ) {
     super(scope, id);
     const { directory = "/opt/cdktf-mesos", repair = "", forget = false } = props.options;
-    const { defaultsVersion = DefaultsVersion.V11, protection, fixedAddresses } = props.options;
+    const { isPlainMesos = false } = props;
+    const protection = props.options.protection ?? (isPlainMesos ? Protection.OFF : Protection.ENFORCE);
+    const fixedAddresses = props.options.fixedAddresses ?? !isPlainMesos;
     validateDirectory(this, directory);
     validatePlainText(this, "repair", repair);
-    validateDefaultsVersion(this, defaultsVersion);
-    if (protection !== undefined) validateProtection(this, "protection", protection);
-    validateFlag(this, "fixedAddresses", fixedAddresses ?? false);
-    this.isPlainMesos = props.isPlainMesos ?? false;
+    validateDefaultsVersion(this, props.options.defaultsVersion ?? DefaultsVersion.V11);
+    validateProtection(this, "protection", protection);
+    validateFlag(this, "fixedAddresses", fixedAddresses);
+    this.isPlainMesos = isPlainMesos;
     this.protection = protection;
     this.fixedAddresses = fixedAddresses;
     this.ssh = props.ssh;
     this.hosts = props.hosts;
     this.root = `${directory}/launcher`;
     this.repair = repair;
-    this.defaultsVersion = defaultsVersion;
     this.agents = props.agents;
     this.masterRoleArn = props.masterRoleArn;
     this.tasks = new DeclaredTasks(scope, props.agents, props.masterType);
@@ -224,7 +219,6 @@ export class Launcher extends Construct implements ClusterLauncher {
     new SummaryComment(this, "Summary", scope.node.path, () => this.summary());
     this.output = this.createOutput(scope);
     provideNullProvider(this);
-    Aspects.of(this).add({ visit: (node) => node === this && this.checkProtection(scope) });
     Aspects.of(this).add({ visit: (node) => node === this && followRenamedProject(this) });
   }
 
@@ -241,12 +235,6 @@ export class Launcher extends Construct implements ClusterLauncher {
     });
   }
 
-  private checkProtection(cluster: Construct): void {
-    if (!this.policies.hasOpenDefaults) return;
-    const original = this.inOtherStacks.find(({ agents }) => agents.members !== undefined);
-    warnOfNoProtection(cluster, this.props.options, original?.props.options);
-  }
-
   private summary(): ClusterSummary {
     const { clusterName, hosts, agents, openPorts, routers } = this.props;
     return {
@@ -254,9 +242,6 @@ export class Launcher extends Construct implements ClusterLauncher {
       routerCidrs: routers?.balancer?.proxies === undefined ? routers?.options?.cidrs : undefined,
       ...(this.props.lacksFirewall && { lacksFirewall: true }),
       open: openPorts?.map(({ port, cidrs }) => ({ port, cidrs })),
-      ...(this.defaultsVersion < NEWEST_DEFAULTS && {
-        olderDefaults: { used: this.defaultsVersion, newest: NEWEST_DEFAULTS },
-      }),
     };
   }
 
@@ -319,7 +304,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     for (const build of this.folderImages?.resourcesOf(image) ?? []) builds.add(build);
     builds.hold(resource);
     for (const dependency of dependsOn) waitFor(resource, dependency);
-    this.agentCheck.passed.hold(resource);
+    this.agentCheck.hold(resource);
   }
 
   /**

@@ -2,7 +2,7 @@ import { Token } from "cdktf";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { SshAccess } from "../../ssh/ssh-access";
 import type { AgentPool } from "../placement/agent-pool";
-import type { ProtectionChoice } from "./protection-warning";
+import type { Protection } from "../task-properties/protection-options";
 
 /** Everything that another stack needs to run tasks on a cluster. `LauncherProps` describes the properties. */
 export interface SharedCluster {
@@ -10,7 +10,12 @@ export interface SharedCluster {
   readonly hosts: MesosHost[];
   readonly ssh: SshAccess;
   readonly masterUrl: string;
-  readonly options: ProtectionChoice & { readonly fixedAddresses?: boolean; readonly directory?: string };
+  readonly options: {
+    readonly protection?: Protection;
+    readonly fixedAddresses?: boolean;
+    readonly directory?: string;
+  };
+  readonly isPlainMesos?: boolean;
   readonly mirror?: string;
   readonly agents: AgentPool;
   readonly masterType?: string;
@@ -18,7 +23,7 @@ export interface SharedCluster {
   readonly agentRoleArns?: (agentGroup?: string) => readonly string[];
 }
 
-/** The part of a cluster's output that only `MesosCluster.fromProject` reads. That may be of another release, so only add to it. */
+/** The part of a cluster's output that only `MesosCluster.fromProject` reads. */
 export interface SharedOutput extends Pick<SharedCluster, "options" | "agents" | "mirror"> {
   readonly master_url: string;
   readonly master_type?: string;
@@ -34,10 +39,10 @@ export const ALL_AGENTS = "all_agents";
 /** Describes a cluster for other projects. */
 export function sharedOutput(cluster: SharedCluster): SharedOutput {
   const { agents, mirror, agentRoleArns = () => [] } = cluster;
-  const { defaultsVersion, protection, fixedAddresses, directory } = cluster.options;
+  const { protection, fixedAddresses, directory } = cluster.options;
   const groups = [undefined, ...(agents.groups ?? []).map(({ group }) => group)];
   return {
-    options: { defaultsVersion, protection, fixedAddresses, directory },
+    options: { protection, fixedAddresses, directory },
     agents: { ...agents, members: undefined },
     // a URL may contain a password
     mirror: mirror?.includes("@") ? undefined : known(mirror),

@@ -53,7 +53,7 @@ export class TaskPolicies {
     this.keepLinksUntil(resource);
   }
 
-  /** Keeps the links that a deploy removes open until a resource exists, because earlier versions may run until then. */
+  /** Keeps the links that a deploy removes open until a resource exists, because the old versions of tasks may run until then. */
   public keepLinksUntil(resource: ITerraformDependable): void {
     this.installs.push(resource);
     if (this.lastStep === undefined) return;
@@ -61,13 +61,6 @@ export class TaskPolicies {
       ...(this.lastStep.dependsOn ?? []),
       ...this.installs.splice(0).map(dependable),
     ];
-  }
-
-  /** Whether a task or a job is unprotected because it names no protection of its own. */
-  public get hasOpenDefaults(): boolean {
-    return [...this.specs.values()].some(
-      (spec) => spec.protection === Protection.OFF && !spec.namesProtection,
-    );
   }
 
   /** Makes a task part of the cluster itself. Its links are not checked, and may name tasks of any stack. */

@@ -58,10 +58,9 @@ const IGNORED = [".git", "**/.DS_Store"];
 /**
  * Checks the arguments of `TaskImage.fromFolder`, and reads the folder.
  *
- * @param seesProject whether a folder around the project includes it, as before `V11`
  * @throws ValidationError naming the option, the value and the rule
  */
-export function imagePlan(scope: Construct, source: ImageFolder, seesProject = true): ImagePlan {
+export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
   validateOptions(scope, source);
   const { options } = source;
   const store = storeOf(scope, options);
@@ -73,7 +72,7 @@ export function imagePlan(scope: Construct, source: ImageFolder, seesProject = t
   const args = buildArguments(options);
   try {
     const dockerfile = options.dockerfileText ?? readText(file);
-    const ignored = [...IGNORED, ...(seesProject ? [] : projectRules(scope, source, folder))];
+    const ignored = [...IGNORED, ...projectRules(scope, source, folder)];
     const entries = listFiles(scope, folder, file, ignored, options.exclude ?? []);
     warnOfLineEnds(scope, source.folder, scriptsWithCr(folder, entries));
     if (entries.some(({ path }) => path === ".env")) warnOfEnvFile(scope, source.folder);

@@ -70,7 +70,7 @@ export class TaskImage {
    * every user can read the files.
    *
    * These are left out by default:
-   * - since `DefaultsVersion.V11`, the project's folder if it lies within this one, and any `cdktf.out`
+   * - the project's folder if it lies within this one, and any `cdktf.out`
    * - your program's `cdktf.out`, `.DS_Store`, and `.git`, `.rehearsal` and `.lab` at the top
    * - Terraform's files: `.terraform`, `*.tfstate*`, `*.tfvars*` unless they end in `.example` or `.sample`, `*.tfplan*`, `tfplan.json`,
    *   `.cluster-secrets`, and saved plans that have `plan` in their name or end in `.out`

@@ -54,7 +54,6 @@ export function installJob(
   });
   const run = runOnDeploy ? createRun(scope, job, version, installed) : installed;
   useUploads(task, [installed, run], launcher);
-  launcher.agentCheck.add(task, info);
   launcher.prepareFor(task, installed);
   launcher.useRole(scope, task, installed);
   launcher.policies.add(scope, task, installed);

@@ -1,6 +1,6 @@
+import { FORMAT_RESOURCE } from "../../../contracts/format";
 import type { MachineSize } from "../../../machine/instance-type";
 import { GROUP_OFFERED, groupResource } from "./groups";
-import { LEVELS_OFFERED } from "./level";
 import { SPREAD_OFFERED } from "./spread";
 import { offeredPorts } from "./host-ports";
 
@@ -18,5 +18,5 @@ export function mesosResources(
   const ports = offeredPorts(kept);
   const own = group === undefined ? "" : `;${groupResource(group)}:${GROUP_OFFERED}`;
   const sizes = size === undefined ? "" : `cpus:${size.cpus};mem:${size.memoryMiB};`;
-  return `${sizes}ports:[${ports.join(",")}];${SPREAD_OFFERED};${LEVELS_OFFERED}${own}`;
+  return `${sizes}ports:[${ports.join(",")}];${SPREAD_OFFERED};${FORMAT_RESOURCE}:1${own}`;
 }

@@ -3,7 +3,7 @@ import type { RelatedTasks } from "../../../contracts/resource-metadata";
 import { sha256 } from "../../../private/hash";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { UpdateStrategy } from "../task-properties/update-strategy";
-import { type FixedAddress, MESOS_GRACE_SEC } from "../../../contracts/address-format";
+import type { FixedAddress } from "../../../contracts/address-format";
 import { definitionText } from "./task-definition";
 import type { Sharers } from "../../../contracts/definition-format";
 import type { Policy } from "../../../contracts/policy-format";
@@ -57,23 +57,15 @@ export class Amendments {
 
   /** A line for each service and job with its name and its amendment in JSON, which is `{}` if there is nothing to add. */
   public text(): string {
-    return this.lines()
-      .map((line) => `${line}\n`)
+    const { specs, jobNames } = this.declared();
+    return [...specs.map(({ taskName }) => taskName), ...jobNames]
+      .map((name) => `${name} ${this.textOf(name)}\n`)
       .join("");
   }
 
-  /** Hash that stays the same while services without an amendment are added or removed. */
+  /** Hash of that text. */
   public hash(): string {
-    return sha256(
-      this.lines()
-        .filter((line) => !line.endsWith(" {}"))
-        .join("\n"),
-    );
-  }
-
-  /** Whether a service or job has anything to add. */
-  public has(taskName: string): boolean {
-    return this.textOf(taskName) !== "{}";
+    return sha256(this.text());
   }
 
   /** The amendments that name other services or jobs. */
@@ -85,13 +77,6 @@ export class Amendments {
       const related = [...this.restartedAfter(task, followers), ...sharers];
       return related.length === 0 ? [] : { task, related };
     });
-  }
-
-  private lines(): string[] {
-    const { specs, jobNames } = this.declared();
-    return [...specs.map(({ taskName }) => taskName), ...jobNames].map(
-      (name) => `${name} ${this.textOf(name)}`,
-    );
   }
 
   private textOf(taskName: string): string {
@@ -122,7 +107,7 @@ export class Amendments {
 
   private addressOf(taskName: string): FixedAddress | undefined {
     const spec = this.specOf(taskName);
-    return spec?.fixedAddress ? { graceSec: spec.killGraceSec ?? MESOS_GRACE_SEC } : undefined;
+    return spec?.fixedAddress ? { graceSec: spec.killGraceSec } : undefined;
   }
 
   private restartedAfter(taskName: string, among = this.declared().specs): string[] {

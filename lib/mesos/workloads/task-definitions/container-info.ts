@@ -20,7 +20,7 @@ export function identityVariables(spec: TaskSpec): Record<string, string> {
   return {
     CDKTF_MESOS_OWN_NETWORK: "true",
     ...(name !== undefined && { CDKTF_MESOS_CONTAINER_NAME: name }),
-    // RabbitMQ and others keep their data under the host name, so the first replica keeps the one that it had before `V11`.
+    // RabbitMQ and others keep their data under the host name, so the first replica of a task with volumes has the task's name.
     ...(localHostName === undefined && { CDKTF_MESOS_NUMBERED_FROM: volumes.length > 0 ? "2" : "1" }),
   };
 }

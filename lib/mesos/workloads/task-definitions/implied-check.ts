@@ -5,7 +5,7 @@ import type { CompleteTask } from "../task-properties/task-rules";
 import { UpdateStrategy } from "../task-properties/update-strategy";
 
 /**
- * Lets the check that follows from `routes` or `publishedPorts` decide only where requests go, as since `V11`.
+ * Lets the check that follows from `routes` or `publishedPorts` decide only where requests go.
  *
  * @param isOfCompose whether it comes from a Compose file, which may publish a port on which nothing ever listens
  */

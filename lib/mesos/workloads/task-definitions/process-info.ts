@@ -9,13 +9,11 @@ import {
 
 /** The variables of a task that tell its agent about its process. */
 export function processVariables(spec: TaskSpec): Record<string, string> {
-  const { followsDocker, args, workingDirectory, stopSignal, healthCheck } = spec;
-  const source = healthCheck?._source(followsDocker);
+  const { isPlainMesos, args, workingDirectory, stopSignal, healthCheck } = spec;
+  const source = healthCheck?._source(isPlainMesos);
   return {
-    // The first version with these rules: a later one that keeps them must not restart tasks.
-    ...(followsDocker && { CDKTF_MESOS_DEFAULTS_VERSION: "7" }),
     // Mesos puts them after the entrypoint, or else after the first word of the image's command.
-    ...(followsDocker && args !== undefined && { [ARGS_VARIABLE]: `${args.length}` }),
+    ...(!isPlainMesos && args !== undefined && { [ARGS_VARIABLE]: `${args.length}` }),
     ...(workingDirectory !== undefined && { [WORKDIR_VARIABLE]: workingDirectory }),
     ...(stopSignal !== undefined && { CDKTF_MESOS_STOP_SIGNAL: stopSignal }),
     ...(source !== undefined && { [HEALTH_CHECK_VARIABLE]: source }),

@@ -1,17 +1,15 @@
 import { GROUP_NEEDED, groupResource } from "../placement/groups";
-import { LEVEL_NEEDED } from "../placement/level";
-import { agentNeeds } from "./agent-needs";
 import { atAnyAddress, identityVariables } from "./container-info";
 import { limitVariables, memoryLimit } from "./limit-info";
 import {
   type CommandInfo,
   LABELS,
-  levelResource,
   type Ranges,
   type Scalar,
   type TaskInfo,
   USER_VARIABLE,
 } from "../../../contracts/definition-format";
+import { FORMAT_RESOURCE } from "../../../contracts/format";
 import { ROLE_VARIABLE } from "../../../contracts/role-format";
 import { spreadResource } from "../placement/spread";
 import { secretReference } from "../task-properties/stored-secret";
@@ -27,6 +25,9 @@ import { concurrentLabel, volumeInfo, volumeResourcesOf } from "./volume-info";
 /** Label with the version of the secrets. */
 export const SECRETS_LABEL = LABELS.secrets;
 
+/** So little that Mesos' fair sharing ignores it. A resource is the only way in which `mesos-execute` can choose an agent. */
+const FORMAT_NEEDED = 0.001;
+
 /** Names of a task's replicas. The launchers append a generation to get the id of each replica in Mesos. */
 export function replicaNames({ taskName, replicas }: Pick<TaskSpec, "taskName" | "replicas">): string[] {
   return Array.from({ length: replicas }, (_, index) => `${taskName}-${index + 1}`);
@@ -39,16 +40,9 @@ export function replicaNames({ taskName, replicas }: Pick<TaskSpec, "taskName" |
  * @param replica name of the replica
  */
 export function taskInfo(spec: TaskSpec, replica: string): TaskInfo {
-  const info = withLevel(spec, infoAnywhere(spec));
+  const info = infoAnywhere(spec);
   const resources = spec.spread ? [...info.resources, spreadNeeded(info)] : info.resources;
   return { ...info, task_id: { value: replica }, resources };
-}
-
-/** Keeps a task off the agents that would ignore one of its properties. */
-function withLevel(spec: TaskSpec, info: TaskInfo): TaskInfo {
-  const level = Math.max(0, ...agentNeeds(spec, info).map((need) => need.level));
-  if (level === 0) return info;
-  return { ...info, resources: [...info.resources, scalar(levelResource(level), LEVEL_NEEDED)] };
 }
 
 /** The resource that keeps the replicas of a definition on different agents. */
@@ -81,6 +75,7 @@ function infoAnywhere(spec: TaskSpec): TaskInfo {
       ...ports(spec.hostPorts),
       ...(spec.agentGroup === undefined ? [] : [scalar(groupResource(spec.agentGroup), GROUP_NEEDED)]),
       ...volumeResourcesOf(spec.volumes).map((name) => scalar(name, 1)),
+      ...(spec.isPlainMesos ? [] : [scalar(FORMAT_RESOURCE, FORMAT_NEEDED)]),
     ],
     command: commandInfo(spec),
     limits: memoryLimit(spec),
@@ -91,8 +86,8 @@ function infoAnywhere(spec: TaskSpec): TaskInfo {
       network_infos: onHost ? undefined : [networkInfo(spec)],
       volumes: spec.volumes.length > 0 ? spec.volumes.map(volumeInfo) : undefined,
     },
-    health_check: atAnyAddress(spec, spec.healthCheck?._info(spec.followsDocker)),
-    kill_policy: killPolicy(spec.killGraceSec),
+    health_check: atAnyAddress(spec, spec.healthCheck?._info(spec.isPlainMesos)),
+    kill_policy: { grace_period: { nanoseconds: spec.killGraceSec * 1e9 } },
     labels: { labels },
     discovery: {
       visibility: "CLUSTER",
@@ -100,10 +95,6 @@ function infoAnywhere(spec: TaskSpec): TaskInfo {
       ports: { ports: listens },
     },
   };
-}
-
-function killPolicy(graceSec: number | undefined): object | undefined {
-  return graceSec === undefined ? undefined : { grace_period: { nanoseconds: graceSec * 1e9 } };
 }
 
 function ports(hostPorts: readonly number[]): Ranges[] {

@@ -41,8 +41,8 @@ export interface ContainerOptions
   /**
    * Arguments for the image's entrypoint, instead of the image's command.
    *
-   * Since `DefaultsVersion.V7`, they are the whole command if the image has no entrypoint, and `[]` runs the entrypoint without arguments.
-   * Before, such an image keeps the first word of its command, and `[]` is the same as none.
+   * They are the whole command if the image has no entrypoint, and `[]` runs the entrypoint without arguments.
+   * With `plainMesos`, such an image keeps the first word of its command, and `[]` is the same as none.
    *
    * They cannot be combined with `shellCommand` or `command`.
    *
@@ -53,9 +53,7 @@ export interface ContainerOptions
    * User that runs the task, as in Docker: a name or number of the image, and a group after a colon if needed, such as `app`, `1000`
    * or `app:web`.
    *
-   * Agents made before version 0.2 run every task as root: renew them first.
-   *
-   * @default - the image's user; root for a task that an earlier release has started, until its definition changes
+   * @default - the image's user; with `plainMesos`, root
    */
   readonly user?: string;
   /**
@@ -102,7 +100,7 @@ export interface ContainerOptions
    * Memory reserved for the task, in MiB, at least 32. It is also the hard limit, unless `memoryLimitMiB` is higher.
    * Mesos adds 32 MiB for its executor.
    *
-   * @default - 256; 768 since `DefaultsVersion.V2`
+   * @default 768
    */
   readonly memoryMiB?: number;
   /**
@@ -130,13 +128,13 @@ export interface ContainerOptions
   /**
    * Time between the signal that stops the task (see `stopSignal`) and SIGKILL, in seconds, from 0 to 3600.
    *
-   * @default - 3, Mesos' own default; 10 since `DefaultsVersion.V2`
+   * @default 10
    */
   readonly killGraceSec?: number;
   /**
-   * Version of the defaults for this task. With it, tasks of a live cluster can get a newer version one by one.
+   * Has no effect.
    *
-   * @default - that of the cluster
+   * @default - none
    */
   readonly defaultsVersion?: DefaultsVersion;
   /**

@@ -43,41 +43,12 @@ export enum DefaultsVersion {
   V11 = 11,
 }
 
-/** Defaults that differ between versions. */
-export interface TaskDefaults {
-  readonly memoryMiB: number;
-  /** `undefined` for the 3 seconds of Mesos: the definition of a task then has no kill policy. */
-  readonly killGraceSec?: number;
-  /** Whether `args`, the signal that stops a task, and health checks with a command work as in Docker. */
-  readonly followsDocker?: boolean;
-}
-
-/**
- * The defaults of each version. **Never change a version that has been released:** add one instead.
- *
- * MySQL 8.4 needs 435 MiB idle, and its buffer pool fills later. With 768 MiB a task, the default agents run out of CPUs before memory:
- * beside Sock Shop they have room for 13 more tasks.
- */
-export const TASK_DEFAULTS: Readonly<Record<DefaultsVersion, TaskDefaults>> = {
-  [DefaultsVersion.V1]: { memoryMiB: 256 },
-  [DefaultsVersion.V2]: { memoryMiB: 768, killGraceSec: 10 },
-  [DefaultsVersion.V3]: { memoryMiB: 768, killGraceSec: 10 },
-  [DefaultsVersion.V4]: { memoryMiB: 768, killGraceSec: 10 },
-  [DefaultsVersion.V5]: { memoryMiB: 768, killGraceSec: 10 },
-  [DefaultsVersion.V6]: { memoryMiB: 768, killGraceSec: 10 },
-  [DefaultsVersion.V7]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
-  [DefaultsVersion.V8]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
-  [DefaultsVersion.V9]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
-  [DefaultsVersion.V10]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
-  [DefaultsVersion.V11]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
-};
-
 /** The version for new clusters. */
 export const NEWEST_DEFAULTS = DefaultsVersion.V11;
 
 /** @throws ValidationError when this release does not know the version */
 export function validateDefaultsVersion(scope: IConstruct, version: DefaultsVersion): void {
-  if (!Token.isUnresolved(version) && Object.keys(TASK_DEFAULTS).includes(String(version))) return;
+  if (!Token.isUnresolved(version) && typeof version === "number" && version in DefaultsVersion) return;
   const got = Token.isUnresolved(version) ? "a token" : JSON.stringify(version);
   throw new ValidationError(
     scope,

@@ -99,7 +99,7 @@ export class HealthCheck {
   /**
    * A command that must exit with 0. It uses the CPUs and memory of the task.
    *
-   * Since `DefaultsVersion.V7`, it runs like `exec`. Before, it runs as root in `/`, without the variables of the image.
+   * It runs like `exec`. On a cluster with `plainMesos`, it runs as root in `/`, without the variables of the image.
    *
    * @param shellCommand command line for the image's `/bin/sh`
    */
@@ -136,13 +136,11 @@ export class HealthCheck {
   /**
    * The check as Mesos' message `HealthCheck`.
    *
-   * @param followsDocker whether the task has `DefaultsVersion.V7` or a later one
-   *
    * @internal
    */
-  public _info(followsDocker = false): object {
+  public _info(isPlainMesos = false): object {
     const given = (name: keyof typeof OPTIONS) => this.options[name] ?? OPTIONS[name].default;
-    const words = wordsOf(this.question, followsDocker);
+    const words = wordsOf(this.question, isPlainMesos);
     const command = words && { shell: false, value: CHECK_TASK[0], arguments: [...CHECK_TASK, ...words] };
     return {
       ...(command ? { type: "COMMAND", command } : this.question),
@@ -160,9 +158,9 @@ export class HealthCheck {
    *
    * @internal
    */
-  public _source(followsDocker = false): "image" | "definition" | undefined {
+  public _source(isPlainMesos = false): "image" | "definition" | undefined {
     if (this.question.type === "IMAGE") return "image";
-    return wordsOf(this.question, followsDocker) && "definition";
+    return wordsOf(this.question, isPlainMesos) && "definition";
   }
 
   /**
@@ -216,10 +214,10 @@ export class HealthCheck {
 }
 
 /** The words for `CHECK_TASK`; undefined if Mesos makes the check by itself. */
-function wordsOf(question: Question, followsDocker: boolean): readonly string[] | undefined {
+function wordsOf(question: Question, isPlainMesos: boolean): readonly string[] | undefined {
   if (question.type === "IMAGE") return [];
   if (question.type === "EXEC") return question.words;
-  return question.type === "COMMAND" && followsDocker ? ["/bin/sh", "-c", question.command.value] : undefined;
+  return question.type === "COMMAND" && !isPlainMesos ? ["/bin/sh", "-c", question.command.value] : undefined;
 }
 
 function validateQuestion(scope: Construct, question: Question): void {

@@ -18,14 +18,13 @@ export interface LimitOptions {
    *
    * If an agent runs out of memory, the kernel kills a task that uses more than it has reserved, and `status` says so. Which tasks do is
    * checked once a second. All tasks of an agent together get at most what it offers, 256 MiB, and an eighth of its machine.
-   * Needs a renewed agent.
    *
    * @default - `memoryMiB`
    */
   readonly memoryLimitMiB?: number;
   /**
    * Limits of each process, in the units of `setrlimit`, by their names in Docker: `core`, `cpu`, `data`, `fsize`, `locks`, `memlock`,
-   * `msgqueue`, `nice`, `nofile`, `nproc`, `rss`, `rtprio`, `rttime`, `sigpending` and `stack`. Needs a renewed agent.
+   * `msgqueue`, `nice`, `nofile`, `nproc`, `rss`, `rtprio`, `rttime`, `sigpending` and `stack`.
    *
    * They may exceed the agent's own. If its kernel refuses one, the task fails, and its log names the greatest value. For `nofile`, -1
    * means `fs.nr_open`. As in Docker, `nproc` counts all threads of the user's id on the agent, also in other containers, and does not
@@ -35,8 +34,7 @@ export interface LimitOptions {
    */
   readonly ulimits?: Record<string, TaskUlimit>;
   /**
-   * The only capabilities of Linux that the task keeps, like `CHOWN` or `CAP_CHOWN`: some of the default ones, or none. Needs a renewed
-   * agent.
+   * The only capabilities of Linux that the task keeps, like `CHOWN` or `CAP_CHOWN`: some of the default ones, or none.
    *
    * A user other than root has only `NET_BIND_SERVICE` of them. Without that one, no user can listen on ports below 1024.
    *

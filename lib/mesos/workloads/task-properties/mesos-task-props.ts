@@ -55,7 +55,7 @@ export interface MesosTaskProps extends ContainerOptions {
   readonly drainSec?: number;
   /**
    * Check that shows Mesos whether the task is healthy. The task counts as started once the check has passed, and is
-   * killed and restarted when it is unhealthy. Since `DefaultsVersion.V11`, the default check of a port kills nothing.
+   * killed and restarted when it is unhealthy. The default check of a port kills nothing.
    *
    * @default - that of `routes`, or else a connection to the first TCP port of `publishedPorts`; without any, a task is healthy as long as its process runs
    */
@@ -63,8 +63,6 @@ export interface MesosTaskProps extends ContainerOptions {
   /**
    * Whether a replica that exits with 0 by itself has completed, like a container with `restart: on-failure` in Docker. It then counts as
    * started and healthy, and runs again only with a new version, or by the command `restart`. One that fails or is stopped starts again.
-   *
-   * Agents of earlier releases must be renewed first.
    *
    * @default - it starts again
    */
@@ -90,7 +88,7 @@ export interface MesosTaskProps extends ContainerOptions {
    *
    * A change does not restart the task. Clients that keep an address must be restarted to get the other one.
    *
-   * @default - the cluster's `fixedAddresses`; else true if the task or its cluster has `DefaultsVersion.V9` or later
+   * @default - the cluster's `fixedAddresses`, which is true by default
    */
   readonly fixedAddress?: boolean;
   /**

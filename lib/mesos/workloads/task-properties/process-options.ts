@@ -12,7 +12,7 @@ export interface ProcessOptions {
    * Only the main process gets it. When that exits, or after `killGraceSec`, all processes of the task are killed. A shell does not pass
    * signals on, so end a `shellCommand` with `exec PROGRAM`.
    *
-   * @default - SIGTERM to every process; since `DefaultsVersion.V7` the image's `STOPSIGNAL`, or else SIGTERM, to the main process
+   * @default - the image's `STOPSIGNAL`, or else SIGTERM; with `plainMesos`, every process gets SIGTERM
    */
   readonly stopSignal?: string;
 }

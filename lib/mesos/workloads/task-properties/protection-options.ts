@@ -27,9 +27,9 @@ export enum ClusterAccess {
 /** Who may connect to a task, and what it may connect to. A change of these properties or of `links` restarts no task. */
 export interface ProtectionOptions {
   /**
-   * Whether connections that nothing declares are dropped. Open connections stay open. Agents of earlier releases must be renewed first.
+   * Whether connections that nothing declares are dropped. Open connections stay open.
    *
-   * @default - the cluster's `protection`; else `ENFORCE` if the task or its cluster has `DefaultsVersion.V8` or later, and `OFF` before
+   * @default - the cluster's `protection`, which is `ENFORCE` by default
    */
   readonly protection?: Protection;
   /**

@@ -1,12 +1,7 @@
 import type { Construct } from "constructs";
 import { MOST_REPLICAS } from "../../../contracts/definition-format";
 import type { KindOf } from "../../../private/property-kinds";
-import {
-  DefaultsVersion,
-  TASK_DEFAULTS,
-  type TaskDefaults,
-  validateDefaultsVersion,
-} from "./defaults-version";
+import { validateDefaultsVersion } from "./defaults-version";
 import { validateFlag } from "./flag-check";
 import { validateGroupName } from "../placement/groups";
 import { validateCapabilities, validateUlimits } from "./limit-checks";
@@ -17,7 +12,7 @@ import { validateAliases, validateExtraHosts, validateLocalHostName } from "./na
 import { amount, orToken, validatePorts, wholeNumber } from "./number-checks";
 import { validateStopSignal, validateWorkingDirectory } from "./process-checks";
 import { validateClusterAccess, validateNetworks, validateProtection } from "./protection-checks";
-import { Protection } from "./protection-options";
+import type { Protection } from "./protection-options";
 import { validatePublishedPorts } from "./published-port-checks";
 import { validateRoutes } from "./route-checks";
 import { validateAutoscaling } from "./task-autoscaling";
@@ -72,7 +67,7 @@ type TaskRules = {
  * Kind, limits and default of everything a task may declare. `MesosTaskProps` describes the properties; rules about several of them are
  * in `taskSpec`.
  *
- * A changed default restarts live tasks. A better one belongs into a new version in `defaults-version.ts`.
+ * A changed default restarts live tasks.
  */
 export const TASK_RULES = {
   cluster: { kind: "object", isRequired: true },
@@ -92,7 +87,8 @@ export const TASK_RULES = {
   memoryMiB: {
     kind: "number",
     check: amount(32, 2 ** 24, "the least Mesos takes"),
-    default: (given) => versionedDefaults(given).memoryMiB,
+    // MySQL 8.4 needs 435 MiB idle, and its buffer pool fills later.
+    default: () => 768,
   },
   memoryLimitMiB: { kind: "number", check: wholeNumber(32, 2 ** 24) },
   ulimits: { kind: "object", check: validateUlimits },
@@ -126,11 +122,7 @@ export const TASK_RULES = {
   restartWith: { kind: "texts", check: validateTexts },
   mayComplete: { kind: "flag", check: validateFlag },
   healthCheck: { kind: "object", check: (scope, _, healthCheck) => healthCheck._validate(scope) },
-  killGraceSec: {
-    kind: "number",
-    check: wholeNumber(0, 3600),
-    default: (given) => versionedDefaults(given).killGraceSec,
-  },
+  killGraceSec: { kind: "number", check: wholeNumber(0, 3600), default: () => 10 },
   defaultsVersion: { kind: "number", check: (scope, _, version) => validateDefaultsVersion(scope, version) },
   autoscaling: { kind: "object", check: validateAutoscaling },
   // Definitions, routes, volumes and the check of capacity all count the maximum.
@@ -155,30 +147,14 @@ export const TASK_RULES = {
   },
 } satisfies TaskRules;
 
-/** The defaults in the version of a task or its cluster. A version that does not exist is refused later, by its own rule. */
-export function versionedDefaults({ cluster, defaultsVersion }: MesosTaskProps): TaskDefaults {
-  const version = defaultsVersion ?? cluster._launcher.defaultsVersion;
-  return TASK_DEFAULTS[version in TASK_DEFAULTS ? version : DefaultsVersion.V1];
-}
-
-type Versioned = Pick<MesosTaskProps, "cluster" | "defaultsVersion">;
-
-/** A task that keeps an earlier version, so as not to restart, still gets those defaults of its cluster that restart nothing. */
-function hasVersion({ cluster, defaultsVersion }: Versioned, least: DefaultsVersion): boolean {
-  return [defaultsVersion, cluster._launcher.defaultsVersion].some(
-    (one) => one !== undefined && one >= least,
-  );
-}
-
 /** The protection of a task that names none. */
-export function defaultProtection(task: Versioned): Protection {
-  const byVersion = hasVersion(task, DefaultsVersion.V8) ? Protection.ENFORCE : Protection.OFF;
-  return task.cluster._launcher.protection ?? byVersion;
+export function defaultProtection({ cluster }: Pick<MesosTaskProps, "cluster">): Protection {
+  return cluster._launcher.protection;
 }
 
 /** Whether a task without `fixedAddress` has one. */
-export function defaultFixedAddress(task: Versioned): boolean {
-  return task.cluster._launcher.fixedAddresses ?? hasVersion(task, DefaultsVersion.V9);
+export function defaultFixedAddress({ cluster }: Pick<MesosTaskProps, "cluster">): boolean {
+  return cluster._launcher.fixedAddresses;
 }
 
 type Rules = typeof TASK_RULES;
@@ -194,11 +170,10 @@ type Defaulted = {
 
 /** The props of a task with defaults applied, and the content of its `files`. */
 export type CompleteTask = MesosTaskProps &
-  Required<Pick<MesosTaskProps, Defaulted>> &
-  Pick<TaskDefaults, "followsDocker"> & {
+  Required<Pick<MesosTaskProps, Defaulted>> & {
     readonly archive?: FilesArchive;
-    /** Whether `protection` was given, and is no default. */
-    readonly namesProtection?: boolean;
+    /** Whether its cluster is a Mesos that this library has not set up. */
+    readonly isPlainMesos: boolean;
   };
 
 /** The properties of a complete task that describe its containers: all but the cluster and the time limit for the start. */

@@ -8,12 +8,13 @@ import { validateMemoryLimit } from "./limit-checks";
 import type { MesosTaskProps } from "./mesos-task-props";
 import { validateNameUse } from "./name-checks";
 import { validateCpus } from "./number-checks";
+import { validatePlainMesosUse } from "./plain-mesos";
 import { validateNetworkUse } from "./protection-checks";
 import { withPublishedPorts } from "./published-port-checks";
 import { validateRoleKind, validateRoleUse } from "./role-checks";
 import { withRoutes } from "./route-checks";
 import { validateAutoscalingUse } from "./task-autoscaling";
-import { type CompleteTask, TASK_RULES, type TaskRule, versionedDefaults } from "./task-rules";
+import { type CompleteTask, TASK_RULES, type TaskRule } from "./task-rules";
 import { validateVolumeUse } from "./task-volume";
 import { validateVolumeAgent } from "../placement/volume-agents";
 import { withUploads } from "../volumes/uploads/upload-users";
@@ -35,6 +36,7 @@ export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask 
   validateOneOrigin(scope, props);
   const task = withDefaults({ ...props, image: props.cluster._launcher.imageName(scope, props.image) });
   for (const [name, { check }] of RULES) if (task[name] !== undefined) check?.(scope, name, task[name]);
+  if (task.isPlainMesos) validatePlainMesosUse(scope, task);
   validateAutoscalingUse(scope, props);
   validateNameUse(scope, task);
   validateRoleUse(scope, task);
@@ -49,9 +51,8 @@ export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask 
 /** All properties of a task, given or by default. */
 export function withDefaults(props: MesosTaskProps): CompleteTask {
   const values = RULES.map(([name, rule]) => [name, props[name] ?? rule.default?.(props)]);
-  const { followsDocker } = versionedDefaults(props);
-  const namesProtection = props.protection !== undefined;
-  return { ...Object.fromEntries(values), followsDocker, namesProtection } as CompleteTask;
+  const { isPlainMesos } = props.cluster._launcher;
+  return { ...Object.fromEntries(values), isPlainMesos } as CompleteTask;
 }
 
 /** Refuses lists that are tokens: the task would get the text of the token instead of the list. */

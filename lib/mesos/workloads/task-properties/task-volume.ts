@@ -16,7 +16,7 @@ export interface TaskVolume {
    * Folder in the container, like `/var/lib/postgresql/data`. An empty volume gets the files that the image has there, with their owners
    * and modes; of several tasks, the first whose image has files there fills it.
    *
-   * On an agent that this release has set up, the path may be within that of another mount, and behind the links `/var/run` and
+   * The path may be within that of another mount, and behind the links `/var/run` and
    * `/var/lock`. It may be behind other symbolic links of the image only if the task has such a mount, or a `subPath`.
    *
    * If the image has no such folder, an empty volume belongs to root.
@@ -30,7 +30,7 @@ export interface TaskVolume {
   readonly readOnly?: boolean;
   /**
    * Folder within the volume that the task gets, like `uploads`. It is created if it is missing, and filled from the image like a volume.
-   * The task does not start if a part of it is a file or a symbolic link. It needs an agent that this release has set up.
+   * The task does not start if a part of it is a file or a symbolic link.
    *
    * @default - the whole volume
    */
