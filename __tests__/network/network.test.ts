@@ -13,7 +13,6 @@ import { type TerraformStack, TerraformVariable } from "cdktf";
 import { NatGateways, Network, type NetworkProps } from "../../lib/network/network";
 import { testNetwork, testStack } from "../support/stacks";
 import { allResources, type Block, dataSourcesOf, resourcesOf } from "../support/template";
-import { KEEP_PLACE } from "../../lib/private/added-members";
 
 const VPC = "${aws_vpc.Network_1C6012B5.id}";
 const GATEWAY = "${aws_internet_gateway.Network_InternetGateway_D8FF3F66.id}";
@@ -290,7 +289,7 @@ describe("Network", () => {
   it("adds the check against a move only once, however many clusters it has", () => {
     const stack = testStack();
     const network = testNetwork(stack);
-    for (let clusters = 0; clusters < 2; clusters++) network[KEEP_PLACE]();
+    for (let clusters = 0; clusters < 2; clusters++) network._keepPlace();
 
     const kept = [...resourcesOf(stack, Vpc), ...resourcesOf(stack, Subnet)] as Block[];
     expect(kept.map(({ lifecycle }) => lifecycle.postcondition.length)).toEqual([1, 1, 1]);

@@ -4,7 +4,6 @@ import { MesosTask } from "../mesos/workloads/mesos-task";
 import { resolve } from "./configuration";
 import { type Finding, SecurityCheck } from "./finding";
 import { isEverybody } from "./open-ports";
-import { PUBLISHED } from "../private/added-members";
 
 /** The default ports of well-known databases. */
 const DATABASES: Readonly<Record<number, string>> = {
@@ -27,7 +26,7 @@ const DATABASES: Readonly<Record<number, string>> = {
 /** Finds a task that publishes the port of a database to everybody, under whatever number. */
 export function openDatabases(construct: IConstruct): Finding[] {
   if (!(construct instanceof MesosTask)) return [];
-  return construct[PUBLISHED].flatMap(({ port, protocol, taskPort, cidrs }) => {
+  return construct._published.flatMap(({ port, protocol, taskPort, cidrs }) => {
     const database = DATABASES[taskPort];
     const open =
       database === undefined ? [] : cidrs.map((cidr) => known(construct, cidr)).filter(isEverybody);

@@ -16,7 +16,6 @@ import { MesosTask } from "../mesos/workloads/mesos-task";
 import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
 import { leastReplicas } from "../mesos/workloads/task-properties/task-autoscaling";
 import { defaultFixedAddress } from "../mesos/workloads/task-properties/task-rules";
-import { REDEFINE } from "../private/added-members";
 import { validateRegistry } from "../private/docker-registry";
 import { validateWholeNumber } from "../private/whole-number";
 import { ownProps, warnOfUnknownProperties } from "../private/unknown-properties";
@@ -128,7 +127,7 @@ export class Monitoring extends Construct {
       if (props.taskName !== PAGE_TASK && props.taskName !== STANDBY_TASK) continue;
       const { shellCommand, environment } =
         props.taskName === PAGE_TASK ? prometheus : standbyTask(prometheus, 1);
-      task[REDEFINE]({ ...props, shellCommand, environment });
+      task._redefine({ ...props, shellCommand, environment });
     }
   }
 

@@ -6,7 +6,6 @@ import { Vpc as AwsVpc } from "@cdktf/provider-aws/lib/vpc";
 import { Fn, ITerraformDependable, type TerraformProvider } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { FORMER_SUBNETS, KEEP_PLACE } from "../private/added-members";
 import { followProvider, chosenProvider } from "../private/aws-provider";
 import { requireAwsProvider } from "../private/aws-provider-version";
 import { validateIdentifier } from "../private/identifier";
@@ -121,7 +120,7 @@ export class Network extends Construct implements INetwork {
    *
    * @internal
    */
-  public readonly [FORMER_SUBNETS]: string[];
+  public readonly _formerSubnets: string[];
   readonly #allocator: CidrAllocator;
   readonly #vpc: AwsVpc;
   readonly #subnets: ZoneSubnet[];
@@ -170,7 +169,7 @@ export class Network extends Construct implements INetwork {
     this.privateRouteTableIds = privateSubnets?.routeTableIds ?? [];
     this.internetAccess = [...publicSubnets.internetAccess, ...(privateSubnets?.internetAccess ?? [])];
     this.#subnets = [...publicSubnets.zones, ...(privateSubnets?.zones ?? [])];
-    this[FORMER_SUBNETS] = formerSubnets(owner, this);
+    this._formerSubnets = formerSubnets(owner, this);
   }
 
   public allocateSubnetCidrs(count: number): string[] {
@@ -182,7 +181,7 @@ export class Network extends Construct implements INetwork {
    *
    * @internal
    */
-  public [KEEP_PLACE](): void {
+  public _keepPlace(): void {
     const cidr = JSON.stringify(this.vpcCidr);
     keepAttribute(
       this.#vpc,

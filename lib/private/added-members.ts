@@ -26,23 +26,5 @@ export function addProperties<Instance extends object, Name extends keyof Instan
   }
 }
 
-/** Key of a member of `MesosCluster`. */
-export const NODES = Symbol("nodes");
-/** Key of a member of `MesosCluster`. */
-export const ROUTERS = Symbol("routers");
-/** Key of a member of `MesosCluster`. */
-export const EACH_AGENT = Symbol("eachAgent");
-/** Key of a member of `MesosCluster`. */
-export const ALLOW_OUTBOUND = Symbol("allowOutbound");
-/** Key of a member of `MesosTask`. */
-export const PUBLISHED = Symbol("published");
-/** Key of a member of `MesosTask`. */
-export const REDEFINE = Symbol("redefine");
-/** Key of a member of `Network`. */
-export const FORMER_SUBNETS = Symbol("formerSubnets");
-/** Key of a member of `Network`. */
-export const KEEP_PLACE = Symbol("keepPlace");
-/** Key of a member of `WeaveNetwork`. */
-export const WARN_OF_ADMINISTRATORS = Symbol("warnOfAdministrators");
 /** Key of a member of `SockShop`, `MesosStack` and `HostsStack`. */
 export const VOLUMES = Symbol("volumes");

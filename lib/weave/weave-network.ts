@@ -3,7 +3,6 @@ import { Construct } from "constructs";
 import { ADDRESS_RANGE } from "../contracts/address-format";
 import { ValidationError } from "../errors";
 import { Cidr, cidrsOverlap, parseCidr } from "../network/cidr";
-import { WARN_OF_ADMINISTRATORS } from "../private/added-members";
 import { validateWholeNumber } from "../private/whole-number";
 import { warnOfUnknownProperties } from "../private/unknown-properties";
 
@@ -88,7 +87,7 @@ export class WeaveNetwork extends Construct {
    *
    * @internal
    */
-  public [WARN_OF_ADMINISTRATORS](cidrs: string[]): void {
+  public _warnOfAdministrators(cidrs: string[]): void {
     if (Token.isUnresolved(cidrs)) return;
     const range = parseCidr(this.ipRange) as Cidr;
     for (const text of cidrs) {

@@ -28,12 +28,13 @@ import type { CompleteTask } from "./task-properties/task-rules";
 import { taskSpec } from "./task-properties/task-spec";
 import { useUploads } from "./volumes/uploads/upload-users";
 import { Launcher } from "./deployment/launcher";
-import { addProperties, PUBLISHED, REDEFINE } from "../../private/added-members";
 
 /** A container on Mesos, started by `mesos-execute` and kept running by the launchers on the masters. */
 export class MesosTask extends Construct {
   /** Name of the task. */
   public readonly taskName: string;
+  /** Name in DNS under which other tasks reach it: `<taskName>.mesos-executeinstance.weave.local`. */
+  public readonly hostName: string;
   /**
    * Image of the task.
    *
@@ -45,7 +46,7 @@ export class MesosTask extends Construct {
    *
    * @internal
    */
-  public readonly [PUBLISHED]: readonly Forwarding[];
+  public readonly _published: readonly Forwarding[];
 
   /** Every port it listens on. */
   readonly #listens: readonly number[];
@@ -59,9 +60,10 @@ export class MesosTask extends Construct {
     const rendered = render(this, spec);
     const { info, definitions, upload, routes } = rendered;
     this.taskName = props.taskName;
+    this.hostName = `${props.taskName}.${TASK_DOMAIN}`;
     this._image = spec.image;
     this.#listens = listenedPorts(spec);
-    this[PUBLISHED] = forwardings(spec);
+    this._published = forwardings(spec);
 
     const resource = new NullResource(this, "Resource", {
       triggers: {
@@ -102,7 +104,7 @@ export class MesosTask extends Construct {
    *
    * @internal
    */
-  public [REDEFINE](props: MesosTaskProps): void {
+  public _redefine(props: MesosTaskProps): void {
     const spec = specOf(this, props);
     const rendered = render(this, spec);
     const resource = this.node.defaultChild as NullResource;
@@ -112,13 +114,6 @@ export class MesosTask extends Construct {
     resource.provisioners = installation(this, props, spec, rendered);
   }
 }
-
-export interface MesosTask {
-  /** Name in DNS under which other tasks reach it: `<taskName>.mesos-executeinstance.weave.local`. */
-  readonly hostName: string;
-}
-
-addProperties(MesosTask, { hostName: ({ taskName }) => `${taskName}.${TASK_DOMAIN}` });
 
 /** The texts that launchers get of a task, and the objects from which they were made. */
 interface Rendered {

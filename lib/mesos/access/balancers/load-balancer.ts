@@ -8,7 +8,6 @@ import { Construct } from "constructs";
 import { ROUTER_HEALTH_PATH } from "../../../contracts/router";
 import { ValidationError } from "../../../errors";
 import { validateCidrs } from "../../../network/cidr-checks";
-import { EACH_AGENT, ROUTERS } from "../../../private/added-members";
 import { followProvider } from "../../../private/aws-provider";
 import { requireAwsProvider } from "../../../private/aws-provider-version";
 import { validateIdentifier } from "../../../private/identifier";
@@ -119,7 +118,7 @@ export class LoadBalancer extends Construct {
     if (leadsToRouters(props)) {
       const { vpcCidr, secondaryCidrs = [] } = cluster.network;
       const isPlain = props.certificateArn === undefined;
-      cluster[ROUTERS].putBehind(this, { proxies: [vpcCidr, ...secondaryCidrs], isPlain });
+      cluster._routers.putBehind(this, { proxies: [vpcCidr, ...secondaryCidrs], isPlain });
     }
     const parts = new BalancerParts(this, cluster, { name: "balancer", title: "load balancer" });
     this.allowFromNetworks(parts);
@@ -161,7 +160,7 @@ export class LoadBalancer extends Construct {
     });
     // More masters must not give the other agents new numbers.
     const masters = cluster._launcher.agents.masters?.count ?? 0;
-    cluster[EACH_AGENT](
+    cluster._eachAgent(
       ({ instanceId }, number, key) =>
         new AwsTargetGroupAttachment(this, number > masters ? `Agent${number - masters}` : key, {
           targetGroupArn: arn,
@@ -207,7 +206,7 @@ export class LoadBalancer extends Construct {
 const [{ port: ROUTER_HTTP }, { port: ROUTER_HTTPS }] = ROUTER_PORTS;
 
 function leadsToRouters({ cluster, port }: LoadBalancerProps): boolean {
-  return cluster[ROUTERS].options !== undefined && port === ROUTER_HTTP;
+  return cluster._routers.options !== undefined && port === ROUTER_HTTP;
 }
 
 function subnetsOf({ cluster: { network }, internetFacing = true }: LoadBalancerProps): string[] {
@@ -241,7 +240,7 @@ function validateLoadBalancer(scope: Construct, props: LoadBalancerProps): void 
   const { cluster, domainName, hostedZoneId, certificateArn, healthCheckPath, accessLogBucket } = props;
   validateSubnets(scope, props);
   validateOpenPort(scope, props.port, SSH_PORT, props.cluster._launcher.mastersRunTasks);
-  if (cluster[ROUTERS].options !== undefined && props.port === ROUTER_HTTPS) {
+  if (cluster._routers.options !== undefined && props.port === ROUTER_HTTPS) {
     throw new ValidationError(
       scope,
       `'port' must serve HTTP, got ${props.port}, at which the routers serve HTTPS; use ${ROUTER_HTTP}, or a NetworkLoadBalancer`,

@@ -7,7 +7,6 @@ import { TerraformIterator, Token, type TerraformProvider } from "cdktf";
 import { Construct } from "constructs";
 import { ROUTER_HEALTH_PATH } from "../../../contracts/router";
 import { ValidationError } from "../../../errors";
-import { EACH_AGENT, ROUTERS } from "../../../private/added-members";
 import { followProvider } from "../../../private/aws-provider";
 import { requireAwsProvider } from "../../../private/aws-provider-version";
 import { validateIdentifier } from "../../../private/identifier";
@@ -97,7 +96,7 @@ export class NetworkLoadBalancer extends Construct {
     validateNames(this, props);
     requireAwsProvider(this);
     followProvider(this, props.cluster, props.provider);
-    cluster[ROUTERS].putBehind(this, {});
+    cluster._routers.putBehind(this, {});
     this.#parts = new BalancerParts(this, cluster, {
       name: "network-balancer",
       title: "network load balancer",
@@ -108,7 +107,7 @@ export class NetworkLoadBalancer extends Construct {
       enableCrossZoneLoadBalancing: true,
     });
     this.#passRoutes(cidrs);
-    cluster[ROUTERS].published.each((port) => this.#publish(port));
+    cluster._routers.published.each((port) => this.#publish(port));
     this.node.addValidation({ validate: () => this.#problems() });
     this.#nameIt(this.#balancer);
     this.dnsName = this.#balancer.dnsName;
@@ -189,7 +188,7 @@ export class NetworkLoadBalancer extends Construct {
       // A group that is replaced is in use until the listener has moved.
       lifecycle: { createBeforeDestroy: true },
     });
-    cluster[EACH_AGENT](
+    cluster._eachAgent(
       ({ instanceId }, _number, key) =>
         new AwsTargetGroupAttachment(this, `${id}Agent-${key}`, {
           targetGroupArn: targets.arn,
@@ -217,7 +216,7 @@ export class NetworkLoadBalancer extends Construct {
  * @returns the networks that may use the routes
  * @throws ValidationError when the cluster has no routers, or nobody could reach the balancer
  */
-function validateCluster(scope: Construct, { [ROUTERS]: routers, network }: MesosCluster): string[] {
+function validateCluster(scope: Construct, { _routers: routers, network }: MesosCluster): string[] {
   if (network === undefined) {
     throw new ValidationError(
       scope,

@@ -14,7 +14,6 @@ import type { MesosClusterProps } from "./cluster-props";
 import { givenPlaces, type MasterPlace, masterPlaces } from "../common/master-addresses";
 import { validateOutbound } from "../../access/firewall/outbound-checks";
 import { CLOUD_REBOOT_HOURS, planRebootHours } from "../common/reboot-hours";
-import { WARN_OF_ADMINISTRATORS } from "../../../private/added-members";
 
 /** The props of a cluster with defaults applied, and the values computed from them. */
 export interface ClusterPlan {
@@ -52,7 +51,7 @@ export function planCluster(scope: Construct, props: MesosClusterProps): Cluster
   const image = props.image ?? MachineImage.ubuntu2404();
   const weave = props.weave ?? new WeaveNetwork(scope, "Weave");
   for (const cidr of [network.vpcCidr, ...(network.secondaryCidrs ?? [])]) weave._validateAgainst(cidr);
-  weave[WARN_OF_ADMINISTRATORS](props.adminCidrs);
+  weave._warnOfAdministrators(props.adminCidrs);
   validateOutbound(scope, props.outbound ?? [], weave.ipRange);
   return {
     masterType,

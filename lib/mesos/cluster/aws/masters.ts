@@ -7,7 +7,6 @@ import { Machine } from "../../../machine/machine";
 import { contentEndings, userDataBase64 } from "../../../machine/user-data-base64";
 import { Network } from "../../../network/network";
 import { ZoneSubnet } from "../../../network/zone-subnet";
-import { KEEP_PLACE } from "../../../private/added-members";
 import { ownDependencies } from "../../../private/own-dependencies";
 import { tags } from "../../../private/tags";
 import { agentSubnets, type NodeGroupProps } from "./node-group";
@@ -57,7 +56,7 @@ export class Masters extends Construct {
       part: "master",
       description: `Masters of the Mesos cluster ${props.owner}; may read the secrets that tasks name`,
     });
-    if (props.network instanceof Network) props.network[KEEP_PLACE]();
+    if (props.network instanceof Network) props.network._keepPlace();
     this.roleArn = profile.roleArn;
     this.instanceProfile = profile.instanceProfileName;
     const subnetIds =

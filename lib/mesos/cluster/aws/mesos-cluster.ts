@@ -3,7 +3,6 @@ import { Construct } from "constructs";
 import type { MachineSize } from "../../../machine/instance-type";
 import { validateCidrs } from "../../../network/cidr-checks";
 import type { INetwork } from "../../../network/i-network";
-import { addProperties, ALLOW_OUTBOUND, EACH_AGENT, NODES, ROUTERS } from "../../../private/added-members";
 import { followProvider } from "../../../private/aws-provider";
 import { refuseErroredState } from "../../../private/errored-state";
 import { validateIdentifier } from "../../../private/identifier";
@@ -152,9 +151,9 @@ export class MesosCluster extends Construct implements IMesosCluster {
    *
    * @internal
    */
-  public readonly [ROUTERS]: Routers;
+  public readonly _routers: Routers;
   /** @internal */
-  public readonly [NODES]: Nodes;
+  public readonly _nodes: Nodes;
   readonly #firewall: Firewall;
   readonly #join: Join;
   readonly #volumes: CloudVolumes;
@@ -176,9 +175,9 @@ export class MesosCluster extends Construct implements IMesosCluster {
     keepWeaveRange(this, plan.weave.ipRange);
     const [reachable, record] = createChecks(this, options, plan, this.#firewall);
     const checks = [reachable, record];
-    this[NODES] = new Nodes(this, { plan, options, securityGroupIds: groupIds, dependsOn: checks });
-    if (count > 0) this[NODES].addAgents("Agents", { instanceType: agentType, count, resources });
-    const { masters, agents, agentAddresses } = this[NODES];
+    this._nodes = new Nodes(this, { plan, options, securityGroupIds: groupIds, dependsOn: checks });
+    if (count > 0) this._nodes.addAgents("Agents", { instanceType: agentType, count, resources });
+    const { masters, agents, agentAddresses } = this._nodes;
 
     this.clusterName = options.clusterName;
     this.network = options.network;
@@ -197,12 +196,34 @@ export class MesosCluster extends Construct implements IMesosCluster {
     this.#join = this.#createJoin(options, plan, privateKey, [reachable, record]);
     this.ready = [this.#join.ready];
     this.#volumes = this.#createVolumes(options, plan, privateKey);
-    this[ROUTERS] = this.#createRouters(options, plan);
+    this._routers = this.#createRouters(options, plan);
     this._launcher = this.#createLauncher(options, plan, reachable);
     keepDefaultNetwork(this, record, props.network);
     keepClusterRegion(this, options.network);
     keepClusterAccount(this, record);
     waitFor(privateKey, [this, options.network], this.#volumes.report);
+  }
+
+  /** Number of agents, with those of groups, and with masters that run tasks. */
+  public get agentCount(): number | undefined {
+    return this.agents.length;
+  }
+
+  /**
+   * ARNs of the agents' IAM roles: one for each group that AWS scales, and one for all others. With `mastersRunTasks`, the masters' role is among them.
+   *
+   * The roles may pull the images of tasks from Amazon ECR.
+   */
+  public get agentRoleArns(): string[] {
+    return this._nodes.agentRoleArns;
+  }
+
+  /**
+   * Names of machines whose image, type or boot scripts differ from what the code declares. A deploy leaves them as they are;
+   * `cdktf-mesos renew` replaces them.
+   */
+  public get outdatedMachines(): string[] {
+    return outdatedMachines(this._nodes.machines, this._nodes.outdatedInGroups);
   }
 
   /**
@@ -217,7 +238,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     warnOfUnknownProperties(this, "AgentGroupProps", props, `${groupName}.`);
     const { agentType, count, resources, ...others } = planAgentGroup(this, groupName, props);
     refuseLateGroup(this, groupName, this._launcher.taskNames);
-    const hosts = this[NODES].addAgents(groupName, {
+    const hosts = this._nodes.addAgents(groupName, {
       instanceType: agentType,
       count,
       resources,
@@ -231,7 +252,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     }
     this.#groups.push({ group: groupName, count, resources });
     this.#join.addAgents(groupName, hosts);
-    this[ROUTERS].install(added);
+    this._routers.install(added);
     return {
       groupName,
       agents: [...hosts],
@@ -258,7 +279,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     const plan = planScalingGroup(this, groupName, props);
     const { agentType, count, maxCount, resources, ...others } = plan;
     refuseLateGroup(this, groupName, this._launcher.taskNames);
-    const name = this[NODES].addScalingGroup(groupName, {
+    const name = this._nodes.addScalingGroup(groupName, {
       instanceType: agentType,
       minCount: count,
       maxCount,
@@ -292,7 +313,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    *
    * @internal
    */
-  public [EACH_AGENT](visit: (agent: MesosHost, number: number, key: string) => void): void {
+  public _eachAgent(visit: (agent: MesosHost, number: number, key: string) => void): void {
     [...this.#agentsFrom(0)].forEach(([key, agent], index) => visit(agent, index + 1, key));
     this.#visitors.push(visit);
   }
@@ -339,7 +360,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    *
    * @internal
    */
-  public [ALLOW_OUTBOUND](port: number, why: string): void {
+  public _allowOutbound(port: number, why: string): void {
     const props = { owner: this.clusterName, agentGroupId: this.agentSecurityGroupId, rules: [] };
     const outbound = this.node.tryFindChild("Outbound") ?? new Outbound(this, "Outbound", props);
     (outbound as Outbound).allowPort(port, why);
@@ -350,7 +371,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     { ssh }: ClusterPlan,
     first: TerraformData,
   ): CloudVolumes {
-    const [ready, agents] = [this.ready, this[NODES].cloudAgents];
+    const [ready, agents] = [this.ready, this._nodes.cloudAgents];
     return new CloudVolumes(this, "Volumes", { clusterName, ssh, first, ready, forget, agents });
   }
 
@@ -381,7 +402,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
 
   /** The agents from an index on, by keys that do not depend on other groups. */
   #agentsFrom(first: number): Map<string, MesosHost> {
-    const members = this[NODES].members.slice(first);
+    const members = this._nodes.members.slice(first);
     return new Map(members.map(({ key }, index) => [key, this.agents[first + index] as MesosHost]));
   }
 
@@ -395,7 +416,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
       clusterName: this.clusterName,
       masters: this.masters,
       agents: this.agents,
-      machines: this[NODES].machines,
+      machines: this._nodes.machines,
       agentAddresses: this.agentAddresses,
       ssh,
       privateKey,
@@ -403,7 +424,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
       startTimeoutSec,
       rebootHours,
       oldest: reachable,
-      reach: [reachable, record, ...this[NODES].masters.reach],
+      reach: [reachable, record, ...this._nodes.masters.reach],
     });
   }
 
@@ -422,53 +443,27 @@ export class MesosCluster extends Construct implements IMesosCluster {
       oldest,
       mirror: options.artifactMirror,
       // services stop, and agents are drained, before their volumes are released and their routers and outbound rules close
-      reach: [...this.ready, this.#volumes.removal, this[ROUTERS].removal, ...outbound],
-      routers: this[ROUTERS],
+      reach: [...this.ready, this.#volumes.removal, this._routers.removal, ...outbound],
+      routers: this._routers,
       machines: {
         agents: this.agents,
         addresses: () => [...this.masterAddresses, ...this.agentAddresses],
-        outdated: outdatedIn(this[NODES]),
+        outdated: this.outdatedMachines,
         rebootHours,
       },
       agents: {
         count: agentCount,
         resources: agentResources,
         ports: AGENT_PORTS,
-        members: this[NODES].members,
+        members: this._nodes.members,
         groups: this.#groups,
         masters: masterResources && { count: this.masters.length, resources: masterResources },
       },
       masterType,
       masterRoleArn: this.masterRoleArn,
-      agentRoleArns: (group) => this[NODES].rolesOf(group),
+      agentRoleArns: (group) => this._nodes.rolesOf(group),
     });
   }
-}
-
-export interface MesosCluster {
-  /** Number of agents, with those of groups, and with masters that run tasks. */
-  readonly agentCount: number | undefined;
-  /**
-   * ARNs of the agents' IAM roles: one for each group that AWS scales, and one for all others. With `mastersRunTasks`, the masters' role is among them.
-   *
-   * The roles may pull the images of tasks from Amazon ECR.
-   */
-  readonly agentRoleArns: string[];
-  /**
-   * Names of machines whose image, type or boot scripts differ from what the code declares. A deploy leaves them as they are;
-   * `cdktf-mesos renew` replaces them.
-   */
-  readonly outdatedMachines: string[];
-}
-
-addProperties(MesosCluster, {
-  agentCount: (cluster) => cluster.agents.length,
-  agentRoleArns: (cluster) => cluster[NODES].agentRoleArns,
-  outdatedMachines: (cluster) => outdatedIn(cluster[NODES]),
-});
-
-function outdatedIn({ machines, outdatedInGroups }: Nodes): string[] {
-  return outdatedMachines(machines, outdatedInGroups);
 }
 
 /** Private addresses of the masters. */

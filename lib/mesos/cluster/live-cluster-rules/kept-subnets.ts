@@ -4,7 +4,6 @@ import { Construct } from "constructs";
 import type { Machine } from "../../../machine/machine";
 import type { INetwork } from "../../../network/i-network";
 import { Network } from "../../../network/network";
-import { FORMER_SUBNETS } from "../../../private/added-members";
 import { TerraformData } from "../../../private/terraform-data";
 
 /**
@@ -16,12 +15,12 @@ import { TerraformData } from "../../../private/terraform-data";
 export function keepSubnets(scope: Construct, network: INetwork, machines: readonly Machine[]): void {
   // a network in another stack is deployed before this one
   if (!(network instanceof Network) || TerraformStack.of(network) !== TerraformStack.of(scope)) return;
-  if (network[FORMER_SUBNETS].length === 0) return;
+  if (network._formerSubnets.length === 0) return;
   const check = new Construct(scope, "KeptSubnets");
   const former = new DataAwsSubnets(check, "Former", {
     filter: [
       { name: "vpc-id", values: [network.vpcId] },
-      { name: "tag:Name", values: network[FORMER_SUBNETS] },
+      { name: "tag:Name", values: network._formerSubnets },
     ],
   });
   const places = machines.map(({ name, address }) => `{name = "${name}", subnet = ${address}.subnet_id}`);
