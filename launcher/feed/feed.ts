@@ -1,6 +1,7 @@
 /** Serves the feed that agents follow. They prefer the leader's launcher, which is the first to learn of a change. */
 import type { Launcher, Part } from "../daemon/part";
 import { leads } from "../model/declared";
+import { hasFormat } from "../model/format";
 import { hostOf } from "../model/mesos-json";
 import type { Agent, View } from "../model/view";
 import { RoleIssuer } from "../roles/issuer";
@@ -8,7 +9,7 @@ import { routersAmong } from "../routes/router";
 import { REPLICAS } from "../routes/tables";
 import { Broadcast, type Subscriber } from "./broadcast";
 import { Departures } from "./departures";
-import { type Answer, encode, FEED_LEVEL, type Question, secretOf, type Topic } from "./messages";
+import { type Answer, encode, type Question, secretOf, type Topic } from "./messages";
 import { type FeedHandlers, FeedServer } from "./server";
 
 /** After this many seconds, a standby has its agents try the leader again. */
@@ -17,8 +18,6 @@ const STANDBY_SEC = 3;
 const LATE_SEC = 5;
 /** How long an answer waits for the routers, and how often it checks, in seconds. */
 const ROUTERS = { limitSec: 1, pauseSec: 0.02 };
-
-export const followsFeed = ({ resources }: Agent): boolean => `level-${FEED_LEVEL}` in resources;
 
 export class Feed implements Part, FeedHandlers {
   public readonly topics: Readonly<Record<Topic, Broadcast>>;
@@ -38,7 +37,7 @@ export class Feed implements Part, FeedHandlers {
         () => launcher.wake(),
       );
     this.topics = {
-      network: topicOf((agents) => agents.filter(followsFeed)),
+      network: topicOf((agents) => agents.filter(hasFormat)),
       routes: topicOf((agents) => routersAmong(host, agents)),
     };
     this.departures = new Departures(launcher, this.topics);

@@ -1,7 +1,8 @@
 import type { Launcher, Part } from "../daemon/part";
+import { hasFormat } from "../model/format";
 import { hostOf } from "../model/mesos-json";
 import type { Paths } from "../model/paths";
-import { type Feed, followsFeed } from "./feed";
+import type { Feed } from "./feed";
 
 /** For this many seconds, an agent may still be looking for a new leader, or be busy. */
 const BEHIND_SEC = 30;
@@ -21,7 +22,7 @@ export function laggardsPart(launcher: Launcher, { topics }: Feed): Part {
     for (const agent of launcher.view.agents.filter(({ isReachable }) => isReachable)) {
       const address = hostOf(agent.endpoint);
       const [network, router] = [topics.network, topics.routes].map((one) => one.subscribers.get(address));
-      if (network ? network.applied !== network.sent : followsFeed(agent))
+      if (network ? network.applied !== network.sent : hasFormat(agent))
         yield [`${address} mesos-network`, network?.applied];
       if (router?.applied !== router?.sent) yield [`${address} mesos-router-follow`, router?.applied];
     }

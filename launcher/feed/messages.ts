@@ -1,4 +1,4 @@
-/** The messages of the feed. The two sides may be of different releases, so messages only get members that older readers can ignore. */
+/** The messages of the feed. */
 import { deflateRawSync, inflateRawSync } from "zlib";
 import type { RoleAnswer } from "../aws/sts";
 import { parseJson } from "../model/definition";
@@ -6,9 +6,6 @@ import type { Host } from "../system/ports";
 
 /** The version of the protocol. */
 export const FORMAT = 1;
-
-/** The least level of an agent that follows the topic `network`. */
-export const FEED_LEVEL = 3;
 
 /** A launcher sends an empty message at this interval, in seconds. */
 export const HEARTBEAT_SEC = 4;
@@ -77,7 +74,7 @@ export interface Drain {
 }
 
 export interface ToLauncher {
-  /** The id of a `drain` whose last connection has closed. Agents of earlier releases never send it. */
+  /** The id of a `drain` whose last connection has closed. */
   readonly drained?: string;
   /** The answer to `counted`. */
   readonly requests?: RequestCounts;

@@ -42,11 +42,6 @@ export function volumeResources(resources: TaskInfo["resources"]): string[] {
   return resources.map(({ name }) => name).filter((name) => name.startsWith("volume-"));
 }
 
-/** Whether a resource is one that agents of earlier releases lack, as they would ignore a property of the task. */
-export function isLevel({ name }: { readonly name: string }): boolean {
-  return name.startsWith("level-");
-}
-
 /** Whether AWS keeps secrets of a definition, whose values must be fetched before each start. */
 export function hasStoredSecrets({ command }: TaskInfo): boolean {
   return command?.environment?.variables?.some(({ secret }) => secret?.type === "REFERENCE") ?? false;

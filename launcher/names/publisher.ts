@@ -1,6 +1,6 @@
 /** Publishes the tables of names. Every master does, from its own view. */
 import type { PollIntervals, Launcher, Part } from "../daemon/part";
-import { followsFeed } from "../feed/feed";
+import { hasFormat } from "../model/format";
 import type { TopicWriter } from "../feed/topic-writer";
 import type { MasterState } from "../model/mesos-json";
 import { isSettled, type View } from "../model/view";
@@ -36,7 +36,7 @@ export function namesPart(launcher: Launcher, writer: TopicWriter): Part {
       [published, written] = [text, view];
     }
     // Agents that poll need a recent table from every master.
-    const isPolled = !view.agents.every(followsFeed) && view.tasks.some(({ names }) => names !== undefined);
+    const isPolled = !view.agents.every(hasFormat) && view.tasks.some(({ names }) => names !== undefined);
     return isPolled ? { viewSec: VIEW_SEC } : undefined;
   }
 

@@ -1,10 +1,5 @@
 /** The policies of services and jobs, which are part of their amendments. So a change of one restarts no task. */
-import {
-  type Policy,
-  type PolicyLink,
-  PROTECTED_VARIABLE,
-  PROTECTION_LEVEL,
-} from "../../lib/contracts/policy-format";
+import { type Policy, type PolicyLink, PROTECTED_VARIABLE } from "../../lib/contracts/policy-format";
 import { parseJson, type TaskInfo } from "../model/definition";
 import type { Host } from "../system/ports";
 
@@ -50,23 +45,16 @@ export function keepFormerLinks(host: Store, name: string, next: Policy = {}): v
 }
 
 /**
- * Keeps a protected task off the agents that load no rules, and has its agent wait for them.
+ * Has the agent of a protected task wait for its rules.
  *
  * @param text a definition as JSON
  */
 export function withProtection(host: Store, name: string, text: string): string {
-  const mode = readPolicy(host, name)?.mode;
-  const definition = mode && parseJson<TaskInfo>(text);
+  const definition = readPolicy(host, name)?.mode === "enforce" ? parseJson<TaskInfo>(text) : undefined;
   if (definition === undefined) return text;
-  const level = { name: `level-${PROTECTION_LEVEL}`, type: "SCALAR", scalar: { value: 0.001 } };
-  const resources = [...definition.resources.filter((one) => one.name !== level.name), level];
   const variables = [
     ...(definition.command.environment?.variables ?? []),
-    ...(mode === "enforce" ? [{ name: PROTECTED_VARIABLE, value: "yes" }] : []),
+    { name: PROTECTED_VARIABLE, value: "yes" },
   ];
-  return JSON.stringify({
-    ...definition,
-    resources,
-    command: { ...definition.command, environment: { variables } },
-  });
+  return JSON.stringify({ ...definition, command: { ...definition.command, environment: { variables } } });
 }

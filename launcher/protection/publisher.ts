@@ -1,6 +1,6 @@
 /** Publishes the containers and their policies, from which agents compute rules. */
 import type { Launcher, Part, Update } from "../daemon/part";
-import { followsFeed } from "../feed/feed";
+import { hasFormat } from "../model/format";
 import type { TopicWriter } from "../feed/topic-writer";
 import type { Rows } from "../feed/table";
 import { isDamaged } from "../model/damage";
@@ -122,7 +122,7 @@ class Publisher implements Part {
   private publishedFor(view: View): Published {
     if (view === this.published?.view) return this.published;
     const agents = addressesOf(view.agents);
-    const readers = addressesOf(view.agents.filter((one) => !followsFeed(one)));
+    const readers = addressesOf(view.agents.filter((one) => !hasFormat(one)));
     const members = membersOf(this.newcomers.addTo(view));
     const oneOffs = servicesWithOneOffs(view);
     const text = JSON.stringify([agents, readers, members, oneOffs]);

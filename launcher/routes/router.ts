@@ -4,6 +4,7 @@
  */
 import { createCipheriv, createDecipheriv, createHash, createHmac, pbkdf2Sync } from "crypto";
 import { parseJson } from "../model/definition";
+import { hasFormat } from "../model/format";
 import type { Agent } from "../model/view";
 import type { Finished, Host } from "../system/ports";
 
@@ -18,11 +19,11 @@ export function routerSecret({ files, paths }: Reader): string | undefined {
   return files.read(`${paths.routerSettings}/secret`)?.replace(/\n+$/, "");
 }
 
-/** The agents that have a router: all but those that AWS scales. */
+/** The agents that have a router: all with the present format, but for those that AWS scales. */
 export function routersAmong({ files, paths }: Reader, agents: readonly Agent[]): Agent[] {
   const { scaledGroups = [] } =
     parseJson<{ scaledGroups?: string[] }>(files.read(`${paths.routerSettings}/settings.json`)) ?? {};
-  return agents.filter(({ resources }) => !scaledGroups.some((one) => one in resources));
+  return agents.filter((agent) => hasFormat(agent) && !scaledGroups.some((one) => one in agent.resources));
 }
 
 /** Calls a function of the router's `lib/router.sh`. Only the input may hold secrets. */

@@ -1,31 +1,25 @@
 /** Describes the task that fills empty volumes, and the mounts that Mesos cannot make. */
-import { levelResource } from "../../lib/contracts/definition-format";
 import {
   BINDS_VARIABLE,
   type Mount,
   type TaskInfo,
-  USER_VARIABLE,
   VOLUMES_VARIABLE,
   volumeResources,
   needsWrapper,
 } from "../model/definition";
+import { needsFormat } from "../model/format";
 import { fillId, type TaskId } from "../model/ids";
 import type { Agent } from "../model/view";
 import { isOfVolume, type VolumeUse, withShares } from "../model/volume-use";
 import type { Host } from "../system/ports";
-
-/** Agents whose wrapper mounts volumes offer this resource. */
-const RENEWED = levelResource(1);
 
 /** Paths that are symbolic links in most images. */
 const LINKED = /^\/var\/(run|lock)(\/|$)/;
 
 /** A definition with the shares that it needs, and with the mounts behind well-known links left to the wrapper, if its agent has that. */
 export function forAgent(definition: TaskInfo, use: VolumeUse, agents: readonly Agent[]): TaskInfo {
-  const { command, container, resources } = definition;
-  const isWrapped =
-    command.environment?.variables.some(({ name }) => name === USER_VARIABLE) &&
-    agents.some((agent) => [RENEWED, ...use.keys()].every((name) => name in agent.resources));
+  const { container, resources } = definition;
+  const isWrapped = needsFormat(resources);
   const volumes = container.volumes?.map((mount) =>
     isWrapped && LINKED.test(mount.container_path) ? { ...mount, sub_path: mount.sub_path ?? "" } : mount,
   );

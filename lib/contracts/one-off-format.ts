@@ -23,10 +23,7 @@ export interface OneOffRequest {
   readonly fill?: "check" | "now";
 }
 
-/** Exit code of `one-off-task` if the agents are too old to hold a container, but could run its command without input. */
-export const CANNOT_HOLD = 3;
-
-/** Its exit code if the volumes must be filled first. */
+/** Exit code of `one-off-task` if the volumes must be filled first. */
 export const UNFILLED = 5;
 
 /** DNS name and host name of a one-off task. Under the name of its service, it would get that service's requests. */

@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import { createServer as createSocketServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { FEED_LEVEL } from "../../../launcher/feed/messages";
+import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
 import { readCommandLine } from "../../../tools/simulation/mesos/execute/command-line";
 import { ExecuteSession } from "../../../tools/simulation/mesos/execute/session";
 import { fileText } from "../../../tools/simulation/mesos/file-text";
@@ -36,8 +36,7 @@ export class SimulatedMesos extends RunningCluster implements BenchMesos {
     const periods = { agentTimeoutSec: agentTimeoutSec(), refuseSec: REFUSE_SEC };
     super({ masters: [MASTER], quorum: 1, ...periods });
     this.happen({ kind: "masterUp", address: MASTER, id: randomUUID() });
-    const levels = Array.from({ length: FEED_LEVEL }, (_, index) => `level-${index + 1}:1`);
-    const total = parseResources(`cpus:8;mem:16384;disk:20000;ports:[31000-32000];${levels.join(";")}`);
+    const total = parseResources(`cpus:8;mem:16384;disk:20000;ports:[31000-32000];${FORMAT_RESOURCE}:1`);
     for (let agent = 1; agent <= agents; agent++)
       this.happen({ kind: "agentUp", machine: `agent-${agent}`, address: address("10.0", agent), total });
     createServer((request, response) => void this.answer(request, response)).listen(MASTER_PORT);

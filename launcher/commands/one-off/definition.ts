@@ -1,5 +1,6 @@
 /** Derives the definition of a one-off task from that of its service. */
 import { WORKDIR_VARIABLE } from "../../../lib/contracts/definition-format";
+import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
 import { ONE_OFF_NAME, type OneOffRequest } from "../../../lib/contracts/one-off-format";
 import {
   ALIAS_NETWORK_NAME,
@@ -31,7 +32,7 @@ export interface OneOffPlan {
   readonly entrypointWords: number;
   /** The resources of the volumes that it must not write to. */
   readonly readOnly: readonly string[];
-  /** The resources that choose its agent, besides the service's group and level. */
+  /** The resources that choose its agent, besides the service's group and format. */
   readonly place: readonly Scalar[];
 }
 
@@ -73,15 +74,12 @@ export function oneOffDefinition(service: TaskInfo, request: OneOffRequest, plan
     resources: [
       scalar("cpus", request.cpus ?? RESERVED.cpus),
       scalar("mem", RESERVED.mem),
-      ...resources.filter(
-        ({ name }) => /^(group|level)-/.test(name) && plan.place.every((one) => one.name !== name),
-      ),
+      ...resources.filter(({ name }) => name.startsWith("group-") || name === FORMAT_RESOURCE),
       ...plan.place,
     ],
     limits: { mem: { value: Math.max(memory, RESERVED.mem) } },
     command: withSettings(programOf(command, request, plan.entrypointWords), {
-      // Tasks of the first releases have no user, and run as root.
-      [USER_VARIABLE]: request.user ?? valueOf(command, USER_VARIABLE) ?? "0",
+      ...(request.user !== undefined && { [USER_VARIABLE]: request.user }),
       ...(request.workdir !== undefined && { [WORKDIR_VARIABLE]: request.workdir }),
       CDKTF_MESOS_HELD: request.isHeld ? "yes" : undefined,
       [HEALTH_CHECK_VARIABLE]: undefined,

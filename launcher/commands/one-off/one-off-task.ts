@@ -52,7 +52,7 @@ export const oneOffTask: Command = {
     if (request.fill === "check" && mayBeUnfilled && use.size > 0 && obstacle === undefined)
       throw new Failure("", UNFILLED);
 
-    const { agents, place } = placeOf(own, view.agents, { isHeld: request.isHeld, isAlone });
+    const { agents, place } = placeOf(own, view.agents, isAlone);
     const fills = request.fill === "now";
     const id = oneOffId({ service: name, isAlone }, `${fills ? FILL : ""}${randomBytes(6).toString("hex")}`);
     const { entrypointWords = 0 } = parseAmendment(name, amendmentText(context, name));

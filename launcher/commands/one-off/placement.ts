@@ -1,6 +1,6 @@
 /** Decides on which agents a one-off task may run. `mesos-execute` chooses one only by its resources. */
-import { CANNOT_HOLD } from "../../../lib/contracts/one-off-format";
 import { type Scalar, sharedResource, type TaskInfo } from "../../model/definition";
+import { hasFormat, needsFormat, oldAgentsText } from "../../model/format";
 import { hasRoom } from "../../model/room";
 import type { Agent } from "../../model/view";
 import { Failure } from "../command";
@@ -14,24 +14,21 @@ import { LITTLE, scalar } from "./definition";
 export function placeOf(
   { resources }: TaskInfo,
   all: readonly Agent[],
-  { isHeld, isAlone }: { readonly isHeld: boolean; readonly isAlone: boolean },
+  isAlone: boolean,
 ): { agents: Agent[]; place: Scalar[] } {
+  if (!needsFormat(resources))
+    throw new Failure("cdktf-mesos did not set up its agents; run its image by name and tag");
   const names = resources.map(({ name }) => name).filter((name) => /^(group|volume)-/.test(name));
   const suitable = all.filter((one) => one.isActive && names.every((name) => name in one.resources));
   if (suitable.length === 0)
     throw new Failure(
       `no active agent offers ${names.join(" and ") || "anything"}; see: npx cdktf-mesos status`,
     );
-  const level = isHeld ? "level-5" : "level-1";
-  const agents = suitable.filter((one) => level in one.resources);
+  const agents = suitable.filter(hasFormat);
   const [agent] = agents;
-  if (agent === undefined && isHeld) throw new Failure("", CANNOT_HOLD);
-  if (agent === undefined)
-    throw new Failure(
-      "its agents were set up by an earlier release, or not by this library; run its image by name and tag, or renew them: npx cdktf-mesos renew",
-    );
+  if (agent === undefined) throw new Failure(oldAgentsText(suitable));
   const volumes = names.filter((name) => name.startsWith("volume-"));
-  return { agents, place: [scalar(level, LITTLE), ...volumes.map((name) => claimOf(agent, name, isAlone))] };
+  return { agents, place: volumes.map((name) => claimOf(agent, name, isAlone)) };
 }
 
 /** With all of a volume, Mesos itself keeps a second such task away. A share leaves the volume to the service. */

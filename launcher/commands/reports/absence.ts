@@ -1,8 +1,10 @@
 /** Explains why a replica is not running. */
+import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
 import { NO_ROOM } from "../../../lib/contracts/script-lines";
 import { type Attempt, reasonOf } from "../../model/attempts";
 import type { Installed } from "../../model/declared";
-import { isLevel, type Ranges, type Scalar } from "../../model/definition";
+import type { Ranges, Scalar } from "../../model/definition";
+import { hasFormat } from "../../model/format";
 import { fillId } from "../../model/ids";
 import { AGENT_OUT_OF_MEMORY } from "../../model/memory";
 import type { TaskRecord } from "../../model/record";
@@ -56,7 +58,8 @@ export function recentLackOfMemory(attempts: readonly Attempt[], now: number): s
 
 function noRoom(agents: readonly Agent[], needs: Installed["resources"]): string | undefined {
   if (agents.some((agent) => hasRoom(agent, needs))) return undefined;
-  return `${NO_ROOM}${needs.map(inWords).join(", ")}`;
+  const named = agents.every(hasFormat) ? needs.filter(({ name }) => name !== FORMAT_RESOURCE) : needs;
+  return `${NO_ROOM}${named.map(inWords).join(", ")}`;
 }
 
 function inWords(need: Scalar | Ranges): string {
@@ -66,6 +69,7 @@ function inWords(need: Scalar | Ranges): string {
     mem: `${amount} MiB`,
     ports: `port ${amount}`,
     spread: "no other replica of it",
+    [FORMAT_RESOURCE]: "the features of a renewed agent",
   };
-  return words[need.name] ?? (isLevel(need) ? "the features of a renewed agent" : need.name);
+  return words[need.name] ?? need.name;
 }

@@ -7,7 +7,7 @@ import { readRecord, type TaskRecord } from "../../model/record";
 import type { View } from "../../model/view";
 import { droppedOf } from "../../protection/refusals";
 import type { Host } from "../../system/ports";
-import { freeLines, hintsOnAttempts, hintsOnRoom } from "./agent-hints";
+import { freeLines, hintsOnRoom } from "./agent-hints";
 import { SandboxFile, type Stream, STREAMS } from "./sandbox";
 
 /** Lines of each output in a report, and while the wait goes on. */
@@ -32,7 +32,7 @@ export async function reportOn(
     ...(output.length > 0 ? part(`last output of mesos-execute for ${id}:`, output) : []),
     // There are no attempts without an offer.
     ...(attempts.length > 0
-      ? [...(await written(host, view, replica, attempts)), ...(await hintsOnAttempts(host, view, attempts))]
+      ? await written(host, view, replica, attempts)
       : [
           ...part("what is free on the agents:", freeLines(view)),
           ...hintsOnRoom(view, replica, readDefinition(host, id)?.resources ?? []),

@@ -6,7 +6,7 @@ import { findHost } from "../../cluster-client/nodes";
 import { progress, warn } from "../../terminal/print";
 import { COMMAND } from "../../terminal/command-name";
 import { enterTask, type Entry } from "../exec/enter-task";
-import { CANNOT_HOLD, type OneOffRequest, UNFILLED } from "../../../lib/contracts/one-off-format";
+import { type OneOffRequest, UNFILLED } from "../../../lib/contracts/one-off-format";
 import { launchingMaster, OneRun } from "./one-run";
 import { StartLines } from "./start-lines";
 
@@ -70,12 +70,7 @@ async function attach(
 ): Promise<number | string> {
   try {
     const [, framework, agent] = held?.split(" ") ?? [];
-    if (framework === undefined || agent === undefined) {
-      const status = await run.ended;
-      if (status === CANNOT_HOLD)
-        return `an earlier release has set up its agents (see: npx ${COMMAND} renew)`;
-      return status || 2;
-    }
+    if (framework === undefined || agent === undefined) return (await run.ended) || 2;
     const host = await findHost(cluster, agent).catch((error: Error) => void warn(error.message));
     if (run.isInterrupted) return await run.ended;
     if (host === undefined) return `its agent ${agent} accepts no login, like those that AWS scales`;

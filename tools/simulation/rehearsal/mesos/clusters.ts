@@ -1,3 +1,4 @@
+import { FORMAT_RESOURCE } from "../../../../lib/contracts/format";
 import type { NamespaceMode } from "../../aws/account/namespace";
 import { runningAnywhere } from "../../mesos/cluster-state";
 import { parseResources, type Resources } from "../../mesos/resources";
@@ -10,9 +11,13 @@ import type { NodeSettings } from "./node-settings";
 /** A master's session with ZooKeeper lasts 10 s, and agents usually register again in one. */
 const FAIL_OVER = { electionSec: 10, reregisterSec: 1, reregisterTimeoutSec: REREGISTER_TIMEOUT_SEC };
 
-/** Resources of an agent that has no user-data: one of an existing cluster, or a machine that is a cluster of its own. */
+/**
+ * Resources of an agent that has no user-data: one of an existing cluster, or a machine that is a cluster of its own.
+ *
+ * The recorder of fixtures runs older releases here too, which ask for levels instead of the format.
+ */
 export const DEFAULT_RESOURCES = parseResources(
-  "cpus:16;mem:65536;disk:100000;ports:[80-80,31000-32000];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1;level-6:1",
+  `cpus:16;mem:65536;disk:100000;ports:[80-80,31000-32000];${FORMAT_RESOURCE}:1;level-1:1;level-2:1;level-3:1;level-4:1;level-5:1;level-6:1`,
 );
 
 /** A machine's part in a cluster. */

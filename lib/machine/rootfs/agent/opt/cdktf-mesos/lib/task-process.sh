@@ -47,7 +47,7 @@ find_program() {
   if [[ $is_shell == true ]]; then name='sh'; fi
   [[ $name != */* ]] || return 0
   here=$(path_in_root "$root" "$directory/$name" 2>/dev/null) || return 0
-  [[ -d $here || (-e $here && -n ${settings[DEFAULTS_VERSION]:-}) ]] || return 0
+  [[ -e $here ]] || return 0
   IFS=: read -ra folders <<<"$search_path"
   for folder in "${folders[@]}"; do
     if [[ $folder != /* ]]; then folder=$directory/$folder; fi
@@ -65,13 +65,9 @@ prepare_command() {
   find_program
 }
 
-# Prints the number of the signal for the main process, or 0 if Mesos is to send SIGTERM to all processes.
+# Prints the number of the signal for the main process.
 stop_signal() {
   local signal=${settings[STOP_SIGNAL]:-${settings[IMAGE_STOP_SIGNAL]:-TERM}} number
-  if [[ -z ${settings[STOP_SIGNAL]:-}${settings[DEFAULTS_VERSION]:-} ]]; then
-    echo 0
-    return
-  fi
   if [[ $signal =~ ^[0-9]+$ ]]; then number=$signal; else number=$(kill -l -- "${signal^^}" 2>/dev/null) || true; fi
   if [[ ! $number =~ ^([1-9]|[1-5][0-9]|6[0-4])$ ]]; then
     echo "the image's STOPSIGNAL is no signal, so the task will get SIGTERM; set 'stopSignal'" >&2

@@ -25,7 +25,7 @@ place_facts() {
   fi
 }
 
-# Resources that the agent has offered so far, and the declared ones that it lacks, such as a higher level. None may shrink or go, or
+# Resources that the agent has offered so far, and the declared ones that it lacks, such as a new format. None may shrink or go, or
 # Mesos refuses the agent: https://github.com/apache/mesos/blob/1.11.0/docs/agent-recovery.md
 place_offer() {
   local offer declared resource
