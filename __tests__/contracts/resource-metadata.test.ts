@@ -1,5 +1,3 @@
-import { Testing } from "cdktf";
-import { DefaultsVersion } from "../../lib";
 import type { ResourceMetadata } from "../../lib/contracts/resource-metadata";
 import { stackPart } from "../../tools/deploy/part/stack-part";
 import type { Change } from "../../tools/deploy/summary/changes";
@@ -21,9 +19,7 @@ const FILES = {
   "site/index.php": "hello",
 };
 
-const { stack } = declare(YAML, FILES, { defaultsVersion: DefaultsVersion.V11 });
-/** `Testing.synth` removes the comments, so this has no metadata, like the stack of an earlier release. */
-const earlier = JSON.parse(Testing.synth(stack)) as Template;
+const { stack } = declare(YAML, FILES);
 const current = stack.toTerraform() as Template;
 
 function entriesOf(template: Template, key: keyof ResourceMetadata): object {
@@ -32,13 +28,26 @@ function entriesOf(template: Template, key: keyof ResourceMetadata): object {
 }
 
 describe("the metadata of resources", () => {
-  it.each(["uploadFolder", "image", "amendments", "declaresAliases"] as const)(
-    "has the %s that the provisioners use",
-    (key) => {
-      expect(Object.values(entriesOf(current, key)).flat()).not.toEqual([]);
-      expect(entriesOf(current, key)).toEqual(entriesOf(earlier, key));
-    },
-  );
+  it("has what the provisioners use", () => {
+    const values = (key: keyof ResourceMetadata) => Object.values(entriesOf(current, key));
+    const commands = JSON.stringify(allResourcesOf(current).map(({ args }) => args.provisioner));
+    const [folder] = values("uploadFolder");
+
+    expect(values("uploadFolder")).toHaveLength(1);
+    expect(commands).toContain(` upload ${folder}`);
+    expect(values("image")).toEqual(
+      ["blog-web", "blog-other"].map((name) => ({
+        build: expect.stringMatching(`^${name}:`),
+        tasks: [name],
+      })),
+    );
+    for (const { build } of values("image")) expect(commands).toContain(build);
+    expect(values("amendments").flat()).toContainEqual({
+      task: "blog-web",
+      related: expect.arrayContaining(["blog-worker"]),
+    });
+    expect(values("declaresAliases")).toEqual([true]);
+  });
 
   it("does not depend on the text of provisioners", () => {
     const text = JSON.stringify(current, (key, value: unknown) => (key === "provisioner" ? [] : value));
@@ -46,18 +55,15 @@ describe("the metadata of resources", () => {
     expect(metadataOf(JSON.parse(text) as Template)).toEqual(metadataOf(current));
   });
 
-  it.each([
-    ["this release", current],
-    ["an earlier release", earlier],
-  ])("limits a deploy of one service to its image and its sharers, in a stack of %s", (_, whole) => {
-    const changes = resourcesOf(whole).map((one): Change => ({ ...one, action: "create" }));
+  it("limits a deploy of one service to its image and its sharers", () => {
+    const changes = resourcesOf(current).map((one): Change => ({ ...one, action: "create" }));
     const tasks = tasksOf(changes, [], new Map());
     const web = tasks.services.filter(({ name }) => name === "blog-web");
     const leaving = changes
       .filter(({ address }) => address.includes("Teardown_Services"))
       .map((teardown) => ({ name: "gone", teardown, isJob: false }));
 
-    const { template, needed } = stackPart(whole, changes, tasks, web, true, leaving);
+    const { template, needed } = stackPart(current, changes, tasks, web, true, leaving);
 
     const blocks = allResourcesOf(template).map(({ args }) => args);
     const amendments = blocks

@@ -4,7 +4,7 @@ import { join } from "node:path";
 /** Version of the AWS provider that the library requires. */
 export const REQUIRED_VERSION = "6.37.0";
 
-/** Version of the AWS provider that both first releases required. */
+/** An older version of the AWS provider, with which a stored state may have been written. */
 export const FIRST_VERSION = "6.25.0";
 
 const NULL_VERSION = "3.2.4";

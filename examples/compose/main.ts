@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { App, TerraformStack } from "cdktf";
-import { ComposeApplication, DefaultsVersion, MesosCluster, Network, NetworkLoadBalancer } from "cdktf-mesos";
+import { ComposeApplication, MesosCluster, Network, NetworkLoadBalancer } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "compose");
@@ -9,7 +9,6 @@ new AwsProvider(stack, "Aws", { region: "eu-west-1" });
 
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "blog",
-  defaultsVersion: DefaultsVersion.V11,
   network: new Network(stack, "Network", { networkName: "blog" }),
   keyName: "my-key-pair",
   ssh: { privateKeyFile: "~/.ssh/id_ed25519" },

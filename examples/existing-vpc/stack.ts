@@ -6,15 +6,7 @@ import { SqsQueue } from "@cdktf/provider-aws/lib/sqs-queue";
 import { SqsQueueRedrivePolicy } from "@cdktf/provider-aws/lib/sqs-queue-redrive-policy";
 import { VpcEndpoint } from "@cdktf/provider-aws/lib/vpc-endpoint";
 import { TerraformOutput, TerraformStack } from "cdktf";
-import {
-  DefaultsVersion,
-  LoadBalancer,
-  MesosCluster,
-  MesosTask,
-  Network,
-  TaskRole,
-  TaskSecret,
-} from "cdktf-mesos";
+import { LoadBalancer, MesosCluster, MesosTask, Network, TaskRole, TaskSecret } from "cdktf-mesos";
 import type { Construct } from "constructs";
 
 const REGION = "eu-west-1";
@@ -41,7 +33,6 @@ export class PaymentsStack extends TerraformStack {
 
     const cluster = new MesosCluster(this, "Mesos", {
       clusterName: "payments",
-      defaultsVersion: DefaultsVersion.V11,
       // The cluster, the role and the load balancer inherit this provider.
       network: Network.fromAttributes(this, "Network", { ...VPC, provider }),
       keyName: "my-key-pair",

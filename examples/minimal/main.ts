@@ -1,6 +1,6 @@
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { App, TerraformOutput, TerraformStack } from "cdktf";
-import { DefaultsVersion, MesosCluster, MesosTask } from "cdktf-mesos";
+import { MesosCluster, MesosTask } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "minimal");
@@ -8,7 +8,6 @@ new AwsProvider(stack, "Aws", { region: "eu-west-1" });
 
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "minimal",
-  defaultsVersion: DefaultsVersion.V11,
   agentCount: 1,
   agentType: "t3.small",
   keyName: "my-key-pair",

@@ -1,14 +1,6 @@
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { App, TerraformOutput, TerraformStack } from "cdktf";
-import {
-  DefaultsVersion,
-  HealthCheck,
-  MesosCluster,
-  MesosTask,
-  Network,
-  NetworkLoadBalancer,
-  TaskSecret,
-} from "cdktf-mesos";
+import { HealthCheck, MesosCluster, MesosTask, Network, NetworkLoadBalancer, TaskSecret } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "own-application");
@@ -18,7 +10,6 @@ const password = TaskSecret.fromVariable(stack, "database_password");
 
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "notes",
-  defaultsVersion: DefaultsVersion.V11,
   network: new Network(stack, "Network", { networkName: "notes" }),
   keyName: "my-key-pair",
   ssh: { privateKeyFile: "~/.ssh/id_ed25519" },

@@ -1,12 +1,11 @@
 import { App, TerraformStack } from "cdktf";
-import { DefaultsVersion, HealthCheck, HostCluster, MesosTask } from "cdktf-mesos";
+import { HealthCheck, HostCluster, MesosTask } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "own-hosts");
 
 const cluster = new HostCluster(stack, "Mesos", {
   clusterName: "metal",
-  defaultsVersion: DefaultsVersion.V11,
   masters: [{ host: "192.168.1.11" }],
   agents: [{ host: "192.168.1.12" }, { host: "192.168.1.13" }],
   ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" },

@@ -3,7 +3,7 @@ import { Instance } from "@cdktf/provider-aws/lib/instance";
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { SecurityGroup } from "@cdktf/provider-aws/lib/security-group";
 import { App, TerraformOutput, TerraformStack } from "cdktf";
-import { DefaultsVersion, MesosCluster, NatGateways, Network } from "cdktf-mesos";
+import { MesosCluster, NatGateways, Network } from "cdktf-mesos";
 
 const KEY_NAME = "my-key-pair";
 
@@ -43,7 +43,6 @@ const bastion = new Instance(stack, "Bastion", {
 
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "payments",
-  defaultsVersion: DefaultsVersion.V11,
   network,
   masterCount: 3,
   keyName: KEY_NAME,

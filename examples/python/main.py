@@ -1,6 +1,6 @@
 from cdktf import App, TerraformStack
 from cdktf_cdktf_provider_aws.provider import AwsProvider
-from cdktf_mesos import DefaultsVersion, MesosCluster, Network, SockShop
+from cdktf_mesos import MesosCluster, Network, SockShop
 
 app = App()
 stack = TerraformStack(app, "payments")
@@ -10,7 +10,6 @@ cluster = MesosCluster(
     stack,
     "Mesos",
     cluster_name="payments",
-    defaults_version=DefaultsVersion.V11,
     network=Network(stack, "Network", network_name="payments"),
     key_name="my-key-pair",
     ssh={"private_key_file": "~/.ssh/id_ed25519"},

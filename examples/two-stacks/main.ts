@@ -1,6 +1,6 @@
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { App, TerraformStack } from "cdktf";
-import { DefaultsVersion, MesosCluster, MesosTask, Network } from "cdktf-mesos";
+import { MesosCluster, MesosTask, Network } from "cdktf-mesos";
 
 const app = new App();
 
@@ -8,7 +8,6 @@ const machines = new TerraformStack(app, "machines");
 new AwsProvider(machines, "Aws", { region: "eu-west-1" });
 const mesos = new MesosCluster(machines, "Mesos", {
   clusterName: "payments",
-  defaultsVersion: DefaultsVersion.V11,
   network: new Network(machines, "Network", { networkName: "payments" }),
   agentCount: 2,
   keyName: "my-key-pair",

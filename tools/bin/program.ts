@@ -61,7 +61,7 @@ async function explanation(error: unknown): Promise<string> {
 }
 
 function describeProgram(): Command {
-  const { version } = JSON.parse(readFileSync(join(__dirname, "../package.json"), "utf8")) as {
+  const { version } = JSON.parse(readFileSync(join(__dirname, "../../package.json"), "utf8")) as {
     version: string;
   };
   return addClusterOptions(advising(program))

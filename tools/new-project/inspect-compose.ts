@@ -16,7 +16,7 @@ type Options = Parameters<Library["inspectCompose"]>[0];
 /**
  * Asks the library what would become of a Compose file. Without an `applicationName`, it proposes one.
  *
- * @throws Error if a file is missing, or the library is not installed
+ * @throws Error if a file is missing
  */
 export function inspectCompose(options: Options, mayBeOnAws = true): Inspection {
   const missing = [...(options.files ?? []), ...(options.envFiles ?? [])].find(

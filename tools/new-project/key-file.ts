@@ -34,10 +34,7 @@ export function keyFile(written: string, inAgents: readonly HeldKey[]): KeyFile 
   const { kind, path: file } = key;
   if (kind === "readable") return { file, state: fs.statSync(file).mode & 0o077 ? "exposed" : "ready" };
   const held = inAgents.find((one) => isSameKey(key, one));
-  if (held !== undefined) return { file, state: "held", held };
-  // earlier releases asked for this copy without a passphrase
-  const copy = keyFile(`${file}.plain`, []);
-  return copy.state === "ready" ? copy : { file, state: kind };
+  return held === undefined ? { file, state: kind } : { file, state: "held", held };
 }
 
 /** A key of an agent. Its file does not exist before `projectKey` has got it. */

@@ -1,6 +1,6 @@
 /**
- * `node --require tsx/cjs pack.ts FOLDER` packs this version into an empty folder. The `upgrade` of earlier releases runs this file,
- * because only a clone knows how it is compiled. So keep its path and its argument.
+ * `node --require tsx/cjs pack.ts FOLDER` packs this version into an empty folder. The `upgrade` of the version that a
+ * project has runs this file, because only a clone knows how it is compiled. So keep its path and its argument.
  */
 import { findOrigin, packOrigin } from "./packages";
 

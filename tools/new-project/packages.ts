@@ -13,8 +13,6 @@ export interface Origin {
   readonly isClone: boolean;
 }
 
-const TOOLS = path.dirname(__dirname);
-
 /** All that the package of a clone is made from. The lock file stands for the versions of the compilers. */
 const SOURCES = [
   "lib",
@@ -30,22 +28,10 @@ const SOURCES = [
 /** Folder of a project with the package. */
 export const VENDOR = "vendor";
 
-/**
- * Finds the library that belongs to these tools.
- *
- * @throws Error if only the tools are installed
- */
+/** Finds the library that belongs to these tools. */
 export function findOrigin(): Origin {
-  const above = path.dirname(TOOLS);
-  if (fs.existsSync(path.join(above, "lib/index.ts"))) return { library: above, isClone: true };
-  try {
-    return { library: path.dirname(require.resolve("cdktf-mesos/package.json")), isClone: false };
-  } catch (error) {
-    throw new Error(
-      "the package cdktf-mesos is not installed beside cdktf-mesos-tools; install it, or run this in a clone",
-      { cause: error },
-    );
-  }
+  const library = path.join(__dirname, "../..");
+  return { library, isClone: fs.existsSync(path.join(library, "lib/index.ts")) };
 }
 
 /**

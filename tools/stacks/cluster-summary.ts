@@ -4,12 +4,11 @@ import type { Template } from "./template";
 /** Agents of the same kind. */
 export type AgentKind = format.AgentSummary;
 
-/** A task of a cluster. Stacks of earlier releases may have only its name and its number of replicas. */
-export type Task = Pick<format.TaskSummary, "name" | "copies"> & Partial<format.TaskSummary>;
+/** A task of a cluster. */
+export type Task = format.TaskSummary;
 
 /** A summary after the synth, where a list of networks may be a Terraform expression. */
-export interface ClusterSummary extends Omit<format.ClusterSummary, "tasks" | "routerCidrs" | "open"> {
-  readonly tasks?: readonly Task[];
+export interface ClusterSummary extends Omit<format.ClusterSummary, "routerCidrs" | "open"> {
   readonly routerCidrs?: unknown;
   readonly open?: readonly { readonly port: number; readonly cidrs: unknown }[];
 }

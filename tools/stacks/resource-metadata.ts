@@ -1,5 +1,4 @@
 import { METADATA_KEY, type ResourceMetadata } from "../../lib/contracts/resource-metadata";
-import { inferMetadata } from "./legacy/infer-metadata";
 import { allResourcesOf, type Block, type Template } from "./template";
 
 /** The metadata of a stack's resources, by their addresses. */
@@ -8,5 +7,5 @@ export function metadataOf(template: Template): ReadonlyMap<string, ResourceMeta
     const metadata = (args["//"] as Block | undefined)?.[METADATA_KEY] as ResourceMetadata | undefined;
     return metadata === undefined ? [] : [[address, metadata] as const];
   });
-  return stated.length > 0 ? new Map(stated) : inferMetadata(template);
+  return new Map(stated);
 }

@@ -14,15 +14,17 @@ import { verbose, type Workspace } from "./workspace";
 
 const DEPLOY = "deploy --auto-approve";
 
-/** Each version gets its newest defaults, as a new project does. */
-const program = (folder: string): string => `import { App, TerraformStack } from "cdktf";
-import { ComposeApplication, DefaultsVersion, HostCluster } from "cdktf-mesos";
+/** The commit of a baseline has several versions of its defaults, and gets the newest. */
+const NEWEST_DEFAULTS = 'defaultsVersion: Object.values(require("cdktf-mesos").DefaultsVersion).at(-1),';
+
+const program = (folder: string, commit?: string): string => `import { App, TerraformStack } from "cdktf";
+import { ComposeApplication, HostCluster } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "my-app");
 const server = { host: "192.0.2.11" };
 const cluster = new HostCluster(stack, "Mesos", {
-  clusterName: "my-app", masters: [server], agents: [server], defaultsVersion: Object.values(DefaultsVersion).at(-1),
+  clusterName: "my-app", masters: [server], agents: [server], ${commit === undefined ? "" : NEWEST_DEFAULTS}
   ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" }, router: { cidrs: ["0.0.0.0/0"] },
 });
 new ComposeApplication(stack, "Shop", {
@@ -45,7 +47,7 @@ export async function rehearsedSide(
   const name = commit ?? "now";
   const product = copyProduct(workspace.folder(`${name}-product`), commit);
   const source = writeProject(workspace.folder(`${name}-source`), product);
-  fs.writeFileSync(join(source, "main.ts"), program(application.folder));
+  fs.writeFileSync(join(source, "main.ts"), program(application.folder, commit));
 
   const load = createRequire(join(product, "tools/simulation/"));
   const { startRehearsal } = load("./rehearsal/index.ts") as typeof rehearsals;

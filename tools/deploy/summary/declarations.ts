@@ -13,7 +13,7 @@ export type Answers = ReadonlyMap<string | undefined, Declarations | undefined>;
 /**
  * Combines the answers of all masters. One that is new, or has missed a deploy, knows less, so the newest declaration counts.
  *
- * @param texts undefined for a master that did not answer, or has the launcher of an earlier release
+ * @param texts undefined for a master that did not answer
  * @returns undefined unless at least half of them have answered
  */
 export function agreed(texts: readonly (string | undefined)[]): Declarations | undefined {

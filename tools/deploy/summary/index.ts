@@ -93,7 +93,7 @@ export function summarize(
 
 function unanswered(cluster: string | undefined): string {
   return (
-    `the masters of ${cluster} did not answer, or have an earlier release; so this plan lacks old values, ` +
+    `the masters of ${cluster} did not answer, so this plan lacks old values, ` +
     "and misses what was changed outside this stack, such as a rollback or a stop"
   );
 }

@@ -20,7 +20,7 @@ export function routeItems(tasks: Tasks, clusters: readonly ClusterSummary[]): R
     } = service;
     const effect = effectOf(service, tasks);
     if (effect === undefined) return [];
-    const task = clusters.find((one) => one.name === cluster)?.tasks?.find((one) => one.name === name);
+    const task = clusters.find((one) => one.name === cluster)?.tasks.find((one) => one.name === name);
     const former = formerOwner(service, tasks);
     const outage =
       former === undefined ? "" : `; down until ${name} is healthy, because ${former} stops first`;

@@ -92,8 +92,7 @@ function stopped(tasks: Tasks): ServiceChange[] {
       return [{ item: { ...item, action: "forget", detail } }];
     }
     if (nextStack !== undefined) {
-      const doubt = tasks.declaredOn(cluster) ? "" : ", unless the masters have an earlier release";
-      const detail = `moves to the stack ${nextStack}; keeps running${doubt}`;
+      const detail = `moves to the stack ${nextStack}; keeps running`;
       return [{ item: { ...item, action: "forget", detail } }];
     }
     const successor = ofCluster.find((one) => isRenamed(one, tasks) && formerName(one, tasks) === name);
@@ -224,9 +223,7 @@ function update(
 /** The change of a machine that takes a service down, whatever happens to its definition. */
 function outageOf({ name, resource, old }: Task, { clusters, volumes }: PlanContext): string | undefined {
   const { cluster } = resource;
-  const own = clusters
-    .find((one) => one.name === cluster)
-    ?.tasks?.find((task) => task.name === name)?.volumes;
+  const own = clusters.find((one) => one.name === cluster)?.tasks.find((task) => task.name === name)?.volumes;
   const awaited = volumes.find(
     (volume) =>
       volume.isInterrupted && volume.cluster === cluster && own?.some((one) => one.name === volume.name),

@@ -32,7 +32,7 @@ type Entry = readonly [name: string, kind: Kind, value: string | number | undefi
 /** Stands for the values of a service from a Compose file. They share one hash, so a plan cannot tell which has changed. */
 export const SECRET_VALUES = "the value of a variable or a secret";
 
-/** Stands for all that `V11` changes in the container of a Compose service. */
+/** Stands for the settings with which the container of a Compose service behaves as in Docker. */
 const CONTAINER = "Docker-like container";
 
 /** The values of the key `init` in a Compose file. */

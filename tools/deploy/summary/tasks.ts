@@ -64,9 +64,7 @@ export function tasksOf(
   });
   const byName = new Map(teardowns.map(({ name, teardown }) => [`${teardown.cluster}/${name}`, teardown]));
   const teardownOf: Tasks["teardownOf"] = (name, cluster) => byName.get(`${cluster}/${name}`);
-  const declared = new Set(
-    [...services, ...clusters.flatMap(({ tasks = [] }) => tasks)].map(({ name }) => name),
-  );
+  const declared = new Set([...services, ...clusters.flatMap(({ tasks }) => tasks)].map(({ name }) => name));
   // A name that the code no longer has does not show its kind. But it is no service if none is removed or renamed.
   const losesService =
     changes.some((one) => one.block === undefined && isService(one)) ||

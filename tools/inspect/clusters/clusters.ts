@@ -1,5 +1,4 @@
-import { clusterSummaries, type ClusterSummary, type Task } from "../../stacks/cluster-summary";
-import { olderSummaries } from "../../stacks/legacy/older-summaries";
+import { clusterSummaries, type ClusterSummary } from "../../stacks/cluster-summary";
 import { type Member, membersOf } from "./members";
 import type { Stack } from "./read-stacks";
 
@@ -9,7 +8,6 @@ export interface Cluster extends ClusterSummary {
   readonly path: string;
   /** Names of the stacks that make or use it. */
   readonly stacks: readonly string[];
-  readonly tasks: readonly Task[];
   /** Its tasks and jobs. */
   readonly members: readonly Member[];
 }
@@ -38,9 +36,5 @@ export function clustersOf(stacks: readonly Stack[]): Cluster[] {
 }
 
 function summariesOf({ template }: Stack): Omit<Cluster, "stacks" | "members">[] {
-  return [...clusterSummaries(template), ...olderSummaries(template)].map(([path, summary]) => ({
-    ...summary,
-    tasks: summary.tasks ?? [],
-    path,
-  }));
+  return clusterSummaries(template).map(([path, summary]) => ({ ...summary, path }));
 }

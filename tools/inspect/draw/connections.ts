@@ -90,7 +90,7 @@ function outsider(name: string): Box {
 function tasksOn(cluster: Cluster, port: number, protocol: string): string[] | undefined {
   const published = port === BALANCED_DNS_PORT ? DNS_PORT : port;
   const own = cluster.tasks.find(
-    ({ hostPorts = [], publishedPorts = [] }) =>
+    ({ hostPorts, publishedPorts = [] }) =>
       hostPorts.includes(port) ||
       publishedPorts.some((one) => one.port === published && one.protocol === protocol),
   );

@@ -12,7 +12,7 @@ export function focusOn(cluster: Cluster, name: string): Cluster {
     const links = linksOf(one).filter(({ to }) => to === name);
     const networks = one.policy.networks?.filter(isShared) ?? [];
     const isNear = targets.has(one.name) || links.length + networks.length > 0;
-    const task = one.task && { ...one.task, links: one.task.links?.filter((link) => link.task === name) };
+    const task = one.task && { ...one.task, links: one.task.links.filter((link) => link.task === name) };
     return isNear ? { ...one, task, policy: { ...one.policy, links, networks, access: [] } } : [];
   });
   const kept = new Set(others.map((one) => one.name));

@@ -102,7 +102,7 @@ function toTask(from: Member, to: Member, { protocol, port }: Port): Answer {
     { ...to.policy, stack: to.stack },
     { to: to.name, protocol, port },
   );
-  const isDeclared = protocol === "udp" || (port !== undefined && to.task?.ports?.includes(port) === true);
+  const isDeclared = protocol === "udp" || (port !== undefined && to.task?.ports.includes(port) === true);
   const ports = to.policy.origin?.composeName === undefined ? "its ports" : "its expose in the Compose file";
   const leaves = outcomeOf(from.policy, {}, port ?? 0) !== "dropped";
   return answer(

@@ -1,6 +1,6 @@
 import { TerraformStack, TerraformVariable } from "cdktf";
 
-import { ComposeApplication, DefaultsVersion } from "../../../../lib";
+import { ComposeApplication } from "../../../../lib";
 import { takeOver } from "../../../../launcher/commands/owners";
 import { MesosJob } from "../../../../lib/mesos/workloads/jobs/mesos-job";
 import type { MesosJobProps } from "../../../../lib/mesos/workloads/jobs/mesos-job-props";
@@ -243,9 +243,7 @@ test("a task that another stack declares keeps running, unless its old stack is 
     new MesosJob(stack, "Job", { cluster: importedCluster(stack), jobName: "job", image: "job:1" });
   });
   const moves = "forget web: moves to the stack other; keeps running";
-  expect(itemsOf(planOf(WEB, left), "services")).toEqual([
-    `${moves}, unless the masters have an earlier release`,
-  ]);
+  expect(itemsOf(planOf(WEB, left), "services")).toEqual([moves]);
   const destroy = { ...planOf(WEB, undefined), template: left };
   expect(itemsOf(destroy, "services")).toEqual(["stop web"]);
 
@@ -313,19 +311,19 @@ test("a site is down while its volume moves", async () => {
   ]);
 });
 
-test("the step to V11 names no internal variable", async () => {
-  const compose = 'services: {db: {image: "app:1", restart: always, healthcheck: {test: "true"}}}';
-  const files = [writeProject({ "compose.yaml": compose })];
-  const at = (defaultsVersion: DefaultsVersion) =>
-    synthesized((stack) => {
-      const cluster = importedCluster(stack, { defaultsVersion });
-      withKnownImages(() => new ComposeApplication(stack, "blog", { cluster, files }));
-    });
+test("a change of a Compose service's container names no internal variable", async () => {
+  const withInit = (init: boolean) => {
+    const compose = `services: {db: {image: "app:1", restart: always, init: ${init}}}`;
+    const files = [writeProject({ "compose.yaml": compose })];
+    return synthesized((stack) =>
+      withKnownImages(
+        () => new ComposeApplication(stack, "blog", { cluster: importedCluster(stack), files }),
+      ),
+    );
+  };
 
-  expect(await services(at(DefaultsVersion.V10), at(DefaultsVersion.V11))).toEqual([
-    expect.stringMatching(
-      /memoryMiB from \d+ to \d+, adds Docker-like container, healthCheck (?!.*_replicas)/,
-    ),
+  expect(await services(withInit(false), withInit(true))).toEqual([
+    expect.stringMatching(/^restart blog-db: Docker-like container init from false to true;/),
   ]);
 });
 

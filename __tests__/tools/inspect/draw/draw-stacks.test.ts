@@ -12,7 +12,6 @@ import {
   NetworkLoadBalancer,
   PortProtocol,
 } from "../../../../lib";
-import { drawStacks, mermaidChart, readStacks, type Stack } from "../../../../tools/inspect/draw";
 import { testApp, testCluster, testStack } from "../../../support/stacks";
 import { chartOf } from "./chart";
 
@@ -129,20 +128,6 @@ describe("drawStacks", () => {
   n1 -->|"port 80"| n5
   n3 -->|"tasks"| n4`,
     );
-  });
-
-  it("draws the same of a stack that an earlier release has synthesized", () => {
-    const stack = testStack();
-    new MesosTask(stack, "Web", { cluster: testCluster(stack), taskName: "web", image: "nginx:1" });
-    const today = chartOf(stack);
-    const [one] = readStacks((stack.node.root as App).outdir, []) as [Stack];
-    const { "//": comment, ...template } = one.template;
-    const [[path, mesos]] = Object.entries(comment?.mesos as object) as [[string, unknown]];
-    const services = { "//": { mesos, metadata: { path: `${path}/Launcher/Teardown/Services` } } };
-    const resource = { ...template.resource, terraform_data: { Services: services } };
-
-    expect(today).toContain('["web"]');
-    expect(mermaidChart(drawStacks([{ ...one, template: { resource } }]))).toBe(today);
   });
 
   it("connects a load balancer and a cluster in different stacks", () => {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 
 import * as cdktf from "cdktf";
 
-import { DefaultsVersion, SockShop } from "../../../../lib";
+import { SockShop } from "../../../../lib";
 import { drawStacks, mermaidChart, readStacks } from "../../../../tools/inspect/draw";
 import { appStacks } from "../../../support/app";
 import { testCluster, testNetwork, testStack } from "../../../support/stacks";
@@ -42,7 +42,6 @@ function chartOfPython(): string {
   const cluster = testCluster(stack, {
     clusterName: "payments",
     network,
-    defaultsVersion: DefaultsVersion.V4,
     router: { cidrs: ["0.0.0.0/0"] },
   });
   new SockShop(stack, "SockShop", { cluster });

@@ -7,7 +7,6 @@ import { App, TerraformStack } from "cdktf";
 import {
   ClusterAccess,
   ComposeApplication,
-  DefaultsVersion,
   MesosJob,
   MesosTask,
   type MesosTaskProps,
@@ -30,15 +29,15 @@ let cluster: Cluster;
 // Two stacks on one cluster, and a stack without protection on another.
 beforeAll(() => {
   const app = new App({ outdir });
-  const stackOf = (name: string, defaultsVersion: DefaultsVersion, clusterName = "demo") => {
+  const stackOf = (name: string, clusterName = "demo", protection?: Protection) => {
     const stack = new TerraformStack(app, name);
     new NullProvider(stack, "Null");
-    const own = importedCluster(stack, { defaultsVersion, clusterName });
+    const own = importedCluster(stack, { clusterName, protection });
     const task = (taskName: string, props: Partial<MesosTaskProps> = {}) =>
       new MesosTask(stack, taskName, { cluster: own, taskName, image: "any:1", ...props });
     return { stack, cluster: own, task };
   };
-  const [front, data] = [stackOf("front", DefaultsVersion.V8), stackOf("data", DefaultsVersion.V8)];
+  const [front, data] = [stackOf("front"), stackOf("data")];
   const db = data.task("db", { ports: [5432, 9187] });
   data.task("cache", { ports: [6379], protection: Protection.OFF });
   data.task("proxy", { hostPorts: [8080], protection: Protection.OFF });
@@ -65,7 +64,7 @@ beforeAll(() => {
     applicationName: "blog",
     files: [file],
   });
-  stackOf("old", DefaultsVersion.V7, "old").task("legacy");
+  stackOf("open", "open", Protection.OFF).task("bare");
   app.synth();
   [cluster] = clustersWith(clustersOf(readStacks(outdir, [])), ["web"]) as [Cluster];
 });
@@ -164,7 +163,7 @@ describe("a drawing", () => {
   it("marks the tasks that are not protected, where others are", () => {
     const chart = mermaidChart(drawStacks(readStacks(outdir, [])));
 
-    for (const label of ["cache<br/>not protected", "queue<br/>only reports", "legacy"])
+    for (const label of ["cache<br/>not protected", "queue<br/>only reports", "bare"])
       expect(chart).toContain(`["${label}"]`);
   });
 
@@ -183,14 +182,14 @@ describe("cdktf-mesos-tools reach", () => {
 
     expect(reach("cdktf.out/stacks/data")).toMatchObject({ status: 0, stdout: list });
     expect(readFileSync(join(outdir, "stacks/data/reachability.md"), "utf8")).toContain(list);
-    expect(reach("cdktf.out/stacks/old")).toMatchObject({ status: 0, stdout: "" });
+    expect(reach("cdktf.out/stacks/open")).toMatchObject({ status: 0, stdout: "" });
   }, 60_000);
 
   it.each([
     ["--from web --to db", 0, "tcp 5432 is allowed"],
     ["--from web --to db:5432/udp", 1, "protocol: PortProtocol.UDP, inOtherStack: true"],
-    ["--tasks", 0, "task legacy: not protected"],
-    ["--from web --to legacy", 1, "web and legacy are on different clusters"],
+    ["--tasks", 0, "task bare: not protected"],
+    ["--from web --to bare", 1, "web and bare are on different clusters"],
     ["--from web --to db:70000", 1, "with a port from 1 to 65535"],
   ])(
     "%s exits with %i, and needs no folder",

@@ -1,6 +1,6 @@
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { App, TerraformStack } from "cdktf";
-import { DefaultsVersion, HealthCheck, MesosCluster, MesosJob, MesosTask } from "cdktf-mesos";
+import { HealthCheck, MesosCluster, MesosJob, MesosTask } from "cdktf-mesos";
 import { CostReport, TaskImage, TaskSecret, VolumeBackup } from "cdktf-mesos";
 
 const app = new App();
@@ -15,7 +15,7 @@ const cluster = new MesosCluster(stack, "Mesos", {
   keyName: "my-key-pair", ssh: { privateKeyFile: "~/.ssh/id_ed25519" }, adminCidrs: myAddresses,
   router: { cidrs: ["0.0.0.0/0"] },
   mastersRunTasks: true, masterType: "t3.small", agentCount: 0, // one machine; to grow, raise it and choose an agentType
-  clusterName: "my-app", defaultsVersion: DefaultsVersion.V11,
+  clusterName: "my-app",
 });
 
 const password = TaskSecret.fromVariable(stack, "database_password"); // the values are in secrets.auto.tfvars

@@ -1,6 +1,6 @@
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { App, TerraformStack } from "cdktf";
-import { ComposeApplication, CostReport, DefaultsVersion, MesosCluster } from "cdktf-mesos";
+import { ComposeApplication, CostReport, MesosCluster } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "my-app");
@@ -19,7 +19,6 @@ const cluster = new MesosCluster(stack, "Mesos", {
   mastersRunTasks: true,
   masterType: "t3.small",
   agentCount: 0, // one machine; to grow, raise it and choose an agentType
-  defaultsVersion: DefaultsVersion.V11,
 });
 
 new ComposeApplication(stack, "Application", { cluster });

@@ -1,5 +1,5 @@
 import { App, TerraformStack } from "cdktf";
-import { ComposeApplication, DefaultsVersion, HostCluster } from "cdktf-mesos";
+import { ComposeApplication, HostCluster } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "my-app");
@@ -11,7 +11,6 @@ const cluster = new HostCluster(stack, "Mesos", {
   ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" },
   router: { cidrs: ["203.0.113.7/32"] },
   clusterName: "my-app",
-  defaultsVersion: DefaultsVersion.V11,
 });
 
 new ComposeApplication(stack, "Application", { cluster });

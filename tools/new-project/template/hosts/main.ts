@@ -1,5 +1,5 @@
 import { App, TerraformStack } from "cdktf";
-import { DefaultsVersion, HealthCheck, HostCluster, MesosJob, MesosTask } from "cdktf-mesos";
+import { HealthCheck, HostCluster, MesosJob, MesosTask } from "cdktf-mesos";
 import { TaskImage, TaskSecret, VolumeBackup } from "cdktf-mesos";
 
 const app = new App();
@@ -7,7 +7,7 @@ const stack = new TerraformStack(app, "my-app");
 
 // Before you deploy, put in the addresses of your three machines, your user there and your private key.
 const cluster = new HostCluster(stack, "Mesos", {
-  clusterName: "my-app", defaultsVersion: DefaultsVersion.V11,
+  clusterName: "my-app",
   masters: [{ host: "192.0.2.11" }], agents: [{ host: "192.0.2.12" }, { host: "192.0.2.13" }],
   ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" },
   router: { cidrs: ["0.0.0.0/0"] },
