@@ -5,11 +5,10 @@ import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { TaskSecret } from "../mesos/workloads/task-properties/task-secret";
 import { type AlertOptions, channelVariable, URL_CHANNELS } from "../monitoring/alert-options";
-import { addHistoryVolume, copyHistory, DEFAULT_HISTORY_GIB } from "../monitoring/history";
+import { addHistoryVolume, DEFAULT_HISTORY_GIB } from "../monitoring/history";
 import { openMailPort } from "../monitoring/mail-port";
 import type { MonitoringOptions } from "../monitoring/monitoring-props";
 import type { TerraformData } from "../private/terraform-data";
-import { hasShopRoutes } from "./live-cluster-rules/cluster-defaults";
 import { type AlertSettings, PAGE_PASSWORD } from "./settings/monitoring-settings";
 import { hasMonitoring, type Settings, volumeMachine } from "./settings/settings";
 import type { Variables } from "./variables/variables";
@@ -17,20 +16,11 @@ import type { Variables } from "./variables/variables";
 /** Gives the cluster in the stack `mesos` what the monitoring in the stack `sock-shop` needs. */
 export function prepareMonitoring(cluster: MesosCluster | HostCluster, settings: Settings): void {
   if (!hasMonitoring(settings)) return;
-  const volume = addHistoryVolume(
-    cluster,
-    settings.monitoringGiB ?? DEFAULT_HISTORY_GIB,
-    settings.volumeHost,
-  );
-  copyHistory(volume, cluster, volume);
+  addHistoryVolume(cluster, settings.monitoringGiB ?? DEFAULT_HISTORY_GIB, settings.volumeHost);
   if (cluster instanceof MesosCluster) openMailPort(cluster, settings.alerts?.mail);
 }
 
-/**
- * Options of the shop's monitoring; undefined if it has none.
- *
- * @throws Error if the page is to be published on a cluster without routers
- */
+/** Options of the shop's monitoring; undefined if it has none. */
 export function monitoringOptions(
   cluster: IMesosCluster,
   settings: Settings,
@@ -38,11 +28,6 @@ export function monitoringOptions(
 ): MonitoringOptions | undefined {
   if (!hasMonitoring(settings)) return undefined;
   const { alerts, monitoringPage: page } = settings;
-  if (page !== undefined && !hasShopRoutes(settings, cluster._launcher.defaultsVersion)) {
-    throw new Error(
-      'context.monitoringPage in cdktf.json needs the routers, got a shop with its edge router; add "shopRoutes": true there',
-    );
-  }
   return {
     volume: Volume.fromId(cluster, `${HISTORY_VOLUME}@${volumeMachine(settings)}`),
     historyGiB: settings.monitoringGiB,
@@ -72,7 +57,8 @@ function alertOptions({ mail, ...channels }: AlertSettings, variables: Variables
 export function requireMonitoring(record: TerraformData, settings: Settings, output: string): TerraformData {
   if (!hasMonitoring(settings)) return record;
   const volume = {
-    condition: `\${${output}.name == "" || try(${output}.monitoring, false)}`,
+    // The output may lack the key, as that of a destroyed cluster does.
+    condition: `\${try(${output}.monitoring, true)}`,
     errorMessage:
       "The monitoring needs a volume, which its cluster does not have yet. Deploy both stacks: npx cdktf deploy mesos sock-shop",
   };

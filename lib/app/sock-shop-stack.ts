@@ -8,18 +8,15 @@ import { Volume } from "../mesos/cluster/imported/imported-volume";
 import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { hasOwnLogin, type MesosHost } from "../mesos/ssh/mesos-host";
-import type { TaskRoute } from "../mesos/workloads/task-properties/task-route";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { keepValue } from "../private/kept-value";
 import type { TerraformData } from "../private/terraform-data";
-import { CATCH_ALL, SHOP_ROUTES_VERSION } from "../sock-shop/shop-routes";
-import { shopVolumeNames } from "../sock-shop/shop-volumes";
+import { SHOP_VOLUMES } from "../sock-shop/shop-volumes";
 import { ownProps } from "../private/unknown-properties";
 import { SockShop } from "../sock-shop/sock-shop";
 import { agentResources } from "./agent-resources";
 import { AwsProviderIfNeeded } from "./aws-provider";
-import { clusterDefaults, hasShopVolumes, requireDefaults } from "./live-cluster-rules/cluster-defaults";
-import { readDeployedCluster } from "./live-cluster-rules/deployed-settings";
+import { readSettingsRecord } from "./live-cluster-rules/deployed-settings";
 import { keepShopData } from "./live-cluster-rules/kept-data";
 import { compareWithCluster } from "./live-cluster-rules/settings-check";
 import { checkPrivateKeyFirst } from "./preflight";
@@ -27,8 +24,8 @@ import type { GroupSettings } from "./settings/context-objects";
 import { groupedAgents } from "./settings/group-settings";
 import { bastionAccess } from "./settings/host-settings";
 import type { NetworkSettings } from "./settings/network-settings";
-import { protectionOf, warnOfOldDefaults } from "./settings/protection";
-import { completeSettings, type Settings, volumeMachine } from "./settings/settings";
+import { protectionOf } from "./settings/protection";
+import { type Settings, volumeMachine } from "./settings/settings";
 import { monitoringOptions, requireMonitoring } from "./shop-monitoring";
 import { addOutput } from "./stack-outputs";
 import { absentClusterOutput, CLUSTER_OUTPUT, readClusterOutput } from "./state/cluster-output";
@@ -40,13 +37,12 @@ export class SockShopStack extends TerraformStack {
   constructor(
     scope: Construct,
     id: string,
-    declared: Settings,
+    settings: Settings,
     state: StateLocation,
     groups: GroupSettings = {},
     { bastion }: NetworkSettings = {},
   ) {
     super(scope, id);
-    const settings = completeSettings(declared);
     state.store(this);
     Aspects.of(this).add(new SecurityGuard());
     const variables = new Variables(this, settings, false);
@@ -64,21 +60,17 @@ export class SockShopStack extends TerraformStack {
       agentCount: countOfAll(settings, groups),
       mastersRunTasks: settings.hasCombinedHost ?? settings.mastersRunTasks,
       agentResources: sizeOfAll(this, settings, groups),
-      defaultsVersion: clusterDefaults(this, settings, state, "mesos"),
+      plainMesos: false,
       repair: variables.repair,
       forget: settings.forgetCluster,
       protection: protectionOf(settings),
-      fixedAddresses: settings.fixedAddresses || undefined,
     });
-    warnOfOldDefaults(cluster, settings);
     this.#addShop(cluster, settings, variables);
 
     const deployed = `data.terraform_remote_state.${mesos.friendlyUniqueId}.outputs.${CLUSTER_OUTPUT}`;
     const record = keepWorkspace(compareWithCluster(this, settings, deployed), state.workspaceOf("mesos"));
-    const live = readDeployedCluster(state.selectedFile(this));
-    keepShopData(record, settings, hasShopVolumes(settings, cluster), live);
-    const checked = requireDefaults(record, settings, cluster, deployed);
-    checkPrivateKeyFirst(this, variables.privateKeyFile, requireMonitoring(checked, settings, deployed));
+    keepShopData(record, settings, readSettingsRecord(state.selectedFile(this)));
+    checkPrivateKeyFirst(this, variables.privateKeyFile, requireMonitoring(record, settings, deployed));
   }
 
   #addShop(cluster: IMesosCluster, settings: Settings, variables: Variables): void {
@@ -87,7 +79,6 @@ export class SockShopStack extends TerraformStack {
       copies: settings.copies,
       volumes: volumesOf(cluster, settings),
       monitoringOptions: monitoringOptions(cluster, settings, variables),
-      routes: routesOf(cluster, settings),
       startTimeoutSec: variables.taskTimeoutSec,
     });
     addOutput(this, "services", "Names of the services", shop.serviceNames);
@@ -107,16 +98,10 @@ function withLogins(deployed: readonly MesosHost[], { ownMasters }: Settings): M
   });
 }
 
-/** The route that the setting `shopRoutes` gives a shop whose defaults have none. */
-function routesOf({ _launcher: launcher }: IMesosCluster, { shopRoutes }: Settings): TaskRoute[] | undefined {
-  return shopRoutes === true && launcher.defaultsVersion < SHOP_ROUTES_VERSION ? [...CATCH_ALL] : undefined;
-}
-
 /** The volumes that the stack `mesos` adds for the shop, by the names of their services. */
 function volumesOf(cluster: IMesosCluster, settings: Settings): Record<string, IVolume> {
-  const names = hasShopVolumes(settings, cluster) ? shopVolumeNames(cluster._launcher.defaultsVersion) : [];
   const agent = volumeMachine(settings);
-  return Object.fromEntries(names.map((name) => [name, Volume.fromId(cluster, `${name}@${agent}`)]));
+  return Object.fromEntries(SHOP_VOLUMES.map((name) => [name, Volume.fromId(cluster, `${name}@${agent}`)]));
 }
 
 function countOfAll({ agentCount, masterCount, mastersRunTasks }: Settings, groups: GroupSettings): number {

@@ -2,19 +2,18 @@ import { TerraformOutput, type TerraformStack } from "cdktf";
 import type { HostCluster } from "../mesos/cluster/hosts/host-cluster";
 import type { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import type { RouterOptions } from "../mesos/node/router-options";
-import { RECORDED_DEFAULTS } from "./live-cluster-rules/cluster-defaults";
 import type { JumpHost } from "./settings/context-objects";
 import { hasMonitoring, type Settings } from "./settings/settings";
 import { bastionOutput, shellExports, sshLineThrough } from "./shell-outputs";
 import { CLUSTER_OUTPUT, clusterOutput } from "./state/cluster-output";
 
-/** Port of the shop on every agent, where the router or the shop's edge router listens. */
+/** Port of the shop on every agent, where the router listens. */
 export const SHOP_PORT = 80;
 
 /** Port at which the routers serve HTTPS. */
 export const SHOP_HTTPS_PORT = 443;
 
-/** The routers of a shop with routes. They open no ports: the stacks have a rule for the shop already, and AWS refuses an equal one. */
+/** The routers of the shop. They open no ports: the stacks have a rule for the shop already, and AWS refuses an equal one. */
 export const SHOP_ROUTER: RouterOptions = { cidrs: [] };
 
 /** Adds an output that has exactly this name in Terraform. */
@@ -33,9 +32,7 @@ export function addClusterOutputs(
   const facts = {
     ...clusterOutput(cluster, settings),
     ...bastionOutput(bastion, variables.sshPort),
-    defaults_version: RECORDED_DEFAULTS,
-    ...(settings.shopRoutes === true && { shop_routes: true }),
-    ...(hasMonitoring(settings) && { monitoring: true }),
+    monitoring: hasMonitoring(settings),
   };
   const [masters, agents] = [cluster.masters, cluster.agents].map((hosts) => hosts.map(({ host }) => host));
   const ssh = sshLineThrough(bastion, cluster, variables);

@@ -15,12 +15,11 @@ import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { MesosTask } from "../mesos/workloads/mesos-task";
 import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
 import { leastReplicas } from "../mesos/workloads/task-properties/task-autoscaling";
-import { defaultFixedAddress } from "../mesos/workloads/task-properties/task-rules";
 import { validateRegistry } from "../private/docker-registry";
 import { validateWholeNumber } from "../private/whole-number";
 import { ownProps, warnOfUnknownProperties } from "../private/unknown-properties";
 import type { AlertOptions } from "./alert-options";
-import { addHistoryVolume, copyHistory, DEFAULT_HISTORY_GIB, HISTORY_PATH } from "./history";
+import { addHistoryVolume, DEFAULT_HISTORY_GIB, HISTORY_PATH } from "./history";
 import { openMailPort } from "./mail-port";
 import type { MonitoredTask } from "./monitored-task";
 import type { MonitoringProps } from "./monitoring-props";
@@ -28,6 +27,7 @@ import { AGENT_TASK, ALERTS_TASK, PAGE_TASK, STANDBY_TASK } from "../contracts/m
 import {
   alertsTask,
   exporterTask,
+  OWN_CONTAINER,
   ownLinks,
   type OwnTask,
   prometheusTask,
@@ -38,7 +38,7 @@ import { checkSecrets } from "./secret-checks";
 import { validateAlerts } from "./validate-alerts";
 import { validateCharts } from "./validate-charts";
 import { validatePageRoute } from "./validate-route";
-import { fitSize, fittingCommand, validateTasks } from "./validate-tasks";
+import { fitSize, validateTasks } from "./validate-tasks";
 import { type WatchedTask, watchedTasks } from "./watched-tasks";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
 
@@ -96,10 +96,9 @@ export class Monitoring extends Construct {
     const tasks = this.#props.tasks ?? specs.map(({ taskName }) => ({ taskName }));
     if (this.#props.tasks === undefined) warnOfOtherStacks(this, launcher);
     const watched = watchedTasks(withAddresses(this.#props.cluster, [...tasks, ...own]), specs);
-    if (isDeepStrictEqual(watched, before)) return this.#followScales(watched);
+    if (isDeepStrictEqual(watched, before)) return;
     try {
       this.#redefine(this.#prometheus(watched));
-      this.#followScales(watched);
     } catch (error) {
       if (!(error instanceof ValidationError)) throw error;
       Annotations.of(this).addWarning(
@@ -107,19 +106,6 @@ export class Monitoring extends Construct {
           "name the tasks to watch in 'tasks'",
       );
     }
-  }
-
-  /** Makes the alert rules follow the command `scale`. It is an amendment, because another definition would restart a live Prometheus. */
-  #followScales(watched: readonly WatchedTask[]): void {
-    if (watched.some(({ isScaled }) => isScaled)) return;
-    const following = prometheusTask(
-      this.#props,
-      watched.map((task) => ({ ...task, isScaled: true })),
-    );
-    const value = fittingCommand(this.#prometheus(watched), following);
-    for (const { taskName } of this.#running.values())
-      if (taskName === PAGE_TASK || taskName === STANDBY_TASK)
-        Launcher.of(this.#props.cluster).amendments.set(taskName, { command: { value } });
   }
 
   #redefine(prometheus: OwnTask): void {
@@ -135,12 +121,11 @@ export class Monitoring extends Construct {
     const { cluster, route, secretsVersion } = this.#props;
     const holdsVolumes = cluster instanceof MesosCluster || cluster instanceof HostCluster;
     const volume = this.#props.volume ?? (holdsVolumes ? addHistoryVolume(cluster, historyGiB) : undefined);
-    const started = this.#run("Prometheus", {
+    this.#run("Prometheus", {
       ...task,
       ...(volume && { volumes: [{ volume, path: HISTORY_PATH }] }),
       ...(route && { routes: [route], secretsVersion }),
     });
-    if (holdsVolumes && volume !== undefined) startAfter(started, copyHistory(this, cluster, volume));
   }
 
   #sendAlerts(alerts: AlertOptions, replicas: number): void {
@@ -153,10 +138,8 @@ export class Monitoring extends Construct {
 
   #run(id: string, task: OwnTask): MesosTask {
     const { cluster, registry, startTimeoutSec, dependsOn } = this.#props;
-    // They write their settings into folders of root.
-    Launcher.of(cluster).amendments.setUser(task.taskName, "root");
     const image = registry === undefined ? task.image : `${registry}/${task.image}`;
-    const props = ownProps({ ...task, cluster, image, startTimeoutSec, dependsOn });
+    const props = ownProps({ ...task, ...OWN_CONTAINER, cluster, image, startTimeoutSec, dependsOn });
     const started = new MesosTask(this, id, props);
     // A move would lose the history that is not on a volume.
     Launcher.of(cluster).amendments.forbidMoves(started.taskName);
@@ -171,7 +154,7 @@ function withAddresses(cluster: IMesosCluster, tasks: readonly MonitoredTask[]):
   const specs = [...launcher.inOtherStacks, launcher].flatMap((one) => one.specs);
   const declared = new Map(specs.map(({ taskName, fixedAddress }) => [taskName, fixedAddress]));
   return tasks.map((task) =>
-    (task.fixedAddress ?? declared.get(task.taskName) ?? defaultFixedAddress({ cluster }))
+    (task.fixedAddress ?? declared.get(task.taskName) ?? launcher.fixedAddresses)
       ? { ...task, fixedAddress: true }
       : task,
   );

@@ -42,6 +42,12 @@ const PROMETHEUS = "prom/prometheus-linux-amd64:v2.42.0";
 const NODE_EXPORTER = "prom/node-exporter-linux-amd64:v1.5.0";
 const ALERTMANAGER = "prom/alertmanager-linux-amd64:v0.28.1";
 
+/**
+ * They run as root, to write their settings into its folders. Only the `/prometheus` of the first Prometheus needs a volume. The standby
+ * replicas have just a day of history there, and Alertmanager does not use its `/alertmanager`.
+ */
+export const OWN_CONTAINER = { user: "root", keepImageVolumes: false };
+
 /** The default reservation of Prometheus, and its least limit. */
 const PROMETHEUS_MIB = 512;
 
@@ -93,7 +99,7 @@ export function prometheusTask(props: MonitoringProps, tasks: readonly WatchedTa
     image: PROMETHEUS,
     shellCommand: startPrometheus({
       "rules.yml": JSON.stringify(rules(tasks, Launcher.of(cluster).mastersRunTasks)),
-      ...pageFiles(Launcher.of(cluster).defaultsVersion),
+      ...pageFiles(),
     }),
     environment: {
       CONFIG: JSON.stringify(prometheusConfig(tasks, alerts && labels)),

@@ -42,11 +42,6 @@ export function fitSize(scope: IConstruct, task: OwnTask, count: number): OwnTas
   return packed;
 }
 
-/** The command of a Prometheus with a few more rules, in the form that fits the variables of one that `fitSize` has returned. */
-export function fittingCommand(fitted: OwnTask, larger: OwnTask): string | undefined {
-  return (fitted.environment?.CONFIG === undefined ? compressed(larger) : larger).shellCommand;
-}
-
 function compressed(task: OwnTask): OwnTask {
   const { CONFIG = "", ...environment } = task.environment ?? {};
   const script = deterministicGzip(`CONFIG=${shellWord(CONFIG)}\n${task.shellCommand}`).toString("base64");

@@ -7,8 +7,6 @@ export interface WatchedTask extends MonitoredTask {
   readonly copies: number;
   /** Whether its replicas stay ended once they exit with 0. */
   readonly mayComplete?: boolean;
-  /** Whether the masters may have another number than `copies`. If one task has this, the rules follow them for all. */
-  readonly isScaled?: boolean;
   /** Watched tasks to which it has a link, except those that need it in turn. */
   readonly needs: readonly string[];
   /** Watched tasks that need it, directly or through others. */
@@ -40,7 +38,6 @@ export function watchedTasks(
     metricsPort,
     fixedAddress,
     copies: copies ?? leastReplicas(specOf.get(taskName) ?? {}),
-    ...(specOf.get(taskName)?.autoscaling && { isScaled: true }),
     mayComplete: specOf.get(taskName)?.mayComplete,
     // Tasks that need each other would each explain the other's failure, and none would be reported.
     needs: linked(taskName).filter((other) => !reaches(other, taskName)),

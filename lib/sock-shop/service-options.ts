@@ -28,6 +28,12 @@ export interface SockShopServiceOptions {
    */
   readonly user?: string;
   /**
+   * Whether each `VOLUME` of an image of your own is kept, as for a `MesosTask`. `false` declares its data disposable.
+   *
+   * @default - as for a `MesosTask` if you set `image`; else false, as the shop's `volumes` have all data of customers
+   */
+  readonly keepImageVolumes?: boolean;
+  /**
    * CPUs of each replica.
    *
    * @default - `cpus` of the shop; 0.1 for the edge router

@@ -3,11 +3,8 @@ import { TASK_DOMAIN } from "../contracts/task-domain";
 import { UpdateStrategy } from "../mesos/workloads/task-properties/update-strategy";
 import type { SockShopService } from "./sock-shop-service";
 
-/**
- * Seconds in which failed health checks of a Java service do not count, and those of the first release. Its start needs 51 seconds of a
- * CPU, which take more than 4 minutes on a busy agent.
- */
-const [JAVA_GRACE_SEC, RELEASED_JAVA_GRACE_SEC] = [600, 240];
+/** Seconds in which failed health checks of a Java service do not count. It needs 51 CPU seconds to start: over 4 minutes on a busy agent. */
+const JAVA_GRACE_SEC = 600;
 
 /** The same for the message queue, which first creates its database. */
 const QUEUE_GRACE_SEC = 120;
@@ -36,9 +33,18 @@ const MONGO = {
 /** Edit of the edge router's configuration: the name by which it finds the front end from its agent's network. */
 const FRONT_END_ROUTE = `s|//front-end:8079|//${host("front-end")}:8079|`;
 
+/** Another edit: Traefik's API takes new routes without a password. */
+const PRIVATE_API = 's|^address = ":8080"|address = "127.0.0.1:8080"|';
+
 /**
  * The services of Sock Shop. Each gets the DNS names of the others through settings of its own. Its memory is the limit that
  * its authors set on Kubernetes, or our own if they set none.
+ *
+ * Only `dataPath` has data of customers. Every other `VOLUME` of these images is disposable:
+ *
+ * - `/var/lib/mysql` of `catalogue-db` has the socks, which it loads from its image at each start and never changes.
+ * - `/var/lib/rabbitmq` has no messages, as the shop's queue is not durable.
+ * - `/data/configdb` of MongoDB stays empty without shards, and so does `/data/db` of `user-db`.
  *
  * @see https://github.com/microservices-demo/microservices-demo/blob/master/deploy/kubernetes/complete-demo.yaml
  */
@@ -71,6 +77,7 @@ export const SOCK_SHOP_SERVICES: readonly SockShopService[] = [
     repository: "library/redis",
     tag: "6.0.17-alpine",
     digest: "1a3f1d22b72656df6e7444e1f0b76ca08602981ebfc72ffc77bd023af0b18055",
+    dataPath: "/data",
     memoryMiB: 128,
     ports: [6379],
     ...database(6379),
@@ -84,7 +91,6 @@ export const SOCK_SHOP_SERVICES: readonly SockShopService[] = [
     ports: [5672],
     ...database(5672),
     healthCheck: HealthCheck.tcp(5672, { graceSec: QUEUE_GRACE_SEC }),
-    released: { healthCheck: HealthCheck.tcp(5672) },
   },
   {
     name: "catalogue",
@@ -162,7 +168,6 @@ export const SOCK_SHOP_SERVICES: readonly SockShopService[] = [
     ports: [80],
     metricsPort: 80,
     healthCheck: HealthCheck.http(80, "/health", PATIENCE),
-    released: { healthCheck: HealthCheck.http(80, "/health") },
     // It creates the unique index of customers only at its own start, and no longer starts once there are duplicates. The other services
     // need no restart when their database comes back empty: they have no index, and declare the queue with each new connection.
     links: [{ taskName: "user-db", port: 27017, startAfter: true, restartAfter: true }],
@@ -180,16 +185,15 @@ export const SOCK_SHOP_SERVICES: readonly SockShopService[] = [
     healthCheck: HealthCheck.http(8079, "/"),
     links: [
       ...["carts", "catalogue", "orders", "user"].map((taskName) => ({ taskName, port: 80 })),
-      { taskName: "session-db", port: 6379 },
+      // It crashes at a login while that is away, and at an order whose session is gone.
+      { taskName: "session-db", port: 6379, startAfter: true },
     ],
   },
   {
     name: "edge-router",
     repository: "weaveworksdemos/edge-router",
     tag: "0.1.1",
-    // Traefik's API takes new routes without a password.
-    shellCommand: traefik(FRONT_END_ROUTE, 's|^address = ":8080"|address = "127.0.0.1:8080"|'),
-    released: { shellCommand: traefik(FRONT_END_ROUTE) },
+    shellCommand: `sed -i '${FRONT_END_ROUTE}; ${PRIVATE_API}' /etc/traefik/traefik.toml && exec traefik`,
     cpus: 0.1,
     memoryMiB: 64,
     hostPorts: [80],
@@ -204,23 +208,17 @@ function host(service: string): string {
   return `${service}.${TASK_DOMAIN}`;
 }
 
-/** Command line that starts the edge router, after these edits of its configuration. */
-function traefik(...edits: string[]): string {
-  return `sed -i '${edits.join("; ")}' /etc/traefik/traefik.toml && exec traefik`;
-}
-
 /** Settings that all Java services share. */
 function java(
   options: readonly string[],
   check: HealthCheckOptions = {},
-): Pick<SockShopService, "command" | "environment" | "memoryMiB" | "ports" | "healthCheck" | "released"> {
+): Pick<SockShopService, "command" | "environment" | "memoryMiB" | "ports" | "healthCheck"> {
   return {
     command: ["/usr/local/bin/java.sh", "-jar", "/usr/src/app/app.jar", "--port=80", ...options],
     environment: { JAVA_OPTS: JAVA_OPTIONS },
     memoryMiB: 500,
     ports: [80],
     healthCheck: HealthCheck.http(80, "/health", { graceSec: JAVA_GRACE_SEC, ...check }),
-    released: { healthCheck: HealthCheck.http(80, "/health", { graceSec: RELEASED_JAVA_GRACE_SEC }) },
   };
 }
 

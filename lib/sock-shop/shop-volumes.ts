@@ -4,21 +4,13 @@ import { ValidationError } from "../errors";
 import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
 import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
-import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
+import { Launcher } from "../mesos/workloads/deployment/launcher";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { SOCK_SHOP_SERVICES } from "./services";
-import { KEPT_SESSIONS_VERSION, SESSION_DB } from "./sessions";
+import { SESSION_DB } from "./sessions";
 
 /** Names of the services that keep data of customers. Their volumes have the same names. */
 export const SHOP_VOLUMES = SOCK_SHOP_SERVICES.filter(({ dataPath }) => dataPath).map(({ name }) => name);
-
-/** The first version of the defaults in which they have volumes. */
-export const SHOP_VOLUMES_VERSION = DefaultsVersion.V3;
-
-/** Names of the services that have volumes with a version of the defaults, if any has one. */
-export function shopVolumeNames(version: DefaultsVersion): string[] {
-  return version < KEPT_SESSIONS_VERSION ? SHOP_VOLUMES : [...SHOP_VOLUMES, SESSION_DB];
-}
 
 /**
  * Adds volumes for databases of the shop: folders on one agent, which cost nothing, and go with a destroy.
@@ -27,7 +19,7 @@ export function shopVolumeNames(version: DefaultsVersion): string[] {
  */
 export function addShopVolumes(
   cluster: MesosCluster | HostCluster,
-  names: readonly string[] = shopVolumeNames(cluster._launcher.defaultsVersion),
+  names: readonly string[] = SHOP_VOLUMES,
   host?: string,
 ): Record<string, IVolume> {
   const props = { deleteOnRemoval: true, ...(host !== undefined && { host }) };
@@ -35,7 +27,7 @@ export function addShopVolumes(
 }
 
 /**
- * The volumes of the enabled services: those that are given, and new ones if the cluster's defaults have them.
+ * The volumes of the enabled services: those that are given, and new ones if the cluster is not imported.
  *
  * @throws ValidationError when a volume is given for a service that keeps no data in one, or for two
  */
@@ -45,12 +37,11 @@ export function shopVolumes(
   enabled: readonly string[],
   given: Readonly<Record<string, IVolume>> = {},
 ): Record<string, IVolume> {
-  const known = shopVolumeNames(KEPT_SESSIONS_VERSION);
-  const unknown = Object.keys(given).find((name) => !known.includes(name));
+  const unknown = Object.keys(given).find((name) => !SHOP_VOLUMES.includes(name));
   if (unknown !== undefined) {
     throw new ValidationError(
       scope,
-      `'volumes' must name databases of Sock Shop, got ${JSON.stringify(unknown)}; there are ${known.join(", ")}`,
+      `'volumes' must name databases of Sock Shop, got ${JSON.stringify(unknown)}; there are ${SHOP_VOLUMES.join(", ")}`,
     );
   }
   const twice = Object.values(given).find(
@@ -62,10 +53,7 @@ export function shopVolumes(
       `'volumes' must differ for each database, got ${JSON.stringify(twice.volumeName)} twice; add another volume`,
     );
   }
-  const version = cluster._launcher.defaultsVersion;
-  let missing = shopVolumeNames(version).filter(
-    (name) => enabled.includes(name) && given[name] === undefined,
-  );
+  let missing = SHOP_VOLUMES.filter((name) => enabled.includes(name) && given[name] === undefined);
   // A default folder could tie logins to a second agent, or be lost where the given volume is not.
   if (given["user-db"] !== undefined && missing.includes(SESSION_DB)) {
     missing = missing.filter((name) => name !== SESSION_DB);
@@ -74,7 +62,13 @@ export function shopVolumes(
         `give "${SESSION_DB}" a volume on the same agent`,
     );
   }
-  const holdsVolumes = cluster instanceof MesosCluster || cluster instanceof HostCluster;
-  if (!holdsVolumes || version < SHOP_VOLUMES_VERSION) return given;
-  return { ...given, ...addShopVolumes(cluster, missing) };
+  if (cluster instanceof MesosCluster || cluster instanceof HostCluster)
+    return { ...given, ...addShopVolumes(cluster, missing) };
+  if (missing.length > 0 && !Launcher.of(cluster).isPlainMesos) {
+    Annotations.of(scope).addWarning(
+      `'volumes' lacks ${missing.join(", ")}, so a restart deletes their data; ` +
+        "add volumes in the stack that creates the cluster, and pass them here with Volume.fromId",
+    );
+  }
+  return given;
 }

@@ -22,9 +22,4 @@ export interface SockShopService extends Omit<MesosTaskProps, ChosenByShop> {
   readonly dataPath?: string;
   /** Whether a replica runs on every agent, so that its `hostPorts` answer at each of them. */
   readonly onEveryAgent?: true;
-  /**
-   * Settings of the first release, where those above differ. They stay in the service's definition, so that an upgrade restarts no task:
-   * the settings above apply when the task next starts.
-   */
-  readonly released?: Partial<Pick<SockShopService, "shellCommand" | "healthCheck">>;
 }

@@ -5,22 +5,19 @@ import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import { MesosTask } from "../mesos/workloads/mesos-task";
 import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
 import { ROUTER_PORTS } from "../contracts/ports";
-import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import type { TaskRoute } from "../mesos/workloads/task-properties/task-route";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { Monitoring } from "../monitoring/monitoring";
 import type { MonitoringOptions } from "../monitoring/monitoring-props";
-import { addProperties, VOLUMES } from "../private/added-members";
 import { validateRegistry } from "../private/docker-registry";
 import { validateKind } from "../private/property-kinds";
 import { validateWholeNumber } from "../private/whole-number";
 import { ownProps, warnOfUnknownProperties } from "../private/unknown-properties";
 import { SOCK_SHOP_CHARTS } from "./charts";
-import { corrections } from "./corrections";
 import { imageName } from "./image-name";
 import { type SockShopServiceOptions, validateServices } from "./service-options";
 import { SOCK_SHOP_SERVICES } from "./services";
-import { afterSessionDb, KEPT_SESSIONS_VERSION, keepingSessions, SESSION_DB } from "./sessions";
+import { keepingSessions, SESSION_DB } from "./sessions";
 import type { SockShopService } from "./sock-shop-service";
 import { EDGE_ROUTER, FRONT_END, shopRoutes } from "./shop-routes";
 import { shopVolumes } from "./shop-volumes";
@@ -102,15 +99,16 @@ export interface SockShopProps {
    * Volumes for the databases `carts-db`, `orders-db`, `user-db` and `session-db`, by these names. To give one to a live database with
    * its data, run `sock-shop move-data` instead of a deploy.
    *
-   * @default - from `DefaultsVersion.V3` on, folders on the first agent, which a destroy deletes; none on an imported cluster.
-   * `session-db` gets one from `V11` on, unless `user-db` has a volume of yours
+   * @default - folders on the first agent, which a destroy deletes; none on an imported cluster. `session-db` gets none if `user-db`
+   * has a volume of yours
    */
   readonly volumes?: Record<string, IVolume>;
   /**
    * Routes to `front-end`, like `[{ host: "shop.example.com" }]`; their `port` is 8079. The cluster needs `router`, and the shop then
    * runs no edge router. With an empty list, it has neither.
    *
-   * @default - from `DefaultsVersion.V4` on, one for all names and addresses, unless `services` sets `enabled` of `edge-router`; else none
+   * @default - one for all names and addresses. None on a cluster without `router`, on a plain Mesos, or if `services` sets `enabled` of
+   * `edge-router`
    */
   readonly routes?: TaskRoute[];
 }
@@ -120,8 +118,8 @@ const START_TIMEOUT_SEC = 900;
 
 /** The Sock Shop microservices, which every agent serves: by routes, or by the shop's own edge router. */
 export class SockShop extends Construct {
-  /** @internal */
-  public readonly [VOLUMES]: Record<string, IVolume>;
+  /** The volumes of the shop's databases, by the names of their services, for a `VolumeBackup`. Empty if they have none. */
+  public readonly volumes: Record<string, IVolume>;
   /** Names of the enabled services. */
   public readonly serviceNames: string[];
 
@@ -139,8 +137,8 @@ export class SockShop extends Construct {
     refuseTooManyReplicas(this, props);
     const enabled = SOCK_SHOP_SERVICES.filter(({ name }) => services[name]?.enabled !== false);
     this.serviceNames = enabled.map(({ name }) => name);
-    this[VOLUMES] = shopVolumes(this, props.cluster, this.serviceNames, props.volumes);
-    const shop = { ...props, routes, volumes: this[VOLUMES] };
+    this.volumes = shopVolumes(this, props.cluster, this.serviceNames, props.volumes);
+    const shop = { ...props, routes, volumes: this.volumes };
     for (const service of enabled)
       this.#createTask(adapted(service, shop), shop, services[service.name] ?? {});
     const { monitoring, clusterMetrics, monitoringOptions } = props;
@@ -167,31 +165,25 @@ export class SockShop extends Construct {
     validateKind(this, `services.${name}.links`, options.links, { kind: "objects" });
     const volume = shop.volumes?.[name];
     const routes = name === FRONT_END ? shop.routes : undefined;
-    const { amendments, defaultsVersion, policies, servedPorts } = Launcher.of(shop.cluster);
-    const corrected = corrections(service);
-    if (corrected !== undefined) amendments.set(name, corrected);
-    // The edge router edits its settings, which belong to root.
-    amendments.setUser(name, "root");
-    // On a live cluster, `session-db` may need room on the agent of its new volume.
-    if (defaultsVersion >= KEPT_SESSIONS_VERSION) amendments.allowMoves(name);
+    const { policies, servedPorts } = Launcher.of(shop.cluster);
     // The demo shop has no settings for single services.
     const alternative = "set protection to report";
     policies.setOrigin(name, { place: `services["${name}"] of the SockShop`, alternative });
     if (onEveryAgent) for (const port of hostPorts) servedPorts.add(port);
-    // As with the edge router, so that the switch changes nothing for agents that AWS scales.
     if (routes?.length) servedPorts.add(ROUTER_PORTS[0].port);
     const props: MesosTaskProps = {
       cpus: shop.cpus,
       startTimeoutSec: shop.startTimeoutSec ?? START_TIMEOUT_SEC,
+      // The edge router edits its settings, which belong to root.
+      user: "root",
+      // `SOCK_SHOP_SERVICES` lists what is disposable. We know nothing of another image.
+      keepImageVolumes: options.image === undefined ? false : undefined,
       ...service,
-      ...service.released,
       ...given(options),
       ...replicasOf(service, shop),
       ...(options.autoscaling && { replicas: undefined }),
       cluster: shop.cluster,
       dependsOn: shop.dependsOn,
-      // the services are the same on every cluster
-      defaultsVersion: DefaultsVersion.V1,
       taskName: name,
       routes,
       links: [...(service.links ?? []), ...(options.links ?? [])],
@@ -203,18 +195,10 @@ export class SockShop extends Construct {
   }
 }
 
-export interface SockShop {
-  /** The volumes of the shop's databases, by the names of their services, for a `VolumeBackup`. Empty if they have none. */
-  readonly volumes: Record<string, IVolume>;
-}
-
-addProperties(SockShop, { volumes: (owner) => ({ ...owner[VOLUMES] }) });
-
-/** A service with the settings that depend on the shop's volumes and on the defaults of its cluster. */
-function adapted(service: SockShopService, { cluster, volumes, services }: SockShopProps): SockShopService {
-  if (service.name === SESSION_DB && volumes?.[SESSION_DB] !== undefined)
-    return keepingSessions(service, given(services?.[SESSION_DB] ?? {}).memoryMiB);
-  return Launcher.of(cluster).defaultsVersion < KEPT_SESSIONS_VERSION ? service : afterSessionDb(service);
+/** A service with the settings that depend on the shop's volumes. */
+function adapted(service: SockShopService, { volumes, services }: SockShopProps): SockShopService {
+  if (service.name !== SESSION_DB || volumes?.[SESSION_DB] === undefined) return service;
+  return keepingSessions(service, given(services?.[SESSION_DB] ?? {}).memoryMiB);
 }
 
 /** The options that have a value. The others must not replace those of the service. */

@@ -1,12 +1,12 @@
 /** Stops plans that would lose data because a key was forgotten, for the keys whose defaults `recordSettings` cannot compare. */
 import { Annotations, TerraformStack } from "cdktf";
 import { DEFAULT_HISTORY_GIB } from "../../monitoring/history";
-import { TerraformData } from "../../private/terraform-data";
+import type { TerraformData } from "../../private/terraform-data";
 import { terraformLiteral } from "../../private/terraform-literal";
 import type { GroupSettings } from "../settings/context-objects";
 import type { ContextName } from "../settings/schema";
 import { hasMonitoring, type Settings } from "../settings/settings";
-import { type DeployedCluster, HISTORY_COPY, KEPT_PREFIX } from "./deployed-settings";
+import { KEPT_PREFIX, type SettingsRecord } from "./deployed-settings";
 
 /** A key of cdktf.json without which a deploy loses data. */
 export interface DataKey {
@@ -26,32 +26,19 @@ export interface DataKey {
  *
  * @param record resource that Terraform checks first
  * @param others keys besides `monitoring`
- * @param stateFile the local state, from which `live` was read
  */
 export function keepClusterData(
   record: TerraformData,
   settings: Settings,
   others: readonly DataKey[],
-  stateFile: string | undefined,
-  live: DeployedCluster,
+  live: SettingsRecord,
 ): void {
-  const monitoring = monitoringKey(settings);
-  keepData(record, [monitoring, ...others], live);
-  if (stateFile === undefined) keepUnrecordedHistory(TerraformStack.of(record), monitoring);
+  keepData(record, [monitoringKey(settings), ...others], live);
 }
 
 /** Keeps the data of the stack `sock-shop`, which can be deployed alone. */
-export function keepShopData(
-  record: TerraformData,
-  settings: Settings,
-  hasVolumes: boolean,
-  live: DeployedCluster,
-): void {
-  keepData(
-    record,
-    [monitoringKey(settings), historySizeKey(settings), shopVolumesKey(settings, hasVolumes)],
-    live,
-  );
+export function keepShopData(record: TerraformData, settings: Settings, live: SettingsRecord): void {
+  keepData(record, [monitoringKey(settings), historySizeKey(settings)], live);
 }
 
 /** Monitoring is on with any of four keys, and off on purpose only with `"monitoring": false`. */
@@ -75,16 +62,6 @@ function historySizeKey(settings: Settings): DataKey {
     isSet: monitoringGiB !== undefined || !hasMonitoring(settings),
     loss: `delete the monitoring's history that does not fit into ${DEFAULT_HISTORY_GIB} GiB`,
     onPurpose: `To delete it, set "monitoringGiB": ${DEFAULT_HISTORY_GIB}.`,
-  };
-}
-
-function shopVolumesKey(settings: Settings, isOn: boolean): DataKey {
-  return {
-    name: "shopVolumes",
-    text: isOn ? "true" : undefined,
-    isSet: isOn || settings.given?.includes("shopVolumes") === true,
-    loss: "start the shop's databases without their data",
-    onPurpose: 'To do that, set "shopVolumes": false.',
   };
 }
 
@@ -112,12 +89,13 @@ export function hostsKey(hasHosts: boolean): DataKey {
 }
 
 /** Records keys in the state, and stops a plan without one that the last deploy had. A destroy passes. */
-function keepData(record: TerraformData, keys: readonly DataKey[], live: DeployedCluster): void {
+function keepData(record: TerraformData, keys: readonly DataKey[], live: SettingsRecord): void {
   for (const key of keys) {
     const attribute = `input.${KEPT_PREFIX}${key.name}`;
     record.addOverride(attribute, terraformLiteral(key.text ?? NOTHING));
     if (key.isSet) continue;
-    const { ignoreChanges = [], precondition = [], postcondition = [], ...others } = record.lifecycle ?? {};
+    warnOfRefusal(record, key, live[`${KEPT_PREFIX}${key.name}`]);
+    const { ignoreChanges = [], postcondition = [], ...others } = record.lifecycle ?? {};
     const recorded = `try(self.${attribute}, "${NOTHING}")`;
     const check = {
       condition: `\${${recorded} == "${NOTHING}"}`,
@@ -126,7 +104,6 @@ function keepData(record: TerraformData, keys: readonly DataKey[], live: Deploye
     record.lifecycle = {
       ...others,
       ignoreChanges: [...ignoreChanges, attribute],
-      precondition: [...precondition, ...refuseKnown(record, key, live.kept?.[key.name])],
       postcondition: [...postcondition, check],
     };
   }
@@ -135,26 +112,10 @@ function keepData(record: TerraformData, keys: readonly DataKey[], live: Deploye
 /** The recorded text of a key that is off. */
 const NOTHING = "none";
 
-/** States of earlier releases have no record, and `cdktf deploy` can lose the end of Terraform's output, so the synth warns too. */
-function refuseKnown(record: TerraformData, key: DataKey, deployed = NOTHING) {
-  if (deployed === NOTHING) return [];
+/** `cdktf deploy` can lose the end of Terraform's output, so the synth warns too. */
+function warnOfRefusal(record: TerraformData, key: DataKey, deployed = NOTHING): void {
+  if (deployed === NOTHING) return;
   Annotations.of(TerraformStack.of(record)).addWarning(`a deploy will be refused: ${refusal(key, deployed)}`);
-  // A condition must refer to something.
-  return [
-    { condition: '${terraform.workspace == ""}', errorMessage: terraformLiteral(refusal(key, deployed)) },
-  ];
-}
-
-/**
- * Does the same for a monitoring that an earlier release has deployed, if a synth cannot read the state. It declares a resource at the
- * address of one that only a cluster with monitoring has, and checks that it has nothing of that one.
- */
-function keepUnrecordedHistory(stack: TerraformStack, key: DataKey): void {
-  if (key.isSet) return;
-  const check = { condition: "${self.triggers_replace == null}", errorMessage: refusal(key, "true") };
-  new TerraformData(stack, "NoMonitoring", {
-    lifecycle: { ignoreChanges: ["triggers_replace"], postcondition: [check] },
-  }).overrideLogicalId(HISTORY_COPY);
 }
 
 /** The message for a forgotten key, with its deployed value. */

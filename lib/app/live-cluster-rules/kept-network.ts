@@ -7,9 +7,8 @@ import { CLUSTER_TAG } from "../../contracts/aws-tags";
 import type { NetworkAttributes } from "../../network/imported-network";
 import { keepAttribute } from "../../private/kept-value";
 import { TerraformData } from "../../private/terraform-data";
-import type { SettingName } from "../settings/schema";
 import type { Settings } from "../settings/settings";
-import { type DeployedSettings, VPC_IN_FLOW_LOG_DAYS } from "./deployed-settings";
+import type { SettingsRecord } from "./deployed-settings";
 import { recordSettings } from "./settings-check";
 
 /** A cluster in an existing VPC. */
@@ -26,7 +25,7 @@ export interface PlacedCluster extends IConstruct {
  * The place is recorded once the cluster is ready, so you can still correct it after a first deploy that failed. A cluster in a VPC
  * that the demo shop created has no such record; its machines show where it is.
  */
-export function keepNetwork(stack: TerraformStack, cluster: PlacedCluster, network: NetworkAttributes): void {
+function keepNetwork(stack: TerraformStack, cluster: PlacedCluster, network: NetworkAttributes): void {
   const scope = new Construct(stack, "NetworkCheck");
   const place = placeOf(network);
   const refused = (where: string) =>
@@ -72,45 +71,42 @@ function placeOf(network: NetworkAttributes): string {
   return `${vpcId}, subnets ${subnets.join(" ")}, masters in ${reservedCidr ?? masterAddresses.join(" ")}`;
 }
 
-/** Records the settings of a cluster in an existing VPC, and the id of that VPC for `recordWithoutNetwork`. */
+/** Records the settings of a cluster in an existing VPC, with its place, and with the id of that VPC for `recordWithoutNetwork`. */
 export function recordWithNetwork(
   stack: TerraformStack,
   settings: Settings,
-  deployed: DeployedSettings,
-  { vpcId }: NetworkAttributes,
+  live: SettingsRecord,
+  cluster: PlacedCluster,
+  network: NetworkAttributes,
 ): TerraformData {
-  // This overwrites the sentence that earlier releases recorded there.
-  const given: SettingName[] = [...(settings.given ?? []), "flowLogDays"];
-  const record = recordSettings(stack, { ...settings, given }, deployed);
-  record.addOverride("input.existingVpc", vpcId);
+  // An existing VPC has no flow logs of ours, so there is nothing to compare.
+  const given = [...(settings.given ?? []), "flowLogDays" as const];
+  const record = recordSettings(stack, { ...settings, given }, live);
+  record.addOverride("input.existingVpc", network.vpcId);
+  keepNetwork(stack, cluster, network);
   return record;
 }
 
-/** Records the settings of a cluster without `network`, and stops the plan if the last deploy had that setting. */
+/**
+ * Records the settings of a cluster without `network`, and stops the plan if the last deploy had that setting. The synth warns too,
+ * because `cdktf deploy` can lose the end of Terraform's output.
+ */
 export function recordWithoutNetwork(
   stack: TerraformStack,
   settings: Settings,
-  deployed: DeployedSettings,
+  live: SettingsRecord,
 ): TerraformData {
-  const record = recordSettings(stack, settings, deployed);
+  const record = recordSettings(stack, settings, live);
+  if (live.existingVpc) Annotations.of(stack).addWarning(forgottenNetwork(live.existingVpc));
   record.addOverride("input.existingVpc", "");
   keepAttribute(record, "input.existingVpc", '""');
-  const vpcId = `try(regex("${VPC_IN_FLOW_LOG_DAYS}", self.input.flowLogDays), self.input.existingVpc, "")`;
+  const vpcId = 'try(self.input.existingVpc, "")';
   const check = { condition: `\${${vpcId} == ""}`, errorMessage: forgottenNetwork(`\${${vpcId}}`) };
   record.lifecycle = {
     ...record.lifecycle,
     postcondition: [...(record.lifecycle?.postcondition ?? []), check],
   };
   return record;
-}
-
-/**
- * Gives that refusal as a warning at synth, because `cdktf deploy` can lose the end of Terraform's output.
- *
- * @param vpcId the existing VPC of the last deploy, if a local state shows one
- */
-export function warnOfForgottenNetwork(stack: TerraformStack, vpcId: string | undefined): void {
-  if (vpcId !== undefined) Annotations.of(stack).addWarning(forgottenNetwork(vpcId));
 }
 
 function forgottenNetwork(vpcId: string): string {

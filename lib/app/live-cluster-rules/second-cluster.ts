@@ -13,8 +13,8 @@ import { settingEnvName } from "../settings/schema";
  * example on a CI server with a fresh clone. Terraform checks this before it creates anything, but not when it destroys the stack.
  *
  * Terraform cannot ask whether its state is empty. But it keeps the old value of an ignored argument in a resource that exists, so
- * only a new resource contains what AWS reports today. `preflight` is in the state of every release, and so passes a cluster of an
- * earlier one. It becomes a new resource when it fails, so what it contained first is recorded in a resource that cannot fail.
+ * only a new resource contains what AWS reports today. `preflight` is in the state of every cluster, where its input may be
+ * null. It becomes a new resource when it fails, so what it contained first is recorded in a resource that cannot fail.
  *
  * @param preflight resource that Terraform creates first in every stack of the demo shop
  */

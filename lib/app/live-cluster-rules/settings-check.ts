@@ -1,6 +1,5 @@
 import { Annotations, type TerraformResourceLifecycle, type TerraformStack } from "cdktf";
 import { TerraformData } from "../../private/terraform-data";
-import { terraformLiteral } from "../../private/terraform-literal";
 import { type DeployedSettings, SETTINGS_RECORD } from "./deployed-settings";
 import { defaultSettings, type Settings } from "../settings/settings";
 import { type SettingName, SETTING_VARIABLES } from "../settings/schema";
@@ -9,11 +8,13 @@ type Check = NonNullable<TerraformResourceLifecycle["postcondition"]>[number];
 
 /**
  * Settings whose defaults are not compared with the last deploy. `forgetCluster` only affects a destroy, and `allowSameName`
- * a first deploy. The monitoring, `mastersRunTasks` and `defaultsVersion` have checks of their own.
+ * a first deploy. The monitoring and `mastersRunTasks` have checks of their own.
  */
 const UNCOMPARED: readonly SettingName[] = [
-  ...(["forgetCluster", "allowSameName", "monitoring", "clusterMetrics"] as const),
-  "defaultsVersion",
+  "forgetCluster",
+  "allowSameName",
+  "monitoring",
+  "clusterMetrics",
   "mastersRunTasks",
 ];
 
@@ -29,32 +30,24 @@ function isCompared(name: SettingName): boolean {
  *
  * A setting that is set nowhere keeps the value of the last deploy in the record, so that it can be compared.
  *
- * @param deployed settings derived from a state without a record
+ * @param live the record of the last deploy, if a local state shows it
  */
 export function recordSettings(
   stack: TerraformStack,
   settings: Settings,
-  deployed: DeployedSettings,
+  live: DeployedSettings,
 ): TerraformData {
+  warnOfDefaults(stack, settings, live);
   const recorded = (Object.keys(SETTING_VARIABLES) as SettingName[]).filter(isCompared);
   const defaults = defaultSettings(settings).filter(isCompared);
   return new TerraformData(stack, SETTINGS_RECORD, {
     input: Object.fromEntries(recorded.map((name) => [name, settings[name]])),
     lifecycle: {
       ignoreChanges: defaults.map((name) => `input.${name}`),
-      precondition: defaults.flatMap((name) => {
-        const value = deployed[name];
-        if (value === undefined) return [];
-        const literal = terraformLiteral(JSON.stringify(value));
-        return [defaultCheck(settings, name, literal, literal)];
-      }),
-      postcondition: defaults.map((name) => {
-        // The record of an older version has fewer settings.
-        // Its `flowLogDays` may be a sentence about the VPC, which `recordWithoutNetwork` checks.
-        const live = name === "flowLogDays" ? `tonumber(self.input.${name})` : `self.input.${name}`;
-        const value = `try(${live}, var.${SETTING_VARIABLES[name].name})`;
-        return defaultCheck(settings, name, value, `\${jsonencode(${value})}`);
-      }),
+      // A record may lack a setting.
+      postcondition: defaults.map((name) =>
+        defaultCheck(settings, name, `try(self.input.${name}, var.${SETTING_VARIABLES[name].name})`),
+      ),
     },
   });
 }
@@ -64,7 +57,7 @@ export function recordSettings(
  *
  * This is needed because `cdktf deploy` can lose the end of Terraform's output: after a long plan, the error is missing.
  */
-export function warnOfDefaults(stack: TerraformStack, settings: Settings, deployed: DeployedSettings): void {
+function warnOfDefaults(stack: TerraformStack, settings: Settings, deployed: DeployedSettings): void {
   for (const name of defaultSettings(settings).filter(isCompared)) {
     const value = deployed[name];
     if (value === undefined || value === settings[name]) continue;
@@ -88,8 +81,7 @@ export function compareWithCluster(
 ): TerraformData {
   const deployed: Partial<Record<SettingName, string>> = {
     clusterName: `${cluster}.name`,
-    // the output of an older version has only the agents themselves
-    agentCount: `try(${cluster}.agent_count, length(${cluster}.agents))`,
+    agentCount: `${cluster}.agent_count`,
     agentType: `${cluster}.agent_type`,
   };
   const defaults = defaultSettings(settings).filter((name) => name in deployed);
@@ -106,9 +98,9 @@ export function compareWithCluster(
         },
         rolesCheck(settings, cluster),
         ...defaults.map((name) => {
-          // The output of an older version has fewer values.
+          // The output may lack the key, as that of a destroyed cluster does.
           const value = `try(${deployed[name]}, var.${SETTING_VARIABLES[name].name})`;
-          return defaultCheck(settings, name, value, `\${jsonencode(${value})}`, `${cluster}.name == ""`);
+          return defaultCheck(settings, name, value, `${cluster}.name == ""`);
         }),
       ],
     },
@@ -116,7 +108,7 @@ export function compareWithCluster(
 }
 
 /** With the wrong roles, the databases would wait for their volumes on another machine. */
-function rolesCheck({ mastersRunTasks = false }: Settings, cluster: string): Check {
+function rolesCheck({ mastersRunTasks }: Settings, cluster: string): Check {
   return {
     condition: `\${${cluster}.name == "" || try(${cluster}.masters_run_tasks, false) == ${mastersRunTasks}}`,
     errorMessage: `mastersRunTasks is ${mastersRunTasks}, but the cluster has ${!mastersRunTasks}. ${keepLine("mastersRunTasks", `${!mastersRunTasks}`)}`,
@@ -127,16 +119,10 @@ function rolesCheck({ mastersRunTasks = false }: Settings, cluster: string): Che
  * Returns a check that fails if the default of a setting would replace a different deployed value.
  *
  * @param deployed expression for the deployed value
- * @param text the same value as JSON, for the error message
  * @param unless expression that is true when there is nothing to compare
  */
-function defaultCheck(
-  settings: Settings,
-  name: SettingName,
-  deployed: string,
-  text: string,
-  unless = "false",
-): Check {
+function defaultCheck(settings: Settings, name: SettingName, deployed: string, unless = "false"): Check {
+  const text = `\${jsonencode(${deployed})}`;
   return {
     condition: `\${${unless} || ${deployed} == var.${SETTING_VARIABLES[name].name}}`,
     errorMessage:
@@ -146,6 +132,6 @@ function defaultCheck(
 }
 
 /** Advice to keep a deployed value by setting it. */
-export function keepLine(name: SettingName, value: string): string {
+function keepLine(name: SettingName, value: string): string {
   return `To keep that, add this line to "context" in cdktf.json:\n\n  "${name}": ${value}`;
 }

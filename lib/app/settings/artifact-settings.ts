@@ -72,18 +72,28 @@ function shape({ needs, mayHave }: Kind): string {
 
 const SOURCE_LIST = optional(listOf({ read: readSource }, "a list of sources"));
 
-const COMPONENTS: Keys<NodeArtifacts> = {
+const COMPONENTS: Keys<Pick<NodeArtifacts, "mesos" | "weaveImages" | "zooKeeper">> = {
   mesos: SOURCE_LIST,
-  mesosDns: SOURCE_LIST,
-  weave: SOURCE_LIST,
   weaveImages: SOURCE_LIST,
   zooKeeper: SOURCE_LIST,
-  docker: SOURCE_LIST,
 };
 
-/** `artifacts`: where machines get each program from. */
-export const SOURCES = objectOf(
+const SOURCES_BY_NAME = objectOf(
   "artifacts",
   COMPONENTS,
   `an object with lists of sources by the names ${Object.keys(COMPONENTS).join(", ")}`,
 );
+
+/** Programs that machines do not download. */
+const NOT_DOWNLOADED = ["mesosDns", "weave", "docker"];
+
+/** `artifacts`: where machines get each program from. */
+export const SOURCES: typeof SOURCES_BY_NAME = {
+  read(value, place) {
+    const unused = NOT_DOWNLOADED.find((name) => isObject(value) && name in value);
+    if (unused === undefined) return SOURCES_BY_NAME.read(value, place);
+    throw new Error(
+      `context.${place}.${unused} in cdktf.json must be left out, as machines do not download that program; delete the key`,
+    );
+  },
+};

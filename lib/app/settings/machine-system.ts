@@ -9,7 +9,7 @@ const IMAGES = {
   "debian-13": () => MachineImage.debian13(),
 };
 
-/** The system of clusters that do not set one. Releases without the setting had no other. */
+/** The system of clusters that do not set one. */
 export const DEFAULT_SYSTEM = "ubuntu-24.04";
 
 /** Names of operating systems. */
@@ -21,7 +21,7 @@ export const MACHINE_SYSTEM = oneOf(Object.keys(IMAGES));
  * @param system a value of the kind `MACHINE_SYSTEM`
  * @param imageId an image of the user's own, based on that system; empty for the newest from its publisher
  */
-export function machineImageOf(system = DEFAULT_SYSTEM, imageId = ""): MachineImage {
+export function machineImageOf(system: string, imageId = ""): MachineImage {
   const published = IMAGES[system as keyof typeof IMAGES]();
   return imageId === "" ? published : MachineImage.fromId(imageId, published.sshUser);
 }

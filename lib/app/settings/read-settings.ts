@@ -1,10 +1,10 @@
 import { misspeltName } from "../../private/misspelt-key";
+import { checkConstantSettings } from "./constant-settings";
 import {
   type ContextName,
   type ContextValues,
   envName,
   SCHEMA,
-  type SettingValues,
   settingValues,
   SETTING_NAMES,
   SETTING_VARIABLES,
@@ -29,9 +29,10 @@ export const OTHER_KEYS: string[] = KEYS.filter((key) => !(key in SETTING_VARIAB
  * @param context all keys of `context`
  * @throws Error naming the place, the rule and the value, or a key or a variable that misspells a setting
  */
-export function readSettings(env: Environment, context: Context = {}): Settings & SettingValues {
+export function readSettings(env: Environment, context: Context = {}): Settings {
   refuseMisspeltKeys(context);
   refuseMisspeltVariables(env);
+  checkConstantSettings(env, context);
   const read = keyReader(env, context);
   const found = SETTING_NAMES.flatMap((name) => {
     const value = read(name);

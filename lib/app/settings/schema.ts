@@ -111,37 +111,12 @@ const SETTINGS = {
     default: 0,
     description: "Memory that each agent offers to tasks, in MiB; 0 to derive it from its type",
   },
-  defaultsVersion: {
-    name: "defaults_version",
-    kind: COUNT,
-    default: 0,
-    description: "Version of the defaults for tasks; 0 to keep that of the cluster",
-  },
   protection: {
     name: "protection",
     kind: PROTECTION,
     default: "default",
     description:
-      "Whether tasks accept only declared connections: off, report, enforce, or default for that of defaultsVersion",
-  },
-  fixedAddresses: {
-    name: "fixed_addresses",
-    kind: TRUE_OR_FALSE,
-    default: false,
-    description: "true gives each service a fixed address also with defaults before version 9",
-  },
-  shopVolumes: {
-    name: "shop_volumes",
-    kind: TRUE_OR_FALSE,
-    default: false,
-    description:
-      "true gives the shop's databases volumes also with defaults before version 3; sock-shop move-data sets it",
-  },
-  shopRoutes: {
-    name: "shop_routes",
-    kind: TRUE_OR_FALSE,
-    default: false,
-    description: "true gives the shop a route instead of its edge router also with defaults before version 4",
+      "Whether tasks accept only declared connections: off, report or enforce; default means enforce",
   },
   copies: {
     name: "copies",

@@ -1,24 +1,9 @@
 import type { HostSettings } from "./context-objects";
 import type { MonitoringSettings } from "./monitoring-settings";
-import { defaultOf, SETTING_NAMES, type SettingName, type SettingValues, settingValues } from "./schema";
-
-/** Settings that the second release did not have, so the objects in its programs lack them. A new setting belongs here too. */
-type LaterSetting =
-  | "allowSameName"
-  | "clusterTags"
-  | "clusterZones"
-  | "defaultsVersion"
-  | "fixedAddresses"
-  | "machineSystem"
-  | "mastersRunTasks"
-  | "protection"
-  | "rebootHours"
-  | "shopRoutes"
-  | "shopVolumes";
+import { defaultOf, SETTING_NAMES, type SettingName, type SettingValues } from "./schema";
 
 /** The settings of the demo shop, and which of them the user has set. */
-export interface Settings
-  extends Omit<SettingValues, LaterSetting>, Partial<Pick<SettingValues, LaterSetting>>, MonitoringSettings {
+export interface Settings extends SettingValues, MonitoringSettings {
   /** Settings that cdktf.json or the environment sets. The others have defaults, which must not replace deployed values. */
   readonly given?: readonly SettingName[];
   /** Any text, which changes when the variable `registry_auth` does. Without it, there is no such variable. */
@@ -31,11 +16,6 @@ export interface Settings
   readonly volumeHost?: string;
   /** The masters among those hosts, and the way to them. */
   readonly ownMasters?: Pick<HostSettings, "masters" | "bastion">;
-}
-
-/** Gives the settings that are missing their defaults. */
-export function completeSettings(settings: Settings): Settings & SettingValues {
-  return { ...settings, ...settingValues(settings) };
 }
 
 /** Settings that have their defaults because they are set nowhere. Those explicitly set to the default are not included. */

@@ -13,7 +13,7 @@ export interface ClusterFacts {
   readonly masterUrl: string;
   readonly sshUser: string;
   readonly masterRoleArn: string;
-  /** A list that only Terraform knows. It is empty on hosts of your own, and in a state of an earlier release. */
+  /** A list that only Terraform knows. It is empty on hosts of your own, and if the output lacks it. */
   readonly agentRoleArns: string[];
 }
 

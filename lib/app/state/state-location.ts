@@ -14,7 +14,7 @@ import {
 import { refuseErroredState } from "../../private/errored-state";
 import { terraformLiteral } from "../../private/terraform-literal";
 import { type Environment, mayFindCredentials, NO_CREDENTIALS } from "./aws-credentials";
-import { type Backend, keepRecordedBackend, recordedBackendType } from "../../private/recorded-backend";
+import { type Backend, keepRecordedBackend } from "../../private/recorded-backend";
 import { readS3State } from "./s3-state";
 import type { S3State } from "../settings/s3-state";
 import { hasTerraform, NO_TERRAFORM } from "./terraform-program";
@@ -67,7 +67,7 @@ export class StateLocation {
   }
 
   /** File of a stack's state in the workspace `default`; undefined for a state in S3. */
-  public localFile(stackName: string): string | undefined {
+  private localFile(stackName: string): string | undefined {
     return this.s3 === undefined ? join(this.directory, stateName(stackName)) : undefined;
   }
 
@@ -77,21 +77,6 @@ export class StateLocation {
     const workspace = selectedWorkspace(folder, this.env);
     if (this.s3 !== undefined || workspace === undefined) return this.localFile(stack.node.id);
     return join(folder, WORKSPACES, workspace, "terraform.tfstate");
-  }
-
-  /**
-   * Files in which a stack may find the local state of another one, or its own: that of the workspace selected for the stack, then
-   * that of `default`, in the order of `workspaceOf`. Returns `undefined` if the state is not in a local file.
-   */
-  public localFilesFor(stack: TerraformStack, stateOf: string): string[] | undefined {
-    const folder = join(dirname(stackFolder(stack)), stateOf);
-    const local = this.localFile(stateOf);
-    const backend = recordedBackendType(folder, this.env.TF_DATA_DIR || undefined) ?? "local";
-    if (local === undefined || backend !== "local") return undefined;
-    const workspace = selectedWorkspace(stackFolder(stack), this.env);
-    return workspace === undefined
-      ? [local]
-      : [join(folder, WORKSPACES, workspace, "terraform.tfstate"), local];
   }
 
   /** Whether a stack may have a state: there is a file, it is in S3, or Terraform has run in the stack's folder. */

@@ -2,7 +2,7 @@ import { Fn, Op, ref, TerraformStack, TerraformVariable, type TerraformVariableC
 import type { SshAccess } from "../../mesos/ssh/ssh-access";
 import { regionConditions } from "../settings/cluster-zones";
 import { monitoringVariables } from "../settings/monitoring-settings";
-import { completeSettings, type Settings } from "../settings/settings";
+import type { Settings } from "../settings/settings";
 import { SETTING_NAMES, SETTING_VARIABLES, settingEnvName, type SettingName } from "../settings/schema";
 import { AWS_KEYS } from "./aws-keys";
 import { cidrConditions, networksIn, sshConditions } from "./cidr-conditions";
@@ -42,11 +42,10 @@ export class Variables {
    */
   constructor(
     private readonly stack: TerraformStack,
-    declared: Settings,
+    settings: Settings,
     needsNetworks: boolean,
     hasBastion = false,
   ) {
-    const settings = completeSettings(declared);
     this.accessKey = this.awsKey("access_key");
     this.secretKey = this.awsKey("secret_key");
     this.sessionToken = this.awsKey("session_token");

@@ -4,7 +4,7 @@ import { lasting, some } from "./format.mjs";
 
 const SHOWN = 5;
 
-/** A copy that starts within this many seconds of its deploy is part of that deploy. */
+/** A replica that starts within this many seconds of its deploy is part of that deploy. */
 const DEPLOY_SEC = 900;
 
 /** Events that are at most this many seconds apart are one change. */

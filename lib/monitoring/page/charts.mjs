@@ -16,10 +16,10 @@ export function chartsOf({ task, agent }, own) {
     const beside = (name) =>
       named(of(name + ":used"), "in use") + " or " + named(of(name + ":reserved"), "reserved");
     return [
-      { title: "Running copies", query: of("copies:running") },
-      { title: "CPUs of the busiest copy", query: beside("cpus"), format: cpus },
+      { title: "Running replicas", query: of("copies:running") },
+      { title: "CPUs of the busiest replica", query: beside("cpus"), format: cpus },
       {
-        title: "Memory of the largest copy",
+        title: "Memory of the largest replica",
         query: beside("memory") + " or " + named(of("memory:limit"), "limit"),
         format: bytes,
       },

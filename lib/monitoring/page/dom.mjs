@@ -1,5 +1,5 @@
 import { percent } from "./format.mjs";
-import { named } from "./names.mjs"; // from V6
+import { named } from "./names.mjs";
 
 /** Part from which a bar has the colour of a warning. */
 const HIGH = 0.85;
@@ -9,7 +9,7 @@ export function el(kind, ...children) {
   const [tag, ...classes] = kind.split(".");
   const element = document.createElement(tag);
   element.className = classes.join(" ");
-  if (tag !== "code") children = children.flat().map(named); // from V6
+  if (tag !== "code") children = children.flat().map(named);
   element.append(...children.flat().filter(Boolean));
   return element;
 }

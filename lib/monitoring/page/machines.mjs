@@ -45,8 +45,7 @@ export function machines(state) {
     ...masters.map((master) => masterCard(state, master)),
   ];
   const lacksTasks = agents.length > 0 && state.all("task:memory:reserved").length === 0;
-  const note =
-    "The agents report nothing about their tasks. If an earlier release has set them up, run: npx cdktf-mesos renew";
+  const note = "The agents report nothing about their tasks.";
   return cards.length === 0
     ? []
     : [el("h2", "Machines"), lacksTasks && el("p.soft", note), el("div.cards", cards)];

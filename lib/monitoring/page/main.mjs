@@ -26,10 +26,9 @@ function rangeOf(text) {
   return { text, length, title: count + " " + UNITS[unit][1] + (count === "1" ? "" : "s") };
 }
 
-/** The view that the address names, like `#task=carts&range=90m`. Links of earlier releases are just `#carts`. */
+/** The view that the address names, like `#task=carts&range=90m`. */
 function currentView() {
-  const hash = location.hash.slice(1);
-  const view = hash.includes("=") ? Object.fromEntries(new URLSearchParams(hash)) : { task: hash };
+  const view = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
   return { ...view, range: rangeOf(view.range) };
 }
 

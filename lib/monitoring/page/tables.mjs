@@ -31,7 +31,7 @@ function failures(failed, requests) {
   return failed > 0 && el(failed / requests > 0.05 ? "span.bad" : "span", percent(failed / requests));
 }
 
-/** The services, those that lack copies first; only one if `task` is given. */
+/** The services, those that lack replicas first; only one if `task` is given. */
 export function services({ all, get }, task) {
   const isComplete = (name) =>
     get("task:copies:running", { task: name }) >= get("task:copies:declared", { task: name });
@@ -40,10 +40,10 @@ export function services({ all, get }, task) {
     .sort((one, other) => isComplete(one) - isComplete(other))
     .map((name) => {
       const of = (series) => get(series, { task: name });
-      const copies = (of("task:copies:running") ?? "?") + " of " + of("task:copies:declared");
+      const replicas = (of("task:copies:running") ?? "?") + " of " + of("task:copies:declared");
       return {
         Service: viewLink({ task: name }, name),
-        Copies: el(isComplete(name) ? "span.good" : "b.bad", copies),
+        Replicas: el(isComplete(name) ? "span.good" : "b.bad", replicas),
         CPUs: usage(of("task:cpus:used"), of("task:cpus:reserved"), cpus),
         Memory: usage(of("task:memory:used"), memoryLimit(of), bytes, EXECUTOR),
         "Requests/s": amount(of("task:requests:rate")),

@@ -95,7 +95,7 @@ function masterAlerts(): Alert[] {
     },
     {
       name: "MastersNotMeasured",
-      // Agents that never had these metrics are of an earlier release, or not ours.
+      // Agents that never had these metrics belong to a plain Mesos.
       when: `up{job='${MASTERS_JOB}'} == 0 and on () max_over_time(up{job='${MASTERS_JOB}'}[1d]) == 1`,
       after: "5m",
       summary: "Prometheus gets no metrics of the masters from its agent",

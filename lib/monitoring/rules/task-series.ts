@@ -32,17 +32,16 @@ export function declaredSeries(tasks: readonly WatchedTask[]): Recording[] {
   // A task that has completed explains no failure of those with a link to it.
   const need = (other: string) =>
     ending.has(other) ? `vector(1) unless on () task:copies:declared{task='${other}'} == 0` : undefined;
-  const followsScales = tasks.some(({ isScaled }) => isScaled);
   const facts = tasks.flatMap(({ taskName: task, copies, needs, affects, mayComplete }) => [
     fact(
-      followsScales ? "task:copies:coded" : "task:copies:declared",
+      "task:copies:coded",
       { task },
       mayComplete ? `${copies} - (${completed(task)})` : `vector(${copies})`,
     ),
     ...needs.map((other) => fact("task:needs", { task: other, who: task }, need(other))),
     ...(affects.length === 0 ? [] : [fact("task:affects", { task, affects: affects.join(", ") })]),
   ]);
-  return followsScales ? [...facts, ...SCALED_SERIES] : facts;
+  return [...facts, ...SCALED_SERIES];
 }
 
 /** The number of a task's replicas that have completed: according to the leading master, or else to any that has answered lately. */
