@@ -157,14 +157,13 @@ describe("volumes", () => {
     );
   });
 
-  it("offers shares of an earlier release's volume only when it is shared, as that restarts the agent", async () => {
+  it("offers the shares of a volume that it has listed without them", async () => {
     mkdirSync(folder, { recursive: true });
     sandbox.write("etc/cdktf-mesos/volumes/volume-db@nas", "");
     await sandbox.node("volumes", "list-resources");
 
     await sandbox.node("volumes", "offer", "require", `volume-db@nas:${folder}`);
-    expect(sandbox.calls("systemctl")).toEqual([]);
-    await sandbox.node("volumes", "offer", "require", "shared-volume-db@nas");
+
     expect(sandbox.read("run/cdktf-mesos-volumes.env")).toContain(";shared-volume-db@nas:1;volume-db@nas:1");
   });
 

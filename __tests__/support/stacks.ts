@@ -9,7 +9,6 @@ import { type App, TerraformStack, Testing } from "cdktf";
 import type { IMesosCluster } from "../../lib/mesos/workloads/i-mesos-cluster";
 import { MesosCluster } from "../../lib/mesos/cluster/aws/mesos-cluster";
 import type { MesosClusterProps } from "../../lib/mesos/cluster/aws/cluster-props";
-import { NOT_ISOLATED } from "../../lib/mesos/workloads/deployment/protection-warning";
 import type { INetwork } from "../../lib/network/i-network";
 import { Network, type NetworkProps } from "../../lib/network/network";
 
@@ -67,13 +66,8 @@ export function importedCluster(
   });
 }
 
-/** The warnings that a synth of a stack prints, except the one that the clusters of most tests get for their old defaults. */
-export function warningsOf(stack: TerraformStack): string[] {
-  return allWarningsOf(stack).filter((text) => !text.startsWith(NOT_ISOLATED));
-}
-
 /** The warnings that a synth of a stack prints. */
-export function allWarningsOf(stack: TerraformStack): string[] {
+export function warningsOf(stack: TerraformStack): string[] {
   Testing.synth(stack);
   const entries = stack.node.findAll().flatMap(({ node }) => node.metadata);
   return entries.filter(({ type }) => type === "@cdktf/warn").map(({ data }) => String(data));

@@ -6,7 +6,6 @@ import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { originalProject } from "../mesos/workloads/images/image-plan";
 import { otherKeyFiles } from "../mesos/ssh/host-logins";
 import { Protection } from "../mesos/workloads/task-properties/protection-options";
-import { defaultFixedAddress, defaultProtection } from "../mesos/workloads/task-properties/task-rules";
 import { applicationNameOf, validateFiles, validateNames, validateProps } from "./application-checks";
 import { addedServices, readApplication, variablesIn } from "./application-files";
 import type { ComposeApplicationProps } from "./compose-application-props";
@@ -96,7 +95,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
 
 function reportClusterLimits(services: PlannedService[], { cluster }: ComposeApplicationProps): void {
   if (!(cluster instanceof HostCluster)) reportMailServers(services);
-  if (!defaultFixedAddress({ cluster }))
+  if (!cluster._launcher.fixedAddresses)
     for (const { service, isJob } of services) if (!isJob) reportMissingAddress(service);
 }
 
@@ -128,7 +127,7 @@ function fromCluster({
   const { ssh } = Launcher.of(cluster);
   return {
     keyFiles: [ssh.privateKeyFile, ...otherKeyFiles(ssh)],
-    isProtected: (protection ?? defaultProtection({ cluster })) === Protection.ENFORCE,
+    isProtected: (protection ?? cluster._launcher.protection) === Protection.ENFORCE,
     volume:
       volume ?? (cluster instanceof MesosCluster || cluster instanceof HostCluster ? "cluster" : "none"),
   };

@@ -3,7 +3,7 @@ import type { TerraformData } from "./terraform-data";
 
 /**
  * Records a value in the state, and stops a plan with another one. Terraform checks this before it changes anything, but not when
- * it destroys the stack. A state of an earlier release gets the current value.
+ * it destroys the stack. A state without the value gets the current value.
  *
  * @param record resource whose input is an object, or nothing
  * @param name key in that object

@@ -40,7 +40,7 @@ export const PROPERTY_NAMES = {
   NetworkAttributes: "vpcId vpcCidr secondaryCidrs reservedCidr masterAddresses availabilityZones publicSubnetIds publicRouteTableIds privateSubnetIds privateRouteTableIds provider",
   NetworkLoadBalancerProps: "cluster domainNames hostedZoneId provider",
   NetworkProps: "networkName cidr zones availabilityZones privateSubnets natGateways flowLogs provider",
-  NodeArtifacts: "mesos mesosDns weave weaveImages zooKeeper docker",
+  NodeArtifacts: "mesos weaveImages zooKeeper",
   NodeOptions: "artifacts:NodeArtifacts artifactMirror artifactFolder registryAuth registryAuthVersion clusterSecret tls router:RouterOptions rebootHours startTimeoutSec",
   OutboundRule: "port lastPort protocol cidrs securityGroupId description",
   ProcessOptions: "workingDirectory stopSignal",

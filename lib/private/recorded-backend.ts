@@ -21,7 +21,7 @@ const S3_PLACE = ["bucket", "key", "workspace_key_prefix", "endpoints"];
  * same place.
  *
  * `terraform init` records the configuration in the stack's folder, and later stops with "Backend configuration changed"
- * if it finds another one: after the project's folder was renamed, if an older version wrote an absolute path, or if a
+ * if it finds another one: after the project's folder was renamed, if the record has an absolute path, or if a
  * profile was added. The record is updated only if both configurations point to the same state. Otherwise Terraform still
  * stops, and offers to move the state.
  *

@@ -19,18 +19,6 @@ export interface NodeArtifacts {
    */
   readonly mesos?: ArtifactSource[];
   /**
-   * Has no effect: agents need no Mesos-DNS. It is accepted so that existing programs keep working.
-   *
-   * @default - none
-   */
-  readonly mesosDns?: ArtifactSource[];
-  /**
-   * Has no effect: machines need no script to run Weave. It is accepted so that existing programs keep working.
-   *
-   * @default - none
-   */
-  readonly weave?: ArtifactSource[];
-  /**
    * Container image of Weave's router, which machines unpack and run as a service. Images named `weaveexec` and `weavedb` are
    * skipped. Name it by its digest to be sure of its content.
    *
@@ -44,13 +32,10 @@ export interface NodeArtifacts {
    * @default - the distribution's `zookeeper`
    */
   readonly zooKeeper?: ArtifactSource[];
-  /**
-   * Has no effect: machines need no Docker. It is accepted so that existing programs keep working.
-   *
-   * @default - none
-   */
-  readonly docker?: ArtifactSource[];
 }
+
+/** Programs that machines do not need, although a cluster with Mesos and Weave usually has them. */
+const UNNEEDED = { mesosDns: "Mesos-DNS", weave: "Weave's script", docker: "Docker" };
 
 /**
  * Checks the sources of all components, and returns the file that lists them for the machines.
@@ -64,6 +49,7 @@ export function artifactsFile(
   { mirror, awaitsUpload }: { readonly mirror?: string; readonly awaitsUpload?: boolean } = {},
 ): MachineFile {
   if (mirror !== undefined) validateMirror(scope, mirror);
+  refuseUnneeded(scope, given);
   const names = Object.keys(ARTIFACTS) as ArtifactName[];
   const inLab = (scope.node.tryGetContext(LAB_ARTIFACTS) ?? {}) as Partial<
     Record<ArtifactName, ArtifactRoute[]>
@@ -127,6 +113,16 @@ function throughMirror(route: ArtifactRoute, mirror: string | undefined): Artifa
 
 function mirrored(url: string, mirror: string | undefined): string {
   return mirror === undefined ? url : url.replace(/^https?:\/\//, `${mirror.replace(/\/$/, "")}/`);
+}
+
+function refuseUnneeded(scope: Construct, given: NodeArtifacts): void {
+  for (const [name, program] of Object.entries(UNNEEDED)) {
+    if (given[name as ArtifactName] === undefined) continue;
+    throw new ValidationError(
+      scope,
+      `'artifacts' must name only programs that machines install, got "${name}"; delete it, as they do not need ${program}`,
+    );
+  }
 }
 
 function validateMirror(scope: Construct, mirror: string): void {

@@ -94,7 +94,7 @@ function programFile(name: string): MachineFile {
   return { path: `/opt/cdktf-mesos/lib/${name}.js`, mode: "0644", content: programText(name) };
 }
 
-/** A destroy sends the same script to hosts of earlier releases. */
+/** A destroy sends the same script, because a host may have another version of it. */
 function removalFile(name: string): MachineFile {
   const content = machineText(join(__dirname, "../ssh/local-scripts/bin", name));
   return { path: `/opt/cdktf-mesos/bin/${name}`, mode: "0755", content };

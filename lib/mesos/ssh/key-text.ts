@@ -4,7 +4,7 @@ import { TerraformData } from "../../private/terraform-data";
 import { fileText, KEY_PART, keyIn } from "./private-key";
 
 /**
- * Pattern of key files with other text beside the key that Terraform and ssh accept unchanged: version 0.1 could use them.
+ * Pattern of key files with other text beside the key that Terraform and ssh accept unchanged.
  */
 const TAKEN_AS_IT_IS =
   "(?:^|\\n)-----BEGIN (?:RSA |EC |)PRIVATE KEY-----|^-----BEGIN OPENSSH PRIVATE KEY-----\\n[A-Za-z0-9+/=\\r\\n]*\\n-----END OPENSSH PRIVATE KEY-----\\n";
@@ -21,10 +21,9 @@ export function hadNoKey(record: string): string {
  * Terraform expression for the text of the private key from which a cluster's passwords are derived. The text is the
  * same for every copy of the key, whatever line ends and blanks the file has.
  *
- * Version 0.1 derived the passwords from the bytes of the file, which differ between copies of a key. To keep
- * those passwords, the state records the file's layout at the first deploy, but no part of the key. The text is
- * composed from the key and that layout. A file that version 0.1 could use with other text beside the key has
- * no layout: its whole text counts.
+ * The passwords come from the bytes that the file had at the first deploy, which differ between copies of a key. So
+ * the state records the file's layout, but no part of the key, and the text is composed from the key and that layout.
+ * A file that matches `TAKEN_AS_IT_IS` and has other text beside the key has no layout: its whole text counts.
  *
  * @param check resource that checks the private key, whose output is the path of the key
  * @returns expression for a sensitive text; a random one if the key cannot be read, so that no password ever comes from a public key
@@ -43,7 +42,7 @@ export function keyText(scope: Construct, check: TerraformData): string {
 
 /** Expression for the layout of a file; null if its whole text counts. */
 function layoutOf(path: string): string {
-  // Version 0.1 found no key after a byte-order mark, so there are no passwords to keep for such a file.
+  // A byte-order mark is never part of the text.
   const text = `replace(${fileText(path)}, "/^\\\\x{FEFF}-----BEGIN/", "-----BEGIN")`;
   const lines = `join("\\n", concat(${partsOf("text")}, [""]))`;
   const other = `can(regex("${TAKEN_AS_IT_IS}", file(${path}))) ? null : [for text in [${lines}] : ${layout("text")}][0]`;

@@ -1,6 +1,5 @@
 import { type IConstruct } from "constructs";
 import type { MesosHost } from "../ssh/mesos-host";
-import { DefaultsVersion } from "./task-properties/defaults-version";
 import type { Protection } from "./task-properties/protection-options";
 import type { AgentPool } from "./placement/agent-pool";
 
@@ -28,7 +27,6 @@ export interface IMesosCluster extends IConstruct {
 
 /** The part of a `Launcher` that checks and completes the properties of a task. `Launcher.of` returns all of it. */
 export interface ClusterLauncher {
-  readonly defaultsVersion: DefaultsVersion;
   readonly isPlainMesos: boolean;
   readonly protection: Protection;
   readonly fixedAddresses: boolean;

@@ -160,7 +160,7 @@ export interface MesosClusterOptions extends LauncherOptions, NodeOptions {
 /** Properties for `MesosCluster` that include a network. */
 export interface MesosClusterProps extends MesosClusterOptions {
   /**
-   * Required here, because programs of earlier releases read it. Other languages cannot make an inherited property required.
+   * The network of the machines. Other languages cannot make an inherited property required.
    *
    * @jsii ignore
    */

@@ -15,8 +15,7 @@ export function archiveParts(archive: string): string[] {
 }
 
 /**
- * The archive beside the passwords, in base64. A machine unpacks it and runs its `join-node`, which here fetches the parts first. So a
- * machine with the user-data of an earlier release joins too, as AWS may start one during an upgrade.
+ * The archive beside the passwords, in base64. A machine unpacks it and runs its `join-node`, which here fetches the parts first.
  */
 export function fetcherArchive(): string {
   const content = machineText(join(__dirname, "node/bin/fetch-files"));

@@ -13,7 +13,7 @@ import { sha256 } from "../../../private/hash";
 import { tags } from "../../../private/tags";
 import type { ScalingGroupConfig } from "./scaling-group-config";
 
-/** Tag of a machine with a hash of its declaration when AWS started it. Those of earlier releases have none. */
+/** Tag of a machine with a hash of its declaration when AWS started it. A machine without it counts as outdated. */
 const DECLARATION_TAG = "cdktf-mesos:declaration";
 
 /** Creates the template from which AWS starts the machines of a group. */
@@ -94,11 +94,9 @@ export function outdatedInGroup(scope: Construct, config: ScalingGroupConfig): s
 /** Hash of the type, image, user-data and disk, which `outdatedMachines` compares for other machines. Later tasks may still change it. */
 function declaration(scope: Construct, config: ScalingGroupConfig): string {
   const { instanceType, spot, imageId, volumeGiB, rootDiskGiB = volumeGiB } = config;
-  // The hashes of live machines lack the default size.
-  const disk = rootDiskGiB === volumeGiB ? [] : [rootDiskGiB];
   const image = Token.isUnresolved(imageId) ? "looked up" : imageId;
   const produce = () => {
-    const parts = [instanceType, spot, image, templateUserData(scope, config), ...disk];
+    const parts = [instanceType, spot, image, templateUserData(scope, config), rootDiskGiB];
     return sha256(JSON.stringify(parts)).slice(0, 12);
   };
   return Lazy.stringValue({ produce });

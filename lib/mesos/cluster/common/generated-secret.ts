@@ -26,7 +26,7 @@ const NEW_PASSWORDS = "run npx cdktf-mesos change-passwords, which stops the ser
  *
  * @param record resource of `keyText`, after `changedSecret` has got it
  * @param check resource that checks the private key
- * @param oldest resource without triggers that a cluster of version 0.1 has too, unlike the record; none for kinds of clusters that came later
+ * @param oldest resource without triggers that every state of this kind of cluster has; none if every state has the record
  * @param fetched from `fetchedSecret`, if the masters keep the secret
  */
 export function generatedSecret(

@@ -48,9 +48,9 @@ export interface JoinProps {
   /** Resource that checks the private key. */
   readonly privateKey: TerraformData;
   /**
-   * Resource by which `generatedSecret` recognizes a cluster of version 0.1.
+   * Resource by which `generatedSecret` recognizes a live cluster whose state has no record of its key.
    *
-   * @default - that version had no such clusters
+   * @default - every state of such a cluster has that record
    */
   readonly oldest?: TerraformData;
   /** Whether the masters keep the secret, so that a clone may have fetched it. */
@@ -223,7 +223,7 @@ export class Join extends Construct {
             type: "remote-exec",
             inline: [
               "set -eu",
-              receiveFiles(asked),
+              [`sudo ${BIN}/receive-files "$HOME/${NODE_FILES}"`, ...asked].join(" "),
               `sudo ${BIN}/join-node "$HOME/${UPLOADS}/join.env"`,
               `sudo ${BIN}/node-status --wait ${startTimeoutSec}`,
             ],
@@ -302,16 +302,6 @@ function awaitBoot(seconds: number): string[] {
     `grep -qs '"errors": \\[\\]' /run/cloud-init/result.json || ` +
       `sudo timeout ${seconds} cloud-init status --wait >/dev/null || [ $? -ne 1 ] || sudo ${BIN}/boot-node`,
   ];
-}
-
-/**
- * Command that installs the uploaded files. Machines made by an earlier release have no script for it, because they got
- * all files with their user-data.
- */
-function receiveFiles(agents: readonly string[]): string {
-  const script = `${BIN}/receive-files`;
-  const command = [`sudo ${script} "$HOME/${NODE_FILES}"`, ...agents].join(" ");
-  return `if [ -e ${script} ]; then ${command}; else rm ${NODE_FILES}; fi`;
 }
 
 function instanceIds(role: NodeRole, hosts: readonly MesosHost[]): Record<string, string> {

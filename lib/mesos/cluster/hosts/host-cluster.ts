@@ -152,7 +152,7 @@ export class HostCluster extends Construct implements IMesosCluster {
   }
 
   /**
-   * Releases differ in how they write an `instanceId` into the trigger by which a host joins. So such a host keeps that trigger, and
+   * A state may have an `instanceId` in another form in the trigger by which a host joins. So such a host keeps that trigger, and
    * joins again whenever it is set up again.
    */
   #keepJoined(join: Join): void {

@@ -43,7 +43,7 @@ export class HostPeers extends Construct {
   }
 }
 
-/** No script of the host does this, because hosts that an earlier release has set up would not have it. */
+/** Commands that store the peers for the next boot, and connect a running router to them. */
 function connect(peers: string): string[] {
   return [
     "set -eu",

@@ -14,7 +14,7 @@ export const ROOT = "/opt/cdktf-mesos";
 export interface HostRemovalProps {
   /** With it, a node of another cluster is spared. */
   readonly clusterName?: string;
-  /** Condition that is false if a release that recorded no name has created the cluster. It may have had another one then. */
+  /** Condition that is false if the state did not record the name at the setup. The cluster may have had another one then. */
   readonly isNew?: string;
   readonly ssh: ResolvedSshAccess;
   /** Resources that must still exist when a host is cleaned. */

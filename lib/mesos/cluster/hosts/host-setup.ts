@@ -176,33 +176,11 @@ function write(reference: string, file: string): string {
   return `echo '${Fn.nonsensitive(Fn.sensitive(Fn.base64encode(reference)))}' | base64 -d >${file} || exit`;
 }
 
-/** Stops the deploy if the owner's firewall blocks the cluster. Hosts that an earlier release has set up have no script for that. */
+/** Stops the deploy if the owner's firewall blocks the cluster. */
 function check(traffic: string): string[] {
-  const [file, script] = [`${UPLOADS}/traffic`, `${ROOT}/bin/check-firewall`];
-  return [
-    write(traffic, file),
-    ...SILENCE_SWITCH,
-    `if [ -e ${script} ]; then sudo ${script} "$HOME/${file}" || exit; else rm ${file}; fi`,
-  ];
+  const file = `${UPLOADS}/traffic`;
+  return [write(traffic, file), `sudo ${ROOT}/bin/check-firewall "$HOME/${file}" || exit`];
 }
-
-/** Without this setting, packets from Weave's network may arrive at its switch. An owner's firewall allows only those at its bridge. */
-const SILENT_SWITCH = "net.ipv4.conf.datapath.arp_ignore";
-const SYSCTL_FILE = "/etc/sysctl.d/60-cdktf-mesos.conf";
-
-/**
- * Adds that setting on hosts that an earlier release has set up. The file goes with their node. Their `boot-node` loads it too, and must
- * not fail while there is no switch.
- */
-const SILENCE_SWITCH = [
-  "if [ -e /sys/class/net/datapath ]; then",
-  `  if ! grep -qs ${SILENT_SWITCH} ${SYSCTL_FILE}; then`,
-  `    sudo sed -i 's/sysctl --quiet --load/sysctl --quiet --ignore --load/' ${ROOT}/lib/role.sh`,
-  `    echo '-${SILENT_SWITCH} = 1' | sudo tee -a ${SYSCTL_FILE} >/dev/null`,
-  "  fi",
-  `  sudo sysctl --quiet ${SILENT_SWITCH}=1`,
-  "fi",
-];
 
 /** Each provisioner has its own connection: the second one proves that the new rules do not block SSH. */
 function load(rules: string, traffic: string): NodeStep[] {

@@ -16,7 +16,7 @@ export interface MasterGuardProps {
   readonly ssh: ResolvedSshAccess;
   /** The masters that may be contacted. */
   readonly masters: readonly MesosHost[];
-  /** A resource without triggers that the clusters of all releases have. */
+  /** A resource without triggers that the state has in every format. */
   readonly oldest: TerraformData;
 }
 
@@ -24,7 +24,7 @@ export interface MasterGuardProps {
 export class MasterGuard {
   /** Exists once the checks have passed. The removals of hosts must wait for it, or a destroy after a refusal would clean live hosts. */
   public readonly passed: TerraformData;
-  /** Condition that is false if a release without these checks has created the cluster. */
+  /** Condition that is false if the cluster was created without these checks. */
   public readonly isNew: string;
 
   constructor(

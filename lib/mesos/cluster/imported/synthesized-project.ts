@@ -71,7 +71,7 @@ export function declaredCluster(scope: Construct, project: string, wanted?: stri
   }
   if ("shared" in found.output) return found;
   const fix = "upgrade and deploy that project, or use MesosCluster.fromAttributes";
-  throw refusal(scope, "a project with cdktf-mesos 0.4.0 or newer", project, fix);
+  throw refusal(scope, "a project that shares its cluster in its output", project, fix);
 }
 
 function clustersIn(stack: SynthesizedStack): DeclaredCluster[] {

@@ -19,7 +19,7 @@ export function keepDefaultNetwork(cluster: IConstruct, record: TerraformData, g
   const isDefault = given === undefined || given === cluster.node.scope?.node.tryFindChild(id);
   keepAttribute(record, "input", "");
   if (isDefault) record.addOverride("input.default_network", true);
-  // A program of an earlier release may have chosen the same id, and then has no record of that.
+  // A network of the program may have this id by chance, and its state may then have no record of that.
   if (isDefault && given !== undefined) return;
   const fix = isDefault
     ? "it was deployed with 'network', so put that property back"

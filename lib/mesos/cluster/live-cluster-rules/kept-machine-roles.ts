@@ -4,7 +4,7 @@ import type { Machine } from "../../../machine/machine";
 
 /**
  * Stops a plan that changes `mastersRunTasks`, unless it replaces the machine, whose roles come with its user-data. A master that runs no
- * tasks has no tag for this, as in earlier releases.
+ * tasks has no tag for this.
  */
 export function keepMachineRoles(
   cluster: Construct,

@@ -17,7 +17,7 @@ const PLACES = [AwsVpc, AwsSubnet, AwsNetworkInterface];
 /**
  * Stops a plan with another region in the AWS provider, which would replace the whole cluster. A destroy passes.
  *
- * States of earlier releases have no record of the region, so a live resource of the cluster is checked too.
+ * A state may have no record of the region, so a live resource of the cluster is checked too.
  */
 export function keepClusterRegion(cluster: Construct, network: IConstruct): void {
   const scope = new Construct(cluster, "Kept-Region");

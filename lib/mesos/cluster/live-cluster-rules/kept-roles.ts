@@ -13,7 +13,7 @@ export interface SecondRole {
 
 /**
  * Stops a plan that would give a live host a second role, or take it away, unless the host is set up again. A host with one role has no
- * trigger for this, as in earlier releases.
+ * trigger for this.
  *
  * @param node the resource that sets the host up
  */

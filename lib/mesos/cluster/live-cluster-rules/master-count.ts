@@ -32,8 +32,8 @@ const MOST_MASTERS = 5;
  * Stops every plan that changes the number or the addresses of the masters of a live cluster, before anything changes. A destroy
  * passes, and so do the plans of `add-masters`, which replaces the record once the new masters have joined.
  *
- * The number is recorded in the state at the first deploy, and a plan compares it with the declared one. A state without a record,
- * made by an older version, is checked by the masters' network interfaces in AWS, which exist as long as the cluster and outlive its
+ * The number is recorded in the state at the first deploy, and a plan compares it with the declared one. A state without a record
+ * is checked by the masters' network interfaces in AWS, which exist as long as the cluster and outlive its
  * machines.
  */
 export class MasterCount extends Construct {

@@ -21,7 +21,7 @@ export function namesakes(scope: Construct, id: string, clusterName: string): st
  * Terraform cannot ask whether its state is empty. But it keeps the old value of an ignored argument in a resource that exists, so only
  * a new resource contains what AWS reports today.
  *
- * @param first resource without an input that the clusters of all releases create before their machines
+ * @param first resource without an input that the state has in every format, and that is created before the machines
  */
 export function refuseSameName(cluster: Construct, clusterName: string, first: TerraformData): void {
   const found = namesakes(cluster, "Same-Name", clusterName);

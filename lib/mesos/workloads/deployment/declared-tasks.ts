@@ -103,7 +103,7 @@ export class DeclaredTasks {
     return tasks.map(({ path, spec }) => ({
       ...spec,
       path,
-      copies: spec.replicas,
+      replicas: spec.replicas,
       startsFirst: spec.updateStrategy === UpdateStrategy.START_FIRST,
       agent: spec.volumes[0]?.volume._place.host,
     }));

@@ -35,7 +35,7 @@ import { FollowedTasks } from "../task-definitions/followed-tasks";
 import { ImageRights, mayBeInEcr } from "../task-definitions/image-rights";
 import { StartOrder } from "../task-definitions/start-order";
 import type { CompleteTask, TaskSpec } from "../task-properties/task-rules";
-import { DefaultsVersion, validateDefaultsVersion } from "../task-properties/defaults-version";
+import { type DefaultsVersion, validateDefaultsVersion } from "../task-properties/defaults-version";
 import { validateFlag } from "../task-properties/flag-check";
 import { validateProtection } from "../task-properties/protection-checks";
 import { Protection } from "../task-properties/protection-options";
@@ -145,8 +145,6 @@ export class Launcher extends Construct implements ClusterLauncher {
   public readonly repair: string;
   /** Whether this library has not set up the cluster, so that its agents have none of our programs. */
   public readonly isPlainMesos: boolean;
-  /** Version of the defaults for tasks on this cluster. */
-  public readonly defaultsVersion: DefaultsVersion = DefaultsVersion.V11;
   /** Protection of tasks that set none. */
   public readonly protection: Protection;
   /** The `fixedAddress` of tasks that set none. */
@@ -192,7 +190,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     const fixedAddresses = props.options.fixedAddresses ?? !isPlainMesos;
     validateDirectory(this, directory);
     validatePlainText(this, "repair", repair);
-    validateDefaultsVersion(this, props.options.defaultsVersion ?? DefaultsVersion.V11);
+    validateDefaultsVersion(this, props.options.defaultsVersion);
     validateProtection(this, "protection", protection);
     validateFlag(this, "fixedAddresses", fixedAddresses);
     this.isPlainMesos = isPlainMesos;
@@ -390,11 +388,6 @@ export class Launcher extends Construct implements ClusterLauncher {
     const own = this.tasks.specs.filter((spec) => spec.agentGroup === agentGroup);
     const taken = own.flatMap(({ hostPorts }) => hostPorts);
     return [...this.servedPorts].filter((port) => !taken.includes(port));
-  }
-
-  /** Whether tasks take the defaults of the cluster's version, and not those of a version of their own. */
-  public get hasTasksWithDefaults(): boolean {
-    return this.tasks.specs.some(({ defaultsVersion }) => defaultsVersion === undefined);
   }
 
   /** The routers, unless the cluster is imported. */

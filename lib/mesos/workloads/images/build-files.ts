@@ -27,7 +27,7 @@ export class BuildFiles extends Construct {
 }
 
 function write(versions: string, { tag, folder, entries, dockerfile, args }: ImagePlan): void {
-  // An earlier release may have left a copy that others can read.
+  // A copy that others can read is replaced.
   if (fs.existsSync(join(versions, tag)) && (fs.statSync(versions).mode & 0o077) === 0) return;
   fs.rmSync(versions, { recursive: true, force: true });
   fs.mkdirSync(join(versions, ".."), { recursive: true });

@@ -11,7 +11,6 @@ import { TaskSecret } from "../task-properties/task-secret";
 import { validateTexts } from "../task-properties/text-checks";
 import type { IVolume } from "../volumes/volume";
 import { VolumeHost } from "../volumes/volume-host";
-import { backupMemory } from "./backup-memory";
 import { installJob } from "./install-job";
 import { jobInfo, jobSpec } from "./job-spec";
 import type { VolumeBackupProps } from "./volume-backup-props";
@@ -44,6 +43,9 @@ const OPTIONAL: PropertyKinds<VolumeBackupProps> = {
 /** The script of the job, on the agent. */
 const SCRIPT = `${VolumeHost.ROOT}/backups/bin/back-up-volume`;
 
+/** restic takes about 80 MiB with a small repository, and more as its index grows. */
+const [RESERVED_MIB, LIMIT_MIB] = [128, 512];
+
 /** Seconds between the times at which two agents may create a repository. */
 const CREATION_SEC = 30;
 
@@ -64,7 +66,7 @@ export class VolumeBackup extends Construct {
     if (props?.heartbeatUrl !== undefined) requireSecret(this, "heartbeatUrl", props.heartbeatUrl);
     validateKinds(this, props, { required: REQUIRED, optional: OPTIONAL });
     refuseUnknown(this, "props", props, Object.keys({ ...REQUIRED, ...OPTIONAL }));
-    const { volume, keep, repository, password, heartbeatUrl, memoryLimitMiB, ...shared } = props;
+    const { volume, keep, repository, password, heartbeatUrl, ...shared } = props;
     const agent = agentOf(this, volume);
     wholeNumber(1, 100_000)(this, "keep", keep);
     validatePassword(this, props);
@@ -73,7 +75,6 @@ export class VolumeBackup extends Construct {
     this.jobName = props.jobName ?? `backup-${volume.volumeName}`;
     const { cluster, folder, resource } = volume._place;
     const backups = agent.allowBackups(volume);
-    const { memoryMiB, limits } = backupMemory(this, { memoryMiB: props.memoryMiB, memoryLimitMiB });
     const job = jobSpec(this, {
       ...shared,
       cluster: cluster as IMesosCluster,
@@ -81,7 +82,8 @@ export class VolumeBackup extends Construct {
       image: "none",
       tries: props.tries ?? 3,
       cpus: props.cpus ?? 0.1,
-      memoryMiB,
+      memoryMiB: props.memoryMiB ?? RESERVED_MIB,
+      memoryLimitMiB: props.memoryLimitMiB ?? (props.memoryMiB === undefined ? LIMIT_MIB : undefined),
       // It is a script of the agent, without a container.
       protection: Protection.OFF,
       // for the script to remove its lock from the repository
@@ -97,7 +99,7 @@ export class VolumeBackup extends Construct {
         ...(heartbeatUrl && { BACKUP_HEARTBEAT_URL: heartbeatUrl }),
       },
     });
-    installJob(this, job, onAgent({ ...jobInfo(job), limits }, backups.resource), [agent.offered]);
+    installJob(this, job, onAgent(jobInfo(job), backups.resource), [agent.offered]);
     Launcher.of(cluster as IMesosCluster).policies.setOrigin(this.jobName, { place: "the VolumeBackup" });
   }
 }

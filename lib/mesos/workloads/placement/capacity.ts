@@ -62,7 +62,7 @@ function sumsTooLarge(kinds: readonly AgentKind[], demands: readonly Demand[]): 
       Math.max(0, ...demands.filter(({ startsFirst }) => startsFirst).map((demand) => demand[property])),
     );
     const needed = demands.reduce(
-      (sum, demand) => sum + demand.copies * thousandths(demand[property]),
+      (sum, demand) => sum + demand.replicas * thousandths(demand[property]),
       update,
     );
     const there = known.reduce(

@@ -10,9 +10,9 @@ export interface Demand {
   readonly agentGroup?: string;
   /** Path of its construct. */
   readonly path: string;
-  /** Number of replicas that run. Programs of earlier releases know it by this name. */
-  readonly copies: number;
-  /** Present if it scales by load. `copies` is the maximum then. */
+  /** Number of replicas that run. */
+  readonly replicas: number;
+  /** Present if it scales by load. `replicas` is the maximum then. */
   readonly autoscaling?: object;
   /** Whether an update starts a new replica before it ends an old one. */
   readonly startsFirst: boolean;

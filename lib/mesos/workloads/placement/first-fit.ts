@@ -33,7 +33,7 @@ export function firstUnplaced(agents: AgentPool, demands: readonly Demand[]): De
   const share = (demand: Demand) =>
     Math.max(demand.cpus / largest.cpus, demand.memoryMiB / largest.memoryMiB);
   const replicas = demands
-    .flatMap((demand) => Array.from({ length: demand.copies }, () => demand))
+    .flatMap((demand) => Array.from({ length: demand.replicas }, () => demand))
     .sort(
       (a, b) => needsGroup(b) - needsGroup(a) || apart(b).length - apart(a).length || share(b) - share(a),
     );

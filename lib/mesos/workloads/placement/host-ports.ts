@@ -45,7 +45,7 @@ export function portsTooMany(kinds: readonly AgentKind[], demands: readonly Dema
   const ports = [...new Set(demands.flatMap(({ hostPorts }) => hostPorts))];
   return ports.flatMap((port) => {
     const takers = demands.filter(({ hostPorts }) => hostPorts.includes(port));
-    const replicas = takers.reduce((sum, taker) => sum + taker.copies, 0);
+    const replicas = takers.reduce((sum, taker) => sum + taker.replicas, 0);
     if (replicas <= count) return [];
     const names = takers.map(({ taskName }) => JSON.stringify(taskName)).join(" and ");
     return [

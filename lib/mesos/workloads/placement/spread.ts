@@ -31,9 +31,9 @@ export function spreadResource(hash: string) {
 export function spreadTooFar(agents: AgentPool, demand: Demand): string[] {
   const kinds = suitable(agents, demand);
   const count = kinds.reduce((sum, kind) => sum + (kind.count ?? Infinity), 0);
-  if (!demand.spread || demand.copies <= count) return [];
+  if (!demand.spread || demand.replicas <= count) return [];
   return [
     `${demand.path}: '${replicasProperty(demand)}' must be at most ${count}, as the cluster has ${agentsOf(kinds)} and 'spread' gives each replica ` +
-      `its own, got ${demand.copies}; use fewer replicas, or more agents`,
+      `its own, got ${demand.replicas}; use fewer replicas, or more agents`,
   ];
 }

@@ -46,7 +46,7 @@ export function crowded(agents: AgentPool, demands: readonly Demand[]): string[]
       const master = /^master-\d$/.test(agent) ? agents.masters?.resources : undefined;
       const there = master?.[property] ?? largest;
       const own = demands.filter((demand) => demand.agent === agent);
-      const sizes = own.flatMap((one) => Array<number>(one.copies).fill(thousandths(one[property])));
+      const sizes = own.flatMap((one) => Array<number>(one.replicas).fill(thousandths(one[property])));
       const updates = own.filter(({ startsFirst }) => startsFirst).map((one) => thousandths(one[property]));
       const needed = sizes.reduce((sum, size) => sum + size, Math.max(0, ...updates));
       // `tooLarge` reports that

@@ -20,25 +20,13 @@ interface Declared {
  * task: it takes effect when the task next starts.
  */
 export class Amendments {
-  private readonly infos = new Map<string, object>();
   private readonly entrypoints = new Map<string, number>();
-  private readonly users = new Map<string, string>();
   private readonly movable = new Set<string>();
 
   constructor(
     private readonly declared: () => Declared,
     private readonly policies: { of(taskName: string): Policy | undefined },
   ) {}
-
-  /** Replaces fields in the TaskInfo of a service. Lists are replaced as a whole, labels cannot be. */
-  public set(taskName: string, info: object): void {
-    this.infos.set(taskName, info);
-  }
-
-  /** Sets the user of a service that has no `user`, instead of that of its image. It applies to definitions that are installed later. */
-  public setUser(taskName: string, user: string): void {
-    this.users.set(taskName, user);
-  }
 
   /** Notes how many words of a service's `command` are an entrypoint, which the command `run` keeps. */
   public setEntrypoint(taskName: string, words: number): void {
@@ -82,8 +70,6 @@ export class Amendments {
   private textOf(taskName: string): string {
     const restarts = this.restartedAfter(taskName).join(" ");
     return definitionText({
-      info: this.infos.get(taskName),
-      user: this.users.get(taskName),
       entrypointWords: this.entrypoints.get(taskName),
       restarts: restarts === "" ? undefined : restarts,
       sharers: this.declared().volumeUsers.sharersOf(taskName),

@@ -1,7 +1,6 @@
 import { IamRolePolicy as AwsRolePolicy } from "@cdktf/provider-aws/lib/iam-role-policy";
-import { Fn, type ITerraformDependable, Lazy, Op, ref, TerraformIterator, Token } from "cdktf";
+import { Fn, type ITerraformDependable, Lazy, ref, TerraformIterator, Token } from "cdktf";
 import { Construct } from "constructs";
-import { CheckBlock } from "../../../private/check-block";
 
 /** Account, region and repository of an image in Amazon ECR, as a regular expression of Terraform. */
 const ECR_IMAGE = "^([0-9]+)[.]dkr[.]ecr[a-z-]*[.]([a-z0-9-]+)[.]amazonaws[.]com[.a-z]*/([A-Za-z0-9/._-]+)";
@@ -42,27 +41,12 @@ export class ImageRights extends Construct {
     }
     const images = new Set([image]);
     const policy = new AwsRolePolicy(this, `Role${this.policies.size + 1}`, {
-      forEach: list && this.eachOf(list),
+      forEach: list && TerraformIterator.fromList(list),
       role: Fn.basename(roleArn),
       policy: Lazy.stringValue({ produce: () => pullPolicy([...images], roleArn) }),
     });
     this.policies.set(roleArn, { images, policy });
     return policy;
-  }
-
-  /** Goes through a list of roles that only Terraform knows. It is empty if an earlier release deployed the stack of the cluster. */
-  private eachOf(roleArns: string[]): TerraformIterator {
-    new CheckBlock(this, "Roles", () => ({
-      assert: [
-        {
-          condition: Op.gte(Fn.lengthOf(roleArns), 1),
-          error_message:
-            "The roles of the agents are not known, so this deploy does not give them the right to pull images from Amazon ECR. " +
-            "Deploy the stack of the cluster first, and then this one again.",
-        },
-      ],
-    }));
-    return TerraformIterator.fromList(roleArns);
   }
 }
 

@@ -41,7 +41,7 @@ export function routeUpload(spec: TaskSpec): object | undefined {
   };
 }
 
-/** The fields that routers of earlier releases lack. Their `accept-routes` leaves `isExtended` in, so the launcher refuses the route. */
+/** The fields that `extended.jq` completes on the masters. `isExtended` marks a route that has any. */
 function extensions(route: TaskRoute): object {
   const withoutSecrets = (headers?: Record<string, string>) =>
     headers &&

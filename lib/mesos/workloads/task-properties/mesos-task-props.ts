@@ -94,8 +94,6 @@ export interface MesosTaskProps extends ContainerOptions {
   /**
    * Whether the replicas run on different agents. There must then be at least as many agents as replicas.
    *
-   * Agents made before version 0.2 cannot run such a task: renew them first.
-   *
    * @default false
    */
   readonly spread?: boolean;

@@ -13,7 +13,7 @@ import { hostOf, PathMatch, redirectTarget, routedPorts, type TaskRoute, titleOf
 
 const MOST_ROUTES = 100;
 
-/** HAProxy keeps the whole answer in one buffer, which has 16 KiB on routers of earlier releases. */
+/** HAProxy keeps the whole answer in one buffer. */
 const PAGE_BYTES = 12_000;
 
 const LABEL = "[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?";

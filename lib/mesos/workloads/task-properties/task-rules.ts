@@ -12,7 +12,6 @@ import { validateAliases, validateExtraHosts, validateLocalHostName } from "./na
 import { amount, orToken, validatePorts, wholeNumber } from "./number-checks";
 import { validateStopSignal, validateWorkingDirectory } from "./process-checks";
 import { validateClusterAccess, validateNetworks, validateProtection } from "./protection-checks";
-import type { Protection } from "./protection-options";
 import { validatePublishedPorts } from "./published-port-checks";
 import { validateRoutes } from "./route-checks";
 import { validateAutoscaling } from "./task-autoscaling";
@@ -113,7 +112,11 @@ export const TASK_RULES = {
   localHostName: { kind: "text", check: validateLocalHostName },
   extraHosts: { kind: "object", check: validateExtraHosts },
   links: { kind: "objects", check: validateLinkedPorts, default: () => [] },
-  protection: { kind: "number", check: validateProtection, default: defaultProtection },
+  protection: {
+    kind: "number",
+    check: validateProtection,
+    default: ({ cluster }) => cluster._launcher.protection,
+  },
   networks: { kind: "texts", check: validateNetworks },
   clusterAccess: { kind: "numbers", check: validateClusterAccess },
   startAfterJobs: { kind: "texts", check: validateTexts },
@@ -131,7 +134,11 @@ export const TASK_RULES = {
     check: wholeNumber(1, MOST_REPLICAS),
     default: ({ autoscaling }) => autoscaling?.maxReplicas ?? 1,
   },
-  fixedAddress: { kind: "flag", check: validateFlag, default: defaultFixedAddress },
+  fixedAddress: {
+    kind: "flag",
+    check: validateFlag,
+    default: ({ cluster }) => cluster._launcher.fixedAddresses,
+  },
   spread: { kind: "flag", default: () => false },
   agentGroup: { kind: "text", check: validateGroupName },
   updateStrategy: {
@@ -146,16 +153,6 @@ export const TASK_RULES = {
     default: () => DEFAULT_START_TIMEOUT_SEC,
   },
 } satisfies TaskRules;
-
-/** The protection of a task that names none. */
-export function defaultProtection({ cluster }: Pick<MesosTaskProps, "cluster">): Protection {
-  return cluster._launcher.protection;
-}
-
-/** Whether a task without `fixedAddress` has one. */
-export function defaultFixedAddress({ cluster }: Pick<MesosTaskProps, "cluster">): boolean {
-  return cluster._launcher.fixedAddresses;
-}
 
 type Rules = typeof TASK_RULES;
 

@@ -105,11 +105,6 @@ export class VolumeHost extends Construct {
     this.volumes.push([resource, folder, ...(disk === undefined ? [] : [disk])].join(":"));
   }
 
-  /** Configures the agent to offer the resource with the shares of a volume. It does so anyway, unless an earlier release has put the volume on it. */
-  public offerShares(resource: string): void {
-    if (!this.volumes.includes(resource)) this.volumes.push(resource);
-  }
-
   /** Prepares the agent of a volume to run the jobs of scheduled backups, once `offered` exists. */
   public allowBackups({ _place: { host } }: HeldVolume): BackupAgent {
     if (this.backups !== undefined) return this.backups;
