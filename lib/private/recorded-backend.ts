@@ -47,11 +47,6 @@ export function keepRecordedBackend(
   writeFileSync(file, `${JSON.stringify({ ...recorded, backend: { ...before, config } }, null, 2)}\n`);
 }
 
-/** Type of the backend that `terraform init` recorded in a stack's folder, if it has run there. */
-export function recordedBackendType(folder: string, dataDirectory = ".terraform"): string | undefined {
-  return read(resolve(folder, dataDirectory, "terraform.tfstate"))?.backend?.type;
-}
-
 function read(file: string): Recorded | undefined {
   try {
     return JSON.parse(readFileSync(file, "utf8")) as Recorded;
