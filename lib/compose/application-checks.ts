@@ -8,7 +8,7 @@ import { validateKnown, validateKnownList } from "../private/known-at-synth";
 import { validateDefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import { validateProtection } from "../mesos/workloads/task-properties/protection-checks";
 import { TASK_RULES } from "../mesos/workloads/task-properties/task-rules";
-import { validateSubPath } from "../mesos/workloads/task-properties/task-volume";
+import { validateDataFolders } from "../mesos/workloads/task-properties/task-volume";
 import {
   type PropertyKind,
   type PropertyKinds,
@@ -125,8 +125,7 @@ export function validateProps(scope: Construct, props: ComposeApplicationProps):
     validateKnownList(scope, property, props[property]);
     for (const text of props[property] ?? []) validateKnown(scope, property, text);
   }
-  for (const folder of Object.entries(props.dataFolders ?? {}).flat())
-    validateSubPath(scope, "dataFolders", folder, "copy the entry that the refused deploy has printed");
+  validateDataFolders(scope, "dataFolders", props.dataFolders ?? {});
   if (props.files?.length === 0)
     throw new ValidationError(scope, `'files' must name a file, got []; write ["compose.yaml"]`);
   for (const [service, options] of Object.entries(props.services ?? {})) {

@@ -100,9 +100,32 @@ export interface MesosTaskProps extends ContainerOptions {
   /**
    * Order in which an update starts the new version of a replica and stops the old one. It changes one replica after another.
    *
-   * @default - START_FIRST; STOP_FIRST with `volumes`, and with `hostPorts`, because the old version may occupy them on every agent
+   * @default - START_FIRST; STOP_FIRST with `volumes` or a kept `VOLUME`, and with `hostPorts`, because the old version may occupy them on every agent
    */
   readonly updateStrategy?: UpdateStrategy;
+  /**
+   * Whether the data in its image's `VOLUME` outlives each replica, where no other mount has it. `false` declares that data disposable.
+   *
+   * It is kept below `services/<taskName>` in the volume `image-volumes`, so the task runs on that volume's agent, and each replica stops
+   * before its update. The cluster adds the volume, unless you have added it before the task.
+   *
+   * @default - true if the image is known to have such a `VOLUME`; the synth stops if it cannot be kept. If only the agent finds one, the
+   * deploy fails
+   */
+  readonly keepImageVolumes?: boolean;
+  /**
+   * Lets a renamed task keep the data of its image's `VOLUME`, as in `{ "services/new": "services/old" }`. A deploy that needs an entry
+   * stops, and prints it. Nothing is copied, so the entry must stay.
+   *
+   * @default - the folder is named after `taskName`
+   */
+  readonly dataFolders?: Record<string, string>;
+  /**
+   * Data of its image's `VOLUME` without which the task may start, as a refused deploy names it. Remove the entries after the deploy.
+   *
+   * @default - a deploy stops if the task would no longer find that data
+   */
+  readonly abandonedData?: string[];
   /**
    * Time limit for the start of each replica, in seconds, including the pull of its image. A deploy fails if the replica does
    * not run by then, and an update goes back to the old version.

@@ -1,5 +1,6 @@
 import type { Construct } from "constructs";
 import { MOST_REPLICAS } from "../../../contracts/definition-format";
+import { validateKnown } from "../../../private/known-at-synth";
 import type { KindOf } from "../../../private/property-kinds";
 import { validateDefaultsVersion } from "./defaults-version";
 import { validateFlag } from "./flag-check";
@@ -17,7 +18,7 @@ import { validateRoutes } from "./route-checks";
 import { validateAutoscaling } from "./task-autoscaling";
 import { validateLinkedPorts } from "./task-link";
 import { validateSecrets } from "./task-secret";
-import { validateVolumes } from "./task-volume";
+import { validateDataFolders, validateVolumes } from "./task-volume";
 import {
   validateImage,
   validateProgram,
@@ -98,6 +99,12 @@ export const TASK_RULES = {
   publishedPorts: { kind: "objects", check: validatePublishedPorts, default: () => [] },
   drainSec: { kind: "number", check: wholeNumber(0, 120), default: () => 5 },
   volumes: { kind: "objects", check: validateVolumes, default: () => [] },
+  keepImageVolumes: { kind: "flag", check: validateFlag },
+  dataFolders: { kind: "object", check: validateDataFolders },
+  abandonedData: {
+    kind: "texts",
+    check: (scope, name, texts) => texts.forEach((one) => validateKnown(scope, name, one)),
+  },
   files: { kind: "object", check: validateFiles },
   tmpfs: { kind: "objects", check: validateTmpfs },
   sharedMemoryMiB: { kind: "number", check: validateMemorySize },

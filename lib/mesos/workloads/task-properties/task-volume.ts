@@ -124,6 +124,16 @@ export function validateSubPath(
   );
 }
 
+/** @throws ValidationError unless all keys and values are folders within a volume */
+export function validateDataFolders(
+  scope: Construct,
+  property: string,
+  folders: Record<string, string>,
+): void {
+  for (const folder of Object.entries(folders).flat())
+    validateSubPath(scope, property, folder, "copy the entry that the refused deploy has printed");
+}
+
 function isPlainPath(path: string): boolean {
   return path.length <= 255 && /^(?:\/[^/\p{Cc}\p{Cs}]+)+$/u.test(path) && posix.normalize(path) === path;
 }
