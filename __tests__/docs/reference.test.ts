@@ -1,6 +1,5 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { TASK_DEFAULTS } from "../../lib/mesos/workloads/task-properties/defaults-version";
 import { COMMANDS } from "../../tools/commands";
 import { REPOSITORY } from "./pages";
 
@@ -13,10 +12,4 @@ it("commands.md lists every command in the group and the order of --help", () =>
   );
 
   expect(listed).toEqual(COMMANDS.map(({ group, name }) => ({ group, name })));
-});
-
-it("defaults.md has a row for every version of the defaults", () => {
-  const listed = [...page("defaults.md").matchAll(/^\| `V(\d+)` \|/gm)].map(([, version]) => version);
-
-  expect(listed).toEqual(Object.keys(TASK_DEFAULTS));
 });

@@ -8,6 +8,7 @@ import { type ImagePlan, imagePlan } from "../images/image-plan";
 import { ImageRepository } from "../images/image-repository";
 import { ImageStore } from "../images/image-store";
 import type { ImageFolder } from "../images/task-image";
+import { plainMesosRefusal } from "../task-properties/plain-mesos";
 import { type LauncherAccess, launcherTriggers, withLaunchers } from "./launcher-access";
 import { checkHostKeys } from "../../ssh/host-keys";
 
@@ -44,6 +45,7 @@ interface Store {
 /** The part of a `Launcher` that images need. */
 interface ImageLauncher extends Construct, LauncherAccess {
   readonly clusterName: string;
+  readonly isPlainMesos: boolean;
   readonly hasAgentRoles: boolean;
   upload(): NullResource[];
 }
@@ -75,6 +77,8 @@ export class FolderImages extends Construct {
           "give 'agentRoleArns' to MesosCluster.fromAttributes",
       );
     }
+    if (plan.store === ImageStore.MASTERS && this.launcher.isPlainMesos)
+      throw plainMesosRefusal(task, "image", "push the image to a registry, and name it");
     const known = this.byName.get(plan.name) ?? this.deploy(plan);
     if (known.plan.tag !== plan.tag || known.plan.store !== plan.store) {
       throw new ValidationError(

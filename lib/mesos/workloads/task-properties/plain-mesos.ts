@@ -32,6 +32,8 @@ const USES: { readonly [Name in keyof TaskSpec]?: readonly [(task: TaskSpec) => 
     ({ capabilities = DEFAULT_CAPABILITIES }) =>
       DEFAULT_CAPABILITIES.some((name) => !capabilities.map(capabilityName).includes(name)),
   ],
+  spread: [({ spread }) => spread],
+  agentGroup: [({ agentGroup }) => agentGroup !== undefined],
   application: [({ application }) => application !== undefined],
   extraHosts: [({ extraHosts }) => hasEntries(extraHosts)],
   volumes: [({ volumes }) => hasEntries(volumes)],
@@ -46,11 +48,15 @@ const USES: { readonly [Name in keyof TaskSpec]?: readonly [(task: TaskSpec) => 
 /** @throws ValidationError if a task has a property that the agents of a plain Mesos would ignore */
 export function validatePlainMesosUse(scope: Construct, task: TaskSpec): void {
   for (const [property, [isUsed, fix = LEAVE_OUT]] of Object.entries(USES)) {
-    if (!isUsed(task)) continue;
-    throw new ValidationError(
-      scope,
-      `'${property}' must have agents that cdktf-mesos has set up, got a cluster with 'plainMesos'; ${fix}. ` +
-        "If cdktf-mesos has set up the cluster, pass plainMesos: false to MesosCluster.fromAttributes",
-    );
+    if (isUsed(task)) throw plainMesosRefusal(scope, property, fix);
   }
+}
+
+/** The error for a property that needs our agents. */
+export function plainMesosRefusal(scope: Construct, property: string, fix: string): ValidationError {
+  return new ValidationError(
+    scope,
+    `'${property}' must have agents that cdktf-mesos has set up, got a cluster with 'plainMesos'; ${fix}. ` +
+      "If cdktf-mesos has set up the cluster, pass plainMesos: false to MesosCluster.fromAttributes",
+  );
 }
