@@ -1,12 +1,13 @@
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { TerraformOutput, TerraformStack, Testing } from "cdktf";
+import { delimiter, join } from "node:path";
+import { App, LocalBackend, TerraformOutput, TerraformStack, Testing } from "cdktf";
 import { FORMAT, MIGRATION_VARIABLE } from "../../lib/contracts/format";
 import { formatGate, outputFormat } from "../../lib/mesos/workloads/deployment/format-gate";
 import { TerraformData } from "../../lib/private/terraform-data";
 import { closedGates, type StoredState } from "../../tools/migration/gate";
 import type { Template } from "../../tools/stacks/template";
+import { onTerminal } from "../support/on-terminal";
 import { testApp } from "../support/stacks";
 import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 
@@ -91,4 +92,32 @@ it("stops the deploy of a cluster in a later format", () => {
   writeFileSync(file, state().replaceAll(`"value": ${FORMAT},`, `"value": ${FORMAT + 1},`));
 
   expect(terraform("plan")).toContain("Install that release");
+});
+
+it("shows its refusal in cdktf deploy, after a plan of 4,000 lines", () => {
+  const { file } = project({});
+  const folder = mkdtempSync(join(directory, "cdktf-"));
+  const app = new App({ outdir: join(folder, "cdktf.out") });
+  const stack = new TerraformStack(app, "test");
+  new LocalBackend(stack, { path: file });
+  formatGate(stack, "blog", new TerraformData(stack, "Oldest", {}));
+  const lines = Array.from({ length: 4000 }, (_, index) => `line ${index}`.padEnd(60, "."));
+  new TerraformData(stack, "Long", { input: { lines } });
+  app.synth();
+  writeFileSync(
+    join(folder, "cdktf.json"),
+    '{ "language": "typescript", "app": "false", "projectId": "test", "sendCrashReports": false }',
+  );
+  const PATH = [join(__dirname, "../../node_modules/.bin"), process.env.PATH].join(delimiter);
+
+  // On a terminal without a size, cdktf redraws all its lines, and falls behind Terraform.
+  const { status, stdout } = spawnSync(...onTerminal("cdktf", "deploy", "--skip-synth"), {
+    cwd: folder,
+    env: { ...process.env, PATH, CI: undefined, CHECKPOINT_DISABLE: "1", TF_CLI_CONFIG_FILE: "/dev/null" },
+    encoding: "utf8",
+    maxBuffer: 2 ** 30,
+  });
+
+  expect(status).toBe(1);
+  expect(stdout.slice(-2000)).toContain("npx cdktf-mesos deploy");
 });

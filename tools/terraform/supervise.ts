@@ -57,12 +57,21 @@ export async function supervise(program: string, args: readonly string[]): Promi
   const [code] = (await once(child, "close")) as [number | null];
   endRecord?.();
   process.exitCode = stop.exitCode ?? code ?? 1;
+  if (code !== 0 && !stop.signal.aborted && isatty(1)) pushOutputThrough();
   if (!stop.signal.aborted || !changes) return;
   tell(
     fs.existsSync("errored.tfstate")
       ? `${stack}: Terraform could not save its state; run the same command again, which prints how to save it`
       : `${stack}: Terraform has stopped; to continue, run the same command again`,
   );
+}
+
+/**
+ * cdktf drops what is still in its pseudo-terminal when this process exits: after a long plan, that is the error. These blanks exceed the
+ * terminal's buffers, so the write ends only when cdktf has read the error. It does not print a line that has no end.
+ */
+function pushOutputThrough(): void {
+  process.stdout.write(" ".repeat(2 ** 16));
 }
 
 /** The device of the user's terminal. Without one, ps prints question marks, and the device does not exist. */
