@@ -1,7 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { chmodSync, mkdirSync, readdirSync, rmSync, symlinkSync } from "node:fs";
+import { dirname, join } from "node:path";
 
 import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
+import { fromConda } from "../support/conda";
 import { KEY_FORMS, makeKeys } from "../support/key-forms";
 import { Sandbox, shipped } from "./sandbox";
 
@@ -41,6 +43,17 @@ describe("check-private-key", () => {
     expect(Object.fromEntries(await Promise.all(runs))).toEqual(
       Object.fromEntries(Object.keys(KEY_FORMS).map((name) => [name, { code: 0, stdout: "", stderr: "" }])),
     );
+  });
+
+  test("needs no room for a socket below HOME, where OpenSSH 10.1 and newer put it", async () => {
+    const programs = dirname(fromConda("openssh", "openssh=10.5p1", "ssh-agent"));
+    const home = join(sandbox.directory, "long".repeat(30));
+    mkdirSync(home);
+
+    const env = { PRIVATE_KEY_FILE: key("demo"), HOME: home, PATH: `${programs}:${process.env.PATH}` };
+
+    expect(await sandbox.run(SCRIPT, [], env)).toEqual({ code: 0, stdout: "", stderr: "" });
+    expect(readdirSync(home)).not.toContain(".ssh");
   });
 
   test.each([0o600, 0o400, 0o700])("accepts a key of mode %o", async (mode) => {

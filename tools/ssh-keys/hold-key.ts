@@ -1,5 +1,6 @@
 /** Gets any key into an ssh-agent. This way ssh accepts it in every form that a deploy accepts, without a readable copy on disk. */
 import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import * as fs from "node:fs";
 import { shellWord } from "../terminal/shell-word";
@@ -91,7 +92,8 @@ async function unlock(
 async function startAgent(): Promise<string> {
   // The pipe closes when this process ends, even if it is killed. By itself, the agent would take up to 10 seconds to notice.
   const script = 'echo "$SSH_AUTH_SOCK"; read -r _; kill "$SSH_AGENT_PID"';
-  const agent = spawn("ssh-agent", ["sh", "-c", script], {
+  // OpenSSH 10.1 would put the socket below HOME, which may be read-only, or too long for a socket.
+  const agent = spawn("ssh-agent", ["-a", `/tmp/cdktf-mesos-agent.${randomUUID()}`, "sh", "-c", script], {
     detached: true,
     stdio: ["pipe", "pipe", "ignore"],
   });

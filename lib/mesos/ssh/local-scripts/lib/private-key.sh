@@ -21,10 +21,12 @@ private_key_path() {
 # Runs this script again under an agent, and then gives the key to that agent. The agent keeps it in memory only, and ends
 # some seconds after the script even if that is killed.
 private_key_hold() { # FILE [ARGUMENT]…
-  local text said
+  local text said socket
   if [[ ${PRIVATE_KEY_AGENT_OF:-} != "$$" ]]; then
+    # OpenSSH 10.1 would put the socket below HOME, which may be read-only, or too long for a socket. Only we can open this one.
+    socket=$(mktemp -u /tmp/cdktf-mesos-agent.XXXXXXXXXXXX) || return
     # ssh-agent takes TMPDIR away from what it runs
-    PRIVATE_KEY_AGENT_OF=$$ exec ssh-agent env ${TMPDIR:+"TMPDIR=$TMPDIR"} bash "$0" "${@:2}"
+    PRIVATE_KEY_AGENT_OF=$$ exec ssh-agent -a "$socket" env ${TMPDIR:+"TMPDIR=$TMPDIR"} bash "$0" "${@:2}"
   fi
   text=$(private_key_text "$1") || return
   if ! said=$(printf '%s\n' "$text" | ssh-add - 2>&1); then
