@@ -2,7 +2,6 @@
 import { spawnSync } from "node:child_process";
 import { availableParallelism, constants } from "node:os";
 import { provideTerraform } from "../../tools/terraform/provide-terraform";
-import { ALIASES } from "./aliases";
 import { runCi } from "./command";
 import { numberFrom } from "./settings";
 import { STAGE_SECONDS } from "./stage";
@@ -42,7 +41,6 @@ async function main(): Promise<boolean> {
   return runCi(process.argv.slice(2), {
     root: process.cwd(),
     stages: STAGES,
-    aliases: ALIASES,
     cores: numberFrom("CI_CORES", availableParallelism(), 1024),
     stagesAtOnce: numberFrom("CI_STAGES_AT_ONCE", Infinity),
     filesAtOnce: numberFrom("CI_FILES_AT_ONCE", Infinity),

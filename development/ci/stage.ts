@@ -27,16 +27,11 @@ export interface Stage {
   readonly name: string;
   readonly tier: "gate" | "clusters" | "searches";
   readonly proves: string;
-  /** Files and folders whose change makes it due again, besides its own tests and their helpers. The gate covers everything. */
-  readonly covers?: readonly string[];
   /** They start in this order. */
   readonly steps: readonly Step[];
   /** Why it cannot run on this computer, with the fix. */
   readonly obstacle?: string;
 }
-
-/** Other names for steps. An entry is the name of a step, or a pattern of test files. */
-export type Aliases = Readonly<Record<string, readonly string[]>>;
 
 /** A stage that takes longer is ended, and has failed. */
 export const STAGE_SECONDS = 45 * 60;

@@ -44,45 +44,13 @@ const WITH_DEBIAN_JQ = [
   "drills/upgrades/hosts-of-77708a9c.cluster.ts",
 ];
 
-const LAB = ["tools/simulation/lab", "tools/simulation/project"];
-const MACHINES = ["lib/contracts", "lib/machine", "lib/weave", "lib/mesos/node", "lib/mesos/ssh"];
-const LAUNCHER = ["launcher", "lib/mesos/launcher", "lib/mesos/workloads", "tools/simulation/mesos"];
-const COMMANDS = ["tools/commands", "tools/cluster-client"];
-const REHEARSAL = [
-  "tools/simulation/rehearsal",
-  "tools/simulation/project",
-  "tools/simulation/terraform",
-  "tools/terraform",
-  "tools/deploy",
-];
-const REHEARSED = [
-  "lib",
-  "launcher",
-  "agent",
-  "tools",
-  "examples",
-  "main.ts",
-  "package-lock.json",
-  "__tests__/support",
-];
-const SERVICES = [
-  ...LAB,
-  ...MACHINES,
-  ...LAUNCHER,
-  ...COMMANDS,
-  "agent",
-  "lib/mesos/access",
-  "lib/mesos/cluster",
-  "tools/deploy",
-];
-
 /** Shell for a share of the budget of `search`, in seconds. */
 const budget = (percent: number): string => `$((CI_SEARCH_SECONDS * ${percent} / 100))`;
 
 const npm = (script: string): string => `npm run --silent ${script}`;
 
 /** The patterns for folders of `__tests__/drills`. */
-export const drillsIn = (...folders: string[]): string[] =>
+const drillsIn = (...folders: string[]): string[] =>
   folders.map((folder) => `drills/${folder}/**/*.cluster.ts`);
 
 /** Tests of clusters. These poll for as long as they exist, so more of them at once use more processor time. */
@@ -152,38 +120,24 @@ export const STAGES: readonly Stage[] = [
     name: "thorough",
     tier: "clusters",
     proves: "the tests of programs and rules that take too long for the gate",
-    covers: ["lib", "launcher", "agent", "tools", "main.ts"],
     steps: [{ name: "thorough", weight: 2, atOnce: 3, files: [...THOROUGH, "**/*.search.ts"] }],
   },
   {
     name: "kernel",
     tier: "clusters",
     proves: "on emulated machines: the firewall, Open vSwitch, and the limits of tasks",
-    covers: [...LAB, ...MACHINES],
     steps: [emulated("kernel")],
   },
   {
     name: "power-cut",
     tier: "clusters",
     proves: "on emulated machines: data and the firewall survive a power cut",
-    covers: [...LAB, ...MACHINES],
     steps: [{ ...emulated("power-cut"), repeats: true }],
   },
   {
     name: "aws",
     tier: "clusters",
     proves: "Terraform, the real AWS provider and checkov accept our stacks, and no secret leaks",
-    covers: [
-      ...REHEARSAL,
-      ...COMMANDS,
-      "lib",
-      "main.ts",
-      "tools/simulation/aws",
-      "development/real-provider",
-      "examples/existing-vpc",
-      ".ci/checkov",
-      ".ci/checks/checkov",
-    ],
     steps: [
       clusters("terraform", 3, ["terraform/**/*.cluster.ts"]),
       {
@@ -201,7 +155,6 @@ export const STAGES: readonly Stage[] = [
     name: "rehearsals",
     tier: "clusters",
     proves: "deploys, changes and interrupts, on simulated machines",
-    covers: REHEARSED,
     steps: [
       clusters("life-cycle", 3, [
         "cycle/cycle.cluster.ts",
@@ -218,14 +171,12 @@ export const STAGES: readonly Stage[] = [
     name: "faults",
     tier: "clusters",
     proves: "deploys with injected faults, on simulated machines",
-    covers: REHEARSED,
     steps: [{ ...clusters("faults", 1, ["faults/*.cluster.ts"]), weight: 2 }],
   },
   {
     name: "launcher",
     tier: "clusters",
     proves: "services stay up through failures and takeovers of earlier releases",
-    covers: [...LAUNCHER, ...REHEARSAL, ...COMMANDS, "lib", "agent", "main.ts", "__tests__/drills/harness"],
     steps: [
       {
         ...clusters("earlier-releases", 2, ["cycle/takeover.cluster.ts", "cycle/*takeover.cluster.ts"]),
@@ -248,17 +199,6 @@ export const STAGES: readonly Stage[] = [
     name: "packages",
     tier: "clusters",
     proves: "all packages install, and run the examples and released programs; the guide and npm start work",
-    covers: [
-      "lib",
-      "tools",
-      "examples",
-      "package.json",
-      "package-lock.json",
-      "development/package",
-      "development/first-run",
-      "docs/install.md",
-      "docs/deploy-to-mesos-using-cni.md",
-    ],
     steps: [
       {
         name: "other-packages",
@@ -280,7 +220,6 @@ export const STAGES: readonly Stage[] = [
     name: "simulators",
     tier: "clusters",
     proves: "the simulators and the lab behave as recorded, and Debian 13's HAProxy and restic work",
-    covers: [...MACHINES, ...LAUNCHER, "tools/simulation", "agent", "lib/mesos/access"],
     steps: [
       clusters("simulated-clusters", 3, ["tools/simulation/**/*.cluster.ts", "!tools/simulation/lab/**/*"]),
       { name: "stand-ins", weight: 1, files: ["tools/simulation/lab/programs/**/*.cluster.ts"] },
@@ -300,7 +239,6 @@ export const STAGES: readonly Stage[] = [
     name: "workloads",
     tier: "clusters",
     proves: "volumes, backups, routes, jobs and images survive faults",
-    covers: SERVICES,
     // The longest come first. Those of `jobs` mostly wait.
     steps: [
       clusters("workloads", 4, [
@@ -313,7 +251,6 @@ export const STAGES: readonly Stage[] = [
     name: "setup",
     tier: "clusters",
     proves: "machines join behind firewalls and proxies, or report why not; damage is noticed",
-    covers: [...LAB, ...MACHINES, "lib/mesos/cluster", "lib/monitoring"],
     // The clusters of `alerts` take longest, and mostly wait.
     steps: [clusters("setup", 4, drillsIn("alerts", "refusals", "firewalls", "access", "files"))],
   },
@@ -321,14 +258,12 @@ export const STAGES: readonly Stage[] = [
     name: "cloud",
     tier: "clusters",
     proves: "a cluster as on AWS recovers, changes its machines, and keeps tasks apart",
-    covers: SERVICES,
     steps: [clusters("cloud", 2, drillsIn("changes", "recovery", "isolation"))],
   },
   {
     name: "upgrades",
     tier: "clusters",
     proves: "booted clusters of earlier releases are taken over",
-    covers: [...SERVICES, "lib/legacy"],
     steps: [
       { name: "debian-jq", weight: 0.5, files: WITH_DEBIAN_JQ },
       {
@@ -345,21 +280,18 @@ export const STAGES: readonly Stage[] = [
     name: "applications",
     tier: "clusters",
     proves: "real programs from Compose files keep their data",
-    covers: [...SERVICES, "lib/compose"],
     steps: [clusters("applications", 3, drillsIn("applications", "containers", "compose", "addresses"))],
   },
   {
     name: "everyday",
     tier: "clusters",
     proves: "the everyday commands work on real programs, in a project that has installed the package",
-    covers: [...SERVICES, "lib/compose", "development/package"],
     steps: [clusters("everyday", 1, drillsIn("everyday"))],
   },
   {
     name: "servers",
     tier: "clusters",
     proves: "single and rented servers are set up, grow, and run for long without leaks",
-    covers: [...SERVICES, "tools/new-project", "development/package"],
     steps: [clusters("servers", 3, drillsIn("one-server", "soak", "rented", "saved-artifacts"))],
   },
   {
@@ -367,28 +299,24 @@ export const STAGES: readonly Stage[] = [
     tier: "clusters",
     proves:
       "one command recovers from a lost server, a lost laptop, or both, with backups in a real S3 server",
-    covers: [...SERVICES, "lib/compose", "tools/terraform", "tools/stacks"],
     steps: [clusters("disasters", 1, drillsIn("disasters"))],
   },
   {
     name: "roles",
     tier: "clusters",
     proves: "the real AWS SDKs and restic keep the IAM role of their task, and no other task gets it",
-    covers: [...SERVICES, "lib/compose"],
     steps: [clusters("roles", 1, drillsIn("roles"))],
   },
   {
     name: "docker",
     tier: "clusters",
     proves: "Compose files behave as under a real Docker engine, apart from the deliberate differences",
-    covers: [...SERVICES, "lib/compose", "tools/new-project", "development/docker"],
     steps: [clusters("docker", 2, ["drills/docker/docker.cluster.ts", ...drillsIn("docker")])],
   },
   {
     name: "real-mesos",
     tier: "clusters",
     proves: "the drills that no simulated Mesos can play",
-    covers: [...MACHINES, "launcher", "agent", "tools/simulation/lab", "__tests__/drills"],
     obstacle: process.env.LAB_PROGRAMS
       ? undefined
       : "set LAB_PROGRAMS to a folder with the real programs; docs/contributing/lab.md#with-the-real-programs says how to get them",
@@ -409,17 +337,6 @@ export const STAGES: readonly Stage[] = [
     name: "search",
     tier: "searches",
     proves: "new seeds, mutants, random values and bad deploys find no fault",
-    covers: [
-      "launcher",
-      "tools/simulation/mesos",
-      "lib/compose",
-      "lib/contracts",
-      "development/mutants",
-      "__tests__/launcher",
-      "lib/mesos/workloads",
-      "lib/mesos/ssh",
-      "tools/deploy",
-    ],
     steps: [
       clusters("bad-deploys", 1, ["bad-deploys/*.cluster.ts"]),
       {

@@ -6,7 +6,6 @@ import { programsOption, systemOption, virtualOption } from "../../tools/command
 import { readProgramFolder } from "../../tools/simulation/lab/real-programs/program-folder";
 import { ignoreClosedOutput } from "../../tools/terminal/closed-output";
 import { textTable } from "../../tools/terminal/text-table";
-import { FORMER_DRILLS } from "../ci/aliases";
 import { type ListedCluster, partNames, readCatalog } from "./catalog";
 import { withFigures } from "./figures";
 import { isKept, keepCluster, playOnKept } from "./kept-cluster";
@@ -137,11 +136,11 @@ function list(clusters: readonly ListedCluster[]): void {
 }
 
 function addName(name: string, names: readonly string[] = []): string[] {
-  return [...new Set([...names, FORMER_DRILLS[name] ?? name].flat())];
+  return [...new Set([...names, name])];
 }
 
 function addPart(name: string, names?: readonly string[]): string[] {
-  if (addName(name).every((part) => partNames().includes(part))) return addName(name, names);
+  if (partNames().includes(name)) return addName(name, names);
   throw new InvalidArgumentError(`The parts are ${partNames().join(", ")}.`);
 }
 

@@ -25,7 +25,6 @@ function commit(files: Readonly<Record<string, string>> = {}): void {
   git("commit", "--message=next");
 }
 
-const manifest = (version: string) => ({ "package.json": JSON.stringify({ version }, null, 2) });
 const step = (name: string, ...commands: string[]): Step => ({ name, weight: 1, commands });
 const stage = (name: string, command = ":", more: Partial<Stage> = {}): Stage => ({
   name,
@@ -37,9 +36,9 @@ const stage = (name: string, command = ":", more: Partial<Stage> = {}): Stage =>
 
 const STAGES = [
   stage("unit", ":", { tier: "gate" }),
-  stage("disks", ":", { covers: ["lib/disks"] }),
+  stage("disks"),
   stage("routes", ":", {
-    steps: [{ ...step("http", ":"), files: ["routes/*.cluster.ts"] }, step("tls", ":")],
+    steps: [{ ...step("http", ":"), files: ["routes/a.*"], commands: undefined }, step("tls", ":")],
   }),
 ];
 const NAMES = STAGES.map(({ name }) => name);
@@ -49,7 +48,6 @@ async function run(args: string, setup: Partial<Setup> = {}) {
   const hasSucceeded = await runCi(args.split(" ").filter(Boolean), {
     root,
     stages: STAGES,
-    aliases: { "lab-disks": ["disks"], "lab-http": ["routes/a.*"] },
     cores: 1,
     stagesAtOnce: Infinity,
     filesAtOnce: Infinity,
@@ -85,7 +83,7 @@ beforeEach(() => {
   root = fs.mkdtempSync(join(tmpdir(), "ci-"));
   git("init", "--initial-branch=main");
   commit({
-    ...manifest("1.0.0"),
+    "package.json": "{}",
     ".ci/run": "",
     ".gitignore": `${fs.readFileSync(join(REPOSITORY, ".gitignore"))}*.mark\nnode_modules\n`,
     ".gitattributes": fs.readFileSync(join(REPOSITORY, ".gitattributes"), "utf8"),
@@ -97,13 +95,10 @@ beforeEach(() => {
 afterEach(() => fs.rmSync(root, { recursive: true }));
 
 describe("a run", () => {
-  it("is the gate by default, records nothing, and names the stages that have waited longest", async () => {
+  it("is the gate by default, and records nothing", async () => {
     record("disks", 1);
 
-    const { output, ...rest } = await run("");
-
-    expect(rest).toEqual({ hasSucceeded: true, begun: ["unit"], last: "2 passed, 0 failed" });
-    expect(output).toContain("waited longest: routes (no passing row), disks (2020-01-01)");
+    expect(await run("")).toMatchObject({ hasSucceeded: true, begun: ["unit"], last: "2 passed, 0 failed" });
     expect(results()).toEqual(["disks passed"]);
   });
 
@@ -124,14 +119,14 @@ describe("a run", () => {
     expect(results()).toEqual(["a failed", "b passed"]);
   });
 
-  it("takes steps and aliases, gives Jest only their files, and records only whole stages", async () => {
+  it("takes steps, gives Jest only their files, and records only whole stages", async () => {
     fs.symlinkSync(join(REPOSITORY, "node_modules"), join(root, "node_modules"));
     fs.symlinkSync(join(REPOSITORY, "development"), join(root, "development"));
     commit({ "jest.config.json": '{ "transform": {}, "cacheDirectory": "cache.mark" }' });
 
-    expect(await run("--record tls+lab-disks lab-http")).toMatchObject({
-      begun: ["disks", "http", "tls"],
-      last: "4 passed, 0 failed",
+    expect(await run("--record http disks")).toMatchObject({
+      begun: ["disks", "http"],
+      last: "3 passed, 0 failed",
     });
     expect(results()).toEqual(["disks passed"]);
   });
@@ -179,12 +174,9 @@ describe("a run", () => {
 
   it.each([
     ["other", 'there is no stage "other", only unit, disks, routes'],
-    ["--oldest soon", '--oldest must be a positive number, got "soon"'],
-    ["--oldest 5", "no stage fits into 5 minutes"],
-    ["--status unit", "give only one of"],
+    ["--status unit", "--status runs nothing"],
     ["--stauts", "there is no option --stauts"],
     ["--status --record", "omit --record"],
-    ["--afresh", "--afresh needs --release"],
   ])("refuses %s", (args, message) => expect(run(args)).rejects.toThrow(message));
 
   it("lets steps clean up after an interrupt, ends their daemons, and keeps the earlier rows", async () => {
@@ -192,7 +184,7 @@ describe("a run", () => {
     const lab = `trap 'sleep 0.3; test -e ended.mark || touch closed.mark; exit' TERM; ${daemon} wait`;
     const interrupt = new AbortController();
 
-    const running = run("--release", {
+    const running = run("--record a b c", {
       stages: [stage("a"), stage("b", lab), stage("c")],
       interrupt: interrupt.signal,
     });
@@ -218,55 +210,27 @@ describe("the record", () => {
   it("gets no row of a stage that began or ended with a changed tree", async () => {
     const stages = [stage("a", "touch left"), stage("b", "rm left"), stage("c"), stage("d", "touch left")];
 
-    expect((await run("--release", { stages })).output).toContain("clean: the run has changed left");
+    expect((await run("--record a b c d", { stages })).output).toContain("clean: the run has changed left");
     await expect(run("--record")).rejects.toThrow("left has uncommitted changes");
-    expect(await run("--release")).toMatchObject({ hasSucceeded: true });
     expect(results()).toEqual(["c passed"]);
   });
 
   it("gets no row of a stage that cannot run", async () => {
     const stages = [stage("real", ":", { obstacle: "bring programs" }), stage("b")];
 
-    expect((await run("--release", { stages })).output).toContain("real: not run: bring programs");
-    expect(await run("--oldest 500", { stages })).toMatchObject({ hasSucceeded: true, begun: ["b"] });
+    expect((await run("--record real b", { stages })).output).toContain("real: not run: bring programs");
     expect(results()).toEqual(["b passed"]);
   });
 
-  it.each<[string, Record<string, string>, string[]]>([
-    ["itself", {}, []],
-    ["a file that only the gate covers", { "lib/disks.md": "" }, ["unit"]],
-    ["a covered folder", { "lib/disks/a.ts": "" }, ["unit", "disks"]],
-    ["a test", { "__tests__/routes/a.cluster.ts": "" }, ["unit", "http", "tls"]],
-    ["a test's helper", { "__tests__/routes/probe.ts": "" }, ["unit", "http", "tls"]],
-    ["the version", manifest("1.1.0"), ["unit", "disks", "http", "tls"]],
-  ])("shows what a release needs after a commit of %s", async (_, files, begun) => {
-    for (const name of NAMES) record(name, 1);
-    commit(files);
-
-    expect(await run("--status")).toMatchObject({ hasSucceeded: begun.length === 0 });
-    expect(await run("--release")).toMatchObject({ begun });
-    expect(await run("--status")).toMatchObject({ hasSucceeded: true });
-  });
-
-  it("does not count a failure or a pass on another branch, and nothing with --afresh", async () => {
+  it("is printed with the last result of each stage, whatever has changed since", async () => {
     record("unit", 1);
     record("disks", 1, { result: "failed" });
-    record("routes", 1, { commit: git("commit-tree", "HEAD^{tree}", "-p", "HEAD", "-m", "aside") });
+    commit({ "lib/disks/a.ts": "" });
 
-    expect((await run("--status")).output).toMatch(
-      / 0\ndisks .* it has failed\nroutes .* no ancestor of HEAD/,
-    );
-    expect((await run("--release --afresh")).begun).toContain("unit");
-  });
+    const { output, hasSucceeded } = await run("--status");
 
-  it("gives --oldest the stages that have waited longest and fit", async () => {
-    record("disks", 2, { elapsed: 300 });
-    record("routes", 1);
-
-    expect((await run("--oldest 14")).begun).toEqual(["http", "tls"]);
-    expect((await run("--oldest 9")).begun).toEqual(["disks"]);
-    record("routes", 9, { result: "failed" });
-    expect((await run("--oldest 45")).begun).toEqual(["disks"]);
+    expect(output).toMatch(/\nunit .* passed .*\ndisks .* failed .*\nroutes[ -]*$/);
+    expect(hasSucceeded).toBe(true);
   });
 
   it("merges the rows of two clones, and the newer one counts", () => {

@@ -1,13 +1,11 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ALIASES } from "../../../development/ci/aliases";
 import { Clone } from "../../../development/ci/clone";
 import { readRecord } from "../../../development/ci/record";
 import { STAGES } from "../../../development/ci/stages";
 import { matching, TEST_FILE } from "../../../development/ci/test-files";
 import { searchOrder } from "../../../development/mutants/search-order";
-import { RELEASES } from "../../../development/package/extract-commit";
 
 const ROOT = join(__dirname, "../../..");
 const TESTS = new Clone(ROOT).testFiles();
@@ -34,19 +32,10 @@ describe("the table of stages", () => {
     expect([...new Set(files)].filter((file) => !TEST_FILE.test(file))).toEqual([]);
   });
 
-  it("has no pattern, alias or covered path that matches nothing", () => {
-    const patterns = [
-      ...STEPS.flatMap(({ files = [] }) => files.map((pattern) => pattern.replace(/^!/, ""))),
-      ...Object.values(ALIASES)
-        .flat()
-        .filter((entry) => !NAMES.includes(entry)),
-    ];
-    const covered = STAGES.flatMap(({ covers = [] }) => covers);
+  it("has no pattern that matches nothing", () => {
+    const patterns = STEPS.flatMap(({ files = [] }) => files.map((pattern) => pattern.replace(/^!/, "")));
 
-    expect([
-      ...new Set(patterns.filter((pattern) => matching([pattern], TESTS).length === 0)),
-      ...new Set(covered.filter((path) => !existsSync(join(ROOT, path)))),
-    ]).toEqual([]);
+    expect(patterns.filter((pattern) => matching([pattern], TESTS).length === 0)).toEqual([]);
   });
 
   it("gives each name one meaning", () => {
@@ -54,9 +43,7 @@ describe("the table of stages", () => {
       ...new Set([name, ...steps.map((step) => step.name)]),
     ]);
 
-    expect(
-      [...names, ...Object.keys(ALIASES)].filter((name, index, all) => all.indexOf(name) < index),
-    ).toEqual([]);
+    expect(names.filter((name, index, all) => all.indexOf(name) < index)).toEqual([]);
   });
 
   it("begins with the README's test command", () => {
@@ -80,21 +67,6 @@ describe("the table of stages", () => {
 
     expect(STAGES.map(({ name }) => `\`${name}\``)).toEqual(expect.arrayContaining(named));
   });
-});
-
-// The last of these commits is the last with a script for each stage.
-it.each([...RELEASES, "78392133"])("the stages and test scripts of %s keep their names", (commit) => {
-  const scriptsOf = (manifest: string): string[] => manifest.match(/(?<=")test:[a-z-]+(?=":)/g) ?? [];
-  const manifest = readFileSync(join(ROOT, "package.json"), "utf8");
-  const names = [
-    ...(git("ls-tree", "--name-only", commit, ".ci/stages/").match(/[^/\n]+$/gm) ?? []),
-    ...(manifest.match(/(?<=test-script\.ts )[^"]+/g) ?? []),
-  ];
-
-  expect(names.filter((name) => !NAMES.includes(name) && !(name in ALIASES))).toEqual([]);
-  expect(scriptsOf(manifest)).toEqual(
-    expect.arrayContaining(scriptsOf(git("show", `${commit}:package.json`))),
-  );
 });
 
 it("a search for mutants takes changed rules and tests first, and the rest from any start", () => {
