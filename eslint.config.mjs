@@ -10,6 +10,7 @@ const generated = [
   "lib/**/*.d.ts",
   ".lab/",
   "__tests__/compose/cases/",
+  "__tests__/fixtures/releases/*/*/project/",
   ".rehearsal/",
 ];
 

@@ -10,6 +10,15 @@ export interface S3Request {
   readonly sessionToken: string | undefined;
 }
 
+/** Variables with a login that it accepts. */
+export const S3_LOGIN = { AWS_ACCESS_KEY_ID: "AKIAKEY", AWS_SECRET_ACCESS_KEY: "x" };
+
+const SKIPS = {
+  skip_credentials_validation: true,
+  skip_requesting_account_id: true,
+  skip_metadata_api_check: true,
+};
+
 /** As much of S3 as Terraform's backend needs, on loopback: objects by bucket and key, and who asked for them. */
 export class SimulatedS3 {
   /** Starts one; close it when done. */
@@ -26,31 +35,32 @@ export class SimulatedS3 {
   private isExpired = false;
   private readonly server = createServer((request, response) => void this.answer(request, response));
 
+  get port(): number {
+    return (this.server.address() as AddressInfo).port;
+  }
+
   get url(): string {
-    return `http://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
+    return `http://127.0.0.1:${this.port}`;
+  }
+
+  /** The shop's `context.state` for its bucket `states`. The login must be in the environment: `S3_LOGIN`. */
+  shopState(): object {
+    return { backend: "s3", ...this.place(), ...SKIPS };
   }
 
   /** A backend for a state in its bucket `states`, as Terraform writes it. */
   backend(key: string): object {
-    const skips = {
-      skip_credentials_validation: true,
-      skip_requesting_account_id: true,
-      skip_metadata_api_check: true,
-    };
-    const place = {
-      bucket: "states",
-      key,
-      region: "eu-west-1",
-      endpoints: { s3: this.url },
-      use_path_style: true,
-    };
-    return { s3: { ...place, ...skips, access_key: "AKIAKEY", secret_key: "x" } };
+    return { s3: { ...this.place(), key, ...SKIPS, access_key: "AKIAKEY", secret_key: "x" } };
   }
 
   /** Stops listening. */
   close(): Promise<void> {
     this.server.closeAllConnections();
     return new Promise((done) => this.server.close(() => done()));
+  }
+
+  private place(): object {
+    return { bucket: "states", region: "eu-west-1", endpoints: { s3: this.url }, use_path_style: true };
   }
 
   private listing(bucket: string, prefix: string): string {

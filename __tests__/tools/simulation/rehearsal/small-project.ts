@@ -72,10 +72,10 @@ export function writeSmallProject(folder: string, app = APP): void {
   symlinkSync(MODULES, join(folder, "node_modules"));
 }
 
-/** The installed modules and commands, and this library under its name, as users import it. */
-export function linkModules(modules: string): void {
+/** The installed modules and commands, and a library under our name, as users import it. */
+export function linkModules(modules: string, library = join(MODULES, "../lib")): void {
   mkdirSync(join(modules, "cdktf-mesos"), { recursive: true });
-  symlinkSync(join(MODULES, "../lib"), join(modules, "cdktf-mesos/lib"));
+  symlinkSync(library, join(modules, "cdktf-mesos/lib"));
   writeFileSync(join(modules, "cdktf-mesos/index.js"), 'module.exports = require("./lib");\n');
   for (const name of [".bin", "@cdktf", "cdktf", "cdktf-cli", "constructs", "tsx"]) {
     symlinkSync(join(MODULES, name), join(modules, name));
