@@ -24,14 +24,18 @@ export interface Page {
 /** All committed Markdown pages. */
 export function pages(): readonly Page[] {
   const list = execFileSync("git", ["ls-files", "--", "*.md"], { cwd: REPOSITORY, encoding: "utf8" });
-  return list.trim().split("\n").map(readPage);
+  return list
+    .trim()
+    .split("\n")
+    .map((path) => readPage(path));
 }
 
-function readPage(path: string): Page {
+/** @param root the folder of a checkout */
+export function readPage(path: string, root = REPOSITORY): Page {
   const prose: string[] = [];
   const blocks: { language: string; lines: string[]; line: number }[] = [];
   let fence: string | undefined;
-  for (const [index, line] of readFileSync(join(REPOSITORY, path), "utf8").split("\n").entries()) {
+  for (const [index, line] of readFileSync(join(root, path), "utf8").split("\n").entries()) {
     const [, mark, language = ""] = /^\s*(`{3,})\s*(\S*)/.exec(line) ?? [];
     if (fence === undefined && mark !== undefined) {
       fence = mark;

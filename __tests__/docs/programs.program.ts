@@ -1,17 +1,6 @@
 import { join } from "node:path";
-import * as ts from "typescript";
 import { pages, REPOSITORY } from "./pages";
-
-const OPTIONS: ts.CompilerOptions = {
-  target: ts.ScriptTarget.ES2022,
-  module: ts.ModuleKind.Node16,
-  moduleResolution: ts.ModuleResolutionKind.Node16,
-  strict: true,
-  skipLibCheck: true,
-  noEmit: true,
-  types: ["node"],
-  paths: { "cdktf-mesos": [join(REPOSITORY, "lib/index.ts")] },
-};
+import { typeErrors } from "./type-errors";
 
 /** Every TypeScript block of the pages, by the name it is compiled under, which tells its place. */
 function programs(): ReadonlyMap<string, string> {
@@ -27,27 +16,5 @@ function programs(): ReadonlyMap<string, string> {
 it("compile, each on its own", () => {
   const sources = programs();
   expect(sources.size).toBeGreaterThan(5);
-
-  const host = ts.createCompilerHost(OPTIONS);
-  const { fileExists, readFile, getSourceFile } = host;
-  host.fileExists = (file) => sources.has(file) || fileExists(file);
-  host.readFile = (file) => sources.get(file) ?? readFile(file);
-  host.getSourceFile = (file, ...rest) => {
-    const text = sources.get(file);
-    return text === undefined
-      ? getSourceFile(file, ...rest)
-      : ts.createSourceFile(file, text, ts.ScriptTarget.ES2022);
-  };
-  const program = ts.createProgram([...sources.keys()], OPTIONS, host);
-  const found = [...sources.keys()].flatMap((file) => {
-    const source = program.getSourceFile(file);
-    return [...program.getSyntacticDiagnostics(source), ...program.getSemanticDiagnostics(source)];
-  });
-
-  const name = ({ file }: ts.Diagnostic) => file?.fileName.replace(`${REPOSITORY}/`, "") ?? "";
-  expect(
-    [...program.getOptionsDiagnostics(), ...found].map(
-      (one) => `${name(one)}: ${ts.flattenDiagnosticMessageText(one.messageText, " ")}`,
-    ),
-  ).toEqual([]);
+  expect(typeErrors(sources)).toEqual([]);
 });

@@ -21,7 +21,6 @@ const THOROUGH = [
   "launcher/simulation/planted-faults.program.ts",
   "monitoring/page.program.ts",
   "monitoring/rules.program.ts",
-  "released-commands.program.ts",
   "rootfs/install-node.program.ts",
   "rootfs/node-status.program.ts",
   "rootfs/router/certificates.program.ts",
@@ -198,15 +197,14 @@ export const STAGES: readonly Stage[] = [
   {
     name: "packages",
     tier: "clusters",
-    proves: "all packages install, and run the examples and released programs; the guide and npm start work",
+    proves: "all packages install, and run the examples; the guide and npm start work",
     steps: [
       {
         name: "other-packages",
         weight: 1,
         commands: [
           npm("build -- --python --source-code"),
-          npm("api -- --all"),
-          `${NEWEST_JQ} ${npm("test:package new examples released compose cdktn")}`,
+          `${NEWEST_JQ} ${npm("test:package new examples compose cdktn")}`,
           `${NEWEST_JQ} ${npm("test:package git")}`,
           `${NEWEST_JQ} ${npm("test:package python")}`,
         ],

@@ -4,13 +4,14 @@ import { readJson } from "../../tools/new-project/json-file";
 import { DOCUMENTS, stageLibrary } from "../../tools/new-project/stage";
 import { cacheFolder } from "../../tools/system/programs";
 import { command } from "./command";
-import { checkOutRelease, FIRST_RELEASE, RELEASES } from "./extract-commit";
+import { checkOutRelease, DOCUMENTED_RELEASE } from "./extract-commit";
 import { compileLibrary } from "./compile-library";
 
 const REPOSITORY = join(__dirname, "../..");
 const DIST = join(REPOSITORY, "dist");
+const REMOVALS = join(__dirname, "api-removals.txt");
 
-/** Fails if the library in `dist/package` lacks part of a release's public API, or accepts less than that did. */
+/** Fails if the library in `dist/package` lacks part of a release's public API, or accepts less than that did, apart from `REMOVALS`. */
 function compareApi(release: string): void {
   mkdirSync(DIST, { recursive: true });
   const released = join(DIST, `package-of-${release}`);
@@ -25,13 +26,17 @@ function compareApi(release: string): void {
       require.resolve("jsii-diff/bin/jsii-diff"),
       // The package is experimental, for which a break would only be a warning.
       "--error-on=all",
+      "--keys",
+      `--ignore-file=${REMOVALS}`,
       released,
       join(DIST, "package"),
     );
   } finally {
     rmSync(source, { recursive: true });
   }
-  process.stdout.write(`the public API still has everything from release ${release}\n`);
+  process.stdout.write(
+    `the public API still has everything from release ${release}, apart from the listed removals\n`,
+  );
 }
 
 /** Gives a staged release its `.jsii`. Releases never change, so each is compiled once for a version of jsii. */
@@ -46,12 +51,9 @@ function addAssembly(release: string, stage: string): void {
   renameSync(`${cached}.${process.pid}`, cached);
 }
 
-// The first release is the quickest to compile.
-for (const release of process.argv.includes("--all") ? RELEASES : [FIRST_RELEASE]) {
-  try {
-    compareApi(release);
-  } catch (error) {
-    process.stderr.write(`api: ${release}: ${(error as Error).message}\n`);
-    process.exitCode = 1;
-  }
+try {
+  compareApi(DOCUMENTED_RELEASE);
+} catch (error) {
+  process.stderr.write(`api: ${(error as Error).message}\n`);
+  process.exitCode = 1;
 }

@@ -22,6 +22,9 @@ export const LAST_RELEASE = "ba7bb509";
 /** All releases, the oldest first. */
 export const RELEASES = [FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE, FOURTH_RELEASE, LAST_RELEASE] as const;
 
+/** The release whose manual programs and scripts may follow. */
+export const DOCUMENTED_RELEASE = "62b1d828";
+
 /** Files of the app in all releases: an update replaces all of them and keeps the states beside them. */
 export const APP = ["lib", "main.ts", "cdktf.json", "package.json", "tsconfig.json"] as const;
 

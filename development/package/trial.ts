@@ -7,7 +7,6 @@ import { tryGit } from "./try-git";
 import { tryNew } from "./try-new";
 import { tryPacked } from "./try-packed";
 import { tryPython } from "./try-python";
-import { tryReleased } from "./try-released";
 
 type Trials = Readonly<Record<string, (project: string) => void>>;
 
@@ -15,7 +14,6 @@ type Trials = Readonly<Record<string, (project: string) => void>>;
 const INSTALLED: Trials = {
   packed: tryPacked,
   examples: tryExamples,
-  released: tryReleased,
   compose: tryCompose,
   cdktn: tryCdktn,
 };

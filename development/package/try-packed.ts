@@ -1,4 +1,6 @@
+import { throws } from "node:assert";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { join } from "node:path";
 import { programs } from "./documented";
 import { checkTypes, readmeProgram, readPage, REPOSITORY, synthesize } from "./project";
@@ -11,6 +13,7 @@ import { networkProgram, tryProvider } from "./simulated-cloud";
  */
 export function tryPacked(project: string): void {
   checkInstalled(REPOSITORY, project);
+  checkExports(project);
 
   const ofReadme = programs(readPage("README.md"));
   const network = networkProgram();
@@ -24,6 +27,13 @@ export function tryPacked(project: string): void {
   rmSync(join(project, "cdktf.out"), { recursive: true });
   const count = tryProvider(project);
   process.stdout.write(`provider: ${count} resources deployed, unchanged, destroyed\n`);
+}
+
+/** The cdktf.json of a project from `new` loads one file of the library by its path. No other file can be imported. */
+function checkExports(project: string): void {
+  const { resolve } = createRequire(join(project, "main.ts"));
+  resolve("cdktf-mesos/lib/app/preload");
+  throws(() => resolve("cdktf-mesos/lib/errors"), { code: "ERR_PACKAGE_PATH_NOT_EXPORTED" });
 }
 
 /** Synthesizes the README's program, unchanged, in a project of ES modules. */

@@ -44,7 +44,7 @@ export function versionsOf(project: string): { "cdktf-mesos-tools": string; node
   const versionIn = (file: string) =>
     (JSON.parse(fs.readFileSync(file, "utf8")) as { version: string }).version;
   return {
-    "cdktf-mesos-tools": versionIn(path.join(__dirname, "../../package.json")),
+    "cdktf-mesos-tools": versionIn(path.join(__dirname, "../../../package.json")),
     node: process.versions.node,
     cdktf: cdktfVersion(project),
   };
