@@ -23,7 +23,7 @@ describe("the stack of one server", () => {
     });
     own.addVolume("data");
     const common = { cluster: own, image: "any:1" };
-    new MesosTask(stack, "Open", { ...common, taskName: "open" });
+    new MesosTask(stack, "Open", { ...common, taskName: "open", protection: Protection.OFF });
     new MesosTask(stack, "Admin", {
       ...common,
       taskName: "admin",

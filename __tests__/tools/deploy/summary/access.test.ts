@@ -14,7 +14,7 @@ const LINKS = [{ taskName: "db", port: 5432 }];
 
 function application(protection: Protection, web: Partial<MesosTaskProps> = {}) {
   return synthesized((stack) => {
-    const shared = { cluster: importedCluster(stack, { protection }), image: "example:1" };
+    const shared = { cluster: importedCluster(stack, { protection, plainMesos: false }), image: "example:1" };
     new MesosTask(stack, "Db", { ...shared, taskName: "db", ports: [5432] });
     new MesosTask(stack, "Web", { ...shared, taskName: "web", application: "blog", ...web });
     new MesosJob(stack, "Report", { ...shared, jobName: "report", links: LINKS });

@@ -91,6 +91,10 @@ test("a rename is an outage, and a database without a volume loses its data", ()
     "  Services  remove    web    renamed to cache",
     "            start     cache  renamed from web, 1 replica; the old one stops first, so it is down meanwhile",
     "  Data      may lose  web    has no volume, so its data is lost when its task stops",
+    "  Other     3 replaced",
+    ...["Links", "Master1", "Master2"].map(
+      (id) => `            replace  null_resource  Cluster/Launcher/${id}`,
+    ),
   ]);
 });
 

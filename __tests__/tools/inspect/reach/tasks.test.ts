@@ -32,7 +32,7 @@ beforeAll(() => {
   const stackOf = (name: string, clusterName = "demo", protection?: Protection) => {
     const stack = new TerraformStack(app, name);
     new NullProvider(stack, "Null");
-    const own = importedCluster(stack, { clusterName, protection });
+    const own = importedCluster(stack, { clusterName, protection, plainMesos: false });
     const task = (taskName: string, props: Partial<MesosTaskProps> = {}) =>
       new MesosTask(stack, taskName, { cluster: own, taskName, image: "any:1", ...props });
     return { stack, cluster: own, task };
