@@ -11,9 +11,9 @@ export interface Follower {
    */
   apply(tables: Tables): Promise<void>;
   /**
-   * Called every second while no launcher serves a feed, because there is none or it is of an earlier release.
+   * Called every second while no launcher serves a feed, as in a cluster without tasks.
    *
-   * @returns the same tables, with those replaced that Mesos or the files of such a launcher have news for
+   * @returns the same tables, with those replaced that Mesos has news for
    */
   withoutFeed?(tables: Tables): Promise<Tables>;
 }

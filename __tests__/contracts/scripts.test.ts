@@ -71,7 +71,7 @@ describe("a script that repeats a value of the TypeScript code", () => {
   });
 
   it("recognizes the same databases and journals", () => {
-    const script = `${AGENT}/images/bin/follow-image`;
+    const script = `${AGENT}/images/bin/sync-image-files`;
     const names = Object.values(MARKERS).map(({ source }) =>
       (source.startsWith("^") ? source : `.*${source}`).replace(/\(\?:|[)^$]/g, ""),
     );

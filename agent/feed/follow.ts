@@ -107,7 +107,7 @@ class Subscription {
     return result;
   }
 
-  /** Polls the followers' fallback sources until a launcher answers. */
+  /** Lets the followers ask Mesos until a launcher answers. */
   private async poll(): Promise<void> {
     const { machine, received, applier, heardAt } = this;
     this.isPolling = true;

@@ -7,9 +7,9 @@ import type { Machine } from "../machine";
 import { AgentServers } from "./agent-servers";
 import { type Cluster, type Fixed, lacksAgents, withLacking } from "./cluster";
 import { FrameworkHosts } from "./framework-hosts";
+import { pollNames } from "./from-mesos";
 import { NAMES_FOLDER } from "./paths";
 import { TaskServers } from "./task-servers";
-import { pollNames } from "./without-feed";
 import { zoneOf } from "./zone";
 
 export const followNames: StartFollower = (machine, wake) => {
@@ -47,7 +47,7 @@ export const followNames: StartFollower = (machine, wake) => {
     }
   }
 
-  return { apply, withoutFeed: pollNames(machine, taskServers) };
+  return { apply, withoutFeed: pollNames(machine) };
 };
 
 /** Returns a function that gets the fixed addresses, as the same object until they change. Their file serves while the table is missing. */

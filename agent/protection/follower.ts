@@ -1,13 +1,12 @@
 import { ADDRESSES } from "../../launcher/addresses/table";
 import type { Rows, Tables } from "../../launcher/feed/table";
-import { isAnyProtected, type Policies } from "../../launcher/protection/policies";
-import type { ContainerRules } from "../../launcher/protection/rule-files";
+import { isAnyProtected } from "../../launcher/protection/policies";
+import type { ContainerRules } from "../../launcher/protection/container-rules";
 import { AGENTS, MEMBERS, POLICIES } from "../../launcher/protection/tables";
 import type { Follower, StartFollower } from "../follower";
 import type { Machine } from "../machine";
 import { containersOf, watchContainers } from "../network/containers";
 import { lookUpDefinitions } from "./definitions";
-import { EarlierLauncher, type EarlierRules } from "./earlier-launcher";
 import { LoadedRules } from "./loaded-rules";
 import { ownRules, stateFolder } from "./own-rules";
 
@@ -30,9 +29,6 @@ export function withProtection(others: readonly StartFollower[]): StartFollower[
 
 /** Gives each container of this agent its rules. One that the tables no longer list keeps those that it has. */
 class Protection implements Follower {
-  private readonly earlierLauncher: EarlierLauncher;
-  /** The rules of such a launcher, by the empty policies that stand for them in the tables until a feed replaces those. */
-  private readonly earlier = new WeakMap<Policies, EarlierRules>();
   private listed?: { readonly source: readonly unknown[]; readonly rules: Rows<ContainerRules> };
   private wanted: Rows<ContainerRules> = new Map();
   private definitions?: string;
@@ -46,7 +42,6 @@ class Protection implements Follower {
     private readonly loaded: LoadedRules,
     private readonly wake: () => void,
   ) {
-    this.earlierLauncher = new EarlierLauncher(machine);
     watchContainers(machine, wake);
   }
 
@@ -69,23 +64,15 @@ class Protection implements Follower {
   }
 
   public async withoutFeed(tables: Tables): Promise<Tables> {
-    const rules = await this.earlierLauncher.poll();
     const now = this.machine.clock.elapsed();
     this.unfed = { since: now - this.unfed.at > FOLLOWS_SEC ? now : this.unfed.since, at: now };
-    if (now - Math.max(this.unfed.since, this.earlierLauncher.livedAt) > FOLLOWS_SEC) this.holdTasks(false);
-    if (rules === undefined) return tables;
-    this.holdTasks(true);
-    if (rules === this.earlier.get(tables.get(POLICIES) ?? new Map())) return tables;
-    const policies: Policies = new Map();
-    this.earlier.set(policies, rules);
-    return tables.with(POLICIES, policies).with(AGENTS, new Map(rules.agents.map((one) => [one, true])));
+    if (now - this.unfed.since > FOLLOWS_SEC) this.holdTasks(false);
+    return tables;
   }
 
   private listedIn(tables: Tables): Rows<ContainerRules> {
     const [members, policies] = [tables.get(MEMBERS), tables.get(POLICIES)];
-    const earlier = policies && this.earlier.get(policies);
-    if (earlier !== undefined || members === undefined || policies === undefined)
-      return earlier?.containers ?? new Map();
+    if (members === undefined || policies === undefined) return new Map();
     const hasAddresses = Boolean(tables.get(ADDRESSES)?.size);
     const source = [members, policies, hasAddresses];
     if (this.listed?.source.every((one, index) => one === source[index])) return this.listed.rules;

@@ -1,4 +1,4 @@
-import type { ContainerRules } from "../../launcher/protection/rule-files";
+import type { ContainerRules } from "../../launcher/protection/container-rules";
 import type { Finished } from "../../launcher/system/ports";
 import type { Machine } from "../machine";
 import { hasOwnNetwork, LOAD_RULES, runIn } from "../network/containers";

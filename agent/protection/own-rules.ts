@@ -1,7 +1,7 @@
 import type { Rows } from "../../launcher/feed/table";
 import type { Member } from "../../launcher/protection/members";
 import { isAnyProtected, type Policies } from "../../launcher/protection/policies";
-import { type ContainerRules, containerRules } from "../../launcher/protection/rule-files";
+import { type ContainerRules, containerRules } from "../../launcher/protection/container-rules";
 import type { Machine } from "../machine";
 
 /** The folder with the files of the unit `network`. Scripts of the agent read some of them. */

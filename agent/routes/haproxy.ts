@@ -5,8 +5,7 @@ import { outputOf, type Router } from "./router";
 export interface HaproxyState {
   /** Undefined while it closes. */
   readonly configuration?: string;
-  /** Undefined if it has the configuration of an earlier release. */
-  readonly replicas?: string;
+  readonly replicas: string;
 }
 
 /** Asks HAProxy at `STATE_PATH`, which also makes it read the replicas. Undefined if it does not answer. */
@@ -17,8 +16,6 @@ const RELOAD_SEC = 10;
 const ASK_AGAIN_SEC = 0.05;
 /** The pause after a failure, and between two reloads for certificates or packages, which come in bursts. */
 const PAUSE_SEC = 10;
-/** Processes of earlier releases read the replicas four times a second, and live for up to an hour after a reload. */
-const EARLIER = { readSec: 0.3, lifeSec: 3600 };
 
 /** HAProxy's unit. It runs only while there are routes or published ports. */
 export class Haproxy {
@@ -27,11 +24,10 @@ export class Haproxy {
   private cancelPause?: () => void;
   /** The id of the replicas that it is known to use. */
   private replicas?: string;
-  private earlierEndsAt = -Infinity;
 
   constructor(
     private readonly router: Router,
-    private readonly askHaproxy: AskHaproxy,
+    private readonly ask: AskHaproxy,
     private readonly wake: () => void,
   ) {
     this.configuration = new ConfigurationFiles(router);
@@ -39,16 +35,9 @@ export class Haproxy {
 
   /** Makes HAProxy load the list of replicas that has this id. Returns true once new requests go only to those replicas. */
   public async use(replicas: string): Promise<boolean> {
-    const { clock } = this.router;
-    if (replicas === this.replicas) return true;
-    const state = await this.ask();
-    if (state === undefined || (state.replicas ?? replicas) !== replicas) {
-      this.replicas = undefined;
-      return false;
-    }
-    if (clock.elapsed() < this.earlierEndsAt) await clock.sleep(EARLIER.readSec);
-    this.replicas = replicas;
-    return true;
+    if (replicas !== this.replicas)
+      this.replicas = (await this.ask())?.replicas === replicas ? replicas : undefined;
+    return replicas === this.replicas;
   }
 
   /** Starts, reloads or stops it, unless `wanted` is the same object as before. */
@@ -88,12 +77,5 @@ export class Haproxy {
       await router.clock.sleep(pauseSec);
     }
     router.log(`HAProxy serves the routes of ${wanted.services.length} services`);
-  }
-
-  private async ask(): Promise<HaproxyState | undefined> {
-    const state = await this.askHaproxy();
-    if (state !== undefined && state.replicas === undefined)
-      this.earlierEndsAt = this.router.clock.elapsed() + EARLIER.lifeSec;
-    return state;
   }
 }

@@ -49,7 +49,7 @@ export function askHaproxy(connection: RequestOptions): Promise<HaproxyState | u
       response.on("end", () => {
         const configuration = /^router (\S+) /.exec(body)?.[1];
         const replicas = response.headers["x-replicas"] as string | undefined;
-        finish(configuration || replicas ? { configuration, replicas } : undefined);
+        finish(replicas ? { configuration, replicas } : undefined);
       });
     }).on("error", () => finish());
   });

@@ -12,7 +12,6 @@ import { PublishedPorts } from "./published-ports";
 import { openRouter, type Router } from "./router";
 import { keptRoutes, parseServices, textOfRows } from "./routes";
 import { SavedTables } from "./saved-tables";
-import { SharedFiles } from "./shared-files";
 
 /** HAProxy reads these files as a user of its own. */
 const READABLE = 0o644;
@@ -29,7 +28,6 @@ export class RoutesFollower implements Follower {
   private readonly router: Router;
   private readonly haproxy: Haproxy;
   private readonly kernel: PublishedPorts;
-  private readonly shared: SharedFiles;
   private readonly saved: SavedTables;
   private readonly holds = new HoldLines();
   /** Used in place of the tables that no master has sent yet. */
@@ -40,8 +38,6 @@ export class RoutesFollower implements Follower {
   private wanted: Wanted;
   private ports: readonly ForwardedPort[] = [];
   private replicasId = "";
-  /** The time in the file `state`. */
-  private appliedAt = 0;
 
   constructor(
     machine: Machine,
@@ -51,7 +47,6 @@ export class RoutesFollower implements Follower {
     const router = (this.router = openRouter(machine));
     this.haproxy = new Haproxy(router, ask, wake);
     this.kernel = new PublishedPorts(router, wake);
-    this.shared = new SharedFiles(router);
     this.routes = rowsOfLines(router.files.read(router.paths.routes) ?? "");
     this.wanted = { lines: "", services: [], certificates: storeCertificates(router, ""), packages: "" };
     this.saved = new SavedTables(router);
@@ -63,8 +58,6 @@ export class RoutesFollower implements Follower {
     const tables = this.withRestored(received);
     const [routes, replicas] = [tables.get(ROUTES), tables.get(REPLICAS)];
     if (routes === undefined || replicas === undefined) return;
-    if (tables === received) this.shared.note(tables);
-    const { time } = this.shared;
     const holds = tables.get(HOLDS);
     if (replicas !== this.tables?.get(REPLICAS) || holds !== this.tables?.get(HOLDS))
       this.writeReplicas(replicas, holds);
@@ -76,14 +69,6 @@ export class RoutesFollower implements Follower {
     await this.kernel.forward(this.ports).finally(() => this.haproxy.serve(this.wanted));
     if (this.routes.size > 0 && !(await this.haproxy.use(this.replicasId)))
       throw new Error("HAProxy does not confirm the current replicas at port 80");
-    if (time !== this.appliedAt) this.writeState(time);
-  }
-
-  public async withoutFeed(tables: Tables): Promise<Tables> {
-    const before = this.shared.time;
-    const news = await this.shared.follow(tables);
-    if (news === tables && this.shared.time !== before) this.wake();
-    return news;
   }
 
   private restore(): void {
@@ -108,13 +93,7 @@ export class RoutesFollower implements Follower {
     const text = textOfRows(replicas) + this.holds.of(holds, clock.now());
     files.write(paths.replicas, text, READABLE);
     this.replicasId = idOf(secret, text);
-    this.writeState(this.appliedAt);
-  }
-
-  private writeState(time: number): void {
-    const { files, paths } = this.router;
-    files.write(paths.state, `${time} ${this.replicasId}\n`, READABLE);
-    this.appliedAt = time;
+    files.write(paths.state, `${Math.floor(clock.now())} ${this.replicasId}\n`, READABLE);
   }
 
   private takeRoutes(published: Rows<string>, replicas: Rows<string>): void {

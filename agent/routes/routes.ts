@@ -27,8 +27,6 @@ export interface DeclaredRoute {
   readonly compress?: boolean;
   /** The lines of an htpasswd file, which count instead of `login`. */
   readonly users?: readonly (readonly [name: string, hash: string])[];
-  /** The real networks of a route with fields that earlier releases would ignore. Its own `cidrs` then let nobody in. */
-  readonly extended?: { readonly cidrs?: readonly string[] };
   readonly port?: number;
   readonly redirectTo?: string;
   readonly cidrs?: readonly string[];
@@ -100,7 +98,6 @@ export function orderedRoutes(services: readonly Service[], settings: RouterSett
   const routes = services.flatMap(({ task, copies, routes: own }) =>
     own.map((route) => ({
       ...route,
-      ...(route.extended && { cidrs: route.extended.cidrs }),
       task,
       copies,
       certificate: certificateOf(route, settings),

@@ -35,7 +35,7 @@ export function loaderArguments(bytes: number, words = "upload receive"): string
   return `-e '${read};Function("require","module",b.toString())(require,{})' ${words}`;
 }
 
-/** The Node that the agent's own program uses. Agents of the first releases have none. */
+/** The Node that the agent's own program uses, or any other: `cp` also reaches agents that are not migrated yet. */
 const WITH_NODE =
   "node=$({ . /opt/cdktf-mesos/lib/programs.sh && find_node; } 2>/dev/null || command -v node) || " +
   '{ echo "this agent lacks Node, so it cannot transfer files; renew it: npx cdktf-mesos renew" >&2; exit 1; }; exec "$node" "$@"';

@@ -1,6 +1,6 @@
 /**
  * The keys of routes. All machines derive the same ones from the router's secret, so only certificates travel, and those are public.
- * Machines of other releases must get the same bytes.
+ * Stored certificates are for these keys, so the bytes must never change.
  */
 import { createECDH, createHash } from "crypto";
 import { idOf } from "../routes/router";

@@ -1,6 +1,6 @@
 /**
  * The bundle that the router brings to masters begins here: `node certificates.js keep|restore|status|cloudflare`. It is a program of its own, so
- * that it works with a launcher of any release and without one, and only its unit reads the secrets of the DNS provider.
+ * that it works without a launcher too, and only its unit reads the secrets of the DNS provider.
  */
 import { dirname } from "path";
 import { MESOS_MASTER_PORT } from "../../lib/contracts/ports";

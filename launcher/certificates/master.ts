@@ -1,4 +1,4 @@
-/** The files of a master that concern certificates. The launcher, of any release, writes `names` and `leads`. */
+/** The files of a master that concern certificates. The launcher writes `names` and `leads`. */
 import { dirname } from "path";
 import { readShared } from "../routes/router";
 import type { Host } from "../system/ports";

@@ -12,7 +12,7 @@ const LOST_WAIT_MIN = 2880;
 /** How long routers may take to serve a new name. */
 const ROUTERS_SEC = 30;
 
-/** `await-routes` of every release looks for these two reasons. */
+/** `await-routes` looks for these two reasons. */
 export const BEING_ORDERED = "it is being ordered";
 const NOT_SERVED = "the routers do not answer at this name yet";
 

@@ -1,6 +1,6 @@
 /**
  * The file in which a master or an agent keeps the newest certificate of each name, and which masters share. Each line is
- * `NAME KEY_ID RENEW_AT END CHAIN`. Machines of other releases read and write it too.
+ * `NAME KEY_ID RENEW_AT END CHAIN`.
  */
 
 export interface Certificate {
@@ -57,7 +57,7 @@ export function chainOf({ chain }: Pick<Certificate, "chain">): string {
   return Buffer.from(chain, "base64").toString();
 }
 
-/** lego saves the intermediates in two files, and earlier releases kept both. */
+/** lego saves the intermediates in two files, and a stored chain may have both. */
 function withoutRepeats(certificate: Certificate): Certificate {
   const parts = new Set(chainOf(certificate).split(/(?=-----BEGIN )/));
   return { ...certificate, chain: Buffer.from([...parts].join("")).toString("base64") };

@@ -44,11 +44,20 @@ async function addLink(host: Host, assets: string, name: string, path: string): 
 }
 
 /** Removes a link, and the folders that nothing needs then. */
-export async function unlinkAsset(host: Host, name: string): Promise<void> {
+export function unlinkAsset(host: Host, name: string): Promise<void> {
+  return unlink(host, isLinkOf(name));
+}
+
+/** The same for all links. */
+export function unlinkAssets(host: Host): Promise<void> {
+  return unlink(host, (path) => /\/assets\/cdktf-mesos-[^/]+$/.test(path));
+}
+
+async function unlink(host: Host, isMeant: (path: string) => boolean): Promise<void> {
   if (madeOn(host).length === 0) return;
   await holding(host, LOCK, async () => {
     const made = madeOn(host);
-    for (const link of made.filter(isLinkOf(name))) host.files.remove(link);
+    for (const link of made.filter(isMeant)) host.files.remove(link);
     // It refuses the links of other assets, and folders that are not empty.
     await host.processes.run("rmdir", ["--", ...made]);
   });

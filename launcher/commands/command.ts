@@ -3,7 +3,7 @@ import { serviceLock } from "../model/paths";
 import type { View } from "../model/view";
 import type { Host } from "../system/ports";
 
-/** An entry point in `bin`. Terraform's provisioners and the commands of all releases call these by their names. */
+/** An entry point in `bin`. Terraform's provisioners and the command `cdktf-mesos` call these by their names. */
 export interface Command {
   /** Its arguments, such as `NAME TIMEOUT_SEC`. */
   readonly usage: string;

@@ -1,7 +1,5 @@
 import { parseJson } from "../model/definition";
-import { applicationsFolder, tableFile } from "../names/name-files";
-import { NAMES_ASSET } from "../names/name-table";
-import { linkAsset } from "./assets";
+import { applicationsFolder } from "../names/name-files";
 import { type Command, Failure, holding, requireName } from "./command";
 import { claimUpload } from "./upload";
 
@@ -18,10 +16,6 @@ export const declareAliases: Command = {
       for (const [application, aliases] of Object.entries(declared))
         files.write(`${applicationsFolder(paths)}/${requireName(application)}`, `${aliases.join(" ")}\n`);
       await context.launcher.reload();
-      if (!(await linkAsset(context, NAMES_ASSET, tableFile(paths))))
-        throw new Failure(
-          "the Mesos master on this host cannot serve the aliases; deploy again when it runs",
-        );
     });
   },
 };

@@ -1,12 +1,10 @@
 import { type LoadPolicy, parseLoadPolicy } from "../model/definition";
 import { type Owner, parseOwner } from "./owners";
 
-/** The options that a deploy adds after the arguments of a command. Earlier releases give none. */
+/** The options that a deploy adds after the arguments of a command. */
 export interface DeployOptions {
   /** `--owner=ID/STACK`: the stack that is being deployed. */
   readonly owner?: Owner;
-  /** `--unamended`: the task has no amendment in that stack, which then uploads none. */
-  readonly isUnamended: boolean;
   /** `--clock=SECONDS`: the time on the computer that deploys, in seconds since 1970. */
   readonly clock?: number;
   /** `--pin=WORD`: the pin on the master that has the newest version of the task. */
@@ -30,7 +28,6 @@ export function deployOptions(words: readonly string[]): DeployOptions {
     words.find((word) => word.startsWith(`--${name}=`))?.slice(name.length + 3);
   return {
     owner: parseOwner(valueOf("owner")),
-    isUnamended: words.includes("--unamended"),
     autoscaling: parseLoadPolicy(valueOf("autoscaling")),
     clock: Number(valueOf("clock")) || undefined,
     limitSec: Number(valueOf("limit")) || undefined,
@@ -42,7 +39,7 @@ export function deployOptions(words: readonly string[]): DeployOptions {
   };
 }
 
-/** The arguments without any options. Those of a later release, whose stack may share the cluster, are ignored. */
+/** The arguments without any options. */
 export function withoutOptions(words: readonly string[]): string[] {
   return words.filter((word) => !word.startsWith("--"));
 }

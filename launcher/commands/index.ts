@@ -3,6 +3,7 @@ import { AGENT_COMMANDS } from "./agents";
 import type { Commands } from "./command";
 import { declareAliases } from "./declare-aliases";
 import { fetchSecrets } from "./fetch-secrets";
+import { withFormatGuard } from "./format-guard";
 import { IMAGE_COMMANDS } from "./images";
 import { installCommands } from "./install";
 import { JOB_COMMANDS } from "./jobs";
@@ -11,8 +12,8 @@ import { REPORT_COMMANDS } from "./reports";
 import { ROUTE_COMMANDS } from "./routes";
 import { SERVICE_COMMANDS } from "./services";
 
-/** All entry points by their names in `bin`. Never remove one: stored destroy steps and older commands call them. */
-export const COMMANDS: Commands = {
+/** All entry points by their names in `bin`. */
+export const COMMANDS: Commands = withFormatGuard({
   ...SERVICE_COMMANDS,
   ...UPDATE_COMMANDS,
   ...JOB_COMMANDS,
@@ -24,4 +25,4 @@ export const COMMANDS: Commands = {
   "one-off-task": oneOffTask,
   "declare-aliases": declareAliases,
   ...installCommands(() => COMMANDS),
-};
+});

@@ -1,8 +1,8 @@
 /**
  * The stacks that own each service and job, so that a stack stops only its own. `owners/NAME` lists their claims in JSON.
  *
- * A stack adds its claim when it uploads an amendment, and becomes the only owner when it installs a definition. Earlier releases made no
- * claims, so any stack may stop what they have installed. Change claims only with the lock of the service.
+ * A stack adds its claim when it uploads an amendment, and becomes the only owner when it installs a definition. Any stack may stop
+ * a task without claims. Change claims only with the lock of the service.
  */
 import { parseJson } from "../model/definition";
 import type { Removed } from "../model/removals";
@@ -10,7 +10,7 @@ import type { Host } from "../system/ports";
 
 /** A stack, from a word like `ID/STACK`. `lib/mesos/workloads/deployment/teardown.ts` makes it. */
 export interface Owner {
-  /** Identifies its Terraform state, also after the stack is renamed. Empty if an earlier release has written that state. */
+  /** Identifies its Terraform state, also after the stack is renamed. Empty if that state has none. */
   readonly id: string;
   readonly stack: string;
 }
@@ -54,7 +54,7 @@ export function writeClaims(host: Host, name: string, claims: readonly Claim[]):
   host.files.write(file, text);
 }
 
-/** Makes the stack that installs a definition the only owner. A deploy of an earlier release names none, and then nobody owns it. */
+/** Makes the stack that installs a definition the only owner. Without a stack, nobody owns it. */
 export function takeOver(host: Host, name: string, kind: Kind, owner?: Owner): void {
   writeClaims(host, name, owner === undefined ? [] : [{ ...owner, kind }]);
 }

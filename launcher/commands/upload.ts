@@ -15,7 +15,7 @@ export interface Upload {
   readonly archive?: string;
 }
 
-/** The exit code that all releases have had for a secret without a value. */
+/** The exit code for a secret without a value. */
 const NO_VALUE = 5;
 
 /** Reads an upload and removes its files. Call it before the lock: another deploy may upload to the same place while this one waits. */

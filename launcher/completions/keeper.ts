@@ -21,7 +21,7 @@ export class Completions implements Part {
   private isAsking = false;
   private published?: string;
 
-  /** @param moreLines gives further lines for the shared file, whose metrics the agents of earlier releases pass on too */
+  /** @param moreLines gives further lines for the shared file, whose metrics the agents pass on too */
   constructor(
     private readonly launcher: Launcher,
     private readonly moreLines: () => string,

@@ -7,7 +7,7 @@ import type { Watcher } from "./watcher";
 const GONE_SEC = 1;
 
 /**
- * The processes of `mesos-execute` that an earlier process or release of the launcher has left on this host. Their tasks would end with
+ * The processes of `mesos-execute` that an earlier process of the launcher has left on this host. Their tasks would end with
  * them, so the frameworks are taken over first. One that still looks for an offer could start its task at any time, so nothing else
  * starts until all are gone.
  */

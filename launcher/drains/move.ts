@@ -17,7 +17,7 @@ export async function moveTasks(context: Context, agent: string): Promise<boolea
   const { leader } = viewOf(state, context.clock.now());
   const movable = state === undefined ? [] : movableTasks(state, agent);
   if (leader === undefined || movable.length === 0) return true;
-  // Masters of earlier releases do not allow this. A successor could then start on the same agent, unless replicas are kept apart.
+  // A Mesos that we did not set up may not allow this. A successor could then start on the same agent, unless replicas are kept apart.
   const isClosed = await context.mesos.changeAgent("DEACTIVATE_AGENT", agent);
   const moving = movable.filter(({ isApart }) => isClosed || isApart);
   if (moving.length === 0) return true;

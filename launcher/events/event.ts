@@ -17,7 +17,7 @@ export interface ClusterEvent {
     | "agent-behind";
   /** The name of the service or the job. */
   readonly service?: string;
-  /** The id of the task. An event about a whole service has its name here, which commands of all releases print. */
+  /** The id of the task. An event about a whole service has its name here. */
   readonly task?: string;
   /** Each start of a task has a framework of its own. */
   readonly framework?: string;

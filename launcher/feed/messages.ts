@@ -13,7 +13,7 @@ export const HEARTBEAT_SEC = 4;
 /** Routes have private keys, which agents without a router must not get. So they have a topic with another secret. */
 export type Topic = "network" | "routes";
 
-/** Undefined on a machine that lacks it. Weave's password is on all nodes of every release, and never crosses the network. */
+/** Undefined on a machine that lacks it. Weave's password is on all nodes, and never crosses the network. */
 export function secretOf({ files, paths }: Pick<Host, "files" | "paths">, topic: Topic): string | undefined {
   if (topic === "network") return files.read(`${paths.secrets}/weave`)?.trim();
   return topic === "routes" ? files.read(`${paths.routerSettings}/secret`)?.trim() : undefined;

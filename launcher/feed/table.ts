@@ -1,7 +1,4 @@
-/**
- * The feed is a set of tables, each with rows of JSON by a key. Agents and launchers may be of different releases, so a table's rows only
- * get additions that older readers can ignore. Anything else needs a new table.
- */
+/** The feed is a set of tables, each with rows of JSON by a key. */
 
 /** The name of a table, with the type of its rows. */
 export type Table<Row> = string & { readonly row?: Row };

@@ -1,6 +1,6 @@
 import type { Host } from "../system/ports";
 import { type Job, jobFile, readJob, statusFiles } from "./job-files";
-import { describeRun, lineOf, parseRuns, type Run, withRun } from "./runs";
+import { describeRun, lineOf, type Run, withRun } from "./runs";
 
 /** The jobs in the memory of the launcher's process. Each change goes there first, so that a full disk repeats no run. */
 export class JobStore {
@@ -22,8 +22,7 @@ export class JobStore {
     const job = readJob(this.host, name, known?.runs);
     if (job === undefined) this.jobs.delete(name);
     else this.jobs.set(name, job);
-    if (job !== undefined && known === undefined) this.takeOver(name);
-    return this.jobs.get(name);
+    return job;
   }
 
   /** Puts runs into the records of the jobs that this master has. */
@@ -60,13 +59,5 @@ export class JobStore {
     // `remove-job` may be running.
     if (files.exists(jobFile(this.host, name, "job")))
       files.write(jobFile(this.host, name, "runs"), runs.map(lineOf).join(""));
-  }
-
-  /** Earlier releases noted a run in `news` before it got into the record, and kept copies of the definition beside that. */
-  private takeOver(name: string): void {
-    const { files } = this.host;
-    const folder = statusFiles(this.host).folderOf(name);
-    this.learn(parseRuns(files.read(`${folder}/news`)));
-    for (const file of files.list(folder)) if (file !== "refusal") files.remove(`${folder}/${file}`);
   }
 }

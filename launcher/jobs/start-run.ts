@@ -1,5 +1,4 @@
 import type { Launcher, LaunchRequest, LaunchResult } from "../daemon/part";
-import { hasOldJobRunner } from "../legacy/takeover";
 import { damageText, isDamaged } from "../model/damage";
 import { labelOf, parseJson, type TaskInfo } from "../model/definition";
 import { fillId, type TaskId } from "../model/ids";
@@ -32,7 +31,6 @@ const PAUSED =
 export async function startRun(launcher: Launcher, start: Start): Promise<Outcome> {
   const { host } = launcher;
   const { id, service } = start.task;
-  if (hasOldJobRunner(host)) return { kind: "cancelled" };
   const installed = parseJson<TaskInfo>(host.files.read(jobFile(host, service, "json")));
   if (installed === undefined) return refused(damageText(jobFile(host, service, "json")));
   const damaged = [jobFile(host, service, "job"), amendmentFile(host, service)].find((one) =>

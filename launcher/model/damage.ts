@@ -1,4 +1,4 @@
-/** Recognises damaged files. A disk can fail, and earlier releases flushed nothing, so a loss of power has left files empty or cut short. */
+/** Recognises damaged files. A failing disk can leave them empty or cut short. */
 import type { Host } from "../system/ports";
 import { parseJson } from "./definition";
 import { hashOfArchive } from "./task-files";

@@ -4,7 +4,7 @@
  * - `TASK.json`: a definition, with its secrets. During an update, a replica has several.
  * - `TASK.completion`: its last run that has exited with 0; see completion.ts.
  * - `REPLICA.wanted`: the task that should run the replica, the hash of its definition, and the generation that declared it.
- * - `NAME.paused`: the service was stopped by hand, at this time. Earlier releases left it empty.
+ * - `NAME.paused`: the service was stopped by hand, at this time if the file is not empty.
  * - `NAME.previous`: the definitions to which a failed update returns, one a line.
  * - `NAME.update`: how the masters undo its last update by themselves; see updates/records.ts.
  * - `NAME.amendment` and `NAME.routes`: the settings that can change without a restart.
@@ -139,7 +139,9 @@ export function leads({ files, paths, address }: Reader & Pick<Host, "address">,
 }
 
 function serviceOfFile(file: string): string | undefined {
-  return /^(.+)(?:-\d+-\d{14}\.json|-\d+\.wanted|\.paused|\.previous|\.amendment|\.scale)$/.exec(file)?.[1];
+  return /^([a-z0-9-]+)(?:-\d+-\d{14}\.json|-\d+\.wanted|\.paused|\.previous|\.amendment|\.scale)$/.exec(
+    file,
+  )?.[1];
 }
 
 function serviceOf(host: Reader, name: string, files: readonly string[]): Service {

@@ -1,20 +1,20 @@
-/** The rules by which a task behaves as in Docker: its user, and the newest image. Tasks of the first releases have neither. */
+/** The rules by which a task behaves as in Docker: its user, and the newest image. */
 import { imageOf, LABELS, type TaskInfo, USER_VARIABLE } from "./definition";
 
 /**
- * Gives a definition a user, unless it has one. An empty one means the user of the image.
+ * Gives a definition the user of its image, which is an empty one, unless it names another.
  *
- * The label shows to other masters, and to people, which tasks have a user.
+ * The label shows the user to people.
  */
-export function runsAs(definition: TaskInfo, user: string): TaskInfo {
+export function withUser(definition: TaskInfo): TaskInfo {
   const { command, labels } = definition;
   const variables = command?.environment?.variables ?? [];
   const own = variables.find(({ name }) => name === USER_VARIABLE);
   const environment = {
     ...command?.environment,
-    variables: own === undefined ? [...variables, { name: USER_VARIABLE, value: user }] : variables,
+    variables: own === undefined ? [...variables, { name: USER_VARIABLE, value: "" }] : variables,
   };
-  const label = { key: LABELS.user, value: (own === undefined ? user : own.value) || "image" };
+  const label = { key: LABELS.user, value: own?.value || "image" };
   return {
     ...definition,
     command: { ...command, environment },

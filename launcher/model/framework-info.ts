@@ -1,6 +1,6 @@
 /** The call with which the launcher takes over the framework of a `mesos-execute`. */
 
-/** The name that `mesos-execute` gives its framework. It must stay: Mesos-DNS makes the domain of a task from it. */
+/** The name that `mesos-execute` gives its framework. It must stay: the domain of a task is made from it. */
 export const FRAMEWORK_NAME = "mesos-execute instance";
 
 /** Time for which Mesos keeps a disconnected framework. `mesos-execute` sets 0, so Mesos would end its task at once. */
@@ -8,9 +8,6 @@ export const FAILOVER_SEC = 10 * 365 * 86400;
 
 /** Label of a framework whose task is to end once another one runs its replica. Mesos keeps it across a change of leader. */
 export const MOVING_LABEL = "cdktf-mesos:moving";
-
-/** The name by which earlier releases marked such a framework. */
-export const MOVING_NAME = "moving task without a mesos-execute";
 
 export interface Takeover {
   readonly framework: string;

@@ -81,7 +81,7 @@ export function nextLookSec(waitedSec: number, mostSec: number): number {
 }
 
 /**
- * Reads `etc/periods`. A shell used to read it, so it may have quotes, comments, `export` and several settings on a line.
+ * Reads `etc/periods`. As in a shell, it may have quotes, comments, `export` and several settings on a line.
  *
  * @param ignore gets each word that is no setting
  */

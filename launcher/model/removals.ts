@@ -1,6 +1,6 @@
 /**
  * The services and jobs that were removed from this master. The folder `removed` has a file `NAME.GENERATION` for each. It holds
- * `Removed` as JSON, or nothing if the master did not have the name, or was of an earlier release.
+ * `Removed` as JSON, or nothing if the master did not have the name.
  *
  * An agent that misses a teardown brings its task back. Mesos ends that only if the same process still leads, and has removed fewer than
  * 50 frameworks since (`--max_completed_frameworks`).

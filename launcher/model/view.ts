@@ -1,6 +1,6 @@
 import { VISITS_LABEL } from "../../lib/contracts/policy-format";
 import { labelIn, LISTENS_LABEL, RESTART_LABEL, valueIn } from "./definition";
-import { FAILOVER_SEC, MOVING_LABEL, MOVING_NAME } from "./framework-info";
+import { FAILOVER_SEC, MOVING_LABEL } from "./framework-info";
 import { parseTaskId, type TaskId } from "./ids";
 import {
   type Amounts,
@@ -198,7 +198,7 @@ function frameworkOf(json: FrameworkJson, listed: readonly TaskJson[]): Framewor
     isConnected: json.connected,
     isTakenOver: json.failover_timeout === FAILOVER_SEC,
     hasOurLogin: json.principal === "launcher" || undefined,
-    isMoving: json.name === MOVING_NAME || (json.labels?.some(({ key }) => key === MOVING_LABEL) ?? false),
+    isMoving: json.labels?.some(({ key }) => key === MOVING_LABEL) ?? false,
     hasLiveTask: listed.some(({ state }) => isLive(state)),
     service: isOurs ? parseTaskId(task.id)?.service : undefined,
   };

@@ -2,6 +2,3 @@ import type { Paths } from "../model/paths";
 
 /** The folder with a file for each application, with the aliases that its last deploy has declared. */
 export const applicationsFolder = ({ root }: Paths): string => `${root}/applications`;
-
-/** The table that Mesos serves. */
-export const tableFile = ({ run }: Paths): string => `${run}/names`;

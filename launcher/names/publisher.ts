@@ -1,23 +1,16 @@
 /** Publishes the tables of names. Every master does, from its own view. */
-import type { PollIntervals, Launcher, Part } from "../daemon/part";
-import { hasFormat } from "../model/format";
+import type { Launcher, Part } from "../daemon/part";
 import type { TopicWriter } from "../feed/topic-writer";
 import type { MasterState } from "../model/mesos-json";
-import { isSettled, type View } from "../model/view";
-import { applicationsFolder, tableFile } from "./name-files";
-import { nameTable } from "./name-table";
+import { isSettled } from "../model/view";
+import { applicationsFolder } from "./name-files";
 import { applicationRows, processRows, taskRows } from "./rows";
 import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "./tables";
-
-/** Clients may keep the address of an alias for as long. */
-const VIEW_SEC = 2;
 
 export function namesPart(launcher: Launcher, writer: TopicWriter): Part {
   const { clock, files, paths, periods } = launcher.host;
   const folder = applicationsFolder(paths);
   let declared: string[][] = [];
-  let published = "";
-  let written: View | undefined;
   let fed: MasterState | undefined;
 
   /** Another stack may have tasks in the same application. */
@@ -26,22 +19,8 @@ export function namesPart(launcher: Launcher, writer: TopicWriter): Part {
       one.installed.map(({ names = [] }) => ({ service, names })),
     );
 
-  function step(): PollIntervals | undefined {
-    const { view } = launcher;
-    feed();
-    if (declared.length === 0 || view.leader === undefined) return undefined;
-    if (view !== written) {
-      const text = nameTable(view, [...declared, ...installed().map(({ names }) => names)]);
-      if (text !== published) files.write(tableFile(paths), text, 0o644);
-      [published, written] = [text, view];
-    }
-    // Agents that poll need a recent table from every master.
-    const isPolled = !view.agents.every(hasFormat) && view.tasks.some(({ names }) => names !== undefined);
-    return isPolled ? { viewSec: VIEW_SEC } : undefined;
-  }
-
   /** Without a leader, agents keep the names that they have. */
-  function feed(): void {
+  function step(): undefined {
     const { view } = launcher;
     const state = writer.isWanted && view.leader !== undefined ? launcher.state : undefined;
     if (state !== undefined && state === fed) return;
@@ -53,7 +32,7 @@ export function namesPart(launcher: Launcher, writer: TopicWriter): Part {
   }
 
   function reload(name?: string): void {
-    fed = written = undefined;
+    fed = undefined;
     if (name !== undefined) return;
     const aliases = (file: string): string[] => files.read(`${folder}/${file}`)?.match(/\S+/g) ?? [];
     declared = files.list(folder).map((application) => [application, ...aliases(application)]);

@@ -113,11 +113,6 @@ function updatePin(
   // So the digest outlasts damage to the definitions.
   if (plain.length === 0) writePin(host, name, tag, pulledDigest(definitions[0]) ?? "");
   const hashes = new Set(plain.map((one) => labelOf(one, "definition")));
-  if (readPin(host, name, tag) === undefined && isFloating(plain[0])) {
-    // Earlier releases have a pin for each definition with the tag `latest`.
-    const old = [...hashes].flatMap((hash) => host.files.read(`${pinsFolder(host)}/${name}/${hash}`) ?? []);
-    if (old.length > 0) writePin(host, name, tag, old.find(isDigest) ?? "");
-  }
   return isDigest(readPin(host, name, tag))
     ? undefined
     : { name, tag, hashes, isFloating: isFloating(plain[0]) };

@@ -2,8 +2,7 @@
  * Pins keep the tag of a service or a job at the image that has worked. So no restart and no deploy changes the image or asks the
  * registry, until `deploy --pull` puts another digest into the definition.
  *
- * `pins/NAME/KEY` has the digest of a tag. For `latest`, it is empty if the agent has not reported one, as those of earlier releases
- * do not.
+ * `pins/NAME/KEY` has the digest of a tag. For `latest`, it is empty if the agent has not reported one, as on a plain Mesos.
  */
 import { isTag, tagKey } from "../../lib/contracts/pin-format";
 import { imageOf, labelOf, type TaskInfo } from "../model/definition";

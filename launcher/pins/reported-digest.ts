@@ -9,7 +9,7 @@ const DIGEST_FILE = "image-digest";
 /** A task, or a run of a job. */
 export type Start = Pick<Task, "id" | "framework" | "agent">;
 
-/** Asks an agent for the digest of a task's image. Undefined if it does not answer, or has pulled the image with an earlier release. */
+/** Asks an agent for the digest of a task's image. Undefined if it does not answer, or does not run our programs. */
 export async function reportedDigest(
   host: Host,
   { agents }: View,

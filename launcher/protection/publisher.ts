@@ -1,12 +1,10 @@
 /** Publishes the containers and their policies, from which agents compute rules. */
 import type { Launcher, Part, Update } from "../daemon/part";
-import { hasFormat } from "../model/format";
 import type { TopicWriter } from "../feed/topic-writer";
 import type { Rows } from "../feed/table";
 import { isDamaged } from "../model/damage";
 import { hostOf, isLive } from "../model/mesos-json";
 import { type Agent, isSettled, type View } from "../model/view";
-import { FilePublisher, type RuleFiles } from "./file-publisher";
 import { isAddress, type Member, membersOf } from "./members";
 import { Newcomers } from "./newcomers";
 import { servicesWithOneOffs, withOwnNetworks } from "./one-offs";
@@ -19,7 +17,6 @@ import {
   readPolicy,
 } from "./policies";
 import { RefusalLog } from "./refusal-log";
-import { ruleFiles } from "./rule-files";
 import { AGENTS, MEMBERS, POLICIES } from "./tables";
 
 /** A reload of this name, which no service has, reads all policies at once and no definitions. */
@@ -33,7 +30,6 @@ interface Published {
   readonly members: Rows<Member>;
   readonly agents: Rows<true>;
   readonly policies: Policies;
-  readonly files: RuleFiles;
 }
 
 export function protectionPart(launcher: Launcher, writer: TopicWriter): Part {
@@ -44,7 +40,6 @@ class Publisher implements Part {
   private readonly policies = new Map<string, Policy>();
   private readonly refusals: RefusalLog;
   private readonly newcomers: Newcomers;
-  private readonly files: FilePublisher;
   /** The services whose amendment is gone. They keep their policy until their tasks have ended. */
   private readonly removed = new Set<string>();
   /** The services whose amendment is damaged. They keep their policy, if this process has read it before. */
@@ -56,7 +51,6 @@ class Publisher implements Part {
     private readonly launcher: Launcher,
     private readonly writer: TopicWriter,
   ) {
-    this.files = new FilePublisher(launcher);
     this.refusals = new RefusalLog(launcher, this.policies);
     this.newcomers = new Newcomers(launcher, () => {
       if (this.published !== undefined) this.published.view = undefined;
@@ -105,7 +99,6 @@ class Publisher implements Part {
     writer.set(MEMBERS, published?.members);
     writer.set(AGENTS, published?.agents);
     writer.set(POLICIES, published?.policies);
-    this.files.step(this.isUsed, published?.files);
     return undefined;
   }
 
@@ -122,10 +115,9 @@ class Publisher implements Part {
   private publishedFor(view: View): Published {
     if (view === this.published?.view) return this.published;
     const agents = addressesOf(view.agents);
-    const readers = addressesOf(view.agents.filter((one) => !hasFormat(one)));
     const members = membersOf(this.newcomers.addTo(view));
     const oneOffs = servicesWithOneOffs(view);
-    const text = JSON.stringify([agents, readers, members, oneOffs]);
+    const text = JSON.stringify([agents, members, oneOffs]);
     if (text !== this.published?.text) {
       const policies =
         this.published?.oneOffs.join() === oneOffs.join()
@@ -137,7 +129,6 @@ class Publisher implements Part {
         policies,
         members: new Map(members.map((one) => [one.container, one])),
         agents: new Map(agents.map((one) => [one, true])),
-        files: () => ruleFiles(agents, members, policies, readers),
       };
     }
     this.published.view = view;

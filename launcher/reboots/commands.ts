@@ -1,4 +1,4 @@
-/** The commands of `order-reboots`. Tools of all releases read the output of `status` and the exit code of `hold`. */
+/** The commands of `order-reboots`. The command `cdktf-mesos` reads the output of `status` and the exit code of `hold`. */
 import { dirname } from "path";
 import type { FirstMaster } from "./first-master";
 import { takeStep } from "./order";

@@ -9,7 +9,7 @@ export interface FirstMaster extends Pick<Host, "clock" | "files" | "processes" 
   changedAt(path: string): number | undefined;
 }
 
-/** Deploys, launchers and the scripts of earlier releases use the same files, so their formats must stay. */
+/** Deploys and launchers use some of these files too. */
 export interface RebootPaths extends Pick<Host["paths"], "run" | "facts" | "routerSettings" | "units"> {
   /** A deploy writes `AGENTS MASTERS HOURS [TIME_ZONE]` here, or removes the file to turn reboots off. */
   readonly plan: string;

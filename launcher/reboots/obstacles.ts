@@ -1,7 +1,7 @@
 /** Why a machine may not reboot now. Each function gives the reason, or undefined if it has none. */
 import type { ReplicaStatus } from "../commands/reports/status";
 import { LABELS } from "../model/definition";
-import { MOVING_LABEL, MOVING_NAME } from "../model/framework-info";
+import { MOVING_LABEL } from "../model/framework-info";
 import type { MasterState } from "../model/mesos-json";
 import type { FirstMaster } from "./first-master";
 import { checkCluster, listReplicas } from "./programs";
@@ -87,8 +87,8 @@ export function taskObstacles(
   if (state === undefined) return () => NO_LEADER;
   const agents = new Map(state.slaves?.map(({ id, hostname }) => [id, hostname]));
   const reasons = new Map<string | undefined, string>();
-  for (const { name, labels, tasks = [] } of state.frameworks ?? []) {
-    const isMoving = name === MOVING_NAME || labels?.some(({ key }) => key === MOVING_LABEL);
+  for (const { labels, tasks = [] } of state.frameworks ?? []) {
+    const isMoving = labels?.some(({ key }) => key === MOVING_LABEL);
     for (const task of tasks.filter((one) => /STAGING|STARTING|RUNNING|KILLING/.test(one.state))) {
       if (isMoving) return () => `${task.name} had no healthy successor`;
       if (!task.labels?.some(({ key }) => key === LABELS.job)) continue;

@@ -1,16 +1,10 @@
-/** The other programs that reboots need. The installed launcher may be of any release, so only its commands are used. */
+/** The other programs that reboots need. They are a bundle of their own, so they use the launcher only by its commands. */
 import type { ReplicaStatus } from "../commands/reports/status";
 import { parseJson } from "../model/definition";
+import { installedRoot } from "../model/installed-root";
 import type { FirstMaster } from "./first-master";
 import { isAgent } from "./records";
 import type { Boot } from "./turn-rules";
-
-/** The folder of the launcher's commands; undefined if the cluster has no tasks. Launchers of all releases leave it in this unit. */
-function launcherCommands({ files, paths }: FirstMaster): string | undefined {
-  return /^ExecStart=(\/.*\/bin)\/run-task /m.exec(
-    files.read(`${paths.units}/mesos-task@.service`) ?? "",
-  )?.[1];
-}
 
 /** Runs a command of the launcher for a machine, if that is an agent and the cluster has tasks. False if it fails. */
 export async function runForAgent(
@@ -18,11 +12,11 @@ export async function runForAgent(
   command: "relieve-agent" | "reuse-agent",
   machine: Boot,
 ): Promise<boolean> {
-  const folder = launcherCommands(host);
-  if (folder === undefined || !isAgent(host, machine)) return true;
+  const root = installedRoot(host);
+  if (root === undefined || !isAgent(host, machine)) return true;
   return new Promise((done) => {
     host.processes.start(
-      `${folder}/${command}`,
+      `${root}/bin/${command}`,
       [machine.address],
       {},
       { line: host.log, ended: (code) => done(code === 0) },
@@ -32,9 +26,9 @@ export async function runForAgent(
 
 /** The replicas of all services; undefined if no master leads. */
 export async function listReplicas(host: FirstMaster): Promise<ReplicaStatus[] | undefined> {
-  const folder = launcherCommands(host);
-  if (folder === undefined) return [];
-  const { code, stdout } = await host.processes.run(`${folder}/status`, ["--must-answer"]);
+  const root = installedRoot(host);
+  if (root === undefined) return [];
+  const { code, stdout } = await host.processes.run(`${root}/bin/status`, ["--must-answer"]);
   return code === 0 ? parseJson(stdout) : undefined;
 }
 

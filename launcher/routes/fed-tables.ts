@@ -7,7 +7,7 @@ import { lineOf } from "./served";
 import { routeLines } from "./service-routes";
 import { CERTIFICATES, REPLICAS, ROUTES, rowsOfLines } from "./tables";
 
-/** Puts the content of the shared files into the feed. Other processes write two of them, whose ids show a change. */
+/** Puts routes, certificates and replicas into the feed. Other processes write the first two, whose ids show a change. */
 export class FedTables {
   /** The id or the lines from which each table was last built. */
   private readonly sources = new Map<string, unknown>();
@@ -17,7 +17,7 @@ export class FedTables {
     private readonly writer: TopicWriter,
   ) {}
 
-  /** @param replicas the lines of `copies`; undefined while they are unknown */
+  /** @param replicas the lines of `REPLICAS`; undefined while they are unknown */
   public set(replicas: readonly string[] | undefined, tasks: readonly Task[] = []): void {
     const { host, writer } = this;
     const idOf = (name: string): string | undefined => replicas && (readShared(host, `${name}.id`) ?? "-");

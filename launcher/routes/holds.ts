@@ -28,7 +28,7 @@ export class Holds {
   }
 
   /**
-   * @param lines those of `copies`, where a service that cannot serve has only its name
+   * @param lines those of `REPLICAS`, where a service that cannot serve has only its name
    * @param leaving the frameworks that are about to end
    */
   public rows(lines: readonly string[], leaving: ReadonlySet<string>): Rows<Hold> {

@@ -1,6 +1,6 @@
 /**
- * Takes tasks that are about to end out of the routers, and lets their open requests finish. Routers that follow the feed confirm that.
- * For the others, the task waits as long as they may take to poll.
+ * Takes tasks that are about to end out of the routers, and lets their open requests finish. Routers that follow the leader confirm that.
+ * The others follow a standby, which reads marks, so the task waits as long as that may take.
  */
 import type { Context } from "../commands/command";
 import { askLeader } from "../feed/call";
@@ -21,10 +21,10 @@ export async function leaveRoutes(context: Context, isLeaving: (task: Task) => b
   const view = await context.launcher.view(1);
   const tasks = view.tasks.filter((task) => task.isLive && isLeaving(task));
   if (tasks.length === 0) return;
-  const [began, polled] = [clock.elapsed(), markAll(context, tasks)];
+  const [began, marked] = [clock.elapsed(), markAll(context, tasks)];
   for (let isFirst = true; ; isFirst = false) {
     const { waits } = (await askLeader(context, view, { leaving: tasks.map((one) => one.framework) })) ?? {};
-    const all = polled.map((seconds, index) =>
+    const all = marked.map((seconds, index) =>
       longerWait(waits?.[index], seconds - (clock.elapsed() - began)),
     );
     const seconds = Math.max(...all);
@@ -40,7 +40,7 @@ export async function leaveRoutes(context: Context, isLeaving: (task: Task) => b
   }
 }
 
-/** Returns for each task the seconds until routers that poll are done with it. */
+/** Returns for each task the seconds until routers that do not confirm are done with it. */
 function markAll(host: Host, tasks: readonly Task[]): number[] {
   const lag = lagOf(host);
   const marks = readMarks(host);
@@ -52,13 +52,13 @@ function markAll(host: Host, tasks: readonly Task[]): number[] {
   );
 }
 
-/** The seconds until a task may end, from the wait for the feed and that for routers that poll. */
-export function longerWait(fed: Wait | undefined, polledSec: number): number {
-  return Math.max(fed?.seconds ?? 0, fed?.coversRouters ? 0 : polledSec);
+/** The seconds until a task may end, from the wait for the feed and that for routers that do not confirm. */
+export function longerWait(fed: Wait | undefined, markedSec: number): number {
+  return Math.max(fed?.seconds ?? 0, fed?.coversRouters ? 0 : markedSec);
 }
 
 /**
- * Seconds until routers that poll are done with a task that the launcher's process wants to end.
+ * Seconds until routers that do not confirm are done with a task that the launcher's process wants to end.
  *
  * A task whose successor serves gets no mark: if the successor fails meanwhile, the routers must return to the task.
  */

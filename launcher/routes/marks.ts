@@ -43,8 +43,9 @@ export function timesOfMarks(marks: string, framework: string): number[] {
 
 /** Adds and removes marks of this master, and drops those that have expired. */
 export function changeMarks(host: Host, added: readonly string[], removed: readonly string[] = []): void {
-  const { files, clock } = host;
-  const folder = marksFolder(host);
+  const { files, paths, clock } = host;
+  const folder = `${paths.routes}/marks`;
+  for (const one of [`${paths.routes}/public`, folder]) files.makeFolder(one, 0o755);
   for (const framework of added) files.write(`${folder}/${framework} ${Math.floor(clock.now())}`, "");
   const unwanted = new Set(removed);
   for (const name of files.list(folder)) {
@@ -59,16 +60,4 @@ export function changeMarks(host: Host, added: readonly string[], removed: reado
     writeShared(host, OWN, text);
     written = text;
   }
-}
-
-/** Creates the folder if it is missing, with the marks that an earlier release has set. */
-function marksFolder(host: Host): string {
-  const { files, paths } = host;
-  const folder = `${paths.routes}/marks`;
-  if (files.exists(folder)) return folder;
-  const earlier = (readShared(host, OWN) ?? "").split("\n").filter(parseMark);
-  files.makeFolder(`${paths.routes}/public`, 0o755);
-  files.makeFolder(folder, 0o755);
-  for (const line of earlier) files.write(`${folder}/${line}`, "");
-  return folder;
 }

@@ -1,18 +1,14 @@
-/**
- * Publishes which replicas may get requests. Every master does, from its own view: in the feed, and in files for routers of earlier
- * releases. So agents never ask for the state of the cluster.
- */
+/** Publishes which replicas may get requests. Every master does, from its own view, so agents never ask for the state of the cluster. */
 import type { PollIntervals, Launcher, Part, Update } from "../daemon/part";
 import type { TopicWriter } from "../feed/topic-writer";
 import type { Host } from "../system/ports";
-import { ExpectedReplicas } from "./expected";
 import { FedTables } from "./fed-tables";
 import { Holds } from "./holds";
 import { changeMarks, leavingFrameworks } from "./marks";
 import { OtherMasters } from "./other-masters";
-import { ReplicaIndex } from "./replica-index";
-import { readShared, routerSecret } from "./router";
-import { publishingFile, routeLines, shareRoutes } from "./service-routes";
+import { ReplicaLines } from "./replica-lines";
+import { routerSecret } from "./router";
+import { shareRoutes } from "./service-routes";
 import { HOLDS } from "./tables";
 
 /** The pause after a failure. */
@@ -31,11 +27,9 @@ class Publisher implements Part {
   private readonly host: Host;
   private readonly tables: FedTables;
   private readonly others: OtherMasters;
-  private readonly expected: ExpectedReplicas;
   private readonly holds: Holds;
   /** The router for which the routes have been shared. */
-  private current?: Router & { readonly index: ReplicaIndex };
-  private hasLookedBack = false;
+  private current?: Router & { readonly replicas: ReplicaLines };
   private isSettingUp = false;
   private retryAt = 0;
   private lastError = "";
@@ -47,12 +41,7 @@ class Publisher implements Part {
     this.tables = new FedTables(launcher.host, writer);
     this.host = launcher.host;
     this.others = new OtherMasters(launcher);
-    this.expected = new ExpectedReplicas(launcher.host.clock);
     this.holds = new Holds(launcher);
-  }
-
-  public reload(name?: string): void {
-    if (name !== undefined && this.current !== undefined) this.expected.noteChange(name);
   }
 
   /** A replica has become healthy, or has failed: the routers should know before the next view is due. */
@@ -82,7 +71,7 @@ class Publisher implements Part {
   /** The launcher is not notified when the router is installed, changed or removed, so each step checks. */
   private publish(): PollIntervals | undefined {
     const { host, current } = this;
-    const router = this.hasHadRoutes() ? installedRouter(host) : undefined;
+    const router = installedRouter(host);
     if (router === undefined) {
       this.current = undefined;
       this.tables.set(undefined);
@@ -94,39 +83,27 @@ class Publisher implements Part {
       void this.setUp(router);
       return undefined;
     }
-    const { index } = current;
-    this.others.follow(index.tickSec);
-    const { view, services } = this.launcher;
+    const { replicas } = current;
+    this.others.follow(replicas.tickSec);
+    const { view } = this.launcher;
     const leaving = [...leavingFrameworks(host), ...this.writer.leaving];
-    index.publish(view, this.expected.existIn(view, services), leaving);
-    this.writer.set(HOLDS, index.lines && this.holds.rows(index.lines, new Set(leaving)));
-    if (this.writer.isWanted) this.tables.set(index.lines, view.tasks);
+    replicas.update(view, leaving);
+    this.writer.set(HOLDS, replicas.lines && this.holds.rows(replicas.lines, new Set(leaving)));
+    if (this.writer.isWanted) this.tables.set(replicas.lines, view.tasks);
     this.lastError = "";
     // Until a replica is launched there is no hurry, as it takes some seconds to become healthy.
-    return index.isEmpty ? undefined : { stepSec: index.tickSec, viewSec: index.tickSec };
+    return replicas.isEmpty ? undefined : { stepSec: replicas.tickSec, viewSec: replicas.tickSec };
   }
 
-  private hasHadRoutes(): boolean {
-    const { host } = this;
-    if (host.files.exists(publishingFile(host))) return true;
-    if (this.hasLookedBack) return false;
-    // Earlier releases had a unit in the place of that file.
-    const hadRoutes = readShared(host, "lag") !== undefined || routeLines(host).length > 0;
-    if (hadRoutes) host.files.write(publishingFile(host), "");
-    this.hasLookedBack = true;
-    return hadRoutes;
-  }
-
-  /** No index is written meanwhile: it would name routes that are missing, or encrypted with another secret. */
   private async setUp(router: Router): Promise<void> {
     const { host } = this;
     this.isSettingUp = true;
     this.current = undefined;
     try {
-      // Earlier releases left the file of marks empty.
+      // This creates the file of marks, which the other masters read.
       changeMarks(host, []);
       await shareRoutes(host);
-      this.current = { ...router, index: new ReplicaIndex(host, router.secret) };
+      this.current = { ...router, replicas: new ReplicaLines(host) };
     } catch (error) {
       this.fail(error);
     }

@@ -1,12 +1,9 @@
-/**
- * The router on this master. The stack with the cluster installs it, so it may be of an earlier release. Its `lib/router.sh` describes the
- * files that masters share with the routers, whose formats must never change.
- */
+/** The router on this master, which the stack with the cluster installs. Its `lib/router.sh` describes the files that masters share. */
 import { createCipheriv, createDecipheriv, createHash, createHmac, pbkdf2Sync } from "crypto";
 import { parseJson } from "../model/definition";
 import { hasFormat } from "../model/format";
 import type { Agent } from "../model/view";
-import type { Finished, Host } from "../system/ports";
+import type { Host } from "../system/ports";
 
 type Reader = Pick<Host, "files" | "paths">;
 
@@ -26,16 +23,11 @@ export function routersAmong({ files, paths }: Reader, agents: readonly Agent[])
   return agents.filter((agent) => hasFormat(agent) && !scaledGroups.some((one) => one in agent.resources));
 }
 
-/** Calls a function of the router's `lib/router.sh`. Only the input may hold secrets. */
-export function callRouter(host: Host, call: readonly string[], input = ""): Promise<Finished> {
-  const library = `${host.paths.router}/lib/router.sh`;
-  return host.processes.run("bash", ["-c", 'source "$0" && "$@"', library, ...call], { input });
-}
-
 /** Applies a jq filter to the list of all routes in these lines, and returns the lines that it prints. */
 export async function queryRoutes(host: Host, lines: string, filter: string): Promise<string[]> {
-  const call = ["router_jq", `routes($settings[0]) | ${filter}`];
-  const { code, stdout } = await callRouter(host, call, `${lines}\n`);
+  const library = `${host.paths.router}/lib/router.sh`;
+  const args = ["-c", 'source "$0" && "$@"', library, "router_jq", `routes($settings[0]) | ${filter}`];
+  const { code, stdout } = await host.processes.run("bash", args, { input: `${lines}\n` });
   // The errors of jq quote its input, which may have private keys.
   if (code !== 0) throw new Error(`the router cannot read the routes: its jq exits with ${code}`);
   return stdout.split("\n").filter((line) => line !== "");
@@ -46,7 +38,7 @@ export function idOf(secret: string, text: string): string {
   return createHash("sha256").update(`${secret}${text}\n`).digest("hex").slice(0, 16);
 }
 
-/** As `router_cipher`. The salt comes from the text, so equal texts look the same, which their ids show anyway. */
+/** As `openssl enc -aes-256-cbc` would. The salt comes from the text, so equal texts look the same, which their ids show anyway. */
 export function encrypt(secret: string, text: string): Buffer {
   const salt = createHmac("sha256", secret).update(text).digest().subarray(0, 8);
   const cipher = createCipheriv("aes-256-cbc", ...keyAndIv(secret, salt));
@@ -71,13 +63,11 @@ export function decrypt(secret: string, file: Buffer): string | undefined {
   }
 }
 
-/** As `router_share`: offers a text to the other machines. Returns what they get. */
-export function share({ files, paths }: Reader, secret: string, name: string, text: string): Buffer {
-  const encrypted = encrypt(secret, text);
+/** Offers a text to the other masters. */
+export function share({ files, paths }: Reader, secret: string, name: string, text: string): void {
   files.makeFolder(`${paths.routes}/public`, 0o755);
-  files.write(`${paths.routes}/public/${name}`, encrypted, READABLE);
+  files.write(`${paths.routes}/public/${name}`, encrypt(secret, text), READABLE);
   files.write(`${paths.routes}/${name}.id`, `${idOf(secret, text)}\n`, READABLE);
-  return encrypted;
 }
 
 /** Writes a file below the shared folder, unless it has this text already. */

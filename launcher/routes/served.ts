@@ -6,7 +6,7 @@ export const lineOf = ({ service, address, route, replica }: Task): string =>
   `${service} ${address} ${route?.ports} ${replica}`;
 
 /**
- * The replicas that may get requests, as sorted lines of the shared file `copies`.
+ * The replicas that may get requests, as sorted lines of `REPLICAS`.
  *
  * Of several tasks of one replica, the healthy one that started last serves, because the other is about to end. Replicas whose health is
  * in doubt serve only if their service has no others.

@@ -5,17 +5,12 @@ import { isDamaged } from "../model/damage";
 import { LABELS } from "../model/definition";
 import { parseTaskId } from "../model/ids";
 import type { Host } from "../system/ports";
-import { queryRoutes, routerSecret, share, writeShared } from "./router";
+import { idOf, queryRoutes, routerSecret, writeShared } from "./router";
 
 const LOCK_SEC = 900;
 
 export function routesFile({ paths }: Host, name: string): string {
   return `${paths.tasks}/${name}.routes`;
-}
-
-/** This file exists from the first route on, also after the last one is gone: a router that was cut off must still learn of that. */
-export function publishingFile({ paths }: Host): string {
-  return `${paths.root}/etc/publishes-routes`;
 }
 
 /** The routes of all services, or of all but one. Damaged ones are left out: routers keep those of a service that still has replicas. */
@@ -71,10 +66,6 @@ async function acceptRoutes(host: Host, name: string, upload: Upload): Promise<s
     );
     const said = stderr.trimEnd().replace(/^accept-routes: /, "");
     if (code !== 0) throw new Failure(said || `${name}: the router's accept-routes exits with ${code}`);
-    if (stdout.includes('"isExtended":true'))
-      throw new Failure(
-        `${name} has routes with properties that the cluster's router does not know yet; deploy the cluster's stack with this release first`,
-      );
     if (said !== "") host.log(said);
     return stdout.trimEnd();
   } finally {
@@ -89,7 +80,6 @@ export async function installRoutes(host: Host, name: string, line?: string): Pr
   if (line === undefined && !files.exists(file)) return;
   if (line === undefined) files.remove(file);
   else files.write(file, `${line}\n`);
-  files.write(publishingFile(host), "");
   await shareRoutes(host);
 }
 
@@ -103,7 +93,9 @@ export async function shareRoutes(host: Host): Promise<void> {
     const secret = routerSecret(host);
     if (secret === undefined) return;
     const routes = routeLines(host).join("\n");
-    share(host, secret, "routes", routes);
+    files.makeFolder(paths.routes, 0o755);
+    // The launcher's process sees a change by this file.
+    writeShared(host, "routes.id", `${idOf(secret, routes)}\n`);
     const names = await queryRoutes(host, routes, 'map(select(.certificate == "automatic").host) | unique[]');
     writeShared(host, "names", names.map((name) => `${name}\n`).join(""));
   } finally {
@@ -111,12 +103,7 @@ export async function shareRoutes(host: Host): Promise<void> {
   }
 }
 
-/** Tells the routers that there are no routes. The launcher's process must have stopped. */
-export async function uninstallRoutes(host: Host): Promise<void> {
-  const { files, paths, clock } = host;
-  const traces = [publishingFile(host), ...["lag", "names", "leads"].map((one) => `${paths.routes}/${one}`)];
-  if (!traces.some((file) => files.exists(file))) return;
-  for (const file of traces) files.remove(file);
-  if (files.exists(`${paths.routes}/public`))
-    writeShared(host, "public/index", `${Math.floor(clock.now()) + 1} 3 - - -\n`);
+/** Removes what the launcher has left for the keeper of certificates and for its own commands. Its process must have stopped. */
+export function uninstallRoutes({ files, paths }: Host): void {
+  for (const name of ["lag", "names", "leads"]) files.remove(`${paths.routes}/${name}`);
 }

@@ -1,12 +1,15 @@
-/** The tables of the topic `routes`. Their lines are those of the shared files, which the router's `lib/router.sh` describes. */
+/** The tables of the topic `routes`. */
 import type { Rows, Table } from "../feed/table";
 import { groupBy } from "../model/view";
 
-/** The line of each service in the file `routes`. */
+/** The line `SERVICE JSON` of each service; see `agent/routes/routes.ts`. */
 export const ROUTES: Table<string> = "routes";
-/** The lines of each service in the file `copies`. */
+/**
+ * The lines of each service: `SERVICE ADDRESS PORTS REPLICA` for each replica that may get requests, or `SERVICE` alone if it only has
+ * replicas that may not. `PORTS` has commas between those of its routes, or 0, and its published ones, like `tcp/5432`.
+ */
 export const REPLICAS: Table<string> = "replicas";
-/** The line of each host name in the file `certificates`. */
+/** The line of each host name; see `certificates/store.ts`. */
 export const CERTIFICATES: Table<string> = "certificates";
 
 /** While a service restarts on purpose, its requests wait for a replica that listens. */
@@ -17,10 +20,10 @@ export interface Hold {
   readonly seconds: number;
 }
 
-/** By service. No shared file has them. */
+/** By service. */
 export const HOLDS: Table<Hold> = "holds";
 
-/** The lines of a shared file, by their first word. */
+/** Lines by their first word. */
 export function rowsOfLines(text: string): Rows<string> {
   const groups = groupBy(text.match(/[^\n]+/g) ?? [], (line) => line.split(" ", 1)[0] as string);
   return new Map([...groups].map(([key, lines]) => [key, lines.join("\n")]));

@@ -99,8 +99,7 @@ export function loadOf(
   const silent = routers[rates.indexOf(undefined)];
   const lack = cpus.includes(undefined)
     ? "an agent does not report the processor time of a replica; it needs the cgroup controller cpu"
-    : silent &&
-      `the router on ${silent} does not report its requests; deploy the cluster's stack with this release`;
+    : silent && `the router on ${silent} does not report its requests; see: npx cdktf-mesos status`;
   return {
     from: before.at,
     to: now.at,

@@ -38,7 +38,7 @@ function ruleAgainst({ service, replicas, use }: Request, { agents }: View): str
         "make its mounts read-only or, if the program is made for that, deploy it with 'allowConcurrentWriters' and more 'replicas'"
       );
     if (agents.some(({ resources }) => resource in resources && !(sharedResource(resource) in resources)))
-      return `the volume ${volume} is from an earlier release, and is not shared yet; deploy ${name} with 'replicas: 2' once`;
+      return `the volume ${volume} is not shared yet; deploy ${name} with 'replicas: 2' once`;
   }
   return undefined;
 }

@@ -86,8 +86,6 @@ export function fillDefinition(task: TaskId, definition: TaskInfo, script: strin
 /** Why that task has refused a volume, from the message of its last update. `fill-volumes` explains the exit codes. */
 export function volumeRefusal(definition: TaskInfo, message = ""): string | undefined {
   const code = Number(/^Command exited with status (\d+)$/.exec(message)?.[1]);
-  if (code === 32)
-    return "the agent with its volumes was set up by an earlier release, and cannot mount them; renew the agents: npx cdktf-mesos renew";
   const volume = code > 32 && code <= 128 ? inFillOrder(definition)[(code - 33) % 32] : undefined;
   if (volume === undefined) return undefined;
   const problem = [

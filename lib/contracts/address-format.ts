@@ -7,8 +7,5 @@ export interface FixedAddress {
 /** Seconds that Mesos gives a task without a kill policy. */
 export const MESOS_GRACE_SEC = 3;
 
-/** The level of the agents that translate fixed addresses. */
-export const ADDRESS_LEVEL = 3;
-
 /** The range of all fixed addresses: part of the reserved 240.0.0.0/4, without the broadcast address at its end. */
 export const ADDRESS_RANGE = "240.0.0.0/5";

@@ -7,10 +7,6 @@ export const AMENDMENTS_FILE = "/etc/amendments";
 
 /** Additions to the definition of a service or job. They are not part of its hash, so a change restarts no task. */
 export interface Amendment {
-  /** Replaces fields of the definition, at any depth. */
-  readonly info?: object;
-  /** The task's user if its definition names none. */
-  readonly user?: string;
   /** How many words of its command are an entrypoint, which `run` keeps. */
   readonly entrypointWords?: number;
   /** The services that restart each time this one has started, with spaces between. */
@@ -25,13 +21,6 @@ export interface Amendment {
   readonly address?: FixedAddress;
   /** The connections that it may open. This applies to running tasks, too. */
   readonly policy?: Policy;
-}
-
-/** Replaces fields of a definition, at any depth. Lists are replaced as a whole. */
-export function merged(base: unknown, more: unknown): unknown {
-  if (!isObject(base) || !isObject(more)) return more;
-  const changed = Object.entries(more).map(([key, value]) => [key, merged(base[key], value)] as const);
-  return { ...base, ...Object.fromEntries(changed) };
 }
 
 /** Whether a value is a JSON object. */

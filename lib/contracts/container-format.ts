@@ -1,8 +1,5 @@
 /** How a definition asks for a container like Docker's. This file is part of the agent's bundle, so it imports nothing. */
 
-/** The level of the agents that carry this out. */
-export const CONTAINER_LEVEL = 6;
-
 /** Variable that gives a task process ids of its own, `HOSTNAME` and `/.dockerenv`. Its value is an `Init`. */
 export const INIT_VARIABLE = "CDKTF_MESOS_INIT";
 

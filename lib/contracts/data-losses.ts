@@ -17,7 +17,7 @@ export interface DataMount extends DataFolder {
   readonly key?: string;
 }
 
-/** Where a service or a job keeps its data. The state has a list of these, so later releases must be able to read it. */
+/** Where a service or a job keeps its data. The state has a list of these, so it is a stored format. */
 export interface ServiceData {
   readonly task: string;
   readonly isJob?: boolean;

@@ -1,4 +1,4 @@
-/** The answer of `list-declarations`. Commands of all releases read these keys. */
+/** The answer of `list-declarations`. */
 import type { TaskInfo } from "./definition-format";
 import type { Policy } from "./policy-format";
 import type { Scale } from "./scale-format";

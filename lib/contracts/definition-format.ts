@@ -134,16 +134,6 @@ export interface Label {
   readonly value: string;
 }
 
-/** A property of some tasks that only renewed agents carry out, as the launcher's `check-agents` gets it. */
-export interface AgentRequirement {
-  readonly property: string;
-  readonly tasks: readonly string[];
-  /** The resource that such agents offer. */
-  readonly resource: string;
-  /** The resources of a group and of volumes. Only agents with all of them may run these tasks. */
-  readonly where: readonly string[];
-}
-
 /** Our labels of a task. */
 export const LABELS = {
   /** The update strategy. */
@@ -164,7 +154,7 @@ export const LABELS = {
   definition: "cdktf-mesos:definition",
   /** The services that restart each time this one has started. */
   restarts: "cdktf-mesos:restarts",
-  /** The task's user, or `image`. Tasks of the first releases lack it, and run as root. */
+  /** The task's user, or `image`. */
   user: "cdktf-mesos:user",
   /** After `set-image`: the declared image, hash and number of the resource `spread`. */
   declared: "cdktf-mesos:declared",
@@ -281,11 +271,3 @@ export function imageVolumesFolder(subPath: string, replica: number): string {
 
 /** Size of the range of each agent's resource `spread`: so large that two tasks hardly ever need the same number. */
 export const SPREAD_NUMBERS = 1_000_000;
-
-/**
- * Name of the resource that agents of this level and higher ones offer. A task that needs it never starts on an older agent, whenever
- * that joins: `mesos-execute` has no other way to choose one.
- */
-export function levelResource(level: number): string {
-  return `level-${level}`;
-}

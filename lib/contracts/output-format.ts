@@ -4,7 +4,7 @@
 export interface ClusterOutput {
   /** Absent for a cluster that only the program's own outputs describe. */
   readonly name?: string;
-  /** Path of its construct; absent likewise, if an earlier release deployed it. */
+  /** Path of its construct; absent likewise, and in a state that is not migrated yet. */
   readonly path?: string;
   readonly ssh_user: string;
   readonly ssh_port: number | string;
@@ -12,7 +12,7 @@ export interface ClusterOutput {
   readonly bastion?: Bastion;
   readonly masters: readonly MachineOutput[];
   readonly agents: readonly MachineOutput[];
-  /** Addresses by which Mesos knows the masters, and then the agents; absent if it is imported, or an earlier release deployed it. */
+  /** Addresses by which Mesos knows the masters, and then the agents; absent if it is imported, and perhaps until it is migrated. */
   readonly node_addresses?: readonly string[];
   readonly outdated: readonly string[];
   /** `FORMAT`. It is lower or absent until the cluster is migrated. */

@@ -21,7 +21,7 @@ export interface ResourceMetadata {
 
 /** An image from a folder. */
 export interface BuiltImage {
-  /** Its word in the variable `IMAGES` of the script `try-builds`. Earlier releases may have none. */
+  /** Its word in the variable `IMAGES` of the script `try-builds`. */
   readonly build?: string;
   /** Names of the services and jobs that run it. */
   readonly tasks: readonly string[];

@@ -35,7 +35,7 @@ export interface TaskSummary {
   readonly name: string;
   /** Absent if it has none. */
   readonly application?: string;
-  /** Number of replicas. Synthesized stacks of all releases use this name. */
+  /** Number of replicas. */
   readonly copies: number;
   /** Group of agents that runs it. */
   readonly group?: string;

@@ -1,3 +1,4 @@
+import { FORMAT_OPTION } from "../../lib/contracts/format";
 import { Command, Option } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
@@ -60,7 +61,10 @@ async function remove(cluster: DeployedCluster, name: string): Promise<void> {
         "to remove another one, delete it from your program and deploy",
     );
   // No stack is this owner, so a master spares the task if a stack has taken it over meanwhile.
-  const missed = await onLaunchers(cluster, launcherScript("release-service", name, "nobody/nobody"));
+  const missed = await onLaunchers(
+    cluster,
+    launcherScript("release-service", name, "nobody/nobody", FORMAT_OPTION),
+  );
   print(`${name} is removed`);
   warnOfMissed(missed, name);
 }

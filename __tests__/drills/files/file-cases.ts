@@ -463,7 +463,7 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
         ...["images/bin/check-port", "images/bin/task-init", "images/bin/run-attached"],
         ...["lib/task-identity.sh", "lib/task-namespaces.pl", "lib/task-rights.pl", "lib/seccomp.pl"],
         "lib/image-volumes.sh",
-        "images/bin/follow-image",
+        "images/bin/sync-image-files",
         "images/bin/grant-access",
         "lib/task-user.sh",
         "lib/volume-mounts.sh",

@@ -90,7 +90,6 @@ describe("HostCluster", () => {
       "192.168.1.11/Node",
       "Master1/Node",
       "Master1/Firewall",
-      "Master1/Repairs",
       "Join/Master1",
       "Join/Ready",
       "Routers/Check-Master1",

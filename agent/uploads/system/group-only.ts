@@ -9,19 +9,14 @@ const LIST = ".group-only";
 
 /** That list. It is a part of the volume's data, so that a restore brings back both. */
 export class GroupOnly {
-  /** Undefined on a machine without the program. */
-  private readonly knowsList?: boolean;
-
   constructor(
     private readonly data: string,
     private readonly program = "/opt/cdktf-mesos/images/bin/grant-access",
-  ) {
-    if (fs.existsSync(program)) this.knowsList = fs.readFileSync(program, "utf8").includes(LIST);
-  }
+  ) {}
 
-  /** Lists an entry, and returns it as it must be created. On an agent of an earlier release, tasks can only read what everyone can. */
+  /** Lists an entry if only its group may read it. */
   public admit(entry: UploadEntry): UploadEntry {
-    if (entry.isGroupOnly !== true || this.knowsList === false) return { ...entry, isGroupOnly: false };
+    if (entry.isGroupOnly !== true) return { ...entry, isGroupOnly: false };
     const list = fs.openSync(
       `${this.data}/${LIST}`,
       O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW | O_NONBLOCK,
@@ -34,6 +29,6 @@ export class GroupOnly {
 
   /** Lets the tasks that already run read the new files. */
   public grant(): void {
-    if (this.knowsList === true) execFileSync(this.program, ["--read", this.data], { env: {} });
+    if (fs.existsSync(this.program)) execFileSync(this.program, ["--read", this.data], { env: {} });
   }
 }

@@ -50,10 +50,7 @@ async function start(): Promise<void> {
   createServer((_, response) => response.end()).listen(PORT);
   mesos.run = master.path("run");
   master.launch(trial, names);
-  await until(
-    "the takeover of all tasks",
-    () => mesos.isHeld && master.read("run/mesos-routes/public/index"),
-  );
+  await until("the takeover of all tasks", () => mesos.isHeld && master.read("run/mesos-routes/lag"));
   const own = mesos.tasksOn(AGENT);
   agent.start(own);
   await until("the agent's rules", () =>

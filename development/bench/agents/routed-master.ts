@@ -6,6 +6,7 @@ import { pathsOf } from "../../../launcher/model/paths";
 import type { Policy } from "../../../launcher/protection/policies";
 import { share } from "../../../launcher/routes/router";
 import { nodeDisk } from "../../../launcher/system/node-disk";
+import { FORMAT_OPTION } from "../../../lib/contracts/format";
 import { AmendingMaster } from "../isolation/amending-master";
 import { GENERATION, type Labels, PORT, taskInfo } from "../large-cluster";
 import { SCRIPTS } from "../launcher/launchers";
@@ -34,8 +35,10 @@ export function installRouter(machine: MachineFolder, library: string): void {
 /** A master whose services each have a route with a certificate, an alias, three enforced links and, in our version, a fixed address. */
 export class RoutedMaster extends AmendingMaster {
   readonly host = { files: nodeDisk, paths: pathsOf(this.root, this.folder) };
+  private options: string[] = [];
 
   launch({ library, launcher, isOurs }: Trial, names: readonly string[]): void {
+    this.options = isOurs ? [FORMAT_OPTION] : [];
     installRouter(this, library);
     this.write(
       `${ROUTER}/lib/router.sh`,
@@ -80,7 +83,13 @@ export class RoutedMaster extends AmendingMaster {
     };
     this.write("upload.json", JSON.stringify(definition));
     this.write("upload.routes", routesOf(name, path));
-    await this.command("install-service", name, this.path("upload.json"), String(Number(GENERATION) + 1));
+    await this.command(
+      "install-service",
+      name,
+      this.path("upload.json"),
+      String(Number(GENERATION) + 1),
+      ...this.options,
+    );
   }
 
   /** All names get the same certificate, which HAProxy loads once for each of them. */

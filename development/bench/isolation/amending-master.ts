@@ -1,19 +1,15 @@
 import { once } from "node:events";
 import type { Policy } from "../../../launcher/protection/policies";
-import { RULES_ASSET } from "../../../launcher/protection/rule-files";
 import { WEAVE_SECRET } from "../../kernel-agent/loopback-feed";
 import { LauncherMachine, SCRIPTS } from "../launcher/launchers";
 
 /** A master to which deploys send policies. */
 export class AmendingMaster extends LauncherMachine {
-  /** Writes the secret of the feed and the files that `amend-services` would, and takes the folder of rules for served. */
+  /** Writes the secret of the feed and the files that `amend-services` would. */
   preset(policies: ReadonlyMap<string, Policy>, more: object = {}): void {
     this.write("etc/cdktf-mesos/secrets/weave", WEAVE_SECRET);
     for (const [name, policy] of policies)
       this.write(`${SCRIPTS}/tasks/${name}.amendment`, `${JSON.stringify({ policy, ...more })}\n`);
-    // Otherwise the command would make a link in the web UI of this computer.
-    this.write(`assets/${RULES_ASSET}`, "");
-    this.write(`${SCRIPTS}/etc/assets`, `${this.path(`assets/${RULES_ASSET}`)}\n`);
   }
 
   /** Sends all policies, as a deploy does. Returns when the command began, in milliseconds since 1970. */

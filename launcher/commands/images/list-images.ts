@@ -14,8 +14,6 @@ import { declaredJob, laterThanEarlier, readVersions, repositoryOf } from "./ver
  * - `service|job IMAGE GENERATION NAME DECLARED_IMAGE`: a definition that is wanted now
  * - `failed:IMAGE`: a wanted version with which another service has failed
  * - `same:IMAGE`: an earlier version for which the builder made the same image as for a wanted one
- *
- * The commands of earlier releases skip lines of one word.
  */
 export const listImages: Command = {
   usage: "",

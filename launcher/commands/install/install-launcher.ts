@@ -1,16 +1,10 @@
+import { FORMAT, FORMAT_FILE } from "../../../lib/contracts/format";
 import { commandsSocket } from "../../model/paths";
 import type { Host } from "../../system/ports";
 import { type Command, type Commands, type Context, Failure } from "../command";
+import { barOtherInstallers, requireFormat } from "../format-guard";
 import { runInstalled, systemctl } from "./programs";
-import { redateFutureJobs } from "../../legacy/future-jobs";
-import {
-  clearFailedUnits,
-  delayFirstChecks,
-  endOldLauncher,
-  hasOldLauncher,
-  notePaused,
-} from "../../legacy/takeover";
-import { installLock, LAUNCHER_UNIT, writeMarkers, writeUnit } from "./units";
+import { installLock, LAUNCHER_UNIT, writeFolderUnit, writeUnit } from "./units";
 
 const LOCK_SEC = 300;
 /** Time for which the command `ping` waits for the process. */
@@ -50,29 +44,27 @@ export function installLauncher(all: () => Commands): Command {
 
 async function install(context: Context, installation: Installation): Promise<void> {
   const { upload, node } = installation;
-  const isTakeover = hasOldLauncher(context);
-  notePaused(context);
+  requireFormat(context);
   installProgram(context, installation);
+  await barOtherInstallers(context);
   const unit = filledIn(context, installation, `lib/${LAUNCHER_UNIT}`);
-  const needsReload = [writeUnit(context, LAUNCHER_UNIT, unit), writeMarkers(context)].includes(true);
-  // From here on, a reboot starts the new launcher and nothing of the old one.
+  const needsReload = [writeUnit(context, LAUNCHER_UNIT, unit), writeFolderUnit(context)].includes(true);
   await systemctl(context, "--quiet", "--no-reload", "enable", LAUNCHER_UNIT);
   await context.processes.run("sync", [`${context.paths.units}/multi-user.target.wants`]);
-  if (isTakeover) await endOldLauncher(context);
-  else if (needsReload) await systemctl(context, "daemon-reload");
-  await clearFailedUnits(context);
+  if (needsReload) await systemctl(context, "daemon-reload");
   installCommands(context, installation);
-  delayFirstChecks(context);
-  redateFutureJobs(context);
   await restart(context, node);
   const owner = context.files.read(`${upload}/etc/owner`)?.match(/\S+/g) ?? [];
   await runInstalled(context, "amend-services", `${upload}/etc/amendments`, ...owner);
 }
 
-/** Installs all that the process needs, and nothing that an earlier launcher would notice. */
+/** Installs all that the process needs. */
 function installProgram(host: Host, { upload, launchers }: Installation): void {
   const { files, paths } = host;
-  for (const folder of ["bin", "lib", "etc"]) files.makeFolder(`${paths.root}/${folder}`, 0o755);
+  files.makeFolder(`${paths.root}/etc`, 0o755);
+  // First, or an interrupted installation would look like one of an older format.
+  files.write(`${paths.root}/${FORMAT_FILE}`, `${FORMAT}\n`, 0o644);
+  for (const folder of ["bin", "lib"]) files.makeFolder(`${paths.root}/${folder}`, 0o755);
   files.makeFolder(paths.tasks, 0o700);
   files.makeFolder(paths.run, 0o755);
   files.write(`${paths.root}/launcher.js`, uploaded(host, `${upload}/launcher.js`), 0o644);
@@ -80,7 +72,7 @@ function installProgram(host: Host, { upload, launchers }: Installation): void {
   files.write(`${paths.root}/etc/launchers`, `${launchers}\n`, 0o644);
 }
 
-/** Fills `bin` and `lib`, and removes what only an earlier release has there. */
+/** Fills `bin` and `lib`, and removes all other files there. */
 function installCommands(host: Host, installation: Installation): void {
   const { node, commands } = installation;
   const { files, paths } = host;

@@ -1,11 +1,8 @@
-import { ADDRESSES_ASSET } from "../../addresses/address-files";
-import { COMPLETIONS_ASSET } from "../../completions/shared-file";
+import { FORMAT_OPTION } from "../../../lib/contracts/format";
 import { readServices } from "../../model/declared";
-import { NAMES_ASSET } from "../../names/name-table";
-import { RULES_ASSET } from "../../protection/rule-files";
 import { uninstallRoutes } from "../../routes/service-routes";
 import type { Host } from "../../system/ports";
-import { unlinkAsset } from "../assets";
+import { unlinkAssets } from "../assets";
 import type { Command, Context } from "../command";
 import { awaitAllGone, stillRuns } from "../ending";
 import { removeJob } from "../jobs/remove-job";
@@ -14,17 +11,12 @@ import { release } from "../services/release-service";
 import { runInstalled } from "./programs";
 import { installLock, removeUnits } from "./units";
 
-/**
- * Stops what is left of the services and jobs of a stack, and removes the launcher unless others use it. Earlier releases name no owner,
- * and mean all if they name no task either.
- */
+/** Stops what is left of the services and jobs of a stack, and removes the launcher unless others use it. */
 export const uninstallLauncher: Command = {
-  usage: "[OWNER] [NAME]...",
-  accepts: () => true,
-  async run(context, args) {
-    const owner = parseOwner(args[0]);
-    if (owner !== undefined) await stopOwn(context, owner, args.slice(1));
-    else await stop(context, args.length > 0 ? args : declaredNames(context));
+  usage: "OWNER [NAME]...",
+  accepts: ([owner]) => parseOwner(owner) !== undefined,
+  async run(context, [owner, ...names]) {
+    await stopOwn(context, parseOwner(owner) as Owner, names);
     const others = declaredNames(context);
     if (others.length === 0) return remove(context);
     context.log(`${context.paths.root} stays for services of other stacks: ${others.join(", ")}`);
@@ -68,10 +60,10 @@ async function remove(context: Context): Promise<void> {
   const { files, paths } = context;
   // First, or the process would publish routes again.
   await removeUnits(context);
-  await uninstallRoutes(context);
-  for (const asset of [NAMES_ASSET, RULES_ASSET, ADDRESSES_ASSET, COMPLETIONS_ASSET])
-    await unlinkAsset(context, asset);
-  if (files.exists(`${paths.root}/images`)) await runInstalled(context, "keep-images", "remove");
+  uninstallRoutes(context);
+  if (files.exists(`${paths.root}/images`))
+    await runInstalled(context, "keep-images", "remove", FORMAT_OPTION);
+  await unlinkAssets(context);
   for (const path of [installLock(context), paths.run, paths.root]) files.remove(path);
   const parent = paths.root.slice(0, paths.root.lastIndexOf("/"));
   await context.processes.run("rmdir", ["--ignore-fail-on-non-empty", parent]);

@@ -2,7 +2,7 @@ import { checkSchedule, localText, nextTime } from "../../jobs/calendar";
 import { jobFile, parseSettings, readJob, type Settings, statusFiles } from "../../jobs/job-files";
 import { isDamaged } from "../../model/damage";
 import { labelOf, LABELS, parseJson, type TaskInfo, volumeResources } from "../../model/definition";
-import { asksForLatest, runsAs } from "../../model/docker-rules";
+import { asksForLatest, withUser } from "../../model/docker-rules";
 import { secondsOf } from "../../model/ids";
 import { dropFormerSharers } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
@@ -14,7 +14,6 @@ import { changing, type Command, type Context, Failure, requireName } from "../c
 import { type DeployOptions, deployOptions, withoutOptions } from "../deploy-options";
 import { noteJobVersion } from "../images/versions";
 import { takeOver } from "../owners";
-import { dropAmendment } from "../services/amend-services";
 import { claimUpload, installFiles, sha256, type Upload, withSecrets } from "../upload";
 import { warnOfNoRoom } from "./job-room";
 import { serveMetrics } from "./metrics-asset";
@@ -25,7 +24,7 @@ const SAME_CLOCK_SEC = 60;
 
 /** Installs the uploaded definition of a job on this master. A run of the old definition continues. */
 export const INSTALL_JOB: Command = {
-  usage: "JOB DEFINITION GENERATION [--owner=OWNER] [--unamended] [--clock=SECONDS]",
+  usage: "JOB DEFINITION GENERATION [--owner=OWNER] [--clock=SECONDS]",
   accepts: (args) => withoutOptions(args).length === 3 && isTime(args[2]),
   async run(context, [name, path = "", generation = "", ...options]) {
     const job = requireName(name);
@@ -51,7 +50,7 @@ async function install(
   if (settings.schedule !== "") await requireSchedule(context, job, settings);
   // The generation keeps a job that was removed and declared again from adopting the runs of the old one.
   const hash = sha256(`${generation} ${upload.definition.replace(/\n+$/, "")}\n`);
-  const adapted = asksForLatest(runsAs(uploaded, ""));
+  const adapted = asksForLatest(withUser(uploaded));
   const labels = [...adapted.labels.labels, { key: LABELS.definition, value: hash }];
   const declared = withSecrets({ ...adapted, labels: { labels } }, upload);
   const pin = chosenPin(context, job, declared, options);
@@ -61,7 +60,6 @@ async function install(
   await giveUpService(context, job, options.owner);
   installFiles(context, job, definition, upload);
   takeOver(context, job, "job", options.owner);
-  await dropAmendment(context, job, options);
   // A run of the old definition may be about to start.
   const old = parseJson<TaskInfo>(files.read(jobFile(context, job, "json")));
   pruneArchives(context, job, () => [definition, old]);

@@ -1,7 +1,5 @@
-import { COMPLETIONS_ASSET } from "../../completions/shared-file";
 import { jobFile, readJob, statusFiles } from "../../jobs/job-files";
-import { NAMES_ASSET } from "../../names/name-table";
-import { unlinkAsset } from "../assets";
+import { unlinkAssets } from "../assets";
 import { noteRemoval } from "../../model/removals";
 import { formerSharersFile } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
@@ -21,8 +19,8 @@ export const REMOVE_JOB: Command = {
 
 async function leaveHost(context: Context): Promise<void> {
   await removeUnits(context);
-  for (const asset of [NAMES_ASSET, COMPLETIONS_ASSET]) await unlinkAsset(context, asset);
   await removeMetrics(context);
+  await unlinkAssets(context);
 }
 
 /** Removes a job from this master, and ends its run on whichever agent. It takes the job's lock, and succeeds if nothing of it is left. */

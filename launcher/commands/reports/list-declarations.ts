@@ -73,7 +73,6 @@ function withoutSecrets(definition: TaskInfo | undefined): TaskInfo | undefined 
 
 type AcceptedRoute = NonNullable<Routes["routes"]>[number] & {
   readonly login?: unknown;
-  readonly extended?: { readonly cidrs?: readonly string[] };
 };
 
 /** The line of `accept-routes` also has the keys of certificates, and the hashes of passwords. */
@@ -88,7 +87,7 @@ function routesOf(host: Host, name: string): Routes | undefined {
     certificate,
     pathMatch: more.pathMatch,
     taskPath: more.taskPath,
-    cidrs: (more.extended ?? { cidrs }).cidrs,
+    cidrs,
     hasPassword: login !== undefined,
   }));
   return all && { routes, ports: all.ports };

@@ -24,14 +24,14 @@ import { type Command, Failure } from "../command";
 import { leftBy } from "../owners";
 import { type Absence, absenceOf, recentLackOfMemory } from "./absence";
 
-/** A definition on this host, and what Mesos runs of the same replica. Commands of all releases read these keys. */
+/** A definition on this host, and what Mesos runs of the same replica. Scripts of users read these keys. */
 export interface ReplicaStatus extends Partial<Absence> {
   readonly task: string;
   readonly service: string;
   /** Absent if it has none. */
   readonly application?: string;
   readonly image: string | null;
-  /** `inactive` if it was stopped by hand or has completed, `failed` if Mesos has refused it. Earlier releases had a unit for each task. */
+  /** `inactive` if it was stopped by hand or has completed, `failed` if Mesos has refused it. */
   readonly unit: "active" | "inactive" | "failed";
   readonly restarts: number;
   readonly state: string;

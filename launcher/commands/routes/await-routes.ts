@@ -1,14 +1,14 @@
 import { askLeader } from "../../feed/call";
 import { parseJson } from "../../model/definition";
 import { hostOf } from "../../model/mesos-json";
-import { callRouter, queryRoutes, readShared, routersAmong } from "../../routes/router";
+import { queryRoutes, readShared, routersAmong } from "../../routes/router";
 import { routesFile } from "../../routes/service-routes";
 import { type Context, Failure } from "../command";
 
 /** Not 1, because the task itself runs: its previous version would not help. */
 const NOT_SERVED = 5;
-/** On a large cluster, only a sample of the routers that have not confirmed is asked. */
-const ASKED_ROUTERS = 20;
+/** On a large cluster, a message names only some of the routers that have not confirmed. */
+const NAMED_ROUTERS = 20;
 
 interface RouterStatus {
   readonly uncertified?: readonly { readonly host: string; readonly reason: string }[];
@@ -38,8 +38,8 @@ function report(context: Context, line: string): void {
 
 async function awaitRouters(context: Context, name: string): Promise<void> {
   const { clock, periods } = context;
-  const [time, begin] = [Math.floor(clock.now()), clock.elapsed()];
-  for (let late = await behind(context, time); late.length > 0; late = await behind(context, time)) {
+  const begin = clock.elapsed();
+  for (let late = await behind(context); late.length > 0; late = await behind(context)) {
     if (clock.elapsed() - begin >= periods.ROUTERS_SEC) {
       const after = `after ${periods.ROUTERS_SEC}s the routers of these agents do not serve it`;
       report(context, `${name} runs, but ${after}: ${late.join(" ")}`);
@@ -54,19 +54,16 @@ async function awaitRouters(context: Context, name: string): Promise<void> {
   }
 }
 
-/** The routers that have neither confirmed the feed, nor applied an index of this time or a later one. */
-async function behind(context: Context, time: number): Promise<string[]> {
+/** The routers that have not confirmed the current tables. */
+async function behind(context: Context): Promise<string[]> {
   const view = await context.launcher.view(context.periods.VIEW_SEC);
   if (view.leader === undefined) return ["any agent"];
   const confirmed = new Set((await askLeader(context, view, { awaitsRouters: true }))?.confirmed);
   // Agents that are lost have no router that answers.
-  const routers = routersAmong(context, view.agents)
+  return routersAmong(context, view.agents)
     .filter(({ isActive, endpoint }) => isActive && !confirmed.has(hostOf(endpoint)))
-    .slice(0, ASKED_ROUTERS)
+    .slice(0, NAMED_ROUTERS)
     .map(({ hostname }) => hostname);
-  const answers = await Promise.all(routers.map((router) => callRouter(context, ["router_ask", router])));
-  const applied = answers.map(({ stdout }) => Number(/^router \S+ (\d+)\b/.exec(stdout)?.[1] ?? 0));
-  return routers.filter((_, index) => (applied[index] ?? 0) < time);
 }
 
 /** A name may point elsewhere for days, so a missing certificate fails nothing. */

@@ -9,14 +9,12 @@ import { COMPLETIONS_ASSET, otherLaunchers, sharedFile } from "../../completions
 import { readDefinition, readService } from "../../model/declared";
 import { parseJson } from "../../model/definition";
 import { keepFormerSharers } from "../../model/sharers";
-import { amendedNames, amendmentFile, keepFormerLinks, readPolicy } from "../../protection/policies";
-import { rulesFolder } from "../../protection/file-publisher";
+import { amendedNames, amendmentFile, keepFormerLinks } from "../../protection/policies";
 import { ALL_POLICIES } from "../../protection/publisher";
-import { RULES_ASSET } from "../../protection/rule-files";
 import { linkAsset } from "../assets";
 import { ownsAs } from "../change-of-kind";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
-import { type DeployOptions, deployOptions, withoutOptions } from "../deploy-options";
+import { deployOptions, withoutOptions } from "../deploy-options";
 import { type Claim, readClaims, withClaim, writeClaims } from "../owners";
 import { amended, amendmentText, parseAmendment } from "./amendments";
 import { definitionFile } from "./service-files";
@@ -43,7 +41,7 @@ export const amendServices: Command = {
       if (text !== amendmentText(context, name))
         await changing(context, name, () => amendService(context, name, text, stack));
     }
-    await servePolicies(context);
+    await context.launcher.reload(ALL_POLICIES);
     await serveAddresses(context);
     await serveCompletions(context, stack);
   },
@@ -60,33 +58,11 @@ async function addClaim(context: Context, name: string, claim: Claim): Promise<v
   );
 }
 
-/** Removes an amendment that another stack has left, if the stack that installs the task has none. The caller holds the lock. */
-export async function dropAmendment(
-  context: Context,
-  name: string,
-  { isUnamended }: DeployOptions,
-): Promise<void> {
-  if (!isUnamended || amendmentText(context, name) === "{}") return;
-  await amendService(context, name, "{}", [name]);
-  await context.launcher.reload(ALL_POLICIES);
-}
-
-/** Reloads the policies in the launcher, and publishes the resulting rules through Mesos. */
-async function servePolicies(context: Context): Promise<void> {
-  const isUsed = amendedNames(context).some((name) => readPolicy(context, name)?.mode !== undefined);
-  if (isUsed || context.files.exists(rulesFolder(context.paths))) await context.launcher.reload(ALL_POLICIES);
-  if (isUsed && !(await linkAsset(context, RULES_ASSET, rulesFolder(context.paths))))
-    throw new Failure(
-      "the Mesos master on this host cannot serve the rules of tasks; deploy again when it runs",
-    );
-}
-
-/** Reloads the fixed addresses in the launcher, and publishes their list to the other masters through Mesos. */
+/** Publishes the list of fixed addresses to the other masters through Mesos. */
 async function serveAddresses(context: Context): Promise<void> {
   const { files, paths } = context;
   const isUsed = amendedNames(context).some((name) => readFixedAddress(context, name) !== undefined);
   if (!isUsed && !files.exists(assignmentsFile(paths))) return;
-  await context.launcher.reload(ALL_POLICIES);
   if (context.mesos.masters().length > 1 && !(await linkAsset(context, ADDRESSES_ASSET, servedFile(paths))))
     throw new Failure(
       "the Mesos master on this host cannot serve the addresses of services; deploy again when it runs",

@@ -1,5 +1,5 @@
 /** Amendments are additions to the definitions of a service. They are not part of the hash, so a changed one restarts no task. */
-import { type Amendment, isObject, merged } from "../../../lib/contracts/amendment-format";
+import { type Amendment, isObject } from "../../../lib/contracts/amendment-format";
 import { REPAIR } from "../../model/damage";
 import { LABELS, parseJson, type TaskInfo } from "../../model/definition";
 import { amendmentFile } from "../../protection/policies";
@@ -17,9 +17,8 @@ export function parseAmendment(name: string, text: string): Amendment {
 }
 
 /** Gives the same result when it is applied again. */
-export function amended(definition: TaskInfo, { info, restarts }: Amendment): TaskInfo {
-  const whole = merged(definition, info ?? {}) as TaskInfo;
-  const labels = (whole.labels?.labels ?? []).filter(({ key }) => key !== LABELS.restarts);
+export function amended(definition: TaskInfo, { restarts }: Amendment): TaskInfo {
+  const labels = (definition.labels?.labels ?? []).filter(({ key }) => key !== LABELS.restarts);
   if (typeof restarts === "string") labels.push({ key: LABELS.restarts, value: restarts });
-  return { ...whole, labels: { ...whole.labels, labels } };
+  return { ...definition, labels: { ...definition.labels, labels } };
 }

@@ -3,7 +3,7 @@ import type { Commands } from "../command";
 import { amendServices } from "./amend-services";
 import { pauseService, restartReplica, resumeService } from "./by-hand";
 import { dropFormerLinks } from "./drop-former-links";
-import { createService, installService } from "./install-service";
+import { installService } from "./install-service";
 import { nextGeneration } from "./next-generation";
 import { releaseService } from "./release-service";
 import { previousVersion, rollBack } from "./roll-back";
@@ -13,7 +13,6 @@ import { stopTask } from "./stop-task";
 export const SERVICE_COMMANDS: Commands = {
   "amend-services": amendServices,
   "check-scale": checkScale,
-  "create-service": createService,
   "drop-former-links": dropFormerLinks,
   "install-service": installService,
   "next-generation": nextGeneration,

@@ -1,7 +1,7 @@
 import type { Amendment } from "../../../lib/contracts/amendment-format";
 import { inUse, readService, type Service } from "../../model/declared";
 import { parseJson, LABELS, type TaskInfo, volumeResources } from "../../model/definition";
-import { asksForLatest, runsAs } from "../../model/docker-rules";
+import { asksForLatest, withUser } from "../../model/docker-rules";
 import { parseTaskId } from "../../model/ids";
 import { writeScale } from "../../model/scale";
 import { dropFormerSharers } from "../../model/sharers";
@@ -17,10 +17,8 @@ import { noteOutcome } from "../images/failed-versions";
 import { noteVersion } from "../images/versions";
 import { takeOver } from "../owners";
 import { claimUpload, installFiles, pipedUpload, sha256, type Upload, withSecrets } from "../upload";
-import { dropAmendment } from "./amend-services";
 import { amended, amendmentText, parseAmendment } from "./amendments";
 import { keepPrevious, readPrevious } from "./previous";
-import { askForRuns, ranAsRoot, type Runs } from "../../legacy/root-tasks";
 import { pausedFile, unstartedFile } from "./service-files";
 import { kindOf } from "./stop-service";
 import { logStopped } from "./stop-task";
@@ -34,7 +32,7 @@ const FIRST_CHECK_SEC = 2;
  * one replica after another. With `-`, the definitions come from standard input, and have no secrets, routes or files.
  */
 export const installService: Command = {
-  usage: "NAME DEFINITIONS GENERATION [--owner=OWNER] [--unamended]",
+  usage: "NAME DEFINITIONS GENERATION [--owner=OWNER] [--no-start]",
   accepts: (args) => withoutOptions(args).length === 3 && /^\d{14}$/.test(args[2] ?? ""),
   // The launcher's process cannot read the user's home, or change the links for jobs and scales in Mesos' own folder.
   isHosted: (host, [name = "", path, ...options]) =>
@@ -48,12 +46,6 @@ export const installService: Command = {
       install(context, name, upload, Number(generation), deployOptions(options)),
     );
   },
-};
-
-/** The same for a service that stays stopped. It is a command of its own, because earlier launchers ignore options that they do not know. */
-export const createService: Command = {
-  ...installService,
-  run: (context, args) => installService.run(context, [...args, "--no-start"]),
 };
 
 /** A deploy repeats the command if its connection breaks. A failure could then undo a good update. */
@@ -72,7 +64,7 @@ async function install(
   const service = readService(context, name);
   if (options.staysStopped && service.wanted.length > 0 && !service.isPaused)
     throw new Failure(`${name} has been started, so --no-start leaves it as it is; deploy again`);
-  const amendment = options.isUnamended ? {} : parseAmendment(name, amendmentText(context, name));
+  const amendment = parseAmendment(name, amendmentText(context, name));
   const first = parseJson<TaskInfo>(upload.definition.split("\n", 1)[0]);
   const pin = chosenPin(context, name, first && amended(first, amendment), options);
   const additions = { amendment, image: pulledImage(pin) };
@@ -87,7 +79,6 @@ async function install(
   const routes = await prepareRoutes(context, name, upload);
   installFiles(context, name, first, upload);
   takeOver(context, name, "service", options.owner);
-  await dropAmendment(context, name, options);
   dropFormerSharers(context, name, () =>
     [...service.installed, ...readPrevious(context, name)].flatMap((one) =>
       volumeResources(one.resources ?? []),
@@ -133,7 +124,6 @@ async function desiredTasksOf(
   const { name } = service;
   const installedTask = taskFinder(service);
   const desired: DesiredTask[] = [];
-  let runs: Runs | undefined;
   const lines = upload.definition.replace(/\n$/, "").split("\n");
   const used = lines.length > 1 ? await versionsInUse(context, service) : undefined;
   for (const line of lines) {
@@ -147,12 +137,7 @@ async function desiredTasksOf(
       continue;
     }
     const task = `${replica}-${generation}`;
-    runs ??= await askForRuns(context, service);
-    const isRoot = ranAsRoot(runs, name, replica, line);
-    const declared = withSecrets(
-      completed(uploaded, { task, hash: declaredHash, amendment, isRoot }),
-      upload,
-    );
+    const declared = withSecrets(completed(uploaded, { task, hash: declaredHash, amendment }), upload);
     const definition = image === undefined ? declared : withImage(name, declared, image, true);
     desired.push({ replica, task, hash, definition: JSON.stringify(definition) });
   }
@@ -173,14 +158,12 @@ interface Additions {
   readonly task: string;
   readonly hash: string;
   readonly amendment: Amendment;
-  /** Whether it stays as an earlier release has started it. */
-  readonly isRoot: boolean;
 }
 
 /** Adds the id of the task, the hash, and all that the hash does not cover, apart from secrets. */
-function completed(uploaded: TaskInfo, { task, hash, amendment, isRoot }: Additions): TaskInfo {
+function completed(uploaded: TaskInfo, { task, hash, amendment }: Additions): TaskInfo {
   const named = { ...amended(uploaded, amendment), task_id: { value: task } };
-  const definition = isRoot ? named : asksForLatest(runsAs(named, amendment.user ?? ""));
+  const definition = asksForLatest(withUser(named));
   const { labels, health_check } = definition;
   return {
     ...definition,

@@ -9,7 +9,7 @@ import { Failure } from "../command";
 export const definitionFile = ({ paths }: Host, task: string): string => `${paths.tasks}/${task}.json`;
 export const wantedFile = ({ paths }: Host, replica: string): string => `${paths.tasks}/${replica}.wanted`;
 export const pausedFile = ({ paths }: Host, name: string): string => `${paths.tasks}/${name}.paused`;
-/** Exists from `create-service` until the next start. It has the line with the routes that the service gets then, or nothing. */
+/** Exists from `install-service --no-start` until the next start. It has the line with the routes that the service gets then, or nothing. */
 export const unstartedFile = ({ paths }: Host, name: string): string => `${paths.tasks}/${name}.unstarted`;
 export const previousFile = ({ paths }: Host, name: string): string => `${paths.tasks}/${name}.previous`;
 

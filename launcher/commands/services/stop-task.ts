@@ -9,9 +9,7 @@ import { endIfLeading } from "../ending";
 import { definitionFile } from "./service-files";
 
 /**
- * Removes the files of tasks, and ends them if this host leads. Succeeds if they are gone already.
- *
- * It takes no lock, because the scripts of earlier releases call it while they hold the service's.
+ * Removes the files of tasks, and ends them if this host leads. Succeeds if they are gone already. It takes no lock.
  */
 export const stopTask: Command = {
   usage: "TASK...",

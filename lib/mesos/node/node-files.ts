@@ -80,7 +80,7 @@ export function nodeFiles(roles: NodeRoles, place: NodePlace = "cloud"): Machine
   return [
     ...files.values(),
     ...listOfRoles(roles).flatMap((role) => PROGRAMS[role].map(programFile)),
-    ...(place === "cloud" ? [] : ["correct-inventory", "spare-docker"].map(removalFile)),
+    ...(place === "cloud" ? [] : [removalFile("correct-inventory")]),
   ];
 }
 

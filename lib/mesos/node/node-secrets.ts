@@ -21,7 +21,6 @@ export const NODE_SECRETS: readonly NodeSecret[] = [
   { name: "MESOS_AGENT_SECRET", purpose: "mesos-agent", roles: ["master", "agent"] },
   { name: "MESOS_LAUNCHER_SECRET", purpose: "mesos-launcher", roles: ["master"] },
   { name: "MESOS_OPERATOR_SECRET", purpose: "mesos-operator", roles: ["master", "agent"] },
-  { name: "MESOS_DNS_SECRET", purpose: "mesos-dns", roles: ["master", "agent"] },
 ];
 
 /** Key of the authority that certifies the machines, 32 bytes. With `tls`, each machine receives it but does not keep it. */

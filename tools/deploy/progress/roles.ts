@@ -41,7 +41,6 @@ const MACHINE_PARTS: readonly (readonly [RegExp, Steps])[] = [
   [/^(?:Default\/)?(\w+\/Agent\d+)\/Resource$/, INSTANCE],
   [/^([^/]+)\/Node$/, { create: "setting up the host" }],
   [/^([^/]+)\/Address$/, { create: "checking its address" }],
-  [/^([^/]+)\/Repairs$/, { create: "updating its scripts" }],
   [/^([^/]+)\/Firewall$/, { create: "setting up the firewall" }],
   [/^Join\/(?!KeyLayout$)([^/]+)$/, { create: "joining the cluster" }],
   [/^Peers\/([^/]+)$/, { create: "connecting to the masters" }],

@@ -2,7 +2,6 @@
 import { isTag, type ListedPin } from "../../../lib/contracts/pin-format";
 import { OLDEST_FORMAT } from "../../../lib/contracts/script-lines";
 import type { Pin } from "../../cluster-client/pins";
-import { amended } from "../summary/amendments";
 import { UNKNOWN } from "../summary/definitions";
 import { imageOf } from "../summary/settings";
 import type { Pull } from "../summary/summary";
@@ -32,7 +31,7 @@ export function taggedTasks(tasks: readonly Job[], pins: readonly ListedPin[]): 
   const byName = new Map(pins.map((pin) => [pin.name, pin]));
   return tasks.flatMap((task) => {
     const pin = byName.get(task.name);
-    const tag = isInstalled(task) ? imageOf(amended(task.definition.info, task.amendment)) : (pin?.tag ?? "");
+    const tag = isInstalled(task) ? imageOf(task.definition.info) : (pin?.tag ?? "");
     return isTag(tag) && !tag.includes(UNKNOWN)
       ? { task, tag, listed: pin?.tag === tag ? pin : undefined }
       : [];

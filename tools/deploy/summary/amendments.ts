@@ -1,6 +1,5 @@
 /** Reads the additions to definitions that restart no task, from `lib/mesos/workloads/task-definitions/amendments.ts`. */
-import { type Amendment, AMENDMENTS_FILE, merged } from "../../../lib/contracts/amendment-format";
-import { type TaskInfo, USER_VARIABLE } from "../../../lib/contracts/definition-format";
+import { type Amendment, AMENDMENTS_FILE } from "../../../lib/contracts/amendment-format";
 import { type Change, uploadOf } from "./changes";
 import { parsed, withValues } from "./definitions";
 
@@ -20,13 +19,4 @@ export function amendmentsOf(changes: readonly Change[]): ReadonlyMap<string, Am
       );
     }),
   );
-}
-
-/** A definition as the masters will keep it. */
-export function amended(definition: Partial<TaskInfo>, { info = {}, user }: Amendment): Partial<TaskInfo> {
-  const whole = merged(definition, info) as Partial<TaskInfo>;
-  if (user === undefined) return whole;
-  // Of two variables with one name, the last one counts.
-  const variables = [{ name: USER_VARIABLE, value: user }, ...(whole.command?.environment?.variables ?? [])];
-  return merged(whole, { command: { environment: { variables } } }) as Partial<TaskInfo>;
 }

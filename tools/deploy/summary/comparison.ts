@@ -2,7 +2,6 @@
 import { LABELS, type TaskInfo } from "../../../lib/contracts/definition-format";
 import { isTag } from "../../../lib/contracts/pin-format";
 import { shortDigest } from "../../cluster-client/pins";
-import { amended } from "./amendments";
 import { type Change, isTainted, triggersOf } from "./changes";
 import type { Declaration } from "./declarations";
 import { readDefinition, replicasByHash, UNKNOWN } from "./definitions";
@@ -51,9 +50,11 @@ function withoutDigest(declaration: Declaration): Declaration {
   const { definition = {} } = declaration;
   const [name = "", hash] = labelOf(definition, "declared")?.split(" ") ?? [];
   if (!isTag(name)) return declaration;
-  const labels = definition.labels?.labels.filter(({ key }) => key !== LABELS.declared);
-  const info = { labels: { labels }, container: { mesos: { image: { docker: { name } } } } };
-  return { ...declaration, hash: declaration.hash && hash, definition: amended(definition, { info }) };
+  const labels = definition.labels?.labels.filter(({ key }) => key !== LABELS.declared) ?? [];
+  const { container } = definition;
+  const image = { ...container?.mesos?.image, docker: { name } };
+  const info = { labels: { labels }, container: { ...container, mesos: { image } } } as typeof definition;
+  return { ...declaration, hash: declaration.hash && hash, definition: { ...definition, ...info } };
 }
 
 function withDeclared(task: Task, declaration: Declaration, tasks: Tasks): Comparison {
@@ -101,18 +102,14 @@ export function withState(task: Task, tasks: Tasks, images: ReadonlyMap<string, 
   return { ...comparison, differs: "maybe", reasons: ["undoes a rollback, if there was one"] };
 }
 
-function guessed(
-  { definition: { text, info }, amendment }: Task,
-  old: Change,
-  image: string,
-): Version | undefined {
+function guessed({ definition: { text, info } }: Task, old: Change, image: string): Version | undefined {
   const [before] = triggersOf(old);
   const texts = [text, text.replaceAll(JSON.stringify(imageOf(info)), () => JSON.stringify(image))];
   for (const guess of new Set([...texts, ...texts.map((one) => one.replace(SPREAD, ""))])) {
     const replicas = replicasByHash(guess).get(before.definition);
     if (replicas === undefined) continue;
     const { info: found, hash } = readDefinition(guess, before);
-    return { definition: amended(found, amendment), hash, replicas, isInState: true };
+    return { definition: found, hash, replicas, isInState: true };
   }
   return undefined;
 }
@@ -125,14 +122,9 @@ function newDefinition(image: string, images: ReadonlyMap<string, string>, { sen
 }
 
 /** The launcher restarts a replica if its hash changes. A job has no such hash. */
-function compare(
-  { definition: { info, hash }, amendment }: Task,
-  old: Version,
-  { sensitive }: Tasks,
-): Comparison {
+function compare({ definition: { info: now, hash } }: Task, old: Version, { sensitive }: Tasks): Comparison {
   const { replicas } = old;
   if (hash !== undefined && hash === old.hash) return { differs: "no", reasons: [], replicas };
-  const now = amended(info, amendment);
   const { certain, possible } = differences(settingsOf(old.definition ?? now), settingsOf(now), {
     sensitive,
     knowsOld: old.isInState,

@@ -54,9 +54,6 @@ export interface HostSetupProps {
 /** Upload folder for the files of a host, below the home directory of the SSH user. */
 const UPLOAD = `${UPLOADS}/host`;
 
-/** Raise this when `repair-host` gets another fix, so that the next deploy runs it on live hosts. */
-const REPAIRS_VERSION = "3";
-
 /** Makes a host a node that waits for its secrets, and closes it to other networks. */
 export class HostSetup extends Construct {
   /** Resources that exist once the host is a closed node. */
@@ -82,7 +79,7 @@ export class HostSetup extends Construct {
     this.adopted = node;
     const found = host.machine.name === undefined ? [node] : [node, this.followMoves(scope, node)];
     this.firewall = this.createFirewall(found);
-    this.done = [...found, this.firewall, this.createRepairs(found)];
+    this.done = [...found, this.firewall];
   }
 
   /** Delays changes to the firewall until these resources exist. */
@@ -112,16 +109,6 @@ export class HostSetup extends Construct {
         ],
       },
     ];
-  }
-
-  private createRepairs(after: NullResource[]): NullResource {
-    const { host, ssh, files } = this.props;
-    const repair = `sudo bash ${UPLOAD}${ROOT}/bin/repair-host`;
-    return new NullResource(this, "Repairs", {
-      triggers: { version: REPAIRS_VERSION },
-      dependsOn: after,
-      provisioners: onNode(this, ssh, host.machine, [uploadArchive(files, [...UNPACK, repair])]),
-    });
   }
 
   /** Only a host with a name can get another address and stay the same node. */
@@ -162,12 +149,11 @@ const UNPACK = [
   `base64 -d ${UPLOAD}.files | tar -xz -C ${UPLOAD}`,
 ];
 
-function uploadArchive(source: string, after?: readonly string[]): SharedStep {
+function uploadArchive(source: string): SharedStep {
   return {
     type: "shared",
     before: emptyFolder(UPLOAD),
     files: [{ source, destination: `${UPLOAD}.files` }],
-    after,
   };
 }
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Paths and functions for run-once, which the commands of all releases send to a master. None of them may go.
+# Paths and functions for run-once, which the command `run` sends to a master.
 
 # shellcheck disable=SC2034 # used by the scripts that source this file
 LAUNCHER_ROOT=$(cd "${BASH_SOURCE[0]%/*}/.." && pwd)

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Mesos' HTTP API for run-once, which the commands of all releases send to a master. Sourced after launcher.sh.
+# Mesos' HTTP API for run-once, which the command `run` sends to a master. Sourced after launcher.sh.
 
 MESOS_MASTER_PORT=5050
 

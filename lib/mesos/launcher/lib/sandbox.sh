@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Finds the output of a task for run-once, which the commands of all releases send to a master. Sourced after launcher.sh and mesos.sh.
+# Finds the output of a task for run-once, which the command `run` sends to a master. Sourced after launcher.sh and mesos.sh.
 
 # The URL of a file in the sandbox of a run: sandbox_url RUN FILE, where a run is its task, framework and agent, with tabs between.
 sandbox_url() {

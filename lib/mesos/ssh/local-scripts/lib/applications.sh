@@ -10,15 +10,15 @@ source "${BASH_SOURCE[0]%/*}/masters.sh"
 # Exit code of `wait-service --started` for a service that runs, and is not healthy yet.
 readonly ONLY_STARTED=5
 
-# Runs a command on all masters, and adds their answers to a file. Another stack may have installed a launcher that lacks it.
+# Runs a command on all masters, and adds their answers to a file.
 tell_masters() { # COMMAND ARGUMENTS FILE [NEXT_COMMAND]
   # With definitions, this waits for a master that is rebooting.
-  DEFINITIONS=- ask_everywhere "if [ -x $root/$1 ]; then sudo $root/$1 $2; fi${4:+ && $4}" "$3"
+  DEFINITIONS=- ask_everywhere "sudo $root/$1 $2${4:+ && $4}" "$3"
 }
 
-# Prints the option of wait-service for such a service, as a text for the master's shell: an earlier launcher would refuse it.
+# Prints the option of wait-service for such a service.
 started_option() { # NAME
-  if [[ " ${MESOS_STARTED:-} " == *" $1 "* ]]; then echo " \$([ ! -x $root/defer-wait ] || echo --started)"; fi
+  if [[ " ${MESOS_STARTED:-} " == *" $1 "* ]]; then echo ' --started'; fi
 }
 
 # Leaves the wait for the health of a service to the steps that need it, and to the last one.
@@ -31,7 +31,7 @@ defer_wait() { # NAME TIMEOUT_SEC
 begin_update() { # NAME AWAITED_SERVICES [QUESTION]
   local word service timeout option status
   if [[ -z ${MESOS_APPLICATION:-} ]]; then return; fi
-  tell_masters begin-update "$1 $MESOS_APPLICATION" "$scratch/repeated" "${3:-}"
+  tell_masters begin-update "$1 $MESOS_APPLICATION $FORMAT_OPTION" "$scratch/repeated" "${3:-}"
   while read -r word service timeout <&3; do
     if [[ ($word != repeated && $word != deferred) || " $2 " != *" $service "* ]]; then continue; fi
     option=$(started_option "$service")

@@ -77,7 +77,7 @@ host_key_successor() { # SAID HOST NAME
   case $heading in
     "$ALL_KEYS at $(login_place "$2" "$3")") ;;
     "$ALL_KEYS at "*) return 1 ;;
-    # Records of the first releases have no address. But hosts of your own have theirs as name, and instances in a cloud an id.
+    # A record may have no address. But hosts of your own have theirs as name, and instances in a cloud an id.
     *) [[ $owner != *.* ]] || return 1 ;;
   esac
   echo "$owner"

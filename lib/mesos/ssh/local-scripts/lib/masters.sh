@@ -1,6 +1,8 @@
 # shellcheck shell=bash
 # Runs scripts of the launcher on the masters, also while some of them reboot. Sourced; holds functions, constants and variables.
 
+# shellcheck source=format.sh
+source "${BASH_SOURCE[0]%/*}/format.sh"
 # shellcheck source=private-key.sh
 source "${BASH_SOURCE[0]%/*}/private-key.sh"
 # shellcheck source=host-keys.sh
@@ -128,11 +130,9 @@ ask_patiently() { # MACHINE COMMAND
   done
 }
 
-# Prints text for sh that adds DEPLOY_OPTIONS to a command of the launcher. One of an earlier release, which another stack may have
-# installed, knows no options.
+# Prints the options that follow the arguments of a command of the launcher, each after a blank.
 deploy_options() {
-  # shellcheck disable=SC2016 # the master expands it
-  if [[ -n ${DEPLOY_OPTIONS:-} ]]; then printf ' $([ -x %s/release-service ] && echo %s)' "$root" "$DEPLOY_OPTIONS"; fi
+  printf ' %s' ${DEPLOY_OPTIONS:+"${DEPLOY_OPTIONS# }"} "$FORMAT_OPTION"
 }
 
 # Adds the digest of a task's tag to DEPLOY_OPTIONS, so that a master that is new, or has missed a pull, installs the same as the others.
@@ -147,7 +147,7 @@ add_pin_options() { # NAME FILE_WITH_ANSWERS
 
 # Prints text for sh that asks a master for that digest.
 pin_question() { # NAME
-  echo "if [ -x $root/current-pin ]; then sudo $root/current-pin $1; fi"
+  echo "sudo $root/current-pin $1"
 }
 
 # Runs a command on all masters at once, and adds their answers to a file.

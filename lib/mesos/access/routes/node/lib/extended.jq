@@ -18,9 +18,8 @@ def with_headers($kind; secret):
       else .problem = "\($kind) must be at most 3000 bytes of printable ASCII" end
   end;
 
-# An agent of an earlier release would ignore the new fields. It reads only the outer "cidrs", and so lets nobody in.
 def extended($secrets; $number):
   def secret: $secrets["route-\($number)-\(.)"] | @base64d;
   if .hasHashes then with_users("password" | secret) | del(.user) else . end
   | with_headers("requestHeaders"; secret) | with_headers("responseHeaders"; secret)
-  | del(.isExtended, .hasHashes) + {cidrs: ["0.0.0.0/32"], extended: (if .cidrs then {cidrs} else {} end)};
+  | del(.isExtended, .hasHashes);

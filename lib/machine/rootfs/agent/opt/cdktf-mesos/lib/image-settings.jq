@@ -18,7 +18,7 @@ def volumes:
 
 .config |= (
   (.Entrypoint // [] | if . == [""] then 0 else length end) as $entrypoint
-  | .Env = (.Env // [] | map(select(test("^CDKTF_MESOS_(?!IMAGE_(\($ARGS.named.ours // "USER"))=)") | not))) + [
+  | .Env = (.Env // [] | map(select(test("^CDKTF_MESOS_(?!IMAGE_USER=)") | not))) + [
     "CDKTF_MESOS_IMAGE_ENTRYPOINT=\($entrypoint)",
     "CDKTF_MESOS_IMAGE_STOP_SIGNAL=\(.StopSignal // "")",
     "CDKTF_MESOS_IMAGE_CHECK=\(check | tojson)",

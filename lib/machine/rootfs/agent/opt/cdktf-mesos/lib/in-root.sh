@@ -63,5 +63,5 @@ create_in_root() ( # ROOT PATH_WITHOUT_LINKS folder|file
 )
 
 # Newer versions of util-linux, as in Debian 13, mount with move_mount(2), which does not follow the paths of open_in_root. This keeps them
-# to mount(2): see ENVIRONMENT in mount(8). repair-host copies this line to hosts of earlier releases.
+# to mount(2): see ENVIRONMENT in mount(8).
 mount() { LIBMOUNT_FORCE_MOUNT2=always command mount "$@"; }

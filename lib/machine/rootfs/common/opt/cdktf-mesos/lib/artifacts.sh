@@ -113,7 +113,7 @@ artifact_unpack() {
   chmod 0700 "$new" && rm -rf /opt/weave && mv "$new" /opt/weave
 }
 
-# A machine image of an earlier release has Weave in its Docker, and may be in a network without a registry.
+# A machine image may have Weave in its Docker, and be in a network without a registry.
 artifact_from_docker() {
   local container status=0
   [[ -s $NODE_STATE/artifacts/docker || -z $ROUTE_IMAGE ]] && systemctl --quiet is-active docker.service || return

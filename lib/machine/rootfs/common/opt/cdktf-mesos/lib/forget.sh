@@ -35,7 +35,7 @@ forget_files() {
   local unit
   for unit in cdktf-mesos.target "${ROLE_UNITS[@]/%/.service}"; do rm -f "/etc/systemd/system/$unit"; done
   rm -rf /etc/systemd/system/mesos-*
-  rm -rf "$NODE_STATE"/{images-have-settings,reboots,steps,verdict.json} /run/{mesos-reboots,cdktf-mesos-{aliases,names,protection}}
+  rm -rf "$NODE_STATE"/{reboots,steps,verdict.json} /run/{mesos-reboots,cdktf-mesos-{aliases,names,protection}}
   rm -f /etc/sysctl.d/60-cdktf-mesos.conf /etc/systemd/network/10-cdktf-mesos.link
   rm -f /etc/apt/apt.conf.d/60cdktf-mesos /etc/needrestart/conf.d/cdktf-mesos.conf
   rm -f /etc/ssh/sshd_config.d/10-cdktf-mesos.conf

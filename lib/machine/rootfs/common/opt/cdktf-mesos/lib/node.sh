@@ -9,6 +9,8 @@ NODE_ETC=/etc/cdktf-mesos
 NODE_SECRETS=$NODE_ETC/secrets
 # shellcheck disable=SC2034
 NODE_STATE=/var/lib/cdktf-mesos
+# FORMAT of lib/contracts/format.ts.
+NODE_FORMAT=7
 
 # Paths that node_write has changed.
 NODE_CHANGED=()
@@ -21,6 +23,11 @@ node_die() {
   node_log "$@"
   exit 1
 }
+
+# set-up-router runs from an upload, which may come from any version of the library.
+if [[ ${0##*/} == set-up-router && ${ROUTER_FORMAT:-} != "$NODE_FORMAT" ]]; then
+  node_die "this machine has format $NODE_FORMAT, so its router was not changed; deploy with the version of cdktf-mesos that has set it up"
+fi
 
 node_settings() {
   # shellcheck source=/dev/null

@@ -5,8 +5,7 @@
 ROLE_PACKAGES=(curl jq ca-certificates iptables libapr1 libcurl4 libsasl2-modules libsvn1 libunwind8)
 ROLE_ARTIFACTS=(mesos)
 ROLE_UNITS=(weave mesos-reboots)
-# Only agents of earlier releases use the last one, but all nodes get it.
-ROLE_SECRETS=(WEAVE_PASSWORD MESOS_AGENT_SECRET MESOS_OPERATOR_SECRET MESOS_DNS_SECRET)
+ROLE_SECRETS=(WEAVE_PASSWORD MESOS_AGENT_SECRET MESOS_OPERATOR_SECRET)
 ROLE_OPTIONS=(TLS_AUTHORITY_KEY)
 
 # The master comes first, as an agent waits for one.

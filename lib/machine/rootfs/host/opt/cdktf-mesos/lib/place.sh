@@ -94,7 +94,7 @@ place_resolver() {
   printf '[Resolve]\n'
   if [[ -s $NODE_STATE/host/resolver ]]; then
     cat "$NODE_STATE/host/resolver"
-  elif [[ -s $NODE_STATE/host/resolvers ]]; then # noted by an earlier release
+  elif [[ -s $NODE_STATE/host/resolvers ]]; then # only addresses
     printf 'DNS=%s\n' "$(<"$NODE_STATE/host/resolvers")"
   fi
 }

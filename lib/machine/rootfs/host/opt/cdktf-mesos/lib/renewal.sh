@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Gives a live node new files, while its tasks go on. Sourced after node.sh, role.sh and inventory.sh, with ROOT.
 
-# It exists until a renewal has succeeded, and `sock-shop renew` looks for it. It has the checksums of the units from before.
+# It exists until a renewal has succeeded, and `cdktf-mesos renew` looks for it. It has the checksums of the units from before.
 RENEWAL=$INVENTORY/renewal
 
 # A restart of these interrupts Mesos, so they get one only if their definitions have changed.
@@ -34,38 +34,10 @@ renewal_begin() {
   touch /run/cdktf-mesos-counted
 }
 
-# Removes the units and scripts that only earlier releases have. The rules and name servers of containers stay.
-renewal_retire() {
-  local unit
-  for unit in mesos-{aliases,protection}.service; do
-    [[ -e /etc/systemd/system/$unit ]] || continue
-    systemctl --quiet --no-reload disable --now "$unit"
-    rm "/etc/systemd/system/$unit"
-  done
-  rm -f "$ROOT"/bin/{follow-aliases,follow-protection,heed-notices,keep-logs,send-logs,tell-metrics}
-  rm -f "$ROOT"/lib/{log-batches.jq,{aliases,checks,protection,reboots,reboot-hours,reboot-obstacles,reboot-turn}.sh}
-  rm -f "$NODE_SECRETS/mesos-dns.json" "$NODE_STATE/artifacts/mesosDns"
-}
-
-# In earlier releases, the containers of an application share their names by a link. Each gets a copy, for mesos-network to follow.
-renewal_adopt_containers() {
-  local folder=/run/cdktf-mesos-aliases own application
-  for own in "$folder"/containers/*; do
-    [[ -L $own/application && -e $own/own-hosts ]] || continue
-    application=$(readlink "$own/application")
-    mkdir -p "$folder/tasks"
-    echo "${application##*/} $(<"$own/own-hosts")" >"$folder/tasks/${own##*/}"
-    rm "$own/application"
-    cp --recursive "$own/$application" "$own/application"
-  done
-}
-
 # Tasks keep their links and addresses while Weave's router restarts, and outlive their agent.
 renewal_restart() {
   local unit
   [[ -e $RENEWAL ]] || return 0
-  renewal_retire
-  renewal_adopt_containers
   systemctl --quiet --no-reload enable "${ROLE_UNITS[@]}"
   systemctl daemon-reload
   systemctl restart weave.service || node_die "Weave does not start with its new files; see: journalctl -u weave"

@@ -1,10 +1,9 @@
-/** Gets the tables of names from the leader's state, and from the file that a launcher of an earlier release publishes. */
+/** Gets the tables of names from the leader's state, for a cluster without a launcher. Aliases come only from a feed. */
 import type { Rows, Table, Tables } from "../../launcher/feed/table";
 import { DEFAULT_PERIODS } from "../../launcher/model/periods";
 import { isSettled, viewOf } from "../../launcher/model/view";
-import { declaredIn, NAMES_ASSET } from "../../launcher/names/name-table";
-import { applicationRows, processRows, taskRows } from "../../launcher/names/rows";
-import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "../../launcher/names/tables";
+import { processRows, taskRows } from "../../launcher/names/rows";
+import { NAMED_PROCESSES, NAMED_TASKS } from "../../launcher/names/tables";
 import type { Machine } from "../machine";
 
 /** Limits of the pause between two requests. */
@@ -19,30 +18,19 @@ export function pauseSec(tables: Tables): number {
   return Math.min(Math.max((agents * (agents + tasks)) / ROWS_PER_SEC, LEAST_SEC), MOST_SEC);
 }
 
-/** The containers that need aliases. */
-interface Users {
-  containers(): readonly string[];
-  waiting(): readonly string[];
-}
-
-export function pollNames(machine: Machine, users: Users): (tables: Tables) => Promise<Tables> {
+export function pollNames(machine: Machine): (tables: Tables) => Promise<Tables> {
   const { clock, address } = machine;
-  let [stateAt, aliasesAt] = [-Infinity, -Infinity];
+  let stateAt = -Infinity;
   let known: unknown;
 
   return async (given) => {
     let tables = given;
     const [now, pause] = [clock.elapsed(), pauseSec(tables)];
     // These come from a feed that has just ended, for all agents at once. Each waits for another part of the pause.
-    if (tables.get(NAMED_TASKS) !== known)
-      stateAt = aliasesAt = now - (pause * Number(/\d*$/.exec(address))) / 256;
+    if (tables.get(NAMED_TASKS) !== known) stateAt = now - (pause * Number(/\d*$/.exec(address))) / 256;
     if (now - stateAt >= pause) {
       stateAt = now;
       tables = await withState(machine, tables);
-    }
-    if (users.containers().length > 0 && now - aliasesAt >= (users.waiting().length > 0 ? 0 : pause)) {
-      aliasesAt = now;
-      tables = await withAliases(machine, tables);
     }
     known = tables.get(NAMED_TASKS);
     return tables;
@@ -57,23 +45,6 @@ async function withState({ mesos, clock }: Machine, tables: Tables): Promise<Tab
     withRows(tables, NAMED_TASKS, taskRows(state)),
     NAMED_PROCESSES,
     processRows(state, lacksAgents),
-  );
-}
-
-async function withAliases({ mesos, masters }: Machine, tables: Tables): Promise<Tables> {
-  const port = tables.get(NAMED_PROCESSES)?.get("leader")?.port ?? 5050;
-  const declared = declaredIn(
-    await Promise.all(masters.map((master) => mesos.read(`${master}:${port}`, `/assets/${NAMES_ASSET}`))),
-  );
-  if (declared === undefined) return tables;
-  // Only a feed knows the aliases of a service that has no replica.
-  const installed = [...(tables.get(APPLICATIONS) ?? [])].flatMap(([application, { services }]) =>
-    services.map(([service, ...aliases]) => ({ service, names: [application, ...aliases] })),
-  );
-  return withRows(
-    tables,
-    APPLICATIONS,
-    applicationRows([...declared.map((names) => ({ names })), ...installed]),
   );
 }
 

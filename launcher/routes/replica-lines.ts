@@ -1,0 +1,49 @@
+import { isSettled, type View } from "../model/view";
+import type { Host } from "../system/ports";
+import { writeShared } from "./router";
+import { servedLines } from "./served";
+
+/** With more tasks than this, the leader is not asked more often than usual. */
+const FEW_TASKS = 50;
+/** The time that a router may take to find the launcher of another master, and to apply its tables, in seconds. */
+const ROUTER_SEC = 2;
+
+/** The replicas that may get requests, for one installation of the router. */
+export class ReplicaLines {
+  /** Seconds between two checks by this master. */
+  public tickSec = 1;
+  /** The same list until the replicas change; undefined while they are unknown. */
+  public lines?: readonly string[];
+  /** The inputs from which the lines were built. */
+  private source?: { readonly view: View; readonly rest: string };
+
+  constructor(private readonly host: Host) {}
+
+  /** Whether it is known that no task has routes. */
+  public get isEmpty(): boolean {
+    return this.lines?.length === 0;
+  }
+
+  /** @param leaving frameworks that are about to end */
+  public update(view: View, leaving: readonly string[]): void {
+    const { host } = this;
+    // The leading master orders the certificates.
+    writeShared(host, "leads", view.leader?.address === host.address ? "yes" : "");
+    if (view.leader === undefined) return;
+    // A new leader knows the tasks of an agent only when that is back.
+    const keepsEarlier = !isSettled(view, host.clock.now(), host.periods);
+    if (keepsEarlier && this.lines === undefined) return;
+    this.build(view, keepsEarlier, leaving);
+    this.tickSec = view.tasks.length > FEW_TASKS ? host.periods.VIEW_SEC : 1;
+    // The longest time until a router that follows another master knows of a change.
+    writeShared(host, "lag", `${Math.ceil(2 * this.tickSec) + ROUTER_SEC}\n`);
+  }
+
+  private build(view: View, keepsEarlier: boolean, leaving: readonly string[]): void {
+    const rest = `${keepsEarlier} ${leaving.join(" ")}`;
+    if (this.source?.view === view && this.source.rest === rest) return;
+    const lines = servedLines(view.tasks, new Set(leaving), keepsEarlier ? this.lines : []);
+    if (lines.join("\n") !== this.lines?.join("\n")) this.lines = lines;
+    this.source = { view, rest };
+  }
+}
