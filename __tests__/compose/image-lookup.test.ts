@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { RootConstruct } from "constructs";
-import { ImageCatalog, RECORD_FILE } from "../../lib/compose/image-lookup/image-catalog";
+import { ImageCatalog, RECORD_FILE } from "../../lib/mesos/workloads/images/lookup/image-catalog";
 import { fullName, parseImageName } from "../../lib/contracts/image-name";
-import { askRegistry } from "../../lib/compose/image-lookup/registry";
-import type { Answer, Request } from "../../lib/compose/image-lookup/requests";
+import { askRegistry } from "../../lib/mesos/workloads/images/lookup/registry";
+import type { Answer, Request } from "../../lib/mesos/workloads/images/lookup/requests";
 import { givenImagesContext } from "../../tools/simulation/mesos/registry/image-configs";
 import { writeProject } from "./projects";
 

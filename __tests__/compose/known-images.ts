@@ -1,9 +1,9 @@
-import { ImageCatalog } from "../../lib/compose/image-lookup/image-catalog";
+import { ImageCatalog } from "../../lib/mesos/workloads/images/lookup/image-catalog";
 import {
   configurationOf,
   type ImageConfiguration,
   unread,
-} from "../../lib/compose/image-lookup/image-configuration";
+} from "../../lib/mesos/workloads/images/lookup/image-configuration";
 
 /** The answers of a made-up registry. All other images have neither `VOLUME` nor `EXPOSE`. */
 const IMAGES = new Map<string, ImageConfiguration>([

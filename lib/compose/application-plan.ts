@@ -10,7 +10,7 @@ import { applicationNameOf, validateFiles, validateNames, validateProps } from "
 import { addedServices, readApplication, variablesIn } from "./application-files";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount } from "./planning/compose-service-options";
-import { ImageCatalog } from "./image-lookup/image-catalog";
+import { ImageCatalog } from "../mesos/workloads/images/lookup/image-catalog";
 import { isLeftOut, withJobs } from "./planning/choice";
 import { withDataFolders } from "./planning/data-folders";
 import { withLentBuilds } from "./planning/lent-builds";
@@ -60,8 +60,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   const folder = originalProject(scope) ?? resolve();
   const absolute = (file: string) => resolve(folder, file);
   validateFiles(scope, { files, envFiles }, absolute);
-  // eslint-disable-next-line no-restricted-properties -- for the logins of Docker, and for proxies
-  const catalog = new ImageCatalog(scope, resolve(), process.env);
+  const catalog = ImageCatalog.ofProject(scope);
   const found = new Findings();
   found.hidden.allow(applicationName);
   const hide = (text: string) => found.hidden.hide(text);

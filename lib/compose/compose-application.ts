@@ -9,7 +9,7 @@ import { counted } from "../private/counted";
 import { type ApplicationPlan, applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { type Declaration, declareApplication } from "./declaration";
-import { DataRecord } from "./live-rules/data-record";
+import { DataRecord } from "../mesos/workloads/volumes/image-volumes/data-record";
 import { keepVariables } from "./live-rules/kept-variables";
 import { serviceData } from "./live-rules/service-data";
 import { unusedKeys } from "./planning/data-folders";
@@ -90,7 +90,10 @@ function keepLiveData(
   const launcher = Launcher.of(cluster);
   keepVariables(launcher, scope, variables);
   for (const planned of services)
-    DataRecord.of(launcher).services.push({ ...serviceData(planned, volume, variables), abandoned });
+    DataRecord.of(launcher).services.set(planned.service.taskName, {
+      ...serviceData(planned, volume, variables),
+      abandoned,
+    });
 }
 
 /** The warnings of tasks quote their properties, and the manifest keeps them. */

@@ -5,10 +5,8 @@ import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
 import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { nameOf } from "../mesos/ssh/mesos-host";
 import type { IVolume, VolumeProps } from "../mesos/workloads/volumes/volume";
+import { VOLUME_GIB } from "../mesos/workloads/volumes/volumes";
 import type { ComposeApplicationProps } from "./compose-application-props";
-
-/** Size of the disk on AWS, in GiB. */
-export const VOLUME_GIB = 20;
 
 /**
  * The volume of an application: the given one, or else a new one if it keeps data.

@@ -8,7 +8,7 @@ import { type ApplicationPlan, applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount } from "./planning/compose-service-options";
 import { declareApplication } from "./declaration";
-import { VOLUME_GIB } from "./default-volume";
+import { VOLUME_GIB } from "../mesos/workloads/volumes/volumes";
 import { differencesIn, type FoundDifference } from "./difference-signs";
 import { knownMounts } from "./planning/image-volumes";
 import { NEEDS_CONSENT } from "./planning/kept-binds";

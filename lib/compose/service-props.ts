@@ -1,7 +1,7 @@
-import { IMAGE_VOLUMES_PATH, UNKEPT_VARIABLE } from "../contracts/definition-format";
 import { TRAITS } from "../mesos/workloads/task-definitions/volume-info";
 import { TaskFile } from "../mesos/workloads/task-properties/task-file";
 import type { TaskVolume } from "../mesos/workloads/task-properties/task-volume";
+import { storeMount, storeVariables } from "../mesos/workloads/volumes/image-volumes/store";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { withDockerLifecycle } from "./lifecycle";
 import { ComposeMount, type ComposeServiceOptions } from "./planning/compose-service-options";
@@ -49,8 +49,10 @@ export function serviceProps(
     secretsVersion: secretFiles.versionOf(service),
     ...properties,
     routes,
+    // The application has planned that.
+    keepImageVolumes: planned.isJob ? undefined : false,
     ...Object.fromEntries(given),
-    environment: { ...properties.environment, ...options.environment, ...unkeptVolumes(planned) },
+    environment: { ...properties.environment, ...options.environment, ...imageVariables(planned) },
     secrets: { ...Object.fromEntries(secrets), ...options.secrets },
     files: { ...Object.fromEntries(files), ...options.files },
     volumes: [
@@ -90,13 +92,18 @@ function taskVolumes({ service, mounts }: PlannedService, volume: IVolume): Task
     }));
 }
 
-/** Replicas may run side by side, because the launcher gives each its own folder. */
 function imageVolume({ service, imageVolumes }: PlannedService, volume: IVolume): TaskVolume[] {
-  if (imageVolumes === undefined) return [];
-  const allowConcurrentWriters = mostReplicasOf(service) > 1;
-  return [{ volume, path: IMAGE_VOLUMES_PATH, subPath: imageVolumes.folder, allowConcurrentWriters }];
+  return imageVolumes ? [storeMount(volume, imageVolumes.folder, mostReplicasOf(service))] : [];
 }
 
-function unkeptVolumes({ imageVolumes }: PlannedService): Record<string, string> {
-  return imageVolumes?.unkept.length ? { [UNKEPT_VARIABLE]: imageVolumes.unkept.join("\n") } : {};
+function imageVariables({
+  service,
+  isJob,
+  properties,
+  imageVolumes,
+  disposable = [],
+}: PlannedService): Record<string, string> {
+  const { keepImageVolumes, readOnlyRoot = properties.readOnlyRoot } = service.options;
+  const isGuarded = !isJob && keepImageVolumes !== false && !readOnlyRoot;
+  return storeVariables(imageVolumes?.unkept ?? (isGuarded ? disposable : []), isGuarded);
 }

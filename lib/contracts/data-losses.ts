@@ -21,6 +21,8 @@ export interface DataMount extends DataFolder {
 export interface ServiceData {
   readonly task: string;
   readonly isJob?: boolean;
+  /** Whether it is a `MesosTask`, and no Compose service. Its program may change its other mounts at will, so only `store` is protected. */
+  readonly isTask?: boolean;
   readonly mounts: readonly DataMount[];
   /** The folder that keeps each `VOLUME` of its image. Its path is empty. */
   readonly store?: DataMount;
@@ -32,7 +34,7 @@ export interface ServiceData {
   readonly otherPaths: readonly string[];
   /** The paths at which a property says that nothing is kept. An empty one stands for `store`. */
   readonly declined?: readonly string[];
-  /** The `abandonedData` of its application. */
+  /** Its `abandonedData`, or that of its application. */
   readonly abandoned?: readonly string[];
   /** Its variables that are empty or left out, because neither `.env` nor the shell has their values. */
   readonly unset?: readonly string[];
@@ -43,6 +45,8 @@ export interface DataLoss {
   /** The service after the deploy, and before it. */
   readonly task: string;
   readonly formerTask: string;
+  /** Whether it is a `MesosTask` after the deploy. */
+  readonly isTask?: boolean;
   /** Empty for the unknown paths of an image's `VOLUME`. */
   readonly path: string;
   /** Absent if the data is in the container. */
@@ -117,13 +121,14 @@ function lossesOf(
     const [was, is] = [mountAt(old, path), mountAt(now, path)];
     const [from, to] = [folderAt(was, path), folderAt(is, path)];
     if (was?.isReadOnly || isSame(from, to)) return [];
+    if (now.isTask && was !== undefined && was.kind !== "image" && is?.kind !== "image") return [];
     if (now.declined?.some((one) => one === path || (one === "" && was?.kind === "image" && !is))) return [];
     if (was === undefined ? !mayMoveOut(old, path, is) : isHarmless(was, path, now, after)) return [];
     const isUncertain = (was?.kind ?? "image") === "image" && !old.imagePaths.includes(path);
     // The user returns to a folder that was given up, so the newer one is hardly wanted.
     const isReturn = to !== undefined && old.abandoned?.includes(nameOf(to));
     const entry = was && is && !isReturn ? entryFor(was, is, path, before, after) : undefined;
-    return [{ task: now.task, formerTask: old.task, path, from, to, isUncertain, entry }];
+    return [{ task: now.task, formerTask: old.task, isTask: now.isTask, path, from, to, isUncertain, entry }];
   });
   // With a mount, the user has said where the container has its data.
   return losses
@@ -237,19 +242,23 @@ export function lossText(all: readonly DataLoss[]): string {
     .map(({ task, formerTask }) => `${task} is the new name of ${formerTask}`);
   const purpose = renamings.length > 0 ? `If ${list(renamings)}` : "To keep the data";
   const stays = losses.every(({ from }) => from !== undefined) ? ", which stays in the volume" : "";
-  const keep = `${purpose}, add this to the ComposeApplication:\n  dataFolders: { ${list(entries)} }`;
+  const owners = new Set(
+    losses.map(({ task, isTask }) => (isTask ? `the task ${task}` : "the ComposeApplication")),
+  );
+  const owner = [...owners].join(" and ");
+  const keep = `${purpose}, add this to ${owner}:\n  dataFolders: { ${list(entries)} }`;
   const move = "To keep the data, run this instead of the deploy:\n  npx cdktf-mesos move-data --with-edits";
   return [
     ...new Set(losses.map(lossLine)),
     ...(entries.length > 0 ? [keep] : []),
-    `To continue without the data${stays}, add this to the ComposeApplication:`,
+    `To continue without the data${stays}, add this to ${owner}:`,
     `  abandonedData: [${list(losses.map((loss) => JSON.stringify(consentFor(loss))))}]`,
     ...(isMove ? [move] : []),
   ].join("\n");
 }
 
 function lossLine(loss: DataLoss): string {
-  const { task, formerTask, path, from, to, isUncertain, entry } = loss;
+  const { task, formerTask, isTask, path, from, to, isUncertain, entry } = loss;
   const data = task === formerTask ? "its data" : `the data of ${formerTask}`;
   const doubt = isUncertain ? `, if its image, which could not be read, has a VOLUME${path && " there"}` : "";
   const line = `${task} would no longer find ${data}${path && ` at ${path}`}${doubt}.`;
@@ -258,6 +267,8 @@ function lossLine(loss: DataLoss): string {
       ? line
       : `${line} 'dataFolders' gives it ${to.folder} instead.`;
   if (isMovable(loss)) return `${line} That data is only in its container, and would be deleted.`;
+  if (isTask && to === undefined)
+    return `${line} To keep the data, undo that change, or set keepImageVolumes to true.`;
   if (from === undefined) return `${line} To keep the data, give the path of each VOLUME a named volume.`;
   if (to !== undefined && to.volume !== from.volume)
     return `${line} To keep the data, undo that change, or go on using the volume ${from.volume}.`;

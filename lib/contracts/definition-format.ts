@@ -206,6 +206,12 @@ export const IMAGE_VOLUMES_PATH = "/.image-volumes";
 /** Variable with the paths that get no such folder, one on each line. */
 export const UNKEPT_VARIABLE = "CDKTF_MESOS_UNKEPT_VOLUMES";
 
+/**
+ * Variable with which a task does not start if its image has any other `VOLUME` that nothing keeps. A restart has the same definition and
+ * the pinned image, so only a deploy can fail for that.
+ */
+export const GUARD_VARIABLE = "CDKTF_MESOS_GUARDS_VOLUMES";
+
 /** Variable with the lines of `VOLUMES_VARIABLE` whose mounts have `is_bind`. */
 export const BINDS_VARIABLE = "CDKTF_MESOS_BINDS";
 

@@ -1,5 +1,5 @@
 /** Derives the definition of a one-off task from that of its service. */
-import { WORKDIR_VARIABLE } from "../../../lib/contracts/definition-format";
+import { GUARD_VARIABLE, WORKDIR_VARIABLE } from "../../../lib/contracts/definition-format";
 import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
 import { ONE_OFF_NAME, type OneOffRequest } from "../../../lib/contracts/one-off-format";
 import {
@@ -84,6 +84,7 @@ export function oneOffDefinition(service: TaskInfo, request: OneOffRequest, plan
       CDKTF_MESOS_HELD: request.isHeld ? "yes" : undefined,
       [HEALTH_CHECK_VARIABLE]: undefined,
       [COMPLETE_VARIABLE]: undefined,
+      [GUARD_VARIABLE]: undefined,
     }),
     container: { ...container, hostname: ONE_OFF_NAME, network_infos: [networkOf(service)], volumes },
     max_completion_time:

@@ -1,4 +1,4 @@
-import { posix } from "node:path";
+import { programMounts, volumeNameOf } from "../../mesos/workloads/volumes/image-volumes/data-record";
 import type { IVolume } from "../../mesos/workloads/volumes/volume";
 import { ComposeMount } from "../planning/compose-service-options";
 import { takenPaths } from "../planning/image-volumes";
@@ -16,7 +16,7 @@ export function serviceData(
 ): ServiceData {
   const { service, isJob, imageVolumes: store, image } = planned;
   const { keepImageVolumes, mounts: choices = {}, files = {} } = service.options;
-  const volume = nameOf(applicationVolume);
+  const volume = volumeNameOf(applicationVolume);
   const mounts = dataMounts(planned, volume);
   const isMounted = (path: string) => mounts.some((one) => one.path === path);
   const isDeclined = keepImageVolumes === false;
@@ -35,10 +35,6 @@ export function serviceData(
   };
 }
 
-function nameOf(volume: IVolume | undefined): string {
-  return posix.basename(volume?._place.folder ?? "");
-}
-
 function dataMounts({ service, mounts }: PlannedService, volume: string): DataMount[] {
   const ofFile = mounts
     .filter(({ kind }) => kind === ComposeMount.VOLUME)
@@ -46,11 +42,7 @@ function dataMounts({ service, mounts }: PlannedService, volume: string): DataMo
       const { path, source: folder, key, isReadOnly } = mount;
       return { path, kind: kindOf(mount), volume, folder, key, isReadOnly };
     });
-  const ofProgram = (service.options.volumes ?? []).map((mount): DataMount => {
-    const { path, subPath: folder = "", readOnly: isReadOnly } = mount;
-    return { path, kind: "volume", volume: nameOf(mount.volume), folder, isReadOnly };
-  });
-  return [...ofFile, ...ofProgram];
+  return [...ofFile, ...programMounts(service.options.volumes)];
 }
 
 function kindOf({ traits, upload }: PlannedMount): DataMount["kind"] {

@@ -78,9 +78,9 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
   /**
    * Whether each `VOLUME` of its image that the file does not mount is kept in the application's volume, with a folder for each replica.
    * The service then runs on that volume's agent, and each replica stops before its update. `true` is refused with `START_FIRST` or
-   * `spread`. `false` deletes no data, and ends the warnings.
+   * `spread`. `false` declares the data disposable, and deletes none that was kept.
    *
-   * @default - true unless the image is known to have no such `VOLUME`; the synth warns if it cannot be kept
+   * @default - true unless the image is known to have no such `VOLUME`; the synth stops if a known one cannot be kept, and the deploy fails if only the agent finds it
    */
   readonly keepImageVolumes?: boolean;
   /**

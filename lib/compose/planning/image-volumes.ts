@@ -3,10 +3,23 @@
  * too. No obstacle depends on a lookup: one that fails can add a folder, but never takes a service's own away.
  */
 import { posix } from "node:path";
-import { UpdateStrategy } from "../../mesos/workloads/task-properties/update-strategy";
+import {
+  becauseOf,
+  type Obstacle,
+  placeObstacle,
+  replicaObstacle,
+  storeFolder,
+} from "../../mesos/workloads/volumes/image-volumes/store";
+import {
+  type ImageUse,
+  isCache,
+  isIdle,
+  isKeepable,
+  knownVolumes,
+} from "../../mesos/workloads/volumes/image-volumes/volume-contents";
 import type { IVolume } from "../../mesos/workloads/volumes/volume";
 import { ComposeMount } from "./compose-service-options";
-import type { ImageConfigurations } from "./image-configurations";
+import type { ImageUses } from "./image-uses";
 import type { PlannedMount } from "./mounts";
 import type { ComposeService, Properties } from "./service";
 import { reportUndeclaredData } from "./undeclared-data";
@@ -30,6 +43,8 @@ export interface MountedService {
   readonly properties: Properties;
   readonly mounts: readonly PlannedMount[];
   readonly imageVolumes?: PlannedImageVolumes;
+  /** If it has no such folder, the paths of its image's `VOLUME` that need none. */
+  readonly disposable?: readonly string[];
   /** The known paths of its image's `VOLUME`, and whether it may have others. */
   readonly image?: { readonly paths: readonly string[]; readonly isUnread: boolean };
 }
@@ -37,15 +52,10 @@ export interface MountedService {
 /** The application's volume: the user's, one that the cluster can add, or none. */
 export type VolumeSource = IVolume | "cluster" | "none";
 
-/** The kernel's folders have no data. */
-const OF_KERNEL = /^\/(?:dev|proc|sys)(?:\/|$)/;
-
-const DECLINE = "set keepImageVolumes: false";
-
 /** Adds the folders, and the mounts by which `volumes_from` shares them. It reports each `VOLUME` that is not kept, or not known. */
 export function withImageVolumes<Planned extends MountedService>(
   services: readonly Planned[],
-  configurations: ImageConfigurations,
+  uses: ImageUses,
   source: VolumeSource,
 ): Planned[] {
   const byName = new Map(services.map((one) => [one.service.name, one]));
@@ -67,11 +77,13 @@ export function withImageVolumes<Planned extends MountedService>(
       ({ path }) => !taken.has(path),
     );
     const mounted = { ...planned, mounts: [...planned.mounts, ...borrowed] };
-    const imageVolumes = planOwn(mounted, configurations, source, lenders.has(planned.service.name));
-    const { volumes, unread } = configurations(planned.service);
-    const image = { paths: volumes.filter((path) => !OF_KERNEL.test(path)), isUnread: unread !== undefined };
+    const use = uses(planned.service);
+    const imageVolumes = planOwn(mounted, use, source, lenders.has(planned.service.name));
+    const { volumes, unread } = use.configuration;
+    const image = { paths: volumes.filter(isKeepable), isUnread: unread !== undefined };
+    const disposable = imageVolumes ? undefined : disposablePaths(mounted, use);
     done.set(planned, {
-      result: { ...mounted, imageVolumes, image },
+      result: { ...mounted, imageVolumes, disposable, image },
       lent: [...borrowed, ...knownMounts(imageVolumes)],
     });
     return plan(planned);
@@ -91,20 +103,20 @@ function lendersOf({ service }: MountedService): string[][] {
 
 function planOwn(
   planned: MountedService,
-  configurations: ImageConfigurations,
+  use: ImageUse,
   source: VolumeSource,
   lends: boolean,
 ): PlannedImageVolumes | undefined {
   const { service } = planned;
   const { keepImageVolumes: wish } = service.options;
-  const [{ volumes, unread }, taken] = [configurations(service), takenPaths(planned)];
+  const [{ volumes, unread }, taken] = [use.configuration, takenPaths(planned)];
   if (!planned.isJob) reportUndeclaredData(service, [...taken, ...volumes]);
-  const open = volumes.filter((path) => !taken.has(path) && !OF_KERNEL.test(path));
+  const open = volumes.filter((path) => !taken.has(path) && isKeepable(path));
   if (!(wish ?? (open.length > 0 || unread !== undefined))) return undefined;
   const outside = open.filter((path) => !isInVolume(planned, path));
   const obstacle = obstacleOf(planned, source);
   if (obstacle !== undefined) {
-    reportLoss(planned, outside, unread, obstacle);
+    reportLoss(planned, use, obstacle);
     return undefined;
   }
   // The services of `volumes_from` share the mount around such a path, so its data stays there.
@@ -130,50 +142,64 @@ function planOwn(
       `the image's VOLUME ${paths.join(", ")} is kept under the name of the service`,
     );
   const unkept = [...leftOut(planned), ...(shares ? open.filter((path) => isInVolume(planned, path)) : [])];
-  return { folder: posix.join("services", service.name), paths, unkept };
+  return { folder: storeFolder(service.name), paths, unkept };
 }
 
 function notRead(cause: string): string {
   return `the image's VOLUME cannot be read (${cause})`;
 }
 
-function reportLoss(
-  { service, isJob }: MountedService,
-  paths: readonly string[],
-  unread: string | undefined,
-  obstacle: string,
-): void {
-  if (service.options.keepImageVolumes)
-    return service.report("refused", [], `keepImageVolumes cannot be true, because ${obstacle}`);
-  const subject =
-    paths.length > 0
-      ? `the image's VOLUME ${paths.join(", ")}`
-      : unread && `${notRead(unread)}. One that the file does not mount`;
-  if (!subject) return;
-  const loss = `${subject} loses its data ${isJob ? "after each run" : "at each restart"}`;
-  service.report("warning", [], `${loss}, because ${obstacle}, or ${DECLINE}`);
+/** The agent sees the mounts that are made, but not those that are left out. */
+function disposablePaths(planned: MountedService, use: ImageUse): string[] {
+  const made = [...planned.mounts, ...(planned.properties.tmpfs ?? [])].map(({ path }) => path);
+  const known = knownVolumes(use).filter((path) => isIdle(use, path) || isCache(use, path));
+  return [...new Set([...leftOut(planned), ...known])].filter((path) => !made.includes(path));
 }
 
-/** The reason why a service cannot have the folder, and the fix. */
+/** A job has ended when its data goes, and may only be a client of the database whose image it has. So it only gets a warning. */
+function reportLoss(planned: MountedService, use: ImageUse, obstacle: Obstacle): void {
+  const { service, isJob } = planned;
+  const reason = becauseOf(obstacle);
+  if (service.options.keepImageVolumes)
+    return service.report("refused", [], `keepImageVolumes cannot be true, ${reason}`);
+  const { unread } = use.configuration;
+  const taken = takenPaths(planned);
+  const open = knownVolumes(use).filter(
+    (path) => !taken.has(path) && !isInVolume(planned, path) && !isIdle(use, path),
+  );
+  const subject = `the image's VOLUME ${open.join(", ")}`;
+  if (open.some((path) => !isCache(use, path)))
+    service.report(
+      isJob ? "warning" : "refused",
+      [],
+      `${subject} ${isJob ? "loses its data after each run" : "would lose its data at each restart"}, ${reason}`,
+    );
+  else if (open.length > 0)
+    service.report("decided", [], `Redis counts as a cache that starts empty, because ${obstacle.cause}`);
+  else if (unread !== undefined)
+    service.report(
+      "warning",
+      [],
+      `${notRead(unread)}. One that the file does not mount ${isJob ? "loses its data after each run" : "fails the deploy"}, ${reason}`,
+    );
+}
+
 function obstacleOf(
   { service: { options }, properties, mounts }: MountedService,
   source: VolumeSource,
-): string | undefined {
-  const { updateStrategy = properties.updateStrategy, replicas = properties.replicas ?? 1 } = options;
-  const { spread, agentGroup, volumes = [] } = options;
-  if (source === "none") return "its cluster is in another stack; give the application a volume";
-  if (updateStrategy === UpdateStrategy.START_FIRST)
-    return "its old and its new version would both write there; set updateStrategy to STOP_FIRST";
-  if (spread && (options.autoscaling?.maxReplicas ?? replicas) > 1)
-    return "its replicas are on several agents; remove spread";
+): Obstacle | undefined {
+  const advice = "give the application a volume";
+  if (source === "none") return { cause: "its cluster is in another stack", fix: advice };
+  const task = {
+    ...options,
+    updateStrategy: options.updateStrategy ?? properties.updateStrategy,
+    replicas: options.autoscaling?.maxReplicas ?? options.replicas ?? properties.replicas ?? 1,
+  };
   // The task itself refuses a place that does not fit.
-  if (options.keepImageVolumes || mounts.some(isOfVolume)) return undefined;
-  const place = source === "cluster" ? undefined : source._place;
-  if (agentGroup !== undefined && agentGroup !== place?.agentGroup)
-    return "it has an agentGroup; give the application a volume in that group";
-  if (volumes.some(({ volume }) => volume?._place?.host !== place?.host))
-    return "it runs on the agent of its own volumes; give the application a volume on that agent";
-  return undefined;
+  if (options.keepImageVolumes || mounts.some(isOfVolume)) return replicaObstacle(task);
+  return (
+    replicaObstacle(task) ?? placeObstacle(task, source === "cluster" ? undefined : source._place, advice)
+  );
 }
 
 function isOfVolume({ kind }: PlannedMount): boolean {

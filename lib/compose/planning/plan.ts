@@ -12,8 +12,8 @@ import { chosen, reportFates } from "./choice";
 import { composeFilesOf } from "./compose-files";
 import { containerPrefixOf, withContainer } from "./container";
 import { grantedFiles, type PlannedFile } from "./contents";
-import type { ImageCatalog } from "../image-lookup/image-catalog";
-import { imageConfigurations } from "./image-configurations";
+import type { ImageCatalog } from "../../mesos/workloads/images/lookup/image-catalog";
+import { imageUses } from "./image-uses";
 import {
   type MountedService,
   type PlannedImageVolumes,
@@ -44,6 +44,7 @@ export interface PlannedService extends ServiceRoutes {
   readonly literals: ReadonlySet<string>;
   readonly mounts: readonly PlannedMount[];
   readonly imageVolumes?: PlannedImageVolumes;
+  readonly disposable?: MountedService["disposable"];
   readonly image?: MountedService["image"];
   readonly files: readonly PlannedFile[];
 }
@@ -88,7 +89,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
     composeFilesOf(read),
     read.lookup(NAME_VARIABLE),
   );
-  const configurations = imageConfigurations(services, images, options.catalog);
+  const uses = imageUses(services, images, options.catalog);
   const mounts = new ServiceMounts(services, project, read.folder, {
     ...options,
     buildOf: (one) => images.builderOf(one)?.keys.build,
@@ -98,7 +99,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
   reportLocalUrls(services);
   if (!options.isProtected && separates(services)) warnOfNetworks(tree, findings);
   const tasks = services.filter((one) => !order.isJob(one));
-  const routesOf = proxies.routes(tasks, configurations);
+  const routesOf = proxies.routes(tasks, (service) => uses(service).configuration);
   const prefix = containerPrefixOf(read, services, options.applicationName);
   const planned = services.map((service) => {
     const [secrets, isJob] = [secretsFor(service), order.isJob(service)];
@@ -121,7 +122,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
     const hidden = { secrets: secrets.values, literals: secrets.literals };
     return { service, isJob, properties, mounts: mounts.of(service), files, ...hidden, ...routesOf(service) };
   });
-  return withImageVolumes(planned, configurations, options.volume);
+  return withImageVolumes(planned, uses, options.volume);
 }
 
 /** The services that run, and the names of those that the user leaves out, or whose place the routers take. */

@@ -1,7 +1,7 @@
 /** Decides between `image` and `build`. Source: https://github.com/docker/compose/blob/main/pkg/compose/pull.go */
-import type { ImageCatalog } from "../image-lookup/image-catalog";
-import type { ImageConfiguration } from "../image-lookup/image-configuration";
-import { NO_SUCH_IMAGE } from "../image-lookup/registry";
+import type { ImageCatalog } from "../../mesos/workloads/images/lookup/image-catalog";
+import type { ImageConfiguration } from "../../mesos/workloads/images/lookup/image-configuration";
+import { NO_SUCH_IMAGE } from "../../mesos/workloads/images/lookup/registry";
 import { mapServices } from "../reading/files";
 import type { Findings, Level } from "../reading/findings";
 import { find, membersOf, type Tree, withMember } from "../reading/tree";

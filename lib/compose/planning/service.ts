@@ -22,6 +22,12 @@ export class ComposeService {
     this.keys = plain(tree) as Service;
   }
 
+  /** Its entrypoint and its command, or the properties that replace them. */
+  public get words(): readonly string[] {
+    const { keys, options } = this;
+    return options.command ?? [...(keys.entrypoint ?? []), ...(options.args ?? keys.command ?? [])];
+  }
+
   /** Reports something about one of its keys, at the nearest line. */
   public report(level: Level, path: Path, text: string): void {
     const parts = path.map((_, index) => find(this.tree, ...path.slice(0, index + 1)));

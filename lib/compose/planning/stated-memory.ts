@@ -45,8 +45,7 @@ const LARGE_IMAGE_MIB = 4096;
 const SIZE = /[\s"']{0,3}(\d{1,13}(?:\.\d{1,4})?)(?:([kmgt])i?)?b?(?![\w.%])/;
 
 /** Reads `entrypoint`, `command` and `environment`, or the properties that replace them. It reads no configuration files. */
-export function statedMemory({ keys, options }: ComposeService): StatedMemory {
-  const words = options.command ?? [...(keys.entrypoint ?? []), ...(options.args ?? keys.command ?? [])];
+export function statedMemory({ keys, options, words }: ComposeService): StatedMemory {
   const variables = Object.entries({ ...keys.environment, ...options.environment });
   const texts = [words.join(" "), ...variables.map(([name, value]) => `${name}=${value ?? ""}`)];
   const image = options.image ?? keys.image ?? "";

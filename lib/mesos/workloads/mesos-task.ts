@@ -26,6 +26,7 @@ import type { MesosTaskProps } from "./task-properties/mesos-task-props";
 import { forwardings, listenedPorts } from "./task-properties/published-port";
 import type { CompleteTask } from "./task-properties/task-rules";
 import { taskSpec } from "./task-properties/task-spec";
+import { withImageVolumes } from "./volumes/image-volumes/task-store";
 import { useUploads } from "./volumes/uploads/upload-users";
 import { Launcher } from "./deployment/launcher";
 
@@ -125,7 +126,10 @@ interface Rendered {
 }
 
 function specOf(scope: Construct, props: MesosTaskProps): CompleteTask {
-  const spec = withMounts(scope, taskSpec(scope, props));
+  const spec = withMounts(
+    scope,
+    taskSpec(scope, props, (task) => withImageVolumes(scope, task, props)),
+  );
   const isOfCompose = ApplicationUpdate.of(scope) !== undefined;
   return withHarmlessCheck(spec, props, isOfCompose);
 }

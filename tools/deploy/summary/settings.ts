@@ -158,6 +158,8 @@ function variableEntries({ name, value, type, secret }: Variable): Entry[] {
       return [[`${CONTAINER}: name`, "name", value]];
     case "droppedCapabilities":
       return [["dropped capabilities", "name", value]];
+    case "guardsVolumes":
+      return [member("check for image volumes that are not kept")];
     case "unkeptVolumes":
       return [["image volumes that are not kept", "name", value?.replaceAll("\n", " ")]];
     case "mayComplete":

@@ -92,6 +92,11 @@ export class FolderImages extends Construct {
     return known.image;
   }
 
+  /** Content of the Dockerfile of an image that was added. */
+  public dockerfileOf(source: ImageFolder): string | undefined {
+    return this.plans.get(source)?.dockerfile;
+  }
+
   /** Notes that a service or job runs an image, if it is one of these. */
   public addTask(image: string, taskName: string): void {
     this.find(image)?.tasks.push(taskName);

@@ -24,9 +24,14 @@ const RULES = Object.entries<TaskRule<unknown>>(TASK_RULES) as [keyof MesosTaskP
 /**
  * Checks the props of a task and applies their defaults.
  *
+ * @param amend changes the task once each property is valid, before the rules about several of them
  * @throws ValidationError naming the property, the value and the rule
  */
-export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask {
+export function taskSpec(
+  scope: Construct,
+  props: MesosTaskProps,
+  amend = (task: CompleteTask) => task,
+): CompleteTask {
   const dependsOn = props.dependsOn && givenDependencies(scope, props.dependsOn);
   validateRoleKind(scope, props);
   for (const [name, rule] of RULES) if (name !== "dependsOn") validateKind(scope, name, props[name], rule);
@@ -34,10 +39,11 @@ export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask 
   validateStack(scope, props);
   validateOneCommand(scope, props);
   validateOneOrigin(scope, props);
-  const task = withDefaults({ ...props, image: props.cluster._launcher.imageName(scope, props.image) });
-  for (const [name, { check }] of RULES) if (task[name] !== undefined) check?.(scope, name, task[name]);
-  if (task.isPlainMesos) validatePlainMesosUse(scope, task);
+  const checked = withDefaults({ ...props, image: props.cluster._launcher.imageName(scope, props.image) });
+  for (const [name, { check }] of RULES) if (checked[name] !== undefined) check?.(scope, name, checked[name]);
+  if (checked.isPlainMesos) validatePlainMesosUse(scope, checked);
   validateAutoscalingUse(scope, props);
+  const task = amend(checked);
   validateNameUse(scope, task);
   validateRoleUse(scope, task);
   validateNetworkUse(scope, task);

@@ -13,7 +13,13 @@ import { type CloudAgent, type CloudVolumePlan, planCloudVolume } from "./cloud-
 import { Disk } from "./disk";
 import { type IVolume, PlacedVolume, type VolumeProps } from "./volume";
 import type { VolumeHost } from "./volume-host";
-import { firstData, type RegisteredVolume, Volumes, type VolumesProps } from "./volumes";
+import {
+  firstData,
+  type OwnVolumeOptions,
+  type RegisteredVolume,
+  Volumes,
+  type VolumesProps,
+} from "./volumes";
 
 /** Properties for `CloudVolumes`. */
 export interface CloudVolumesProps extends VolumesProps {
@@ -40,8 +46,14 @@ export class CloudVolumes extends Volumes {
     this.removal.addOverride("triggers_replace", "${each.value.mount}");
   }
 
+  protected get defaultHost(): string | undefined {
+    const { agents } = this.props;
+    return (agents.find(({ isMaster }) => isMaster) ?? agents.find(({ group }) => group === undefined))
+      ?.machine.declared.part;
+  }
+
   /** @throws ValidationError naming the property, the value and the fix */
-  public add(name: string, props: VolumeProps): IVolume {
+  public add(name: string, props: VolumeProps & OwnVolumeOptions): IVolume {
     const { cluster, plans } = this;
     this.validate(name, props);
     const plan = planCloudVolume(cluster, name, props, this.props.agents, plans);

@@ -10,10 +10,10 @@ import { CLUSTER_TAG, VOLUME_TAG } from "../../../contracts/aws-tags";
 import type { Machine } from "../../../machine/machine";
 import { profileOption } from "../../../private/aws-provider";
 import { tags } from "../../../private/tags";
-import type { VolumeOptions } from "./volume";
+import type { OwnVolumeOptions } from "./volumes";
 
 /** Properties for `Disk`. */
-export interface DiskProps extends VolumeOptions {
+export interface DiskProps extends OwnVolumeOptions {
   readonly clusterName: string;
   readonly volumeName: string;
   readonly sizeGiB: number;
@@ -94,9 +94,10 @@ export class Disk extends Construct {
   }
 
   private createVolume(): EbsVolume {
-    const { clusterName, volumeName, sizeGiB, machine, restored, useKeptData, deleteOnRemoval } = this.props;
+    const { clusterName, volumeName, sizeGiB, machine, restored, useKeptData, useAnyData, deleteOnRemoval } =
+      this.props;
     const given = this.readSnapshot("Restored", restored);
-    const kept = useKeptData === true ? `${this.snapshotIds}[0], ` : "";
+    const kept = useKeptData === true || useAnyData === true ? `${this.snapshotIds}[0], ` : "";
     return new EbsVolume(this, "Resource", {
       availabilityZone: machine.instance.availabilityZone,
       size: sizeGiB,
@@ -119,7 +120,7 @@ export class Disk extends Construct {
   }
 
   private keptDataCheck(isNew: string): Postcondition[] {
-    const { useKeptData, startEmpty } = this.props;
+    const { useKeptData, useAnyData, startEmpty } = this.props;
     if (startEmpty === true) return [];
     const ids = this.snapshotIds;
     const missing =
@@ -127,10 +128,11 @@ export class Disk extends Construct {
     const found =
       `an earlier volume of this name has left data, last in the snapshot \${try(${ids}[0], "")}. ` +
       "To use it, set 'useKeptData' of the volume to true. For an empty volume, set 'startEmpty'.";
-    if (useKeptData !== true) return [this.check(`!(${isNew}) || length(${ids}) == 0`, found)];
+    if (useKeptData !== true && useAnyData !== true)
+      return [this.check(`!(${isNew}) || length(${ids}) == 0`, found)];
     const newest = this.readSnapshot("Newest", `try(${ids}[0], "")`);
     return [
-      this.check(`!(${isNew}) || length(${ids}) > 0`, missing),
+      ...(useAnyData === true ? [] : [this.check(`!(${isNew}) || length(${ids}) > 0`, missing)]),
       this.fitCheck(`[for newest in ${newest} : newest if ${isNew}]`),
     ];
   }

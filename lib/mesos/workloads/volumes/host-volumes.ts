@@ -6,7 +6,7 @@ import { validateKind } from "../../../private/property-kinds";
 import { TerraformData } from "../../../private/terraform-data";
 import { instanceIdOf, type MesosHost, nameOf } from "../../ssh/mesos-host";
 import { type HostVolumeProps, type IVolume, PlacedVolume } from "./volume";
-import { firstData, Volumes, type VolumesProps } from "./volumes";
+import { firstData, type OwnVolumeOptions, Volumes, type VolumesProps } from "./volumes";
 
 /** Properties for `HostVolumes`. */
 export interface HostVolumesProps extends VolumesProps {
@@ -29,8 +29,13 @@ export class HostVolumes extends Volumes {
     this.removal.addOverride("input.owner", "${each.value.owner}");
   }
 
+  protected get defaultHost(): string | undefined {
+    const [name] = this.props.agents.map(nameOf);
+    return Token.isUnresolved(name) ? undefined : name;
+  }
+
   /** @throws ValidationError when the name is not valid or is taken, or the host is no agent */
-  public add(name: string, props: HostVolumeProps): IVolume {
+  public add(name: string, props: HostVolumeProps & OwnVolumeOptions): IVolume {
     this.validate(name, props);
     const machine = this.machineOf(name, props.host);
     const [host, instanceId] = [nameOf(machine), instanceIdOf(machine)];

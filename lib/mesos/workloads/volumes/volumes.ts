@@ -1,5 +1,5 @@
 import { dependable, type ITerraformDependable, Lazy, TerraformOutput, Token } from "cdktf";
-import { Construct } from "constructs";
+import { Construct, type IConstruct } from "constructs";
 import type { VolumeOutput } from "../../../contracts/output-format";
 import { VOLUMES_OUTPUT } from "../../../contracts/terraform-names";
 import { ValidationError } from "../../../errors";
@@ -10,8 +10,20 @@ import { machineList } from "../../ssh/host-keys";
 import type { MesosHost } from "../../ssh/mesos-host";
 import { onDestroy } from "../../ssh/on-destroy";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
-import type { IVolume, VolumeOptions } from "./volume";
+import type { IVolume, VolumeOptions, VolumePlace } from "./volume";
 import { VolumeHost } from "./volume-host";
+
+/** Name of the volume in which tasks keep the data of their images' `VOLUME`. */
+export const IMAGE_VOLUMES = "image-volumes";
+
+/** Size on AWS of a volume that no program has declared, in GiB. */
+export const VOLUME_GIB = 20;
+
+/** The options of a volume, with those that no program can set. */
+export interface OwnVolumeOptions extends VolumeOptions {
+  /** Whether a new volume takes over the data of an earlier one if there is any, and otherwise starts empty. */
+  readonly useAnyData?: boolean;
+}
 
 /** Properties for `Volumes`. */
 export interface VolumesProps {
@@ -50,6 +62,11 @@ export interface RegisteredVolume {
  * has left the configuration.
  */
 export abstract class Volumes extends Construct {
+  /** The volumes of a cluster; none if it is imported. */
+  public static of(cluster: IConstruct): Volumes | undefined {
+    return cluster.node.children.find((child) => child instanceof Volumes);
+  }
+
   /** Releases a volume that leaves the code or is destroyed, and deletes a folder that may go. */
   public readonly removal: TerraformData;
   /** Lists the data that is kept, as the last step of a destroy. */
@@ -80,13 +97,39 @@ export abstract class Volumes extends Construct {
     this.forEachVolume(this.report, ({ kept }) => kept);
   }
 
+  /** The agent of a volume that names none; `undefined` if the cluster has no such agent. */
+  protected abstract get defaultHost(): string | undefined;
+
+  /** @throws ValidationError naming the property, the value and the fix */
+  public abstract add(name: string, options: OwnVolumeOptions & { readonly sizeGiB?: number }): IVolume;
+
+  /** The place that `imageVolumes` has or would get. */
+  public get placeOfImageVolumes(): Pick<VolumePlace, "host" | "agentGroup"> | undefined {
+    const { defaultHost: host } = this;
+    return this.find(IMAGE_VOLUMES)?._place ?? (host === undefined ? undefined : { host });
+  }
+
+  /** The volume `IMAGE_VOLUMES`. The first call adds it, unless the program has. A task that returns then finds its data again. */
+  public imageVolumes(): IVolume {
+    return this.find(IMAGE_VOLUMES) ?? this.add(IMAGE_VOLUMES, { sizeGiB: VOLUME_GIB, useAnyData: true });
+  }
+
+  private find(name: string): IVolume | undefined {
+    return this.volumes.find(({ volume }) => volume.volumeName === name)?.volume;
+  }
+
   /** @throws ValidationError when the name is not valid or is taken, or the options are no booleans or contradict each other */
   protected validate(name: string, options: VolumeOptions): void {
     const { cluster } = this;
     validateKind(cluster, "volumeName", name, { kind: "text", isRequired: true });
     validateOwnerName(cluster, "volumeName", name);
     if (this.node.tryFindChild(name) !== undefined) {
-      throw new ValidationError(cluster, `'volumeName' must be unique on the cluster, got "${name}" again`);
+      const fix =
+        name === IMAGE_VOLUMES ? "; add it before the tasks that keep their images' VOLUME in it" : "";
+      throw new ValidationError(
+        cluster,
+        `'volumeName' must be unique on the cluster, got "${name}" again${fix}`,
+      );
     }
     for (const flag of ["deleteOnRemoval", "useKeptData", "startEmpty"] as const) {
       const value: unknown = options[flag] ?? false;
@@ -171,7 +214,8 @@ export abstract class Volumes extends Construct {
 }
 
 /** Argument of the script `volumes` that selects the data with which a new folder begins. */
-export function firstData({ useKeptData, startEmpty }: VolumeOptions): string {
+export function firstData({ useKeptData, startEmpty, useAnyData }: OwnVolumeOptions): string {
+  if (useAnyData === true) return "any";
   if (useKeptData === true) return "kept";
   return startEmpty === true ? "fresh" : "empty";
 }

@@ -25,7 +25,7 @@ add_image_volumes() { # ROOT PATHS
     while [[ $outer != "$root" && -z ${others[$outer]:-} ]]; do outer=${outer%/*}; done
     data=${others[$outer]:--}
     if [[ -z $store || ${target#"$root"}/ == /@(|etc/|mnt/|mnt/mesos/*) || (-e $target && ! -d $target) ]]; then
-      [[ $data != - ]] || is_in_mount "$root" "$target" || echo "the image's VOLUME ${path@Q} is not kept: its data is lost when this task ends" >&2
+      [[ $data != - ]] || is_in_mount "$root" "$target" || report_unkept "$path" "${outer#"$root"}" "$store"
       continue
     fi
     filled=$folder/.filled/$(md5sum <<<"$path" | cut -c -32)
@@ -41,6 +41,18 @@ add_image_volumes() { # ROOT PATHS
   [[ -n $store ]] || return 0
   CDKTF_MESOS_VOLUMES=$(outer_first "$root" <<<"$CDKTF_MESOS_VOLUMES")
   CDKTF_MESOS_MOUNTS=$(outer_first "$root" <<<"${CDKTF_MESOS_MOUNTS:-}")
+}
+
+# Ends the start of a task with CDKTF_MESOS_GUARDS_VOLUMES, unless the folder is temporary, or the task has chosen the mount around it.
+report_unkept() { # PATH OUTER_MOUNT STORE
+  local fix='set keepImageVolumes to true, or mount a volume there'
+  if [[ -z ${CDKTF_MESOS_GUARDS_VOLUMES:-} || -n $2 || $1 == @(/tmp|?(/var)/run?(/*)) ]]; then
+    echo "the image's VOLUME ${1@Q} is not kept: its data is lost when this task ends" >&2
+    return
+  fi
+  if [[ -n $3 ]]; then fix='it cannot be kept as a whole, so mount volumes at the folders with data'; fi
+  echo "the image's VOLUME ${1@Q} would lose its data at each restart; $fix. To go on without it, set keepImageVolumes to false" >&2
+  exit 1
 }
 
 # Whether Mesos has mounted a volume at TARGET or around it.

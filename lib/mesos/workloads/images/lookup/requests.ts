@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Answer, Dialogue, Request } from "../../contracts/registry-client";
+import type { Answer, Dialogue, Request } from "../../../../contracts/registry-client";
 
 export type { Answer, Dialogue, Request };
 
@@ -17,6 +17,13 @@ const PROBLEMS: Readonly<Record<string, string>> = {
   60: "the registry's certificate is not trusted",
   63: "the registry's answer exceeds 4 MiB",
 };
+
+const NO_ANSWER = "the registry does not answer";
+
+/** Whether a problem holds for all requests to its registry, and may take their whole time. */
+export function isSilence(problem: string | undefined): boolean {
+  return problem !== undefined && [NO_ANSWER, PROBLEMS[5], PROBLEMS[6]].includes(problem);
+}
 
 /** Carries all dialogues to their ends, with one run of curl for each round. Each request has 5 seconds. */
 export function converse<Result>(dialogues: readonly Dialogue<Result>[], env: NodeJS.ProcessEnv): Result[] {
@@ -60,8 +67,7 @@ function send(requests: readonly Request[], env: NodeJS.ProcessEnv): Answer[] {
         end,
       ]),
     );
-    const silence =
-      ends.size === 0 && signal === null ? "that needs curl 7.68 or later" : "the registry does not answer";
+    const silence = ends.size === 0 && signal === null ? "that needs curl 7.68 or later" : NO_ANSWER;
     return requests.map((_, index) => {
       const [status, code = "", url] = ends.get(index) ?? [];
       if (!Number(status) || Number(code))

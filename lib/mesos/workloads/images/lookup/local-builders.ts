@@ -10,7 +10,7 @@ import {
   readConfiguration,
   textOf,
 } from "./image-configuration";
-import { DOCKER_HUB, registryOf } from "../../contracts/image-name";
+import { DOCKER_HUB, registryOf } from "../../../../contracts/image-name";
 
 /** Time limit for a credential helper, which may ask the user. */
 const HELPER_MS = 20_000;

@@ -1,12 +1,12 @@
 import * as fs from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { Annotations } from "cdktf";
-import type { Construct } from "constructs";
-import { GIVEN_IMAGES } from "../../contracts/context-keys";
-import { ValidationError } from "../../errors";
-import { DOCKER_IMAGE } from "../../private/docker-image";
-import { decodeText } from "../../private/text-file";
-import { isUnitTest } from "../../private/unit-test";
+import type { Construct, IConstruct } from "constructs";
+import { GIVEN_IMAGES } from "../../../../contracts/context-keys";
+import { ValidationError } from "../../../../errors";
+import { DOCKER_IMAGE } from "../../../../private/docker-image";
+import { decodeText } from "../../../../private/text-file";
+import { isUnitTest } from "../../../../private/unit-test";
 import {
   configurationOf,
   type ImageConfiguration,
@@ -16,16 +16,26 @@ import {
   textOf,
   unread,
 } from "./image-configuration";
-import { fullName, parseImageName } from "../../contracts/image-name";
+import { fullName, parseImageName } from "../../../../contracts/image-name";
 import { storedImages, storedLogin } from "./local-builders";
 import { askRegistry } from "./registry";
-import { converse } from "./requests";
+import { converse, isSilence } from "./requests";
 
 /** The file of a project with the results of all lookups. */
 export const RECORD_FILE = "compose-images.json";
 
 const NOTE =
   "Written by the synth; commit it. To read an image again, remove its entry. That may restart its tasks.";
+
+/** The lookups of one program. Each task makes its own, and must not wait again for the same answer or the same silence. */
+interface Memory {
+  readonly images: Map<string, ImageConfiguration>;
+  /** The failures of registries that cannot be reached. */
+  readonly registries: Map<string, ImageConfiguration>;
+  hasSaved?: boolean;
+}
+
+const MEMORIES = new WeakMap<IConstruct, Memory>();
 
 /**
  * The configurations of images: from the project's record, or else from their registries, or else from a builder on this computer.
@@ -34,6 +44,13 @@ const NOTE =
  * which may lack the network and the logins, only reads the record.
  */
 export class ImageCatalog {
+  /** The catalog of the project in which the program runs. */
+  public static ofProject(scope: Construct): ImageCatalog {
+    // eslint-disable-next-line no-restricted-properties -- for the logins of Docker, and for proxies
+    return new ImageCatalog(scope, resolve(), process.env);
+  }
+
+  private readonly memory: Memory;
   private readonly file: string;
   private readonly added = new Map<string, ImageConfiguration>();
 
@@ -44,6 +61,8 @@ export class ImageCatalog {
     private readonly env: NodeJS.ProcessEnv,
   ) {
     this.file = join(folder, RECORD_FILE);
+    this.memory = MEMORIES.get(scope.node.root) ?? { images: new Map(), registries: new Map() };
+    MEMORIES.set(scope.node.root, this.memory);
   }
 
   /**
@@ -89,17 +108,21 @@ export class ImageCatalog {
       )
       .sort();
     const [annotations, draft] = [Annotations.of(this.scope), `${this.file}.${process.pid}`];
+    const isFirst = !this.memory.hasSaved;
+    this.memory.hasSaved = true;
     try {
       fs.writeFileSync(draft, `{\n  "//": "${NOTE}",\n  "images": {\n${lines.join(",\n")}\n  }\n}\n`);
       fs.renameSync(draft, this.file);
-      annotations.addInfo(
-        `${RECORD_FILE} has new images; commit it, so that every computer deploys the same tasks`,
-      );
+      if (isFirst)
+        annotations.addInfo(
+          `${RECORD_FILE} has new images; commit it, so that every computer deploys the same tasks`,
+        );
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      annotations.addWarning(
-        `${RECORD_FILE} cannot be written (${code}), so the next synth may get other answers, and restart tasks`,
-      );
+      if (isFirst)
+        annotations.addWarning(
+          `${RECORD_FILE} cannot be written (${code}), so the next synth may get other answers, and restart tasks`,
+        );
     }
   }
 
@@ -117,24 +140,30 @@ export class ImageCatalog {
   }
 
   /** Agents pull from the registry, and a builder may have an older image with the same tag. */
-  private lookUp(names: readonly string[]): void {
+  private lookUp(all: readonly string[]): void {
+    const { images, registries } = this.memory;
+    const names = all.filter((name) => !images.has(name));
+    const registryOf = (name: string) => parseImageName(name).registry;
+    const asked = names.filter((name) => !registries.has(registryOf(name)));
     const logins = new Map<string, string | undefined>();
     const loginFor = (registry: string) => {
       if (!logins.has(registry)) logins.set(registry, storedLogin(registry, this.env));
       return logins.get(registry);
     };
     const answers = converse(
-      names.map((name) => askRegistry(parseImageName(name), loginFor)),
+      asked.map((name) => askRegistry(parseImageName(name), loginFor)),
       this.env,
     );
-    const stored = storedImages(
-      names.filter((_, index) => answers[index]?.unread),
-      this.env,
-    );
-    names.forEach((name, index) => {
-      const local = stored.get(name);
-      this.added.set(name, local ? { ...local, isLocal: true } : (answers[index] as ImageConfiguration));
-    });
+    const answerFor = (name: string) =>
+      (answers[asked.indexOf(name)] ?? registries.get(registryOf(name))) as ImageConfiguration;
+    const failed = names.filter((name) => answerFor(name).unread);
+    const stored = storedImages(failed, this.env);
+    for (const name of names) {
+      const [local, answer] = [stored.get(name), answerFor(name)];
+      images.set(name, local ? { ...local, isLocal: true } : answer);
+      if (isSilence(answer.unread)) registries.set(registryOf(name), answer);
+    }
+    for (const name of all) this.added.set(name, images.get(name) as ImageConfiguration);
   }
 
   private recorded(): [string, ImageConfiguration][] {

@@ -1,22 +1,26 @@
+import { posix } from "node:path";
 import { Annotations, Aspects, Lazy } from "cdktf";
-import type { Launcher } from "../../mesos/workloads/deployment/launcher";
-import { sha256 } from "../../private/hash";
-import { localInputOf } from "../../private/local-state";
-import { TerraformData } from "../../private/terraform-data";
-import { terraformLiteral } from "../../private/terraform-literal";
+import type { Launcher } from "../../deployment/launcher";
+import { sha256 } from "../../../../private/hash";
+import { localInputOf } from "../../../../private/local-state";
+import { TerraformData } from "../../../../private/terraform-data";
+import { terraformLiteral } from "../../../../private/terraform-literal";
 import {
   type DataLoss,
+  type DataMount,
   dataLosses,
   lossText,
   RECORD_KEY,
   recordedServices,
   type ServiceData,
-} from "../../contracts/data-losses";
+} from "../../../../contracts/data-losses";
+import type { TaskVolume } from "../../task-properties/task-volume";
+import type { IVolume } from "../volume";
 
 const ID = "ComposeData";
 
 /**
- * Records where the Compose services of a cluster keep their data. One resource has all applications, so that it sees a renamed one.
+ * Records where the tasks and Compose services of a cluster keep their data. One resource has them all, so that it sees a renamed one.
  *
  * A condition cannot read the old value of an attribute that it lets change. So our commands compare the two in their plan, and for
  * `cdktf deploy` the synth does, if the state is a local file. Only then can the synth also keep the entries of removed services.
@@ -24,12 +28,13 @@ const ID = "ComposeData";
 export class DataRecord extends TerraformData {
   /** The record of a cluster, which the first call creates. */
   public static of(launcher: Launcher): DataRecord {
-    return (launcher.node.tryFindChild(ID) as DataRecord | undefined) ?? new DataRecord(launcher, []);
+    return (launcher.node.tryFindChild(ID) as DataRecord | undefined) ?? new DataRecord(launcher);
   }
 
   private constructor(
     launcher: Launcher,
-    public readonly services: ServiceData[],
+    /** By the names of their tasks. */
+    public readonly services = new Map<string, ServiceData>(),
     private readonly removed = new Map<string, ServiceData>(),
   ) {
     super(launcher, ID, {
@@ -45,8 +50,8 @@ export class DataRecord extends TerraformData {
     const input = localInputOf(this);
     const [before, removed] = [recordedServices(input), recordedServices(input, "removed")];
     for (const old of [...before, ...removed])
-      if (!this.services.some(({ task }) => task === old.task)) this.removed.set(old.task, old);
-    const losses = dataLosses(before, this.services, removed);
+      if (!this.services.has(old.task)) this.removed.set(old.task, old);
+    const losses = dataLosses(before, [...this.services.values()], removed);
     if (losses.length > 0) this.refuse(losses);
   }
 
@@ -62,10 +67,29 @@ export class DataRecord extends TerraformData {
   }
 }
 
+/** The name of a volume in the record. */
+export function volumeNameOf(volume: IVolume | undefined): string {
+  return posix.basename(volume?._place.folder ?? "");
+}
+
+/** The entries for the property `volumes`. */
+export function programMounts(volumes: readonly TaskVolume[] = []): DataMount[] {
+  return volumes.map(({ volume, path, subPath: folder = "", readOnly: isReadOnly }) => ({
+    path,
+    kind: "volume",
+    volume: volumeNameOf(volume),
+    folder,
+    isReadOnly,
+  }));
+}
+
 /** JSON in which Terraform finds no template, and no character to normalize. The order of the file does not change it. */
-function textOf(services: readonly ServiceData[], removed: ReadonlyMap<string, ServiceData>): string {
+function textOf(
+  services: ReadonlyMap<string, ServiceData>,
+  removed: ReadonlyMap<string, ServiceData>,
+): string {
   const sorted = (list: Iterable<ServiceData>) => [...list].sort((a, b) => (a.task < b.task ? -1 : 1));
-  return JSON.stringify({ services: sorted(services), removed: sorted(removed.values()) }).replace(
+  return JSON.stringify({ services: sorted(services.values()), removed: sorted(removed.values()) }).replace(
     /[$%#]|[^ -~]/g,
     (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
   );

@@ -1,5 +1,5 @@
 /** Asks a registry for the configuration of an image. It downloads no layers. */
-import { type Answer, type Dialogue, RegistryClient } from "../../contracts/registry-client";
+import { type Answer, type Dialogue, RegistryClient } from "../../../../contracts/registry-client";
 import {
   type ImageConfiguration,
   objectOf,
@@ -8,7 +8,7 @@ import {
   textOf,
   unread,
 } from "./image-configuration";
-import { type ImageName, registryOf, repositoryUrl } from "../../contracts/image-name";
+import { type ImageName, registryOf, repositoryUrl } from "../../../../contracts/image-name";
 
 const FORMATS = [
   "application/vnd.docker.distribution.manifest.v2+json",

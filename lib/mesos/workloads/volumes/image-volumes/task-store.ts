@@ -1,0 +1,197 @@
+/** Keeps the data in the `VOLUME` of a `MesosTask`'s image. A Compose application plans that itself, by the same rules. */
+import { Annotations } from "cdktf";
+import type { Construct } from "constructs";
+import type { ServiceData } from "../../../../contracts/data-losses";
+import { ValidationError } from "../../../../errors";
+import { Launcher } from "../../deployment/launcher";
+import { readDockerfile } from "../../images/dockerfile";
+import { lookUpImages, type ImageSource } from "../../images/lookup/image-sources";
+import { ImageCatalog } from "../../images/lookup/image-catalog";
+import { ImageFolder } from "../../images/task-image";
+import type { MesosTaskProps } from "../../task-properties/mesos-task-props";
+import type { CompleteTask } from "../../task-properties/task-rules";
+import type { TaskVolume } from "../../task-properties/task-volume";
+import { UpdateStrategy } from "../../task-properties/update-strategy";
+import { IMAGE_VOLUMES, Volumes } from "../volumes";
+import { DataRecord, programMounts, volumeNameOf } from "./data-record";
+import {
+  becauseOf,
+  type Obstacle,
+  placeObstacle,
+  replicaObstacle,
+  storeFolder,
+  storeMount,
+  storeVariables,
+} from "./store";
+import { type ImageUse, isCache, isIdle, knownVolumes } from "./volume-contents";
+
+/**
+ * Adds the folder for its image's `VOLUME` to a task that needs one, and the agent's check for any that the synth does not know. An
+ * image that cannot be read gets no folder, which would tie every stateless service to one agent.
+ *
+ * @param given its properties without their defaults
+ * @throws ValidationError if it would lose such data, or `dataFolders` does not fit
+ */
+export function withImageVolumes(scope: Construct, task: CompleteTask, given: MesosTaskProps): CompleteTask {
+  if (task.keepImageVolumes === false) return task;
+  const use = imageUse(scope, given);
+  const known = knownVolumes(use);
+  const unmounted = known.filter((path) => !isMounted(task, path));
+  const idle = unmounted.filter((path) => isIdle(use, path));
+  const open = unmounted.filter((path) => !idle.includes(path));
+  const isOnlyCache = !task.keepImageVolumes && open.every((path) => isCache(use, path));
+  const obstacle = obstacleOf(task, given, isOnlyCache);
+  if (obstacle !== undefined && !isOnlyCache) throw refusal(scope, task, open, obstacle);
+  if (obstacle !== undefined && open.length > 0)
+    Annotations.of(scope).addInfo(
+      `Redis counts as a cache that starts empty, because ${obstacle.cause}; to confirm that, set keepImageVolumes to false`,
+    );
+  if (task.isPlainMesos) {
+    if (isUnknown(use)) warnOfUnknownImage(scope, use);
+    return task;
+  }
+  const store =
+    obstacle === undefined && (task.keepImageVolumes || open.length > 0) ? storeOf(scope, task) : undefined;
+  const unkept = store === undefined ? unmounted : idle;
+  const imagePaths = known.filter((path) => !unkept.includes(path));
+  record(scope, task, store, { imagePaths, isUnread: store && isUnknown(use) });
+  return {
+    ...task,
+    // With a read-only root, it can write to no other folder.
+    environment: { ...task.environment, ...storeVariables(unkept, !task.readOnlyRoot) },
+    ...(store && {
+      volumes: [...task.volumes, store],
+      updateStrategy: given.updateStrategy ?? UpdateStrategy.STOP_FIRST,
+    }),
+  };
+}
+
+function imageUse(
+  scope: Construct,
+  { cluster, image, shellCommand, command, args = [] }: MesosTaskProps,
+): ImageUse {
+  const folder = ImageFolder.of(image);
+  const dockerfile = folder && Launcher.of(cluster).folderImages?.dockerfileOf(folder);
+  const source: ImageSource = folder ? readDockerfile(dockerfile ?? "", folder.options) : image;
+  const catalog = ImageCatalog.ofProject(scope);
+  const use = lookUpImages([source], catalog)(source);
+  catalog.save();
+  return { ...use, words: shellCommand === undefined ? (command ?? args) : [shellCommand] };
+}
+
+/** Whether the image may have a `VOLUME` of which nothing is known. */
+function isUnknown(use: ImageUse): boolean {
+  const { unread, volumes } = use.configuration;
+  return unread !== undefined && knownVolumes(use).every((path) => volumes.includes(path));
+}
+
+/** A mount is the user's choice for all that lies in it. */
+function isMounted(task: CompleteTask, path: string): boolean {
+  return [...task.volumes.map((one) => one.path), ...otherPathsOf(task)].some((outer) =>
+    `${path}/`.startsWith(`${outer}/`),
+  );
+}
+
+function otherPathsOf({ tmpfs = [], files = {} }: CompleteTask): string[] {
+  return [...tmpfs.map(({ path }) => path), ...Object.keys(files)];
+}
+
+function obstacleOf(
+  task: CompleteTask,
+  { updateStrategy }: MesosTaskProps,
+  isOnlyCache: boolean,
+): Obstacle | undefined {
+  if (task.isPlainMesos) return { cause: "a plain Mesos has no volumes" };
+  const volumes = Volumes.of(task.cluster);
+  if (volumes === undefined)
+    return {
+      cause: "its cluster is in another stack",
+      fix: "add a volume in that stack, and mount it with Volume.fromId",
+    };
+  const place = volumes.placeOfImageVolumes;
+  const advice = `add the volume "${IMAGE_VOLUMES}" before the task`;
+  if (place === undefined)
+    return { cause: "its cluster has no fixed agent for volumes", fix: `${advice}, on an agent that stays` };
+  // All replicas would have to share one agent.
+  if (isOnlyCache && task.replicas > 1) return { cause: "it has several replicas" };
+  return (
+    replicaObstacle({ ...task, updateStrategy }) ??
+    placeObstacle(task, place, `mount a volume there, or ${advice},`)
+  );
+}
+
+function refusal(
+  scope: Construct,
+  task: CompleteTask,
+  paths: readonly string[],
+  obstacle: Obstacle,
+): ValidationError {
+  return new ValidationError(
+    scope,
+    task.keepImageVolumes
+      ? `'keepImageVolumes' must be possible, got true; it is not, ${becauseOf(obstacle)}`
+      : `'volumes' must keep the image's VOLUME ${paths.join(", ")}, got no mount there; each restart would lose its data, ${becauseOf(obstacle)}`,
+  );
+}
+
+/** The agents of a plain Mesos check nothing. */
+function warnOfUnknownImage(scope: Construct, { configuration }: ImageUse): void {
+  Annotations.of(scope).addWarning(
+    `the image cannot be read (${configuration.unread}). If it has a VOLUME, each restart loses its data, because a plain Mesos has ` +
+      "no volumes; to confirm that, set keepImageVolumes to false",
+  );
+}
+
+function storeOf(
+  scope: Construct,
+  { cluster, taskName, replicas, dataFolders = {} }: CompleteTask,
+): TaskVolume {
+  const key = storeFolder(taskName);
+  const other = Object.keys(dataFolders).find((one) => one !== key);
+  if (other !== undefined)
+    throw new ValidationError(
+      scope,
+      `'dataFolders' must have only the key "${key}", got ${JSON.stringify(other)}; change it to that`,
+    );
+  return storeMount((Volumes.of(cluster) as Volumes).imageVolumes(), dataFolders[key] ?? key, replicas);
+}
+
+/** Also a task without the folder has an entry, by which a deploy sees that it has lost one. */
+function record(
+  scope: Construct,
+  task: CompleteTask,
+  mount: TaskVolume | undefined,
+  image: Pick<ServiceData, "imagePaths" | "isUnread">,
+): void {
+  const { services } = DataRecord.of(Launcher.of(task.cluster));
+  const key = storeFolder(task.taskName);
+  const store = mount && {
+    path: "",
+    kind: "image" as const,
+    volume: volumeNameOf(mount.volume),
+    folder: mount.subPath ?? "",
+    key,
+  };
+  const rival = [...services.values()].find(
+    (one) =>
+      store &&
+      one.task !== task.taskName &&
+      one.store?.volume === store.volume &&
+      one.store.folder === store.folder,
+  );
+  if (rival !== undefined)
+    throw new ValidationError(
+      scope,
+      `'dataFolders' must give each task a folder of its own, got "${store?.folder}" for ${rival.task} too; ` +
+        `give the newer task another one, as in { "${key}": "${key}-2" }`,
+    );
+  services.set(task.taskName, {
+    task: task.taskName,
+    isTask: true,
+    mounts: programMounts(task.volumes),
+    store,
+    ...image,
+    otherPaths: otherPathsOf(task),
+    abandoned: task.abandonedData,
+  });
+}

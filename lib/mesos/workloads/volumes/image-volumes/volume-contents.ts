@@ -1,0 +1,72 @@
+/** Which `VOLUME` of an image has data, and the paths of well-known images that cannot be read. */
+import type { FoundImage } from "../../images/lookup/image-sources";
+
+/** A container, as far as it decides what is written to a `VOLUME`. */
+export interface ImageUse extends FoundImage {
+  /** Its entrypoint and its arguments, if it replaces those of the image. */
+  readonly words: readonly string[];
+}
+
+/** The `VOLUME` lines of the official images. A wrong path loses nothing, because the agent keeps or refuses the true ones. */
+const WELL_KNOWN: readonly (readonly [name: RegExp, paths: readonly string[]])[] = [
+  [/^post(?:gres|gis):(?:9|1[0-7])(?!\d)/, ["/var/lib/postgresql/data"]],
+  [/^post(?:gres|gis):/, ["/var/lib/postgresql"]],
+  [/^(?:mysql|mariadb):/, ["/var/lib/mysql"]],
+  [/^mongo:/, ["/data/configdb", "/data/db"]],
+  [/^rabbitmq:/, ["/var/lib/rabbitmq"]],
+  [/^(?:redis|valkey):/, ["/data"]],
+];
+
+/** The kernel's folders have no data. */
+const OF_KERNEL = /^\/(?:dev|proc|sys)(?:\/|$)/;
+
+/** No program may expect these to outlive a restart. `image-volumes.sh` has them too. */
+const TEMPORARY = /^\/tmp$|^(?:\/var)?\/run(?:\/|$)/;
+
+const NO_SNAPSHOTS = /--save (?:""|'')/;
+
+/** Whether a `VOLUME` is a folder that a volume could replace. */
+export function isKeepable(path: string): boolean {
+  return !OF_KERNEL.test(path);
+}
+
+/** The paths of the image's `VOLUME` that were read, and those of a well-known image that could not be. */
+export function knownVolumes(use: ImageUse): string[] {
+  const { volumes, unread } = use.configuration;
+  const usual = unread === undefined ? [] : WELL_KNOWN.find(([name]) => name.test(programOf(use)))?.[1];
+  return [...new Set([...volumes, ...(usual ?? [])])].filter(isKeepable);
+}
+
+/** Whether the container leaves nothing at this `VOLUME` that its next start could need. */
+export function isIdle(use: ImageUse, path: string): boolean {
+  if (TEMPORARY.test(path)) return true;
+  const command = commandOf(use);
+  if (isPlain(use, /^mongo:/)) return path === "/data/configdb" && !/--config|\s-f\s/.test(command);
+  return isCache(use, path) && NO_SNAPSHOTS.test(command);
+}
+
+/** Whether this is the folder of a Redis whose command asks for no persistence. It is kept where that is possible, but stops no synth. */
+export function isCache(use: ImageUse, path: string): boolean {
+  const others = commandOf(use)
+    .replace(NO_SNAPSHOTS, "")
+    .replace(/--appendonly[ '"]+no/, "");
+  // A file of settings or a script may ask for anything.
+  const mayPersist =
+    /--(?:save|append|dir|dbfilename|include)|\.(?:conf|sh)\b|(?:^|-server )\/(?!\S*(?:-server|sh)\b)/;
+  return path === "/data" && isPlain(use, /^(?:redis|valkey):/) && !mayPersist.test(others);
+}
+
+/** A Dockerfile may change the command. */
+function isPlain(use: ImageUse, name: RegExp): boolean {
+  return !use.isBuilt && name.test(programOf(use));
+}
+
+/** `NAME:TAG`, in any registry. Bitnami's images have other folders. */
+function programOf({ name }: ImageUse): string {
+  const last = name.includes("bitnami") ? "" : name.replace(/@.*/, "").replace(/.*\//, "");
+  return last.includes(":") ? last : `${last}:latest`;
+}
+
+function commandOf({ words }: ImageUse): string {
+  return words.map((word) => word || '""').join(" ");
+}
