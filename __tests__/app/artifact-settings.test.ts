@@ -8,7 +8,7 @@ import { testApp } from "../support/stacks";
 import { resourcesOf } from "../support/template";
 
 const SHA256 = "9e6207ab67434c0cff4cebb0f96772674c72da0675f547650b222daed1471c79";
-const NAMES = "mesos, mesosDns, weave, weaveImages, zooKeeper, docker";
+const NAMES = "mesos, weaveImages, zooKeeper";
 
 /** One of each kind, as a machine reads it and as cdktf.json has it. */
 const ROUTES = {
@@ -23,10 +23,8 @@ const ROUTES = {
     },
     { kind: "download", url: "http://10.0.0.2/mesos.deb", allowUnverified: true },
   ],
-  weave: [{ kind: "download", url: "http://10.0.0.2/weave", sha256: SHA256 }],
   weaveImages: [{ kind: "image", image: "registry.example/avhost/weave:3.0.2" }],
-  zooKeeper: [{ kind: "onImage" }],
-  docker: [{ kind: "distribution", package: "docker.io" }],
+  zooKeeper: [{ kind: "onImage" }, { kind: "distribution", package: "zookeeperd" }],
 };
 
 const readArtifacts = (artifacts: unknown, artifactMirror: unknown) =>
@@ -45,18 +43,17 @@ function told(artifacts: unknown, mirror?: unknown) {
 
 describe("context.artifacts", () => {
   it("reads sources in the format of machines, and leaves the others unchanged", () => {
-    expect(told({ ...ROUTES, mesosDns: ROUTES.weave })).toEqual({
-      ...ROUTES,
-      docker: undefined,
-      weave: undefined,
-    });
+    expect(told(ROUTES)).toEqual(ROUTES);
     expect(told({ mesos: ROUTES.mesos }).zooKeeper).toEqual(told(undefined).zooKeeper);
   });
 
   it("accepts a mirror", () => {
-    expect(told({ mesos: ROUTES.weave }, "http://10.0.0.9/files").mesos[0].url).toBe(
-      "http://10.0.0.9/files/10.0.0.2/weave",
-    );
+    expect(
+      told(
+        { mesos: [{ kind: "download", url: "http://10.0.0.2/weave", sha256: SHA256 }] },
+        "http://10.0.0.9/files",
+      ).mesos[0].url,
+    ).toBe("http://10.0.0.9/files/10.0.0.2/weave");
   });
 
   it("accepts missing and empty settings", () => {
@@ -81,6 +78,10 @@ describe("context.artifacts", () => {
     [null, `${object} null`],
     ["weave", `${object} "weave"`],
     [{ mesosdns: [] }, `artifacts.mesosdns in cdktf.json is not a key of artifacts; there are ${NAMES}`],
+    ...["mesosDns", "weave", "docker"].map((name): [unknown, string] => [
+      { [name]: [] },
+      `artifacts.${name} in cdktf.json must be left out, as machines do not download that program; delete the key`,
+    ]),
     [{ mesos: "apt" }, 'artifacts.mesos in cdktf.json must be a list of sources, got "apt"'],
     [mesos("apt"), `${kind} "apt"`],
     [mesos(null), `${kind} null`],

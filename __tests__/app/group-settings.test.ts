@@ -14,9 +14,9 @@ const GROUPS = {
 const readGroups = (agentGroups: unknown) => readContext({}, { agentGroups }).groups;
 
 describe("context.agentGroups", () => {
-  it("adds agents to the cluster, and before version 4 edge routers for them", () => {
+  it("adds agents to the cluster, and lets replicas of the shop spread over them", () => {
     const [app, state] = [testApp(), StateLocation.from("/", undefined)];
-    const settings = readSettings({}, { defaultsVersion: 3 });
+    const settings = readSettings({}, { copies: 6 });
     const groups = readGroups(GROUPS);
     const mesos = new MesosStack(app, "mesos", settings, state, {}, { groups });
     const shop = new SockShopStack(app, "sock-shop", settings, state, groups);
@@ -33,10 +33,10 @@ describe("context.agentGroups", () => {
     ]);
     expect(configurationOf(mesos).output.cluster.value).toMatchObject({ agent_count: 3 });
     expect(configurationOf(mesos).output.cluster.value.agents).toHaveLength(6);
-    const [router] = Object.entries(
+    const [frontEnd] = Object.entries(
       configurationOf(shop).resource.null_resource as Record<string, Block>,
-    ).flatMap(([id, block]) => (id.includes("EdgeRouter") ? [block] : []));
-    expect(definitionsOf(router).split("\n")).toHaveLength(6);
+    ).flatMap(([id, block]) => (id.includes("FrontEnd") ? [block] : []));
+    expect(definitionsOf(frontEnd).split("\n")).toHaveLength(6);
   });
 
   it("names the group that a cluster refuses", () => {

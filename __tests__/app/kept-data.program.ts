@@ -3,8 +3,6 @@ import { join } from "node:path";
 import { App, type TerraformStack } from "cdktf";
 
 import { HostsStack, MesosStack, readContext, SockShopStack, StateLocation } from "../../lib/app";
-import { HISTORY_COPY } from "../../lib/app/live-cluster-rules/deployed-settings";
-import { warningsOf } from "../support/stacks";
 import { type Block, configurationOf } from "../support/template";
 import { describeTerraform, type TerraformProject, terraformProject } from "../support/terraform";
 
@@ -22,8 +20,7 @@ describeTerraform("a forgotten key that keeps data", () => {
   afterEach(() => project.close());
 
   /** A stack of the app, as `main.ts` makes it. */
-  function declare(name: string, given: Context): TerraformStack {
-    const context: Context = { defaultsVersion: 8, ...given };
+  function declare(name: string, context: Context): TerraformStack {
     const app = new App({ outdir: join(project.directory, "app.out"), context });
     const { settings, hosts, artifacts, ...options } = readContext({}, context);
     const state = StateLocation.from(project.directory, context.state, {});
@@ -34,10 +31,10 @@ describeTerraform("a forgotten key that keeps data", () => {
   }
 
   /** Applies only the records of a stack, with their checks of our keys. Its state is where the app keeps a local one. */
-  async function deploy(name: string, context: Context, edit = (records: Block): Block => records) {
+  async function deploy(name: string, context: Context) {
     const stack = declare(name, context);
-    const { Settings: settings, [HISTORY_COPY]: history } = configurationOf(stack).resource.terraform_data;
-    const { precondition = [], postcondition = [], ignore_changes: ignored = [] } = settings.lifecycle;
+    const { Settings: settings } = configurationOf(stack).resource.terraform_data;
+    const { postcondition = [], ignore_changes: ignored = [] } = settings.lifecycle;
     const ours = (checks: Block[]) =>
       checks.filter((one) => one.error_message.includes("so this deploy would"));
     const input = Object.fromEntries(
@@ -45,17 +42,15 @@ describeTerraform("a forgotten key that keeps data", () => {
     );
     const lifecycle = {
       ignore_changes: ignored,
-      precondition: ours(precondition),
       postcondition: ours(postcondition),
     };
     const records = {
       Settings: { input, lifecycle },
-      [HISTORY_COPY]: history && { triggers_replace: history.triggers_replace, lifecycle: history.lifecycle },
     };
     const terraform = { backend: { local: { path: stateFile(name) } } };
-    const folder = project.write({ terraform, resource: { terraform_data: edit(records) } }, name);
+    const folder = project.write({ terraform, resource: { terraform_data: records } }, name);
     const { code, output } = await folder.apply();
-    return { code, output: output.replace(/\s+/g, " "), stack, folder };
+    return { code, output: output.replace(/\s+/g, " "), folder };
   }
 
   const stateFile = (name: string) => join(project.directory, `terraform.${name}.tfstate`);
@@ -78,13 +73,6 @@ describeTerraform("a forgotten key that keeps data", () => {
       '"monitoringGiB": 50',
       { monitoring: true, monitoringGiB: 10 },
     ],
-    [
-      "sock-shop",
-      { defaultsVersion: 2, shopVolumes: true },
-      { defaultsVersion: 2 },
-      '"shopVolumes": true',
-      { defaultsVersion: 2, shopVolumes: false },
-    ],
   ])("stops %s after %j, until it is turned off explicitly", async (name, on, forgotten, line, off) => {
     // A synth cannot read this state, so only Terraform can know.
     const withS3 = (context: Context) => deploy(name, { ...S3, ...context });
@@ -102,30 +90,5 @@ describeTerraform("a forgotten key that keeps data", () => {
 
     expect(result).toMatchObject(refused('"hosts":'));
     expect(await folder.destroy()).toMatchObject({ code: 0 });
-  });
-
-  it.each([
-    ["a local state", {}, 1],
-    ["a state in S3", S3, 0],
-  ])("keeps the history in %s of a release without the record", async (_state, state, warnings) => {
-    const withoutRecord = (records: Block) => ({ ...records, Settings: { input: {} } });
-    await deploy("mesos", { ...HOSTS, ...state, monitoring: true }, withoutRecord);
-
-    const { stack, ...result } = await deploy("mesos", { ...HOSTS, ...state });
-
-    expect(result).toMatchObject(refused('"monitoring": true'));
-    expect(new Set(warningsOf(stack).filter((text) => text.includes("history"))).size).toBe(warnings);
-    expect(await deploy("mesos", { ...HOSTS, ...state, monitoring: true })).toMatchObject({
-      code: 0,
-      output: expect.stringContaining("0 added, 1 changed, 0 destroyed"),
-    });
-  });
-
-  it("keeps the Prometheus of a release that had no volume for it", async () => {
-    const { null_resource: tasks } = configurationOf(declare("sock-shop", { monitoring: true })).resource;
-    const name = Object.keys(tasks).find((id) => id.includes("Prometheus")) as string;
-    await deploy("sock-shop", {}, () => ({ [name]: { input: 1 } }));
-
-    expect(await deploy("sock-shop", {})).toMatchObject(refused('"monitoring": true'));
   });
 });

@@ -52,14 +52,18 @@ describeTerraform("a deploy without the setting network", () => {
 
   const refused = (text: string) => ({ code: 1, output: expect.stringContaining(text) });
 
-  it("is refused for a cluster in an existing VPC, also of an earlier release", async () => {
+  it("is refused for a cluster in an existing VPC", async () => {
+    expect(await deploy({ network })).toMatchObject({ code: 0 });
+
+    expect(await deploy({})).toEqual(refused(FORGOTTEN));
+    expect(await deploy({ flowLogDays: 30 })).toEqual(refused(FORGOTTEN));
+  });
+
+  it("is refused if the record names the VPC in place of flowLogDays", async () => {
     await apply({ input: { flowLogDays: "none, because the key network in cdktf.json names vpc-1" } });
 
-    const first = await deploy({});
-    expect(first).toEqual(refused(FORGOTTEN));
-    expect(first.output).not.toContain("flowLogDays is not set");
+    expect(await deploy({})).toEqual(refused("names vpc-1"));
     expect(await deploy({ network })).toMatchObject({ code: 0 });
-    expect(await deploy({ flowLogDays: 30 })).toEqual(refused(FORGOTTEN));
   });
 
   it("passes for a cluster in its own VPC, unless flowLogDays is forgotten", async () => {

@@ -39,22 +39,22 @@ describe("warnings of the stack mesos", () => {
     expect(warnings({ masterCount: 1, agentCount: 5 }, { agentCount: 4 })).toEqual([]);
   });
 
-  it.each([
-    { existingVpc: "vpc-1" },
-    { flowLogDays: "none, because the key network in cdktf.json names vpc-1" },
-  ])("name a forgotten network, and no other setting, after %j", (recorded) => {
-    expect(warnings(recorded)).toEqual([
+  it("name a forgotten network, and no other setting", () => {
+    expect(warnings({ existingVpc: "vpc-1" })).toEqual([
       expect.stringContaining("network is not set, but the cluster is in the existing VPC vpc-1,"),
+    ]);
+  });
+
+  it("name a forgotten key that keeps data", () => {
+    expect(warnings({ kept_monitoring: "true", kept_agentGroups: "none" })).toEqual([
+      expect.stringMatching(/^a deploy will be refused: monitoring is not set, [^]*"monitoring": true$/),
     ]);
   });
 
   it("need no record of the settings, and read the state once", () => {
     const read = jest.spyOn(fs, "readFileSync");
-    const cluster = { value: { name: "sock-shop", masters: [1], agents: [1, 2, 3, 4] } };
 
-    expect(warningsFor({ outputs: { cluster } })).toEqual([
-      expect.stringContaining("agentCount is not set, and its default 3 differs from the deployed value 4"),
-    ]);
+    expect(warningsFor({ resources: [] })).toEqual([]);
     expect(read.mock.calls.filter(([file]) => String(file).endsWith("mesos.tfstate"))).toHaveLength(1);
     read.mockRestore();
   });

@@ -13,11 +13,7 @@ const DEFAULTS = {
   agentType: "t3.large",
   agentCpus: 0,
   agentMemoryMiB: 0,
-  defaultsVersion: 0,
   protection: "default",
-  fixedAddresses: false,
-  shopVolumes: false,
-  shopRoutes: false,
   copies: 1,
   monitoring: false,
   clusterMetrics: false,
@@ -49,11 +45,7 @@ const OTHERS = {
   agentType: "m5.xlarge",
   agentCpus: 4,
   agentMemoryMiB: 12000,
-  defaultsVersion: 2,
   protection: "report",
-  fixedAddresses: true,
-  shopVolumes: true,
-  shopRoutes: true,
   copies: 2,
   monitoring: true,
   clusterMetrics: true,
@@ -101,7 +93,7 @@ describe("readSettings", () => {
       ]),
     );
 
-    expect(Object.keys(env)).toHaveLength(32);
+    expect(Object.keys(env)).toHaveLength(28);
     expect(readSettings(env)).toEqual({ ...DEFAULTS, given: [] });
   });
 
@@ -117,9 +109,6 @@ describe("readSettings", () => {
         CDKTF_MESOS_AGENT_TYPE: "m5.xlarge",
         CDKTF_MESOS_AGENT_CPUS: "4",
         CDKTF_MESOS_AGENT_MEMORY_MIB: "12000",
-        CDKTF_MESOS_DEFAULTS_VERSION: "2",
-        CDKTF_MESOS_SHOP_VOLUMES: "true",
-        CDKTF_MESOS_SHOP_ROUTES: "true",
         CDKTF_MESOS_COPIES: "2",
         CDKTF_MESOS_MONITORING: "true",
         CDKTF_MESOS_CLUSTER_METRICS: "true",
@@ -138,7 +127,6 @@ describe("readSettings", () => {
         CDKTF_MESOS_FORGET_CLUSTER: "true",
         CDKTF_MESOS_ALLOW_SAME_NAME: "true",
         CDKTF_MESOS_PROTECTION: "report",
-        CDKTF_MESOS_FIXED_ADDRESSES: "true",
         CDKTF_MESOS_MASTERS_RUN_TASKS: "true",
       }),
     ).toEqual({ ...OTHERS, given: Object.keys(OTHERS) });
@@ -227,6 +215,23 @@ describe("readSettings", () => {
     );
   });
 
+  test.each<[string, string, number | boolean, number | boolean]>([
+    ["defaultsVersion", "CDKTF_MESOS_DEFAULTS_VERSION", 11, 10],
+    ["defaultsVersion", "CDKTF_MESOS_DEFAULTS_VERSION", 0, 1],
+    ["fixedAddresses", "CDKTF_MESOS_FIXED_ADDRESSES", true, false],
+    ["shopRoutes", "CDKTF_MESOS_SHOP_ROUTES", true, false],
+    ["shopVolumes", "CDKTF_MESOS_SHOP_VOLUMES", true, false],
+  ])("accepts %s (%s) as %j without effect, and refuses %j", (key, variable, valid, wrong) => {
+    expect(readSettings({}, { [key]: valid })).toEqual({ ...DEFAULTS, given: [] });
+    expect(readSettings({ [variable]: `${valid}` }, { [key]: wrong })).toEqual({ ...DEFAULTS, given: [] });
+    expect(() => readSettings({ [variable]: "" }, { [key]: wrong })).toThrow(
+      new RegExp(`^context.${key} in cdktf.json must be left out, as .+, got ${wrong}; delete the line$`),
+    );
+    expect(() => readSettings({ [variable]: `${wrong}` })).toThrow(
+      new RegExp(`^${variable} must be left out, as .+, got "${wrong}"; run: unset ${variable}$`),
+    );
+  });
+
   it("accepts the memory of the largest machines", () => {
     const memory = { agentMemoryMiB: 28_000_000 };
 
@@ -279,19 +284,22 @@ describe("readSettings", () => {
 
 describe("readContext", () => {
   it("reads all keys at once, and the environment overrides them", () => {
-    const weave = [{ kind: "onImage" }];
+    const zooKeeper = [{ kind: "onImage" }];
     const context = {
       agentCount: 5,
       monthlyBudget: 300,
       agentGroups: { Big: { agentType: "m7i.large" } },
-      artifacts: { weave },
+      artifacts: { zooKeeper },
       artifactMirror: "https://files.example.com",
       owner: "me",
     };
 
     expect(readContext({ CDKTF_MESOS_MONTHLY_BUDGET: "400.5" }, context)).toMatchObject({
       settings: { agentCount: 5, masterCount: 1, given: ["agentCount"] },
-      artifacts: { artifacts: { weave: [expect.anything()] }, artifactMirror: "https://files.example.com" },
+      artifacts: {
+        artifacts: { zooKeeper: [expect.anything()] },
+        artifactMirror: "https://files.example.com",
+      },
       groups: { Big: { agentType: "m7i.large" } },
       monthlyBudget: 400.5,
     });

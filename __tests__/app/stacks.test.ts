@@ -9,14 +9,14 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { TerraformStack } from "cdktf";
 
 import { type IMesosCluster, MesosTask, TaskSecret } from "../../lib";
-import { MesosStack, SockShopStack, StateLocation } from "../../lib/app/index";
+import { SockShopStack, StateLocation } from "../../lib/app/index";
 import { readSettings } from "../../lib/app/settings/read-settings";
 import { networksIn } from "../../lib/app/variables/cidr-conditions";
 import { appStacks } from "../support/app";
 import { ROUTED_SHOP } from "../../development/package/declare-services";
 import { allResources, type Block, configurationOf, resourcesOf } from "../support/template";
 import { testApp } from "../support/stacks";
-import { connectingById, connectionOf, definitionsOf } from "../support/connecting";
+import { connectingById, connectionOf } from "../support/connecting";
 
 const { mesos, sockShop } = appStacks();
 const [mesosJson, sockShopJson] = [configurationOf(mesos), configurationOf(sockShop)];
@@ -52,12 +52,8 @@ const VARIABLES = {
   agent_type: "t3.large",
   agent_cpus: 0,
   agent_memory_mib: 0,
-  defaults_version: 0,
   protection: "default",
-  fixed_addresses: false,
   masters_run_tasks: false,
-  shop_volumes: false,
-  shop_routes: false,
   copies: 1,
   monitoring: false,
   cluster_metrics: false,
@@ -88,13 +84,14 @@ describe("variables", () => {
       ...VARIABLES,
       mesos_cluster_checksums: "",
       mesos_cluster_secrets: "",
+      mesos_migration: "",
       mesos_volume_sources: {},
     });
   });
 
   it("of sock-shop are the same, but it does not ask for networks, as it opens none", () => {
-    expect(defaults(sockShopJson)).toEqual({ ...VARIABLES, admin_cidrs: [] });
-    expect(Object.keys(sockShopJson.variable)).toEqual(Object.keys(VARIABLES).sort());
+    expect(defaults(sockShopJson)).toEqual({ ...VARIABLES, admin_cidrs: [], mesos_migration: "" });
+    expect(Object.keys(sockShopJson.variable)).toEqual([...Object.keys(VARIABLES), "mesos_migration"].sort());
   });
 
   it("are never null, and each has a description", () => {
@@ -259,7 +256,7 @@ describe("the stack mesos", () => {
           agents: agents.map((host) => ({ host, instance_id: host.replace(".public_ip", ".id") })),
           agent_count: 3,
           agent_type: "t3.large",
-          defaults_version: "${try(terraform_data.Settings.input.defaultsVersion, 1)}",
+          monitoring: false,
           outdated: expect.stringMatching(/^\$\{try\(\[for machine in \[\["sock-shop-master-1", /),
         },
       },
@@ -405,33 +402,6 @@ describe("the stack mesos", () => {
   });
 });
 
-it("produces the same stack mesos from an options object as from the positional arguments of earlier releases", () => {
-  const [settings, state] = [readSettings({}), StateLocation.from("/", undefined)];
-  const groups = { Big: { agentType: "m7i.large" } };
-  const place = {
-    network: {
-      vpcId: "vpc-1",
-      vpcCidr: "10.1.0.0/16",
-      reservedCidr: "10.1.255.0/26",
-      availabilityZones: ["a", "b"],
-      privateSubnetIds: ["s-1", "s-2"],
-      privateRouteTableIds: ["r", "r"],
-    },
-    bastion: { host: "203.0.113.20", securityGroupId: "sg-1" },
-  };
-  const deployed = { agentCount: 4 };
-  const [options, row, fewer, none] = [
-    new MesosStack(testApp(), "mesos", settings, state, {}, { groups, ...place, monthlyBudget: 9999 }),
-    new MesosStack(testApp(), "mesos", settings, state, {}, {}, groups, place, 9999),
-    new MesosStack(testApp(), "mesos", settings, state, {}, deployed),
-    new MesosStack(testApp(), "mesos", settings, state),
-  ].map(configurationOf);
-
-  expect(options).toEqual(row);
-  expect(JSON.stringify(fewer)).toContain("would replace the deployed value 4");
-  expect(JSON.stringify(none)).not.toContain("would replace the deployed value 4");
-});
-
 describe("the stack sock-shop", () => {
   it("needs no cloud provider", () => {
     expect(sockShopJson.provider).toEqual({ null: [{}] });
@@ -487,14 +457,13 @@ describe("the stack sock-shop", () => {
     const cluster = stack.node.findChild("Cluster") as IMesosCluster;
     const image = "123456789012.dkr.ecr.eu-west-1.amazonaws.com/yours:1";
     new MesosTask(stack, "Yours", { cluster, taskName: "yours", image });
-    const { provider, resource, check } = configurationOf(stack);
+    const { provider, resource } = configurationOf(stack);
     const roles = "try(data.terraform_remote_state.State.outputs.cluster.agent_role_arns, [])";
 
     expect(provider.aws).toMatchObject([{ region: "${var.aws_region}" }]);
     expect(Object.values(resource.aws_iam_role_policy)).toMatchObject([
       { for_each: `\${toset(${roles})}`, role: "${basename(each.value)}" },
     ]);
-    expect(Object.values<Block>(check)[0]?.assert[0].condition).toBe(`\${(length(${roles}) >= 1)}`);
   });
 
   it("keeps the AWS provider as long as its state has something to remove in AWS", () => {
@@ -551,32 +520,12 @@ describe("the stack sock-shop", () => {
     expect(services.map(({ triggers }) => triggers.repair)).toEqual(ROUTED_SHOP.map(() => "${var.repair}"));
   });
 
-  it("has the edge router on every agent there is, before version 4", () => {
-    const { sockShop: four } = appStacks({ CDKTF_MESOS_AGENT_COUNT: "4", CDKTF_MESOS_DEFAULTS_VERSION: "3" });
-    const [router] = resourcesOf(four, NullResource).filter((resource) =>
-      definitionsOf(resource).startsWith('{"name":"edge-router"'),
-    );
+  it("keeps its volumes and its route with protection off", () => {
+    const { sockShop: open } = appStacks({ CDKTF_MESOS_PROTECTION: "off" });
+    const definitions = (stack: TerraformStack) =>
+      resourcesOf(stack, NullResource).flatMap(({ triggers }) => triggers.definition ?? []);
 
-    expect(definitionsOf(router).split("\n")).toHaveLength(4);
-  });
-
-  it("has the route of version 4 with shopRoutes, and the stack mesos has routers only then", () => {
-    const ids = (stack: TerraformStack) => allResources(stack).map(({ id }) => id);
-    const old = appStacks({ CDKTF_MESOS_DEFAULTS_VERSION: "3" });
-    const switched = appStacks({
-      CDKTF_MESOS_DEFAULTS_VERSION: "3",
-      CDKTF_MESOS_SHOP_ROUTES: "true",
-      CDKTF_MESOS_PROTECTION: "enforce",
-      CDKTF_MESOS_FIXED_ADDRESSES: "true",
-    });
-    const later = appStacks({ CDKTF_MESOS_DEFAULTS_VERSION: "10" });
-
-    expect(resourcesOf(switched.sockShop, NullResource)).toEqual(resourcesOf(later.sockShop, NullResource));
-    expect(ids(switched.mesos)).toEqual(ids(later.mesos));
-    expect(ids(mesos)).toEqual(expect.arrayContaining(ids(old.mesos)));
-    expect(
-      ids(old.mesos).filter((id) => /Route[rs]|Https.*Cidrs/.test(id) && !id.startsWith("Network")),
-    ).toEqual([expect.stringMatching(/^Cluster_Routers_Removal/)]);
+    expect(definitions(open)).toEqual(definitions(sockShop));
   });
 
   it("is refused when the agents cannot hold it, whatever their type", () => {

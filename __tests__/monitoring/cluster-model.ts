@@ -1,4 +1,3 @@
-import { NEWEST_DEFAULTS } from "../../lib/mesos/workloads/task-properties/defaults-version";
 import type { MonitoringProps } from "../../lib/monitoring/monitoring-props";
 import { watchedOwnTasks } from "../../lib/monitoring/own-tasks";
 import { type WatchedTask, watchedTasks } from "../../lib/monitoring/watched-tasks";
@@ -55,7 +54,6 @@ export class ClusterModel {
     const cluster = importedCluster(testStack(), {
       clusterName: "notes",
       agentCount: AGENTS.length,
-      defaultsVersion: NEWEST_DEFAULTS,
     });
     this.props = { cluster, alerts: {} } as MonitoringProps;
     const specs = APPLICATION.map((task) => ({

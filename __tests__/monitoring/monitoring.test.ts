@@ -4,6 +4,7 @@ import type { TerraformStack } from "cdktf";
 
 import { RouteCertificate, TaskSecret } from "../../lib";
 import { HostsStack, MesosStack, readContext, SockShopStack, StateLocation } from "../../lib/app";
+import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
 import { Monitoring } from "../../lib/monitoring/monitoring";
@@ -73,7 +74,29 @@ describe("Monitoring", () => {
 
     expect(web.job_name).toBe("web");
     expect(web.dns_sd_configs).toEqual([
-      { names: ["web.mesos-executeinstance.weave.local"], type: "A", port: 81, refresh_interval: "5s" },
+      { names: ["tasks.web.mesos-executeinstance.weave.local"], type: "A", port: 81, refresh_interval: "5s" },
+    ]);
+  });
+
+  it("runs all its tasks as root, and keeps no VOLUME of their images besides the history", () => {
+    const stack = testStack();
+    const cluster = testCluster(stack, { agentCount: 3 });
+    new Monitoring(stack, "Monitoring", { cluster, alerts: { slack: SECRET } });
+    const { specs } = Launcher.of(cluster);
+
+    expect(specs.map(({ user }) => user)).toEqual(["root", "root", "root", "root"]);
+    expect(
+      specs.flatMap(({ taskName, volumes }) => volumes.map(({ path }) => `${taskName} ${path}`)),
+    ).toEqual(["monitoring /prometheus"]);
+  });
+
+  it("runs on a plain Mesos, without fixed addresses and spread replicas", () => {
+    const tasks = tasksOf({ alerts: { slack: SECRET } }, { agentCount: 2, plainMesos: true });
+    const { CONFIG = "" } = variables(tasks.monitoring?.[0]);
+
+    expect(Object.keys(tasks).sort()).toEqual(["monitoring", "monitoring-alerts", "web"]);
+    expect(JSON.parse(CONFIG).scrape_configs[0].dns_sd_configs[0].names).toEqual([
+      "web.mesos-executeinstance.weave.local",
     ]);
   });
 
@@ -82,7 +105,7 @@ describe("Monitoring", () => {
       /^\{"groups".*/m.exec(tasksOf({ tasks: undefined }).monitoring?.[0].command.value) ?? [];
 
     expect(JSON.parse(rules).groups[0].rules[0]).toEqual({
-      record: "task:copies:declared",
+      record: "task:copies:coded",
       expr: "vector(1)",
       labels: { task: "web" },
     });
@@ -140,20 +163,15 @@ describe("Monitoring", () => {
     );
   });
 
-  it("keeps its data on a disk of a cluster on AWS, which gets the old data before the task starts", () => {
+  it("keeps its data on a disk of a cluster on AWS", () => {
     const stack = testStack();
     new Monitoring(stack, "Monitoring", { cluster: testCluster(stack), historyGiB: 20 });
     const find = (id: string) => allResources(stack).find((resource) => resource.id.includes(id));
-    const history = find("Monitoring_History");
 
     expect(find("monitoring-history_Disk")?.block).toMatchObject({ size: 20, encrypted: true });
-    expect(history?.block.provisioner[0]["local-exec"]).toMatchObject({
-      command: expect.stringMatching(
-        /copy-history" monitoring \/prometheus \/var\/lib\/cdktf-mesos-volumes\/demo\/monitoring-history$/,
-      ),
-      environment: { VOLUME_AGENT: "0" },
-    });
-    expect(find("Monitoring_Prometheus")?.block.depends_on).toContain(`terraform_data.${history?.id}`);
+    expect(JSON.stringify(find("Monitoring_Prometheus")?.block)).toContain(
+      "volume-monitoring-history@agent-1",
+    );
   });
 
   it.each([
@@ -334,18 +352,16 @@ describe("the demo shop", () => {
       volumeHost: "192.0.2.3",
     };
     const { mesos, shop } = stacks({ hosts, monitoring: true });
-    const history = allResources(mesos).find(({ id }) => id.includes("_History"));
 
-    expect(history?.block.provisioner[0]["local-exec"].environment.VOLUME_AGENT).toBe("1");
+    expect(configurationOf(mesos).output["mesos_volumes_sock-shop"].value["monitoring-history"].host).toBe(
+      "192.0.2.3",
+    );
     expect(JSON.stringify(configurationOf(shop))).toContain("volume-monitoring-history@192.0.2.3");
   });
 
-  it("refuses a URL in cdktf.json without repeating it, and a published page without routers", () => {
+  it("refuses a URL in cdktf.json without repeating it", () => {
     expect(() => stacks({ alerts: { slack: "https://canary" } })).toThrow(
       /^context.alerts.slack in cdktf.json must be true or false, as others may read that file; write true, and run: export TF_VAR_alerts_slack_url=URL$/,
-    );
-    expect(() => stacks({ defaultsVersion: 3, monitoringPage: { host: "status.example.com" } })).toThrow(
-      'add "shopRoutes": true',
     );
   });
 });

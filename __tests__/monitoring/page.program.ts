@@ -188,7 +188,7 @@ describe("the monitoring page, in a browser at 1400 and 390 px", () => {
     const asked = page.waitForRequest((request) => request.url().includes(`step=${(30 * 86_400) / 180}`));
     await page.selectOption("#range", "30 days");
     await asked;
-    await shows("notes › api", "Memory of the largest copy in use 140 MiB reserved 256 MiB");
+    await shows("notes › api", "Memory of the largest replica in use 140 MiB reserved 256 MiB");
     process.kill(prometheus.pid as number, "SIGKILL");
 
     expect((await verdicts("Prometheus does not answer", false))[0]).toContain(

@@ -3,7 +3,7 @@ import { testWith } from "../rootfs/test-with";
 import { promtool, results } from "./promtool";
 
 testWith("promtool", "a task that was scaled is expected to run the number that the masters have", () => {
-  const rules = declaredSeries([{ taskName: "web", copies: 2, needs: [], affects: [], isScaled: true }]);
+  const rules = declaredSeries([{ taskName: "web", copies: 2, needs: [], affects: [] }]);
   // By the minute: not scaled, scaled twice, no master answers, and deployed again.
   const series = {
     'mesos_service_scaled_replicas{master="a",name="web"}': "_ 5 0 stale _",

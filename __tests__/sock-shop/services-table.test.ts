@@ -2,7 +2,6 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
-import { afterSessionDb } from "../../lib/sock-shop/sessions";
 import type { SockShopService } from "../../lib/sock-shop/sock-shop-service";
 import { imageName } from "../../lib/sock-shop/image-name";
 
@@ -29,7 +28,7 @@ function checkOf({ healthCheck }: SockShopService): string {
 
 describe("docs/reference/sock-shop.md", () => {
   it("has an up-to-date table of the services", () => {
-    const table = [...HEAD, ...SOCK_SHOP_SERVICES.map(afterSessionDb).map(row), ""].join("\n");
+    const table = [...HEAD, ...SOCK_SHOP_SERVICES.map(row), ""].join("\n");
     if (process.env.UPDATE_GOLDEN === "1") {
       const text = readFileSync(FILE, "utf8");
       writeFileSync(FILE, text.replace(/\| service \| image[^]*?\n(?!\|)/, table));

@@ -7,9 +7,11 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Fn, Testing } from "cdktf";
 
 import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
-import { DefaultsVersion, NEWEST_DEFAULTS } from "../../lib/mesos/workloads/task-properties/defaults-version";
+import { Volume } from "../../lib/mesos/cluster/imported/imported-volume";
+import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { TaskSecret } from "../../lib/mesos/workloads/task-properties/task-secret";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
+import { SHOP_VOLUMES } from "../../lib/sock-shop/shop-volumes";
 import { SockShop, type SockShopProps } from "../../lib/sock-shop/sock-shop";
 import { definitionsOf } from "../support/connecting";
 import { expectGolden } from "../support/golden";
@@ -17,21 +19,26 @@ import { importedCluster, testCluster, testStack, warningsOf } from "../support/
 import { type Block, configurationOf, resourcesById } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
 
-/** Three agents of the default size, and the last defaults with the edge router. They must not change the definitions. */
+/** Three agents of the default size. */
 const AGENTS = {
   agentCount: 3,
   agentResources: { cpus: 2, memoryMiB: 6144 },
-  defaultsVersion: DefaultsVersion.V3,
 };
 
 const NAMES = SOCK_SHOP_SERVICES.map(({ name }) => name);
 
 type ShopProps = Omit<SockShopProps, "cluster">;
 
+/** A shop with volumes and all services, the edge router included. */
 function sockShop(props: ShopProps = {}, agents: Partial<MesosClusterAttributes> = AGENTS) {
   const stack = testStack();
   const cluster = importedCluster(stack, agents);
-  return { stack, cluster, shop: new SockShop(stack, "Shop", { cluster, ...props }) };
+  const volumes = Object.fromEntries(
+    SHOP_VOLUMES.map((name) => [name, Volume.fromId(cluster, `${name}@agent-1`)]),
+  );
+  const edgeRouter = { enabled: true, ...props.services?.["edge-router"] };
+  const services = { ...props.services, "edge-router": edgeRouter };
+  return { stack, cluster, shop: new SockShop(stack, "Shop", { cluster, volumes, ...props, services }) };
 }
 
 /** The reconcile resource of each service, by name. */
@@ -101,7 +108,7 @@ describe("SockShop", () => {
     ]);
   });
 
-  // A changed file restarts the service on every live cluster: see 'released' in services.ts.
+  // A changed file restarts the service on every live cluster.
   test.each(NAMES)("declares %s as in its golden file", (name) => {
     const [definition] = definitions(all[name]);
 
@@ -110,7 +117,7 @@ describe("SockShop", () => {
   });
 
   it("declares all but the front end in the same way when it has routes", () => {
-    const routed = services({}, { ...AGENTS, defaultsVersion: NEWEST_DEFAULTS });
+    const routed = services({ routes: [{}] });
     const hashes = (some: Record<string, Block>) =>
       NAMES.filter((name) => !["front-end", "edge-router"].includes(name)).map(
         (name) => some[name].triggers.definition,
@@ -119,7 +126,7 @@ describe("SockShop", () => {
     expect(hashes(routed)).toEqual(hashes(all));
   });
 
-  it("corrects the declarations of the first release, without a change of the definitions", () => {
+  it("gives the launchers its links and addresses as in their golden file", () => {
     const upload = Object.values(resourcesById(sockShop().stack, NullResource)).flatMap(({ provisioner }) =>
       provisioner.flatMap(({ file }: Block) =>
         file?.destination.endsWith("/etc/amendments") ? file.content : [],
@@ -154,7 +161,9 @@ describe("SockShop", () => {
   it("starts services after their databases, and waits for nothing else", () => {
     const after = Object.entries(all).map(([name, { depends_on }]) => [
       name,
-      depends_on.slice(3).map((id: string) => id.replace(/^null_resource\.Shop_(.*)_Resource_.*$/, "$1")),
+      depends_on
+        .filter((id: string) => id.includes(".Shop_"))
+        .map((id: string) => id.replace(/^null_resource\.Shop_(.*)_Resource_.*$/, "$1")),
     ]);
 
     expect(Object.fromEntries(after.filter(([, ids]) => ids.length > 0))).toEqual({
@@ -162,6 +171,7 @@ describe("SockShop", () => {
       carts: [expect.stringMatching(/Shop_CartsDb_[0-9A-F]{8}$/)],
       orders: [expect.stringMatching(/Shop_OrdersDb_[0-9A-F]{8}$/)],
       user: [expect.stringMatching(/Shop_UserDb_[0-9A-F]{8}$/)],
+      "front-end": [expect.stringMatching(/Shop_SessionDb_[0-9A-F]{8}$/)],
     });
   });
 
@@ -177,7 +187,7 @@ describe("SockShop", () => {
   it("has replicas of services without data, on different agents", () => {
     const copies = Object.entries(services({ copies: 2 })).map(([name, service]) => {
       const infos = definitions(service);
-      return `${infos.length} ${name}${infos[0]?.resources.at(-1).name === "spread" ? " apart" : ""}`;
+      return `${infos.length} ${name}${infos[0]?.resources.some(({ name }: Block) => name === "spread") ? " apart" : ""}`;
     });
 
     expect(
@@ -198,10 +208,10 @@ describe("SockShop", () => {
     expect(warningsOf(sockShop().stack)).toEqual([]);
   });
 
-  it("makes a launcher on each master and a resource for each service, and nothing else that runs", () => {
+  it("makes a launcher on each master, two checks and a resource for each service, and nothing else that runs", () => {
     const { stack } = sockShop();
 
-    expect(Object.keys(resourcesById(stack, NullResource))).toHaveLength(2 + NAMES.length);
+    expect(Object.keys(resourcesById(stack, NullResource))).toHaveLength(2 + 2 + NAMES.length);
     expect(Object.keys(configurationOf(stack).resource).sort()).toEqual(["null_resource", "terraform_data"]);
   });
 
@@ -361,44 +371,54 @@ describe("SockShop", () => {
   });
 });
 
-describe("the sessions of SockShop", () => {
-  function onAws(defaultsVersion: DefaultsVersion, ownVolumes: string[] = []) {
+describe("the data of SockShop", () => {
+  function onAws(ownVolumes: string[] = []) {
     const stack = testStack();
-    const cluster = testCluster(stack, { defaultsVersion });
+    const cluster = testCluster(stack);
     const volumes = Object.fromEntries(
       ownVolumes.map((name) => [name, cluster.addVolume(name, { sizeGiB: 1, agent: 2 })]),
     );
     const shop = new SockShop(stack, "Shop", { cluster, volumes, routes: [] });
-    const resources = shop.node.children.map(
-      ({ node }) => [node.id, node.defaultChild as NullResource] as const,
-    );
-    return { cluster, shop, resources: new Map(resources) };
+    return { launcher: Launcher.of(cluster), shop };
   }
 
-  it("get a volume beside that of user-db with V11, which changes no other definition", () => {
-    const [old, now] = [onAws(DefaultsVersion.V10), onAws(DefaultsVersion.V11)];
-    const hashOf = ({ resources }: typeof old, id: string) => resources.get(id)?.triggersInput?.definition;
-    const waitsOf = ({ resources }: typeof old) => resources.get("FrontEnd")?.dependsOn?.length ?? 0;
+  it("is on volumes of the first agent, and all else is disposable", () => {
+    const { launcher } = onAws();
+    const mounts = launcher.specs.flatMap(({ volumes }) =>
+      volumes.map(({ volume, path }) => `${volume.volumeId} ${path}`),
+    );
 
-    expect([old, now].map(({ shop }) => shop.volumes["session-db"]?.volumeId)).toEqual([
-      undefined,
-      "session-db@agent-1",
+    expect(mounts).toEqual([
+      "carts-db@agent-1 /data/db",
+      "orders-db@agent-1 /data/db",
+      "user-db@agent-1 /data/db-users",
+      "session-db@agent-1 /data",
     ]);
-    expect([...now.resources.keys()].filter((id) => hashOf(old, id) !== hashOf(now, id))).toEqual([
-      "SessionDb",
-    ]);
-    expect(
-      now.cluster._launcher.specs.find(({ taskName }) => taskName === "session-db")?.args?.join(" "),
-    ).toBe("redis-server --dir /data --appendonly yes --maxmemory 64mb --maxmemory-policy allkeys-lru");
-    expect(now.cluster._launcher.waitingFor("session-db")).toEqual(["front-end"]);
-    expect(waitsOf(now)).toBe(waitsOf(old) + 1);
-    expect(now.cluster._launcher.amendments.text().match(/^\S+(?= .*"mayMove")/gm)).toEqual(
-      now.shop.serviceNames.filter((name) => !/-db$|rabbitmq/.test(name)),
+  });
+
+  it("includes the sessions, and lets the services without data move", () => {
+    const { launcher, shop } = onAws();
+
+    expect(launcher.specs.find(({ taskName }) => taskName === "session-db")?.args?.join(" ")).toBe(
+      "redis-server --dir /data --appendonly yes --maxmemory 64mb --maxmemory-policy allkeys-lru",
+    );
+    expect(launcher.waitingFor("session-db")).toEqual(["front-end"]);
+    expect(launcher.amendments.text().match(/^\S+(?= .*"mayMove")/gm)).toEqual(
+      shop.serviceNames.filter((name) => !/-db$|rabbitmq/.test(name)),
     );
   });
 
-  it("get a warning instead if user-db has a volume of the user's", () => {
-    const { shop } = onAws(DefaultsVersion.V11, ["user-db"]);
+  it("gets a warning on an imported cluster without volumes, unless that can have none", () => {
+    expect(warningsOf(sockShop({ volumes: {} }).stack)).toEqual([
+      expect.stringContaining(
+        "'volumes' lacks carts-db, orders-db, user-db, session-db, so a restart deletes their data",
+      ),
+    ]);
+    expect(warningsOf(sockShop({ volumes: {} }, { ...AGENTS, plainMesos: true }).stack)).toEqual([]);
+  });
+
+  it("has no volume for the sessions, and a warning, if user-db has a volume of the user's", () => {
+    const { shop } = onAws(["user-db"]);
 
     expect(shop.volumes["session-db"]).toBeUndefined();
     expect(shop.node.metadata[0]?.data).toContain('give "session-db" a volume on the same agent');

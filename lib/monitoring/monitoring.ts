@@ -46,7 +46,7 @@ import { Launcher } from "../mesos/workloads/deployment/launcher";
  * Prometheus as a task of the cluster, with a page that shows what is wrong and what to do, and optionally alerts by mail or chat.
  * `npx cdktf-mesos open --monitoring` opens the page.
  *
- * Each agent also runs a small task that measures it, if the number of agents is known.
+ * Each agent also runs a small task that measures it, if the number of agents is known and the cluster is no plain Mesos.
  */
 export class Monitoring extends Construct {
   readonly #props: MonitoringProps;

@@ -59,7 +59,9 @@ const SPREAD = { spread: true, fixedAddress: false };
 
 /** The tasks of the monitoring, which it watches like the others. */
 export function watchedOwnTasks({ cluster, alerts }: MonitoringProps): MonitoredTask[] {
-  const { agentCount } = Launcher.of(cluster);
+  const launcher = Launcher.of(cluster);
+  // A plain Mesos cannot keep replicas on different agents.
+  const agentCount = launcher.isPlainMesos ? undefined : launcher.agentCount;
   const copies = Math.min(agentCount ?? 1, 2);
   return [
     { taskName: PAGE_TASK, copies: 1 },

@@ -32,16 +32,18 @@ export function declaredSeries(tasks: readonly WatchedTask[]): Recording[] {
   // A task that has completed explains no failure of those with a link to it.
   const need = (other: string) =>
     ending.has(other) ? `vector(1) unless on () task:copies:declared{task='${other}'} == 0` : undefined;
-  const facts = tasks.flatMap(({ taskName: task, copies, needs, affects, mayComplete }) => [
+  const coded = tasks.map(({ taskName: task, copies, mayComplete }) =>
     fact(
       "task:copies:coded",
       { task },
       mayComplete ? `${copies} - (${completed(task)})` : `vector(${copies})`,
     ),
+  );
+  const relations = tasks.flatMap(({ taskName: task, needs, affects }) => [
     ...needs.map((other) => fact("task:needs", { task: other, who: task }, need(other))),
     ...(affects.length === 0 ? [] : [fact("task:affects", { task, affects: affects.join(", ") })]),
   ]);
-  return [...facts, ...SCALED_SERIES];
+  return [...coded, ...SCALED_SERIES, ...relations];
 }
 
 /** The number of a task's replicas that have completed: according to the leading master, or else to any that has answered lately. */
