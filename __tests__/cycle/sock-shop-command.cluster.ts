@@ -339,8 +339,8 @@ describe("the command sock-shop", () => {
     expect(sockShop(project(balanced), "open")).toMatchObject({ stdout: "https://shop.example.com\n" });
   });
 
-  it("prints the URL in SOCK_SHOP_URL instead", () => {
-    const env = { SOCK_SHOP_URL: "http://127.0.0.1:8080" };
+  it("prints the URL in CDKTF_MESOS_URL instead", () => {
+    const env = { CDKTF_MESOS_URL: "http://127.0.0.1:8080" };
 
     expect(sockShopWith(env, project(OUTPUTS), "open")).toMatchObject({ stdout: "http://127.0.0.1:8080\n" });
   });

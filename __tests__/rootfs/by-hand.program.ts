@@ -172,15 +172,6 @@ describe("sock-shop run IMAGE", () => {
   });
 });
 
-describe("sock-shop run SERVICE", () => {
-  it("asks for a deploy if the launcher cannot do it yet", () => {
-    expect(sockShop("", "run", "web", "php", "-v")).toMatchObject({
-      status: 2,
-      stderr: expect.stringMatching(/too old .* npx sock-shop deploy\n$/),
-    });
-  });
-});
-
 describe("sock-shop connect", () => {
   it("forwards to the only port of a service, and asks if there are several", () => {
     const web = sockShop("", "connect", "web", "--port", "29092");

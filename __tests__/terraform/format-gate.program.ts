@@ -6,6 +6,8 @@ import { FORMAT, MIGRATION_VARIABLE } from "../../lib/contracts/format";
 import { formatGate, outputFormat } from "../../lib/mesos/workloads/deployment/format-gate";
 import { TerraformData } from "../../lib/private/terraform-data";
 import { closedGates, type StoredState } from "../../tools/migration/gate";
+import { oldFormatMarks } from "../../tools/migration/old-commands-recover";
+import type { StackRunner } from "../../tools/terraform/stack-runner";
 import type { Template } from "../../tools/stacks/template";
 import { onTerminal } from "../support/on-terminal";
 import { testApp } from "../support/stacks";
@@ -27,8 +29,9 @@ function project(earlier?: { trigger?: string }) {
     return stack.toTerraform() as Template;
   };
   const terraform = (...args: string[]): string => {
-    const { stdout, stderr } = spawnSync("terraform", [...args, "-no-color"], {
+    const { stdout, stderr } = spawnSync("terraform", args, {
       cwd: folder,
+      env: { ...process.env, TF_CLI_ARGS: "-no-color" },
       encoding: "utf8",
     });
     return (stdout + stderr).replace(/\s+/g, " ");
@@ -45,7 +48,8 @@ function project(earlier?: { trigger?: string }) {
   const state = (): string => readFileSync(file, "utf8");
   const closed = (): string[] =>
     closedGates(template, JSON.parse(state()) as StoredState).map(({ cluster }) => cluster);
-  return { terraform, file, state, closed };
+  const runner = { template, read: async () => [state()] } as unknown as StackRunner;
+  return { runner, terraform, file, state, closed };
 }
 
 it("lets a new cluster pass, also after a first deploy that was interrupted", () => {
@@ -84,6 +88,16 @@ it("stays closed until the migration has ended", () => {
   expect(terraform(...APPLY, ...last)).toContain(`format = ${FORMAT}`);
   expect(terraform("plan")).toContain("No changes");
   expect(closed()).toEqual([]);
+});
+
+it("lets recover set up an older cluster in the present format, but only if all its hosts are lost", async () => {
+  const { runner, terraform } = project({});
+
+  await expect(oldFormatMarks(runner, "blog", ["192.0.2.1"])).rejects.toThrow("recover with it");
+  terraform("state", "rm", ...(await oldFormatMarks(runner, "blog", [])).slice(1));
+
+  expect(terraform(...APPLY)).toContain(`format = ${FORMAT}`);
+  expect(await oldFormatMarks(runner, "blog", ["192.0.2.1"])).toEqual([]);
 });
 
 it("stops the deploy of a cluster in a later format", () => {

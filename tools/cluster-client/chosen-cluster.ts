@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { program } from "commander";
+import { refuseBeforeMigration } from "../migration/old-commands";
 import { synthesizeOnce, type SynthOptions } from "../stacks/current-stacks";
 import { requireSimulatedShell } from "../terraform/aws-environment";
 import type { VariableOptions } from "../terraform/variables";
@@ -31,6 +32,7 @@ export async function cluster(): Promise<DeployedCluster> {
   requireSimulatedShell(project);
   await (provided ??= provideStateOf(project));
   const found = locateCluster(project, choice);
+  refuseBeforeMigration(found, program.args[0]);
   const privateKeyFile = key === undefined ? found.privateKeyFile : resolve(key);
   return withKeyAgents({ ...found, privateKeyFile });
 }

@@ -1,3 +1,4 @@
+import { FORMAT } from "../../lib/contracts/format";
 import { stackFolder, hasStack } from "../stacks/stack-files";
 import {
   chooseCluster,
@@ -26,6 +27,8 @@ export interface DeployedCluster {
   readonly name?: string;
   /** Folder of the project that creates it, if that is another one. */
   readonly otherProject?: string;
+  /** Only present until it is migrated to the present format. */
+  readonly isOld?: true;
   readonly user: string;
   /** Hosts of the masters. A host is an address, or the name of a machine that shares its address with another. */
   readonly masters: readonly string[];
@@ -107,6 +110,7 @@ export function clusterOf(
   return {
     name,
     otherProject: cluster.home?.project,
+    ...((cluster.format ?? 0) < FORMAT && { isOld: true }),
     user: cluster.ssh_user,
     masters: masters.map(hostOf),
     agents: agents.map(hostOf),

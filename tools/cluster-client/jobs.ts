@@ -27,7 +27,7 @@ export interface JobState {
   readonly protection?: "report" | "enforce";
   /** The undeclared connections that it has tried within the last hour, each with its fix. */
   readonly refused?: readonly string[];
-  /** Its mounts. Absent if it has none, and on masters of an earlier release. */
+  /** Its mounts. Absent if it has none. */
   readonly volumes?: readonly { readonly name: string }[];
 }
 
@@ -51,13 +51,12 @@ export interface KnownJobs {
 
 const TIMED_OUT = "REASON_MAX_COMPLETION_TIME_REACHED";
 
-/** Earlier releases run jobs in a separate unit, `mesos-jobs`. */
-const LOG = "sudo journalctl -u mesos-launcher -u mesos-jobs";
+const LOG = "sudo journalctl -u mesos-launcher";
 
 /** Exit code of a master that does not lead. */
 const FOLLOWS = 3;
 
-/** Masters without jobs print nothing, also those of an earlier release. */
+/** Masters without jobs print nothing. */
 const ASK =
   `sudo ls ${LAUNCHER_DIRECTORY}/jobs 2>/dev/null | grep -q '[.]job$' || exit 0; ` +
   `${launcherScript("job-status")} || exit 1; ${launcherScript("is-leading")} || exit ${FOLLOWS}`;

@@ -7,24 +7,21 @@ import { onEach } from "./ssh/run";
 /** The digest of a tag for a service or a job. */
 export type Pin = Pick<ListedPin, "name" | "tag" | "digest" | "isPulled">;
 
-const COMMAND =
-  `if [ -x ${LAUNCHER_DIRECTORY}/bin/list-pins ]; then ${launcherScript("list-pins")}; ` +
-  `elif [ ! -d ${LAUNCHER_DIRECTORY}/bin ]; then echo '[]'; fi`;
+/** A cluster without tasks has no launcher. */
+const COMMAND = `if [ -d ${LAUNCHER_DIRECTORY}/bin ]; then ${launcherScript("list-pins")}; else echo '[]'; fi`;
 
 /**
  * The services and jobs whose image is a tag. Where masters differ, the newest declaration counts, and then the longest history.
  *
- * @returns undefined if the masters have the launcher of an earlier release
  * @throws Error if no master answers
  */
-export async function askPins(cluster: DeployedCluster): Promise<ListedPin[] | undefined> {
+export async function askPins(cluster: DeployedCluster): Promise<ListedPin[]> {
   const runs = await onEach(cluster, cluster.masters, COMMAND);
   if (runs.every(({ status }) => status !== 0))
     throw new Error(
       `no master could be queried: ${runs.map(({ host, stderr }) => `${host}: ${stderr}`).join("; ")}`,
     );
   const answers = runs.filter(({ status, stdout }) => status === 0 && stdout.startsWith("["));
-  if (answers.length === 0) return undefined;
   const known = ({ versions, digest }: ListedPin) => versions.length + Number(digest !== undefined);
   const all = answers
     .flatMap(({ stdout }) => JSON.parse(stdout) as ListedPin[])

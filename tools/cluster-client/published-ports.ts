@@ -17,7 +17,7 @@ export interface PortState {
 /** Number of networks that are printed for a port. */
 const SHOWN_NETWORKS = 3;
 
-/** Each published port once. Routers of earlier releases report none. */
+/** Each published port once. */
 export function portStates(reports: readonly { readonly ports?: readonly PortState[] }[]): PortState[] {
   const all = reports.flatMap(({ ports = [] }) => ports);
   return [...new Map(all.map((state) => [`${state.protocol} ${state.port}`, state])).values()];

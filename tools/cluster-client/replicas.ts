@@ -1,4 +1,5 @@
 import type { Scale } from "../../lib/contracts/scale-format";
+import { withHealth } from "../migration/old-commands";
 import { COMMAND } from "../terminal/command-name";
 import { shellWord } from "../terminal/shell-word";
 import type { DeployedCluster } from "./deployed-cluster";
@@ -11,18 +12,18 @@ export interface ReplicaStatus {
   /** Id of its task. */
   readonly task: string;
   readonly service: string;
-  /** Absent if it has none, and on masters of an earlier release. */
+  /** Absent if it has none. */
   readonly application?: string;
   /** Image it should run; null if its task has none. */
   readonly image: string | null;
-  /** `inactive` if it was stopped or has completed, `failed` if Mesos refuses it. In earlier releases, the state of its systemd unit. */
+  /** `inactive` if it was stopped or has completed, `failed` if Mesos refuses it. */
   readonly unit: string;
   readonly restarts: number;
   /** Last state of the task that the launcher saw; empty before the first. */
   readonly state: string;
   /** Only present if the launcher does not run on the master that reports. */
   readonly launcher_down?: boolean;
-  /** How its task ended last, if it runs nowhere and has run before. Absent if an older release set up the master, like `why`. */
+  /** How its task ended last, if it runs nowhere and has run before. */
   readonly last_state?: string | null;
   /** Why it runs nowhere, if the master knows. */
   readonly why?: string;
@@ -52,14 +53,14 @@ export interface ReplicaStatus {
     readonly state: string;
     /** False if it runs another definition than that of the last deploy. */
     readonly declared?: boolean;
-    /** The image that it runs, if it is not as declared. Absent if an older release set up the master. */
+    /** The image that it runs, if it is not as declared. */
     readonly image?: string;
     /** Absent if it has no health check. */
     readonly healthy?: boolean | null;
     readonly agent: string;
-    /** False if the agent does not answer Mesos. Absent if an older release set up the master. */
+    /** False if the agent does not answer Mesos. */
     readonly reachable?: boolean;
-    /** Whether it runs as declared, is healthy if it has a health check, and its agent answers. Absent likewise. */
+    /** Whether it runs as declared, is healthy if it has a health check, and its agent answers. */
     readonly well?: boolean;
     readonly address?: string | null;
   }[];
@@ -71,7 +72,7 @@ export type TaskStatus = ReplicaStatus["mesos"][number];
 /** Whether a replica is as declared: it has exactly one task, which is healthy, or it has completed or is scaled to 0. */
 export function isHealthy(replica: ReplicaStatus): boolean {
   if (replica.scale?.replicas === 0) return replica.mesos.length === 0;
-  return hasCompleted(replica) || (replica.mesos.length === 1 && replica.mesos.every(isTaskHealthy));
+  return hasCompleted(replica) || (replica.mesos.length === 1 && replica.mesos.every(({ well }) => well));
 }
 
 /** Whether a replica has exited with 0, and does not start again. */
@@ -82,11 +83,6 @@ export function hasCompleted({ completed }: ReplicaStatus): boolean {
 /** Whether a replica was stopped on purpose. */
 export function isStopped(replica: ReplicaStatus): boolean {
   return hasCompleted(replica) ? replica.stopped === true : replica.unit === "inactive";
-}
-
-/** Masters of an earlier release report neither `well` nor whether a task has a health check. */
-function isTaskHealthy({ well, state, healthy, declared, reachable }: TaskStatus): boolean {
-  return well ?? (state === "TASK_RUNNING" && ![healthy, declared, reachable].includes(false));
 }
 
 /** Name of a replica: its task's id without the timestamp of the definition. */
@@ -119,7 +115,8 @@ function replicasBy(cluster: DeployedCluster, command: string): ReplicaStatus[] 
     throw new Error(
       `the launcher on ${host} is damaged, and prints nothing; run cdktf-mesos deploy --repair`,
     );
-  return JSON.parse(stdout) as ReplicaStatus[];
+  const replicas = JSON.parse(stdout) as ReplicaStatus[];
+  return cluster.isOld ? withHealth(replicas) : replicas;
 }
 
 /**
@@ -154,7 +151,7 @@ export function runningReplica(
   const running = replicas
     .flatMap((replica) => replica.mesos.map((task) => ({ replica, task })))
     .filter(({ task }) => task.state === "TASK_RUNNING" && task.reachable !== false);
-  const found = running.find(({ task }) => isTaskHealthy(task)) ?? running[0];
+  const found = running.find(({ task }) => task.well) ?? running[0];
   if (found === undefined && replicas.some(hasCompleted))
     throw new Error(`${name} has completed; to run it again: npx ${COMMAND} restart ${replicas[0]?.service}`);
   if (found === undefined && replicas.some(isStopped))

@@ -10,7 +10,7 @@ export interface TagImage extends FolderImage {
 }
 
 /** The tags of which a digest is known. */
-export function tagImages(pins: readonly ListedPin[] = []): TagImage[] {
+export function tagImages(pins: readonly ListedPin[]): TagImage[] {
   const groups = new Map<string, TagImage>();
   for (const { name, isJob, tag, digest, generation, versions: earlier } of pins) {
     if (digest === undefined && earlier.length === 0) continue;

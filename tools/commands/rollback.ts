@@ -50,7 +50,7 @@ async function rollback(
   name: string | undefined,
   { to }: { to?: string },
 ): Promise<void> {
-  const [folders, pins = []] = await Promise.all([askImages(cluster), askPins(cluster)]);
+  const [folders, pins] = await Promise.all([askImages(cluster), askPins(cluster)]);
   const isImage =
     name === undefined || folders.some((one) => one.name === name) || pins.some(({ tag }) => tag === name);
   const members = isImage ? [] : await deployedMembers(cluster, name);
@@ -102,9 +102,11 @@ async function setImage(cluster: DeployedCluster, name: string, image: string): 
   if (missed.length > 0) warn(`not reached: ${missed.join(", ")}; repeat this with --to when they are back`);
 }
 
-/** The largest generation that a master proposes. This computer's clock may be wrong, so it is only for launchers of earlier releases. */
+/** The largest generation that a master proposes. This computer's clock may be wrong. */
 async function nextGeneration(cluster: DeployedCluster, name: string): Promise<string> {
   const runs = await onEach(cluster, cluster.masters, launcherScript("next-generation", shellWord(name)));
   const proposed = runs.flatMap(({ stdout }) => stdout.match(/^\d{14}$/gm) ?? []);
-  return proposed.sort().pop() ?? new Date().toISOString().replace(/\D/g, "").slice(0, 14);
+  const generation = proposed.sort().pop();
+  if (generation === undefined) throw new Error(`no master answers; see: npx ${COMMAND} status`);
+  return generation;
 }

@@ -53,7 +53,7 @@ export async function stop(cluster: DeployedCluster, service: string): Promise<v
 /** Removes a service or job that has left its stack, and that no other has taken over. Its volumes keep their data. */
 async function remove(cluster: DeployedCluster, name: string): Promise<void> {
   const declarations = await declarationsOn(cluster);
-  if (declarations === undefined) throw new Error("the masters did not answer, or have an earlier release");
+  if (declarations === undefined) throw new Error("the masters did not answer");
   const left = [...declarations.values()].filter((one) => leftBy(one) !== undefined).map((one) => one.name);
   if (!left.includes(name))
     throw new Error(

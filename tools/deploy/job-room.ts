@@ -38,7 +38,7 @@ export class JobRoom {
   }
 }
 
-/** The lines of the first master that answers. A launcher of an earlier release does not. */
+/** The lines of the first master that answers. */
 async function askMasters(cluster: DeployedCluster, signal: AbortSignal): Promise<string[]> {
   for (const master of cluster.masters) {
     signal.throwIfAborted();

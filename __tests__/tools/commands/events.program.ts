@@ -95,7 +95,7 @@ describe("the command events", () => {
     agent_addresses: { value: ["192.0.2.7"] },
     exports: { value: "export KEY=key SSH_PORT=22" },
   };
-  const OLDER = "echo 'sudo: /opt/cdktf-mesos/launcher/bin/events: command not found' >&2; exit 1";
+  const NO_LAUNCHER = "echo 'sudo: /opt/cdktf-mesos/launcher/bin/events: command not found' >&2; exit 1";
   const QUOTED =
     "echo 'env: ‘/opt/cdktf-mesos/launcher/bin/events’: No such file or directory' >&2; exit 127";
   const started = { ...RUN, time: 60, kind: "started" };
@@ -127,14 +127,13 @@ describe("the command events", () => {
     return { code, ...output };
   }
 
-  it("prints JSON since a time, and names a master with an older launcher", async () => {
+  it("prints JSON since a time, and names a master without a launcher", async () => {
     expect(
-      await run([OLDER, prints(started, ended)], ["web", "--json", "--since", "1970-01-01T01:00"]),
+      await run([NO_LAUNCHER, prints(started, ended)], ["web", "--json", "--since", "1970-01-01T01:00"]),
     ).toEqual({
       code: 0,
       stdout: `${JSON.stringify(ended)}\n`,
-      stderr:
-        "sock-shop: 192.0.2.1 records no events, because its launcher is missing or from an earlier release; deploy first\n",
+      stderr: "sock-shop: 192.0.2.1 records no events, because it has no launcher; deploy first\n",
     });
   });
 
@@ -168,8 +167,8 @@ describe("the command events", () => {
   });
 
   it.each([
-    ["no master has it", OLDER, "web", /no master could be queried: .*deploy first\n$/],
-    ["no master has it, and the error quotes its path", QUOTED, "web", /earlier release; deploy first\n$/],
+    ["no master has it", NO_LAUNCHER, "web", /no master could be queried: .*deploy first\n$/],
+    ["no master has it, and the error quotes its path", QUOTED, "web", /no launcher; deploy first\n$/],
     [
       "the service is unknown",
       ":",

@@ -34,15 +34,6 @@ describe("pack-artifact", () => {
     expect(packedFiles()).toEqual(["./home/weave/weaver"]);
   });
 
-  it("takes Weave from the Docker of an earlier release, and removes its own container", async () => {
-    sandbox.write("image/home/weave/weaver", "", 0o755);
-    sandbox.command("docker", 'if [[ $1 == export ]]; then tar -c -C ~/image .; else echo "of-$1"; fi');
-
-    expect(await pack("weave")).toMatchObject({ code: 0 });
-    expect(packedFiles()).toEqual(["./home/weave/weaver"]);
-    expect(sandbox.calls("docker").at(-1)).toEqual(["rm", "--volumes", "of-create"]);
-  });
-
   it("refuses a Mesos whose programs have changed, but not for its settings", async () => {
     sandbox.command("mesos-master", "");
     sandbox.command("dpkg-query", "echo mesos: /usr/bin/mesos-master");

@@ -39,17 +39,14 @@ it("images lists only the images of the named service", async () => {
   expect((await sandbox.run(script, [])).stdout.match(/blog-\w+/g)).toEqual(["blog-web"]);
 });
 
-it.each([
-  ["the largest generation that a master proposes", 'echo "2099010100000${host: -1}"', /20990101000002/],
-  ["the time on this computer for launchers of an earlier release", "exit 1", /20[2-8]\d{11}/],
-])("rollback accepts %s", async (_, answer, generation) => {
+it("rollback accepts the largest generation that a master proposes", async () => {
   // This ssh connects nowhere.
   sandbox.command(
     "ssh",
     `${BEGINS}; host=\${*: -2:1}
     case $* in
       *list-images*) echo "earlier ${OLD} 20260101000000"; echo "job ${NEW} 20260201000000 report ${NEW}" ;;
-      *next-generation*) ${answer} ;;
+      *next-generation*) echo "2099010100000\${host: -1}" ;;
     esac`,
   );
 
@@ -60,7 +57,9 @@ it.each([
     stderr: "note: a job uses this image too; if it has migrated your data, that is not undone\n",
   });
   const changes = sandbox.calls("ssh").filter((args) => args.join().includes("set-image"));
-  expect(changes.map((args) => args.at(-1))).toEqual([1, 2].map(() => expect.stringMatching(generation)));
+  expect(changes.map((args) => args.at(-1))).toEqual(
+    [1, 2].map(() => expect.stringContaining("20990101000002")),
+  );
 });
 
 it("rollback of an application leaves another one with the same image alone", async () => {
@@ -73,6 +72,7 @@ it("rollback of an application leaves another one with the same image alone", as
     "ssh",
     `${BEGINS}
     case $* in
+      *next-generation*) echo 20990101000001 ;;
       *list-images*) echo earlier ${OLD} 20260101000000; ${uses.join("; ")} ;;
       *list-declarations*) echo '${JSON.stringify(declared)}' ;;
     esac`,

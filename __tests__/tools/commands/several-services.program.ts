@@ -1,6 +1,7 @@
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { FORMAT } from "../../../lib/contracts/format";
 import { BEGINS } from "../../support/login-shells";
 import { onTerminal } from "../../support/on-terminal";
 import { temporaryDirectory } from "../simulation/rehearsal/support";
@@ -9,6 +10,7 @@ const PROGRAM = join(__dirname, "../../../tools/bin/cdktf-mesos.js");
 
 const CLUSTER = {
   name: "blog",
+  format: FORMAT,
   ssh_user: "admin",
   ssh_port: 22,
   key_file: "key",

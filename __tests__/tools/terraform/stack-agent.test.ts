@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { TerraformVariable, Testing } from "cdktf";
+import { TerraformVariable } from "cdktf";
 
 import { HostCluster, MesosTask } from "../../../lib";
 import type { Template } from "../../../tools/stacks/template";
@@ -21,9 +21,11 @@ describe("keyFilesOf", () => {
     });
     new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx:1.27" });
 
-    // `Testing.synth` removes the metadata, which earlier releases lack too.
-    for (const template of [stack.toTerraform(), JSON.parse(Testing.synth(stack))])
-      expect(keyFilesOf(template, []).sort()).toEqual(["/of bastion", "/of/all", "~/of host"]);
+    expect(keyFilesOf(stack.toTerraform() as Template, []).sort()).toEqual([
+      "/of bastion",
+      "/of/all",
+      "~/of host",
+    ]);
   });
 
   it("takes a variable from the last argument that sets it", () => {

@@ -1,13 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { COMMAND } from "../../terminal/command-name";
 import type { DeployedCluster } from "../deployed-cluster";
 import { onEach, type RemoteRun } from "../ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../ssh/ssh-args";
 
 const BIN = "/opt/cdktf-mesos/bin";
 
-/** Exit codes: `hold-reboots` has found a machine that is being rebooted; the master is of an earlier release. */
-const [IS_REBOOTING, IS_OLD] = [3, 4];
+/** Exit code of `hold-reboots` if it has found a machine that is being rebooted. */
+const IS_REBOOTING = 3;
 
 const POLL_MS = 5_000;
 
@@ -15,8 +14,6 @@ const POLL_MS = 5_000;
 export async function rebootRemarks(cluster: DeployedCluster): Promise<string[]> {
   const run = await onFirstMaster(cluster, "reboot-status");
   if (run === undefined) return [];
-  if (run.status === IS_OLD)
-    return [`no machine reboots at night until master-1 is renewed: npx ${COMMAND} renew`];
   if (run.status === SSH_COULD_NOT_CONNECT)
     return ["master-1 does not answer; no machine reboots at night until it is back"];
   return run.stdout.split("\n").filter((line) => line !== "");
@@ -32,6 +29,5 @@ export async function holdReboots(cluster: DeployedCluster, say: (line: string) 
 
 async function onFirstMaster(cluster: DeployedCluster, script: string): Promise<RemoteRun | undefined> {
   if (cluster.rebootHours === undefined) return undefined;
-  const command = `test -x ${BIN}/${script} || exit ${IS_OLD}; sudo ${BIN}/${script}`;
-  return (await onEach(cluster, cluster.masters.slice(0, 1), command))[0];
+  return (await onEach(cluster, cluster.masters.slice(0, 1), `sudo ${BIN}/${script}`))[0];
 }

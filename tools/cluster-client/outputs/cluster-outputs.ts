@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { FORMAT } from "../../../lib/contracts/format";
 import type { ClusterHome, ClusterOutput, MachineOutput } from "../../../lib/contracts/output-format";
 import { isClusterOutput } from "../../../lib/contracts/terraform-names";
 
@@ -63,7 +64,7 @@ function declaredCluster(outputs: StackOutputs): ClusterOutput | undefined {
     outdated,
     bastion,
     name: same?.name,
-    format: same?.format,
+    format: formatBeside(same ?? ownOutputs(outputs)[0], cluster),
     reboot_hours: same?.reboot_hours,
     node_addresses: same?.node_addresses,
     internal_urls: same?.internal_urls,
@@ -72,6 +73,11 @@ function declaredCluster(outputs: StackOutputs): ClusterOutput | undefined {
     ),
     urls: (outputs[DECLARED_URLS]?.value as readonly string[] | undefined) ?? same?.urls ?? [],
   };
+}
+
+/** Outputs written by hand have no format to migrate. Those of the demo shop have `master_url`, and may be all that an old state has. */
+function formatBeside(own: ClusterOutput | undefined, declared: object = {}): number | undefined {
+  return own !== undefined || "master_url" in declared ? own?.format : FORMAT;
 }
 
 /** Values of variables that lines of shell code set. A shell evaluates them, because only a shell gets their quoting right. */

@@ -35,6 +35,7 @@ export function withHomeOutputs(
         urls,
         internal_urls,
         outdated: [],
+        format: Math.min(cluster.format ?? 0, now.format ?? 0),
       },
       { ...outputs, ...Object.fromEntries(volumes) },
     ];

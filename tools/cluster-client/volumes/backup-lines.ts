@@ -43,10 +43,10 @@ export function backupTable(
 function originOf(backup: Backup, current?: Identity): string {
   const { id, origin } = identityIn(backup);
   const nameOf = (one: string): string => (one === current?.id ? "this volume" : `volume ${one.slice(0, 6)}`);
-  if (id === UNTAGGED) return "an earlier release";
+  if (id === UNTAGGED) return "not recorded";
   if (origin === id) return nameOf(id);
   if (origin === EMPTY) return `${nameOf(id)}, started empty`;
-  return `${nameOf(id)}, continues ${origin === UNTAGGED ? "an earlier release" : nameOf(origin)}`;
+  return `${nameOf(id)}, continues ${origin === UNTAGGED ? "a volume without an id" : nameOf(origin)}`;
 }
 
 function minuteOf(time: string): string {

@@ -89,22 +89,21 @@ function requireOnAllMasters(cluster: DeployedCluster, names: readonly string[])
   );
 }
 
-/** Asks the first master. A cluster without tasks has no launcher, and an old launcher has no `list-declarations`. */
+/** Asks the first master. */
 function installedOn(cluster: DeployedCluster): { replicas: ReplicaStatus[]; declarations: Declaration[] } {
-  const scripts = scriptsOf(cluster);
-  const declarations = scripts.includes("list-declarations")
-    ? (JSON.parse(onMaster(cluster, launcherScript("list-declarations")).stdout) as Declaration[])
-    : [];
-  return { replicas: installedReplicas(cluster, scripts), declarations };
+  if (!hasLauncher(cluster)) return { replicas: [], declarations: [] };
+  const { stdout } = onMaster(cluster, launcherScript("list-declarations"));
+  return { replicas: declaredReplicas(cluster), declarations: JSON.parse(stdout) as Declaration[] };
 }
 
-/** The replicas that the first master declares, or none if it has no launcher. */
-export function installedReplicas(cluster: DeployedCluster, scripts = scriptsOf(cluster)): ReplicaStatus[] {
-  return scripts.includes("status") ? declaredReplicas(cluster) : [];
+/** The replicas that the first master declares. */
+export function installedReplicas(cluster: DeployedCluster): ReplicaStatus[] {
+  return hasLauncher(cluster) ? declaredReplicas(cluster) : [];
 }
 
-function scriptsOf(cluster: DeployedCluster): string[] {
-  return onMaster(cluster, `sudo ls ${LAUNCHER_DIRECTORY}/bin || true`).stdout.split("\n");
+/** A cluster without tasks has none. */
+function hasLauncher(cluster: DeployedCluster): boolean {
+  return onMaster(cluster, `sudo ls ${LAUNCHER_DIRECTORY}/bin || true`).stdout.split("\n").includes("status");
 }
 
 /** Stops the tasks cleanly, while the old passwords still work. */

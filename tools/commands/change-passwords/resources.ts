@@ -21,7 +21,7 @@ export interface PasswordResources {
 
 /**
  * @param cluster path of the cluster's construct
- * @throws Error if an earlier release of the library has synthesized the stack
+ * @throws Error if the stack does not create that cluster
  */
 export function passwordResources(template: Template, cluster: string): PasswordResources {
   const find = (wanted: string, pattern: RegExp) =>
@@ -31,8 +31,7 @@ export function passwordResources(template: Template, cluster: string): Password
       return isOwn && pattern.test(path.slice(cluster.length + 1)) ? [address] : [];
     });
   const [record] = find("terraform_data", /^Join\/KeyLayout$/);
-  if (record === undefined || template.variable?.[SECRETS] === undefined)
-    throw new Error("the library of this project is older than this command; run: npx cdktf-mesos upgrade");
+  if (record === undefined) throw new Error(`the stack does not create the cluster ${cluster}`);
   return {
     record,
     joins: find("null_resource", /^Join\/(?!Ready$)[^/]+$/),

@@ -115,7 +115,7 @@ async function askMasters(cluster: DeployedCluster, command: string): Promise<Me
 
 function failureOf({ host, stderr }: RemoteRun): string {
   if (!/bin\/events\W?: (command not found|No such file)/.test(stderr)) return `${host}: ${stderr}`;
-  return `${host} records no events, because its launcher is missing or from an earlier release; deploy first`;
+  return `${host} records no events, because it has no launcher; deploy first`;
 }
 
 function addLine(merged: MergedEvents, master: string, line: string): void {

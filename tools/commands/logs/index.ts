@@ -170,15 +170,12 @@ async function printLast(
       if (status !== 0) warn(`${host}: ${stderr}`);
     }
   });
-  // A launcher of an earlier release takes one service at a time.
   await printLog(
     cluster,
     follow ? launcherScript("task-log", services.join(","), String(lines)) : forEach("task-log"),
     options,
     records,
   );
-  if (process.exitCode && services.length > 1)
-    warn("if the masters have an earlier release, deploy first, or follow one service");
 }
 
 function jobsAndReplicas(cluster: DeployedCluster): Promise<[KnownJobs, ReplicaStatus[]]> {

@@ -47,7 +47,7 @@ export function lastOfEach(lines: readonly string[], count: number): string[] {
 
 function reason({ host, stderr }: RemoteRun): string {
   if (!/command not found|No such file/.test(stderr)) return `${host}: ${stderr}`;
-  return `${host} keeps no logs, because an earlier release set it up; ${COMMAND} renew replaces it`;
+  return `${host} keeps no logs, because ${COMMAND} has not set it up`;
 }
 
 /** Sorts the lines of several machines by the time at their beginning, and writes that as local time. */

@@ -7,6 +7,7 @@ import { deployStacks } from "../../deploy/deploy";
 import { commandLine } from "../../deploy/failure";
 import { inSession, type Session } from "../../deploy/session";
 import type { Change } from "../../deploy/summary/changes";
+import { oldFormatMarks } from "../../migration/old-commands-recover";
 import { resourcesOf } from "../../stacks/template";
 import { COMMAND } from "../../terminal/command-name";
 import { print, progress, warn } from "../../terminal/print";
@@ -67,10 +68,14 @@ class Recovery {
     if (blank.length + lost.length + adopted.length > 0) {
       if (!options.allowUnset)
         for (const [{ template }, state] of this.states) refuseUnsetVariables(template, state);
+      const living = answers.flatMap(({ host, kind }) => (kind === "node" ? host : []));
+      const marks = new Map<StackRunner, string[]>();
+      for (const runner of runners)
+        marks.set(runner, await oldFormatMarks(runner, cluster.name ?? "", living));
       const sources = await this.ask(losses);
       // first, because a deploy would create empty volumes once the state lacks them
       blockVolumes(cluster, losses);
-      await this.forget(losses);
+      await this.forget(losses, marks);
       if (blank.length === answers.length) await forgetLostSecret(runners[0], own, session.stop.signal);
       const launchers = answers.flatMap(({ host, hasLauncher }) => (hasLauncher ? host : []));
       if (lost.length > 0) await this.restore(sources, launchers);
@@ -139,9 +144,11 @@ class Recovery {
   }
 
   /** The cluster's own state comes last, because the next run finds the old hosts there. */
-  private async forget(losses: Losses): Promise<void> {
+  private async forget(losses: Losses, marks: ReadonlyMap<StackRunner, string[]>): Promise<void> {
     for (const runner of [...this.runners].reverse()) {
-      const addresses = lostResources(runner, this.stateOf(runner), this.cluster, losses);
+      const state = this.stateOf(runner);
+      const lost = [...lostResources(runner, state, this.cluster, losses), ...(marks.get(runner) ?? [])];
+      const addresses = state.map(({ address }) => address).filter((address) => lost.includes(address));
       if (addresses.length === 0) continue;
       progress(`${runner.name}: removing what is lost from the state`);
       await runner.read("state", "rm", ...addresses);

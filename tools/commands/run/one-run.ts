@@ -56,7 +56,7 @@ export class OneRun {
 /** Exit code of a master without a launcher. */
 const NO_LAUNCHER = 3;
 
-/** The leading master, whose tasks take turns at the offers. If none says that it leads, as in earlier releases, any will do. */
+/** The leading master, whose tasks take turns at the offers. During an election, any will do. */
 export async function launchingMaster(cluster: DeployedCluster): Promise<string> {
   const ask = `sudo test -e ${LAUNCHER_DIRECTORY}/lib/sandbox.sh || exit ${NO_LAUNCHER}; ${launcherScript("is-leading")} || exit 1`;
   const runs = await onEach(cluster, cluster.masters, ask);

@@ -1,8 +1,7 @@
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { LAUNCHER_DIRECTORY, launcherScript } from "../../cluster-client/launcher-directory";
+import { launcherScript } from "../../cluster-client/launcher-directory";
 import { onEach } from "../../cluster-client/ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../../cluster-client/ssh/ssh-args";
-import { COMMAND } from "../../terminal/command-name";
 
 /** The answer of the launcher's `check-scale`. */
 interface Check {
@@ -27,13 +26,10 @@ export interface CheckedService {
  * @throws Error with the reasons if they cannot
  */
 export async function checkScale(cluster: DeployedCluster, words: readonly string[]): Promise<Check> {
-  const command = `if [ -x ${LAUNCHER_DIRECTORY}/bin/check-scale ]; then ${launcherScript("check-scale", ...words)}; fi`;
-  const runs = await onEach(cluster, cluster.masters, command);
+  const runs = await onEach(cluster, cluster.masters, launcherScript("check-scale", ...words));
   const reached = runs.filter(({ status }) => status !== SSH_COULD_NOT_CONNECT);
   const failed = (reached.length > 0 ? reached : runs).find(({ status }) => status !== 0);
   if (failed !== undefined) throw new Error(`${failed.host}: ${failed.stderr}`);
-  if (reached.some(({ stdout }) => stdout.trim() === ""))
-    throw new Error(`the masters have the launcher of an earlier release; first run: npx ${COMMAND} deploy`);
   const checks = reached.map(({ stdout }) => JSON.parse(stdout) as Check);
   const obstacles = new Set(checks.flatMap((check) => check.obstacles));
   if (obstacles.size > 0) throw new Error([...obstacles, "Nothing was changed."].join("\n"));

@@ -24,6 +24,7 @@ import {
   volumeTable,
 } from "../../cluster-client/volumes/volume-states";
 import { clusterHelp } from "../../command-line/help";
+import { migrationAdvice } from "../../migration/old-commands";
 import { COMMAND } from "../../terminal/command-name";
 import { printReport, type Report, warn } from "../../terminal/print";
 import { explained, launcherRemarks, machineRemarks } from "./machine-problems";
@@ -114,6 +115,7 @@ async function status(cluster: DeployedCluster, options: StatusOptions): Promise
     report(cluster, json === true).then(printReport, async (error: Error) => {
       throw await explained(cluster, error);
     });
+  if (cluster.isOld) warn(migrationAdvice(cluster));
   await show();
   while (watch === true) {
     await sleep(WATCH_MS);
@@ -209,8 +211,8 @@ function withStates(
   };
 }
 
-function outdatedLines({ outdated }: DeployedCluster): string[] {
-  if (outdated.length === 0) return [];
+function outdatedLines({ outdated, isOld }: DeployedCluster): string[] {
+  if (outdated.length === 0 || isOld) return [];
   const machines = `${outdated.join(", ")} ${outdated.length === 1 ? "is" : "are"} out of date`;
   return [`${machines}; for the reasons, run: npx ${COMMAND} renew --dry-run`];
 }

@@ -10,11 +10,11 @@ import { COMMAND } from "../../terminal/command-name";
 /** On a large cluster, a login to every agent would take too long. */
 const ASKED_AGENTS = 20;
 
-/** Prints `damaged PATH` for each such file of a master's launcher. It cannot report its own program, and earlier releases report nothing. */
+/** Prints `damaged PATH` for each such file of a master's launcher. It cannot report its own program. */
 const ASK_DAMAGE =
   `if cd ${LAUNCHER_DIRECTORY} 2>/dev/null; then { ` +
   'sudo find "$PWD"/launcher.js "$PWD"/bin "$PWD"/lib "$PWD"/images/blobs "$PWD"/images/manifests -type f -empty; ' +
-  'if test -e bin/damaged-files; then sudo bin/damaged-files; fi; } 2>/dev/null | sed "s/^/damaged /"; fi; ';
+  'sudo bin/damaged-files; } 2>/dev/null | sed "s/^/damaged /"; fi; ';
 
 /** Prints `behind ADDRESS UNIT` for each agent whose confirmations the leader's launcher lacks. */
 const ASK_BEHIND = 'sed "s/^/behind /" /run/cdktf-mesos/behind 2>/dev/null || true; ';
@@ -26,7 +26,7 @@ const FOLDERS =
 /** Prints `down UNIT` for each unit that should run and does not, and the use of the disks. Machines of a rehearsal have neither. */
 const ASK =
   "test -d /run/systemd/system || exit 0; " +
-  "for unit in weave zookeeper mesos-master mesos-launcher mesos-agent mesos-dns mesos-network; do " +
+  "for unit in weave zookeeper mesos-master mesos-launcher mesos-agent mesos-network; do " +
   'systemctl is-enabled --quiet "$unit" && ! systemctl is-active --quiet "$unit" && echo "down $unit"; ' +
   `done; sudo sh -c 'df -P ${FOLDERS}; df -Pi ${FOLDERS} | sed "s/^/inodes /"'`;
 

@@ -33,10 +33,6 @@ export async function findPulls(
     if (!named.some(isHere)) continue;
     const cluster = await withKeyAgents(await withAgents(session, output, planned));
     const pins = await askPins(cluster);
-    if (pins === undefined)
-      throw new Error(
-        `the masters of ${output.name} have the launcher of an earlier release; deploy once without --pull first`,
-      );
     const own = taggedTasks(named.filter(isHere), pins);
     const tags = new Set(own.map(({ tag }) => tag));
     if (tags.size > 0) progress(`${planned.name}: asking the registries for ${plural(tags.size, "tag")}`);

@@ -18,7 +18,7 @@ export interface MasterAnswer {
   /** The last line of its errors. */
   readonly error?: string;
   readonly replicas?: readonly ReplicaStatus[];
-  /** Absent if it has the launcher of an earlier release, like `pins`. */
+  /** Absent if it has a fault. */
   readonly declarations?: readonly Declaration[];
   readonly pins?: readonly ListedPin[];
 }

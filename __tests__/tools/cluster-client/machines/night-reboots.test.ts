@@ -18,7 +18,6 @@ describe("the reboots at night", () => {
   it.each([
     [0, "", []],
     [0, "10.0.1.7 has not come back\n", ["10.0.1.7 has not come back"]],
-    [4, "", [expect.stringContaining("until master-1 is renewed")]],
     [255, "", [expect.stringContaining("master-1 does not answer")]],
   ])("are in the status as the first master reports them: %d %j", async (status, stdout, remarks) => {
     answer(status, stdout);

@@ -23,8 +23,8 @@ describe("the resources with passwords", () => {
     expect([routers.length, stored.length, groups.length]).toEqual([5, 1, 1]);
   });
 
-  it("need a library that knows the secrets", () => {
-    expect(() => passwordResources({}, "test/Cluster")).toThrow("npx cdktf-mesos upgrade");
+  it("need a stack that creates the cluster", () => {
+    expect(() => passwordResources({}, "test/Cluster")).toThrow("does not create the cluster");
   });
 });
 

@@ -3,6 +3,7 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 
+import { FORMAT } from "../../../../lib/contracts/format";
 import { BEGINS } from "../../../support/login-shells";
 import { temporaryDirectory } from "../../simulation/rehearsal/support";
 
@@ -16,7 +17,7 @@ const OUTPUTS = {
   agent_addresses: { value: ["192.0.2.7"] },
   exports: { value: "export KEY=key SSH_PORT=22" },
   mesos_cluster_shop_0123abcd: {
-    value: { masters: [{ host: "192.0.2.1" }], node_addresses: ["10.0.0.4", "10.0.16.4"] },
+    value: { format: FORMAT, masters: [{ host: "192.0.2.1" }], node_addresses: ["10.0.0.4", "10.0.16.4"] },
   },
 };
 

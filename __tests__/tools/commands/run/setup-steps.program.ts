@@ -2,6 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { FORMAT } from "../../../../lib/contracts/format";
 import { BEGINS } from "../../../support/login-shells";
 import { temporaryDirectory } from "../../simulation/rehearsal/support";
 
@@ -9,6 +10,7 @@ const PROGRAM = join(__dirname, "../../../../tools/bin/cdktf-mesos.js");
 
 const CLUSTER = {
   name: "home",
+  format: FORMAT,
   ssh_user: "admin",
   ssh_port: 22,
   key_file: "key",

@@ -17,8 +17,6 @@ describe("a replica is healthy", () => {
     ["not while another task of it runs too", false, [{ ...RUNNING, well: true }, RUNNING]],
     ["not if the master denies it", false, [{ ...RUNNING, well: false }]],
     ["not if it runs nowhere", false, []],
-    ["if the master of an earlier release knows of no trouble", true, [{ ...RUNNING, healthy: null }]],
-    ["not if the master of an earlier release finds it unhealthy", false, [{ ...RUNNING, healthy: false }]],
   ])("%s", (_when, expected, mesos) => {
     expect(isHealthy(replica(...mesos))).toBe(expected);
   });

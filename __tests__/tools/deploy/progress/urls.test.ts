@@ -20,8 +20,7 @@ function linesFor(routes: TaskRoute[], { agents = 1, uncertified = [] as string[
 }
 
 describe("the URLs after a deploy", () => {
-  const variables = ["CDKTF_MESOS_URL", "SOCK_SHOP_URL"];
-  afterEach(() => variables.forEach((name) => Reflect.deleteProperty(process.env, name)));
+  afterEach(() => Reflect.deleteProperty(process.env, "CDKTF_MESOS_URL"));
 
   it("are none if nothing is served", () => {
     expect(linesFor([])).toEqual([]);
@@ -46,11 +45,11 @@ describe("the URLs after a deploy", () => {
     ]);
   });
 
-  it.each(variables)("are few, also with many agents, and follow %s", (variable) => {
+  it("are few, also with many agents, and follow CDKTF_MESOS_URL", () => {
     const lines = linesFor([{ port: 80 }], { agents: 200 });
     expect([lines.length, lines[0]]).toEqual([11, "to list all URLs, run: npx cdktf-mesos open"]);
 
-    process.env[variable] = "http://127.0.0.1:8080";
+    process.env.CDKTF_MESOS_URL = "http://127.0.0.1:8080";
     expect(linesFor([{ port: 80 }])).toEqual(["http://127.0.0.1:8080"]);
   });
 });

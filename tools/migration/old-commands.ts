@@ -1,0 +1,34 @@
+/** The commands that work on a cluster before its migration. They look at it, reach its machines, and save or restore its data. */
+import type { DeployedCluster } from "../cluster-client/deployed-cluster";
+import type { ReplicaStatus } from "../cluster-client/replicas";
+import { COMMAND } from "../terminal/command-name";
+
+const WORKING = ["status", "ssh", "cp", "backup", "restore", "recover", "accept-host-key", "lost-machines"];
+
+/** These decide by the states, or are the migration. */
+const OF_PROJECT = ["deploy", "diff", "destroy", "upgrade"];
+
+/** Says that a cluster is not migrated yet, and how to do that. */
+export function migrationAdvice({ otherProject }: Pick<DeployedCluster, "otherProject">): string {
+  const where = otherProject === undefined ? "" : ` in ${otherProject}, and then here`;
+  return `the cluster is still in the format of an earlier release; to migrate it, run${where}: npx ${COMMAND} deploy`;
+}
+
+/** @throws Error if the command needs a migrated cluster, and this one is not */
+export function refuseBeforeMigration(cluster: DeployedCluster, command: string | undefined): void {
+  if (!cluster.isOld || command === undefined || [...WORKING, ...OF_PROJECT].includes(command)) return;
+  throw new Error(
+    `${migrationAdvice(cluster)}\nThat shows its plan and asks first. Until then, these commands work: ${WORKING.join(", ")} and destroy`,
+  );
+}
+
+/** The launchers of the first formats do not report `well`. */
+export function withHealth(replicas: readonly ReplicaStatus[]): ReplicaStatus[] {
+  return replicas.map((replica) => ({
+    ...replica,
+    mesos: replica.mesos.map((task) => ({
+      well: task.state === "TASK_RUNNING" && ![task.healthy, task.declared, task.reachable].includes(false),
+      ...task,
+    })),
+  }));
+}
