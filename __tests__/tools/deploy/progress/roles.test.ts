@@ -56,7 +56,6 @@ describe("the roles of resources", () => {
     const host = [
       "setting up the host",
       "setting up the firewall",
-      "updating its scripts",
       "joining the cluster",
       "cleaning the host",
       ...ROUTER,
