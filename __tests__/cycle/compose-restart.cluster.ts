@@ -9,7 +9,7 @@ import { BOX } from "./containers/tasks";
 
 const PROGRAM = `import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
-import { ComposeApplication, DefaultsVersion, HostCluster, MesosTask } from "cdktf-mesos";
+import { ComposeApplication, HostCluster, MesosTask } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "my-app");
@@ -17,11 +17,11 @@ new NullProvider(stack, "Null");
 const cluster = new HostCluster(stack, "Mesos", {
   clusterName: "my-app",
   masters: [{ host: "192.0.2.11" }, { host: "192.0.2.12" }, { host: "192.0.2.13" }], agents: [{ host: "192.0.2.14" }],
-  ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" }, router: { cidrs: ["0.0.0.0/0"] }, defaultsVersion: DefaultsVersion.V10,
+  ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" }, router: { cidrs: ["0.0.0.0/0"] },
 });
-new MesosTask(stack, "Once", { cluster, taskName: "once", image: "${BOX}", args: ["echo", "only once"], ports: [80], mayComplete: true });
+new MesosTask(stack, "Once", { cluster, taskName: "once", image: "${BOX}", args: ["echo", "only once"], ports: [80], mayComplete: true, keepImageVolumes: false });
 new ComposeApplication(stack, "App", {
-  cluster, applicationName: "app", defaultsVersion: DefaultsVersion.V9, services: { web: { routes: [{ port: 8080 }] } },
+  cluster, applicationName: "app", services: { web: { routes: [{ port: 8080 }], keepImageVolumes: false } },
 });
 app.synth();
 `;
@@ -59,9 +59,9 @@ describeTerraform("a rehearsal of services that complete, and that restart with 
     return run.output;
   }
 
-  async function deploy(name: string, text: string, replacement: string, code = 0): Promise<string> {
+  async function deploy(text: string, replacement: string, code = 0): Promise<string> {
     // A rehearsal runs a copy of the program, which reads the original Compose file.
-    const file = join(name === "main.ts" ? (await kept.shell("pwd")).output : project.directory, name);
+    const file = join(project.directory, "compose.yaml");
     writeFileSync(file, readFileSync(file, "utf8").replace(text, replacement));
     return command("deploy --auto-approve", code);
   }
@@ -75,30 +75,24 @@ describeTerraform("a rehearsal of services that complete, and that restart with 
       ).toContain("once-1 has completed");
   });
 
-  it("turns a job by name into a task at the step to V10, and carries over a VOLUME", async () => {
-    await command("exec app-db sh -c 'echo kept >/shared/row'");
-
-    const refusal = await deploy("main.ts", "V9", 'V10, abandonedData: ["app-web:/shared"]', 1);
-
-    expect(refusal).toMatch(/^Next:\n +npx cdktf-mesos move-data --with-edits$/m);
-    expect(await command("move-data --with-edits")).toContain("it was a job until now");
-    expect(await command("exec app-db cat /shared/row")).toContain("kept");
+  it("lets a service of a Compose file complete", async () => {
     expect(await command("status")).toMatch(/^app-migrate-1 +completed/m);
   });
 
-  it("restarts the followers in order, by the command and in a deploy", async () => {
+  it("restarts the followers in order, by the command and in a deploy, and keeps a VOLUME", async () => {
+    await command("exec app-db sh -c 'echo kept >/shared/row'");
+
     expect(await command("restart app-db")).toMatch(
       /app-db-1 was restarted[^]*app-migrate-1 was restarted and has completed[^]*app-web-1 was restarted and is healthy/,
     );
-    expect(await deploy("compose.yaml", "100000", "200000")).toMatch(
+    expect(await command("exec app-db cat /shared/row")).toContain("kept");
+    expect(await deploy("100000", "200000")).toMatch(
       /changes app-migrate \(restartWith\)[^]*app-migrate-1 has completed/,
     );
   });
 
   it("undoes an update of a server with routes to a version that exits with 0", async () => {
-    expect(await deploy("compose.yaml", "httpd -f", "httpd", 1)).toContain(
-      "the new version has exited with 0",
-    );
+    expect(await deploy("httpd -f", "httpd", 1)).toContain("the new version has exited with 0");
     expect(await command("status")).toMatch(/^app-web-1 +running/m);
     expect((await command("events once")).match(/started/g)).toHaveLength(1);
   });

@@ -3,8 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { synthesizedMachines } from "../drills/synthesized-user-data";
-import { NEWEST_DEFAULTS } from "../../lib/mesos/workloads/task-properties/defaults-version";
-import { shopVolumeNames } from "../../lib/sock-shop/shop-volumes";
+import { SHOP_VOLUMES } from "../../lib/sock-shop/shop-volumes";
 import { eventually } from "../../tools/simulation/aws/account/eventually";
 import { leftBehind } from "../../tools/simulation/aws/account/leftovers";
 import { printable } from "../../tools/terminal/printable";
@@ -30,6 +29,8 @@ const MASTER = "sock-shop-master-1";
 const [JOIN, READY, LAUNCHER, ROUTER, SHARED] = [1 + 4, 1, 3, 3, 1];
 
 const DECLARED = ROUTED_SHOP.map((name) => `${name}-1 TASK_RUNNING active`).sort();
+
+const OTHER_PAYMENT = 'payment: { image: "weaveworksdemos/payment:0.4.2", keepImageVolumes: false }';
 
 const NOTHING = "0 added, 0 changed, 0 destroyed";
 
@@ -113,7 +114,7 @@ describe("the cycle of a deployment", () => {
     expect(toMaster).toBeGreaterThanOrEqual(ofItself);
     expect(toMaster).toBeLessThanOrEqual(ofItself + 3 * ROUTED_SHOP.length);
     // one for each, and one to offer them
-    const ofVolumes = shopVolumeNames(NEWEST_DEFAULTS).length + 1;
+    const ofVolumes = SHOP_VOLUMES.length + 1;
     const ofAgent = JOIN + ROUTER + SHARED;
     const [withVolumes, ...others] = Object.values(toAgents).sort((a, b) => b - a);
     expect(others).toEqual([ofAgent, ofAgent]);
@@ -147,7 +148,7 @@ describe("the cycle of a deployment", () => {
     expect(code).toBe(0);
     // the checks of the key, one of the stack and one of the cluster; what removes the router of each machine learns the path
     expect(plans(output)).toEqual([
-      `2 to add, ${3 + shopVolumeNames(NEWEST_DEFAULTS).length + 4} to change, 2 to destroy`,
+      `2 to add, ${3 + SHOP_VOLUMES.length + 4} to change, 2 to destroy`,
       `2 to add, ${ROUTED_SHOP.length + 1} to change, 2 to destroy`,
     ]);
     expect(sshConnections(project.account)).toEqual(before.connections);
@@ -156,7 +157,7 @@ describe("the cycle of a deployment", () => {
 
   it("restarts only the service whose image has another tag", async () => {
     const before = await runningTasks(project.account);
-    declareServices(project.project, '{ payment: { image: "weaveworksdemos/payment:0.4.2" } }');
+    declareServices(project.project, `{ ${OTHER_PAYMENT} }`);
     const { code, output } = await deploy();
 
     expect(code).toBe(0);
@@ -170,10 +171,7 @@ describe("the cycle of a deployment", () => {
 
   it("stops a service that was taken out of the code, and touches no other", async () => {
     const { "queue-master-1": gone, ...others } = await runningTasks(project.account);
-    declareServices(
-      project.project,
-      '{ payment: { image: "weaveworksdemos/payment:0.4.2" }, "queue-master": { enabled: false } }',
-    );
+    declareServices(project.project, `{ ${OTHER_PAYMENT}, "queue-master": { enabled: false } }`);
     const { code, output } = await deploy();
 
     expect(code).toBe(0);

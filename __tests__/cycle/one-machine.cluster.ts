@@ -10,7 +10,7 @@ const PROGRAM = `
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformOutput, TerraformStack } from "cdktf";
-import { DefaultsVersion, MesosCluster, MesosJob, MesosTask, Network, TaskImage } from "cdktf-mesos";
+import { MesosCluster, MesosJob, MesosTask, Network, TaskImage } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "one");
@@ -18,7 +18,7 @@ new AwsProvider(stack, "Aws", { region: "eu-west-1" });
 new NullProvider(stack, "Null");
 const cluster = new MesosCluster(stack, "Mesos", {
   keyName: "my-key-pair", ssh: { privateKeyFile: "~/.ssh/id_ed25519" }, adminCidrs: ["0.0.0.0/0"],
-  clusterName: "one", router: { cidrs: ["0.0.0.0/0"] }, defaultsVersion: DefaultsVersion.V10,
+  clusterName: "one", router: { cidrs: ["0.0.0.0/0"] },
   network: new Network(stack, "Network", { networkName: "one" }),
   mastersRunTasks: true, agentCount: 0, masterType: "t3.small",
 });

@@ -12,11 +12,11 @@ const SETTINGS = readFileSync(join(__dirname, "../../tools/new-project/template/
 const program = (stack: string, body: string) => `
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { App, TerraformStack } from "cdktf";
-import { DefaultsVersion, MesosCluster, MesosTask } from "cdktf-mesos";
+import { MesosCluster, MesosTask, Protection } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "${stack}");
-const common = { clusterName: "one", ssh: { privateKeyFile: "~/.ssh/id_ed25519" }, defaultsVersion: DefaultsVersion.V10 };
+const common = { clusterName: "one", ssh: { privateKeyFile: "~/.ssh/id_ed25519" }, protection: Protection.REPORT };
 ${body}
 app.synth();
 `;
@@ -107,9 +107,9 @@ describeTerraform("a project that uses the cluster of another", () => {
   });
 
   it("refuses settings that are not the deployed ones", async () => {
-    await run(`sed -i 's/"defaultsVersion": 10/"defaultsVersion": 9/' ${MACHINES}/cdk.tf.json`);
+    await run(`sed -i 's/"protection": 1/"protection": 2/' ${MACHINES}/cdk.tf.json`);
 
-    expect(await refusal()).toContain("differs from that project's last synth in 'defaultsVersion'.");
+    expect(await refusal()).toContain("differs from that project's last synth in 'protection'.");
   });
 
   it("says that the cluster is gone, and can still be destroyed", async () => {

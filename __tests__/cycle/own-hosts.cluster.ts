@@ -76,29 +76,16 @@ describeTerraform("a rehearsal of the template for own hosts, with only the prog
     expect(code).toBe(0);
   });
 
-  it("refuses a property that an old agent would ignore, before it removes anything, until that agent is renewed", async () => {
-    // With V7, the tasks need renewed agents already, and the deploy does not check them again.
-    await edit("DefaultsVersion.V11", "DefaultsVersion.V6");
-    expect(await kept.shell("npx cdktf-mesos deploy --auto-approve")).toMatchObject({ code: 0 });
-    const age =
-      "sudo sed -i -e s/.level-1:1.level-2:1.level-3:1.level-4:1.level-5:1.level-6:1// -e /GENERATION/d /etc/cdktf-mesos/node.env /etc/cdktf-mesos/facts.env";
-    await kept.shell(`npx cdktf-mesos ssh new -- '${age} && sudo systemctl restart mesos-agent'`);
-    await edit('taskName: "web"', 'taskName: "web", memoryLimitMiB: 2048');
+  it("renews an agent that is out of date, and deploys afterwards", async () => {
+    const age = "sudo sed -i /GENERATION/d /etc/cdktf-mesos/node.env /etc/cdktf-mesos/facts.env";
+    await kept.shell(`npx cdktf-mesos ssh new -- '${age}'`);
     await edit('jobName: "nightly"', 'jobName: "daily"');
 
-    const refused = await kept.shell("npx cdktf-mesos deploy --auto-approve");
-
-    expect(refused.output).toMatch(
-      /agents of an earlier release \([\d.]+\) would ignore 'memoryLimitMiB' of web/,
-    );
-    expect(refused.code).toBe(1);
-    expect((await kept.shell("npx cdktf-mesos status")).output).toMatch(/^nightly /m);
-
-    await edit("DefaultsVersion.V6", "DefaultsVersion.V11");
     const { code, output } = await kept.shell(
       "for c in renew 'deploy --auto-approve' status; do npx cdktf-mesos $c; done",
     );
 
+    expect(output).not.toContain("nothing to do");
     expect(output).toMatch(/^daily /m);
     expect(code).toBe(0);
   });

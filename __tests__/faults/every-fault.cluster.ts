@@ -47,11 +47,11 @@ const REHEARSED = [
 
 describe("a rehearsal with the fault", () => {
   const { directory, remove } = temporaryDirectory();
-  /** The app with those services only, and without routers. */
+  /** The app with those services only. */
   const small = join(directory, "small");
 
   beforeAll(() => {
-    stageProject(REPOSITORY, small, { agentCount: 1, defaultsVersion: 3 });
+    stageProject(REPOSITORY, small, { agentCount: 1 });
     declareOnly(small, VICTIMS);
   });
   afterAll(remove);

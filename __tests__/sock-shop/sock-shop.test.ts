@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Fn, Testing } from "cdktf";
 
+import { GUARD_VARIABLE } from "../../lib/contracts/definition-format";
 import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
 import { Volume } from "../../lib/mesos/cluster/imported/imported-volume";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
@@ -394,6 +395,18 @@ describe("the data of SockShop", () => {
       "user-db@agent-1 /data/db-users",
       "session-db@agent-1 /data",
     ]);
+  });
+
+  it("may be in any VOLUME of an image of your own, unless you declare that disposable", () => {
+    const withQueue = (rabbitmq: object) => () => sockShop({ services: { rabbitmq } });
+    const guarded = each(
+      services({ services: { carts: { image: "me/carts:1" } } }),
+      (info) => GUARD_VARIABLE in variables(info),
+    );
+
+    expect(Object.keys(guarded).filter((name) => guarded[name])).toEqual(["carts"]);
+    expect(withQueue({ image: "rabbitmq:4.1" })).toThrow("must keep the image's VOLUME /var/lib/rabbitmq");
+    expect(withQueue({ image: "rabbitmq:4.1", keepImageVolumes: false })).not.toThrow();
   });
 
   it("includes the sessions, and lets the services without data move", () => {

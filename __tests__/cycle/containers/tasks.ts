@@ -83,6 +83,7 @@ export function addSite(cluster: HostCluster): void {
   new MesosTask(stack, "Site", {
     ...common,
     taskName: "site",
+    keepImageVolumes: false,
     command: ["sh", "/site/start"],
     startAfterJobs: ["prepare"],
     startTimeoutSec: 30,
