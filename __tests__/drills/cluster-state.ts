@@ -67,7 +67,7 @@ export function isServing({ state, statuses, health_check }: MesosTaskState): bo
   return state === "TASK_RUNNING" && (health_check === undefined || statuses.at(-1)?.healthy === true);
 }
 
-/** While nobody is connected for a task, as in earlier releases, the leader learns late or never how its health checks end. */
+/** While nobody is connected for a task, the leader learns late or never how its health checks end. */
 function serves({ connected }: MesosState["frameworks"][number], task: MesosTaskState): boolean {
   return connected ? isServing(task) : task.state === "TASK_RUNNING";
 }

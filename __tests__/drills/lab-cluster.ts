@@ -17,7 +17,7 @@ export const LAUNCHER = "/opt/cdktf-mesos/launcher";
 const STATUS = "/opt/cdktf-mesos/bin/node-status";
 const CLUSTER_STATUS = "/opt/cdktf-mesos/bin/cluster-status";
 
-/** Earlier releases have a unit for each task. */
+/** A migration must not leave a failed unit of a task. */
 const LAUNCHER_UNITS = ["mesos-launcher.service", "mesos-task@*"];
 const FAILED_UNITS = ["list-units", "--plain", "--no-legend", "--state=failed", ...LAUNCHER_UNITS];
 
@@ -286,7 +286,7 @@ async function untilNodeHealthy(machine: LabMachine): Promise<void> {
   });
 }
 
-/** Checks that no unit of the launcher has failed. An upgrade must not leave a failed unit of a task. */
+/** Checks that no unit of the launcher has failed. */
 async function noneFailed(master: LabMachine): Promise<void> {
   const failed = await mustSucceed(master, "systemctl", ...FAILED_UNITS);
   if (failed !== "")

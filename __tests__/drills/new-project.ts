@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { ORIGINAL_PROJECT, type SimulatedProject } from "../../tools/simulation/project/simulated-project";
 import { readCdktfJson } from "../../tools/stacks/cdktf-json";
 import { changeContext } from "./edit-project";
-import { npmSetting } from "./everyday/upgrade";
+import { npmAssignments } from "./npm-settings";
 import type { Shell } from "./rented/shell";
 
 /**
@@ -15,10 +15,10 @@ export async function newProject(
   type: Shell,
   name: string,
   options: string,
+  command = "cdktf-mesos",
 ): Promise<string> {
   const { context = {} } = readCdktfJson(project);
-  const npm = (await Promise.all(["cache", "userconfig"].map(npmSetting))).join(" ");
-  const output = await type(`${npm} cdktf-mesos new ../${name} ${options}`);
+  const output = await type(`${npmAssignments()} ${command} new ../${name} ${options}`);
   fs.rmSync(project, { recursive: true });
   fs.renameSync(path.join(project, "..", name), project);
   // It needs the lab's sources of programs and images, but its paths start at its own folder.

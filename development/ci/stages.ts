@@ -38,10 +38,7 @@ const THOROUGH = [
 ];
 
 /** One cluster on AWS and one of hosts keep Debian's jq, which is slow to start. */
-const WITH_DEBIAN_JQ = [
-  "drills/upgrades/takeover.cluster.ts",
-  "drills/upgrades/hosts-of-77708a9c.cluster.ts",
-];
+const WITH_DEBIAN_JQ = ["drills/upgrades/oldest-aws.cluster.ts", "drills/upgrades/new-project.cluster.ts"];
 
 /** Shell for a share of the budget of `search`, in seconds. */
 const budget = (percent: number): string => `$((CI_SEARCH_SECONDS * ${percent} / 100))`;
@@ -160,8 +157,6 @@ export const STAGES: readonly Stage[] = [
         "cycle/interrupts.cluster.ts",
         "cycle/own-hosts.cluster.ts",
         "cycle/**/*.cluster.ts",
-        "!cycle/last-release.*",
-        "!cycle/*takeover.*",
         "!cycle/guide.*",
       ]),
     ],
@@ -175,13 +170,8 @@ export const STAGES: readonly Stage[] = [
   {
     name: "launcher",
     tier: "clusters",
-    proves: "services stay up through failures and takeovers of earlier releases",
+    proves: "services stay up through failures and updates",
     steps: [
-      {
-        ...clusters("earlier-releases", 2, ["cycle/takeover.cluster.ts", "cycle/*takeover.cluster.ts"]),
-        weight: 1,
-      },
-      clusters("takeover", 1, ["cycle/last-release.cluster.ts"]),
       // These mostly wait.
       {
         ...clusters("stay-up", 3, [
@@ -261,15 +251,11 @@ export const STAGES: readonly Stage[] = [
   {
     name: "upgrades",
     tier: "clusters",
-    proves: "booted clusters of earlier releases are taken over",
+    proves: "booted clusters of earlier releases migrate with all their data",
     steps: [
       { name: "debian-jq", weight: 0.5, files: WITH_DEBIAN_JQ },
       {
-        ...clusters("newest-jq", 2, [
-          "drills/upgrades/*-of-*.cluster.ts",
-          ...drillsIn("upgrades"),
-          ...WITH_DEBIAN_JQ.map((file) => `!${file}`),
-        ]),
+        ...clusters("newest-jq", 2, [...drillsIn("upgrades"), ...WITH_DEBIAN_JQ.map((file) => `!${file}`)]),
         weight: 1.5,
       },
     ],

@@ -43,8 +43,8 @@ Parts, each a folder of Jest tests in __tests__/drills:
   roles      has the AWS SDKs and restic use IAM roles while credentials expire and the leader fails, and checks that others get nothing
   soak       leaves a cluster with routes and a job running, and checks that what its machines use stays level
   alerts     stops a database, and switches off agents and the only master, and counts the messages in a mailbox and a webhook
-  upgrades   takes over clusters of earlier releases, on AWS and on hosts, and checks that an owner's Docker stays as it is
-  firewalls  deploys to hosts with ufw, firewalld, nftables and iptables, runs the commands that it prints, and reloads each
+  upgrades   migrates clusters of earlier releases, on AWS and on hosts, and checks that every row is still there
+  firewalls  deploys to hosts with ufw, firewalld, nftables, iptables and Docker, runs the commands that it prints, and reloads each
   kernel     runs a web program and PostgreSQL, always on two virtual machines, and checks firewall, limits and data through restarts and a power cut
 
 Instances are Debian machines booted by systemd-nspawn or qemu on this host: docs/contributing/lab.md. At the end everything

@@ -1,7 +1,7 @@
 import "../../../lib/app/plain-packages";
 import * as path from "node:path";
 import { App, TerraformStack } from "cdktf";
-import { ComposeApplication, DefaultsVersion, MesosTask, TaskFile } from "../../../lib";
+import { ComposeApplication, MesosTask, TaskFile, UpdateStrategy } from "../../../lib";
 import { addHostCluster } from "../hosts/host-stack";
 import { type Declared, EDGE_PORT, NODE_IMAGE, SIDE_PORT } from "./declared";
 
@@ -16,7 +16,6 @@ function main(): void {
     router: { cidrs: ["0.0.0.0/0"] },
     // the machines of a lab share the processors and the memory of its host
     agentResources: { cpus: 8, memoryMiB: 8192 },
-    defaultsVersion: DefaultsVersion.V10,
     fixedAddresses: declared.fixedAddresses,
   });
   const stack = TerraformStack.of(cluster);
@@ -27,7 +26,11 @@ function main(): void {
       proxy: { keepImageVolumes: false, routes: [{ port: 80 }] },
       pool: { keepImageVolumes: false },
       db: { keepImageVolumes: false },
-      app: { keepImageVolumes: false, environment: { VERSION: String(declared.version) } },
+      app: {
+        keepImageVolumes: false,
+        updateStrategy: UpdateStrategy.START_FIRST,
+        environment: { VERSION: String(declared.version) },
+      },
     },
   });
   const onHost = (taskName: string, port: number) => ({

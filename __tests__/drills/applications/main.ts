@@ -1,6 +1,6 @@
 import "../../../lib/app/plain-packages";
 import { App, TerraformStack } from "cdktf";
-import { ComposeApplication, DefaultsVersion } from "../../../lib";
+import { ComposeApplication } from "../../../lib";
 import { addHostCluster } from "../hosts/host-stack";
 import { AUTHORITY, AUTHORITY_PORT } from "../routes/declared";
 import type { Declared } from "./declared";
@@ -14,7 +14,6 @@ function main(): void {
     router: { cidrs: ["0.0.0.0/0"], acmeServer: `https://${AUTHORITY}:${AUTHORITY_PORT}/dir` },
     // the machines of a lab share the processors and the memory of its host
     agentResources: { cpus: 8, memoryMiB: 8192 },
-    defaultsVersion: DefaultsVersion.V11,
   });
   for (const { name, folder, options } of declared.applications)
     new ComposeApplication(TerraformStack.of(cluster), name, { cluster, files: [folder], services: options });

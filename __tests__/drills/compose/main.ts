@@ -1,7 +1,7 @@
 import "../../../lib/app/plain-packages";
 import * as path from "node:path";
 import { App, TerraformStack } from "cdktf";
-import { ComposeApplication, DefaultsVersion } from "../../../lib";
+import { ComposeApplication } from "../../../lib";
 import { addHostCluster } from "../hosts/host-stack";
 import { APPLICATIONS, type Declared } from "./declared";
 
@@ -14,7 +14,6 @@ function main(): void {
     router: { cidrs: ["0.0.0.0/0"] },
     // the machines of a lab share the processors and the memory of its host
     agentResources: { cpus: 8, memoryMiB: 8192 },
-    defaultsVersion: DefaultsVersion.V11,
   });
   for (const { name, front, port } of APPLICATIONS) {
     new ComposeApplication(TerraformStack.of(cluster), name, {

@@ -4,19 +4,18 @@ import { isOnPath } from "../../../tools/terminal/find-program";
 import { hubName, NOTES } from "../compose/images";
 import { describeCluster, lab } from "../harness";
 import { session } from "../harness/session";
-import { takeAddresses } from "../hosts/footprint";
 import { buildImages } from "../images/image-layout";
-import { DEPLOY, DESTROY } from "../rented/shell";
+import { DESTROY } from "../rented/shell";
 import { POSTGRES } from "../volumes/declared";
 import { provideSeaweedFs } from "./bucket";
 import { FROM_DOCKER } from "./from-docker";
 import { FULL_DISK } from "./full-disk";
-import { install, type } from "./laptop";
+import { type } from "./laptop";
 import { outnumberBackups, restoreAndUndo, sendHeartbeat } from "./later-backups";
 import { deployAtOnce, deployPlainly, loseLaptop } from "./lost-laptop";
 import { loseBoth, moveServer, reinstallServer } from "./lost-server";
-import { stepToV11 } from "./newest-defaults";
-import { backUpNewNote, RELEASE, requireNotes, type Site, startSite } from "./site";
+import { deployRelease, migrate } from "./migration";
+import { RELEASE, requireNotes, startSite } from "./site";
 
 const UPGRADED = { after: ["disaster-upgrade"] };
 
@@ -43,15 +42,11 @@ describeCluster(
     stop: ({ heartbeats }) => heartbeats.close(),
   },
   (drill) => {
-    drill("disaster-upgrade", "a deploy of this version restarts no task", upgrade);
+    drill("disaster-upgrade", "the migration keeps the data and the backups", migrate, { lasting: true });
     drill("disaster-laptop", "the laptop is lost, and no task restarts", loseLaptop, UPGRADED);
     drill("disaster-two-clones", "of two deploys at once, one is refused", deployAtOnce, UPGRADED);
     drill("disaster-plain-deploy", "cdktf deploy makes other clones wait", deployPlainly, UPGRADED);
     drill.each([FULL_DISK, FROM_DOCKER].map((one) => ({ ...one, ...UPGRADED })));
-    drill("disaster-v11", "the step to V11 keeps the data and the backups", stepToV11, {
-      ...UPGRADED,
-      lasting: true,
-    });
     drill("disaster-reinstall", "the server is reinstalled", reinstallServer, UPGRADED);
     drill("disaster-old-backups", `keep spares the backup of ${RELEASE}`, outnumberBackups, {
       after: ["disaster-reinstall"],
@@ -65,15 +60,3 @@ describeCluster(
     drill("disaster-both", "the server and the laptop are lost", loseBoth, UPGRADED);
   },
 );
-
-async function deployRelease(site: Site): Promise<void> {
-  await type(site.laptop, DEPLOY);
-  await takeAddresses([{ machine: site.server }]);
-  await requireNotes(site);
-  await backUpNewNote(site);
-}
-
-function upgrade({ laptop, cluster }: Site): Promise<void> {
-  install(laptop);
-  return cluster.whileTasksGoOn(() => type(laptop, DEPLOY));
-}

@@ -1,9 +1,8 @@
-import { execFile } from "node:child_process";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { promisify } from "node:util";
 import { shellWord } from "../../../tools/terminal/shell-word";
+import { npmAssignments } from "../npm-settings";
 import { requireText } from "../require-text";
 import type { EverydayDrill, EverydayProject } from "./everyday-project";
 
@@ -58,17 +57,10 @@ async function upgrade(project: EverydayProject, file: string, text: string, cod
       dereference: true,
     });
     fs.writeFileSync(path.join(source, file), text + fs.readFileSync(path.join(source, file), "utf8"));
-    // The lab has a home of its own. npm finds all it needs in the cache that the installation has filled.
-    const settings = await Promise.all(["cache", "userconfig"].map(npmSetting));
-    const line = `npm_config_offline=true ${settings.join(" ")} npx cdktf-mesos upgrade ${shellWord(source)} --auto-approve`;
+    // npm finds all it needs in the cache that the installation has filled.
+    const line = `npm_config_offline=true ${npmAssignments()} npx cdktf-mesos upgrade ${shellWord(source)} --auto-approve`;
     return (await project.type(line, code)).trimEnd();
   } finally {
     fs.rmSync(source, { recursive: true });
   }
-}
-
-/** A setting of this computer's npm, as a shell's assignment. */
-export async function npmSetting(name: string): Promise<string> {
-  const { stdout } = await promisify(execFile)("npm", ["config", "get", name]);
-  return `npm_config_${name}=${shellWord(stdout.trim())}`;
 }

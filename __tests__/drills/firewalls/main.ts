@@ -1,6 +1,6 @@
 import "../../../lib/app/plain-packages";
 import { App } from "cdktf";
-import { HealthCheck, MesosTask } from "../../../lib";
+import { ClusterAccess, HealthCheck, MesosTask } from "../../../lib";
 import { addHostCluster, type HostAddresses } from "../hosts/host-stack";
 import { PUBLISHED_PORT, TASK } from "./declared";
 
@@ -23,6 +23,10 @@ function main(): void {
     ],
     replicas: hosts.agents.length,
     spread: true,
+    // The drills connect from each replica to the address of every other one, and to the master's SSH port.
+    fixedAddress: false,
+    links: [{ taskName: TASK.name, port: TASK.port }],
+    clusterAccess: [ClusterAccess.MACHINES],
     healthCheck: HealthCheck.tcp(TASK.port, { graceSec: 300 }),
   });
   app.synth();

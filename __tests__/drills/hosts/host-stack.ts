@@ -1,6 +1,6 @@
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { type App, TerraformStack } from "cdktf";
-import { DefaultsVersion, HostCluster, type HostClusterProps } from "../../../lib";
+import { HostCluster, type HostClusterProps } from "../../../lib";
 import { readContext } from "../../../lib/app";
 import { shellExports } from "../../../lib/app/shell-outputs";
 import { addOutput } from "../../../lib/app/stack-outputs";
@@ -20,13 +20,7 @@ export function addHostCluster(
   addresses: HostAddresses,
   props: Pick<
     HostClusterProps,
-    | "clusterName"
-    | "router"
-    | "agentResources"
-    | "defaultsVersion"
-    | "fixedAddresses"
-    | "protection"
-    | "rebootHours"
+    "clusterName" | "router" | "agentResources" | "fixedAddresses" | "protection" | "rebootHours"
   >,
 ): HostCluster {
   const stack = new TerraformStack(app, "mesos");
@@ -39,7 +33,6 @@ export function addHostCluster(
   new NullProvider(stack, "Null");
   const cluster = new HostCluster(stack, "Cluster", {
     ...artifacts,
-    defaultsVersion: DefaultsVersion.V3,
     ...props,
     masters: addresses.masters.map(hostOf),
     agents: addresses.agents.map(hostOf),

@@ -15,7 +15,7 @@ export interface AppImage {
   /**
    * Memory for those that the synth warns of, in MiB.
    *
-   * @default - that of tasks on a new cluster
+   * @default - that of a `MesosTask`
    */
   readonly memoryMiB?: number;
   readonly port: number;
@@ -68,7 +68,7 @@ export const APP_IMAGES: readonly AppImage[] = [
   },
   {
     image: "mysql:8.4",
-    needs: "needs more memory than tasks had by default",
+    needs: "needs more than 256 MiB",
     packages: MARIADB,
     files: ["mariadb", "mysql"],
     settings: { Entrypoint: ENTRYPOINT, Cmd: ["mysqld"] },

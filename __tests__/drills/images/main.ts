@@ -1,7 +1,7 @@
 import "../../../lib/app/plain-packages";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
-import { DefaultsVersion, HealthCheck, MesosCluster, MesosTask } from "../../../lib";
+import { HealthCheck, MesosCluster, MesosTask } from "../../../lib";
 import { readContext, StateLocation } from "../../../lib/app";
 import {
   absentClusterOutput,
@@ -31,7 +31,6 @@ function main(images: readonly AppImage[]): void {
     clusterName: settings.clusterName,
     ...facts,
     ssh: { user, port, privateKeyFile },
-    defaultsVersion: DefaultsVersion.V2,
   });
   for (const image of images) {
     const taskName = taskNameOf(image);
@@ -40,6 +39,7 @@ function main(images: readonly AppImage[]): void {
       taskName,
       image: pullName(image),
       environment: image.environment,
+      keepImageVolumes: false,
       memoryMiB: image.memoryMiB,
       healthCheck: HealthCheck.tcp(image.port, { graceSec: START_SEC, timeoutSec: 30 }),
     });

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { FORMAT_OPTION } from "../../../lib/contracts/format";
 import type { Lab, LabMachine } from "../../../tools/simulation/lab";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { within } from "../../../tools/simulation/lab/within";
@@ -129,7 +130,7 @@ export class JobStack {
     const upload = `/run/${name}.json`;
     const generation = new Date().toISOString().replaceAll(/\D/g, "").slice(0, 14);
     await this.onMasters(
-      `jq --compact-output "$@" >${upload} && ${launcherScript("install-job", name, upload, generation)}`,
+      `jq --compact-output "$@" >${upload} && ${launcherScript("install-job", name, upload, generation, FORMAT_OPTION)}`,
       ...["--arg", "name", name, "--argjson", "limit", String(limitSec)],
       ...["--arg", "settings", `${tries} ${limitSec} ${startSec} UTC ${schedule}`.trim()],
       ...["--argjson", "values", JSON.stringify({ WORK_SEC: String(workSec), CODE: String(code) })],

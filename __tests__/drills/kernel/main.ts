@@ -2,7 +2,7 @@ import "../../../lib/app/plain-packages";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { App } from "cdktf";
-import { DefaultsVersion, HealthCheck, MesosTask, RouteCertificate } from "../../../lib";
+import { HealthCheck, MesosTask, RouteCertificate } from "../../../lib";
 import { addHostCluster, type HostAddresses } from "../hosts/host-stack";
 import { pullName } from "../images/image-layout";
 import { databaseTask, NODE_IMAGE, notesTask } from "../routes/notes-tasks";
@@ -19,12 +19,13 @@ function main(): void {
   const app = new App();
   const cluster = addHostCluster(app, app.node.getContext("labKernel") as HostAddresses, {
     clusterName: "notes",
-    defaultsVersion: DefaultsVersion.V10,
     router: { cidrs: ["0.0.0.0/0"] },
   });
   new MesosTask(cluster, "Database", {
     ...databaseTask(cluster, cluster.addVolume("database", { deleteOnRemoval: true })),
     image: pullName(LATEST_POSTGRES),
+    // Unlike the official image, this one has all its data in the mounted folder.
+    keepImageVolumes: false,
     ...PATIENT,
     memoryMiB: 256,
     healthCheck: HealthCheck.tcp(5432, CHECKS),

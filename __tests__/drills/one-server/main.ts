@@ -4,7 +4,6 @@ import { App, Fn, TerraformStack } from "cdktf";
 import {
   ClusterAccess,
   ComposeApplication,
-  DefaultsVersion,
   type HostCluster,
   MesosJob,
   MesosTask,
@@ -38,7 +37,6 @@ function main(): void {
   const cluster = addHostCluster(app, declared, {
     clusterName: "one",
     router: { cidrs: ["0.0.0.0/0"], acmeServer: `https://${AUTHORITY}:${AUTHORITY_PORT}/dir` },
-    defaultsVersion: DefaultsVersion.V11,
     rebootHours: declared.rebootHours,
   });
   new ComposeApplication(TerraformStack.of(cluster), "blog", {

@@ -1,3 +1,4 @@
+import { FORMAT_OPTION } from "../../../lib/contracts/format";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
 import { type LabCluster, LAUNCHER, mustSucceed, runScript } from "../lab-cluster";
@@ -26,7 +27,7 @@ const INSTALL = `
 set -euo pipefail
 file=$(mktemp)
 printf %s "$3" >"$file"
-"$1/bin/install-service" "$2" "$file" "$4"`;
+"$1/bin/install-service" "$2" "$file" "$4" ${FORMAT_OPTION}`;
 
 /** Prints a launcher's decision on each of its definitions of the service. */
 const DECISIONS = `"$1/bin/status" | jq --raw-output --arg name "$2" '.[] | select(.service == $name).decision'`;

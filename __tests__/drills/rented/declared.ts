@@ -1,8 +1,6 @@
 /** `context.labRented` in the cdktf.json of the lab's copy of the project. */
 export interface Declared {
   readonly host: string;
-  /** Whether to add the task `notes`, which has every kind of mount. */
-  readonly hasNotes: boolean;
 }
 
 /** The image of all tasks, in a registry that every lab has. */

@@ -49,7 +49,7 @@ async function otherPrograms(place: LabPlace, { print }: RunOptions): Promise<St
   const { host, machine } = server;
   await replacePrograms(machine, place, print);
   await publishHello(place.standIns.artifacts, "hello", IMAGE);
-  const project = await place.startProject({ context: { labRented: { host, hasNotes: true } } });
+  const project = await place.startProject({ context: { labRented: { host } } });
   useProgram(project, "rented");
   const env = { RESTIC_REPOSITORY: path.join(place.directory, "backups"), RESTIC_PASSWORD: "canary-backups" };
   const type = shellOf(project, print, env);

@@ -6,7 +6,6 @@ import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { App, TerraformStack } from "cdktf";
 import {
   ComposeApplication,
-  DefaultsVersion,
   type ITaskRole,
   MesosCluster,
   MesosJob,
@@ -34,7 +33,6 @@ function main(): void {
     keyName: "lab",
     ssh: { privateKeyFile: "~/.ssh/id_ed25519" },
     adminCidrs: ["203.0.113.7/32"],
-    defaultsVersion: DefaultsVersion.V11,
   });
   const environment = { AWS_ENDPOINT_URL: endpoint };
   const common = { cluster, image, environment, cpus: 0.1, memoryMiB: 256 };

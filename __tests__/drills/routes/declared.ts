@@ -9,8 +9,6 @@ export interface Declared extends HostAddresses {
   readonly stopsFirst?: boolean;
   /** Whether `notes` also has a second name, a redirect and a path with a password. */
   readonly moreRoutes?: boolean;
-  /** Change this to reinstall the router on the masters, as a new release does. */
-  readonly acmeEmail?: string;
   /** With this schedule, a job `tick` takes the place of the database. */
   readonly jobSchedule?: string;
 }

@@ -22,7 +22,6 @@ function main(): void {
     router: {
       cidrs: ["0.0.0.0/0"],
       acmeServer: `https://${AUTHORITY}:${AUTHORITY_PORT}/dir`,
-      acmeEmail: declared.acmeEmail,
       sharedAddress: SHARED_ADDRESS,
     },
   });
@@ -44,6 +43,7 @@ function main(): void {
   new MesosTask(cluster, "Notes", {
     ...notesTask(cluster, "notes", version, port),
     replicas,
+    links: declared.jobSchedule === undefined ? [{ taskName: "database", port: 5432 }] : [],
     routes: [route, ...(moreRoutes ? more : [])],
     updateStrategy: stopsFirst ? UpdateStrategy.STOP_FIRST : undefined,
     startTimeoutSec: version === "bad" ? 30 : undefined,

@@ -10,7 +10,6 @@ import { bash, LAUNCHER, runScript } from "../lab-cluster";
 import { NOTES } from "../routes/declared";
 import { crashReplica } from "../routes/events";
 import { RoutedStack } from "../routes/routed-stack";
-import { repairLeak } from "./repaired-leak";
 import { growths, levels, parseUsage, together, type Usage } from "./usage";
 
 const USAGE = fs.readFileSync(path.join(__dirname, "usage.sh"), "utf8");
@@ -72,12 +71,6 @@ describeCluster(
       "descriptors, memory, processes, files and disk use do not grow, and the job keeps running",
       stayLevel,
       { limitMinutes: LONGEST_MINUTES },
-    );
-    drill(
-      "leak-repaired",
-      "a deploy repairs masters that have run out of descriptors",
-      ({ stack }) => repairLeak(stack),
-      { lasting: true },
     );
   },
 );

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { FORMAT_OPTION } from "../../../lib/contracts/format";
 import { eventually } from "../../../tools/simulation/aws/account/eventually";
 import { isLive, type Task } from "../../../tools/simulation/mesos/cluster-state";
 import { taskFromFlags } from "../../../tools/simulation/mesos/task-info";
@@ -41,7 +42,7 @@ async function install(name: string, job: Job): Promise<void> {
   };
   for (const master of cluster.nodes.masters)
     cluster.nodes.write(master, uploadOf(name), JSON.stringify(definition));
-  await cluster.onMasters(`install-job ${name} ${uploadOf(name)} ${digitsOf(Date.now())}`);
+  await cluster.onMasters(`install-job ${name} ${uploadOf(name)} ${digitsOf(Date.now())} ${FORMAT_OPTION}`);
 }
 
 /** Asks all masters for a run, as a deploy does, and returns its time. */
@@ -232,7 +233,7 @@ describeCluster({ ...stayUp("stay-up-jobs", 3), check: undefined }, (declare) =>
     await ask("last");
     await running("last");
 
-    await cluster.onMasters("uninstall-launcher");
+    await cluster.onMasters(`uninstall-launcher ${FORMAT_OPTION}`);
 
     await until("the end of the run", () => cluster.nodes.state.frameworks.length === 0);
     const left =

@@ -1,7 +1,6 @@
 import * as fs from "node:fs";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { extractCommit } from "../../../development/package/extract-commit";
+import { FORMAT_OPTION } from "../../../lib/contracts/format";
 import { eventually } from "../../../tools/simulation/aws/account/eventually";
 import {
   type ClusterState,
@@ -12,7 +11,6 @@ import {
 import { type Fault, type Faults, planFaults } from "../../../tools/simulation/rehearsal/mesos/faults";
 import type { NodeCluster } from "../../tools/simulation/rehearsal/node-cluster";
 import { installLauncher, LAUNCHER } from "../../tools/simulation/rehearsal/shipped-launcher";
-import { temporaryDirectory } from "../../tools/simulation/rehearsal/support";
 import type { RehearsalPlace } from "../harness/rehearsal";
 import { copyOf } from "./copy";
 import { differences } from "./declared-state";
@@ -22,8 +20,6 @@ import { definitions, END_PIPE, hashOf, type Service } from "./service";
 
 /** The number of agents with which each drill begins. */
 export const AGENTS = 3;
-
-const SCRIPTS = "lib/mesos/launcher";
 
 const MAIN_PID = "systemctl show --property=MainPID --value mesos-launcher.service";
 
@@ -71,8 +67,6 @@ export interface Changes {
   readonly periods?: Partial<typeof PERIODS>;
   /** How long after an election agents register again, in seconds. */
   readonly reregisterSec?: number;
-  /** The release whose launcher the cluster begins with; by default, it has that of this clone. */
-  readonly release?: string;
 }
 
 /** How a script that Terraform runs ended. */
@@ -90,17 +84,8 @@ export class StayUpCluster {
   public static async start({ nodes, watchers }: RehearsalPlace, changes: Changes): Promise<StayUpCluster> {
     const cluster = new StayUpCluster(nodes, changes);
     watchers.push((state) => cluster.look(state));
-    const { release } = changes;
-    const { directory, remove } = temporaryDirectory();
-    try {
-      if (release) extractCommit(join(__dirname, "../../.."), release, [SCRIPTS], directory);
-      await Promise.all(
-        nodes.masters.map((address) => cluster.install(address, release && join(directory, SCRIPTS))),
-      );
-      return cluster;
-    } finally {
-      remove();
-    }
+    await Promise.all(nodes.masters.map((address) => cluster.install(address)));
+    return cluster;
   }
 
   /** How many deploys wait for their service. */
@@ -158,12 +143,12 @@ export class StayUpCluster {
   }
 
   /** Installs the launcher on a master, with the periods of these tests. */
-  public async install(address: string, launcher?: string): Promise<void> {
+  public async install(address: string): Promise<void> {
     const lines = Object.entries({ ...PERIODS, ...this.changes.periods }).map(
       ([name, seconds]) => `${name}=${seconds}\n`,
     );
     this.nodes.write(address, `${LAUNCHER}/etc/periods`, lines.join(""));
-    await installLauncher(this.nodes, address, launcher);
+    await installLauncher(this.nodes, address);
   }
 
   /** Newer than all before, as Terraform takes it from the clock. A roll-back takes the one in between. */
@@ -238,7 +223,7 @@ export class StayUpCluster {
     this.declare(declared, masters);
     const { name } = declared;
     for (const master of masters) this.upload(master, declared);
-    const install = `${LAUNCHER}/bin/install-service ${name} ${uploadOf(name)} ${generation}`;
+    const install = `${LAUNCHER}/bin/install-service ${name} ${uploadOf(name)} ${generation} ${FORMAT_OPTION}`;
     for (const master of masters) {
       const installed = await this.run(master, install);
       if (!installed.succeeded) return installed;

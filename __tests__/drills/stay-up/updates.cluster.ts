@@ -1,5 +1,4 @@
 import { randomUUID } from "node:crypto";
-import { SECOND_RELEASE } from "../../../development/package/extract-commit";
 import { eventually } from "../../../tools/simulation/aws/account/eventually";
 import type { ClusterState, Task } from "../../../tools/simulation/mesos/cluster-state";
 import { describeCluster, type Drill } from "../harness";
@@ -74,9 +73,9 @@ function watch(state: ClusterState): void {
 
 const UPDATES: readonly Drill<StayUpCluster>[] = [
   {
-    name: "rolling-takeover",
-    lasting: true,
-    title: `restarts nothing if only the launcher of ${SECOND_RELEASE} is new, and then changes one replica after another`,
+    name: "rolling-update",
+    title:
+      "restarts nothing if only the launcher is installed again, and then changes one replica after another",
     play: async () => {
       const before = frameworks();
       await Promise.all(cluster.nodes.masters.map((master) => cluster.install(master)));
@@ -91,7 +90,6 @@ const UPDATES: readonly Drill<StayUpCluster>[] = [
   },
   {
     name: "rolling-bad-version",
-    after: ["rolling-takeover"],
     title:
       "stops at the first replica if it is unhealthy, and stays rolled back even if the leading master reboots",
     play: async () => {
@@ -116,7 +114,6 @@ const UPDATES: readonly Drill<StayUpCluster>[] = [
   },
   {
     name: "rolling-interrupted",
-    after: ["rolling-takeover"],
     title: "continues if its deploy is interrupted, and the leading master reboots",
     play: async () => {
       const next = newVersion();
@@ -130,7 +127,6 @@ const UPDATES: readonly Drill<StayUpCluster>[] = [
   },
   {
     name: "rolling-back",
-    after: ["rolling-takeover"],
     title: "rolls back from a later replica without stopping a second one",
     play: async () => {
       const next = newVersion().filter(({ name }) => name === "stops");
@@ -153,7 +149,6 @@ const UPDATES: readonly Drill<StayUpCluster>[] = [
   },
   {
     name: "rolling-drain",
-    after: ["rolling-takeover"],
     title: "leaves replicas whose successors start first when their agent is drained",
     play: async () => {
       await cluster.nodes.addAgent();
@@ -168,16 +163,13 @@ const UPDATES: readonly Drill<StayUpCluster>[] = [
 ];
 
 for (const masters of [1, 3]) {
-  const changes = { release: SECOND_RELEASE, periods: { SUCCESSOR_SEC: 90, MOVE_SEC: 120 } };
+  const changes = { periods: { SUCCESSOR_SEC: 90, MOVE_SEC: 120 } };
   const definition = stayUp(`stay-up-updates-${masters}`, masters, changes);
   const deploy = {
     title: "three services with three replicas each",
     play: (started: StayUpCluster) => Promise.all(SERVICES.map((each) => started.mustDeploy(each))),
   };
-  // Under the old launcher, tasks end with their mesos-execute, so the usual check would fail.
-  describeCluster({ ...definition, deploy, check: async (started) => started.livedOnce() }, (drill) =>
-    drill.each(UPDATES.map(watched)),
-  );
+  describeCluster({ ...definition, deploy }, (drill) => drill.each(UPDATES.map(watched)));
 }
 
 function watched(drill: Drill<StayUpCluster>): Drill<StayUpCluster> {

@@ -73,8 +73,6 @@ export class VolumeStack {
     this.env = {
       [settingEnvName("masterCount")]: String(options.masters),
       [settingEnvName("agentCount")]: String(options.agents),
-      // without the volumes of Sock Shop
-      [settingEnvName("defaultsVersion")]: "2",
       RESTIC_PASSWORD: PASSWORD,
       [`TF_VAR_${PASSWORD_VARIABLE}`]: PASSWORD,
     };

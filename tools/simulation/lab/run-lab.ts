@@ -31,7 +31,9 @@ export interface LabPlace {
   readonly startProject: (options?: ProjectOptions) => Promise<SimulatedProject<Lab>>;
 }
 
-type ProjectOptions = Partial<Pick<SimulatedProjectOptions, "source" | "context" | "folderImages">>;
+type ProjectOptions = Partial<
+  Pick<SimulatedProjectOptions, "source" | "context" | "folderImages" | "s3Port">
+>;
 
 /** Project, programs and output of a lab. */
 export interface LabOptions {

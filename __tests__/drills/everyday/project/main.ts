@@ -1,6 +1,6 @@
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
-import { ComposeApplication, DefaultsVersion, HostCluster, MesosTask, RouteCertificate } from "cdktf-mesos";
+import { ComposeApplication, HostCluster, MesosTask, RouteCertificate } from "cdktf-mesos";
 import type { Declared } from "../declared";
 
 const app = new App();
@@ -10,7 +10,6 @@ new NullProvider(stack, "Null");
 
 const cluster = new HostCluster(stack, "Mesos", {
   clusterName: "sites",
-  defaultsVersion: DefaultsVersion.V11,
   // The machines of a lab share the processors and the memory of its host.
   agentResources: { cpus: 8, memoryMiB: 8192 },
   ...declared.cluster,

@@ -1,13 +1,6 @@
-// The last release must be able to deploy this program.
+// The release in site.ts must be able to deploy this program.
 import { App, TerraformStack } from "cdktf";
-import {
-  ComposeApplication,
-  DefaultsVersion,
-  HostCluster,
-  type IVolume,
-  TaskSecret,
-  VolumeBackup,
-} from "cdktf-mesos";
+import { ComposeApplication, HostCluster, type IVolume, TaskSecret, VolumeBackup } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "home");
@@ -19,7 +12,6 @@ const cluster = new HostCluster(stack, "Mesos", {
   ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "admin" },
   router: { cidrs: ["0.0.0.0/0"] },
   clusterName: "home",
-  defaultsVersion: DefaultsVersion.V10,
 });
 
 const notes = new ComposeApplication(stack, "notes", {

@@ -1,20 +1,31 @@
+import { takeAddresses } from "../hosts/footprint";
 import { DEPLOY } from "../rented/shell";
 import { backupIds, WITH_BUCKET } from "./bucket";
-import { edit, type } from "./laptop";
+import { edit, install, type } from "./laptop";
 import { restoreAndUndo } from "./later-backups";
 import { addNote, backUpNewNote, inWeb, requireNotes, type Site } from "./site";
 
-/** Takes the steps of docs/reference/defaults.md on the server that the earlier release has set up. */
-export async function stepToV11(site: Site): Promise<void> {
-  const { laptop, cluster } = site;
+/** The line with which a user of the earlier release has chosen its newest defaults. */
+const VERSION = "defaultsVersion: 10,";
+
+/** Deploys the application with the earlier release, and backs it up. */
+export async function deployRelease(site: Site): Promise<void> {
+  edit(site.laptop, "main.ts", /clusterName: "home",/, `$& ${VERSION}`);
+  await type(site.laptop, DEPLOY);
+  await takeAddresses([{ machine: site.server }]);
+  await requireNotes(site);
+  await backUpNewNote(site);
+}
+
+/** Installs this version, deletes the line that it refuses, and migrates the server. */
+export async function migrate(site: Site): Promise<void> {
+  const { laptop } = site;
   // No backup has this row.
   await addNote(site);
-  await cluster.whileTasksGoOn(async () =>
-    expect(await type(laptop, "cdktf-mesos renew")).toMatch(/changing master-1 in place/),
-  );
-  edit(laptop, "main.ts", /DefaultsVersion\.V10/, "DefaultsVersion.V11");
-  const restarted = await cluster.endedBy(() => type(laptop, DEPLOY));
-  expect(restarted.map(({ name }) => name).sort()).toEqual(["notes-db", "notes-web"]);
+  install(laptop);
+  expect(await type(laptop, DEPLOY, 1)).toMatch(/'defaultsVersion'.*delete/s);
+  edit(laptop, "main.ts", new RegExp(VERSION), "");
+  await type(laptop, DEPLOY);
   await requireNotes(site);
   await inWeb(site, "test -e /.dockerenv");
   expect(await type(laptop, DEPLOY)).toMatch(/home: no changes/);

@@ -3,15 +3,15 @@ import { within } from "../../../tools/simulation/lab/within";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import { declareOnly } from "../../../development/package/declare-services";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
-import { describeStory, lab, type Steps } from "../harness";
+import { describeStory, type Drill, lab, type Steps } from "../harness";
 import { reboot } from "../recovery/recoveries";
 import { bootHosts, hostsContext, type PlainHost } from "../hosts/boot-hosts";
 import { changedSince, type Footprints, footprints, takeAddresses } from "../hosts/footprint";
 import { LabCluster, mustSucceed } from "../lab-cluster";
-import { OwnersDocker } from "./owners-docker";
-import { tasksConnect } from "./steps";
+import { OwnersDocker } from "../hosts/owners-docker";
+import { CHECKS } from "../recovery/checks";
 
-const ENV = { CDKTF_MESOS_COPIES: "2", CDKTF_MESOS_SHOP_ROUTES: "false", CDKTF_MESOS_SHOP_VOLUMES: "false" };
+const ENV = { CDKTF_MESOS_COPIES: "2" };
 
 /** Lines of the footprint that a restart of the owner's container changes. */
 const OF_RESTART = /interface veth[0-9a-f]{7}$| \/var\/lib\/containerd\//;
@@ -66,4 +66,10 @@ async function ownDocker(place: LabPlace): Promise<Steps> {
       await changedSince([host], before, OF_RESTART);
     },
   };
+}
+
+/** Plays the drill `traffic`: names, and connections between containers of different machines. */
+function tasksConnect(cluster: LabCluster): Promise<unknown> {
+  const traffic = CHECKS.find(({ name }) => name === "traffic") as Drill<LabCluster>;
+  return traffic.play(cluster, () => undefined);
 }

@@ -1,4 +1,0 @@
-import { LAST_RELEASE } from "../../development/package/extract-commit";
-import { describeShopTakeover } from "./shop-takeover";
-
-describeShopTakeover(LAST_RELEASE);

@@ -1,0 +1,73 @@
+// The previous release's shop without a version. With its states in S3 it got the oldest defaults: no volumes, routes or protection.
+import { cpSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { APP, PROGRAMS } from "../../../development/package/extract-commit";
+import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
+import { S3_LOGIN, SimulatedS3 } from "../../support/simulated-s3";
+import { describeCluster, lab, type RunOptions } from "../harness";
+import { DEPLOY, migrationDrills } from "./migration-drills";
+import { checkOut, OldCluster, PREVIOUS_RELEASE } from "./old-cluster";
+import { deployOldShop, DESTROY, ONE_AGENT, restartDatabases, SHOP, SHOP_MIGRATION } from "./old-shop";
+
+const ENV = { ...ONE_AGENT, ...S3_LOGIN };
+
+interface ShopInS3 extends OldCluster {
+  readonly s3: SimulatedS3;
+  /** The checkout of the release. */
+  readonly release: string;
+}
+
+describeCluster(
+  {
+    name: "shop-in-s3",
+    masters: 1,
+    agents: 1,
+    machines: lab({ onlyContainers: true, settings: () => ENV }),
+    start,
+    deploy: {
+      title: `${PREVIOUS_RELEASE} deploys the shop without a version, with its states in S3`,
+      play: deployOldShop,
+    },
+    destroy: DESTROY,
+    stop: ({ s3 }) => s3.close(),
+  },
+  (drill) => {
+    const migrate = { title: "deploy migrates the shop with every order, and its states stay in S3", play };
+    const after = ["s3-migrate"];
+    drill.each(migrationDrills({ prefix: "s3", ...SHOP_MIGRATION, migrate }));
+    drill("s3-volumes", "the orders survive a restart of the databases", restartDatabases, { after });
+    drill("s3-old-checkout", "a deploy from a checkout of the release is refused", deployOldCode, { after });
+  },
+);
+
+async function start({ directory, startProject }: LabPlace, { print }: RunOptions): Promise<ShopInS3> {
+  const s3 = await SimulatedS3.start();
+  const release = checkOut(directory, PREVIOUS_RELEASE);
+  const project = await startProject({
+    source: release,
+    context: { state: s3.shopState() },
+    s3Port: s3.port,
+  });
+  return Object.assign(new OldCluster(project, { ...SHOP, env: ENV, print }), { s3, release });
+}
+
+async function play(shop: ShopInS3): Promise<void> {
+  await shop.command(DEPLOY);
+  expect([...shop.s3.objects.keys()].sort()).toEqual(["/states/mesos.tfstate", "/states/sock-shop.tfstate"]);
+  for (const stack of SHOP.stacks) expect(shop.project.state(stack).resources).toEqual([]);
+}
+
+/** A colleague who has not pulled yet finds the migrated states in S3. */
+async function deployOldCode(shop: ShopInS3): Promise<void> {
+  for (const entry of [...APP, ...PROGRAMS].filter((name) => name !== "cdktf.json")) {
+    rmSync(join(shop.project.project, entry), { recursive: true });
+    cpSync(join(shop.release, entry), join(shop.project.project, entry), { recursive: true });
+  }
+  await shop.cluster.whileTasksGoOn(async () => {
+    const output = await shop.cdktfDeploy(1).finally(() => SHOP_MIGRATION.install(shop));
+    shop.options.print(output.slice(-2000));
+    await SHOP_MIGRATION.requireRows(shop);
+    // It must have left nothing that today's code refuses, or repairs by a restart.
+    await shop.command(DEPLOY);
+  });
+}
