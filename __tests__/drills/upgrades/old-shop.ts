@@ -1,8 +1,11 @@
 import { join } from "node:path";
 import { updateApp } from "../../../development/package/update-app";
 import { openRoutes } from "../../../tools/simulation/lab/open-routes";
+import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { within } from "../../../tools/simulation/lab/within";
+import { readCdktfJson } from "../../../tools/stacks/cdktf-json";
 import { Shopper } from "../../tools/sock-shop/shopper";
+import { changeContext } from "../edit-project";
 import type { Step } from "../harness";
 import { mustSucceed } from "../lab-cluster";
 import { type OldCluster, PROGRAM, REPOSITORY } from "./old-cluster";
@@ -15,6 +18,18 @@ export const ONE_AGENT = { CDKTF_MESOS_AGENT_COUNT: "1", CDKTF_MESOS_AGENT_TYPE:
 
 const CUSTOMERS = ["ada", "grace", "linus"];
 
+/** `context.artifacts` for a release whose machines download Mesos-DNS and Weave's script. */
+export function oldArtifacts({ standIns }: LabPlace): object {
+  return { ...standIns.routes, ...standIns.routesOfOldClusters };
+}
+
+/** Replaces the app by that of this work tree, and deletes the keys that it refuses. */
+function install({ project }: OldCluster): void {
+  updateApp(project.project);
+  const artifacts = readCdktfJson(project.project).context?.artifacts as object;
+  changeContext(project, { artifacts: { ...artifacts, mesosDns: undefined, weave: undefined } });
+}
+
 /** Deploys the shop of a release, in which some customers then place an order. Its databases have no volumes. */
 export async function deployOldShop(shop: OldCluster): Promise<void> {
   await shop.cdktfDeploy();
@@ -26,7 +41,7 @@ export async function deployOldShop(shop: OldCluster): Promise<void> {
 
 /** The members of `Migration` that all shops share. */
 export const SHOP_MIGRATION = {
-  install: ({ project }: OldCluster): void => updateApp(project.project),
+  install,
   requireRows: (shop: OldCluster): Promise<void> =>
     asCustomers(shop, CUSTOMERS, (customer) => customer.expectOrders(1)),
 };

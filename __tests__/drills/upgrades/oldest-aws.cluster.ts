@@ -9,6 +9,7 @@ import {
   deployOldShop,
   DESTROY,
   machinesWithDocker,
+  oldArtifacts,
   ONE_AGENT,
   restartDatabases,
   SHOP,
@@ -21,8 +22,11 @@ describeCluster(
     masters: 1,
     agents: 1,
     machines: lab({ onlyContainers: true, settings: () => ONE_AGENT }),
-    start: async ({ directory, startProject }, { print }) => {
-      const project = await startProject({ source: checkOut(directory, FIRST_RELEASE, []) });
+    start: async (place, { print }) => {
+      const project = await place.startProject({
+        source: checkOut(place.directory, FIRST_RELEASE, []),
+        context: { artifacts: oldArtifacts(place) },
+      });
       return new OldCluster(project, { ...SHOP, env: ONE_AGENT, print });
     },
     deploy: { title: `${FIRST_RELEASE} deploys the shop on AWS, which takes orders`, play: deployOldShop },

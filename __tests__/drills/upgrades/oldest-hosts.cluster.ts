@@ -14,6 +14,7 @@ import {
   deployOldShop,
   DESTROY,
   machinesWithDocker,
+  oldArtifacts,
   restartDatabases,
   SHOP,
   SHOP_MIGRATION,
@@ -65,13 +66,17 @@ describeCluster(
   },
 );
 
-async function start({ lab, directory, startProject }: LabPlace, { print }: RunOptions): Promise<OldHosts> {
+async function start(place: LabPlace, { print }: RunOptions): Promise<OldHosts> {
+  const { lab, directory, startProject } = place;
   // In that release, the routers of cloned hosts have the same name, and only one of them can connect.
   const booted = await bootHosts(lab, { masters: 1, agents: 1 }, { clones: false, together: true });
   const [master, agent] = booted as [PlainHost, PlainHost];
   const project = await startProject({
     source: checkOut(directory, SECOND_RELEASE, []),
-    context: { hosts: { user: "admin", masters: [master.host], agents: [agent.host] } },
+    context: {
+      artifacts: oldArtifacts(place),
+      hosts: { user: "admin", masters: [master.host], agents: [agent.host] },
+    },
   });
   const plain = await footprints([master]);
   return Object.assign(new OldCluster(project, { ...SHOP, env: ENV, print }), { master, agent, plain });

@@ -16,7 +16,9 @@ export interface StandInArtifacts {
   /** Folder of the files to serve, by host: `Downloads.artifacts`. */
   readonly artifacts: string;
   /** `context.artifacts` of cdktf.json. */
-  readonly routes: StandInRoutes;
+  readonly routes: Pick<StandInRoutes, "mesos" | "weaveImages">;
+  /** More keys for it, which only the clusters that the drills migrate need. */
+  readonly routesOfOldClusters: Pick<StandInRoutes, "mesosDns" | "weave">;
 }
 
 /**
@@ -38,10 +40,10 @@ export async function standInArtifacts(
     system,
     hasNode: hostNode() !== undefined,
   };
-  const routes = await buildStandIns(place, real);
+  const { mesosDns, weave, ...routes } = await buildStandIns(place, real);
   if (real.taskBase !== undefined) {
     const base = blobOf(fs.readFileSync(real.taskBase));
     await buildTaskImages(base, path.join(directory, DOCKER_HUB));
   }
-  return { artifacts: directory, routes };
+  return { artifacts: directory, routes, routesOfOldClusters: { mesosDns, weave } };
 }
