@@ -164,7 +164,7 @@ describe("monthlyBudget in cdktf.json", () => {
     const states = mkdtempSync(join(tmpdir(), "cdktf-mesos-states-"));
     const synth = () => {
       const state = StateLocation.from(states, undefined);
-      const mesos = new MesosStack(testApp(), "mesos", readSettings({}), state, {}, {}, {}, {}, 99);
+      const mesos = new MesosStack(testApp(), "mesos", readSettings({}), state, {}, { monthlyBudget: 99 });
       return messages(mesos.node.findChild("Costs") as CostReport);
     };
 

@@ -303,11 +303,11 @@ describe("SecurityGuard", () => {
               keyUrl: "https://example.com/key",
               keyFingerprint: "A".repeat(40),
             }),
+            ArtifactSource.download("https://example.com/other.deb", { allowUnverified: true }),
           ],
           weaveImages: ["weave", "weave:latest", "weave:3.0.2", `weave@sha256:${"a".repeat(64)}`].map(
             ArtifactSource.image,
           ),
-          weave: [ArtifactSource.download("https://example.com/weave", { allowUnverified: true })],
           zooKeeper: [ArtifactSource.onImage(), ArtifactSource.distribution("zookeeper")],
         },
       }),
@@ -387,7 +387,7 @@ describe("SecurityGuard.accept", () => {
 
   it("still refuses all other findings", () => {
     const guard = new SecurityGuard();
-    guard.accept("test/Web", SecurityCheck.METADATA_SERVICE, "an old agent");
+    guard.accept("test/Web", SecurityCheck.METADATA_SERVICE, "a trusted task");
 
     expect(refusals(instance({ metadataOptions: undefined, rootBlockDevice: undefined }), guard)).toEqual([
       `test/Web: 'root_block_device.encrypted' must be true, got nothing${HOW(SecurityCheck.VOLUME_ENCRYPTION)}`,
@@ -396,7 +396,7 @@ describe("SecurityGuard.accept", () => {
 
   it("is refused if the finding no longer exists", () => {
     const guard = new SecurityGuard();
-    guard.accept("test/Web", SecurityCheck.METADATA_SERVICE, "an old agent");
+    guard.accept("test/Web", SecurityCheck.METADATA_SERVICE, "a trusted task");
 
     expect(refusals(instance({}), guard)).toEqual([
       "test/Web: metadata-service is accepted, but was not found; remove the acceptance",

@@ -1,7 +1,7 @@
 services:
   web7:
     image: nginx
-    volumes: [./folder/Dockerfile:/file7]
+    volumes: [./folder/Dockerfile:/file7:ro]
   migrate7:
     image: nginx
     profiles: [jobs]

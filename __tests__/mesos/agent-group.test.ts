@@ -45,19 +45,19 @@ describe("a group of agents", () => {
         "demo-agent-1",
         "t3.large",
         undefined,
-        "cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1;level-6:1",
+        "cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];format-7:1",
       ],
       [
         "demo-agent-2",
         "t3.large",
         undefined,
-        "cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1;level-6:1",
+        "cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];format-7:1",
       ],
       [
         "demo-agent-big-1",
         "m7i.2xlarge",
         { market_type: "spot" },
-        "cpus:8;mem:27648;ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1;level-6:1;group-Big:1",
+        "cpus:8;mem:27648;ports:[80-80,31000-32000];spread:[0-999999];format-7:1;group-Big:1",
       ],
       ["demo-agent-big-2", "m7i.2xlarge", { market_type: "spot" }, expect.stringMatching(/;group-Big:1$/)],
     ]);
@@ -93,7 +93,14 @@ describe("a group of agents", () => {
     expect(cluster.agentCount).toBe(4);
     expect(ready?.provisioner[1]["remote-exec"].inline.at(-1)).toMatch(/ 4 1$/);
     expect(ready?.depends_on.filter((id: string) => /Join_BigAgent\d/.test(id))).toHaveLength(2);
-    expect(Object.keys(ready?.triggers)).toEqual(["agent_1", "agent_2", "agent_3", "agent_4", "master_1"]);
+    expect(Object.keys(ready?.triggers)).toEqual([
+      "agent_1",
+      "agent_2",
+      "agent_3",
+      "agent_4",
+      "master_1",
+      "reboots",
+    ]);
     expect(Object.keys(drained?.for_each)).toEqual(["1", "2", "Big-1", "Big-2"]);
   });
 
@@ -102,7 +109,7 @@ describe("a group of agents", () => {
     task({ agentGroup: "Big" });
     const [web]: Block[] = resourcesOfTask(stack);
 
-    expect(JSON.parse(definitionsOf(web)).resources.at(-1)).toEqual({
+    expect(JSON.parse(definitionsOf(web)).resources).toContainEqual({
       name: "group-Big",
       type: "SCALAR",
       scalar: { value: 0.001 },

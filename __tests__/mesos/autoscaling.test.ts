@@ -80,7 +80,6 @@ test.each([autoscaling, undefined])("with %j, the alerts follow the number on th
   });
 
   expect(text).toContain("mesos_service_scaled_replicas");
-  // A program that uses nothing new keeps its definition.
   const own = launcher?.specs.find(({ taskName }) => taskName === "monitoring")?.shellCommand;
-  expect(own?.includes("mesos_service_scaled_replicas")).toBe(given !== undefined);
+  expect(own).toContain("mesos_service_scaled_replicas");
 });

@@ -8,7 +8,6 @@ import { type App, TerraformStack, TerraformVariable, Token } from "cdktf";
 import {
   ComposeApplication,
   CostReport,
-  DefaultsVersion,
   FlowLogs,
   ImageStore,
   type IMesosCluster,
@@ -82,7 +81,6 @@ describe("a stack with every construct, and a second cluster in another region",
     rootDiskGiB: 80,
     masterRootDiskGiB: 30,
     taskLogDays: 7,
-    defaultsVersion: DefaultsVersion.V11,
     router: { cidrs: ["10.0.0.0/16"] },
     outbound: [{ port: 5432, cidrs: ["10.0.0.0/16"] }],
   });

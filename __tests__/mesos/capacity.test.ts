@@ -10,7 +10,7 @@ function demand(taskName: string, said: Partial<Demand> = {}): Demand {
   return {
     path: `shop/${taskName}`,
     taskName,
-    copies: 1,
+    replicas: 1,
     cpus: 0.1,
     memoryMiB: 32,
     hostPorts: [],
@@ -26,14 +26,14 @@ function problems(...demands: Demand[]): string[] {
 
 describe("capacityProblems", () => {
   it("are empty for tasks that use exactly all resources", () => {
-    const web = demand("web", { copies: 3, cpus: 1.9, memoryMiB: 6112, hostPorts: [80] });
+    const web = demand("web", { replicas: 3, cpus: 1.9, memoryMiB: 6112, hostPorts: [80] });
 
     expect(problems(web, demand("rest", { cpus: 0.3 }))).toEqual([]);
   });
 
   it("are not caused by rounding errors", () => {
-    expect(problems(demand("web", { copies: 60, cpus: 0.1 }))).toEqual([]);
-    expect(problems(demand("web", { copies: 14, cpus: 0.4 }))).toEqual([]);
+    expect(problems(demand("web", { replicas: 60, cpus: 0.1 }))).toEqual([]);
+    expect(problems(demand("web", { replicas: 14, cpus: 0.4 }))).toEqual([]);
   });
 
   test.each<[Partial<Demand>, string]>([
@@ -51,16 +51,16 @@ describe("capacityProblems", () => {
   });
 
   it("come from replicas that must be apart, and are more than the agents", () => {
-    expect(problems(demand("web", { copies: 3, spread: true }))).toEqual([]);
-    expect(problems(demand("web", { copies: 4, spread: true }))).toEqual([
+    expect(problems(demand("web", { replicas: 3, spread: true }))).toEqual([]);
+    expect(problems(demand("web", { replicas: 4, spread: true }))).toEqual([
       "shop/web: 'replicas' must be at most 3, as the cluster has 3 agents and 'spread' gives each replica its own, got 4; " +
         "use fewer replicas, or more agents",
     ]);
   });
 
   test.each<[Partial<Demand>, string]>([
-    [{ copies: 4, cpus: 1.501 }, "got 6.004 cpus of tasks for 6 cpus of 3 agents"],
-    [{ copies: 3, memoryMiB: 6100 }, "got 18460 MiB of tasks for 18432 MiB of 3 agents"],
+    [{ replicas: 4, cpus: 1.501 }, "got 6.004 cpus of tasks for 6 cpus of 3 agents"],
+    [{ replicas: 3, memoryMiB: 6100 }, "got 18460 MiB of tasks for 18432 MiB of 3 agents"],
   ])("report a sum above the agents' capacity: %j", (said, got) => {
     const rest = said.cpus === undefined ? [demand("rest", { memoryMiB: 160 })] : [];
 
@@ -73,7 +73,7 @@ describe("capacityProblems", () => {
     const tasks = [
       demand("web", { cpus: 1.5, startsFirst: true }),
       demand("api", { cpus: 0.5, startsFirst: true }),
-      demand("db", { cpus: 1.9, copies: 2 }),
+      demand("db", { cpus: 1.9, replicas: 2 }),
     ];
 
     expect(problems(...tasks)).toEqual([
@@ -84,7 +84,7 @@ describe("capacityProblems", () => {
   });
 
   it("report a host port that is needed by more replicas than there are agents", () => {
-    const router = demand("router", { copies: 3, hostPorts: [80, 443] });
+    const router = demand("router", { replicas: 3, hostPorts: [80, 443] });
 
     expect(problems(router, demand("web", { hostPorts: [80] }), demand("api"))).toEqual([
       'shop/Cluster: port 80 can be used only once on each agent, got 4 replicas of "router" and "web" for 3 agents; ' +
@@ -105,7 +105,7 @@ describe("capacityProblems", () => {
   });
 
   it("are checked only against the known properties of the agents", () => {
-    const large = [demand("web", { cpus: 64, copies: 9, hostPorts: [80] })];
+    const large = [demand("web", { cpus: 64, replicas: 9, hostPorts: [80] })];
     const { count, resources } = AGENTS;
 
     expect(capacityProblems("c", {}, large)).toEqual([]);
@@ -118,24 +118,24 @@ describe("capacityProblems", () => {
 
 describe("firstUnplaced", () => {
   test.each<[string, Demand[], string | undefined]>([
-    ["4 × 1.5 cpus", [demand("web", { copies: 4, cpus: 1.5 })], "web"],
-    ["3 × 1.5 cpus", [demand("web", { copies: 3, cpus: 1.5 })], undefined],
-    ["14 × 0.4 cpus", [demand("web", { copies: 14, cpus: 0.4 })], undefined],
-    ["3 × 1.5 cpus, updated", [demand("web", { copies: 3, cpus: 1.5, startsFirst: true })], "web"],
+    ["4 × 1.5 cpus", [demand("web", { replicas: 4, cpus: 1.5 })], "web"],
+    ["3 × 1.5 cpus", [demand("web", { replicas: 3, cpus: 1.5 })], undefined],
+    ["14 × 0.4 cpus", [demand("web", { replicas: 14, cpus: 0.4 })], undefined],
+    ["3 × 1.5 cpus, updated", [demand("web", { replicas: 3, cpus: 1.5, startsFirst: true })], "web"],
     [
       "small ones declared before large ones",
-      [demand("small", { copies: 15, cpus: 0.1 }), demand("large", { copies: 3, cpus: 1.5 })],
+      [demand("small", { replicas: 15, cpus: 0.1 }), demand("large", { replicas: 3, cpus: 1.5 })],
       undefined,
     ],
-    ["4 × 4 GiB", [demand("web", { copies: 4, memoryMiB: 4096 })], "web"],
+    ["4 × 4 GiB", [demand("web", { replicas: 4, memoryMiB: 4096 })], "web"],
     [
       "a port on each agent",
-      [demand("router", { copies: 3, hostPorts: [80] }), demand("web", { hostPorts: [80] })],
+      [demand("router", { replicas: 3, hostPorts: [80] }), demand("web", { hostPorts: [80] })],
       "web",
     ],
     [
       "a small one that must be on every agent",
-      [demand("web", { copies: 10, cpus: 0.2 }), demand("router", { copies: 3, hostPorts: [80] })],
+      [demand("web", { replicas: 10, cpus: 0.2 }), demand("router", { replicas: 3, hostPorts: [80] })],
       undefined,
     ],
   ])("is computed for %s on 3 × 2 cpus and 6 GiB", (_, demands, unplaced) => {
@@ -148,7 +148,7 @@ describe("firstUnplaced", () => {
 
   it("is always found if the sums do not fit", () => {
     const amounts = fc.record({
-      copies: fc.integer({ min: 1, max: 5 }),
+      replicas: fc.integer({ min: 1, max: 5 }),
       cpus: fc.integer({ min: 1, max: 190 }).map((hundredths) => hundredths / 100),
       memoryMiB: fc.integer({ min: 32, max: 6112 }),
       startsFirst: fc.constant(false),

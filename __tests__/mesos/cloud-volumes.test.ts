@@ -1,6 +1,6 @@
 import { TerraformStack, Testing } from "cdktf";
 
-import { DefaultsVersion, type MesosCluster, MesosTask, SockShop, Volume, type VolumeProps } from "../../lib";
+import { type MesosCluster, MesosTask, SockShop, Volume, type VolumeProps } from "../../lib";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 
 type Resources = Record<string, Record<string, unknown>>;
@@ -90,21 +90,18 @@ describe("a volume on AWS", () => {
     expect(() => Volume.fromId(imported, "db@agent-2")).toThrow("must name one agent for each volume");
   });
 
-  it("holds the data of Sock Shop's customers from version 3 of the defaults on", () => {
-    const shop = (defaultsVersion: DefaultsVersion) => {
-      const stack = testStack();
-      const cluster = testCluster(stack, { defaultsVersion });
-      const orders = cluster.addVolume("orders", { sizeGiB: 5 });
-      new SockShop(stack, "Shop", { cluster, volumes: { "orders-db": orders } });
-      const text = JSON.stringify(resources(stack)).replaceAll("\\", "");
-      const mounts = text.matchAll(/"container_path":"([^"]+)","host_path":"[^"]+\/([^/]+)\/data"/g);
-      return [...mounts].map(([, path, name]) => `${name} ${path}`).sort();
-    };
+  it("holds the data of Sock Shop's customers", () => {
+    const stack = testStack();
+    const cluster = testCluster(stack, { router: { cidrs: [] } });
+    const orders = cluster.addVolume("orders", { sizeGiB: 5 });
+    new SockShop(stack, "Shop", { cluster, volumes: { "orders-db": orders } });
+    const text = JSON.stringify(resources(stack)).replaceAll("\\", "");
+    const mounts = text.matchAll(/"container_path":"([^"]+)","host_path":"[^"]+\/([^/]+)\/data"/g);
 
-    expect(shop(DefaultsVersion.V2)).toEqual(["orders /data/db"]);
-    expect(shop(DefaultsVersion.V3)).toEqual([
+    expect([...mounts].map(([, path, name]) => `${name} ${path}`).sort()).toEqual([
       "carts-db /data/db",
       "orders /data/db",
+      "session-db /data",
       "user-db /data/db-users",
     ]);
   });

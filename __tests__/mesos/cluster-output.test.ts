@@ -32,6 +32,8 @@ describe("the output of a cluster", () => {
         agents: [machine, machine, machine],
         node_addresses: ["10.0.0.4", ...Array<unknown>(3).fill(expect.stringContaining(".private_ip}"))],
         outdated: expect.stringMatching(/^\$\{try\(.*demo-agent-big-2/),
+        format: '${var.mesos_migration == "running" ? 0 : 7}',
+        reboot_hours: "02:00-05:00",
         shared: expect.objectContaining({ master_url: "zk://10.0.0.4:2181/mesos" }),
         urls: [expect.stringMatching(/^http:\/\/\$\{aws_lb\./)],
       },

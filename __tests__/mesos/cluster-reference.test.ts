@@ -3,14 +3,7 @@ import { join, resolve } from "node:path";
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { App, S3Backend, TerraformStack } from "cdktf";
 
-import {
-  DefaultsVersion,
-  HostCluster,
-  type IMesosCluster,
-  MesosCluster,
-  MesosTask,
-  Protection,
-} from "../../lib";
+import { HostCluster, type IMesosCluster, MesosCluster, MesosTask, Protection } from "../../lib";
 import { stateReader } from "../../lib/mesos/cluster/imported/project-state";
 import { writeProject } from "../compose/projects";
 import { otherProject } from "../support/other-project";
@@ -18,7 +11,6 @@ import { importedCluster, testCluster, testNetwork, testStack } from "../support
 import { type Block, configurationOf } from "../support/template";
 
 const CHOICES = {
-  defaultsVersion: DefaultsVersion.V10,
   protection: Protection.REPORT,
   directory: "/srv/mesos",
 };
@@ -81,7 +73,7 @@ describe.each([
 
   it("has the cluster's settings, unless an option replaces one", () => {
     const options = {
-      defaultsVersion: DefaultsVersion.V2,
+      fixedAddresses: false,
       protection: undefined,
       ssh: { privateKeyFile: "/mine" },
     };
@@ -151,7 +143,7 @@ describe("MesosCluster.fromProject", () => {
     );
   });
 
-  it("does not guess a workspace, or the settings of an earlier release", () => {
+  it("does not guess a workspace, or settings that the output lacks", () => {
     const folder = otherProject(hosts);
     const inStack = (path: string) => join(folder, "out/stacks/machines", path);
     mkdirSync(inStack(".terraform"));

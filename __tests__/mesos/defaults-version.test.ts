@@ -1,10 +1,8 @@
 import type { TerraformStack } from "cdktf";
 import { DefaultsVersion, HostCluster, type IMesosCluster, MesosTask, type MesosTaskProps } from "../../lib";
 import type { LauncherOptions } from "../../lib/mesos/workloads/deployment/launcher";
-import { connectingById, definitionsOf } from "../support/connecting";
+import { connectingById } from "../support/connecting";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
-import type { Block } from "../support/template";
-import { readTemplate } from "../support/terraform-template";
 
 type ClusterOf = (stack: TerraformStack, options?: LauncherOptions) => IMesosCluster;
 
@@ -23,9 +21,8 @@ const CLUSTERS: readonly (readonly [name: string, cluster: ClusterOf])[] = [
       }),
   ],
 ];
-const { V1, V2 } = DefaultsVersion;
 
-/** Memory and kill policy in the definition of a task. */
+/** The resources of a stack with a task. */
 function given(cluster: ClusterOf, options?: LauncherOptions, props: Partial<MesosTaskProps> = {}): unknown {
   const stack = testStack();
   new MesosTask(stack, "Web", {
@@ -34,37 +31,34 @@ function given(cluster: ClusterOf, options?: LauncherOptions, props: Partial<Mes
     image: "nginx:1.27",
     ...props,
   });
-  const info = JSON.parse(readTemplate(definitionsOf(connectingById(stack).Web_3C8945DB)));
-  const { scalar } = info.resources.find(({ name }: Block) => name === "mem");
-  return [scalar.value, info.kill_policy];
+  return connectingById(stack);
 }
 
-const [OLD, NEW] = [
-  [256, undefined],
-  [768, { grace_period: { nanoseconds: 10e9 } }],
-];
+const FIX = "delete the line with 'defaultsVersion'";
+const GONE = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
 
 describe("defaultsVersion", () => {
-  it.each(CLUSTERS)("of a %s applies to its tasks, which have those of release 0.1.0 without it", (_, of) => {
-    expect(given(of)).toEqual(OLD);
-    expect(given(of, { defaultsVersion: V2 })).toEqual(NEW);
-    expect(of(testStack(), { defaultsVersion: V2 }).defaultsVersion).toBe(V2);
+  it.each(CLUSTERS)("has no effect on a %s and its tasks", (_, of) => {
+    const version = { defaultsVersion: DefaultsVersion.V11 };
+
+    expect(given(of, version, version)).toEqual(given(of));
   });
 
-  it("can be another one for a single task, and replaces no value that is given", () => {
-    expect(given(importedCluster, {}, { defaultsVersion: V2 })).toEqual(NEW);
-    expect(given(importedCluster, { defaultsVersion: V2 }, { defaultsVersion: V1 })).toEqual(OLD);
-    expect(given(importedCluster, { defaultsVersion: V2 }, { memoryMiB: 64, killGraceSec: 3 })).toEqual([
-      64,
-      { grace_period: { nanoseconds: 3e9 } },
-    ]);
+  it.each(GONE)("cannot be read as V%i by a program whose types are not checked", (number) => {
+    expect(() => (DefaultsVersion as Record<string, unknown>)[`V${number}`]).toThrow(
+      `DefaultsVersion.V${number} does not exist; ${FIX}`,
+    );
   });
 
-  it("must be a version of this release", () => {
-    const refusal =
-      /'defaultsVersion' must be a version of this release, from 1 to 11, got 12; for a newer one, update cdktf-mesos/;
+  it("lists only the member that exists", () => {
+    expect(Object.keys(DefaultsVersion)).toEqual(["11", "V11"]);
+  });
 
-    expect(() => given(importedCluster, { defaultsVersion: 12 as DefaultsVersion })).toThrow(refusal);
-    expect(() => given(importedCluster, {}, { defaultsVersion: 12 as DefaultsVersion })).toThrow(refusal);
+  it.each([1, 10, 12])("is refused as the number %i", (number) => {
+    const version = { defaultsVersion: number as DefaultsVersion };
+    const refusal = `'defaultsVersion' must be left out, got ${number}; ${FIX}`;
+
+    expect(() => given(importedCluster, version)).toThrow(`test/Cluster/Launcher: ${refusal}`);
+    expect(() => given(importedCluster, {}, version)).toThrow(`test/Web: ${refusal}`);
   });
 });

@@ -4,14 +4,11 @@ import { MesosJob } from "../../lib/mesos/workloads/jobs/mesos-job";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
-import { DefaultsVersion } from "../../lib/mesos/workloads/task-properties/defaults-version";
 import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
 import { Monitoring } from "../../lib/monitoring/monitoring";
 import { WeaveNetwork } from "../../lib/weave/weave-network";
 import { importedCluster, testStack } from "../support/stacks";
 import { testTask } from "../support/task-spec";
-
-const { V1, V8, V9 } = DefaultsVersion;
 
 function declare(web: Partial<MesosTaskProps>, options: Parameters<typeof importedCluster>[1]) {
   const stack = testStack();
@@ -23,13 +20,11 @@ function declare(web: Partial<MesosTaskProps>, options: Parameters<typeof import
 
 describe("a fixed address", () => {
   it.each([
-    [{}, { defaultsVersion: V9 }, ['"graceSec":10']],
-    [{ defaultsVersion: V1 }, { defaultsVersion: V9 }, ['"graceSec":3']],
+    [{}, {}, ['"graceSec":10']],
     [{ killGraceSec: 60 }, { fixedAddresses: true }, ['"graceSec":60']],
-    [{ fixedAddress: true }, { fixedAddresses: false }, ['"graceSec":3']],
-    [{}, { defaultsVersion: V8 }, null],
-    [{}, { defaultsVersion: V9, fixedAddresses: false }, null],
-    [{ fixedAddress: false }, { defaultsVersion: V9 }, null],
+    [{ fixedAddress: true }, { fixedAddresses: false }, ['"graceSec":10']],
+    [{}, { fixedAddresses: false }, null],
+    [{ fixedAddress: false }, {}, null],
   ])("of a task with %j on a cluster with %j is %j", (web, options, expected) => {
     const { amendments } = Launcher.of(declare(web, options).cluster);
 
@@ -54,13 +49,7 @@ describe("a fixed address", () => {
   });
 
   it("is no part of a definition", () => {
-    expect(taskInfo(testTask({ fixedAddress: true }), "web-1")).toEqual(taskInfo(testTask(), "web-1"));
-  });
-
-  it("needs all agents renewed, also those that cannot run the task", () => {
-    expect(declare({ agentGroup: "Big" }, { fixedAddresses: true }).synth()).toContain(
-      '{"property":"fixedAddress","resource":"level-3","where":[],"tasks":["web"]}',
-    );
+    expect(taskInfo(testTask({ fixedAddress: false }), "web-1")).toEqual(taskInfo(testTask(), "web-1"));
   });
 
   it.each([

@@ -8,7 +8,7 @@ describe("the name of a group", () => {
   it.each([
     ["Volumes", "Cluster_Volumes_Agent1_8FB5942B"],
     ["Routers", "Cluster_Routers_Agent1_47A04125"],
-  ])("may be %s, and its machine has the id of the second release", (name, id) => {
+  ])("may be %s, and its machine keeps its id, which states have", (name, id) => {
     const stack = testStack();
     const cluster = testCluster(stack, { agentCount: 1, router: { cidrs: [] } });
     cluster.addAgentGroup(name, GROUP);
@@ -20,7 +20,7 @@ describe("the name of a group", () => {
     );
   });
 
-  it("is refused only if the second release refused it", () => {
+  it("is refused only if it is one of a fixed list, so that no live group has to go", () => {
     const stack = testStack();
     const registryAuth = new TerraformVariable(stack, "logins", { type: "string", sensitive: true })
       .stringValue;

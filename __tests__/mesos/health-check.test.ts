@@ -9,6 +9,8 @@ const DEFAULTS = {
   consecutive_failures: 3,
 };
 
+const WRAPPER = "/run/cdktf-mesos-programs/mesos-containerizer";
+
 describe("HealthCheck", () => {
   it.each<[string, HealthCheck, object]>([
     [
@@ -20,7 +22,14 @@ describe("HealthCheck", () => {
     [
       "a command",
       HealthCheck.command("redis-cli ping"),
-      { type: "COMMAND", command: { shell: true, value: "redis-cli ping" } },
+      {
+        type: "COMMAND",
+        command: {
+          shell: false,
+          value: WRAPPER,
+          arguments: [WRAPPER, "check-task", "/bin/sh", "-c", "redis-cli ping"],
+        },
+      },
     ],
   ])("is %s", (_, check, expected) => {
     expect(check._info()).toEqual({ ...expected, ...DEFAULTS });

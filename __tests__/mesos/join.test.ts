@@ -24,13 +24,11 @@ const REACH = [
   "aws_instance.Masters_Master1_Machine",
 ];
 
-/** The line that unpacks the files of a machine, where the machine has the script for it. */
+/** The line that unpacks the files of a machine. */
 function receiving(agents: RegExp): unknown {
   const script = "/opt/cdktf-mesos/bin/receive-files";
   const call = `sudo ${script} "\\$HOME/.cdktf-mesos/node-files"${agents.source}`;
-  return expect.stringMatching(
-    `^if \\[ -e ${script} \\]; then ${call}; else rm .cdktf-mesos/node-files; fi$`,
-  );
+  return expect.stringMatching(`^${call}$`);
 }
 
 describe("Join", () => {
@@ -116,7 +114,14 @@ describe("Join", () => {
   it("then waits for the whole cluster, again whenever a machine is added or removed", () => {
     const { Ready } = joining({ masterCount: 3, agentCount: 2 });
 
-    expect(Object.keys(Ready.triggers)).toEqual(["agent_1", "agent_2", "master_1", "master_2", "master_3"]);
+    expect(Object.keys(Ready.triggers)).toEqual([
+      "agent_1",
+      "agent_2",
+      "master_1",
+      "master_2",
+      "master_3",
+      "reboots",
+    ]);
     expect(Ready.triggers.agent_2).toBe("${aws_instance.Cluster_Agents_Agent2_E7449807.id}");
     expect(Ready.provisioner).toEqual([
       {
@@ -126,7 +131,7 @@ describe("Join", () => {
           }),
           inline: [
             "set -eu",
-            "sudo rm -f /etc/cdktf-mesos/reboots",
+            "echo '2 3 02:00-05:00' | sudo tee /etc/cdktf-mesos/reboots >/dev/null",
             "sudo /opt/cdktf-mesos/bin/cluster-status --wait 900 2 3",
           ],
         },

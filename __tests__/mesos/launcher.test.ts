@@ -10,7 +10,6 @@ import { connectingById, connectionTo } from "../support/connecting";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { allResources, type Block, configurationOf } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
-import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 
 const FILES = directoryHash(launcherFolder());
 const NODE = "https://nodejs.org/dist/v22.22.0/node-v22.22.0-linux";
@@ -38,7 +37,10 @@ describe("Launcher", () => {
           launchers: "2",
           amendments: sha256(""),
         },
-        depends_on: ["terraform_data.Cluster_Launcher_Teardown_Launcher_0346662B"],
+        depends_on: [
+          "terraform_data.Cluster_Launcher_Teardown_Launcher_0346662B",
+          "terraform_data.Cluster_Launcher_Format_0EA264FA",
+        ],
         provisioner: [
           {
             "local-exec": {
@@ -132,21 +134,21 @@ describe("Launcher", () => {
   it("uploads the amendments of definitions, and again only when they change", () => {
     const upload = (...others: string[]): Block => {
       const stack = testStack();
-      const cluster = importedCluster(stack, { masters: [{ host: "mesos.example" }] });
+      const cluster = importedCluster(stack, { masters: [{ host: "mesos.example" }], plainMesos: true });
       const links = [{ taskName: "db", port: 1, restartAfter: true }];
       new MesosTask(stack, "Api", { cluster, taskName: "api", image: "nginx", links });
       for (const taskName of ["db", ...others])
         new MesosTask(stack, taskName, { cluster, taskName, image: "nginx", ports: [1] });
-      Launcher.of(cluster).amendments.set("api", { command: { value: "${x}" } });
       return Object.values(connectingById(stack)).find(({ triggers }) => "amendments" in triggers) as Block;
     };
 
     const [two, three] = [upload(), upload("other")];
     expect(readTemplate(two.provisioner[2].file.content)).toBe(
-      'api {"info":{"command":{"value":"\\u0024{x}"}}}\ndb {"restarts":"api"}\n',
+      'api {"mayMove":true}\ndb {"restarts":"api","mayMove":true}\n',
     );
-    expect(three.provisioner[2].file.content).toContain("\nother {}\n");
-    expect(three.triggers).toEqual(two.triggers);
+    expect(three.provisioner[2].file.content).toContain("\nother {");
+    expect(three.triggers).not.toEqual(two.triggers);
+    expect(upload().triggers).toEqual(two.triggers);
   });
 
   it("is uploaded to existing hosts even without a task", () => {
@@ -160,7 +162,7 @@ describe("Launcher", () => {
     for (const taskName of ["a", "b"]) new MesosTask(used, taskName, { cluster, taskName, image: "nginx" });
 
     const uploaded = (stack: TerraformStack) =>
-      Object.keys(connectingById(stack)).filter((id) => id.includes("Launcher"));
+      Object.keys(connectingById(stack)).filter((id) => id.includes("Launcher_Master"));
     expect(uploaded(empty)).toEqual([]);
     expect(uploaded(used)).toHaveLength(3);
   });

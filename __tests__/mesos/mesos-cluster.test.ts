@@ -313,7 +313,7 @@ describe("MesosCluster", () => {
       expect(internet).toHaveLength(3);
     });
 
-    it("marks a new cluster in a resource of version 0.1, without replacing it in an old one", () => {
+    it("marks a new cluster in a resource that every state has, without replacing it in a live one", () => {
       expect(configurationOf(stack).resource.terraform_data.Cluster_Reachable_4E0735A2).toMatchObject({
         triggers_replace: expect.any(String),
         lifecycle: { ignore_changes: expect.arrayContaining(["triggers_replace"]) },

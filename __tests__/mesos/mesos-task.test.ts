@@ -64,6 +64,7 @@ describe("MesosTask", () => {
         expect.stringContaining("terraform_data.Cluster_Launcher_Teardown_Services_"),
         expect.stringContaining("null_resource.Cluster_Launcher_Master1_"),
         expect.stringContaining("null_resource.Cluster_Launcher_Master2_"),
+        expect.stringContaining("null_resource.Cluster_Launcher_AgentCheck_"),
       ],
       provisioner: [
         {
@@ -86,7 +87,7 @@ describe("MesosTask", () => {
               ONLY_DEFINITIONS: "yes",
               UPLOAD_SUFFIX: expect.stringMatching(`^${SUFFIX}$`),
               DEPLOY_OPTIONS: expect.stringMatching(
-                /^--owner=\$\{terraform_data\.\w+_Teardown_Launcher_\w+\.id\}\/\w+ --limit=600 --unamended$/,
+                /^--owner=\$\{terraform_data\.\w+_Teardown_Launcher_\w+\.id\}\/\w+ --limit=600 --gives-up$/,
               ),
             },
           },
@@ -132,8 +133,10 @@ describe("MesosTask", () => {
       name: "web",
       resources: [
         { name: "cpus", scalar: { value: 0.2 } },
-        { name: "mem", scalar: { value: 256 } },
+        { name: "mem", scalar: { value: 768 } },
+        { name: "format-7", scalar: { value: 0.001 } },
       ],
+      kill_policy: { grace_period: { nanoseconds: 10e9 } },
       command: { shell: false, environment: { variables: [] } },
       container: { hostname: "web", network_infos: [{ name: "weave" }] },
       discovery: { ports: { ports: [] } },
@@ -151,7 +154,7 @@ describe("MesosTask", () => {
     };
 
     expect(info(props)).toMatchObject({
-      resources: [{ scalar: { value: 1.5 } }, { scalar: { value: 32 } }],
+      resources: [{ scalar: { value: 1.5 } }, { scalar: { value: 32 } }, { name: "format-7" }],
       command: {
         value: "/app",
         arguments: ["/app", "${x}"],
@@ -205,7 +208,7 @@ describe("MesosTask", () => {
     new MesosTask(stack, "Queue", { cluster, taskName: "queue", image: "rabbitmq", ports: [5672] });
     new MesosTask(stack, "Cache", { cluster, taskName: "cache", image: "redis", ports: [6379] });
 
-    expect(connectingById(stack).Web_3C8945DB.depends_on.slice(3)).toEqual([
+    expect(connectingById(stack).Web_3C8945DB.depends_on.slice(4)).toEqual([
       expect.stringMatching(/^null_resource\.Db_/),
       expect.stringMatching(/^null_resource\.Queue_/),
     ]);

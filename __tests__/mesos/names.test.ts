@@ -2,7 +2,6 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { TerraformVariable } from "cdktf";
 import { MesosJob, MesosTask, type MesosTaskProps } from "../../lib";
 import { jobInfo, jobSpec } from "../../lib/mesos/workloads/jobs/job-spec";
-import { agentNeeds } from "../../lib/mesos/workloads/task-definitions/agent-needs";
 import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { importedCluster, testStack } from "../support/stacks";
 import { testTask } from "../support/task-spec";
@@ -34,7 +33,6 @@ describe("the definition of a task with names", () => {
     expect(info.labels.labels).toContainEqual(label);
     expect(info.container.network_infos).toEqual([{ name: "weave-aliases", labels: { labels: [label] } }]);
     expect(info).toMatchObject({ container: { hostname: "Mail.example" }, discovery: { name: "web" } });
-    expect(agentNeeds(spec, info)).toEqual([{ property: "application", level: 1 }]);
   });
 
   it("has the label for a job too", () => {
@@ -52,7 +50,6 @@ describe("the definition of a task with names", () => {
     expect(info.command.environment?.variables).toEqual([
       { name: "CDKTF_MESOS_EXTRA_HOSTS", value: "192.0.2.7 nas,2001:db8::1 six.example" },
     ]);
-    expect(agentNeeds(spec, info)).toEqual([{ property: "extraHosts", level: 1 }]);
   });
 
   it("accepts a Terraform value as an address", () => {

@@ -1,15 +1,13 @@
-import { DefaultsVersion, HealthCheck, MesosJob, MesosTask, type MesosTaskProps } from "../../lib";
-import { agentNeeds } from "../../lib/mesos/workloads/task-definitions/agent-needs";
+import { HealthCheck, MesosJob, MesosTask, type MesosTaskProps } from "../../lib";
 import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { taskSpec } from "../../lib/mesos/workloads/task-properties/task-spec";
 import { importedCluster, testStack } from "../support/stacks";
 
-const { V6, V7 } = DefaultsVersion;
 const CHECK_TASK = ["/run/cdktf-mesos-programs/mesos-containerizer", "check-task"];
 
-function specOf(props: Partial<MesosTaskProps>, defaultsVersion = V6) {
+function specOf(props: Partial<MesosTaskProps>) {
   const stack = testStack();
-  const cluster = importedCluster(stack, { defaultsVersion });
+  const cluster = importedCluster(stack);
   return taskSpec(stack, { cluster, taskName: "web", image: "nginx", ...props });
 }
 
@@ -21,32 +19,14 @@ function settingsOf(...args: Parameters<typeof specOf>) {
 }
 
 describe("the process of a task", () => {
-  it("keeps its definition before V7", () => {
-    const props = { args: ["-x"], healthCheck: HealthCheck.command("true") };
-
-    expect(settingsOf(props)).toEqual({});
-    expect(settingsOf({ ...props, defaultsVersion: V6 }, V7)).toEqual({});
-    expect(infoOf(props).health_check).toMatchObject({ command: { shell: true, value: "true" } });
+  it("tells its agent only what it has set", () => {
+    expect(settingsOf({})).toEqual({});
+    expect(settingsOf({ workingDirectory: "/a b" })).toEqual({ WORKING_DIRECTORY: "/a b" });
   });
 
-  it("follows Docker with V7 of the cluster or the task", () => {
-    expect(settingsOf({}, V7)).toEqual({ DEFAULTS_VERSION: "7" });
-    expect(settingsOf({ args: ["a", "b"], defaultsVersion: V7 })).toEqual({
-      DEFAULTS_VERSION: "7",
-      ARGS: "2",
-    });
-    expect(settingsOf({ args: [] }, V7)).toMatchObject({ ARGS: "0" });
-  });
-
-  it("names the properties for which an agent must be renewed", () => {
-    const spec = specOf(
-      { workingDirectory: "/a b", stopSignal: "QUIT", healthCheck: HealthCheck.fromImage() },
-      V7,
-    );
-
-    expect(agentNeeds(spec, taskInfo(spec, "web")).map(({ property }) => property)).toEqual([
-      ...["defaultsVersion", "workingDirectory", "stopSignal", "healthCheck"],
-    ]);
+  it("tells its agent how many arguments it has, which replace the image's command", () => {
+    expect(settingsOf({ args: ["a", "b"] })).toEqual({ ARGS: "2" });
+    expect(settingsOf({ args: [] })).toEqual({ ARGS: "0" });
   });
 
   test.each(["SIGQUIT", "int", "SIGRTMIN+3", "RTMAX-14", "1", "64"])(
@@ -82,16 +62,16 @@ describe("the process of a task", () => {
 
 describe("a health check that runs as its task does", () => {
   test.each([
-    [HealthCheck.fromImage(), V6, [], "image"],
-    [HealthCheck.exec(["/check", "$a b"]), V6, ["/check", "$a b"], "definition"],
-    [HealthCheck.command("test -e a"), V7, ["/bin/sh", "-c", "test -e a"], "definition"],
-  ])("is a command of the agent: %j", (healthCheck, version, words, source) => {
-    expect(infoOf({ healthCheck }, version).health_check).toMatchObject({
+    [HealthCheck.fromImage(), [], "image"],
+    [HealthCheck.exec(["/check", "$a b"]), ["/check", "$a b"], "definition"],
+    [HealthCheck.command("test -e a"), ["/bin/sh", "-c", "test -e a"], "definition"],
+  ])("is a command of the agent: %j", (healthCheck, words, source) => {
+    expect(infoOf({ healthCheck }).health_check).toMatchObject({
       type: "COMMAND",
       command: { shell: false, value: CHECK_TASK[0], arguments: [...CHECK_TASK, ...words] },
       consecutive_failures: 3,
     });
-    expect(settingsOf({ healthCheck }, version)).toMatchObject({ HEALTH_CHECK: source });
+    expect(settingsOf({ healthCheck })).toMatchObject({ HEALTH_CHECK: source });
   });
 
   it("never kills the task without restartWhenUnhealthy, which any agent can do", () => {

@@ -2,7 +2,6 @@ import { Testing } from "cdktf";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
-import { DefaultsVersion } from "../../lib/mesos/workloads/task-properties/defaults-version";
 import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
 import { ClusterAccess, Protection } from "../../lib/mesos/workloads/task-properties/protection-options";
 import { PortProtocol } from "../../lib/mesos/workloads/task-properties/published-port";
@@ -19,9 +18,8 @@ function declare(web: Partial<MesosTaskProps>, options: Parameters<typeof import
 
 describe("protection", () => {
   it.each([
-    [{}, { defaultsVersion: DefaultsVersion.V8 }, "enforce"],
-    [{ defaultsVersion: DefaultsVersion.V1 }, { defaultsVersion: DefaultsVersion.V8 }, "enforce"],
-    [{}, { defaultsVersion: DefaultsVersion.V8, protection: Protection.REPORT }, "report"],
+    [{}, {}, "enforce"],
+    [{}, { protection: Protection.REPORT }, "report"],
     [{ protection: Protection.OFF }, { protection: Protection.ENFORCE }, undefined],
   ])("of a task with %j on a cluster with %j is %s", (web, options, mode) => {
     expect(declare(web, options).policy).toMatchObject({
@@ -30,8 +28,8 @@ describe("protection", () => {
     });
   });
 
-  it("adds nothing to a stack with earlier defaults", () => {
-    const { stack, policy } = declare({}, { defaultsVersion: DefaultsVersion.V7 });
+  it("adds nothing to a stack without protection", () => {
+    const { stack, policy } = declare({}, { protection: Protection.OFF, plainMesos: false });
 
     expect(policy).toBeUndefined();
     expect(Testing.synth(stack)).not.toContain("drop-former-links");
@@ -39,7 +37,7 @@ describe("protection", () => {
 
   it("is no part of a definition", () => {
     const more = {
-      protection: Protection.ENFORCE,
+      protection: Protection.REPORT,
       clusterAccess: [ClusterAccess.ROUTES],
       links: [{ taskName: "db", port: 1 }],
     };

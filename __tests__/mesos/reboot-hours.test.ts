@@ -1,9 +1,8 @@
-import { DefaultsVersion, HostCluster, type HostClusterProps, type MesosClusterProps } from "../../lib";
+import { HostCluster, type HostClusterProps, type MesosClusterProps } from "../../lib";
 import type { TerraformStack } from "cdktf";
 import { testCluster, testStack } from "../support/stacks";
 import { type Block, configurationOf } from "../support/template";
 
-const { V4, V5 } = DefaultsVersion;
 const OFF = { trigger: undefined, command: "sudo rm -f /etc/cdktf-mesos/reboots", output: undefined };
 
 const on = (counts: string, hours: string) => ({
@@ -44,15 +43,13 @@ function onHosts(props: Partial<HostClusterProps>) {
 
 describe("rebootHours", () => {
   it.each([
-    ["at night with the newest defaults", { defaultsVersion: V5 }, on("2 1", "02:00-05:00")],
-    ["off with earlier ones", { defaultsVersion: V4 }, OFF],
-    ["off without a version", {}, OFF],
-    ["off if it says so", { defaultsVersion: V5, rebootHours: "off" }, OFF],
+    ["at night by default", {}, on("2 1", "02:00-05:00")],
+    ["off if it says so", { rebootHours: "off" }, OFF],
     ["as given", { rebootHours: "22:00-24:00 Europe/Berlin" }, on("2 1", "22:00-24:00 Europe/Berlin")],
   ])("is on AWS %s", (_, props, plan) => expect(onAws(props)).toEqual(plan));
 
   it("is off on hosts of your own, unless it is given", () => {
-    expect(onHosts({ defaultsVersion: V5 })).toEqual(OFF);
+    expect(onHosts({})).toEqual(OFF);
     expect(onHosts({ rebootHours: "23:00-01:00" })).toEqual(on("1 1", "23:00-01:00"));
   });
 

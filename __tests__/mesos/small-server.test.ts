@@ -1,5 +1,5 @@
 import { Testing } from "cdktf";
-import { ComposeApplication, DefaultsVersion, MesosTask } from "../../lib";
+import { ComposeApplication, MesosTask } from "../../lib";
 import { withKnownImages } from "../compose/known-images";
 import { writeProject } from "../compose/projects";
 import { testCluster, testStack } from "../support/stacks";
@@ -17,7 +17,6 @@ function synthWith(memoryMiB: number): void {
   const cluster = testCluster(stack, {
     mastersRunTasks: true,
     router: { cidrs: ["0.0.0.0/0"] },
-    defaultsVersion: DefaultsVersion.V10,
   });
   const files = [writeProject({ "compose.yaml": BLOG })];
   withKnownImages(() => new ComposeApplication(stack, "Blog", { cluster, files }));

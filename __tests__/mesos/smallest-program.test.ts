@@ -1,7 +1,7 @@
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack, Testing } from "cdktf";
-import { DefaultsVersion, MesosCluster, Network, SockShop } from "../../lib";
+import { MesosCluster, Network, SockShop } from "../../lib";
 import { importedCluster, testApp, testCluster, testStack } from "../support/stacks";
 
 const OPTIONS = {
@@ -68,12 +68,12 @@ it("addAgentGroup returns the new agents", () => {
 it("SockShop offers the volumes of its databases", () => {
   const stack = testStack();
   const { volumes } = new SockShop(stack, "Shop", {
-    cluster: testCluster(stack, { defaultsVersion: DefaultsVersion.V3 }),
+    cluster: testCluster(stack, { router: { cidrs: [] } }),
   });
 
   expect(
     Object.values(volumes)
       .map(({ volumeName }) => volumeName)
       .sort(),
-  ).toEqual(["carts-db", "orders-db", "user-db"]);
+  ).toEqual(["carts-db", "orders-db", "session-db", "user-db"]);
 });

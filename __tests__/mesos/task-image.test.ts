@@ -169,7 +169,6 @@ describe("TaskImage.fromFolder", () => {
     const modes = () =>
       ["..", "arguments", "Dockerfile"].map((name) => fs.statSync(join(files, name)).mode & 0o777);
     expect(modes()).toEqual([0o700, 0o600, 0o600]);
-    // As an earlier release has left them.
     for (const name of ["..", "arguments"]) fs.chmodSync(join(files, name), 0o755);
     expect(synth()).toEqual(resources);
     expect(modes()).toEqual([0o700, 0o600, 0o600]);

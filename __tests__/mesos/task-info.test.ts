@@ -18,7 +18,9 @@ describe("taskInfo", () => {
       resources: [
         { name: "cpus", type: "SCALAR", scalar: { value: 0.5 } },
         { name: "mem", type: "SCALAR", scalar: { value: 64 } },
+        { name: "format-7", type: "SCALAR", scalar: { value: 0.001 } },
       ],
+      kill_policy: { grace_period: { nanoseconds: 10e9 } },
       command: {
         shell: false,
         user: "root",
@@ -73,7 +75,9 @@ describe("taskInfo", () => {
     expect(taskInfo({ ...SPEC, ...given }, "web").command).toEqual({
       ...expected,
       user: "root",
-      environment: { variables: [] },
+      environment: {
+        variables: given.args ? [{ name: "CDKTF_MESOS_ARGS", value: `${given.args.length}` }] : [],
+      },
     });
   });
 
@@ -89,7 +93,7 @@ describe("taskInfo", () => {
   it("is on its agent's network when it takes ports of the agent, and asks for them", () => {
     const info = taskInfo({ ...SPEC, ports: [8080], hostPorts: [80, 443] }, "web-2");
 
-    expect(info.resources.slice(2)).toEqual([
+    expect(info.resources.slice(2, -1)).toEqual([
       {
         name: "ports",
         type: "RANGES",
@@ -118,7 +122,7 @@ describe("taskInfo", () => {
     expect(web).toMatchObject({ name: "spread", type: "RANGES" });
     expect(needed({}, "web-2")).toEqual(web);
     expect(needed({ cpus: 0.3 }, "web-1")).not.toEqual(web);
-    expect(taskInfo(SPEC, "web-1").resources).toHaveLength(2);
+    expect(taskInfo(SPEC, "web-1").resources).toHaveLength(3);
   });
 
   it("has its labels", () => {

@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { App, TerraformVariable } from "cdktf";
 import { MesosJob, MesosTask, type MesosTaskProps, TaskFile, TaskSecret, Volume } from "../../lib";
-import { agentNeeds } from "../../lib/mesos/workloads/task-definitions/agent-needs";
 import { withMounts } from "../../lib/mesos/workloads/task-definitions/mount-info";
 import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { FILE_LIMITS } from "../../lib/mesos/workloads/task-properties/file-source";
@@ -66,17 +65,6 @@ describe("the mounts of a task", () => {
       "volume\tv1\t-\t/run/data",
       "file\t1\tuser\t/run/data/a",
     ]);
-  });
-
-  it.each<[string, Partial<MesosTaskProps>]>([
-    ["files", { files: { "/a": TaskFile.fromSecret(TaskSecret.fromParameter("/a")) } }],
-    ["tmpfs", { tmpfs: [{ path: "/tmp" }] }],
-    ["sharedMemoryMiB", { sharedMemoryMiB: 1 }],
-    ["readOnlyRoot", { readOnlyRoot: true }],
-  ])("need a renewed agent for %s", (property, props) => {
-    const spec = specOf(props);
-
-    expect(agentNeeds(spec, taskInfo(spec, "web-1"))).toEqual([{ property, level: 1 }]);
   });
 
   it.each<[Partial<MesosTaskProps>, string]>([

@@ -90,6 +90,8 @@ describe("Teardown", () => {
   it("removes the launcher from the masters", () => {
     expect(teardown({}).launcher).toEqual({
       input: { ...INPUT, service: "" },
+      triggers_replace: "created in format 7",
+      lifecycle: { ignore_changes: ["triggers_replace"] },
       provisioner: [destroyer("uninstall-launcher ${self.id}/test")],
     });
   });
@@ -221,6 +223,7 @@ describe("Teardown", () => {
     const imported = testStack();
     importedCluster(imported, {});
     expect(Object.keys(configurationOf(imported).resource.terraform_data)).toEqual([
+      expect.stringContaining("Cluster_Launcher_Format_"),
       expect.stringContaining("Cluster_Launcher_Teardown_Launcher_"),
       expect.stringContaining("Cluster_Launcher_Teardown_Services_"),
       expect.stringContaining("Cluster_PrivateKey_"),

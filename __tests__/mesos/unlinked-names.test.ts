@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
   ComposeApplication,
-  DefaultsVersion,
   MesosJob,
   MesosTask,
   type MesosTaskProps,
@@ -22,14 +21,13 @@ const host = (name: string) => `${name}.mesos-executeinstance.weave.local`;
 const DB = host("db");
 const NAMED = { environment: { HOST: DB } };
 const LINK = { taskName: "db", port: 5432 };
-const V8 = { defaultsVersion: DefaultsVersion.V8 };
 const ADD = 'add to its links: { taskName: "db", port: 5432 }';
 
 const aboutNames = (stack: Parameters<typeof warningsOf>[0]) => [
   ...new Set(warningsOf(stack).filter((text) => text.includes("the host name of"))),
 ];
 
-function warnings(web: Props, db: Props = {}, options: Parameters<typeof importedCluster>[1] = V8): string[] {
+function warnings(web: Props, db: Props = {}, options: Parameters<typeof importedCluster>[1] = {}): string[] {
   const stack = testStack();
   const cluster = importedCluster(stack, options);
   new MesosTask(stack, "Web", { cluster, taskName: "web", image: "web:1", ...web });
@@ -78,14 +76,14 @@ describe("a host name without a link", () => {
   });
 
   it("is no problem in a stack without protection", () => {
-    expect(warnings(NAMED, {}, { defaultsVersion: DefaultsVersion.V7 })).toEqual([]);
+    expect(warnings(NAMED, {}, { protection: Protection.OFF, plainMesos: false })).toEqual([]);
   });
 
   it("is not in Sock Shop or the monitoring", () => {
     const stack = testStack();
     const monitoringOptions = { alerts: { slack: TaskSecret.fromParameter("/slack") } };
     new SockShop(stack, "Shop", {
-      cluster: testCluster(stack, { ...V8, agentCount: 6 }),
+      cluster: testCluster(stack, { agentCount: 6 }),
       routes: [],
       monitoringOptions,
     });
@@ -100,7 +98,7 @@ describe("tasks that other constructs declare", () => {
 
   function declare(links: (typeof LINK)[]) {
     const stack = testStack();
-    const cluster = testCluster(stack, { ...V8, agentCount: 8 });
+    const cluster = testCluster(stack, { agentCount: 8 });
     const file = join(folder, "compose.yaml");
     writeFileSync(file, JSON.stringify({ services: { web: { image: "web:1", ...NAMED } } }));
     new MesosTask(stack, "Db", { cluster, taskName: "db", image: "db:1", ports: [5432] });

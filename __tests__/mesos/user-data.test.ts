@@ -144,8 +144,7 @@ describe("user-data", () => {
     expect(settings(agent)).toEqual({
       ...common,
       NODE_ROLE: "agent",
-      MESOS_RESOURCES:
-        "cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1;level-6:1",
+      MESOS_RESOURCES: "cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];format-7:1",
     });
   });
 

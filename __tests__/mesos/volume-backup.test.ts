@@ -52,7 +52,7 @@ describe("VolumeBackup", () => {
       ...["/var/lib/cdktf-mesos-volumes/home/c", "volume-c@two"],
       ...["backup-c", "7", "30"],
     ]);
-    expect(needed.map(({ name }) => name)).toEqual(["cpus", "mem", "backups@two"]);
+    expect(needed.map(({ name }) => name)).toEqual(["cpus", "mem", "format-7", "backups@two"]);
     expect(job?.depends_on).toContain("null_resource.Mesos_Volumes_Host-two_Offer");
     expect(offer?.triggers.volumes).toMatch(/^backups@two volume-b@two:\S+ volume-c@two:\S+$/);
     expect(offer?.depends_on).toContain("null_resource.Mesos_Volumes_Host-two_Backups");

@@ -73,8 +73,7 @@ describe("HostCluster", () => {
     expect(agent).toMatchObject({
       HOST_ADDRESS: "10.40.1.12",
       WEAVE_PEERS: "192.168.1.11",
-      MESOS_RESOURCES:
-        "ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1;level-3:1;level-4:1;level-5:1;level-6:1",
+      MESOS_RESOURCES: "ports:[80-80,31000-32000];spread:[0-999999];format-7:1",
     });
   });
 
@@ -248,21 +247,6 @@ describe("HostCluster", () => {
         `iifname { "weave", "datapath" } ip saddr ${range} tcp dport { 80, 31000-32000 } accept`,
       );
     });
-
-    it.each([true, false])(
-      "keeps Weave's switch from answering ARP on live hosts, with firewall: %s",
-      (firewall) => {
-        const { resource } = JSON.parse(Testing.synth(TerraformStack.of(hostCluster({ firewall }))));
-        const steps = Object.entries<object>(resource.null_resource).filter(([id]) =>
-          id.includes("_Firewall_"),
-        );
-
-        expect(steps).toHaveLength(3);
-        for (const [, step] of steps) {
-          expect(JSON.stringify(step)).toContain("sudo sysctl --quiet net.ipv4.conf.datapath.arp_ignore=1");
-        }
-      },
-    );
 
     it("opens a port of the agents to networks, later too", () => {
       const cluster = hostCluster();

@@ -61,6 +61,7 @@ describe("a volume on a host of your own", () => {
     expect(definition.resources.map(({ name }) => name).slice(2)).toEqual([
       `volume-data@${NAS}`,
       `volume-site@${NAS}`,
+      "format-7",
     ]);
     expect(definition.container).toMatchObject({
       volumes: [
@@ -85,19 +86,17 @@ describe("a volume on a host of your own", () => {
     const [alone, shared] = [declare(false), declare(true)];
 
     expect(shared.all.Db?.triggers).toEqual(alone.all.Db?.triggers);
-    expect(alone.amendments).toBe("db {}\n");
-    expect(shared.amendments.split("\n")).toEqual([
-      `web {"sharers":{"volume-data@${NAS}":["db","job"]}}`,
-      `db {"sharers":{"volume-data@${NAS}":["job","web"]}}`,
-      `job {"sharers":{"volume-data@${NAS}":["db","web"]}}`,
-      "",
+    expect(alone.amendments).not.toContain("sharers");
+    expect(shared.amendments.match(/^\w+ \{"sharers":\{.*?\}/gm)).toEqual([
+      `web {"sharers":{"volume-data@${NAS}":["db","job"]}`,
+      `db {"sharers":{"volume-data@${NAS}":["job","web"]}`,
+      `job {"sharers":{"volume-data@${NAS}":["db","web"]}`,
     ]);
-    expect(
-      [alone, shared].map(({ all }) => all["Mesos_Volumes_Host-nashomearpa_Offer"]?.triggers),
-    ).toMatchObject([
-      { volumes: `volume-data@${NAS}:${FOLDER}/data` },
-      { volumes: `shared-volume-data@${NAS} volume-data@${NAS}:${FOLDER}/data` },
-    ]);
+    for (const { all } of [alone, shared]) {
+      expect(all["Mesos_Volumes_Host-nashomearpa_Offer"]?.triggers).toMatchObject({
+        volumes: `volume-data@${NAS}:${FOLDER}/data`,
+      });
+    }
   });
 
   it("may be mounted twice, within itself, and by several replicas that read it or may write at once", () => {
@@ -118,7 +117,6 @@ describe("a volume on a host of your own", () => {
       key: "cdktf-mesos:concurrent",
       value: `volume-data@${NAS}`,
     });
-    expect(JSON.stringify(all["Mesos_Volumes_Host-nashomearpa_Offer"])).toContain("shared-volume-data@");
   });
 
   it("is refused for two databases of Sock Shop", () => {

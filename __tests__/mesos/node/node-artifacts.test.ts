@@ -30,7 +30,17 @@ describe("artifactsFile", () => {
     );
   });
 
-  it("holds the given sources in their order, and none of Docker or Mesos-DNS", () => {
+  it.each([
+    ["mesosDns", "Mesos-DNS"],
+    ["weave", "Weave's script"],
+    ["docker", "Docker"],
+  ])("refuses a source of %s", (name, program) => {
+    expect(() => rendered({ [name]: [distribution("any")] })).toThrow(
+      `'artifacts' must name only programs that machines install, got "${name}"; delete it, as they do not need ${program}`,
+    );
+  });
+
+  it("holds the given sources in their order", () => {
     const artifacts = rendered({
       mesos: [apt({ ...REPOSITORY, version: "1.11.0-0.9.0" }), apt(REPOSITORY), onImage()],
       zooKeeper: [
@@ -39,8 +49,6 @@ describe("artifactsFile", () => {
         download("https://files.example:8443/a/zookeeper_0.9.0~1+b%20c.deb", { allowUnverified: false }),
       ],
       weaveImages: [image("registry.example:5000/avhost/weave:3.0.2"), onImage()],
-      docker: [distribution("docker-ce")],
-      mesosDns: [onImage()],
     });
 
     const { packageName, ...repository } = REPOSITORY;

@@ -32,7 +32,10 @@ const USES: { readonly [Name in keyof TaskSpec]?: readonly [(task: TaskSpec) => 
     ({ capabilities = DEFAULT_CAPABILITIES }) =>
       DEFAULT_CAPABILITIES.some((name) => !capabilities.map(capabilityName).includes(name)),
   ],
-  spread: [({ spread }) => spread, "leave it out, or the 'monitoring' and 'copies' of a SockShop, which use it"],
+  spread: [
+    ({ spread }) => spread,
+    "leave it out, or the 'monitoring' and 'copies' of a SockShop, which use it",
+  ],
   agentGroup: [({ agentGroup }) => agentGroup !== undefined],
   application: [({ application }) => application !== undefined],
   extraHosts: [({ extraHosts }) => hasEntries(extraHosts)],
