@@ -209,7 +209,7 @@ it("a backup, a Compose service and a task of another stack share a role", () =>
   second.prepareStack();
 
   for (const name of ["Backup", "Blog_web"])
-    expect(JSON.stringify(resource(stack, name))).toMatch(/level-6.*CDKTF_MESOS_AWS_ROLE/);
+    expect(JSON.stringify(resource(stack, name))).toMatch(/format-7.*CDKTF_MESOS_AWS_ROLE/);
   expect(resource(stack, "Backup_Version").triggers.value_1).toBe(arnOf(stack));
   expect(resource(second, "Web").triggers.value_1).toContain("terraform_remote_state");
   expect(resource(second, "Web").depends_on.join()).not.toContain("iam");
