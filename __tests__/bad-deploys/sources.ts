@@ -41,14 +41,14 @@ const SHOP = join(__dirname, "shop");
 /** A rehearsal runs a copy of the program, so the properties that change are in a file outside it. */
 const program = (project: string) => `import { readFileSync } from "node:fs";
 import { App, TerraformStack } from "cdktf";
-import { ComposeApplication, DefaultsVersion, HostCluster } from "cdktf-mesos";
+import { ComposeApplication, HostCluster } from "cdktf-mesos";
 
 const props = JSON.parse(readFileSync("${project}/props.json", "utf8"));
 const app = new App();
 const stack = new TerraformStack(app, "my-app");
 const server = { host: "192.0.2.11" };
 const cluster = new HostCluster(stack, "Mesos", {
-  clusterName: "my-app", masters: [server], agents: [server], defaultsVersion: DefaultsVersion.V11 ?? DefaultsVersion.V10,
+  clusterName: "my-app", masters: [server], agents: [server],
   ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" }, router: { cidrs: ["0.0.0.0/0"] },
 });
 new ComposeApplication(stack, "Shop", { cluster, files: ["${project}/shop"], ...props });

@@ -1,10 +1,9 @@
-import { DefaultsVersion } from "../../lib";
 import { declare } from "./application";
 
 const autoscaling = { maxReplicas: 3, targetCpuPercent: 70 };
 
 function scaled(keys: string) {
-  const props = { defaultsVersion: DefaultsVersion.V10, services: { web: { autoscaling } } };
+  const props = { services: { web: { autoscaling } } };
   return declare(`services:\n  web: { ${keys} }\nvolumes: { data: {} }`, {}, props).spec("web");
 }
 

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { ComposeMount, type ComposeServiceOptions, DefaultsVersion } from "../../lib";
+import { ComposeMount, type ComposeServiceOptions } from "../../lib";
 import { withheldPaths } from "../../lib/compose/planning/bind-sources";
 import { volumeInfo } from "../../lib/mesos/workloads/task-definitions/volume-info";
 import { VolumeUpload } from "../../lib/mesos/workloads/volumes/uploads/volume-upload";
@@ -10,12 +10,11 @@ import { allResources } from "../support/template";
 import { declare, inspect, web } from "./application";
 import { type Files, writeProject } from "./projects";
 
-const V10 = { defaultsVersion: DefaultsVersion.V10 };
 const COPY = "FROM node\nWORKDIR /app\nCOPY . .";
 const built = (mounts: string) => `services: { web: { build: ., volumes: [${mounts}] } }`;
 
 function planned(yaml: string, files: Files = {}, options: ComposeServiceOptions = {}) {
-  const { spec, application } = declare(yaml, files, { ...V10, services: { web: options } });
+  const { spec, application } = declare(yaml, files, { services: { web: options } });
   const uploads = application.volume === undefined ? [] : VolumeUpload.into(application.volume);
   return {
     spec,
@@ -56,7 +55,7 @@ describe("a bind without :ro", () => {
 
   it("is shared with a mount of the folder above the Compose file", () => {
     const folder = writeProject({ "docker/compose.yaml": web("volumes: [..:/app, ./data:/data]") });
-    const { spec } = declare("", {}, { ...V10, files: [join(folder, "docker")] });
+    const { spec } = declare("", {}, { files: [join(folder, "docker")] });
 
     expect(spec("web").volumes).toContainEqual(
       expect.objectContaining({ path: "/app/docker/data", subPath: "folders/data" }),
@@ -153,7 +152,7 @@ describe("a large source", () => {
       "init/a.sql": "",
     });
     fs.truncateSync(join(folder, "init/a.sql"), 101 * 2 ** 20);
-    return { ...V10, files: [folder] };
+    return { files: [folder] };
   }
 
   it("is refused with its size and the line to write", () => {

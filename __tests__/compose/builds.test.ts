@@ -1,4 +1,3 @@
-import { DefaultsVersion } from "../../lib";
 import { withNeeds, dependenciesOf } from "../../tools/deploy/part/dependencies";
 import { declare, inspect } from "./application";
 import type { Files } from "./projects";
@@ -14,16 +13,14 @@ describe("the image of build: .", () => {
   };
 
   it.each([
-    ["compose.yaml", "stays", 11, ""],
-    ["more/db.yml", "stays", 11, ""],
-    ["compose.dev.yaml", "stays", 11, ""],
-    ["settings.yaml", "changes", 11, ""],
-    ["compose.yaml", "changes", 11, "COPY compose.yaml /"],
-    ["compose.yaml", "changes", 10, ""],
-  ])("after an edit of %s %s with V%d %s", (file, result, defaultsVersion, line) => {
+    ["compose.yaml", "stays", ""],
+    ["more/db.yml", "stays", ""],
+    ["compose.dev.yaml", "stays", ""],
+    ["settings.yaml", "changes", ""],
+    ["compose.yaml", "changes", "COPY compose.yaml /"],
+  ])("after an edit of %s %s %s", (file, result, line) => {
     const image = (edits: Files) =>
-      declare("", { ...FILES, Dockerfile: Dockerfile + line, ...edits }, { defaultsVersion }).spec("web")
-        .image;
+      declare("", { ...FILES, Dockerfile: Dockerfile + line, ...edits }).spec("web").image;
 
     expect(image({ [file]: `${FILES[file]}\n# edited` }) === image({}) ? "stays" : "changes").toBe(result);
   });
@@ -36,7 +33,7 @@ it("changes no service, job or file of an application before all builds and the 
     web: {build: web, depends_on: {migrate: {condition: service_completed_successfully}}}
     worker: {build: worker}`;
   const files = { "web/Dockerfile": Dockerfile, "worker/Dockerfile": Dockerfile, "seed/a": "1" };
-  const { stack } = declare(yaml, files, { defaultsVersion: DefaultsVersion.V10 });
+  const { stack } = declare(yaml, files);
   const dependencies = dependenciesOf(stack.toTerraform());
   const matching = (pattern: RegExp) => [...dependencies.keys()].filter((one) => pattern.test(one));
   const steps = matching(/_Images_|_AgentCheck_/);
@@ -49,18 +46,17 @@ it("changes no service, job or file of an application before all builds and the 
 
 describe("image and build", () => {
   it.each([
-    ["app:1", "always", 11, "pulled"],
-    ["app:1", "", 11, "pulled"],
-    ["app:1", "never", 11, "built"],
-    ["app:1", "build", 11, "built"],
-    ["missing:1", "always", 11, "built"],
-    ["only-here:1", "", 11, "built"],
-    ["unreadable:1", "missing", 11, "pulled"],
-    ["unreadable:1", "", 11, "built"],
-    ["app:1", "always", 10, "built"],
-  ])("%s with the pull_policy %j and V%d is %s", (image, policy, defaultsVersion, result) => {
+    ["app:1", "always", "pulled"],
+    ["app:1", "", "pulled"],
+    ["app:1", "never", "built"],
+    ["app:1", "build", "built"],
+    ["missing:1", "always", "built"],
+    ["only-here:1", "", "built"],
+    ["unreadable:1", "missing", "pulled"],
+    ["unreadable:1", "", "built"],
+  ])("%s with the pull_policy %j is %s", (image, policy, result) => {
     const yaml = `services: {web: {image: "${image}", build: ., pull_policy: "${policy}"}, job: {image: "${image}"}}`;
-    const { spec } = declare(yaml, { Dockerfile }, { defaultsVersion });
+    const { spec } = declare(yaml, { Dockerfile });
 
     expect(spec("web").image === image ? "pulled" : "built").toBe(result);
     expect(spec("job").image).toBe(spec("web").image);
@@ -74,15 +70,14 @@ describe("image and build", () => {
   });
 
   it.each([
-    ["name: shop", "shop-web", 11, true],
-    ["name: shop", "shop_web:latest", 11, true],
-    ["", "blog-web", 11, true],
-    ["name: shop", "shop-web:2", 11, false],
-    ["name: shop", "blog-web", 11, false],
-    ["name: shop", "shop-web", 10, false],
-  ])("with %j, %s is the build of web with V%d: %s", (name, image, defaultsVersion, isBuilt) => {
+    ["name: shop", "shop-web", true],
+    ["name: shop", "shop_web:latest", true],
+    ["", "blog-web", true],
+    ["name: shop", "shop-web:2", false],
+    ["name: shop", "blog-web", false],
+  ])("with %j, %s is the build of web: %s", (name, image, isBuilt) => {
     const yaml = `${name}\nservices: {worker: {image: "${image}"}, web: {build: .}}`;
-    const { spec } = declare(yaml, { Dockerfile }, { defaultsVersion });
+    const { spec } = declare(yaml, { Dockerfile });
 
     expect(spec("worker").image).toBe(isBuilt ? spec("web").image : image);
   });

@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { stringify } from "yaml";
-import { DefaultsVersion } from "../../lib";
 import { FILE } from "../../lib/compose/reading/file-keys";
 import { SERVICE } from "../../lib/compose/reading/service-keys";
 import type { Shape } from "../../lib/compose/reading/shapes";
@@ -84,18 +83,14 @@ const value = fc.tuple(word, fc.constantFrom(...' :=/.,-_@"\n\\$'), word).map((p
 const TEMPLATES = ["$A", "x${A:?}y", "./$A:/$A", "one=$A", "${B:?$A}"];
 const VALUES = fc.sample(value, { seed: seedsOr([20261231])[0], numRuns: TEMPLATES.length });
 
-it.each<[string, string, DefaultsVersion]>([
-  ["$A", "canary", DefaultsVersion.V10],
-  ["./$A:/$A", "canary", DefaultsVersion.V9],
-  ["x${A:?}y", "canary\ncanary", DefaultsVersion.V10],
-  ...TEMPLATES.map((text, index): [string, string, DefaultsVersion] => [
-    text,
-    VALUES[index] as string,
-    DefaultsVersion.V10,
-  ]),
-])("no finding quotes .env, with %j at each key and the value %j", (text, secret, defaultsVersion) => {
+it.each<[string, string]>([
+  ["$A", "canary"],
+  ["./$A:/$A", "canary"],
+  ["x${A:?}y", "canary\ncanary"],
+  ...TEMPLATES.map((text, index): [string, string] => [text, VALUES[index] as string]),
+])("no finding quotes .env, with %j at each key and the value %j", (text, secret) => {
   const lines = filesWith(text).flatMap((file) => {
-    const { findings, ...rest } = inspect(stringify(file), { ".env": `A='${secret}'` }, { defaultsVersion });
+    const { findings, ...rest } = inspect(stringify(file), { ".env": `A='${secret}'` });
     return [
       ...Object.values(findings).flat(),
       ...(findings.refused.length > 0 ? JSON.stringify(rest).split(",") : []),

@@ -1,7 +1,7 @@
-/** Each folder in `cases` stands for a kind of fault. The other tests here have their siblings, and the cases of `V11`. */
+/** Each folder in `cases` stands for a kind of fault. The other tests here have their siblings. */
 import { join } from "node:path";
 import { Testing } from "cdktf";
-import { ComposeApplication, DefaultsVersion } from "../../lib";
+import { ComposeApplication } from "../../lib";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { testCluster, testStack } from "../support/stacks";
 
@@ -16,7 +16,7 @@ const CASES: Readonly<Record<string, readonly object[]>> = {
   "compose-file-variable": [{ taskName: "app-web" }, { taskName: "app-worker" }],
   "data-taken-for-code": [keeps("/app/invoices")],
   "dollar-in-password": [{ secrets: { POSTGRES_PASSWORD: expect.anything() } }],
-  "heap-in-command": [{ memoryMiB: 6144, memoryLimitMiB: 12288 }],
+  "heap-in-command": [{ memoryLimitMiB: 12288 }],
   "image-volume": [keeps(IMAGE_VOLUMES), keeps(IMAGE_VOLUMES), keeps(IMAGE_VOLUMES)],
   "jobs-by-name": [{ mayComplete: true }, { taskName: "app-migration-worker" }],
   "latin-1": [{ image: "nginx:1.27" }],
@@ -32,7 +32,6 @@ const CASES: Readonly<Record<string, readonly object[]>> = {
 it.each(Object.keys(CASES))("%s gives the right tasks, and shows no secret", (name) => {
   const stack = testStack();
   const cluster = testCluster(stack, {
-    defaultsVersion: DefaultsVersion.V10,
     router: { cidrs: ["0.0.0.0/0"] },
   });
   new ComposeApplication(stack, "App", { cluster, files: [join(FOLDER, name)] });

@@ -1,27 +1,19 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { DefaultsVersion, HealthCheck } from "../../lib";
-import { AGENT_LEVEL } from "../../lib/mesos/workloads/placement/level";
-import { agentNeeds } from "../../lib/mesos/workloads/task-definitions/agent-needs";
+import { HealthCheck } from "../../lib";
 import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { declare, inspect } from "./application";
 import { writeProject } from "./projects";
 
-const V11 = { defaultsVersion: DefaultsVersion.V11 };
-
 const web = (keys: string): string => `services: {web: {image: app, ${keys}}}`;
 const caseOf = (name: string): string => readFileSync(join(__dirname, "cases", name, "compose.yaml"), "utf8");
 
-function settingsOf(yaml: string, service = "web", props = V11): Record<string, string | undefined> {
-  const { variables = [] } =
-    taskInfo(declare(yaml, {}, props).spec(service), "any-1").command.environment ?? {};
+function settingsOf(yaml: string, service = "web"): Record<string, string | undefined> {
+  const { variables = [] } = taskInfo(declare(yaml).spec(service), "any-1").command.environment ?? {};
   return Object.fromEntries(variables.map(({ name, value }) => [name.replace("CDKTF_MESOS_", ""), value]));
 }
 
-it("gives a service Docker's container only with V11", () => {
-  const before = settingsOf(caseOf("hostname-variable"), "show", { defaultsVersion: DefaultsVersion.V10 });
-
-  expect(Object.keys(before).join()).not.toMatch(/INIT|SECCOMP|ADDED|NETWORK|NAME|NUMBERED/);
+it("gives a service Docker's container", () => {
   expect(settingsOf(caseOf("hostname-variable"), "show")).toMatchObject({
     INIT: "follows",
     SECCOMP: "true",
@@ -29,13 +21,6 @@ it("gives a service Docker's container only with V11", () => {
     OWN_NETWORK: "true",
     NUMBERED_FROM: "1",
   });
-});
-
-it("needs an agent of this release", () => {
-  const spec = declare(web(""), {}, V11).spec("web");
-
-  expect(agentNeeds(spec, taskInfo(spec, "any-1"))).toContainEqual({ property: "defaultsVersion", level: 6 });
-  expect(AGENT_LEVEL).toBeGreaterThanOrEqual(6);
 });
 
 it.each([
@@ -56,7 +41,7 @@ it.each([
 it("warns only of the rights that a service does not get", () => {
   const keys = "cap_add: [SETFCAP, MKNOD], security_opt: [seccomp=unconfined, seccomp=chrome.json]";
 
-  expect(inspect(web(keys), {}, V11).findings.warning).toEqual([
+  expect(inspect(web(keys)).findings.warning).toEqual([
     expect.stringContaining("does not get MKNOD"),
     expect.stringContaining("runs without a filter"),
   ]);
@@ -68,7 +53,7 @@ it.each([
   ["blog-db", `{name: ${"long".repeat(20)}, services: {db: {image: app}}}`],
   ["blog-db", "services: {db: {image: app}}"],
 ])("names the replicas %s-N", (name, yaml) => {
-  expect(declare(yaml, {}, V11).spec("db").aliases).toEqual(["db", `_replicas.${name}`]);
+  expect(declare(yaml).spec("db").aliases).toEqual(["db", `_replicas.${name}`]);
 });
 
 it.each([
@@ -77,7 +62,7 @@ it.each([
 ])("uses the folder's name only if the file does: %s", (seed, name) => {
   const folder = writeProject({ "my_site/compose.yaml": web(`environment: {SEED: ${seed}}`) });
 
-  expect(declare("", {}, { ...V11, files: [join(folder, "my_site")] }).spec("web").aliases).toContain(
+  expect(declare("", {}, { files: [join(folder, "my_site")] }).spec("web").aliases).toContain(
     `_replicas.${name}`,
   );
 });
@@ -86,7 +71,7 @@ it.each([
   [["3000"], HealthCheck.tcp(3000)],
   [["3000", "/up"], HealthCheck.http(3000, "/up")],
 ])("checks %j at whichever address the program listens", (words, healthCheck) => {
-  const spec = declare(web(""), {}, { ...V11, services: { web: { healthCheck } } }).spec("web");
+  const spec = declare(web(""), {}, { services: { web: { healthCheck } } }).spec("web");
 
   expect(taskInfo(spec, "any-1").health_check).toMatchObject({
     type: "COMMAND",
@@ -95,23 +80,21 @@ it.each([
 });
 
 it.each([
-  ["mode=700,uid=999", DefaultsVersion.V11, "mode=700,uid=999,gid=0"],
-  ["mode=770,gid=33", DefaultsVersion.V11, "mode=770,uid=0,gid=33"],
-  ["mode=700,uid=app", DefaultsVersion.V11, "mode=1777"],
-  ["mode=700", DefaultsVersion.V11, "mode=700"],
-  ["mode=700,uid=999", DefaultsVersion.V10, "mode=1777"],
-])("a tmpfs with %s and %s is mounted with %s", (options, defaultsVersion, wanted) => {
-  const settings = settingsOf(web(`tmpfs: "/run:${options}"`), "web", { defaultsVersion });
+  ["mode=700,uid=999", "mode=700,uid=999,gid=0"],
+  ["mode=770,gid=33", "mode=770,uid=0,gid=33"],
+  ["mode=700,uid=app", "mode=1777"],
+  ["mode=700", "mode=700"],
+])("a tmpfs with %s is mounted with %s", (options, wanted) => {
+  const settings = settingsOf(web(`tmpfs: "/run:${options}"`));
 
   expect(settings.MOUNTS).toContain(`\t${wanted}\t/run`);
 });
 
 it.each([
-  ["a", DefaultsVersion.V11, "0444"],
-  ["{source: a, mode: 0400}", DefaultsVersion.V11, "0400"],
-  ["a", DefaultsVersion.V10, undefined],
-])("the config %s has, with %s, the mode %s", (grant, defaultsVersion, mode) => {
+  ["a", "0444"],
+  ["{source: a, mode: 0400}", "0400"],
+])("the config %s has the mode %s", (grant, mode) => {
   const yaml = `${web(`configs: [${grant}]`)}\nconfigs: {a: {content: text}}`;
 
-  expect(declare(yaml, {}, { defaultsVersion }).spec("web").files?.["/a"]?._options).toEqual({ mode });
+  expect(declare(yaml).spec("web").files?.["/a"]?._options).toEqual({ mode });
 });

@@ -73,7 +73,7 @@ it.each(["ab$canary", '"ab${canary}"', "ab${canary", "ab${canary:?canary}", "ab$
 
 it("the manifest has the warnings of tasks without values", () => {
   const files = { ".env": "FOLDER=canary", "canary/Dockerfile": "FROM scratch", "canary/.env": "" };
-  const app = App.of(declare(web("build: $FOLDER"), files).stack);
+  const app = App.of(declare("services: { web: { build: $FOLDER } }", files).stack);
 
   app.synth();
 

@@ -2,6 +2,8 @@ import { execFile } from "node:child_process";
 import { chmodSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { Construct, RootConstruct } from "constructs";
+import { ImageCatalog } from "../../lib/mesos/workloads/images/lookup/image-catalog";
 import { RegistryServer } from "../rootfs/registry-server";
 import { writeProject } from "./projects";
 
@@ -76,4 +78,22 @@ it("reads images from registries and a builder, and later from the project's rec
   await basic.close();
   open.store({ config: { digest: open.store({ config: {} }) } }, undefined, "2");
   expect(await read()).toMatchObject(expected);
+});
+
+it("waits only once for a registry that does not answer, however many tasks ask", () => {
+  const folder = writeProject({
+    "cdktf.json": "{}",
+    curl: `#!/bin/sh\ncat >/dev/null; echo >>"$0.calls"; echo "0 000 28 none"`,
+  });
+  chmodSync(join(folder, "curl"), 0o755);
+  const env = { PATH: `${folder}:${process.env.PATH}`, HOME: folder, CDKTF_MESOS_BUILDER: "false" };
+  const root = new RootConstruct();
+
+  const causes = ["one.test/a", "one.test/b", "two.test/a", "two.test/a"].map((name, index) => {
+    const catalog = new ImageCatalog(new Construct(root, `Task${index}`), folder, env);
+    return catalog.read([name]).get(name)?.unread;
+  });
+
+  expect(causes).toEqual(Array(4).fill("the registry does not answer"));
+  expect(readFileSync(join(folder, "curl.calls"), "utf8")).toBe("\n\n");
 });

@@ -1,19 +1,15 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { Testing } from "cdktf";
 import { withOwnImageVolumes } from "../../launcher/services/image-volumes";
-import {
-  ComposeApplication,
-  ComposeMount,
-  type ComposeServiceOptions,
-  DefaultsVersion,
-  UpdateStrategy,
-} from "../../lib";
+import { ComposeApplication, ComposeMount, type ComposeServiceOptions, UpdateStrategy } from "../../lib";
+import { GUARD_VARIABLE, UNKEPT_VARIABLE } from "../../lib/contracts/definition-format";
 import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { importedCluster, testStack } from "../support/stacks";
 import { declare, inspect } from "./application";
+import { withKnownImages } from "./known-images";
 import { type Files, writeProject } from "./projects";
 
-const { V9, V10 } = DefaultsVersion;
 const [IMAGE, UNREAD] = ["image: with-volume:1", "image: unreadable:1"];
 const FOLDER = ["/.image-volumes", "services/web"];
 
@@ -24,13 +20,9 @@ const warningsOf = ({ node }: ComposeApplication) =>
     .filter((text) => text.includes("VOLUME"));
 
 /** The service `web`, with keys in YAML's flow style. */
-function planned(
-  keys: string,
-  web: ComposeServiceOptions = {},
-  { defaultsVersion = V10, files = {} as Files, others = "" } = {},
-) {
+function planned(keys: string, web: ComposeServiceOptions = {}, { files = {} as Files, others = "" } = {}) {
   const yaml = `services:\n  web: { ${keys} }\n  ${others}`;
-  const { application, spec } = declare(yaml, files, { defaultsVersion, services: { web } });
+  const { application, spec } = declare(yaml, files, { services: { web } });
   const mountsOf = (name: string) => spec(name).volumes.map(({ path, subPath }) => [path, subPath]);
   return {
     application,
@@ -53,13 +45,12 @@ describe("the VOLUME of an image", () => {
     expect(findings.warning).toEqual([]);
   });
 
-  it("gives the same definition whether the image is read or not, which needs a renewed agent", () => {
+  it("gives the same definition whether the image is read or not", () => {
     const [read, unread] = [planned(IMAGE), planned(UNREAD)];
     const info = taskInfo(read.spec, "web-1");
 
     expect(read).toMatchObject({ mounts: [FOLDER], warnings: [] });
     expect(taskInfo({ ...unread.spec, image: read.spec.image }, "web-1")).toEqual(info);
-    expect(info.resources.map(({ name }) => name)).toContain("level-4");
   });
 
   it("is reported once for all images that are unread, unless the user has chosen", () => {
@@ -76,7 +67,7 @@ describe("the VOLUME of an image", () => {
     [IMAGE, { keepImageVolumes: false }],
     [`${IMAGE}, volumes: [/srv/data]`, { mounts: { "/srv/data": ComposeMount.NONE } }],
   ])("leaves a service stateless: %s %j", (keys, options) => {
-    const { application, spec, warnings } = planned(keys, options);
+    const { application, spec, warnings } = planned(keys, { ...options, routes: [{ port: 80 }] });
 
     expect([application.volume, spec.updateStrategy, warnings]).toEqual([
       undefined,
@@ -94,7 +85,7 @@ describe("the VOLUME of an image", () => {
   it("is not added by the agent where a mount is left out", () => {
     const { spec } = planned(`${UNREAD}, volumes: [/app]`, { mounts: { "/app": ComposeMount.NONE } });
 
-    expect(spec.environment.CDKTF_MESOS_UNKEPT_VOLUMES).toBe("/app");
+    expect(spec.environment[UNKEPT_VARIABLE]).toBe("/app");
   });
 
   it.each([
@@ -141,45 +132,64 @@ describe("the VOLUME of an image", () => {
   it.each<[ComposeServiceOptions, string]>([
     [{ updateStrategy: UpdateStrategy.START_FIRST }, "would both write there"],
     [{ replicas: 2, spread: true }, "on several agents"],
-  ])("is reported as lost with %j", (options, reason) => {
-    for (const image of [IMAGE, UNREAD])
-      expect(planned(image, options)).toMatchObject({
-        mounts: [],
-        warnings: [expect.stringContaining(reason)],
-      });
+  ])("stops the synth with %j, until it is declared disposable", (options, reason) => {
+    for (const image of [IMAGE, "image: unreadable/postgres:17"])
+      expect(() => planned(image, options)).toThrow(
+        new RegExp(`would lose its data at each restart, .*${reason}.*keepImageVolumes to false`),
+      );
     expect(() => planned(IMAGE, { ...options, keepImageVolumes: true })).toThrow(
       "keepImageVolumes cannot be true",
     );
+    expect(planned(IMAGE, { ...options, keepImageVolumes: false })).toMatchObject({
+      mounts: [],
+      warnings: [],
+    });
   });
 
-  it("is reported as lost in a group of agents, and on an imported cluster without a volume", () => {
+  it("stops the synth in a group of agents, and on an imported cluster without a volume", () => {
     const [stack, yaml] = [testStack(), `services:\n  web: { ${IMAGE} }`];
-    const props = {
-      cluster: importedCluster(stack),
-      files: [writeProject({ "compose.yaml": yaml })],
-      defaultsVersion: V10,
-    };
+    const props = { cluster: importedCluster(stack), files: [writeProject({ "compose.yaml": yaml })] };
 
-    expect(warningsOf(new ComposeApplication(stack, "Blog", props))).toEqual([
-      expect.stringContaining("its cluster is in another stack"),
-    ]);
-    expect(inspect(yaml, {}, { services: { web: { agentGroup: "large" } } }).findings.warning).toEqual([
+    expect(() => withKnownImages(() => new ComposeApplication(stack, "Blog", props))).toThrow(
+      "its cluster is in another stack",
+    );
+    expect(inspect(yaml, {}, { services: { web: { agentGroup: "large" } } }).findings.refused).toContainEqual(
       expect.stringContaining("it has an agentGroup"),
-    ]);
+    );
   });
 
-  it("is only a warning before V10, unless the user asks for it", () => {
-    const before = { defaultsVersion: V9 };
-    const warnings = [
-      expect.stringContaining(
-        "loses its data at each restart, so export it before any update, also the one to V10",
-      ),
-    ];
+  describe("that cannot be kept", () => {
+    const OVERLAP = { updateStrategy: UpdateStrategy.START_FIRST };
 
-    for (const image of [IMAGE, UNREAD])
-      expect(planned(image, {}, before)).toMatchObject({ mounts: [], warnings });
-    expect(planned(`${IMAGE}, volumes: [/srv]`, {}, before).warnings).toEqual([]);
-    expect(planned(IMAGE, { keepImageVolumes: true }, before).mounts).toEqual([FOLDER]);
+    it("is left to the agent if the image is unread", () => {
+      const { mounts, warnings, spec } = planned(UNREAD, OVERLAP);
+
+      expect([mounts, warnings]).toEqual([[], [expect.stringContaining("fails the deploy")]]);
+      expect(spec.environment[GUARD_VARIABLE]).toBe("yes");
+      expect(planned(UNREAD, { keepImageVolumes: false }).spec.environment).not.toHaveProperty(
+        GUARD_VARIABLE,
+      );
+    });
+
+    it("is a cache in a Redis that asks for no persistence", () => {
+      const redis = "image: unreadable/redis:7";
+
+      expect(planned(redis, OVERLAP).spec.environment[UNKEPT_VARIABLE]).toBe("/data");
+      expect(() => planned(`${redis}, command: --appendonly yes`, OVERLAP)).toThrow(
+        "VOLUME /data would lose",
+      );
+    });
+
+    it("only gets a warning in a job, which its agent does not refuse", () => {
+      const stack = testStack();
+      const files = [writeProject({ "compose.yaml": `services: { web: { ${IMAGE} } }` })];
+      const props = { cluster: importedCluster(stack), files, services: { web: { job: true } } };
+
+      const application = withKnownImages(() => new ComposeApplication(stack, "Blog", props));
+
+      expect(warningsOf(application)).toEqual([expect.stringContaining("loses its data after each run")]);
+      expect(Testing.synth(stack)).not.toContain(GUARD_VARIABLE);
+    });
   });
 
   it("is reported as missing if a well-known database has no mount either", () => {

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { LocalBackend, TerraformResource, TerraformStack } from "cdktf";
-import { ComposeApplication, type ComposeApplicationProps, DefaultsVersion, HostCluster } from "../../lib";
+import { ComposeApplication, type ComposeApplicationProps, HostCluster } from "../../lib";
 import { dataRecords, lostData, refuseLostData } from "../../tools/deploy/kept-data";
 import type { Declaration } from "../../tools/deploy/summary/declarations";
 import { readStack } from "../../tools/stacks/stack-files";
@@ -46,7 +46,6 @@ describeTerraform("a live Compose application", () => {
         masters: hosts,
         agents: hosts,
         ssh: { privateKeyFile: join(project.directory, "key") },
-        defaultsVersion: DefaultsVersion.V10,
       });
       withKnownImages(() => new ComposeApplication(stack, "Blog", { cluster, files: [folder], ...props }));
       new LocalBackend(stack, { path: "../../../one.tfstate" });
@@ -84,7 +83,7 @@ describeTerraform("a live Compose application", () => {
       expect(JSON.stringify(planned)).not.toContain("hunter2");
     });
 
-    it("is compared with the masters' definitions if an earlier release has deployed it", async () => {
+    it("is compared with the masters' definitions if the state has no record", async () => {
       const earlier = structuredClone(planned);
       for (const { address, change } of earlier.plan?.resource_changes ?? [])
         if (dataRecords(planned.template).includes(address)) Object.assign(change, { before: null });

@@ -1,5 +1,5 @@
 import { DefaultTokenResolver, StringConcat, Tokenization } from "cdktf";
-import { type ComposeApplicationProps, ComposeMount, DefaultsVersion, UpdateStrategy } from "../../lib";
+import { type ComposeApplicationProps, ComposeMount, UpdateStrategy } from "../../lib";
 import { variablesIn, readApplication } from "../../lib/compose/application-files";
 import { dataLosses, lossText, type ServiceData } from "../../lib/contracts/data-losses";
 import { DataRecord } from "../../lib/mesos/workloads/volumes/image-volumes/data-record";
@@ -14,7 +14,8 @@ import { type Files, writeProject } from "./projects";
 type Props = Partial<ComposeApplicationProps>;
 
 const [KNOWN, UNREAD, PLAIN] = ["with-volume:1", "unreadable:1", "app:1"];
-const V9 = { defaultsVersion: DefaultsVersion.V9 };
+/** It rules out the folder for a `VOLUME`. */
+const OVERLAP = { services: { db: { updateStrategy: UpdateStrategy.START_FIRST } } };
 
 const service = (name: string, image: string, ...volumes: string[]) =>
   `  ${name}: ${JSON.stringify({ image, volumes })}\n`;
@@ -22,13 +23,17 @@ const db = (image: string, ...volumes: string[]) => service("db", image, ...volu
 
 function declared(services: string, props: Props = {}) {
   const yaml = `volumes: { old: {}, new: {} }\nservices:\n${services}`;
-  return declare(yaml, { "app.conf": "a" }, { defaultsVersion: DefaultsVersion.V10, ...props });
+  return declare(yaml, { "app.conf": "a" }, props);
 }
 
 function recorded(services: string, props?: Props): ServiceData[] {
   const all = declared(services, props).stack.node.findAll();
-  return all.flatMap((one) => (one instanceof DataRecord ? one.services : []));
+  return all.flatMap((one) => (one instanceof DataRecord ? [...one.services.values()] : []));
 }
+
+/** The record of services that keep the data of each `VOLUME` in their containers. */
+const unkept = (services: string): ServiceData[] =>
+  recorded(services).map((one) => ({ ...one, store: undefined }));
 
 function refusal(before: readonly ServiceData[], services: string, props?: Props): string {
   const losses = dataLosses(before, recorded(services, props));
@@ -70,12 +75,7 @@ describe("an edit after which a service would start empty", () => {
     ["a removed mount", db(PLAIN, "old:/d") + backup, db(PLAIN) + backup],
     ["a mount that leaves its VOLUME", db(KNOWN, "old:/srv/data"), db(KNOWN, "old:/srv")],
     ["an image without the VOLUME", db(KNOWN), db(PLAIN)],
-    [
-      "START_FIRST",
-      db(KNOWN),
-      db(KNOWN),
-      { services: { db: { updateStrategy: UpdateStrategy.START_FIRST } } },
-    ],
+    ["START_FIRST", db(UNREAD), db(UNREAD), OVERLAP],
     ["a renamed application", db(KNOWN), db(KNOWN), { applicationName: "shop" }],
     ["swapped volumes", db(PLAIN, "old:/d", "new:/e"), db(PLAIN, "new:/d", "old:/e")],
     [
@@ -93,10 +93,10 @@ describe("an edit after which a service would start empty", () => {
     expect(refusal(before, edited, { ...props, ...advised(text, "abandonedData") })).toBe("");
   });
 
-  it("advises move-data for the step to V10, once the path is known", () => {
-    const [known, unread] = [recorded(db(KNOWN), V9), recorded(db(UNREAD), V9)];
+  it("advises move-data for data in a container, once its path is known", () => {
+    const [known, unread] = [unkept(db(KNOWN)), unkept(db(UNREAD))];
 
-    expect(refusal(known, db(KNOWN), V9)).toBe("");
+    expect(refusal(unread, db(UNREAD), OVERLAP)).toBe("");
     expect(refusal(known, db(KNOWN))).toMatch(/\["blog-db:\/srv\/data"\][^]*move-data --with-edits$/);
     expect(refusal(unread, db(UNREAD))).toContain("give the path of each VOLUME a named volume");
     expect(refusal(unread, db(UNREAD, "new:/d"))).toMatch(/\["blog-db:\/d"\][^]*move-data --with-edits$/);
@@ -106,7 +106,7 @@ describe("an edit after which a service would start empty", () => {
     expect(refusal(recorded(service("cache", KNOWN)), db(PLAIN, "new:/srv/data"))).toMatch(
       /^If blog-db is the new name of blog-cache, add[^]*which stays in the volume/m,
     );
-    expect(refusal(recorded(db(KNOWN), V9), db(KNOWN))).not.toContain("stays in the volume");
+    expect(refusal(unkept(db(KNOWN)), db(KNOWN))).not.toContain("stays in the volume");
   });
 
   it("finds the first folder after a second renaming", () => {
@@ -163,7 +163,7 @@ describe("a removed service", () => {
   });
 
   it("has no data in its container", () => {
-    expect(lost(recorded(db(KNOWN), V9), [], db(KNOWN))).toEqual([]);
+    expect(lost(unkept(db(KNOWN)), [], db(KNOWN))).toEqual([]);
   });
 
   it.each([KNOWN, UNREAD])("of %s leaves its folder to the service that has taken it over", (image) => {
@@ -174,7 +174,7 @@ describe("a removed service", () => {
   });
 });
 
-it("records no edit that has not reached the masters, or that an old agent refuses", () => {
+it("records no edit that has not reached the masters, or that an agent refuses", () => {
   const record = declared(db(KNOWN))
     .stack.node.findAll()
     .find((one) => one instanceof DataRecord) as DataRecord;

@@ -5,7 +5,7 @@ import {
   unread,
 } from "../../lib/mesos/workloads/images/lookup/image-configuration";
 
-/** The answers of a made-up registry. All other images have neither `VOLUME` nor `EXPOSE`. */
+/** The answers of a made-up registry. It does not answer for names that begin with `unreadable`. All other images have neither `VOLUME` nor `EXPOSE`. */
 const IMAGES = new Map<string, ImageConfiguration>([
   ["postgis/postgis:17-3.5", configurationOf(["/var/lib/postgresql/data"], [5432])],
   ["rabbitmq:4", configurationOf(["/var/lib/rabbitmq"], [4369, 5672])],
@@ -14,16 +14,19 @@ const IMAGES = new Map<string, ImageConfiguration>([
   ["with-trigger:1", { ...configurationOf([], []), addsVolumes: true }],
   ["missing:1", unread("the registry has no such image or tag")],
   ["only-here:1", { ...configurationOf([], []), isLocal: true }],
-  ["unreadable:1", unread("the registry does not answer")],
 ]);
+
+function answerFor(name: string): ImageConfiguration {
+  return name.startsWith("unreadable")
+    ? unread("the registry does not answer")
+    : (IMAGES.get(name) ?? configurationOf([], []));
+}
 
 /** Runs a step in which that registry answers all lookups. */
 export function withKnownImages<Result>(step: () => Result): Result {
   const read = jest
     .spyOn(ImageCatalog.prototype, "read")
-    .mockImplementation(
-      (names) => new Map(names.map((name) => [name, IMAGES.get(name) ?? configurationOf([], [])])),
-    );
+    .mockImplementation((names) => new Map(names.map((name) => [name, answerFor(name)])));
   try {
     return step();
   } finally {

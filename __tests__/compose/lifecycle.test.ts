@@ -2,21 +2,13 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Testing } from "cdktf";
-import {
-  type ComposeServiceOptions,
-  DefaultsVersion,
-  HealthCheck,
-  MesosJob,
-  MesosTask,
-  UpdateStrategy,
-} from "../../lib";
+import { type ComposeServiceOptions, HealthCheck, MesosJob, MesosTask, UpdateStrategy } from "../../lib";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { LISTENS_LABEL, RESTART_LABEL, RETRIES_LABEL } from "../../lib/contracts/lifecycle-format";
 import type { CompleteTask, TaskSpec } from "../../lib/mesos/workloads/task-properties/task-rules";
 import { testCluster, testStack } from "../support/stacks";
 import { declare, type Declared, web } from "./application";
 
-const { V10, V11 } = DefaultsVersion;
 const { START_FIRST, STOP_FIRST } = UpdateStrategy;
 const NEVER = 2 ** 32 - 1;
 const ROUTED = { routes: [{ port: 8000 }] };
@@ -24,18 +16,17 @@ const PUBLISHED = { publishedPorts: [{ port: 1883, cidrs: ["192.0.2.0/24"] }] };
 
 const caseOf = (name: string): string => readFileSync(join(__dirname, "cases", name, "compose.yaml"), "utf8");
 
-const specOf = (yaml: string, options: ComposeServiceOptions = {}, defaultsVersion = V11): TaskSpec =>
-  declare(yaml, {}, { defaultsVersion, services: { web: options } }).spec("web");
+const specOf = (yaml: string, options: ComposeServiceOptions = {}): TaskSpec =>
+  declare(yaml, {}, { services: { web: options } }).spec("web");
 
 describe("a check", () => {
   it.each([
-    ["of a route", ROUTED, V11, NEVER, "8000"],
-    ["of the published port of two replicas", { ...PUBLISHED, replicas: 2 }, V11, NEVER, "1883"],
-    ["of a live application", ROUTED, V10, 3, undefined],
-    ["that the user wrote", { ...ROUTED, healthCheck: HealthCheck.tcp(8000) }, V11, 3, undefined],
-    ["from a healthPath", { routes: [{ port: 8000, healthPath: "/" }] }, V11, 3, undefined],
-  ])("%s has the right number of failures before a kill", (_, options, version, failures, port) => {
-    const { healthCheck, labels } = specOf(caseOf("slow-first-start"), options, version);
+    ["of a route", ROUTED, NEVER, "8000"],
+    ["of the published port of two replicas", { ...PUBLISHED, replicas: 2 }, NEVER, "1883"],
+    ["that the user wrote", { ...ROUTED, healthCheck: HealthCheck.tcp(8000) }, 3, undefined],
+    ["from a healthPath", { routes: [{ port: 8000, healthPath: "/" }] }, 3, undefined],
+  ])("%s has the right number of failures before a kill", (_, options, failures, port) => {
+    const { healthCheck, labels } = specOf(caseOf("slow-first-start"), options);
 
     expect(healthCheck?._info()).toMatchObject({ consecutive_failures: failures });
     expect(labels[LISTENS_LABEL]).toBe(port);
@@ -43,7 +34,7 @@ describe("a check", () => {
 
   it("of a MesosTask's route kills nothing either", () => {
     const stack = testStack();
-    const cluster = testCluster(stack, { defaultsVersion: V11, router: { cidrs: [] } });
+    const cluster = testCluster(stack, { router: { cidrs: [] } });
     new MesosTask(stack, "Web", { cluster, taskName: "web", image: "web:1", ...ROUTED });
 
     expect(Launcher.of(cluster).specs[0]?.healthCheck?._info()).toMatchObject({
@@ -71,16 +62,15 @@ describe("a check", () => {
 });
 
 it.each([
-  ["", {}, V11, STOP_FIRST],
-  ["", PUBLISHED, V11, STOP_FIRST],
-  ["", ROUTED, V11, START_FIRST],
-  ["volumes: [/data]", ROUTED, V11, STOP_FIRST],
-  ["deploy: {update_config: {order: stop-first}}", ROUTED, V11, STOP_FIRST],
-  ["deploy: {update_config: {order: start-first}}", {}, V11, START_FIRST],
-  ["", { updateStrategy: START_FIRST }, V11, START_FIRST],
-  ["", {}, V10, START_FIRST],
-])("versions overlap only for a route, or on request: %j, %j, V%d", (keys, options, version, strategy) => {
-  expect(specOf(web(keys), options, version).updateStrategy).toBe(strategy);
+  ["", {}, STOP_FIRST],
+  ["", PUBLISHED, STOP_FIRST],
+  ["", ROUTED, START_FIRST],
+  ["volumes: [/data]", ROUTED, STOP_FIRST],
+  ["deploy: {update_config: {order: stop-first}}", ROUTED, STOP_FIRST],
+  ["deploy: {update_config: {order: start-first}}", {}, START_FIRST],
+  ["", { updateStrategy: START_FIRST }, START_FIRST],
+])("versions overlap only for a route, or on request: %j, %j", (keys, options, strategy) => {
+  expect(specOf(web(keys), options).updateStrategy).toBe(strategy);
 });
 
 it.each([
@@ -107,7 +97,7 @@ it.each([
 
 describe("depends_on", () => {
   const YAML = caseOf("started-is-not-healthy");
-  const declared = (yaml: string): Declared => declare(yaml, {}, { defaultsVersion: V11 });
+  const declared = (yaml: string): Declared => declare(yaml);
   /** For db, and then for init. */
   const startIsEnough = ({ stack }: Declared) => Testing.synth(stack).match(/(?<="MESOS_STARTED": ")[^"]*/g);
 

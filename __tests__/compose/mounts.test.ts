@@ -1,56 +1,28 @@
 import { tmpdir } from "node:os";
-import { ComposeMount, DefaultsVersion } from "../../lib";
+import { ComposeMount } from "../../lib";
 import { allResources } from "../support/template";
-import { declare, inspect as inspectWith, web } from "./application";
+import { declare, inspect, web } from "./application";
 import type { Files } from "./projects";
 
-/** These tests are about the versions that guess; binds.test.ts has the later ones. */
-const inspect = (yaml: string, files?: Files) =>
-  inspectWith(yaml, files, { defaultsVersion: DefaultsVersion.V9 });
-
-const FILES: Files = {
-  Dockerfile: "FROM scratch",
-  "nginx.conf": "",
-  "src/main.js": "",
-  "init/1.sql": "",
-  "data/local": "",
-  "conf.d/a.conf": "",
-  "empty/.gitkeep": "",
-  "app.sqlite": "",
-  "instance/app.db": "SQLite format 3\0",
-  "src/dev.db": "SQLite format 3\0",
-  "conf.d/zone.db": "$TTL 60",
-};
+const FILES: Files = { Dockerfile: "FROM scratch", "src/main.js": "", "data/local": "" };
 
 describe("a mount of a service that is built", () => {
   it.each([
-    ["./nginx.conf:/etc/nginx/nginx.conf", "warning", "./nginx.conf is uploaded, read-only"],
-    ["./init:/docker-entrypoint-initdb.d", "warning", "./init is uploaded, read-only"],
-    ["./conf.d:/srv/conf.d", "warning", "./conf.d is uploaded, read-only"],
     ["./src:/app/src:ro", "decided", "./src is uploaded"],
-    ["./src:/app/src", "warning", "./src is left out: it is code"],
-    [".:/app", "warning", ". is left out: it is the code"],
-    ["/app/node_modules", "warning", "/app/node_modules is left out"],
-    ["./pg:/var/lib/postgresql/18", "decided", "./pg is data"],
-    ["./empty:/app/state", "warning", "./empty is empty or missing"],
-    ["./instance:/app/instance", "warning", "./instance has a database, so it is kept in the volume"],
-    ["./data:/data", "warning", "what is in it on this computer is not uploaded"],
     [
       "/srv/photos:/photos",
       "warning",
       "/srv/photos is on the host, so a folder in the volume takes its place",
     ],
     ["/usr/local/mysql/data:/var/lib/mysql", "warning", "a folder in the volume takes its place"],
-    ["./example.com:/www/example.com", "warning", "./example.com is empty or missing"],
     ["/var/lib/mysql", "warning", "name the volume"],
     ["/etc/localtime:/etc/localtime:ro", "no effect", "set the variable TZ"],
-    ["./missing.conf:/etc/app.conf", "refused", "./missing.conf is missing"],
-    ["./missing:/srv:ro", "refused", "./missing is missing"],
-    ["./app.sqlite:/app.sqlite", "refused", "mount its folder instead"],
+    ["./missing.conf:/etc/app.conf", "warning", "./missing.conf is missing"],
+    ["./missing:/srv:ro", "warning", "./missing is missing"],
     ["/var/run/docker.sock:/var/run/docker.sock", "refused", "Docker's socket"],
     ["/lib/modules:/lib/modules", "refused", "belongs to the host"],
     ["/srv/photos:/photos:ro", "refused", "copy it beside the Compose file"],
-    ["undeclared:/data", "refused", "the file does not declare the volume undeclared"],
+    ["undeclared:/data", "warning", "the file does not declare the volume undeclared"],
   ] as const)("%s is %s: %s", (mount, level, text) => {
     const { findings } = inspect(`services:\n  web:\n    build: .\n    volumes:\n      - ${mount}`, FILES);
 
@@ -94,33 +66,10 @@ describe("data", () => {
     ]);
   });
 
-  it.each([
-    ["./db/init.sql:/docker-entrypoint-initdb.d/init.sql:ro", "decided", "./db/init.sql is uploaded"],
-    ["./db/init:/docker-entrypoint-initdb.d:ro", "decided", "./db/init is uploaded"],
-    ["./db/my.cnf:/etc/my.cnf:ro", "refused", "./db/my.cnf is missing"],
-    ["./db/certs:/etc/nginx/certs:ro", "warning", "./db/certs is in the volume"],
-    ["./db/dumps:/dumps:ro", "decided", "./db/dumps is in the volume"],
-    ["./db/init:/www", "warning", "./db/init is in the volume"],
-  ] as const)("in ./db makes %s %s: %s", (mount, level, text) => {
-    const { findings } = inspect(web(`volumes: [./db:/var/lib/mysql, "${mount}"]`), {
-      "db/init.sql": "",
-      "db/init/1.sql": "",
-      "db/certs/a.pem": "",
-    });
-
-    expect(findings[level]).toContainEqual(expect.stringContaining(text));
-  });
-
   it("in a folder of the host does not take in a project that lies there", () => {
     const { findings } = inspect(web(`volumes: ["${tmpdir()}:/scratch", ./src:/www:ro]`), FILES);
 
     expect(findings.decided).toEqual([expect.stringContaining("./src is uploaded")]);
-  });
-
-  it("may be in /config, so uploading that gets a warning", () => {
-    const { findings } = inspect(web("volumes: [./app:/config]"), { "app/config.xml": "" });
-
-    expect(findings.warning).toEqual([expect.stringContaining("the task cannot write there")]);
   });
 
   it("below ${PWD} is beside the file, wherever the command runs", () => {

@@ -3,7 +3,6 @@ import { Testing } from "cdktf";
 import {
   ComposeApplication,
   type ComposeApplicationProps,
-  DefaultsVersion,
   HostCluster,
   MesosTask,
   NetworkLoadBalancer,
@@ -33,7 +32,6 @@ function onHosts(folder: string, props: Partial<ComposeApplicationProps> = {}, a
     clusterName: "home",
     masters: agents.slice(0, 1),
     agents,
-    defaultsVersion: DefaultsVersion.V11,
     ssh: { privateKeyFile: "~/.ssh/home", port: 2200 },
     router: { cidrs: MINE },
   });

@@ -1,14 +1,14 @@
 import { join } from "node:path";
-import { DefaultsVersion } from "../../lib";
+import { ComposeApplication } from "../../lib";
 import { readApplication } from "../../lib/compose/application-files";
 import { findingLines, Findings } from "../../lib/compose/reading/findings";
 import type { Project } from "../../lib/compose/reading/model";
 import { type Environment, shellVariables } from "../../lib/compose/reading/shell";
 import { plain } from "../../lib/compose/reading/tree";
-import { declare, inspect, web } from "./application";
+import { testCluster, testStack } from "../support/stacks";
+import { inspect, web } from "./application";
 import { type Files, writeProject } from "./projects";
 
-const BEFORE = { defaultsVersion: DefaultsVersion.V9 };
 const NPX = {
   npm_execpath: "/npm",
   npm_node_execpath: "/bin/node",
@@ -17,9 +17,9 @@ const NPX = {
   EDITOR: "vi",
 };
 
-function read(files: Files, { guesses = false, shell = {} as Environment, path = "." } = {}) {
+function read(files: Files, { shell = {} as Environment, path = "." } = {}) {
   const [folder, findings] = [writeProject(files), new Findings()];
-  const project = readApplication({ files: [join(folder, path)], guesses }, findings, shell);
+  const project = readApplication({ files: [join(folder, path)] }, findings, shell);
   const { services = {} } = (plain(project?.tree) ?? {}) as Project;
   return { services, messages: findingLines(findings.all, folder).join("\n") };
 }
@@ -35,13 +35,6 @@ describe("COMPOSE_FILE", () => {
     expect(read(files)).toMatchObject({ services: { worker: { image: "b" } }, messages: "" });
   });
 
-  it("is ignored before V10, with warnings about the files and about data that would move", () => {
-    const { services, messages } = read(files, { guesses: true });
-
-    expect(Object.keys(services)).toEqual(["web"]);
-    expect(messages).toMatch(/COMPOSE_FILE.*V10 corrects that\n.*web: volumes: .*no longer finds the data/);
-  });
-
   it("is ignored with a warning if a file is named", () => {
     const { services, messages } = read(files, { path: "compose.yaml" });
 
@@ -49,10 +42,10 @@ describe("COMPOSE_FILE", () => {
     expect(messages).toContain("name the folder instead");
   });
 
-  it.each([{}, BEFORE])("needs no compose.yaml, with %j", (version) => {
+  it("needs no compose.yaml", () => {
     const folder = writeProject({ ".env": "COMPOSE_FILE=docker/a.yml", "docker/a.yml": web("") });
 
-    expect(inspect("", {}, { files: [folder], ...version }).services).toMatchObject([{ name: "web" }]);
+    expect(inspect("", {}, { files: [folder] }).services).toMatchObject([{ name: "web" }]);
   });
 
   it("is refused without being quoted if a file is missing", () => {
@@ -74,13 +67,6 @@ describe("the variables of npm and cdktf", () => {
     expect(messages).toMatch(/^compose.yaml: npm sets the variable NODE .*$/);
   });
 
-  it("count before V10, with a warning", () => {
-    const { services, messages } = read(files, { shell: NPX, guesses: true });
-
-    expect(services.web?.command).toEqual(["/bin/node", "0"]);
-    expect(messages).toMatch(/web: command: .*NODE or COLOR; DefaultsVersion.V10/);
-  });
-
   it.each<[string, string | undefined, Environment]>([
     ["EDITOR", undefined, NPX],
     ["EDITOR", "nano", { ...NPX, EDITOR: "nano" }],
@@ -96,18 +82,16 @@ describe("the variables of npm and cdktf", () => {
   });
 });
 
-it("the step to V10 corrects the project's name, but moves no data that is named by it", () => {
+it("the project's name is that of Compose, but moves no data that is named by it", () => {
   const yaml = `name: \${SITE:-shop}
 services: { web: { image: $COMPOSE_PROJECT_NAME, volumes: [data:/a, /srv/$COMPOSE_PROJECT_NAME:/b] } }
 volumes: { data: { name: $COMPOSE_PROJECT_NAME-data } }`;
   const data = [{ folder: "volumes/blog-data" }, { folder: "host/srv/blog" }];
 
-  const [before, after] = [inspect(yaml, {}, BEFORE), inspect(yaml)];
+  const { services, findings } = inspect(yaml);
 
-  expect(before.services).toMatchObject([{ image: "blog", data }]);
-  expect(after.services).toMatchObject([{ image: "shop", data }]);
-  expect(before.findings.warning).toContainEqual(expect.stringMatching(/image: .*COMPOSE_PROJECT_NAME.*V10/));
-  expect(after.findings.warning).toContainEqual(expect.stringMatching(/volumes.data: .*no data moves/));
+  expect(services).toMatchObject([{ image: "shop", data }]);
+  expect(findings.warning).toContainEqual(expect.stringMatching(/volumes.data: .*no data moves/));
 });
 
 it("a secret of an included file takes its value from that file's .env", () => {
@@ -143,15 +127,11 @@ describe("Latin-1", () => {
 });
 
 describe("a number without quotes", () => {
-  it("keeps all its digits from V10 on", () => {
+  it("keeps all its digits", () => {
     const address = `0x${"1".repeat(40)}`;
     const files = { "compose.yaml": web(`environment: { A: ${address} }`) };
 
     expect(read(files)).toMatchObject({ services: { web: { environment: { A: address } } }, messages: "" });
-    expect(read(files, { guesses: true })).toMatchObject({
-      services: { web: { environment: { A: String(Number(address)) } } },
-      messages: expect.stringMatching(/environment.A: .*V10/),
-    });
   });
 
   it.each(["3.10", "007", "+4917012345", "12345e67", "0x00dead"])("gets a warning if it is %s", (value) => {
@@ -182,13 +162,6 @@ describe("a heap or cache", () => {
     expect(inspect(web(keys)).services).toMatchObject([{ memoryMiB, memoryLimitMiB }]);
   });
 
-  it("in a command only gets a warning before V10", () => {
-    const { services, findings } = inspect(web("command: java -Xmx6g"), {}, BEFORE);
-
-    expect(services).toMatchObject([{ memoryMiB: 128, memoryLimitMiB: 2048 }]);
-    expect(findings.warning).toContainEqual(expect.stringMatching(/heap.*V10/));
-  });
-
   it("gets a warning if the file's limit is too small for it", () => {
     expect(inspect(web("command: java -Xmx6g\nmem_limit: 1g")).findings.warning).toEqual([
       expect.stringContaining("raise the limit"),
@@ -199,7 +172,14 @@ describe("a heap or cache", () => {
 it("endpoint_mode: vip gets a warning only on a cluster without fixed addresses", () => {
   const yaml = web("deploy: { endpoint_mode: vip }");
 
-  expect(JSON.stringify(declare(yaml).application.node.metadata)).toContain("fixedAddresses");
+  const stack = testStack();
+  const cluster = testCluster(stack, { fixedAddresses: false });
+  const { node } = new ComposeApplication(stack, "Blog", {
+    cluster,
+    files: [writeProject({ "compose.yaml": yaml })],
+  });
+
+  expect(JSON.stringify(node.metadata)).toContain("fixedAddresses");
   expect(inspect(yaml).findings.warning).toEqual([]);
 });
 

@@ -1,12 +1,10 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { App } from "cdktf";
-import { type ComposeServiceOptions, DefaultsVersion, Protection } from "../../lib";
+import { type ComposeServiceOptions } from "../../lib";
+import { VALUES_MARK } from "../../lib/contracts/definition-format";
 import { TASK_DOMAIN } from "../../lib/contracts/task-domain";
 import { declare, type Declared, inspect, web } from "./application";
-
-const V9 = { defaultsVersion: DefaultsVersion.V9 };
-const V10 = { defaultsVersion: DefaultsVersion.V10 };
 
 /** Synthesizes a stack, and returns its configuration and the contents of its secret files. */
 function synthesized({ stack }: Declared): { configuration: string; secrets: string[] } {
@@ -87,27 +85,21 @@ configs: [settings]`,
 
 it.each([
   ["MYSQL_PWD=a", true],
-  ["APP_KEY=a", true],
-  ["GITEA__database__PASSWD=a", true],
   ["ConnectionStrings__Default=Server=db;Password=a", true],
-  ["DATABASE=me:a@tcp(db)/app", true],
-  ["OPTIONS=-Dspring.password=a", true],
-  ["REDIS=redis://:a@cache", true],
-  ["OMNIBUS=rails['smtp_password'] = 'a'", true],
-  ["ARGS=--masterauth a", true],
-  ["HEADER=Authorization: Bearer a", true],
-  ["LOGIN=me/${UNSET_PASSWORD:-a}", true],
-  ["GUARD=${UNSET_AUTH:-true}", false],
-  ["DB_PASSWORD=", false],
-  ["ALLOW_EMPTY_PASSWORD=yes", false],
+  ["me:a@tcp(db)/app", true],
+  ["-Dspring.password=a", true],
+  ["redis://:a@cache", true],
+  ["rails['smtp_password'] = 'a'", true],
+  ["--masterauth a", true],
+  ["Authorization: Bearer a", true],
+  ["me/${UNSET_PASSWORD:-a}", true],
+  ["${UNSET_AUTH:-true}", false],
   ["DB_PASSWORD_FILE=/run/secrets/db", false],
-  ["KEYCLOAK_URL=http://keycloak:8080", false],
-  ["MAIL_FROM=me@example.com", false],
-  ["TAG=${UNSET:-1}", false],
-])("before V10, %s is a secret: %s", (variable, isSecret) => {
-  expect(inspect(web(`environment: ["${variable}"]`), {}, V9).services[0]?.secrets).toHaveLength(
-    isSecret ? 1 : 0,
-  );
+  ["http://keycloak:8080", false],
+  ["me@example.com", false],
+  ["${UNSET:-1}", false],
+])("the word %s is a secret: %s", (word, isSecret) => {
+  expect(inspect(web(`command: [run, "${word}"]`)).services[0]?.secrets).toHaveLength(isSecret ? 1 : 0);
 });
 
 it.each([
@@ -140,16 +132,16 @@ it("a new value updates the task, and the same one does not", () => {
   const version = (value: string) =>
     declare(web("environment: [A]"), { ".env": `A=${value}` }).spec("web").secretsVersion;
 
-  expect(version("1")).toMatch(/^[0-9a-f]{5}$/);
+  expect(version("1")).toMatch(new RegExp(`^${VALUES_MARK}[0-9a-f]{5}$`));
   expect([version("1"), version("2") === version("1")]).toEqual([version("1"), false]);
 });
 
 it("the keys with which the deploy reaches AWS are not passed on", () => {
   process.env.AWS_SECRET_ACCESS_KEY = "mine";
 
-  expect(declare(web("environment: { KEY: '${AWS_SECRET_ACCESS_KEY:-}' }")).spec("web").environment).toEqual({
-    KEY: "",
-  });
+  expect(declare(web("environment: { KEY: '${AWS_SECRET_ACCESS_KEY:-}' }")).spec("web").environment.KEY).toBe(
+    "",
+  );
 });
 
 it("a key that cannot be secret takes a variable of any name", () => {
@@ -179,22 +171,9 @@ it.each([
   expect(JSON.stringify(found)).not.toContain("canary");
 });
 
-it("before V10, one warning names the variables that are plain by a guess", () => {
-  const yaml = web(
-    "environment: { SK: canary, PASSWORD: a, LOG: b, NONE: '' }",
-    "  db: { image: app:1, environment: { TZ: UTC } }",
-  );
-
-  expect(
-    inspect(yaml, {}, { ...V9, services: { web: { plainVariables: ["LOG"] } } }).findings.warning,
-  ).toEqual([
-    "compose.yaml:4: web, db: environment: Terraform's configuration and plans have SK, TZ in clear text; DefaultsVersion.V10 corrects that",
-  ]);
-});
-
-describe("with V10", () => {
+describe("of the variables", () => {
   const specOf = (keys: string, env = "", options: ComposeServiceOptions = {}) =>
-    declare(web(keys), { ".env": env }, { ...V10, services: { web: options } }).spec("web");
+    declare(web(keys), { ".env": env }, { services: { web: options } }).spec("web");
 
   it.each([false, true])("every value is a secret, whatever its name (job: %s)", (job) => {
     const names = [
@@ -211,7 +190,7 @@ describe("with V10", () => {
     const variables = Object.fromEntries(names.map((name, index) => [name, `canary\n${index}`]));
     const yaml = web(`environment: ${JSON.stringify({ ...variables, ONE: 1, EMPTY: "" })}`);
 
-    const { configuration, secrets } = synthesized(declare(yaml, {}, { ...V10, services: { web: { job } } }));
+    const { configuration, secrets } = synthesized(declare(yaml, {}, { services: { web: { job } } }));
 
     expect(configuration).not.toMatch(/canary|Y2FuYXJ5/);
     expect(secrets).toEqual(["1", ...Object.values(variables)]);
@@ -226,8 +205,6 @@ describe("with V10", () => {
         "command: serve --join=canary-one 1 true\nhealthcheck: { test: check canary-one }\nconfigs: [a]",
         "  client: { image: app:1, environment: { JOIN: canary-one, A: 1, B: true } }\nconfigs: { a: { content: join canary-one } }",
       ),
-      {},
-      V10,
     );
 
     const { configuration, secrets } = synthesized(declared);
@@ -246,7 +223,8 @@ describe("with V10", () => {
       },
     );
 
-    expect([spec.environment, Object.keys(spec.secrets)]).toEqual([
+    const plain = Object.entries(spec.environment).filter(([name]) => !name.startsWith("CDKTF_MESOS_"));
+    expect([Object.fromEntries(plain), Object.keys(spec.secrets)]).toEqual([
       { A: "a", B: "db", C: "c", F: "" },
       ["D", "E"],
     ]);
@@ -263,17 +241,13 @@ describe("with V10", () => {
     expect(new Set([version(1, 8), version(1, 8), version(2, 8), version(1, 9)]).size).toBe(count);
   });
 
-  it("a secret heap still sets the size", () => {
-    expect(specOf("environment: { JAVA_OPTS: -Xmx1g }").memoryMiB).toBeGreaterThanOrEqual(1024);
+  it("a secret heap still sets the limit", () => {
+    expect(specOf("environment: { JAVA_OPTS: -Xmx3g }").memoryLimitMiB).toBe(6144);
   });
 
   it("a missing link is still noticed, but not in .env", () => {
     const url = (name: string) => `http://${name}.${TASK_DOMAIN}:80`;
-    const declared = declare(
-      web(`environment: [A=${url("api")}, B]`),
-      { ".env": `B=${url("canary")}` },
-      { ...V10, protection: Protection.ENFORCE },
-    );
+    const declared = declare(web(`environment: [A=${url("api")}, B]`), { ".env": `B=${url("canary")}` });
 
     synthesized(declared);
 

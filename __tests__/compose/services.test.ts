@@ -1,4 +1,4 @@
-import { ComposeApplication, DefaultsVersion, HealthCheck, MesosTask, UpdateStrategy } from "../../lib";
+import { ComposeApplication, HealthCheck, MesosTask, UpdateStrategy } from "../../lib";
 import { importedCluster, testStack } from "../support/stacks";
 import { allResources } from "../support/template";
 import { declare, inspect, web } from "./application";
@@ -32,7 +32,7 @@ deploy:
     expect(spec("web")).toMatchObject({
       image: "app:1",
       application: "blog",
-      aliases: ["web", "blog_web", "www"],
+      aliases: ["web", "blog_web", "www", "_replicas.blog-web"],
       localHostName: "www",
       user: "app",
       workingDirectory: "/srv",
@@ -98,7 +98,8 @@ deploy:
     );
 
     expect(spec("web")).toMatchObject({
-      environment: { A: "file", B: "own" },
+      environment: { B: "own" },
+      secrets: { A: expect.anything() },
       command: ["run", "new"],
       memoryLimitMiB: 500,
       ports: [80],
@@ -124,7 +125,7 @@ describe("a healthcheck", () => {
   const timing = {
     intervalSec: 10,
     timeoutSec: 30,
-    graceSec: 0,
+    graceSec: 90,
     consecutiveFailures: 9,
     restartWhenUnhealthy: false,
   };
@@ -175,7 +176,7 @@ describe("the order", () => {
     expect([waits("web").sort(), waits("prepare")]).toEqual([["cache", "db", "prepare_Run"], ["db"]]);
     expect([spec("web").links, spec("db").aliases]).toEqual([
       [{ taskName: "blog-db", port: 5432 }],
-      ["db", "sql"],
+      ["db", "sql", "_replicas.blog-db"],
     ]);
   });
 
@@ -184,30 +185,13 @@ describe("the order", () => {
 
     expect([spec("db"), spec("web").startAfterTasks]).toEqual([undefined, ["blog-cache"]]);
   });
-
-  it.each([
-    ["db-migrate", "restart: on-failure", true],
-    ["init", "", true],
-    ["worker", 'restart: "no"', false],
-    ["initial", "", false],
-    ["setup", "ports: [80]", false],
-    ["migrate", "restart: always", false],
-  ])("treats %s with %j as a job before V10: %s", (name, keys, isJob) => {
-    expect(
-      inspect(
-        `services:\n  ${name}:\n    image: app\n    ${keys}`,
-        {},
-        { defaultsVersion: DefaultsVersion.V9 },
-      ).services,
-    ).toMatchObject([{ isJob }]);
-  });
 });
 
 describe("build", () => {
   it("gives one image to services that build the same, or name its result", () => {
     const { spec } = declare(
       `services:
-  web: { build: ., image: mine }
+  web: { build: ., image: mine, pull_policy: build }
   same: { build: { context: . } }
   named: { image: mine }
   other: { build: { dockerfile_inline: FROM scratch, args: { A: b } } }`,
@@ -248,8 +232,8 @@ describe("the properties of an application", () => {
   });
 });
 
-it("a service without a size reserves its Java heap", () => {
+it("a service without a size may fill its Java heap", () => {
   const { spec } = declare(web("environment: { JAVA_OPTS: -Xms1g -Xmx4g }"));
 
-  expect(spec("web")).toMatchObject({ memoryMiB: 4096, memoryLimitMiB: 8192 });
+  expect(spec("web")).toMatchObject({ memoryMiB: 32, memoryLimitMiB: 8192 });
 });

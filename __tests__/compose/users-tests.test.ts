@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { App, TerraformStack, Testing } from "cdktf";
 import { RootConstruct } from "constructs";
-import { ComposeApplication, DefaultsVersion, HostCluster } from "../../lib";
+import { ComposeApplication, HostCluster } from "../../lib";
 import { storedImages } from "../../lib/mesos/workloads/images/lookup/local-builders";
 import { isUnitTest } from "../../lib/private/unit-test";
 import { testApp } from "../support/stacks";
@@ -44,7 +44,6 @@ function declare(app: App): TerraformStack {
     masters: hosts,
     agents: hosts,
     ssh: { privateKeyFile: "/keys/demo", user: "admin" },
-    defaultsVersion: DefaultsVersion.V11,
   });
   new ComposeApplication(stack, "Blog", { cluster });
   stack.prepareStack();

@@ -1,12 +1,10 @@
 import { Testing } from "cdktf";
-import { type ComposeApplicationProps, DefaultsVersion, MesosTask } from "../../lib";
+import { type ComposeApplicationProps, MesosTask } from "../../lib";
 import { stackPart } from "../../tools/deploy/part/stack-part";
 import { tasksOf } from "../../tools/deploy/summary/tasks";
 import type { Template } from "../../tools/stacks/template";
 import { testCluster, testStack } from "../support/stacks";
 import { declare } from "./application";
-
-const { V10, V11 } = DefaultsVersion;
 
 const YAML = `services:
   web: {image: web, depends_on: {migrate: {condition: service_completed_successfully}}}
@@ -14,7 +12,7 @@ const YAML = `services:
   migrate: {image: web}`;
 
 const synth = (props: Partial<ComposeApplicationProps>, yaml = YAML): string =>
-  Testing.synth(declare(yaml, {}, { defaultsVersion: V11, ...props }).stack);
+  Testing.synth(declare(yaml, {}, props).stack);
 
 it("the last step of an application follows all its services and the runs of its jobs", () => {
   const text = synth({});
@@ -43,10 +41,6 @@ it("the masters learn which declarations have changed", () => {
   ]);
 });
 
-it("before V11, each service is updated by itself", () => {
-  expect(synth({ defaultsVersion: V10 })).not.toMatch(/MESOS_APPLICATION|--gives-up/);
-});
-
 it("a service with its own startTimeoutSec gets all that time", () => {
   expect(
     synth({ services: { web: { startTimeoutSec: 300 } } }).match(/--limit=\d+ \S+blog(?: --gives-up)?/g),
@@ -54,9 +48,8 @@ it("a service with its own startTimeoutSec gets all that time", () => {
 });
 
 it.each([
-  [{ defaultsVersion: V11 }, true],
-  [{ defaultsVersion: V11, startTimeoutSec: 600 }, false],
-  [{ defaultsVersion: V10 }, false],
+  [{}, true],
+  [{ startTimeoutSec: 600 }, false],
 ])("a task with %j gives up early: %s", (props, givesUp) => {
   const stack = testStack();
   new MesosTask(stack, "Web", { cluster: testCluster(stack), taskName: "web", image: "web:1", ...props });

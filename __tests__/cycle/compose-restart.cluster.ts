@@ -20,6 +20,7 @@ const cluster = new HostCluster(stack, "Mesos", {
   ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" }, router: { cidrs: ["0.0.0.0/0"] },
 });
 new MesosTask(stack, "Once", { cluster, taskName: "once", image: "${BOX}", args: ["echo", "only once"], ports: [80], mayComplete: true, keepImageVolumes: false });
+new MesosTask(stack, "Notes", { cluster, taskName: "notes", image: "${BOX}", args: ["serve", "first"], tmpfs: [{ path: "/scratch" }] });
 new ComposeApplication(stack, "App", {
   cluster, applicationName: "app", services: { web: { routes: [{ port: 8080 }], keepImageVolumes: false } },
 });
@@ -33,7 +34,7 @@ const COMPOSE = `services:
   db: {image: "${BOX}", command: sleep 100000}
 `;
 
-describeTerraform("a rehearsal of services that complete, and that restart with others", () => {
+describeTerraform("a rehearsal of services that complete, follow others, or have a VOLUME", () => {
   const [project, images] = [temporaryDirectory(), temporaryDirectory()];
   let kept: KeptProject;
   beforeAll(async () => {
@@ -59,9 +60,9 @@ describeTerraform("a rehearsal of services that complete, and that restart with 
     return run.output;
   }
 
-  async function deploy(text: string, replacement: string, code = 0): Promise<string> {
+  async function deploy(name: string, text: string, replacement: string, code = 0): Promise<string> {
     // A rehearsal runs a copy of the program, which reads the original Compose file.
-    const file = join(project.directory, "compose.yaml");
+    const file = join(name === "main.ts" ? (await kept.shell("pwd")).output : project.directory, name);
     writeFileSync(file, readFileSync(file, "utf8").replace(text, replacement));
     return command("deploy --auto-approve", code);
   }
@@ -86,14 +87,63 @@ describeTerraform("a rehearsal of services that complete, and that restart with 
       /app-db-1 was restarted[^]*app-migrate-1 was restarted and has completed[^]*app-web-1 was restarted and is healthy/,
     );
     expect(await command("exec app-db cat /shared/row")).toContain("kept");
-    expect(await deploy("100000", "200000")).toMatch(
+    expect(await deploy("compose.yaml", "100000", "200000")).toMatch(
       /changes app-migrate \(restartWith\)[^]*app-migrate-1 has completed/,
     );
   });
 
   it("undoes an update of a server with routes to a version that exits with 0", async () => {
-    expect(await deploy("httpd -f", "httpd", 1)).toContain("the new version has exited with 0");
+    expect(await deploy("compose.yaml", "httpd -f", "httpd", 1)).toContain(
+      "the new version has exited with 0",
+    );
     expect(await command("status")).toMatch(/^app-web-1 +running/m);
     expect((await command("events once")).match(/started/g)).toHaveLength(1);
+  });
+
+  it("keeps the data in the VOLUME of a task's image through a restart, an update and new names", async () => {
+    const row = (task: string) => command(`exec ${task} cat /shared/row`);
+    await command("exec notes sh -c 'echo kept >/shared/row'");
+
+    await command("restart notes");
+    expect(await row("notes")).toBe("kept");
+    await deploy("main.ts", '"first"', '"second"');
+    expect([await command("exec notes cat /scratch/index.html"), await row("notes")]).toEqual([
+      "second",
+      "kept",
+    ]);
+
+    const entry = 'dataFolders: { "services/memos": "services/notes" }';
+    expect(
+      await deploy(
+        "main.ts",
+        '"Notes", { cluster, taskName: "notes"',
+        '"Memos", { cluster, taskName: "memos"',
+        1,
+      ),
+    ).toContain(entry);
+    await deploy("main.ts", 'taskName: "memos"', `taskName: "memos", ${entry}`);
+    expect(await row("memos")).toBe("kept");
+  });
+
+  it("finds the data of a removed task again, although its volume was removed too", async () => {
+    await deploy("main.ts", 'new MesosTask(stack, "Memos"', '// new MesosTask(stack, "Memos"');
+
+    expect(await deploy("main.ts", "// new", "new")).toMatch(/Volume.* image-volumes/);
+    expect(await command("exec memos cat /shared/row")).toBe("kept");
+  });
+
+  it("fails a deploy with a VOLUME that only the agent finds, until it is declared disposable", async () => {
+    const record = JSON.stringify({ images: { [BOX]: { unread: "the registry does not answer" } } });
+    await kept.shell(`echo '${record}' >compose-images.json`);
+    const task = `new MesosTask(stack, "Late", { cluster, taskName: "late", image: "${BOX}", args: ["sleep", "100000"] });`;
+
+    // The task with data must not lose its folder because of that record.
+    expect(await command("diff", 1)).toContain("or set keepImageVolumes to true");
+    await deploy("main.ts", 'taskName: "memos"', 'taskName: "memos", keepImageVolumes: true');
+    expect(await deploy("main.ts", "app.synth();", `${task}\napp.synth();`, 1)).toContain(
+      "the image's VOLUME '/shared' would lose its data at each restart; set keepImageVolumes to true",
+    );
+    await deploy("main.ts", 'taskName: "late"', 'taskName: "late", keepImageVolumes: false');
+    expect(await command("status")).toMatch(/^late-1 +running/m);
   });
 });

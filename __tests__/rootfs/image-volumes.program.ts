@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { GUARD_VARIABLE, UNKEPT_VARIABLE } from "../../lib/contracts/definition-format";
 import { shipped } from "./sandbox";
 
 /** Runs the steps of the agent in a new copy of the image, and then the test's script in the container's root. */
@@ -143,6 +144,34 @@ describe("the VOLUME of an image on its agent", () => {
 
     expect(start(["/db"], "", {}, { CDKTF_MESOS_VOLUMES: "" })).toEqual(lost("/db"));
     expect(start(["/", "/etc", "/file", "/sys/fs/cgroup"], "")).toEqual(lost("/", "/etc", "/file"));
+  });
+
+  describe("in a guarded task", () => {
+    const GUARDED = { [GUARD_VARIABLE]: "yes" };
+    const STATELESS = { ...GUARDED, CDKTF_MESOS_VOLUMES: "" };
+
+    it("ends the start with the fix if it is not kept", () => {
+      const refused = (fix: string) => ({ status: 1, stdout: "", stderr: expect.stringContaining(fix) });
+
+      expect(start(["/db"], "echo started", {}, STATELESS)).toEqual(
+        refused("'/db' would lose its data at each restart; set keepImageVolumes to true"),
+      );
+      expect(start(["/etc"], "echo started", {}, GUARDED)).toEqual(
+        refused("mount volumes at the folders with data"),
+      );
+    });
+
+    it("lets it start if it is kept, disposable, temporary or in a tmpfs", () => {
+      const env = {
+        ...STATELESS,
+        [UNKEPT_VARIABLE]: "/cache",
+        CDKTF_MESOS_MOUNTS: "tmpfs\t-\tmode=1777\t/srv",
+      };
+      const volumes = ["/cache", "/srv/state", "/sys/fs/cgroup", "/tmp", "/run", "/var/run/db"];
+
+      expect(start(volumes, "echo started", {}, env)).toMatchObject({ status: 0, stdout: "started\n" });
+      expect(start(["/db"], "echo started", {}, GUARDED)).toEqual(printed("started\n"));
+    });
   });
 
   it("is locked while its task runs", () => {

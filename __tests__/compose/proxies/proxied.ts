@@ -1,4 +1,4 @@
-import { type ComposeApplicationProps, DefaultsVersion, type TaskRoute } from "../../../lib";
+import { type ComposeApplicationProps, type TaskRoute } from "../../../lib";
 import { applicationPlan } from "../../../lib/compose/application-plan";
 import { findingLines, type Level } from "../../../lib/compose/reading/findings";
 import { testCluster, testStack } from "../../support/stacks";
@@ -10,7 +10,6 @@ type Props = Partial<ComposeApplicationProps>;
 
 export const SOCKET = "/var/run/docker.sock:/var/run/docker.sock:ro";
 export const USER = "ann:$apr1$canary12$abcdefghijklmnopqrstuv";
-export const V10 = { defaultsVersion: DefaultsVersion.V10 };
 
 /** A text as it is written in a Compose file. */
 export const escaped = (text: string) => text.split("$").join("$$");
@@ -51,7 +50,7 @@ const cluster = testCluster(testStack());
 /** The routes as the command `compose` prints them, the services that run, and the findings as texts. */
 export function outcome(yaml: string, files: Files = {}, props: Props = {}) {
   const folder = writeProject({ "compose.yaml": yaml, ...files });
-  const all = { cluster, applicationName: "blog", files: [folder], ...V10, ...props };
+  const all = { cluster, applicationName: "blog", files: [folder], ...props };
   const plan = withKnownImages(() => applicationPlan(cluster, all));
   const services = plan.services.map(({ service: { name }, routes }) => ({ name, routes }));
   const text = (level: Level) =>
@@ -71,7 +70,7 @@ export function outcome(yaml: string, files: Files = {}, props: Props = {}) {
 
 /** The routes of the task of `web`. */
 export function routesOf(yaml: string, files: Files = {}, props: Props = {}): TaskRoute[] {
-  return declare(yaml, files, { ...V10, ...props }).spec("web").routes;
+  return declare(yaml, files, props).spec("web").routes;
 }
 
 /** The outcome of a file that gets no route, for this reason. */

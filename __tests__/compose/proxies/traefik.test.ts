@@ -1,23 +1,11 @@
 import { Testing } from "cdktf";
-import { ComposeApplication, ComposeMount, PathMatch, RouteCertificate } from "../../../lib";
+import { ComposeApplication, PathMatch, RouteCertificate } from "../../../lib";
 import { reportLines } from "../../../tools/commands/compose/report";
 import { programFor } from "../../tools/new-project/support";
 import { testCluster, testStack } from "../../support/stacks";
 import { declare, inspect } from "../application";
 import { writeProject } from "../projects";
-import {
-  app,
-  closed,
-  escaped,
-  file,
-  outcome,
-  refusal,
-  routesOf,
-  SOCKET,
-  traefik,
-  USER,
-  V10,
-} from "./proxied";
+import { app, closed, escaped, file, outcome, refusal, routesOf, SOCKET, traefik, USER } from "./proxied";
 
 const RULE = "routers.web.rule=Host(`a.example.com`)";
 const TLS = "routers.web.tls.certresolver=main";
@@ -185,7 +173,7 @@ describe("a middleware", () => {
         "headers.customresponseheaders.X-A=${A}",
       ),
     );
-    const { stack, spec } = declare(yaml, { ".env": "A=canary2" }, V10);
+    const { stack, spec } = declare(yaml, { ".env": "A=canary2" });
     expect(spec("web").routes[0]?.htpasswd).toBeDefined();
     expect(Testing.synth(stack)).not.toContain("canary");
   });
@@ -364,15 +352,6 @@ describe("an application with labels", () => {
     expect(outcome(yaml(), files).routes).toEqual(["http://www.${DOMAIN}: web, port 3000"]);
     for (const one of [yaml(), yaml("routers.${NAME}.middlewares=${NAME}-auth")])
       expect(JSON.stringify(inspect(one, files))).not.toContain("canary");
-  });
-
-  it("gets routes before V10 only if it was refused", () => {
-    const count = (yaml: string, proxy?: object) =>
-      declare(yaml, {}, { services: proxy && { proxy } }).spec("web").routes.length;
-    expect(count(labelled())).toBe(1);
-    expect(count(labelled(), { skip: true })).toBe(0);
-    expect(count(labelled(), { mounts: { "/var/run/docker.sock": ComposeMount.NONE } })).toBe(0);
-    expect(count(file({ web: app(RULE, "routers.web.middlewares=a@file") }))).toBe(0);
   });
 
   it("needs a cluster with a router", () => {

@@ -1,0 +1,269 @@
+/** The `VOLUME` of a `MesosTask`'s image. It is beside the tests of Compose services, which have the same rules and the same registry. */
+import { Testing } from "cdktf";
+import { oneOffDefinition } from "../../launcher/commands/one-off/definition";
+import {
+  HostCluster,
+  type IMesosCluster,
+  type MesosCluster,
+  MesosJob,
+  MesosTask,
+  type MesosTaskProps,
+  TaskImage,
+  UpdateStrategy,
+} from "../../lib";
+import { dataLosses, lossText, type ServiceData } from "../../lib/contracts/data-losses";
+import { GUARD_VARIABLE, UNKEPT_VARIABLE } from "../../lib/contracts/definition-format";
+import type { OneOffRequest } from "../../lib/contracts/one-off-format";
+import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
+import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
+import type { TaskSpec } from "../../lib/mesos/workloads/task-properties/task-rules";
+import { DataRecord } from "../../lib/mesos/workloads/volumes/image-volumes/data-record";
+import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
+import { allResources } from "../support/template";
+import { withKnownImages } from "./known-images";
+import { writeProject } from "./projects";
+
+type Props = Partial<MesosTaskProps>;
+type Given = Props | ((cluster: MesosCluster) => Props);
+type Stack = ReturnType<typeof testStack>;
+
+const { START_FIRST, STOP_FIRST } = UpdateStrategy;
+const [IMAGE, UNREAD, REDIS] = ["with-volume:1", "unreadable:1", "unreadable/redis:7"];
+const STORE = "image-volumes/services/db at /.image-volumes";
+
+const plainMesos = (stack: Stack) => importedCluster(stack, { plainMesos: true });
+
+/** The task `db`, by default with `IMAGE`. */
+function declared(given: Given = {}, clusterOf: (stack: Stack) => IMesosCluster = testCluster) {
+  const stack = testStack();
+  const cluster = clusterOf(stack);
+  const props = typeof given === "function" ? given(cluster as MesosCluster) : given;
+  withKnownImages(() => new MesosTask(stack, "Db", { cluster, taskName: "db", image: IMAGE, ...props }));
+  const spec = Launcher.of(cluster).specs[0] as TaskSpec;
+  const mounts = spec.volumes.map(
+    ({ volume, subPath = "", path }) => `${volume.volumeName}/${subPath} at ${path}`,
+  );
+  return { stack, cluster, spec, mounts };
+}
+
+const mountAt =
+  (path: string, more = {}) =>
+  (cluster: MesosCluster) => ({
+    volumes: [{ volume: cluster.addVolume("own", { sizeGiB: 1, ...more }), path }],
+  });
+
+describe("a task whose image has a VOLUME", () => {
+  it("gets a folder on a disk that a destroy keeps, and that takes over the data of an earlier one", () => {
+    const { stack, spec, mounts } = declared();
+
+    expect([mounts, spec.updateStrategy]).toEqual([[STORE], STOP_FIRST]);
+    expect(allResources(stack).filter(({ type }) => type === "aws_ebs_volume")).toMatchObject([
+      { block: { size: 20, final_snapshot: true, snapshot_id: expect.stringContaining(".ids[0], null") } },
+    ]);
+  });
+
+  it("gets it on the first agent of your own", () => {
+    const hosts = {
+      masters: [{ host: "192.0.2.1" }],
+      agents: [{ host: "192.0.2.2" }, { host: "192.0.2.3" }],
+    };
+    const { spec } = declared(
+      {},
+      (stack) =>
+        new HostCluster(stack, "Hosts", { clusterName: "home", ssh: { privateKeyFile: "/key" }, ...hosts }),
+    );
+
+    expect(spec.volumes.map(({ volume }) => volume.volumeId)).toEqual(["image-volumes@192.0.2.2"]);
+  });
+
+  it("uses the volume image-volumes of the program, which must come first", () => {
+    const { spec } = declared(
+      (cluster) => cluster.addVolume("image-volumes", { sizeGiB: 99, agent: 2 }) && {},
+    );
+
+    expect(spec.volumes.map(({ volume }) => volume.volumeId)).toEqual(["image-volumes@agent-2"]);
+    expect(() => (declared().cluster as MesosCluster).addVolume("image-volumes")).toThrow(
+      "add it before the tasks",
+    );
+  });
+
+  it.each<[string, Props]>([
+    ["several replicas", { replicas: 2 }],
+    ["a well-known image that is unread", { image: "unreadable/mariadb:11" }],
+    ["a plain Redis", { image: REDIS }],
+    ["an unread image and keepImageVolumes", { image: UNREAD, keepImageVolumes: true }],
+  ])("gets the folder with %s", (_, props) => {
+    expect(declared(props).mounts).toEqual([STORE]);
+  });
+
+  it.each([
+    ["FROM app:1\nVOLUME /data", [STORE]],
+    [`FROM ${IMAGE}`, [STORE]],
+    ["FROM unreadable/postgres:17", [STORE]],
+    [`FROM ${UNREAD}`, []],
+    ["FROM app:1\nVOLUME /tmp", []],
+  ])("is known by the Dockerfile %j", (Dockerfile, mounts) => {
+    expect(declared({ image: TaskImage.fromFolder(writeProject({ Dockerfile })) }).mounts).toEqual(mounts);
+  });
+
+  it.each([
+    [IMAGE, "/srv/data"],
+    [IMAGE, "/srv"],
+    ["unreadable/postgres:17", "/var/lib/postgresql/data"],
+    ["unreadable/postgres:18", "/var/lib/postgresql"],
+    ["unreadable/mongo:8", "/data/db"],
+  ])("needs no folder for %s with a volume at %s", (image, path) => {
+    expect(declared((cluster) => ({ image, ...mountAt(path)(cluster) })).mounts).toEqual([`own/ at ${path}`]);
+  });
+
+  it.each<Props>([
+    { keepImageVolumes: false },
+    { tmpfs: [{ path: "/srv/data" }] },
+    { image: REDIS, args: ["--save", ""] },
+    { image: REDIS, replicas: 2 },
+  ])("stays stateless with %j", (props) => {
+    expect(declared(props).spec).toMatchObject({ volumes: [], updateStrategy: START_FIRST });
+  });
+
+  it.each<[string, Given, ((stack: Stack) => IMesosCluster)?]>([
+    ["its old and its new version would both write there", { updateStrategy: START_FIRST }],
+    ["its replicas are on several agents; remove spread", { replicas: 2, spread: true }],
+    ["its replicas are on several agents; remove hostPorts", { replicas: 2, hostPorts: [80] }],
+    ["it has an agentGroup", { agentGroup: "large" }],
+    ["it runs on the agent of its own volumes", mountAt("/other", { agent: 2 })],
+    ["its cluster is in another stack", {}, importedCluster],
+    ["a plain Mesos has no volumes", {}, plainMesos],
+  ])("stops the synth because %s", (cause, props, clusterOf = testCluster) => {
+    expect(() => declared(props, clusterOf)).toThrow(
+      `test/Db: 'volumes' must keep the image's VOLUME /srv/data, got no mount there; each restart would lose its data, because ${cause}`,
+    );
+  });
+
+  it("may declare its data disposable where nothing can be kept, and not the reverse", () => {
+    expect(declared({ keepImageVolumes: false }, importedCluster).mounts).toEqual([]);
+    expect(() => declared({ image: UNREAD, keepImageVolumes: true }, importedCluster)).toThrow(
+      "'keepImageVolumes' must be possible, got true; it is not, because its cluster is in another stack",
+    );
+  });
+});
+
+describe("a Redis that cannot keep its data", () => {
+  it.each<Props>([
+    {},
+    { args: ["--maxmemory", "1gb", "--appendonly", "no"] },
+    { command: ["/usr/local/bin/redis-server"] },
+  ])("is a cache with %j", (props) => {
+    expect(declared({ image: REDIS, ...props }, importedCluster).spec.environment[UNKEPT_VARIABLE]).toBe(
+      "/data",
+    );
+    expect(warningsOf(declared({ image: REDIS, ...props }, plainMesos).stack)).toEqual([]);
+  });
+
+  it.each<Props>([
+    { args: ["--appendonly", "yes"] },
+    { shellCommand: "redis-server --save 60 1" },
+    { args: ["/etc/redis.conf"] },
+    { command: ["redis-server", "/etc/settings"] },
+  ])("is refused with %j", (props) => {
+    expect(() => declared({ image: REDIS, ...props }, importedCluster)).toThrow("VOLUME /data");
+  });
+});
+
+describe("the agent's check", () => {
+  it("stands in for the folder of an unread image, so the task may run anywhere", () => {
+    const { spec, stack } = declared({ image: UNREAD, replicas: 2, spread: true });
+
+    expect([spec.volumes, spec.environment, warningsOf(stack)]).toEqual([
+      [],
+      { [GUARD_VARIABLE]: "yes" },
+      [],
+    ]);
+  });
+
+  it("is not for disposable data, jobs or the command run", () => {
+    const { stack, cluster, spec } = declared({ keepImageVolumes: false });
+    new MesosJob(stack, "Job", { cluster, jobName: "job", image: "postgres:17" });
+    const plan = { id: "run", entrypointWords: 0, readOnly: [], place: [] };
+    const oneOff = oneOffDefinition(
+      taskInfo(declared().spec, "db-1"),
+      { command: [] } as unknown as OneOffRequest,
+      plan,
+    );
+
+    expect(
+      [spec.environment, Testing.synth(stack), oneOff].map((one) => JSON.stringify(one)).join(),
+    ).not.toContain(GUARD_VARIABLE);
+  });
+
+  it("is missing on a plain Mesos, so the synth warns", () => {
+    expect(warningsOf(declared({ image: UNREAD }, plainMesos).stack)).toEqual([
+      expect.stringContaining("the image cannot be read"),
+    ]);
+  });
+});
+
+describe("an edit of a live task", () => {
+  function recorded(given?: Given): ServiceData[] {
+    return [...DataRecord.of(Launcher.of(declared(given).cluster)).services.values()];
+  }
+
+  function refusal(before: Given, after: Given): string {
+    const losses = dataLosses(recorded(before), recorded(after));
+    return losses.length === 0 ? "" : lossText(losses);
+  }
+
+  it.each<[string, Given, Given]>([
+    ["an image without the VOLUME", {}, { image: "app:1" }],
+    ["an image that cannot be read", {}, { image: UNREAD }],
+    ["another database", {}, { image: "unreadable/mysql:8" }],
+    ["a volume at that path", {}, mountAt("/srv/data")],
+    ["a Redis that becomes a cache", { image: REDIS }, { image: REDIS, updateStrategy: START_FIRST }],
+    ["a removed volume at that path", mountAt("/srv/data"), {}],
+  ])("is refused until its data is named: %s", (_, before, after) => {
+    const [, list = ""] =
+      /add this to the task db:\n {2}abandonedData: (.*)/.exec(refusal(before, after)) ?? [];
+    const abandonedData = JSON.parse(list) as string[];
+
+    expect(
+      refusal(before, (cluster) => ({
+        ...(typeof after === "function" ? after(cluster) : after),
+        abandonedData,
+      })),
+    ).toBe("");
+  });
+
+  it("keeps the folder under a new name with dataFolders", () => {
+    const dataFolders = { "services/db": "services/old" };
+
+    expect(refusal({ taskName: "old" }, {})).toContain(
+      'add this to the task db:\n  dataFolders: { "services/db": "services/old" }',
+    );
+    expect(refusal({ taskName: "old" }, { dataFolders })).toBe("");
+    expect(declared({ dataFolders }).spec.volumes).toMatchObject([{ subPath: "services/old" }]);
+  });
+
+  it("refuses dataFolders with another key, or with the folder of another task", () => {
+    const { stack, cluster } = declared({ dataFolders: { "services/db": "services/old" } });
+
+    expect(() => declared({ dataFolders: { db: "services/old" } })).toThrow(
+      `'dataFolders' must have only the key "services/db", got "db"`,
+    );
+    expect(() => new MesosTask(stack, "Old", { cluster, taskName: "old", image: "mysql:8" })).toThrow(
+      `'dataFolders' must give each task a folder of its own, got "services/old" for db too`,
+    );
+  });
+
+  it.each<[string, Given, Given]>([
+    ["keepImageVolumes: false", {}, { keepImageVolumes: false }],
+    [
+      "an image whose VOLUME contains the old one",
+      { image: "unreadable/postgres:17" },
+      { image: "unreadable/postgres:18" },
+    ],
+    ["a volume at another path", {}, mountAt("/other")],
+    ["a removed volume at another path", mountAt("/other"), {}],
+    ["a first VOLUME", { image: UNREAD }, {}],
+  ])("needs no consent for %s", (_, before, after) => {
+    expect(refusal(before, after)).toBe("");
+  });
+});
