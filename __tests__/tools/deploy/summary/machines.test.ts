@@ -25,7 +25,7 @@ describe("on AWS", () => {
       cluster,
       taskName: "db",
       image: "postgres:17",
-      volumes: [{ volume, path: "/data" }],
+      volumes: [{ volume, path: "/var/lib/postgresql/data" }],
     });
   });
 
@@ -189,7 +189,7 @@ describe("on hosts of your own", () => {
     const withVolumes = (instanceId?: string) =>
       onHosts({ agents: [{ host: "192.0.2.11", instanceId }] }, (cluster) => {
         cluster.addVolume("cache", { deleteOnRemoval: true });
-        const volumes = [{ volume: cluster.addVolume("data"), path: "/data" }];
+        const volumes = [{ volume: cluster.addVolume("data"), path: "/var/lib/postgresql/data" }];
         new MesosTask(cluster, "Db", { cluster, taskName: "db", image: "postgres:17", volumes });
       });
     expect(itemsOf(planOf(withVolumes(), undefined), "data").slice(0, 2)).toEqual([

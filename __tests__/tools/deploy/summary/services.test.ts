@@ -91,7 +91,7 @@ test("a rename is an outage, and a database without a volume loses its data", ()
     "  Services  remove    web    renamed to cache",
     "            start     cache  renamed from web, 1 replica; the old one stops first, so it is down meanwhile",
     "  Data      may lose  web    has no volume, so its data is lost when its task stops",
-    "  Other     3 replaced",
+    "  Other     1 updated, 3 replaced",
     ...["Links", "Master1", "Master2"].map(
       (id) => `            replace  null_resource  Cluster/Launcher/${id}`,
     ),
@@ -183,7 +183,7 @@ test("a database without a volume loses its data in a restart, and its followers
   const shop = (image: string) =>
     synthesized((stack) => {
       const cluster = importedCluster(stack);
-      new MesosTask(stack, "Db", { cluster, taskName: "db", image, ports: [27017] });
+      new MesosTask(stack, "Db", { cluster, taskName: "db", image, ports: [27017], keepImageVolumes: false });
       const links = [{ taskName: "db", port: 27017, restartAfter: true }];
       new MesosTask(stack, "User", { cluster, taskName: "user", image: "user:1", links });
     });

@@ -1,6 +1,7 @@
 import { COMMANDS } from "../../../../launcher/commands";
 import type { Command } from "../../../../launcher/commands/command";
 import { routesFile } from "../../../../launcher/routes/service-routes";
+import { FORMAT_OPTION } from "../../../../lib/contracts/format";
 import { changesOf, scriptCall, uploadOf } from "../../../../tools/deploy/summary/changes";
 import { agreed, type Answers } from "../../../../tools/deploy/summary/declarations";
 import type { Template } from "../../../../tools/stacks/template";
@@ -26,12 +27,14 @@ export class TestMaster extends TestHost {
       const definitions = (service ?? job)?.environment.DEFINITIONS || uploadOf(change, ".json");
       master.files.put(`/up/${name}.json`, definitions ?? "");
       master.files.put(`/up/${name}.secrets`, uploadOf(change, ".secrets") ?? "{}");
-      await master.command(
+      const { code, stderr } = await master.command(
         service ? "install-service" : "install-job",
         name,
         `/up/${name}.json`,
         "20260101000000",
+        FORMAT_OPTION,
       );
+      if (code !== 0) throw new Error(`${name} must be installed, got: ${stderr}`);
     }
     return master;
   }
