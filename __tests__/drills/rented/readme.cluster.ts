@@ -1,0 +1,37 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { readmeProgram } from "../../../development/package/project";
+import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
+import { within } from "../../../tools/simulation/lab/within";
+import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
+import { cdktf } from "../cdktf-command";
+import { describeStory, lab, type Steps } from "../harness";
+import { LabCluster } from "../lab-cluster";
+import { requireText } from "../require-text";
+import { sockShop } from "../sock-shop-command";
+
+const OPTIONS = ["--auto-approve", "--skip-provider-lock"];
+
+describeStory({
+  name: "rented-readme",
+  title: "cdktf deploy runs the README's program",
+  machines: lab(),
+  start: readmeWithCdktf,
+});
+
+/** Deploys the README's first program, unedited, to machines as on AWS. */
+async function readmeWithCdktf({ lab: machines, standIns, startProject }: LabPlace): Promise<Steps> {
+  const project = await startProject({ context: { "cdktf-mesos:labArtifacts": standIns.routes } });
+  writeFileSync(join(project.project, "main.ts"), readmeProgram());
+  return {
+    "cdktf deploy runs the task, which is protected": async () => {
+      await cdktf(project, ["deploy", ...OPTIONS]);
+      const { state } = await within(60, "the task", () => new LabCluster(machines).taskOf("payment"));
+      requireText("its state", state, "TASK_RUNNING");
+      requireText("the status", await sockShop(project, ["status", "--json"]), /"protection":"enforce"/);
+    },
+    "a second deploy changes nothing": async () =>
+      requireText("the output", await cdktf(project, ["deploy", ...OPTIONS, SKIP_SYNTH]), /No changes/),
+    "cdktf destroy removes it": () => cdktf(project, ["destroy", ...OPTIONS, SKIP_SYNTH]),
+  };
+}
