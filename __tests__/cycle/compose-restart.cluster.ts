@@ -128,7 +128,9 @@ describeTerraform("a rehearsal of services that complete, follow others, or have
   it("finds the data of a removed task again, although its volume was removed too", async () => {
     await deploy("main.ts", 'new MesosTask(stack, "Memos"', '// new MesosTask(stack, "Memos"');
 
-    expect(await deploy("main.ts", "// new", "new")).toMatch(/Volume.* image-volumes/);
+    expect(await deploy("main.ts", "// new", "new")).toContain(
+      "keeps its image's VOLUME in image-volumes/services/notes",
+    );
     expect(await command("exec memos cat /shared/row")).toBe("kept");
   });
 

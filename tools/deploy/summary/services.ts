@@ -1,4 +1,4 @@
-import type { TaskInfo } from "../../../lib/contracts/definition-format";
+import { IMAGE_VOLUMES_PATH, type TaskInfo } from "../../../lib/contracts/definition-format";
 import { HOLD_SEC } from "../../../lib/contracts/lifecycle-format";
 import type { ClusterSummary } from "../../stacks/cluster-summary";
 import { byName, type Change, isTainted, scriptCall, triggersOf } from "./changes";
@@ -157,9 +157,16 @@ function repetition(service: Task, tasks: Tasks): Effect | undefined {
 }
 
 /** Terraform stops the services that go before it starts any. */
+/** No line of the program shows that the service gets a volume. */
+function keptImageData({ definition: { info } }: Task): string | undefined {
+  const store = info?.container?.volumes?.find((one) => one.container_path === IMAGE_VOLUMES_PATH);
+  return store && `keeps its image's VOLUME in ${store.host_path?.split("/").at(-2)}/${store.sub_path}`;
+}
+
 function start(service: Task, tasks: Tasks): Effect {
   const replicas = firstReplicas(service);
-  if (!isRenamed(service, tasks)) return { action: "start", reasons: [replicas] };
+  if (!isRenamed(service, tasks))
+    return { action: "start", reasons: [replicas], outcome: keptImageData(service) };
   const former = formerName(service, tasks);
   const declaration =
     former === undefined ? undefined : tasks.declaredOn(service.resource.cluster)?.get(former);

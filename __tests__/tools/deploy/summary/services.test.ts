@@ -81,6 +81,16 @@ test("replicas that begin to spread are restarted, and the plan names both chang
   ]);
 });
 
+test("a new service names the folder that keeps its image's VOLUME", () => {
+  const declared = synthesized((stack) => {
+    new MesosTask(stack, "Web", { cluster: testCluster(stack), taskName: "web", image: "postgres:17" });
+  });
+
+  expect(itemsOf(planOf(undefined, declared), "services")).toEqual([
+    "start web: 1 replica; keeps its image's VOLUME in image-volumes/services/web",
+  ]);
+});
+
 test("a rename is an outage, and a database without a volume loses its data", () => {
   const plan = planOf(web({ image: "redis:7" }), web({ image: "redis:7", taskName: "cache" }));
   expect(summaryOf(plan).services).toMatchObject([
