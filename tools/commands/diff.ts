@@ -15,7 +15,8 @@ names the stacks that have left the program, but are still deployed. Each of sta
   name           its name
   after          the stacks that it depends on and that would change; their deploy may change its plan
   movesState     true if deploy --migrate-state would copy its state; otherwise missing
-  isPlanned      false if it can be planned only after that deploy or copy; it then has none of the fields below
+  migration      the lines of the plan, if deploy would migrate it from an earlier release; otherwise missing
+  isPlanned      false if it can be planned only after that deploy, copy or migration; it then has none of the fields below
   machines       items with the action create, replace, resize, update, remove, set-up, clean or forget
   services       items with start, restart, may-restart, scale, check, stop or forget; restarts and renames also have hasDowntime
   jobs           items with add, update, run, check, remove or forget

@@ -1,4 +1,5 @@
 import { withPins } from "../cluster-client/pins";
+import { migrate, needsMigration } from "../migration";
 import { COMMAND } from "../terminal/command-name";
 import { progress } from "../terminal/print";
 import { shellWord } from "../terminal/shell-word";
@@ -58,9 +59,18 @@ async function deployNamed(names: readonly string[], options: DeployOptions): Pr
   const words = ["deploy", ...(choice.services.size > 0 ? names.map(shellWord) : []), ...flags].join(" ");
   const again = options.forRun ? "your command" : `npx ${COMMAND} ${words}`;
   const afterStop = `${AFTER_STOP}\nTo continue, run ${again} again`;
-  await inSession(names, { ...options, stacks: choice.stacks }, afterStop, (session) =>
-    deployStacks(session, session.chosen.map(session.runnerOf), options, names, choice),
-  );
+  await inSession(names, { ...options, stacks: choice.stacks }, afterStop, async (session) => {
+    const runners = session.chosen.map(session.runnerOf);
+    try {
+      await deployStacks(session, runners, options, names, choice);
+    } catch (error) {
+      // The migration deploys whole stacks, so any other deploy ends with the gate's advice.
+      if (!needsMigration(error) || choice.services.size > 0 || flags.length > 0) throw error;
+      const migrated = await migrate(session, options);
+      const others = runners.filter(({ name }) => !migrated.includes(name));
+      if (others.length > 0) await deployStacks(session, others, options, names, choice);
+    }
+  });
 }
 
 /** The same within the session of any command. */

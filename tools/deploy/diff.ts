@@ -1,3 +1,4 @@
+import { type Migration, needsMigration, planMigration, requireNoRefusals } from "../migration";
 import { COMMAND } from "../terminal/command-name";
 import { print } from "../terminal/print";
 import { TerraformFailure } from "../terraform/run-terraform";
@@ -34,26 +35,38 @@ export async function diff(
       const changing = new Set<string>();
       const stacks: object[] = [];
       const planner = new StackPlanner(session, choice, options);
+      let migration: Migration | undefined;
+      const migrates = (name: string) => migration?.stacks.some(({ stack }) => stack.name === name) === true;
+      const unlessOld = async (error: unknown): Promise<undefined> => {
+        if (!needsMigration(error) || migration !== undefined) throw error;
+        migration = await planMigration(session);
+        if (!options.json) migration.lines.forEach(print);
+        requireNoRefusals(migration);
+        return undefined;
+      };
       for (const stack of chosen) {
         const after = stack.dependencies.filter((name) => changing.has(name));
         const movesState = unmoved.includes(stack.name);
-        const planned = movesState
-          ? undefined
-          : await planner
-              .first(runnerOf(stack))
-              .then((first) => planner.completed(runnerOf(stack), first))
-              .catch((error: unknown) => unlessWaiting(error, after));
+        const planned =
+          movesState || migrates(stack.name)
+            ? undefined
+            : await planner
+                .first(runnerOf(stack))
+                .then((first) => planner.completed(runnerOf(stack), first))
+                .catch(unlessOld)
+                .catch((error: unknown) => unlessWaiting(error, after));
         if (planned === undefined || planned.plan !== undefined) changing.add(stack.name);
         stacks.push({
           name: stack.name,
           isPlanned: planned !== undefined,
           after,
           ...(movesState && { movesState }),
+          ...(migrates(stack.name) && { migration: migration?.lines }),
           ...(planned &&
             options.json &&
             summarize(planned, await askMasters(planned), await askAgents(planned))),
         });
-        if (options.json) continue;
+        if (options.json || migrates(stack.name)) continue;
         if (movesState) print(`${stack.name}: ${UNMOVED}`);
         else await show(stack.name, planned, after, options);
       }

@@ -30,8 +30,8 @@ export function dataRecords(template: Template): string[] {
 }
 
 /**
- * Compares the records before and after a plan. It asks the masters about deployed services without a record, such as those of an
- * earlier release.
+ * Compares the records before and after a plan. It asks the masters about deployed services without a record, such as those that
+ * have declared their data disposable so far.
  *
  * @throws Error if such a service would lose the values of its secrets
  */
@@ -63,7 +63,8 @@ export async function lostData(
   return losses;
 }
 
-function refuseUnset({ command }: Partial<TaskInfo>, now: ServiceData | undefined): void {
+/** @throws Error if a live task has secrets whose values are missing now */
+export function refuseUnset({ command }: Partial<TaskInfo>, now: ServiceData | undefined): void {
   const names = (command?.environment?.variables ?? [])
     .filter(({ name, type }) => type === "SECRET" && now?.unset?.includes(name))
     .map(({ name }) => name);
@@ -72,7 +73,7 @@ function refuseUnset({ command }: Partial<TaskInfo>, now: ServiceData | undefine
 }
 
 /** A definition does not name its image's `VOLUME`. So it has those of its new version, or after a renaming perhaps those of any service. */
-function liveData(
+export function liveData(
   task: string,
   { container, command }: Partial<TaskInfo>,
   now: ServiceData | undefined,

@@ -20,6 +20,8 @@ export interface Gate {
 
 /** A state, as `terraform state pull` prints it. */
 export interface StoredState {
+  readonly lineage?: string;
+  readonly outputs?: Readonly<Record<string, unknown>>;
   readonly resources?: readonly {
     readonly module?: string;
     readonly type: string;

@@ -1,4 +1,6 @@
 import { gunzipSync } from "node:zlib";
+import type { CloudConfig } from "../../lib/machine/cloud-config";
+import type { Template, TemplateResource } from "./template";
 
 /** A file that user-data puts on a machine. */
 export interface UserDataFile {
@@ -14,11 +16,30 @@ export interface UserDataFile {
  * @returns an empty list for any other user-data
  */
 export function userDataFiles(userDataBase64: unknown): readonly UserDataFile[] {
-  if (typeof userDataBase64 !== "string") return [];
+  return cloudConfigIn(userDataBase64)?.write_files ?? [];
+}
+
+/** The files and the command of a node's user-data; undefined for any other user-data. */
+export function userDataConfig(userDataBase64: unknown): CloudConfig | undefined {
+  const { write_files: files = [], runcmd: [command] = [] } = cloudConfigIn(userDataBase64) ?? {};
+  return command && { command, files: files.map(({ permissions: mode, ...file }) => ({ ...file, mode })) };
+}
+
+/** The user-data of a machine in a stack. It is `sensitive("…")`, or the same with a local value that several machines share. */
+export function declaredUserData({ locals = {} }: Template, { args }: TemplateResource): unknown {
+  const [, text, local = ""] =
+    /^\$\{sensitive\((?:"([^"]*)"|local\.([\w-]+))\)\}$/.exec(String(args.user_data_base64)) ?? [];
+  return text ?? locals[local];
+}
+
+function cloudConfigIn(
+  userDataBase64: unknown,
+): { write_files?: UserDataFile[]; runcmd?: string[][] } | undefined {
+  if (typeof userDataBase64 !== "string") return undefined;
   const text = userDataContent(userDataBase64).toString();
-  if (!text.startsWith("#cloud-config\n{")) return [];
-  const config = JSON.parse(text.slice(text.indexOf("\n"))) as { write_files?: UserDataFile[] };
-  return config.write_files ?? [];
+  return text.startsWith("#cloud-config\n{")
+    ? (JSON.parse(text.slice(text.indexOf("\n"))) as object)
+    : undefined;
 }
 
 /** The content of user-data, unpacked if it is gzipped. The packed bytes depend on the Node that has made them. */

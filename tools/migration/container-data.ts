@@ -1,0 +1,139 @@
+/** Decides which folders the migration copies out of containers, and into which volumes. */
+import { contains, type DataFolder, type DataMount } from "../../lib/contracts/data-losses";
+import {
+  IMAGE_VOLUMES_PATH,
+  imageVolumesFolder,
+  UNKEPT_VARIABLE,
+} from "../../lib/contracts/definition-format";
+import { isWithin, mountedPaths, variableIn } from "./definitions";
+import type { Container, Facts, StoredTask } from "./facts";
+import type { DeclaredTask } from "./program";
+
+/** A folder of a container that the migration copies. */
+export interface Copy {
+  readonly container: Container;
+  readonly path: string;
+  /** Absent if the program has no such task, so that the copy stays on the agent. */
+  readonly to?: DataFolder;
+  /** For the `VOLUME` of an image: the folder that keeps all of them, and those that this copy has. */
+  readonly store?: { readonly folder: string; readonly paths: readonly string[] };
+}
+
+/** The copies, and the reasons why other data cannot be kept. */
+export interface ContainerData {
+  readonly copies: readonly Copy[];
+  readonly refusals: readonly string[];
+}
+
+/** No data that lasts is below these. */
+const PASSING = ["/tmp", "/run", "/var/run", "/dev", "/proc", "/sys"];
+
+/** Plans the copies, whether or not the containers have such folders. */
+export function containerData(facts: Facts, declared: readonly DeclaredTask[]): ContainerData {
+  const [copies, refusals]: [Copy[], string[]] = [[], []];
+  const used = facts.tasks.flatMap(foldersOf);
+  for (const container of facts.containers) {
+    const old = facts.tasks.find(({ name }) => name === container.name);
+    const now = declared.find(({ name }) => name === container.name);
+    if (old === undefined || old.isJob) continue;
+    const volumes = ownVolumes(container, old, now);
+    if (now === undefined) {
+      if (container.host !== undefined)
+        copies.push(...outermost(volumes).map((path) => ({ container, path })));
+      continue;
+    }
+    const wanted = wantedCopies(container, old, now, volumes);
+    const lose = (path: string, reason: string, fix: string) => {
+      if (volumes.some((one) => isWithin(one, path)) && !isGivenUp(now, path))
+        refusals.push(`${container.name} would lose its data in ${path}, because ${reason}; ${fix}`);
+    };
+    const consent = (path: string) => `add "${container.name}:${path}" to its 'abandonedData'`;
+    for (const copy of wanted) {
+      const { path, to } = copy;
+      const others = copies.flatMap((one) => (one.container === container ? [] : (one.to ?? [])));
+      if (container.host === undefined)
+        lose(path, "it runs on an agent that AWS scales", `save the data yourself, and ${consent(path)}`);
+      else if ([...used, ...others].some((other) => contains(to, other) || contains(other, to)))
+        lose(
+          path,
+          `the volume ${to.volume} has other data there`,
+          `give it a volume of its own, or ${consent(path)}`,
+        );
+      else copies.push(copy);
+    }
+    for (const path of volumes.filter((one) => !wanted.some((copy) => isWithin(one, copy.path))))
+      if (!now.mounts.some((mount) => isWithin(path, mount.path)))
+        lose(path, "no volume keeps this VOLUME of its image", "set 'keepImageVolumes' to true, or to false");
+  }
+  return { copies, refusals: [...new Set(refusals)] };
+}
+
+/** The paths of the image's `VOLUME` whose data is only in the container. */
+function ownVolumes({ volumes }: Container, { definition }: StoredTask, now?: DeclaredTask): string[] {
+  const mounted = mountedPaths(definition);
+  const unkept = variableIn(definition, UNKEPT_VARIABLE)?.split("\n") ?? [];
+  return [...new Set([...volumes, ...(now?.data?.imagePaths ?? [])])]
+    .filter((path) => ![...PASSING, ...mounted].some((folder) => isWithin(path, folder)) && path !== "/")
+    .filter((path) => !mounted.includes(IMAGE_VOLUMES_PATH) || unkept.includes(path))
+    .filter((path) => !now?.data?.otherPaths.some((other) => isWithin(path, other)));
+}
+
+/** A copy for each folder that gets a mount, the outer ones first. */
+function wantedCopies(
+  container: Container,
+  old: StoredTask,
+  now: DeclaredTask,
+  volumes: readonly string[],
+): (Copy & { readonly to: DataFolder })[] {
+  const mounted = mountedPaths(old.definition);
+  const wasKept = (path: string) =>
+    mounted.some((folder) => isWithin(path, folder)) ||
+    (mounted.includes(IMAGE_VOLUMES_PATH) && !volumes.includes(path) && container.volumes.includes(path));
+  const isNew = ({ path, kind, isReadOnly }: DataMount) =>
+    !isReadOnly && kind !== "file" && !wasKept(path) && (volumes.includes(path) || !followsImage(now, path));
+  const ofMounts = now.mounts
+    .filter(isNew)
+    .map(({ path, volume, folder }) => ({ container, path, to: { volume, folder } }));
+  const unkept = variableIn(now.definition, UNKEPT_VARIABLE)?.split("\n") ?? [];
+  const open = volumes.filter(
+    (path) =>
+      !unkept.includes(path) &&
+      !ofMounts.some((copy) => isWithin(path, copy.path)) &&
+      !now.mounts.some((mount) => mount.path === path),
+  );
+  const store = now.data?.store;
+  const ofStore = outermost(open).flatMap((path) => {
+    if (store === undefined) return [];
+    const folder = imageVolumesFolder(store.folder, container.replica);
+    const paths = open.filter((one) => isWithin(one, path));
+    return { container, path, to: { volume: store.volume, folder: folder + path }, store: { folder, paths } };
+  });
+  return [...ofMounts, ...ofStore].sort((one, other) => one.path.length - other.path.length);
+}
+
+/** Such a mount gets the code of each new image. A copy would count as changed by the task, and stay. */
+function followsImage({ definition }: DeclaredTask, path: string): boolean {
+  return (
+    definition.container?.volumes?.some((one) => one.container_path === path && one.fill === "follow") ??
+    false
+  );
+}
+
+/** Whether the program declares data disposable. */
+function isGivenUp({ name, data, definition }: DeclaredTask, path: string): boolean {
+  if (data === undefined || data.abandoned?.includes(`${name}:${path}`)) return true;
+  const unkept = variableIn(definition, UNKEPT_VARIABLE)?.split("\n") ?? [];
+  return [...unkept, ...(data.declined ?? [])].some((one) => one === "" || one === path);
+}
+
+function outermost(paths: readonly string[]): string[] {
+  return paths.filter((path) => !paths.some((other) => other !== path && isWithin(path, other)));
+}
+
+/** The folders of volumes in which a task has its data. Each mount names `…/VOLUME/data` on the agent. */
+function foldersOf({ definition }: StoredTask): DataFolder[] {
+  return (definition.container?.volumes ?? []).flatMap(({ host_path, sub_path: folder = "" }) => {
+    const volume = host_path?.split("/").at(-2);
+    return volume === undefined ? [] : { volume, folder };
+  });
+}

@@ -1,0 +1,217 @@
+/** The migration's work on the machines of a cluster, over SSH. */
+import { createHash } from "node:crypto";
+import * as fs from "node:fs";
+import { join, posix } from "node:path";
+import { FORMAT } from "../../lib/contracts/format";
+import type { CloudConfig } from "../../lib/machine/cloud-config";
+import { tarGzip } from "../../lib/machine/tar";
+import type { DeployedCluster } from "../cluster-client/deployed-cluster";
+import { launcherScript } from "../cluster-client/launcher-directory";
+import { onLaunchers, resume } from "../cluster-client/service-control";
+import { outputOf, streamOn } from "../cluster-client/ssh/stream";
+import { volumeNamed } from "../cluster-client/volumes/deployed-volumes";
+import { switchData, unpack } from "../cluster-client/volumes/volume-data";
+import { checkScale } from "../commands/scale/check";
+import { plural } from "../terminal/plural";
+import { print, progress, warn } from "../terminal/print";
+import { shellWord } from "../terminal/shell-word";
+import type { Copy } from "./container-data";
+import type { Pair } from "./differences";
+import { archiveName, type Facts, MIGRATION_FOLDER } from "./facts";
+import type { ClusterPlan } from "./plan";
+import { copiedSize } from "./plan-text";
+import { announced, onAll, runAsRoot, runScript } from "./scripts";
+import type { MachineWork } from "./steps";
+
+/** Properties for `Machines`. */
+export interface MachinesProps {
+  /** The masters and agents that have been set up. */
+  readonly cluster: DeployedCluster;
+  /** Finds the cluster again, with the volumes that it has by then. */
+  readonly current: () => Promise<DeployedCluster>;
+  /** The user-data that the program declares for each machine on AWS, by its host. */
+  readonly userData: ReadonlyMap<string, CloudConfig>;
+  readonly signal: AbortSignal;
+}
+
+/** Scripts that correct the notes of an old host, so that the removal of Docker or of the node spares what belongs to its owner. */
+const HOST_CORRECTIONS = [
+  "old-machines/bin/prepare-removal",
+  "bin/correct-inventory",
+  "old-machines/bin/spare-docker",
+].map((file) => join(__dirname, "../../lib/mesos/ssh/local-scripts", file));
+
+const IN_FOLDER = `install -d -m 0755 ${posix.dirname(MIGRATION_FOLDER)}; install -d -m 0700 ${MIGRATION_FOLDER}; cd ${MIGRATION_FOLDER}`;
+
+export class Machines implements MachineWork {
+  private readonly cluster: DeployedCluster;
+  private readonly name: string;
+
+  constructor(private readonly props: MachinesProps) {
+    this.cluster = props.cluster;
+    this.name = props.cluster.name ?? "";
+  }
+
+  public storeFacts(facts: Facts): Promise<void> {
+    return this.onMasters(
+      `${IN_FOLDER}; rm -rf journal launcher; cat >facts.json; sync facts.json .`,
+      JSON.stringify(facts),
+    );
+  }
+
+  public async note(...steps: string[]): Promise<void> {
+    // The first line break ends an entry that a power cut has left incomplete.
+    await this.onMasters(`${IN_FOLDER}; cat >>journal; sync journal .`, `\n${steps.join("\n")}\n`);
+    this.props.signal.throwIfAborted();
+  }
+
+  public stopLaunchers(plan: ClusterPlan): Promise<void> {
+    return announced(`${this.name}: stopping the masters, and saving their folders`, async () => {
+      if (plan.renewal === "machines") await this.retireLauncher(plan, "halt-master");
+      await this.retireLauncher(plan, "stop");
+    });
+  }
+
+  public endTasks(plan: ClusterPlan): Promise<void> {
+    const { facts, copies, graceSec, renewal } = plan;
+    const size = copies.length === 0 ? "" : `, and copying ${copiedSize(copies)} out of their containers`;
+    return announced(`${this.name}: ending the tasks${size}`, async () => {
+      if (renewal === "launcher")
+        return this.retireLauncher(plan, "end-frameworks", ...facts.tasks.map(({ name }) => name));
+      await onAll(this.cluster.agents, (host) => {
+        const lines = facts.containers
+          .filter((container) => container.host === host)
+          .flatMap((one) =>
+            Object.keys(one.folders).map((path) => `${one.id} ${archiveName(one, path)} ${path}\n`),
+          );
+        return runScript(
+          this.cluster,
+          host,
+          ["containers", "save", `${Math.ceil(graceSec)}`],
+          lines.join(""),
+        );
+      });
+    });
+  }
+
+  public async retire(plan: ClusterPlan): Promise<void> {
+    const { masters, agents } = this.cluster;
+    const hosts = [...new Set([...masters, ...agents])];
+    await this.retireLauncher(plan, "remove", `${FORMAT}`);
+    if (plan.renewal !== "machines") return;
+    await announced(
+      `${this.name}: removing the old scripts and units from ${plural(hosts.length, "machine")}`,
+      () => onAll(hosts, (host) => this.retireNode(host)),
+    );
+    const onAws = hosts.filter((host) => this.props.userData.has(host));
+    if (onAws.length > 0)
+      await announced(`${this.name}: running the new boot scripts`, () =>
+        onAll(onAws, (host) => this.boot(host)),
+      );
+  }
+
+  public fill({ container, path, to, store }: Copy): Promise<void> {
+    const { name, host = "" } = container;
+    const size = copiedSize([{ container, path }]);
+    return announced(
+      `${this.name}: copying ${path} of ${name} (${size}) into the volume ${to?.volume}`,
+      async () => {
+        const cluster = await this.props.current();
+        const volume = volumeNamed(cluster, to?.volume ?? "");
+        const archive = `${MIGRATION_FOLDER}/${archiveName(container, path)}`;
+        await unpack(cluster, volume, outputOf(streamOn(cluster, host, `sudo cat ${shellWord(archive)}`)));
+        await switchData(cluster, volume, to?.folder);
+        // Without these marks, the agent would add the image's files that the task has deleted: see `image-volumes.sh`.
+        const marks = store?.paths.map((one) => createHash("md5").update(`${one}\n`).digest("hex"));
+        const folder = shellWord(`${volume.folder}/data/${store?.folder}/.filled`);
+        if (marks)
+          await runAsRoot(cluster, volume.host, `mkdir -p ${folder}; cd ${folder}; touch ${marks.join(" ")}`);
+      },
+    );
+  }
+
+  /** The launcher reads a completion beside the definition that a replica wants. */
+  public async complete({ facts }: ClusterPlan, { old }: Pair): Promise<void> {
+    const writes = Object.entries(old.completions).map(([replica, completion]) => {
+      const text = shellWord(JSON.stringify({ ...completion, holds: true, serial: 1 }));
+      return `if read -r task _ <${old.name}-${replica}.wanted; then echo ${text} >"$task.completion"; fi`;
+    });
+    const line = [`cd ${shellWord(facts.root)}/tasks`, ...writes, "sync --file-system ."].join("; ");
+    await onAll((await this.props.current()).masters, (host) => runAsRoot(this.cluster, host, line));
+  }
+
+  public async scale({ old: { name, scale } }: Pair): Promise<void> {
+    const cluster = await this.props.current();
+    progress(`${this.name}: scaling ${name} to ${plural(scale ?? 0, "replica")}, as it was`);
+    try {
+      const { time } = await checkScale(cluster, [`${name}=${scale}`]);
+      await onLaunchers(cluster, launcherScript("scale-services", `${time}`, `${name}=${scale}`));
+    } catch (error) {
+      return warn(`${name} was not scaled: ${(error as Error).message}`);
+    }
+    // It was installed without a start.
+    if (scale === 0) await resume(cluster, name);
+  }
+
+  public async cleanUp({ facts, copies, foreign }: ClusterPlan, isLast: boolean): Promise<void> {
+    const fileOf = ({ container, path }: Copy) => `${MIGRATION_FOLDER}/${archiveName(container, path)}`;
+    const hosts = [...new Set([...this.cluster.masters, ...this.cluster.agents])];
+    await onAll(hosts, (host) => {
+      const filled = copies.filter(({ container, to }) => container.host === host && to !== undefined);
+      const own = ["weave-gets-another-name", ...(isLast ? ["facts.json", "journal", "launcher"] : [])];
+      // The launcher has dropped the earlier images of each service while it had no definition.
+      const history = `for file in launcher/pins/*/history; do cp --archive --no-clobber "$file" ${shellWord(facts.root)}/"\${file#*/}" || true; done 2>/dev/null`;
+      const removal = `rm -rf ${[...own, ...filled.map(fileOf)].map(shellWord).join(" ")}`;
+      return runAsRoot(
+        this.cluster,
+        host,
+        `${IN_FOLDER}; ${history}; ${removal}; rmdir "$PWD" "\${PWD%/*}" 2>/dev/null || true`,
+      );
+    });
+    for (const copy of copies) {
+      const { name, host } = copy.container;
+      if (copy.to === undefined && !foreign.some((task) => task.name === name))
+        print(
+          `${name} has left the program; a copy of its ${copy.path} stays on ${host}, in ${fileOf(copy)}`,
+        );
+    }
+  }
+
+  private async retireNode(host: string): Promise<void> {
+    const { cluster, props } = this;
+    if (!props.userData.has(host))
+      await runAsRoot(
+        cluster,
+        host,
+        'eval "$(cat)"',
+        HOST_CORRECTIONS.map((file) => fs.readFileSync(file, "utf8")).join("\n"),
+      );
+    await runScript(cluster, host, ["retire-node"]);
+    const printed = await runScript(cluster, host, ["remove-docker"]);
+    if (printed !== "") progress(`${host}: ${printed.trim()}`);
+  }
+
+  /** Does what cloud-init does at the first boot. */
+  private boot(host: string): Promise<void> {
+    const { files, command } = this.props.userData.get(host) as CloudConfig;
+    const unpacking = "base64 --decode | tar --extract --gzip --touch --no-same-owner --directory /";
+    // An interrupted deploy must not end a run of apt.
+    const boot = `${command.map(shellWord).join(" ")} &>${MIGRATION_FOLDER}/boot.log || { tail ${MIGRATION_FOLDER}/boot.log; exit 1; }`;
+    return runAsRoot(
+      this.cluster,
+      host,
+      `${unpacking}; ${boot}; rm ${MIGRATION_FOLDER}/boot.log`,
+      tarGzip(files).toString("base64"),
+    );
+  }
+
+  private retireLauncher({ facts }: ClusterPlan, ...args: string[]): Promise<void> {
+    return onAll(this.cluster.masters, (host) =>
+      runScript(this.cluster, host, ["retire-launcher", facts.root, ...args]),
+    );
+  }
+
+  private onMasters(line: string, input: string): Promise<void> {
+    return onAll(this.cluster.masters, (host) => runAsRoot(this.cluster, host, line, input));
+  }
+}

@@ -1,0 +1,177 @@
+/** The plan for one cluster: a pure function of what it has stored, and of the new program. */
+import { dataLosses, lossText, recordedServices, type ServiceData } from "../../lib/contracts/data-losses";
+import { liveData, refuseUnset } from "../deploy/kept-data";
+import { type Copy, containerData } from "./container-data";
+import { graceIn, imageIn, memoryIn } from "./definitions";
+import {
+  type Difference,
+  differences,
+  doesTheSame,
+  mayComplete,
+  misreadings,
+  type Pair,
+} from "./differences";
+import type { Facts, StoredTask } from "./facts";
+import type { StoredState } from "./gate";
+import { missingLinks } from "./links";
+import { type DeclaredTask, declaredTasks, type ProgramStack } from "./program";
+import { instancesIn, valueIn } from "./state";
+
+/**
+ * What is renewed besides the tasks: the `machines` of a cluster that the program creates, the `launcher` on a Mesos that we did not set up,
+ * or `nothing` if another stack has migrated the cluster.
+ */
+export type Renewal = "machines" | "launcher" | "nothing";
+
+/** A stack in an earlier format. */
+export interface OldStack extends ProgramStack {
+  readonly state: StoredState;
+}
+
+/** An old cluster, with the stacks that create or use it. */
+export interface OldCluster {
+  readonly name: string;
+  readonly renewal: Renewal;
+  readonly facts: Facts;
+  readonly stacks: readonly OldStack[];
+}
+
+/** What the migration does with a cluster. */
+export interface ClusterPlan extends OldCluster {
+  readonly declared: readonly DeclaredTask[];
+  /** The folders that it copies out of containers. */
+  readonly copies: readonly Copy[];
+  /** The time that tasks get to end. */
+  readonly graceSec: number;
+  /** The services that stay stopped, also those that were scaled to 0. */
+  readonly stopped: readonly Pair[];
+  /** The services that get their number of replicas again. */
+  readonly scaled: readonly Pair[];
+  /** The jobs and one-time steps that have run, and do not run again. */
+  readonly finished: readonly Pair[];
+  /** Those that do. */
+  readonly repeated: readonly DeclaredTask[];
+  /** The tasks that have left the program, and those of other projects. */
+  readonly removed: readonly StoredTask[];
+  readonly foreign: readonly StoredTask[];
+  readonly differences: readonly Difference[];
+  /** The reasons why it cannot begin, each with its fix. */
+  readonly refusals: readonly string[];
+}
+
+/** Room that the copies must leave on a disk. */
+const SPARE_KIB = 256 * 1024;
+/** A database needs longer for its last writes than tasks get by default. */
+const COPY_GRACE_SEC = 30;
+
+/** The services and jobs of the new program on a cluster. */
+export function declaredOn({ name, stacks }: Pick<OldCluster, "name" | "stacks">): DeclaredTask[] {
+  return stacks.flatMap((stack) => declaredTasks(stack, name));
+}
+
+/** Plans the migration of a cluster whose containers have been measured. */
+export function planCluster(cluster: OldCluster): ClusterPlan {
+  const { facts, stacks } = cluster;
+  const declared = declaredOn(cluster);
+  const pairs = facts.tasks.flatMap((old) => {
+    const now = declared.find(({ name }) => name === old.name);
+    return now === undefined ? [] : { old, now };
+  });
+  const data = containerData(facts, declared);
+  const copies = data.copies.filter(({ container, path }) => path in container.folders);
+  const left = facts.tasks.filter((task) => !pairs.some(({ old }) => old === task));
+  const own = stacks.flatMap(({ state }) =>
+    instancesIn(state, /Teardown_Services_/).map((one) => one.index_key),
+  );
+  const once = pairs.filter(({ now }) => now.run !== undefined || mayComplete(now));
+  const finished = once.filter((pair) => hasRun(pair, stacks) && doesTheSame(pair));
+  return {
+    ...cluster,
+    declared,
+    copies,
+    graceSec: Math.max(
+      copies.length > 0 ? COPY_GRACE_SEC : 1,
+      ...facts.tasks.map((one) => graceIn(one.definition)),
+    ),
+    stopped: pairs.filter(({ old, now }) => !now.isJob && (old.isStopped || old.scale === 0)),
+    scaled: pairs.filter(({ old, now }) => !now.isJob && old.scale !== undefined && !old.isStopped),
+    finished,
+    repeated: once.filter((pair) => hasRun(pair, stacks) && !finished.includes(pair)).map(({ now }) => now),
+    removed: left.filter(({ name }) => own.includes(name)),
+    foreign: left.filter(({ name }) => !own.includes(name)),
+    differences: differences(pairs),
+    refusals: [
+      ...data.refusals,
+      ...movedData(pairs, declared, stacks),
+      ...pairs.flatMap(misreadings),
+      ...missingLinks(facts, declared),
+      ...lackOfRoom(facts, copies),
+      ...lackOfMemory(cluster, pairs),
+    ],
+  };
+}
+
+/** A master that was replaced has no runs, but the state still has the resource that waited for one. */
+function hasRun({ old, now }: Pair, stacks: readonly OldStack[]): boolean {
+  if (1 in old.completions) return true;
+  const run = now.run?.split(".")[1];
+  return stacks.some(
+    ({ name, state }) =>
+      name === now.stack &&
+      run !== undefined &&
+      instancesIn(state, run).some(({ status }) => status !== "tainted"),
+  );
+}
+
+/** The refusals of an ordinary deploy, for data that is in a volume already. */
+function movedData(
+  pairs: readonly Pair[],
+  declared: readonly DeclaredTask[],
+  stacks: readonly OldStack[],
+): string[] {
+  const after = declared.flatMap(({ data }) => data ?? []);
+  const inputs = stacks.flatMap(({ state }) =>
+    instancesIn(state, /ComposeData_/).map((one) => valueIn(one, "input")),
+  );
+  const before: ServiceData[] = inputs.flatMap((input) => recordedServices(input));
+  const refusals: string[] = [];
+  for (const { old, now } of pairs) {
+    if (now.data === undefined || before.some(({ task }) => task === old.name)) continue;
+    before.push({ ...liveData(old.name, old.definition, now.data, after), isJob: old.isJob });
+    try {
+      refuseUnset(old.definition, now.data);
+    } catch (error) {
+      refusals.push((error as Error).message);
+    }
+  }
+  const removed = inputs.flatMap((input) => recordedServices(input, "removed"));
+  const losses = dataLosses(before, after, removed).filter(({ from }) => from !== undefined);
+  return losses.length === 0 ? refusals : [...refusals, lossText(losses)];
+}
+
+function lackOfRoom({ agents }: Facts, copies: readonly Copy[]): string[] {
+  return agents.flatMap(({ host, freeKiB = Infinity }) => {
+    const own = copies.filter(({ container }) => container.host === host);
+    const needed = own.reduce((sum, { container, path }) => sum + (container.folders[path] ?? 0), SPARE_KIB);
+    if (own.length === 0 || needed <= freeKiB) return [];
+    const [neededMiB, freeMiB] = [needed, freeKiB].map((kib) => Math.ceil(kib / 1024));
+    return `the copies need ${neededMiB} MiB on ${host}, which has ${freeMiB} MiB free; delete files there, or grow its disk`;
+  });
+}
+
+/** The synth does not know the memory of hosts, and a service that no longer fits would stay down. */
+function lackOfMemory({ facts, stacks }: OldCluster, pairs: readonly Pair[]): string[] {
+  const sum = (numbers: readonly number[]) => numbers.reduce((all, one) => all + one, 0);
+  const running = pairs.filter(
+    ({ old, now }) => !old.isStopped && !mayComplete(now) && imageIn(old.definition) !== "",
+  );
+  const needed = sum(running.map(({ now }) => now.replicas * memoryIn(now.definition)));
+  const offered = sum(facts.agents.map(({ memoryMiB = Infinity }) => memoryMiB));
+  const grown = running.filter(({ old, now }) => memoryIn(now.definition) > memoryIn(old.definition));
+  const canGrow = stacks.some(({ template }) => template.resource?.aws_autoscaling_group !== undefined);
+  if (facts.agents.length === 0 || canGrow || needed <= offered || grown.length === 0) return [];
+  const former = grown.map(({ old }) => `${old.name} had ${memoryIn(old.definition)}`).join(", ");
+  return [
+    `the services would reserve ${needed} MiB, and the agents offer ${offered} MiB; set a lower 'memoryMiB' (${former})`,
+  ];
+}

@@ -1,0 +1,121 @@
+/** Reads what the new program declares for a cluster from its synthesized stacks. */
+import { createHash } from "node:crypto";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import type { Amendment } from "../../lib/contracts/amendment-format";
+import { type DataMount, recordedServices, type ServiceData } from "../../lib/contracts/data-losses";
+import { IMAGE_VOLUMES_PATH, type TaskInfo } from "../../lib/contracts/definition-format";
+import { type Change, scriptCall, uploadOf } from "../deploy/summary/changes";
+import { UNKNOWN } from "../deploy/summary/definitions";
+import { type Job, tasksOf } from "../deploy/summary/tasks";
+import { resourcesOf } from "../deploy/unfinished-moves";
+import { clusterSummaries, type Task } from "../stacks/cluster-summary";
+import type { Template } from "../stacks/template";
+import { variablesIn } from "./definitions";
+
+/** A synthesized stack. */
+export interface ProgramStack {
+  readonly name: string;
+  readonly folder: string;
+  readonly template: Template;
+}
+
+/** A service or a job of the new program. */
+export interface DeclaredTask {
+  readonly name: string;
+  readonly stack: string;
+  readonly isJob: boolean;
+  /** The address of the resource that installs it, and of the one that runs a job during a deploy. */
+  readonly address: string;
+  readonly run?: string;
+  /** That of its first replica. Values of Terraform are unknown. */
+  readonly definition: Partial<TaskInfo>;
+  /** The number of replicas that must fit. */
+  readonly replicas: number;
+  readonly amendment: Amendment;
+  readonly routes: readonly string[];
+  /** Its mounts of volumes, apart from the one that keeps its image's `VOLUME`. */
+  readonly mounts: readonly DataMount[];
+  /** Absent if the program declares its image's `VOLUME` disposable. */
+  readonly data?: ServiceData;
+  /** The SHA-256 of each variable and secret whose value the synth knows, by its name. */
+  readonly values: ReadonlyMap<string, string>;
+}
+
+/** The services and jobs of a stack on the cluster with this name. */
+export function declaredTasks(stack: ProgramStack, cluster: string): DeclaredTask[] {
+  const resources = resourcesOf(stack.template);
+  const summaries = clusterSummaries(stack.template).flatMap(([, one]) =>
+    one.name === cluster ? (one.tasks ?? []) : [],
+  );
+  const records = resources.flatMap((one) =>
+    one.cluster === cluster ? recordedServices(one.block?.input) : [],
+  );
+  const { services, jobs } = tasksOf(resources, [], new Map());
+  const read = (task: Job, isJob: boolean): DeclaredTask[] => {
+    const { name, resource, definition, amendment, run } = task;
+    if (resource.cluster !== cluster) return [];
+    const summary = summaries.find((one) => one.name === name);
+    const data = records.find((one) => one.task === name);
+    return [
+      {
+        name,
+        stack: stack.name,
+        isJob,
+        address: resource.address,
+        run: run?.address,
+        definition: definition.info,
+        replicas: isJob ? 0 : leastReplicas(resource, definition.replicas),
+        amendment,
+        routes: summary?.routes ?? [],
+        mounts: data?.mounts ?? mountsOf(summary, definition.info),
+        data,
+        values: valuesOf(task, stack.folder),
+      },
+    ];
+  };
+  return [...services.flatMap((one) => read(one, false)), ...jobs.flatMap((one) => read(one, true))];
+}
+
+function leastReplicas(resource: Change, most: number): number {
+  const options = scriptCall(resource, "start-service")?.environment.DEPLOY_OPTIONS ?? "";
+  return Number(/--autoscaling=(\d+)/.exec(options)?.[1] ?? most);
+}
+
+function mountsOf(summary: Task | undefined, { container }: Partial<TaskInfo>): DataMount[] {
+  const isReadOnly = (at: string) =>
+    container?.volumes?.some(({ container_path, mode }) => container_path === at && mode === "RO");
+  return (summary?.volumes ?? [])
+    .filter((one) => one.path !== IMAGE_VOLUMES_PATH)
+    .map(({ name: volume, path: at, subPath: folder = "" }) => ({
+      kind: "volume",
+      volume,
+      folder,
+      path: at,
+      isReadOnly: isReadOnly(at),
+    }));
+}
+
+/** A secret that the synth knows is in a file, which either the script or Terraform uploads. */
+function valuesOf({ resource, definition }: Job, folder: string): Map<string, string> {
+  const { environment } = scriptCall(resource, "start-service") ?? scriptCall(resource, "deploy-job") ?? {};
+  const files = [
+    ...(environment?.SECRET_FILES ?? "").matchAll(/^(?<file>\S+) "(?<name>.*)"$/gm),
+    ...(uploadOf(resource, ".secrets") ?? "").matchAll(
+      /"(?<name>[^"]+)":"[^"]*filebase64\("(?<file>[^"]+)"/g,
+    ),
+  ];
+  const secrets = files.flatMap(({ groups: { name = "", file = "" } = {} }) => {
+    const found = path.resolve(folder, file.replace("${path.module}", "."));
+    return fs.existsSync(found) ? [[name, sha256(fs.readFileSync(found))] as const] : [];
+  });
+  const plain = variablesIn(definition.info).flatMap(({ name, value }) =>
+    value === undefined || value === UNKNOWN ? [] : [[name, sha256(value)] as const],
+  );
+  return new Map([...plain, ...secrets]);
+}
+
+/** In hexadecimal digits. */
+export function sha256(value: string | Buffer): string {
+  return createHash("sha256").update(value).digest("hex");
+}

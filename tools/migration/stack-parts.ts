@@ -1,0 +1,105 @@
+/** The parts and the changed copies of a stack that the migration applies. */
+import { dependenciesOf, withDependents } from "../deploy/part/dependencies";
+import { type Change, scriptCall } from "../deploy/summary/changes";
+import { resourcesOf } from "../deploy/unfinished-moves";
+import { constructPaths } from "../stacks/construct-paths";
+import { clusterSummaries } from "../stacks/cluster-summary";
+import { type Block, listOf, type Template } from "../stacks/template";
+import type { Plan } from "../terraform/plan";
+import type { Pair } from "./differences";
+import type { ClusterPlan } from "./plan";
+
+const TASK_SCRIPTS = ["start-service", "deploy-job", "end-update", "upload-files"];
+
+/**
+ * The scripts that have set up the machines, the launcher and the tasks of these clusters. A `null_resource` stands for nothing that
+ * exists, and does nothing when it goes. The runs of jobs and the uploads into volumes are left out, because their results stay.
+ */
+export function setUpScripts(
+  template: Template,
+  plans: readonly Pick<ClusterPlan, "name" | "declared">[],
+): string[] {
+  const paths = constructPaths(template);
+  const prefixes = clusterSummaries(template)
+    .filter(([, { name }]) => plans.some((plan) => plan.name === name))
+    .map(([path]) => `${path.slice(path.indexOf("/") + 1)}/`);
+  const installs = plans.flatMap(({ declared }) => declared.map(({ address }) => address));
+  const isOfCluster = (one: Change) =>
+    one.block?.provisioner !== undefined &&
+    !isOfTask(one) &&
+    prefixes.some((prefix) => paths.get(one.address)?.startsWith(prefix));
+  return resourcesOf(template)
+    .filter((one) => one.type === "null_resource" && (installs.includes(one.address) || isOfCluster(one)))
+    .map(({ address }) => address);
+}
+
+/**
+ * The resources that do not wait for a task; none if the stack has no tasks.
+ *
+ * @param whole the plan of the whole stack. An old rule of a firewall must go before its successor, and Terraform refuses targets that miss a move
+ */
+export function besideTasks(template: Template, whole: Plan = {}): string[] {
+  const resources = resourcesOf(template);
+  if (!resources.some(isOfTask)) return [];
+  // This one stops the services that have left the program, so it needs the launcher.
+  const first = resources.filter(
+    (one) => isOfTask(one) || /Teardown\/Services$|\/ComposeData$/.test(one.name),
+  );
+  const held = withDependents(
+    dependenciesOf(template),
+    first.map(({ address }) => address),
+  );
+  const others = (whole.resource_changes ?? []).flatMap(
+    ({ address, previous_address: former, type, change }) => {
+      if (former !== undefined) return [address, former];
+      return change.actions.join() === "delete" && type?.startsWith("aws_") ? address : [];
+    },
+  );
+  return [...resources.map(({ address }) => address).filter((address) => !held.has(address)), ...others];
+}
+
+/** A copy of a stack in which some services are installed without a start, and wait for no other task. The next deploy starts them. */
+export function withUnstarted(whole: Template, services: readonly Pair[]): Template {
+  return changed(whole, (resources) => {
+    const tasks = resources.filter(isOfTask).map(({ address }) => address);
+    for (const resource of resources.filter(({ address }) =>
+      services.some(({ now }) => now.address === address),
+    )) {
+      const block = resource.block as Record<string, unknown>;
+      block.depends_on = listOf(block.depends_on).filter((one) => !tasks.includes(String(one)));
+      block.triggers = { ...(block.triggers as Block), unstarted: "yes" };
+      Object.assign(keepStopped(resource), { MESOS_UPLOADS: "" });
+    }
+  });
+}
+
+/** A copy of a stack that leaves the same state, but starts no service that was stopped, and runs no job that has finished. */
+export function withoutRepeats(
+  whole: Template,
+  plans: readonly Pick<ClusterPlan, "stopped" | "finished">[],
+): Template {
+  const stopped = plans.flatMap((plan) => plan.stopped.map(({ now }) => now.address));
+  const runs = plans.flatMap((plan) => plan.finished.map(({ now }) => now.run));
+  return changed(whole, (resources) => {
+    for (const resource of resources) {
+      if (stopped.includes(resource.address)) keepStopped(resource);
+      if (runs.includes(resource.address)) Reflect.deleteProperty(resource.block ?? {}, "provisioner");
+    }
+  });
+}
+
+function isOfTask(resource: Change): boolean {
+  return TASK_SCRIPTS.some((script) => scriptCall(resource, script) !== undefined);
+}
+
+/** @returns the variables of its script */
+function keepStopped(service: Change): object {
+  const { environment = {} } = scriptCall(service, "start-service") ?? {};
+  return Object.assign(environment, { DEPLOY_OPTIONS: `${environment.DEPLOY_OPTIONS} --no-start` });
+}
+
+function changed(whole: Template, change: (resources: readonly Change[]) => void): Template {
+  const template = structuredClone(whole);
+  change(resourcesOf(template));
+  return template;
+}
