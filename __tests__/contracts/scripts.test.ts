@@ -5,6 +5,7 @@ import { ROLES_FOLDER } from "../../agent/roles/renew-credentials";
 import { mainFileOf, MARKERS } from "../../lib/contracts/databases";
 import { IMAGE_VOLUMES_PATH } from "../../lib/contracts/definition-format";
 import { HOST_KEYS_FOLDER, PUBLIC_KEYS_FOLDER } from "../../lib/contracts/file-paths";
+import { FORMAT, FORMAT_FILE, FORMAT_OPTION } from "../../lib/contracts/format";
 import { EXECUTE_ADDRESS, RECORD_SERVERS } from "../../lib/contracts/ports";
 import { ROLE_VARIABLE } from "../../lib/contracts/role-format";
 import { HTPASSWD_LINE, ROUTER_HEALTH_PATH, STATE_PATH } from "../../lib/contracts/router";
@@ -36,6 +37,10 @@ function find(file: string, pattern: RegExp): string {
 describe("a script that repeats a value of the TypeScript code", () => {
   it.each([
     [`${LOCAL}/host-keys.sh`, `KNOWN_HOSTS=$HOME/${HOST_KEYS_FOLDER}\n`],
+    [`${LOCAL}/format.sh`, `FORMAT_OPTION=${FORMAT_OPTION}\n`],
+    [`${LOCAL}/../bin/on-masters`, `$LAUNCHER_ROOT/${FORMAT_FILE}"`],
+    ["lib/machine/rootfs/common/opt/cdktf-mesos/lib/node.sh", `NODE_FORMAT=${FORMAT}\n`],
+    [`${ROUTER}/../bin/set-up-router`, `ROUTER_FORMAT=${FORMAT}\n`],
     [`${LOCAL}/agent-key.sh`, `"$HOME/${PUBLIC_KEYS_FOLDER}/`],
     [`${LOCAL}/login-shell.sh`, `LOGIN_SHELL_BEGIN='${BEGIN_LINE.trimEnd()}'`],
     [`${LOCAL}/turns.sh`, `TURN_SEC=${TURN_MS / 1000}\n`],

@@ -5,7 +5,7 @@ import type { Rows } from "../../launcher/feed/table";
 import { readServices } from "../../launcher/model/declared";
 import { LABELS } from "../../launcher/model/definition";
 import { viewOf } from "../../launcher/model/view";
-import { applicationsFolder, tableFile } from "../../launcher/names/name-files";
+import { applicationsFolder } from "../../launcher/names/name-files";
 import { namesPart } from "../../launcher/names/publisher";
 import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "../../launcher/names/tables";
 import { definitionOf, frameworkJson, masterState, taskJson } from "./support/mesos-state";
@@ -18,7 +18,7 @@ function task(replica: string, address: string, names?: string, state = "TASK_RU
   return frameworkJson(`F-${replica}`, taskJson(`${replica}-${TIME}`, { address, labels, state }));
 }
 
-describe("the table of names", () => {
+describe("the tables of names", () => {
   let host: TestHost;
   let part: Part;
   let fed: Map<string, Rows<unknown> | undefined>;
@@ -48,63 +48,52 @@ describe("the table of names", () => {
     part.reload?.();
   }
 
-  const lines = () => host.files.read(tableFile(host.paths))?.trimEnd().split("\n");
-
-  it("is not published on a cluster without applications", () => {
-    host.state = masterState([task("web-1", "10.32.0.2")]);
-    part.reload?.();
-
-    expect([part.step(), lines()]).toEqual([undefined, undefined]);
-  });
-
-  it("has an alias as soon as it is declared, before its task starts", () => {
-    host.state = masterState([task("db-1", "10.32.0.2")]);
+  it("have an alias as soon as it is declared, before its task starts", () => {
     declare("blog", "db");
     declare("empty", "");
 
-    expect(lines()).toEqual(["100", "blog", "blog db", "empty", "* db 10.32.0.2", "."]);
+    expect(Object.fromEntries(fed.get(APPLICATIONS) ?? [])).toEqual({
+      blog: { aliases: ["db"], services: [] },
+      empty: { aliases: [], services: [] },
+    });
   });
 
-  it("gives an alias the running replicas of all its tasks, and asks the leader more often", () => {
+  it("have the aliases of all running tasks", () => {
     declare("blog", "db");
     host.state = masterState([
       task("blog-db-1", "10.32.0.2", "blog db"),
       task("blog-db-2", "10.32.0.3", "blog db", "TASK_KILLING"),
-      task("blog-db-3-fill", "10.0.1.1", "blog db"),
-      task("blog-copy-1", "10.32.0.4", "blog db"),
       task("wiki-db-1", "10.32.0.5", "wiki db"),
     ]);
+    part.step();
 
-    expect(part.step()).toEqual({ viewSec: 2 });
-    expect(lines()).toEqual([
-      ...["100", "blog", "blog db", "blog db 10.32.0.2", "blog db 10.32.0.4"],
-      ...["wiki", "wiki db", "wiki db 10.32.0.5"],
-      ...["* blog-copy 10.32.0.4", "* blog-db 10.32.0.2", "* wiki-db 10.32.0.5", "."],
+    expect([...(fed.get(NAMED_TASKS)?.values() ?? [])]).toMatchObject([
+      { addresses: ["10.32.0.2"], names: ["blog", "db"] },
+      { addresses: ["10.32.0.5"], names: ["wiki", "db"] },
     ]);
+    expect([...(fed.get(APPLICATIONS)?.keys() ?? [])]).toEqual(["blog", "wiki"]);
   });
 
-  it("keeps the alias of another stack's service that is down", () => {
+  it("keep the alias of another stack's service that is down", () => {
     host.install(definitionOf(`blog-cache-1-${TIME}`, { [LABELS.names]: "blog cache" }));
     declare("blog", "db");
 
-    expect(lines()).toEqual(["100", "blog", "blog cache", "blog db", "."]);
     expect(fed.get(APPLICATIONS)?.get("blog")).toEqual({
       aliases: ["cache", "db"],
       services: [["blog-cache", "cache"]],
     });
   });
 
-  it("stays as it is while no master leads", () => {
+  it("are not sent while no master leads", () => {
     host.state = masterState([task("blog-db-1", "10.32.0.2", "blog db")]);
     declare("blog", "db");
     host.state = undefined;
     part.step();
 
-    expect(lines()).toContain("blog db 10.32.0.2");
     expect([...fed.values()]).toEqual([undefined, undefined, undefined]);
   });
 
-  it("is fed to agents without any application too, and computed once for each view", () => {
+  it("are fed to agents without any application too, and computed once for each view", () => {
     host.state = masterState([task("web-1", "10.32.0.2")]);
     part.step();
     const rows = fed.get(NAMED_TASKS);
@@ -131,8 +120,6 @@ describe("declare-aliases", () => {
 
   beforeEach(() => {
     host = new TestHost();
-    host.mesos.read = async () => '{"flags":{"webui_dir":"/webui"}}';
-    host.processes.run = jest.fn(async () => ({ code: 0, stdout: "", stderr: "" }));
   });
 
   function run(text: string) {
@@ -140,28 +127,15 @@ describe("declare-aliases", () => {
     return host.run("declare-aliases", declareAliases, ["/home/me/upload.json"]);
   }
 
-  it("replaces the aliases of its applications only, and has Mesos serve the table", async () => {
+  it("replaces the aliases of its applications only", async () => {
     await run('{"blog":["cache"],"wiki":["db"]}');
 
     expect(await run('{"blog":["db","my_db"]}')).toMatchObject({ code: 0, stderr: "" });
     const read = (name: string) => host.files.read(`${applicationsFolder(host.paths)}/${name}`);
     expect([read("blog"), read("wiki"), host.reloaded.length]).toEqual(["db my_db\n", "db\n", 2]);
-    expect(host.processes.run).toHaveBeenCalledWith(
-      "ln",
-      expect.arrayContaining([tableFile(host.paths), "/webui/assets/cdktf-mesos-names"]),
-    );
   });
 
   it("fails on a damaged upload", async () => {
     expect(await run('{"blog":["d')).toMatchObject({ code: 1, stderr: expect.stringContaining("damaged") });
-  });
-
-  it("fails if Mesos does not answer", async () => {
-    host.mesos.read = async () => undefined;
-
-    expect(await run('{"blog":[]}')).toMatchObject({
-      code: 1,
-      stderr: expect.stringContaining("cannot serve"),
-    });
   });
 });

@@ -117,22 +117,6 @@ describe("adopt-host", () => {
       expect(sandbox.calls("systemctl")).toContainEqual(["daemon-reload"]);
     });
 
-    it("removes the loops of an earlier release, and gives each container its own copy of its names", async () => {
-      const [aliases, unit] = ["run/cdktf-mesos-aliases", "mesos-aliases.service"];
-      const old = [`etc/systemd/system/${unit}`, "opt/cdktf-mesos/bin/follow-aliases"];
-      for (const file of old) sandbox.write(file, "");
-      sandbox.write(`${aliases}/applications/blog/hosts`, "10.32.0.3 db\n");
-      sandbox.write(`${aliases}/containers/c1/own-hosts`, "10.32.0.9 web www\n");
-      symlinkSync("../../applications/blog", sandbox.path(aliases, "containers/c1/application"));
-
-      expect([(await adopt()).code, (await adopt()).code]).toEqual([0, 0]);
-      sandbox.write(`${aliases}/applications/blog/hosts`, "");
-      expect(sandbox.read(`${aliases}/containers/c1/application/hosts`)).toBe("10.32.0.3 db\n");
-      expect(sandbox.read(`${aliases}/tasks/c1`)).toBe("blog 10.32.0.9 web www\n");
-      expect(sandbox.calls("systemctl")).toContainEqual(["--quiet", "--no-reload", "disable", "--now", unit]);
-      expect(old.filter((file) => file in sandbox.snapshot("etc", "opt"))).toEqual([]);
-    });
-
     it("keeps its files and services if something cannot be installed, and notes that it is not done", async () => {
       sandbox.program("opt/cdktf-mesos/bin/install-node", "exit 1");
 

@@ -24,7 +24,6 @@ describe("clean-host", () => {
     sandbox.command("sleep", "");
     // spare-docker would look at this machine
     sandbox.command("sudo", '[[ $1 == bash ]] || exec "$@"');
-    sandbox.write("node/lib/forget.sh", "");
     sandbox.write(`${RECORDS}/192.168.1.12`, `${HEADING} 192.168.1.12\n192.168.1.12 ${OLD.public}\n`);
   });
   afterEach(() => sandbox.remove());
@@ -68,27 +67,14 @@ describe("clean-host", () => {
     expect(isRecorded()).toBe(false);
   });
 
-  it("repairs the scripts of a host that was set up by the first release", async () => {
-    hostShows(OLD.public);
-    sandbox.write(
-      "node/lib/forget.sh",
-      "  rm -rf /var/lib/mesos /var/lib/zookeeper/{myid,version-2} /opt/cni/bin\n",
-    );
-    sandbox.write("node/bin/remove-node", "#!/usr/bin/env bash\n", 0o755);
-    await clean();
-
-    expect(sandbox.read("node/lib/forget.sh")).toBe(
-      "  rm -rf /var/lib/mesos/*; rmdir /var/lib/mesos 2>/dev/null || true; " +
-        "rm -rf /var/lib/zookeeper/{myid,version-2} /opt/cni/bin\n",
-    );
-  });
-
   it("protects the owner's packages and Docker, before an earlier release's script can remove them", async () => {
     hostShows(OLD.public);
     sandbox.command("sudo", 'if [[ $1 == bash ]]; then cat >"$HOME/sent"; else exec "$@"; fi');
     sandbox.write("node/bin/remove-node", '#!/usr/bin/env bash\ncat "$HOME/sent" >&2\n', 0o755);
 
-    expect((await clean()).stderr).toMatch(/# Takes everything off the list .*# Leaves a Docker that/s);
+    expect((await clean()).stderr).toMatch(
+      /# Corrects the notes .*# Takes everything off the list .*# Leaves a Docker that/s,
+    );
   });
 
   it("fails when the node cannot be removed, also on a host that does not come back", async () => {

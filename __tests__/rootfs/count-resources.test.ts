@@ -31,16 +31,16 @@ describe("the resources of a host that is renewed", () => {
   }
 
   it("are counted if it has offered none", async () => {
-    expect(await offered(`${PORTS};level-1:1`)).toBe(`cpus:4;mem:${MIB};${PORTS};level-1:1`);
+    expect(await offered(`${PORTS};format-7:1`)).toBe(`cpus:4;mem:${MIB};${PORTS};format-7:1`);
   });
 
   it.each([
-    ["counted", `${PORTS};level-1:1`],
-    ["declared smaller", "cpus:1;mem:512;ports:[80-80];level-1:1"],
+    ["counted", `${PORTS};format-7:1`],
+    ["declared smaller", "cpus:1;mem:512;ports:[80-80];format-7:1"],
   ])("get a new level, and none shrinks or goes, if they are %s", async (_, declared) => {
-    const known = `cpus:8;mem:99999;${PORTS};old-level-1:1`;
+    const known = `cpus:8;mem:99999;${PORTS};old-format-7:1`;
 
-    expect(await offered(declared, known)).toBe(`${known};level-1:1`);
+    expect(await offered(declared, known)).toBe(`${known};format-7:1`);
   });
 });
 

@@ -260,7 +260,7 @@ describe("install-node", () => {
       );
     });
 
-    it("do not include those that only some tasks need, which an image of an earlier release lacks", async () => {
+    it("do not include those that only some tasks need, which a machine image may lack", async () => {
       await sandbox.node("install-node");
       sandbox.command("dpkg-query", `[[ $* == *conntrack* ]] && exit 1; printf 'install ok installed '`);
       sandbox.command("apt-get", "echo 'E: no repository'; exit 100");
@@ -519,7 +519,7 @@ describe("install-node", () => {
       expect(readdirSync(sandbox.path("opt"))).toEqual(["cdktf-mesos"]);
     });
 
-    it("comes from the Docker of an earlier release's machine image, without a registry", async () => {
+    it("comes from the Docker of a machine image, without a registry", async () => {
       routes({ weaveImages: [{ kind: "onImage" }] });
       sandbox.program("container/home/weave/weaver", "");
       sandbox.command(

@@ -1,7 +1,6 @@
 import { execFileSync } from "node:child_process";
-import { appendFileSync, cpSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
+import { appendFileSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { NodeSandbox } from "./node-sandbox";
-import { shipped } from "./sandbox";
 
 const NOTES = "var/lib/cdktf-mesos/host";
 const HISTORY = "var/log/apt/history.log";
@@ -68,14 +67,14 @@ describe("the list of a node's packages, with the real apt and dpkg in a folder"
 
   it("has only our packages after an interrupted setup, and keeps them when apt's log is gone", async () => {
     await run("inventory_begin", `apt_install ${deb("router")}`, `dpkg --install ${deb("mail")}`);
-    await sandbox.node("correct-inventory");
+    await run("inventory_end");
     rmSync(sandbox.path(HISTORY));
     await run("inventory_begin", `dpkg --install ${deb("editor")}`, "inventory_end");
 
     expect(sandbox.read(`${NOTES}/came`)).toBe(OURS);
   });
 
-  it("of an earlier release loses what the rotated logs do not show as ours", async () => {
+  it("without proofs loses what the rotated logs do not show as ours", async () => {
     await run(
       `apt_install ${deb("router")} ${deb("editor")}`,
       `gzip <~/${HISTORY} >~/${HISTORY}.10.gz && rm ~/${HISTORY}`,
@@ -102,27 +101,27 @@ describe("the list of a node's packages, with the real apt and dpkg in a folder"
     expect([code, stderr]).toEqual([1, expect.stringContaining("remove is disabled")]);
   });
 
-  it("is corrected by repair-host, together with the mounts and a lost resolvconf", async () => {
-    const inRoot = "opt/cdktf-mesos/lib/in-root.sh";
-    cpSync(sandbox.path("opt/cdktf-mesos"), sandbox.path("upload"), { recursive: true });
-    sandbox.write(
-      inRoot,
-      execFileSync("git", ["show", `ba7bb509:lib/machine/rootfs/agent/${inRoot}`], {
-        cwd: shipped(""),
-        encoding: "utf8",
-      }),
-    );
-    sandbox.write(`${NOTES}/came`, "package sshd\n");
+  it("is finished before an old host is cleaned, whose script and lost resolvconf are corrected too", async () => {
+    const forget = "opt/cdktf-mesos/lib/forget.sh";
+    await run("inventory_begin", `apt_install ${deb("router")}`);
+    sandbox.write(forget, `  rm -rf ${sandbox.path("var/lib/mesos")} /others\n`);
     sandbox.write(`${NOTES}/resolver`, "DNS=192.0.2.1 192.0.2.2\nDomains=a.example b.example\n");
     symlinkSync("../run/resolvconf/resolv.conf", sandbox.path(NOTES, "resolv.conf"));
-    sandbox.command("mount", 'echo "$LIBMOUNT_FORCE_MOUNT2"');
-    await run("~/upload/bin/repair-host");
-    const repaired = sandbox.snapshot("opt");
-    await run("~/upload/bin/repair-host");
+    // That of an old host corrects nothing.
+    const inventory = "opt/cdktf-mesos/lib/inventory.sh";
+    sandbox.write(inventory, sandbox.read(inventory).replace(/.*bin\/correct-inventory"\n/, ""));
+    const scripts = ["prepare-removal", "correct-inventory", "spare-docker"];
+    const sent = sandbox.write(
+      "sent",
+      scripts.map((name) => sandbox.read(`opt/cdktf-mesos/bin/${name}`)).join(""),
+    );
 
-    expect(sandbox.snapshot("opt")).toEqual(repaired);
-    expect((await sandbox.shell(["in-root"], "mount")).stdout).toBe("always\n");
-    expect(sandbox.read(`${NOTES}/came`)).toBe("");
+    expect(await sandbox.run(sent, [])).toEqual({ code: 0, stdout: "", stderr: "" });
+
+    expect(sandbox.read(`${NOTES}/came`)).toBe(OURS);
+    expect(sandbox.machineWords(sandbox.read(forget))).toBe(
+      "  rm -rf /var/lib/mesos/*; rmdir /var/lib/mesos 2>/dev/null || true; rm -rf /others\n",
+    );
     expect(sandbox.read(`${NOTES}/resolv.conf`)).toBe(
       "nameserver 192.0.2.1\nnameserver 192.0.2.2\nsearch a.example b.example\n",
     );

@@ -4,7 +4,7 @@ import { existsSync, renameSync } from "node:fs";
 import { NodeSandbox } from "./node-sandbox";
 
 const SECRETS = "etc/cdktf-mesos/secrets";
-const OF_AGENTS = ["WEAVE_PASSWORD", "MESOS_AGENT_SECRET", "MESOS_OPERATOR_SECRET", "MESOS_DNS_SECRET"];
+const OF_AGENTS = ["WEAVE_PASSWORD", "MESOS_AGENT_SECRET", "MESOS_OPERATOR_SECRET"];
 const OF_MASTERS = [...OF_AGENTS, "ZOOKEEPER_SECRET", "MESOS_LAUNCHER_SECRET"];
 
 function secret(name: string, cluster = "demo"): string {
@@ -58,7 +58,6 @@ describe("join-node", () => {
         { principal: "agent", secret: secret("MESOS_AGENT_SECRET") },
         { principal: "launcher", secret: secret("MESOS_LAUNCHER_SECRET") },
         { principal: "operator", secret: secret("MESOS_OPERATOR_SECRET") },
-        { principal: "mesos-dns", secret: secret("MESOS_DNS_SECRET") },
       ],
     });
     expect(sandbox.read(`${SECRETS}/launcher-secret`)).toBe(secret("MESOS_LAUNCHER_SECRET"));
@@ -264,16 +263,6 @@ describe("join-node", () => {
     ]);
   });
 
-  it("installs Node on an agent that has booted with the user-data of an earlier release", async () => {
-    machine("agent");
-    sandbox.write("opt/cdktf-mesos/bin/install-node", "#!/bin/sh\necho installing $WEAVE_PASSWORD\n", 0o755);
-    expect((await join()).stdout).toBe("");
-
-    sandbox.write("opt/cdktf-mesos/lib/programs.sh", "find_node() { false; }\n");
-
-    expect(await join()).toMatchObject({ code: 0, stdout: "installing\n" });
-  });
-
   it("gives no name to an agent that joined without one", async () => {
     machine("agent");
     sandbox.write(`${SECRETS}/joined`, "");
@@ -311,7 +300,7 @@ describe("join-node", () => {
   });
 
   it.each([
-    ["lacks a secret", { MESOS_DNS_SECRET: "" }, "must hold 64 hex digits as MESOS_DNS_SECRET, got none"],
+    ["lacks a secret", { MESOS_AGENT_SECRET: "" }, "must hold 64 hex digits as MESOS_AGENT_SECRET, got none"],
     [
       "has one of another kind",
       { WEAVE_PASSWORD: "hunter2" },

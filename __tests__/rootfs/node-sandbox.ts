@@ -7,7 +7,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 
 import { type Run, Sandbox, shipped } from "./sandbox";
 
@@ -139,11 +139,14 @@ function shippedFiles(role: string, place: string): ShippedFile[] {
   for (const folder of ["common", role, place].map((part) => shipped(`machine/rootfs/${part}`)))
     for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" }))
       sources.set(name, join(folder, name));
-  const add = (folder: string, script: string) =>
-    sources.set(join(SCRIPTS, script), shipped(join(folder, script)));
+  // clean-host sends these.
   if (place === "host")
-    for (const script of ["bin/correct-inventory", "bin/spare-docker"])
-      add("mesos/ssh/local-scripts", script);
+    for (const script of [
+      "bin/correct-inventory",
+      "old-machines/bin/prepare-removal",
+      "old-machines/bin/spare-docker",
+    ])
+      sources.set(join(SCRIPTS, "bin", basename(script)), shipped(`mesos/ssh/local-scripts/${script}`));
   return [...sources]
     .filter(([, source]) => statSync(source).isFile())
     .map(([name, source]) => {

@@ -19,7 +19,6 @@ const AGENT = `mount -t tmpfs tmpfs /run; ip link set lo up; ip address add ${AD
 const AS_APP = "nsenter -F -S 1234 -G 1234";
 const SETTINGS = {
   USER: "",
-  DEFAULTS_VERSION: "7",
   INIT: "follows",
   SECCOMP: "true",
   OWN_NETWORK: "true",

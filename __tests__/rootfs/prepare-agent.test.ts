@@ -88,39 +88,6 @@ describe("prepare-agent", () => {
     expect(await prepare()).toMatchObject({ code: 0, stdout: call });
   });
 
-  it("adds the settings to images that an earlier release has pulled, once", async () => {
-    const files = ["sha256:a.configuration", "b/json"].map(
-      (name) => `var/lib/mesos/store/docker/layers/${name}`,
-    );
-    const config = {
-      Entrypoint: ["/start"],
-      StopSignal: "SIGQUIT",
-      Healthcheck: { Test: ["CMD", "/check", "a b"] },
-      Env: ["A=b", "CDKTF_MESOS_STOP_SIGNAL=KILL", "CDKTF_MESOS_IMAGE_USER=app"],
-    };
-    for (const file of files) sandbox.write(file, JSON.stringify({ config }));
-    await prepare();
-
-    const settings = ["USER=app", "ENTRYPOINT=1", "STOP_SIGNAL=SIGQUIT", 'CHECK=["/check","a b"]'];
-    const Env = ["A=b", ...settings.map((setting) => `CDKTF_MESOS_IMAGE_${setting}`)];
-    for (const file of files) expect(JSON.parse(sandbox.read(file))).toEqual({ config: { ...config, Env } });
-    for (const file of files) sandbox.write(file, "{}");
-    await prepare();
-    expect(files.map((file) => sandbox.read(file))).toEqual(["{}", "{}"]);
-  });
-
-  it("adds the volumes to images that have the other settings, and keeps their digests", async () => {
-    const file = "var/lib/mesos/store/docker/layers/sha256:a.configuration";
-    const Env = ["CDKTF_MESOS_IMAGE_DIGEST=sha256:b", "CDKTF_MESOS_IMAGE_ENTRYPOINT=0"];
-    const Volumes = { "/b/": {}, b: {}, "/../x/.././a": {}, "/c\n/d": {} };
-    sandbox.write(file, JSON.stringify({ config: { Env, Volumes } }));
-    sandbox.write("var/lib/cdktf-mesos/images-have-settings", "");
-    await prepare();
-
-    const added = ["STOP_SIGNAL=", "CHECK=[]", "VOLUMES=/a\n/b"].map((one) => `CDKTF_MESOS_IMAGE_${one}`);
-    expect(JSON.parse(sandbox.read(file)).config.Env).toEqual([...Env, ...added]);
-  });
-
   it("puts the programs of Mesos beside those that start images", async () => {
     const [first, second] = [await prepare(), await prepare()];
 

@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { NodeSandbox } from "./node-sandbox";
 
 const DATA = "var/lib/zookeeper/version-2";
@@ -29,20 +29,4 @@ it("removes only the logs without any part of a transaction", async () => {
 
   expect([code, stderr.match(/log\.\w/g)]).toEqual([0, Object.keys(empty)]);
   expect(readdirSync(sandbox.path(DATA))).toEqual(Object.keys(kept));
-});
-
-it("reaches a live host without a restart", async () => {
-  const [unit, script] = ["etc/systemd/system/zookeeper.service", "opt/cdktf-mesos/bin/repair-zookeeper"];
-  const current = sandbox.read(unit);
-  cpSync(sandbox.path("opt/cdktf-mesos"), sandbox.path("upload"), { recursive: true });
-  sandbox.program("upload/bin/correct-inventory", "");
-  mkdirSync(sandbox.path("var/lib/cdktf-mesos/host"), { recursive: true });
-  sandbox.write(unit, current.replace(/.*repair-zookeeper\n/, ""));
-  rmSync(sandbox.path(script));
-  const repair = () => sandbox.run(sandbox.path("upload/bin/repair-host"), []);
-
-  expect([await repair(), await repair()]).toMatchObject([{ code: 0 }, { code: 0 }]);
-
-  expect([sandbox.machineWords(sandbox.read(unit)), sandbox.mode(script)]).toEqual([current, "755"]);
-  expect(sandbox.calls("systemctl")).toEqual([["daemon-reload"], ["daemon-reload"]]);
 });

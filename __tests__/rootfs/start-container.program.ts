@@ -99,24 +99,6 @@ describe("the mesos-containerizer of an agent", () => {
     }
   });
 
-  it("gives a task of an earlier release its own names, and changes nothing else", async () => {
-    const hosts = "opt/cdktf-mesos/lib/extra-hosts.sh";
-    sandbox.write(
-      hosts,
-      `${sandbox.read(hosts).replaceAll(sandbox.path("etc"), "/etc")}\nown_host() { echo 10.32.0.9 web; }\nmount() { :; }\n`,
-    );
-    sandbox.write(
-      PROGRAM,
-      sandbox.read(PROGRAM).replace(/\/(?:run|opt)\/cdktf-mesos/g, (path) => sandbox.path(path)),
-    );
-    sandbox.write("root/etc/hosts", "127.0.0.1 localhost\n");
-    const before = await start(undefined);
-    sandbox.write("run/cdktf-mesos-names/fixed", "web 240.0.0.1\n");
-
-    expect(await start(undefined)).toEqual(before);
-    expect(sandbox.read(".hosts")).toBe("127.0.0.1 localhost\n10.32.0.9 web\n");
-  });
-
   it("fails if the image does not know the user", async () => {
     expect(await start("", "web")).toMatchObject({
       code: 1,
@@ -139,8 +121,8 @@ describe("the mesos-containerizer of an agent", () => {
     await started("");
 
     expect(sandbox.calls("unshare").map((call) => call.slice(4, 6))).toEqual([
-      ["0", "first"],
-      ["0", "any"],
+      ["15", "first"],
+      ["15", "any"],
     ]);
   });
 
@@ -150,16 +132,13 @@ describe("the mesos-containerizer of an agent", () => {
     ["quit", "3", ""],
     ["28", "28", ""],
     ["-l", "15", "the image's STOPSIGNAL is no signal, so the task will get SIGTERM; set 'stopSignal'\n"],
-  ])(
-    "stops a task of V7 whose image has the STOPSIGNAL '%s' with signal %s",
-    async (signal, number, stderr) => {
-      const settings = Object.entries({ USER: "", DEFAULTS_VERSION: "7", IMAGE_STOP_SIGNAL: signal });
-      const variables = settings.map(([name, value]) => variable(`CDKTF_MESOS_${name}`, value));
+  ])("stops a task whose image has the STOPSIGNAL '%s' with signal %s", async (signal, number, stderr) => {
+    const settings = Object.entries({ USER: "", IMAGE_STOP_SIGNAL: signal });
+    const variables = settings.map(([name, value]) => variable(`CDKTF_MESOS_${name}`, value));
 
-      expect(await start("", "", { environment: { variables } })).toMatchObject({ code: 0, stderr });
-      expect(sandbox.calls("unshare").map((call) => call[4])).toEqual([number]);
-    },
-  );
+    expect(await start("", "", { environment: { variables } })).toMatchObject({ code: 0, stderr });
+    expect(sandbox.calls("unshare").map((call) => call[4])).toEqual([number]);
+  });
 
   it("lets no link in an image lead the working directory out of it", async () => {
     symlinkSync("/proc/1/root", sandbox.path("root/app"));
@@ -170,7 +149,7 @@ describe("the mesos-containerizer of an agent", () => {
     });
   });
 
-  it("leaves tasks of earlier releases, and all that is no task, to Mesos", async () => {
+  it("leaves tasks of other frameworks, and all that is no task, to Mesos", async () => {
     expect((await start(undefined, "app")).stdout).toBe("as Mesos\nlaunch\n");
     const script = sandbox.path(PROGRAM);
     expect((await sandbox.run(script, ["network-cni-setup", "--pid=7"])).stdout).toBe(

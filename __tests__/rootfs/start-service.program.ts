@@ -7,7 +7,7 @@ const SCRIPT = shipped("mesos/ssh/local-scripts/bin/start-service");
 
 const BIN = "/opt/cdktf-mesos/launcher/bin";
 const INSTALL =
-  `sudo ${BIN}/install-service web "$HOME/.cdktf-mesos/web.json" 20261221120000 || exit 1; ` +
+  `sudo ${BIN}/install-service web "$HOME/.cdktf-mesos/web.json" 20261221120000 --format=7 || exit 1; ` +
   `sudo ${BIN}/is-leading || exit 3`;
 const WAIT = `sudo ${BIN}/wait-service web 600`;
 
@@ -65,7 +65,7 @@ describe("start-service", () => {
 
     expect(await run()).toMatchObject({ code: 0 });
     expect(asked().map(([, line]) => line)).toEqual(
-      HOSTS.map(() => expect.stringContaining("/create-service web ")),
+      HOSTS.map(() => expect.stringMatching(/install-service web .* --no-start /)),
     );
   });
 
@@ -77,7 +77,7 @@ describe("start-service", () => {
     await run();
 
     expect(
-      asked().filter(([, command]) => command?.includes(" --pull=a.pulled.2 --pin=a.pulled.4)")),
+      asked().filter(([, command]) => command?.includes(" --pull=a.pulled.2 --pin=a.pulled.4 --format=7")),
     ).toHaveLength(3);
   });
 
@@ -96,17 +96,18 @@ describe("start-service", () => {
     env.LAUNCHER_ROOT = sandbox.path("my launcher");
     for (const script of ["install-service", "wait-service"])
       sandbox.write(`my launcher/bin/${script}`, `#!/bin/sh\necho ${script} "$@" >&2\n`, 0o755);
+    sandbox.write("my launcher/bin/next-generation", "#!/bin/sh\n", 0o755);
     sandbox.command("ssh", ssh);
     sandbox.command("sudo", 'exec "$@"');
 
     expect(await run()).toEqual({
       code: 0,
       stdout: "",
-      stderr: `install-service web ${sandbox.path(".cdktf-mesos/web.json")} 20261221120000\nwait-service web 600\n`,
+      stderr: `install-service web ${sandbox.path(".cdktf-mesos/web.json")} 20261221120000 --format=7\nwait-service web 600\n`,
     });
   });
 
-  describe("on masters that know owners and generations", () => {
+  describe("with the commands of a launcher", () => {
     beforeEach(() => {
       Object.assign(env, { LAUNCHER_ROOT: sandbox.path("launcher"), DEPLOY_OPTIONS: "--owner=1/shop" });
       for (const script of [
@@ -115,6 +116,8 @@ describe("start-service", () => {
         "is-leading",
         "previous-version",
         "note-failure",
+        "current-pin",
+        "next-generation",
       ])
         sandbox.write(`launcher/bin/${script}`, `#!/bin/sh\necho ${script} "$@" >>"$HOME/ran"\n`, 0o755);
       sandbox.command("ssh", 'HOST=${*: -2:1} exec sh -c "${*: -1}"');
@@ -130,7 +133,6 @@ describe("start-service", () => {
       HOSTS.map(() => `install-service web ${sandbox.path(".cdktf-mesos/web.json")} ${rest}`);
 
     it("names the owner, and installs and undoes the largest generation that they propose, whatever this computer's clock says", async () => {
-      sandbox.write("launcher/bin/release-service", "", 0o755);
       sandbox.write(
         "launcher/bin/next-generation",
         '#!/bin/sh\necho "2025010100000$((${HOST##*.} % 6))"\n',
@@ -139,7 +141,7 @@ describe("start-service", () => {
       sandbox.write("launcher/bin/wait-service", "#!/bin/sh\nexit 1\n", 0o755);
 
       expect(await run()).toMatchObject({ code: 1, stderr: "" });
-      expect(ran("install-service")).toEqual(installed("20250101000005 --owner=1/shop"));
+      expect(ran("install-service")).toEqual(installed("20250101000005 --owner=1/shop --format=7"));
       expect(ran("previous-version")[0]).toBe("previous-version web 20250101000005");
       expect(ran("note-failure")).toEqual(HOSTS.map(() => "note-failure web 20250101000005"));
     });
@@ -173,7 +175,7 @@ describe("start-service", () => {
 
       expect(code).toBe(1);
       expect([...new Set(ran("").filter((line) => /^(begin|fail|wait)-/.test(line)))]).toEqual([
-        "begin-update web shop today web=1 api=2",
+        "begin-update web shop today web=1 api=2 --format=7",
         "wait-service api 60",
         "wait-service web 600",
         "fail-update web shop today",
@@ -186,9 +188,9 @@ describe("start-service", () => {
       );
     });
 
-    it("gives the launcher of an earlier release only the time of the plan", async () => {
+    it("takes the time of the plan if no master proposes a generation", async () => {
       expect(await run()).toMatchObject({ code: 0, stderr: "" });
-      expect(ran("install-service")).toEqual(installed("20261221120000"));
+      expect(ran("install-service")).toEqual(installed("20261221120000 --owner=1/shop --format=7"));
     });
   });
 

@@ -40,7 +40,7 @@ describe("the limits of a task on its agent", () => {
     const GROUP = "sys/fs/cgroup/mesos/c1";
     const FILES = ["memory.swap.max", "pids.max"].map((name) => `${GROUP}/${name}`);
 
-    /** Calls the wrapper from a control group, as Mesos does to start an executor or a task of an earlier release. */
+    /** Calls the wrapper from a control group, as Mesos does to start an executor or another framework's task. */
     async function launchIn(group: string, pidMax = 4194304) {
       sandbox.write("proc/self/cgroup", `0::${group}\n`);
       sandbox.write("proc/sys/kernel/threads-max", "16000\n");

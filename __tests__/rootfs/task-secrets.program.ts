@@ -1,8 +1,5 @@
-import { execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
 import * as fs from "node:fs";
 import { NodeSandbox } from "./node-sandbox";
-import { shipped } from "./sandbox";
 
 const WRAPPER = "opt/cdktf-mesos/images/bin/mesos-containerizer";
 const PASSWORD = 'canary ä"\\=\n';
@@ -104,48 +101,4 @@ describe("the secrets of a task", () => {
       stderr: expect.stringContaining("lacks the secret KEY"),
     });
   });
-
-  // Only root may write to the memory of any process.
-  (process.getuid?.() === 0 ? it : it.skip)(
-    "are hidden by repair-host while it runs on a host of 0.4.0",
-    async () => {
-      const installed = () =>
-        ["images", "lib"].map((folder) =>
-          execFileSync("diff", ["-r", `upload/${folder}`, `opt/cdktf-mesos/${folder}`], {
-            cwd: sandbox.directory,
-            encoding: "utf8",
-          }),
-        );
-      fs.cpSync(sandbox.path("opt/cdktf-mesos"), sandbox.path("upload"), { recursive: true });
-      sandbox.program("upload/bin/correct-inventory", "");
-      fs.mkdirSync(sandbox.path("var/lib/cdktf-mesos/host"), { recursive: true });
-      const sourced =
-        fs
-          .readFileSync(shipped(`machine/rootfs/agent/${WRAPPER}`), "utf8")
-          .match(/lib\/(?!in-root)[\w-]+\.sh/g) ?? [];
-      const programs = ["mesos-containerizer", "task-command", "follow-image", "grant-access"];
-      for (const file of [...sourced, ...programs.map((name) => `images/bin/${name}`)])
-        sandbox.write(`opt/cdktf-mesos/${file}`, "earlier");
-      const executor = spawn(
-        process.execPath,
-        ["-e", "console.log(); process.stdin.resume()", "--", ENVIRONMENT, COMMAND],
-        {
-          argv0: "mesos-executor",
-          env: { KEY: PASSWORD },
-        },
-      );
-      await once(executor.stdout, "data");
-      sandbox.write("sys/fs/cgroup/mesos/a/leaf/cgroup.procs", `${executor.pid}\n`);
-
-      const result = await sandbox.run(sandbox.path("upload/bin/repair-host"), []);
-      const flags = fs.readFileSync(`/proc/${executor.pid}/cmdline`, "utf8").split("\0").slice(4, 6);
-      executor.stdin.end();
-
-      expect(await once(executor, "exit")).toEqual([0, null]);
-      expect(result).toMatchObject({ code: 0, stderr: "" });
-      expect(valueOf(flags[0])).toEqual({ variables: [IMAGE_VARIABLE, { name: "KEY", type: "VALUE" }] });
-      expect(flags[1]).toMatch(/"value":\{ +\}/);
-      expect(installed()).toEqual(["", ""]);
-    },
-  );
 });

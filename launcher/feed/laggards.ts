@@ -1,5 +1,5 @@
 import type { Launcher, Part } from "../daemon/part";
-import { hasFormat } from "../model/format";
+import { hasFormat, oldAgentsText } from "../model/format";
 import { hostOf } from "../model/mesos-json";
 import type { Paths } from "../model/paths";
 import type { Feed } from "./feed";
@@ -7,7 +7,9 @@ import type { Feed } from "./feed";
 /** For this many seconds, an agent may still be looking for a new leader, or be busy. */
 const BEHIND_SEC = 30;
 
-/** The file with a line `ADDRESS UNIT` for each agent that is behind. `cdktf-mesos status` reads it. */
+const OLD = "format";
+
+/** The file with a line `ADDRESS UNIT` for each agent that is behind, or `ADDRESS format` if it lacks the format. `cdktf-mesos status` reads it. */
 export const laggardsFile = ({ run }: Paths): string => `${run}/behind`;
 
 /** Reports the agents that do not follow the feed, or confirm nothing. They keep sending connections to replicas that have ended. */
@@ -22,15 +24,22 @@ export function laggardsPart(launcher: Launcher, { topics }: Feed): Part {
     for (const agent of launcher.view.agents.filter(({ isReachable }) => isReachable)) {
       const address = hostOf(agent.endpoint);
       const [network, router] = [topics.network, topics.routes].map((one) => one.subscribers.get(address));
-      if (network ? network.applied !== network.sent : hasFormat(agent))
+      if (!hasFormat(agent)) {
+        yield [`${address} ${OLD}`, undefined];
+        continue;
+      }
+      if (network === undefined || network.applied !== network.sent)
         yield [`${address} mesos-network`, network?.applied];
       if (router?.applied !== router?.sent) yield [`${address} mesos-router-follow`, router?.applied];
     }
   }
 
   function report(line: string): void {
-    const [machine, unit] = line.split(" ");
-    const reason = `${unit} has applied nothing for ${BEHIND_SEC}s; to see why, run there: sudo journalctl -n 50 -u ${unit}`;
+    const [machine = "", unit] = line.split(" ");
+    const reason =
+      unit === OLD
+        ? oldAgentsText([{ hostname: machine }])
+        : `${unit} has applied nothing for ${BEHIND_SEC}s; to see why, run there: sudo journalctl -n 50 -u ${unit}`;
     host.log(`${machine}: ${reason}`);
     launcher.note({ time: Math.floor(host.clock.now()), kind: "agent-behind", machine, reason });
   }

@@ -11,7 +11,7 @@ export const needsFormat = (needs: TaskInfo["resources"]): boolean =>
   needs.some(({ name }) => name === FORMAT_RESOURCE);
 
 /** Says that agents lack the format, and how they get it. */
-export function oldAgentsText(agents: readonly Agent[]): string {
+export function oldAgentsText(agents: readonly Pick<Agent, "hostname">[]): string {
   const addresses = agents.map(({ hostname }) => hostname);
   addresses.sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
   return (

@@ -94,7 +94,7 @@ export class FedCluster {
   public state(): MasterState | undefined {
     if (this.leader === undefined) return undefined;
     const agents = this.agents.map((_, index) =>
-      agentJson(index + 1, { resources: { "level-3": 1, [`backups@${index + 1}`]: 1 } }),
+      agentJson(index + 1, { resources: { "format-7": 1, [`backups@${index + 1}`]: 1 } }),
     );
     const known = [...this.containers].filter(({ agent }) => agent !== this.awaited);
     const frameworks = known.map(({ id, service, address, agent, since, labels }) => {

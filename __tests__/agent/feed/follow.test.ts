@@ -1,4 +1,3 @@
-import { indexText, RULES_ASSET, ruleFiles } from "../../../launcher/protection/rule-files";
 import { MASTERS, type ProtectedAgent, SECRET_FILE, STATE } from "../protection/protected-agent";
 import { FedCluster } from "./fed-cluster";
 
@@ -107,36 +106,5 @@ describe("an agent that follows the feed", () => {
     await cluster.clock.pass(20);
 
     expect(agent.files.exists(`${STATE}/follows`)).toBe(false);
-  });
-});
-
-describe("an agent with a launcher of an earlier release", () => {
-  async function publish(isAlive: boolean): Promise<void> {
-    const db = { container: "1", service: "db", agent: agent.address, address: "10.32.0.2", startedAt: 0 };
-    const links = [{ to: "db", protocol: "tcp", port: 7777 }] as const;
-    const files = new Map(ruleFiles([agent.address], [db], new Map([["db", { mode: "enforce", links }]])));
-    const folder = `10.0.0.3:5050/assets/${RULES_ASSET}`;
-    agent.assets.set(`${folder}/${agent.address}`, files.get(agent.address)?.text ?? "");
-    cluster.restart(agent.address);
-    for (let second = 0; second < 10; second++) {
-      agent.assets.set(`${folder}/index`, indexText(isAlive ? second : 0, files));
-      await cluster.clock.pass(1);
-    }
-  }
-
-  it("loads its rules, and those of the feed after the upgrade", async () => {
-    await publish(true);
-    expect([agent.mayStart("1"), agent.kernel.get("1")]).toEqual([true, expect.stringContaining("7777")]);
-
-    cluster.startAll();
-    await cluster.clock.pass(3);
-
-    expect(agent.kernel.get("1")).not.toContain("7777");
-  });
-
-  it("ignores the files of one that has stopped", async () => {
-    await publish(false);
-
-    expect(agent.mayStart("1")).toBe(false);
   });
 });

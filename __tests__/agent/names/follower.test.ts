@@ -208,16 +208,6 @@ describe("without a feed", () => {
     expect(await poll(3, tables)).toBe(tables);
   });
 
-  it("takes aliases from the newest whole file of the masters", async () => {
-    const served = ["100\nold\n.\n", "104\nblog\nblog web\n* web 10.32.0.2\n.\n", "105\nbl"];
-    host.mesos.read = async (endpoint) => served[MASTERS.indexOf(endpoint.replace(":5050", ""))];
-    host.state = stateOf([WEB_1]);
-    const inTask = container("c1", "blog 10.32.0.9");
-    await poll(1);
-
-    expect(["www", "web"].map(inTask)).toEqual(["10.32.0.2", ""]);
-  });
-
   it.each([
     [3, false, 15],
     [300, false, 2],

@@ -140,7 +140,7 @@ describe("the credentials of a role", () => {
       JSON.stringify({ resources: [{ name }], command: { environment: { variables: [ROLE] } } });
     for (const { files, paths } of cluster.masters.values()) {
       files.put(`${paths.jobs}/backup.json`, job("backups@1"));
-      files.put(`${paths.jobs}/report.json`, job("level-3"));
+      files.put(`${paths.jobs}/report.json`, job("format-7"));
     }
     for (const agent of [own, other]) {
       agent.files.put("/proc/7/status", "");

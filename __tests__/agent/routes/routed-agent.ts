@@ -24,9 +24,6 @@ export class RoutedAgent {
   public readonly commands: string[] = [];
   /** Those that fail. */
   public readonly failing = new Set<string>();
-  /** The shared files, by `MASTER NAME`. */
-  public readonly assets = new Map<string, Buffer>();
-  public readonly requests: string[] = [];
   public tables = new Tables();
   /** Undefined while HAProxy does not answer. */
   public haproxy?: HaproxyState;
@@ -49,7 +46,6 @@ export class RoutedAgent {
       files: this.files,
       log: () => undefined,
       processes: { run: async (program: string, args: string[]) => this.run(`${program} ${args[0]}`) },
-      mesos: { readBytes: async (endpoint: string, path: string) => this.get(endpoint + path) },
       watch: (_: string, changed: (name: string) => void) => (this.changePackages = changed),
     };
     const wake = () => void this.follower.apply(this.tables).catch(() => undefined);
@@ -74,15 +70,9 @@ export class RoutedAgent {
     return this.commands.splice(0);
   }
 
-  private get(url: string): Buffer | undefined {
-    const name = url.replace(":5050/assets/cdktf-mesos/", " ");
-    this.requests.push(name);
-    return this.assets.get(name);
-  }
-
   private ask(): HaproxyState | undefined {
-    if (this.haproxy?.replicas !== undefined)
-      this.haproxy = { ...this.haproxy, replicas: this.files.read(PATHS.state)?.split(/\s/)[1] };
+    if (this.haproxy !== undefined)
+      this.haproxy = { ...this.haproxy, replicas: this.files.read(PATHS.state)?.split(/\s/)[1] ?? "" };
     return this.haproxy;
   }
 

@@ -31,17 +31,6 @@ describe("new replicas", () => {
 
     expect(await agent.feed()).toEqual([]);
   });
-
-  it("wait for the processes of an earlier release, for as long as one may live", async () => {
-    agent.haproxy = { configuration: "earlier" };
-    agent.restart();
-    await agent.feed();
-    await agent.feed({ replicas: MOVED });
-    await agent.clock.pass(3600);
-    await agent.feed({ replicas: "web" });
-
-    expect(agent.clock.elapsed()).toBeCloseTo(3600.6);
-  });
 });
 
 describe("routes", () => {
@@ -148,7 +137,7 @@ describe("an ordered certificate", () => {
     expect([agent.commands, served()]).toEqual([RELOAD, ONE]);
   });
 
-  it("comes from the agent's store, without the repeats of an earlier release", async () => {
+  it("comes from the agent's store, without repeats in its chain", async () => {
     agent.files.put(`${PATHS.lasting}/certificates`, line(ONE + TWO + TWO));
     agent.restart();
     await agent.feed({ certificates: "" });

@@ -7,7 +7,7 @@ import {
 } from "../../../launcher/certificates/store";
 
 describe("the keys of routes", () => {
-  // Recorded with openssl from the scripts of earlier releases, whose certificates must stay in use.
+  // Recorded with openssl; stored certificates must stay in use.
   it.each([
     [{}, "ce79e755ef1a5906", "zUN6DMKo3z5YkcBwOtO8_z5Ic5Eg_ArG7GP0vTk7q7Y"],
     [

@@ -1,5 +1,5 @@
 import { EventReader } from "../../../launcher/events/event-files";
-import { MOVING_LABEL, MOVING_NAME } from "../../../launcher/model/framework-info";
+import { MOVING_LABEL } from "../../../launcher/model/framework-info";
 import { recordReader } from "../../../launcher/system/node-mesos";
 import { definitionOf, frameworkJson, taskJson } from "../support/mesos-state";
 import { RunningLauncher } from "./running-launcher";
@@ -85,10 +85,8 @@ describe("the framework of a task", () => {
     expect(host.tornDown).toEqual(["M-0"]);
   });
 
-  it.each([
-    ["a label", { labels: [{ key: MOVING_LABEL, value: "yes" }] }],
-    ["the name of earlier releases", { name: MOVING_NAME }],
-  ])("keeps the mark of a move that it has by %s", async (_, mark) => {
+  it("keeps the mark of a move", async () => {
+    const mark = { labels: [{ key: MOVING_LABEL, value: "yes" }] };
     host.add(frameworkJson("F", taskJson(WEB), { connected: false, ...mark }));
     await host.start();
 

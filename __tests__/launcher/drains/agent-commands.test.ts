@@ -1,9 +1,10 @@
 import type { Command } from "../../../launcher/commands/command";
 import { AGENT_COMMANDS } from "../../../launcher/commands/agents";
 import { LABELS } from "../../../launcher/model/definition";
-import { FRAMEWORK_NAME, MOVING_LABEL, MOVING_NAME } from "../../../launcher/model/framework-info";
+import { FRAMEWORK_NAME, MOVING_LABEL } from "../../../launcher/model/framework-info";
 import type { FrameworkJson, MasterState } from "../../../launcher/model/mesos-json";
 import { routed, RoutedHost } from "../routes/routed-host";
+import { changeMarks } from "../../../launcher/routes/marks";
 import { agentJson, frameworkJson, masterState, taskJson, type TaskOptions } from "../support/mesos-state";
 
 const ADDRESS = "10.0.1.1";
@@ -231,7 +232,6 @@ describe("relieve-agent", () => {
   it.each([
     ["gets no successor", movable("F-1", "web-1")],
     ["still moves from another agent", { ...successor(), ...MARK }],
-    ["still moves since an earlier release", { ...successor(), name: MOVING_NAME }],
   ])("cancels a nightly reboot by its exit code if a task %s", async (_, framework) => {
     giveTurn();
     change({ frameworks: [framework] });
@@ -256,7 +256,7 @@ describe("relieve-agent", () => {
 describe("reuse-agent", () => {
   it("returns the agent's tasks to the routers, and never empties the file", async () => {
     const now = host.clock.now();
-    host.putShared("public/leaving", `F-1 ${now}\nF-2 ${now}\n`);
+    changeMarks(host, ["F-1", "F-2"]);
     change({ frameworks: [routed("F-1", "web-1"), routed("F-2", "web-2", { slave_id: "A-2" })] });
 
     await run("reuse-agent");

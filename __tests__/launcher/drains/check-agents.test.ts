@@ -1,58 +1,48 @@
 import { checkAgents } from "../../../launcher/commands/agents/check-agents";
-import type { AgentRequirement } from "../../../launcher/model/definition";
 import { agentJson, masterState } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 
-const FIX =
-  "no task was started or updated. Renew these agents in the project that declares them, and deploy again: npx cdktf-mesos renew\n" +
-  "if cdktf-mesos did not set them up, do without these properties, and set defaultsVersion to V6 at most\n";
+const NAMED =
+  "agents without format-7 get no tasks: 10.0.1.2, 10.0.1.10; renew them in the project that creates the cluster: npx cdktf-mesos renew\n";
+const OLD = [10, 2].map((number) => agentJson(number, { resources: { "level-6": 1 } }));
 
 let host: TestHost;
-
-const needs = (property: string, ...where: string[]): AgentRequirement => ({
-  property,
-  where,
-  tasks: ["web", "db"],
-  resource: "level-1",
-});
-const check = (...requirements: AgentRequirement[]) =>
-  host.run("check-agents", checkAgents, [], { input: `${JSON.stringify(requirements)}\n` });
+const check = () => host.run("check-agents", checkAgents, []);
 
 beforeEach(() => {
   host = new TestHost();
-  host.state = masterState([], {
-    slaves: [
-      agentJson(10),
-      agentJson(2, { resources: { "volume-old": 1 } }),
-      agentJson(3, { resources: { "level-1": 1, "group-Big": 1, "volume-new": 1 } }),
-      agentJson(4, { resources: { "group-Big": 1 }, active: false }),
-    ],
-  });
+  host.state = masterState([], { slaves: OLD });
 });
 
 describe("check-agents", () => {
-  it("names the old agents that may run a task, the properties, and the command", async () => {
-    expect(await check(needs("ulimits"), needs("tmpfs", "volume-old"), needs("files"))).toEqual({
+  it("fails if no agent has the format, and names the fixes", async () => {
+    expect(await check()).toEqual({
       code: 1,
       stdout: "",
       stderr:
-        "agents of an earlier release (10.0.1.2, 10.0.1.10) would ignore 'ulimits' of web, db; 'files' of web, db\n" +
-        `agents of an earlier release (10.0.1.2) would ignore 'tmpfs' of web, db\n${FIX}`,
+        `check-agents: ${NAMED}If cdktf-mesos did not set them up, ` +
+        "pass plainMesos: true to MesosCluster.fromAttributes. No task was started or updated.\n",
     });
   });
 
-  it("accepts old agents outside a task's group, without its volume, or that are gone", async () => {
-    const { code, stderr } = await check(needs("ulimits", "group-Big"), needs("files", "volume-new"));
+  it("only warns of old agents that have returned beside the others", async () => {
+    host.state = masterState([], { slaves: [...OLD, agentJson(3)] });
 
-    expect([code, stderr]).toEqual([0, ""]);
+    expect(await check()).toEqual({ code: 0, stdout: "", stderr: `check-agents: warning: ${NAMED}` });
+  });
+
+  it("ignores an old agent that is gone", async () => {
+    host.state = masterState([], { slaves: [agentJson(3), agentJson(4, { resources: {}, active: false })] });
+
+    expect(await check()).toEqual({ code: 0, stdout: "", stderr: "" });
   });
 
   it("waits for a leader, and fails without one", async () => {
     const { state } = host;
     host.state = undefined;
-    expect((await check(needs("ulimits"))).stderr).toContain("no leading master answers");
+    expect((await check()).stderr).toContain("no leading master answers");
 
     void host.clock.sleep(20).then(() => (host.state = state));
-    expect((await check(needs("ulimits"))).stderr).toContain(FIX);
+    expect((await check()).stderr).toContain(NAMED);
   });
 });

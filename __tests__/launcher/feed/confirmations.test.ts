@@ -17,8 +17,8 @@ let host: RunningLauncher;
 /** The replicas that the routers have last applied. */
 let served: string | undefined;
 
-/** A cluster with an agent for each router. One takes these seconds for a change, or is of an earlier release. */
-async function start(...routers: (number | "polls")[]): Promise<void> {
+/** A cluster with an agent for each router. One takes these seconds for a change, or does not follow the leader. */
+async function start(...routers: (number | "absent")[]): Promise<void> {
   host = new RunningLauncher();
   RoutedHost.prototype.setUpRouter.call(host);
   host.processes.run = async () => ({ code: 0, stdout: "", stderr: "" });
@@ -29,7 +29,7 @@ async function start(...routers: (number | "polls")[]): Promise<void> {
     slaves: routers.map((_, index) => agentJson(index + 1)),
   });
   for (const [index, seconds] of routers.entries()) {
-    if (seconds === "polls") continue;
+    if (seconds === "absent") continue;
     const agent = new ProtectedAgent(`10.0.1.${index + 1}`, host);
     agent.files.put(`${host.paths.routerSettings}/secret`, "secret\n");
     followFeed(agent.machine(), "routes", [
@@ -62,7 +62,7 @@ describe.each([
   ["all routers confirm at once", 0.01, 0],
   ["a router takes 7 seconds", 7, 7],
   ["a router hangs", 9999, 10],
-  ["a router of an earlier release polls", "polls", 4],
+  ["a router does not follow the leader", "absent", 4],
 ] as const)("if %s", (_, router, waitSec) => {
   beforeEach(() => start(0.01, router));
 
@@ -118,16 +118,29 @@ test("a deploy names the router that does not confirm", async () => {
 });
 
 test("the launcher names a router that hangs and an agent that does not connect, until they follow", async () => {
-  await start(0.01, 100, "polls");
-  host.leadBy({ slaves: [agentJson(1, { resources: { "level-3": 1 } }), agentJson(2), agentJson(3)] });
-  await host.pass(40);
+  await start(0.01, 100);
+  new ProtectedAgent("10.0.1.2", host).start();
+  await host.client?.view(0);
+  await host.pass(10);
   expect(host.files.read(laggardsFile(host.paths))).toBe(
     "10.0.1.1 mesos-network\n10.0.1.2 mesos-router-follow\n",
   );
-  expect((await run("events")).stdout.match(/agent-behind/g)).toHaveLength(2);
+  expect((await run("events")).stdout).toContain("agent-behind");
 
   new ProtectedAgent("10.0.1.1", host).start();
   await host.pass(300);
 
   expect(host.files.exists(laggardsFile(host.paths))).toBe(false);
+});
+
+test("an old agent that has returned holds up no deploy and no update, and is named", async () => {
+  await start(0.01);
+  host.leadBy({ slaves: [agentJson(1), agentJson(2, { resources: { "level-6": 1 } })] });
+  await host.pass(40);
+
+  expect(await run("await-routes", "web")).toMatchObject({ code: 0 });
+  await host.clock.until(bringSuccessor());
+  expect(await secondsOf(host.clock.pass(60, () => host.tornDown.length > 0))).toBe(DRAIN_SEC);
+  expect(host.files.read(laggardsFile(host.paths))).toContain("10.0.1.2 format\n");
+  expect((await run("events")).stdout).toContain("get no tasks: 10.0.1.2; renew them");
 });

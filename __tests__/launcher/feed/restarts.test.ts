@@ -42,7 +42,7 @@ async function start(ports = "80"): Promise<void> {
   host.files.put(`${host.paths.tasks}/web.amendment`, '{"address":{}}');
   host.install(definitionOf(OLD, labels));
   host.state = masterState([frameworkJson("old", taskJson(OLD, { healthy: true, labels }))], {
-    slaves: [agentJson(1, { resources: { "level-3": 1 } })],
+    slaves: [agentJson(1, { resources: { "format-7": 1 } })],
   });
   const agent = new ProtectedAgent("10.0.1.1", host);
   agent.files.put(`${host.paths.routerSettings}/secret`, "secret\n");

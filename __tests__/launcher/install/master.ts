@@ -38,7 +38,7 @@ export class Master extends TestHost {
     this.processes.run = async (program, args) => {
       const call = [program, ...args].join(" ");
       this.calls.push(call);
-      const answer = this.instead(call) ?? (program === "systemctl" ? { stdout: this.systemctl(args) } : {});
+      const answer = this.instead(call) ?? (program === "systemctl" ? this.systemctl(args) : {});
       return { code: 0, stdout: "", stderr: "", ...answer };
     };
   }
@@ -60,17 +60,14 @@ export class Master extends TestHost {
     return Object.fromEntries([...this.files.texts].filter(([path]) => !path.startsWith(UPLOAD)));
   }
 
-  private systemctl(args: readonly string[]): string {
+  private systemctl(args: readonly string[]): object {
     const [verb, ...units] = args.filter((word) => !word.startsWith("--"));
     for (const unit of units) {
       if (verb === "enable") this.files.put(`${LINKS}/${unit}`, "");
       if (verb === "disable") this.files.remove(`${LINKS}/${unit}`);
-      if (verb === "stop") this.units.set(unit, "failed");
       if (verb === "restart") this.units.set(unit, "active");
-      if (verb === "reset-failed" || verb === "disable") this.units.delete(unit);
+      if (verb === "disable") this.units.delete(unit);
     }
-    const states = args.find((word) => word.startsWith("--state="))?.split(/[=,]/) ?? [];
-    const listed = [...this.units].filter(([, state]) => states.includes(state));
-    return listed.map(([unit, state]) => `${unit} loaded ${state} running Mesos task\n`).join("");
+    return {};
   }
 }

@@ -118,7 +118,9 @@ describe("the launcher on the oldest Node that it supports", () => {
 
       const status = await run(`${root}/bin/status`);
       expect(JSON.parse(status.stdout)).toMatchObject([{ task: TASK, mesos: [{ well: true }] }]);
-      expect(await run(`${root}/bin/uninstall-launcher`)).toMatchObject({ code: 0 });
+      expect(await run(`${root}/bin/uninstall-launcher`, "1/shop", "web", "--format=7")).toMatchObject({
+        code: 0,
+      });
       expect([leader.frameworks, existsSync(root)]).toEqual([[], false]);
       expect(sandbox.calls("mesos-execute")).toHaveLength(1);
       expect(sandbox.read("journal")).not.toMatch(/Error|Warning/);

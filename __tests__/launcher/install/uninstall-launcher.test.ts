@@ -23,28 +23,27 @@ async function installed(): Promise<Master> {
 
 const run = (master: Master, name: string, ...args: string[]) =>
   master.run(name, COMMANDS[name] as Command, args);
+const uninstall = (master: Master, ...names: string[]) =>
+  run(master, "uninstall-launcher", "1/shop", ...names, "--format=7");
 
 describe("uninstall-launcher", () => {
-  it.each([[["web", "web-shop", "gone"]], [[]]])(
-    "ends the tasks and removes everything, given %j",
-    async (names) => {
-      const master = await installed();
-      master.files.put(`${ROOT}/images/web`, "");
+  it("ends the tasks and removes everything", async () => {
+    const master = await installed();
+    master.files.put(`${ROOT}/images/web`, "");
 
-      const { code, stderr } = await run(master, "uninstall-launcher", ...names);
+    const { code, stderr } = await uninstall(master, "web", "web-shop", "gone");
 
-      expect([code, stderr]).toEqual([0, expect.stringMatching(`uninstall-launcher: removed ${ROOT}\n$`)]);
-      expect(master.tornDown).toEqual(["F-1", "F-2"]);
-      expect([master.installed(), master.units.size]).toEqual([{}, 0]);
-      expect(master.calls).toContain(`${ROOT}/bin/keep-images remove`);
-    },
-  );
+    expect([code, stderr]).toEqual([0, expect.stringMatching(`uninstall-launcher: removed ${ROOT}\n$`)]);
+    expect(master.tornDown).toEqual(["F-1", "F-2"]);
+    expect([master.installed(), master.units.size]).toEqual([{}, 0]);
+    expect(master.calls).toContain(`${ROOT}/bin/keep-images remove --format=7`);
+  });
 
   it("leaves the services and jobs of other stacks, and the files that they need", async () => {
     const master = await installed();
     for (const job of ["backup", "report"]) master.files.put(`${ROOT}/jobs/${job}.json`, "{}");
 
-    const { code, stderr } = await run(master, "uninstall-launcher", "web", "report");
+    const { code, stderr } = await uninstall(master, "web", "report");
 
     expect([code, stderr]).toEqual([
       0,
@@ -58,7 +57,7 @@ describe("uninstall-launcher", () => {
     const master = await installed();
     master.state = undefined;
 
-    expect(await run(master, "uninstall-launcher")).toMatchObject({
+    expect(await uninstall(master, "web", "web-shop")).toMatchObject({
       code: 0,
       stderr: expect.stringContaining("no leading master answers, so tasks may still run"),
     });

@@ -67,7 +67,7 @@ it.each([
   [
     "install-job job file 2026",
     2,
-    "usage: install-job JOB DEFINITION GENERATION [--owner=OWNER] [--unamended] [--clock=SECONDS]",
+    "usage: install-job JOB DEFINITION GENERATION [--owner=OWNER] [--clock=SECONDS]",
   ],
   ["remove-job", 2, "usage: remove-job JOB | --unit"],
   ["ask-run job twice", 2, "usage: ask-run JOB [once | TIME]"],
@@ -82,7 +82,7 @@ it.each([
 });
 
 describe("install-job", () => {
-  it("writes the files of earlier releases, with the same hash, and has the launcher read them", async () => {
+  it("writes its files in the stored format, and has the launcher read them", async () => {
     const settings = "2 100 60 UTC hourly";
     const script = 'sha256sum <<<"$0 $1"';
     const hash = spawnSync("bash", ["-c", script, GENERATION, uploadOf(settings)])

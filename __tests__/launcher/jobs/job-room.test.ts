@@ -5,6 +5,7 @@ import { LABELS, type Scalar } from "../../../launcher/model/definition";
 import { ScriptReader } from "../../../tools/deploy/progress/script-reader";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
+import { asDeploy } from "../support/as-deploy";
 
 type Amounts = Record<string, number>;
 
@@ -12,7 +13,8 @@ const GENERATION = "20261224030000";
 
 let host: TestHost;
 
-const run = (name: string, ...args: string[]) => host.run(name, COMMANDS[name] as Command, args);
+const run = (name: string, ...args: string[]) =>
+  host.run(name, COMMANDS[name] as Command, asDeploy(name, args));
 const report = async () => (await run("job-room")).stdout;
 const scalars = (amounts: Amounts): Scalar[] =>
   Object.entries({ cpus: 0.1, ...amounts }).map(([name, value]) => ({

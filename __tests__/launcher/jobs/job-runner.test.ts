@@ -38,18 +38,6 @@ it("holds back the runs of a job while it is stopped for a restore", async () =>
   expect(cluster.started).toEqual([RUN]);
 });
 
-it("starts no run while a deploy from an old checkout has the old launcher start them", async () => {
-  const { files, paths, processes } = cluster.host;
-  files.put(`${paths.units}/mesos-jobs.service`, "old");
-  processes.find = ([script]) => (script === `${paths.root}/bin/run-jobs` ? [{ kill: () => undefined }] : []);
-  await askRun();
-  expect(cluster.started).toEqual([]);
-
-  processes.find = () => [];
-  await cluster.pass(10);
-  expect(cluster.started).toEqual([RUN]);
-});
-
 it("does nothing without jobs", async () => {
   cluster.host.mesos.tasks = jest.fn();
   await cluster.pass(60);
@@ -246,19 +234,6 @@ describe("a new process", () => {
     await cluster.pass(120);
 
     expect([cluster.started, cluster.states("job")]).toEqual([[RUN], ["STAGING"]]);
-  });
-
-  it("imports the last records of an earlier release, and removes its copy of the secrets", async () => {
-    const folder = `${cluster.host.paths.run}/jobs/job`;
-    cluster.host.files.put(`${folder}/news`, `${RUN}\tTASK_ERROR\t5\t5\th1\tA-1\tF\tno\n`);
-    cluster.host.files.put(`${folder}/fetched.json`, "secret");
-    await askRun();
-
-    expect([cluster.started, cluster.states("job"), cluster.host.files.list(folder)]).toEqual([
-      [],
-      ["ERROR"],
-      [],
-    ]);
   });
 });
 

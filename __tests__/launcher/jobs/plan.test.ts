@@ -268,7 +268,7 @@ describe("a record", () => {
     expect(withRun(record, recordOf([[FIRST, "FAILED", 1, 2]])[0] as Run)).toBe(record);
   });
 
-  it("has the lines of earlier releases", () => {
+  it("has the lines of the stored format", () => {
     const text =
       "a-b-2-20270101030000\tTASK_FAILED\t5\t7\th\tS1\tF1\tno (REASON)\na-b-1-20270101030000\tTASK_RUNNING\t5\t0\th\tS1\tF1\t\n";
 

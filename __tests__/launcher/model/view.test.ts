@@ -1,5 +1,5 @@
 import { LABELS } from "../../../launcher/model/definition";
-import { MOVING_LABEL, MOVING_NAME } from "../../../launcher/model/framework-info";
+import { MOVING_LABEL } from "../../../launcher/model/framework-info";
 import type { MasterState, TaskJson } from "../../../launcher/model/mesos-json";
 import { viewOf } from "../../../launcher/model/view";
 import { agentJson, frameworkJson, masterState, type TaskOptions, taskJson } from "../support/mesos-state";
@@ -83,7 +83,6 @@ describe("a view", () => {
       { isConnected: false, isTakenOver: false },
     ],
     [{ labels: [{ key: MOVING_LABEL, value: "yes" }] }, { isMoving: true }],
-    [{ name: MOVING_NAME }, { isMoving: true }],
     [
       { tasks: [], completed_tasks: [taskJson(TASK, { state: "TASK_FAILED" })] },
       { hasLiveTask: false, service: "web" },

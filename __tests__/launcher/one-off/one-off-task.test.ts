@@ -12,13 +12,13 @@ import { membersOf } from "../../../launcher/protection/members";
 import { servicesWithOneOffs, withOwnNetworks } from "../../../launcher/protection/one-offs";
 import { permissionsOf } from "../../../launcher/protection/permissions";
 import type { Policy } from "../../../launcher/protection/policies";
-import { CANNOT_HOLD, type OneOffRequest, UNFILLED } from "../../../lib/contracts/one-off-format";
+import { type OneOffRequest, UNFILLED } from "../../../lib/contracts/one-off-format";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 
 const ID = "web-1-20261224030000";
 const [VOLUME, SHARE] = ["volume-data", "shared-volume-data"];
-const OLD_AGENT = { cpus: 1, mem: 1024, "level-1": 1, [VOLUME]: 1, [SHARE]: 1 };
+const OLD_AGENT = { cpus: 1, mem: 1024, "level-6": 1, [VOLUME]: 1, [SHARE]: 1 };
 const SECRET = { name: "KEY", type: "SECRET", secret: { type: "VALUE", value: { data: "YQ==" } } } as const;
 
 let host: TestHost;
@@ -28,7 +28,7 @@ function install(command: Partial<CommandInfo> = {}, labels: Record<string, stri
   const mount = { host_path: "/volumes/data/data", mode: "RW" } as const;
   host.install({
     ...base,
-    resources: [scalar("cpus", 1), scalar("mem", 512), scalar(VOLUME, 1)],
+    resources: [scalar("cpus", 1), scalar("mem", 512), scalar(VOLUME, 1), scalar("format-7", 0.001)],
     command: { ...base.command, environment: { variables: [SECRET] }, ...command },
     container: {
       ...base.container,
@@ -64,7 +64,7 @@ async function ask(request: Partial<OneOffRequest> = {}, when = "soon") {
 
 beforeEach(() => {
   host = new TestHost();
-  host.state = masterState([], { slaves: [agentJson(1, { resources: { ...OLD_AGENT, "level-5": 1 } })] });
+  host.state = masterState([], { slaves: [agentJson(1, { resources: { ...OLD_AGENT, "format-7": 1 } })] });
   install();
   runOnAgent();
 });
@@ -125,10 +125,17 @@ describe("a one-off task", () => {
     expect(await ask({}, "now")).toMatchObject({ modes: "RO", stderr: expect.stringContaining(other) });
   });
 
-  it("is not held on an agent of an earlier release, which would start it at once", async () => {
+  it("runs only on an agent with the format", async () => {
+    expect((await ask()).task?.resources).toContainEqual(scalar("format-7", 0.001));
+
     host.state = masterState([], { slaves: [agentJson(1, { resources: OLD_AGENT })] });
-    expect(await ask()).toMatchObject({ code: CANNOT_HOLD, stderr: "" });
-    expect(await ask({ isHeld: false })).toMatchObject({ code: 0 });
+    expect(await ask()).toMatchObject({ code: 1, stderr: expect.stringMatching(/10\.0\.1\.1; renew them/) });
+  });
+
+  it("is refused on a plain Mesos", async () => {
+    host.install(definitionOf(ID));
+
+    expect(await ask()).toMatchObject({ code: 1, stderr: expect.stringContaining("run its image by name") });
   });
 
   it("lists the free resources if it has no room", async () => {

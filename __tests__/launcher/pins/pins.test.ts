@@ -10,7 +10,7 @@ import { ScriptedLauncher, WITH_VOLUME } from "../support/scripted-launcher";
 import { TestHost } from "../support/test-host";
 
 const [FIRST, SECOND, NEXT] = ["web-1-20261224020000", "web-2-20261224020000", "web-1-20261224023000"];
-const [OLD, NEW] = [`sha256:${"a".repeat(64)}`, `sha256:${"b".repeat(64)}`];
+const OLD = `sha256:${"a".repeat(64)}`;
 const NEWEST = { type: "DOCKER", cached: false, docker: { name: "web:latest" } } as const;
 const cached = (name: string) => ({ type: "DOCKER", cached: true, docker: { name } });
 const imageIn = (definition: TaskInfo | undefined) => definition?.container.mesos?.image;
@@ -99,14 +99,6 @@ describe("a service with the tag latest", () => {
     await host.pass(60);
 
     expect(images()).toEqual([NEWEST, cached(`web:latest@${OLD}`)]);
-  });
-
-  it("keeps the pin of an earlier release", async () => {
-    host.files.put(`${host.paths.root}/pins/web/h1`, OLD);
-    sandboxHas(host, "M-0", FIRST, NEW);
-    await host.start(10);
-
-    expect([images(), readPin(host, "web", "web:latest")]).toEqual([[cached(`web:latest@${OLD}`)], OLD]);
   });
 
   it("keeps its pin while its definition is damaged", async () => {

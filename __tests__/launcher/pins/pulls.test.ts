@@ -14,7 +14,7 @@ const pull = (number: number): string =>
 class PinningMaster extends Master {
   public async declare(
     date: number,
-    { tag = TAG, version = "1", replicas = 1, option = "--unamended" } = {},
+    { tag = TAG, version = "1", replicas = 1, option = "--limit=600" } = {},
   ) {
     const container = { mesos: { image: { docker: { name: tag } } } };
     const lines = Array.from({ length: replicas }, (_, at) =>

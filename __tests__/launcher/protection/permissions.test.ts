@@ -178,7 +178,6 @@ describe("the policy of web on a master", () => {
     expect(amendedNames(host)).toEqual(["web"]);
   });
 
-  const LEVEL = { name: "level-2", type: "SCALAR", scalar: { value: 0.001 } };
   const [CPUS, OWN, WAITS] = [
     { name: "cpus" },
     { name: "OWN" },
@@ -196,8 +195,9 @@ describe("the policy of web on a master", () => {
     ["leaves a task without an amendment as it is", undefined, definition([CPUS]), definition([CPUS])],
     ["leaves a task without protection as it is", {}, definition([CPUS]), definition([CPUS])],
     ["leaves a damaged definition as it is", { mode: "enforce" }, "{", "{"],
-    ["keeps a task that reports off old agents", { mode: "report" }, definition([CPUS]), definition([CPUS, LEVEL], [])],
-    ["also has a task that enforces wait for its rules", { mode: "enforce" }, definition([LEVEL, CPUS], [OWN]), definition([CPUS, LEVEL], [OWN, WAITS])],
+    ["leaves a task that reports as it is", { mode: "report" }, definition([CPUS]), definition([CPUS])],
+    ["has a task that enforces wait for its rules", { mode: "enforce" }, definition([CPUS], [OWN]), definition([CPUS], [OWN, WAITS])],
+    ["does so for a task without variables too", { mode: "enforce" }, definition([CPUS]), definition([CPUS], [WAITS])],
   ])("%s", (_, policy, text, expected) => {
     if (policy !== undefined) amend(policy);
 

@@ -1,5 +1,6 @@
 import { pathsOf } from "../../../launcher/model/paths";
 import type { View } from "../../../launcher/model/view";
+import { containerRules } from "../../../launcher/protection/container-rules";
 import { type Member, membersOf } from "../../../launcher/protection/members";
 import { addressesOf, permissionsOf } from "../../../launcher/protection/permissions";
 import {
@@ -9,11 +10,9 @@ import {
   withProtection,
 } from "../../../launcher/protection/policies";
 import { isDeclared, refusalsIn, refusalText } from "../../../launcher/protection/refusals";
-import { indexText, ruleFiles as eachFile } from "../../../launcher/protection/rule-files";
 import type { Files } from "../../../launcher/system/ports";
 import { AGENT, member } from "./member";
 
-const ruleFiles = (...args: Parameters<typeof eachFile>) => new Map(eachFile(...args));
 const link = (port: number) => ({ to: "db", protocol: "tcp", port }) as const;
 const MEMBERS = [member("db", 2), member("db", 3), member("web", 4), member("other", 5)];
 const POLICIES = new Map<string, Policy>([
@@ -62,27 +61,23 @@ describe("permissions", () => {
   });
 });
 
-describe("the files of agents", () => {
-  it("change only for the agents that a new task concerns", () => {
-    const agents = [AGENT, "10.0.0.6", "10.0.0.7"];
+describe("the rules of containers", () => {
+  it("change only for those that a new task concerns", () => {
     const policies = new Map<string, Policy>([...POLICIES, ["other", { mode: "enforce" }]]);
-    const members = [member("db", 2), member("other", 5, { agent: "10.0.0.7" })];
-    const before = ruleFiles(agents, members, policies);
+    const members = [member("db", 2), member("other", 5)];
+    const before = containerRules(members, policies);
 
-    const after = ruleFiles(agents, [...members, member("web", 4, { agent: "10.0.0.6" })], policies);
+    const after = containerRules([...members, member("web", 4)], policies);
 
-    expect(agents.filter((one) => before.get(one)?.hash !== after.get(one)?.hash)).toEqual(
-      agents.slice(0, 2),
-    );
-    expect(indexText(1.5, after)).toMatch(/^1500 0\.25\n10\.0\.0\.5 [0-9a-f]{16}\n/);
+    expect(members.map((one) => before(one).rules === after(one).rules)).toEqual([false, true]);
   });
 });
 
 describe("a task without protection", () => {
-  const rulesOfOther = (policies: ReadonlyMap<string, Policy>, more: Partial<Member> = {}) =>
-    ruleFiles([AGENT], [member("db", 2), member("other", 5, more)], policies)
-      .get(AGENT)
-      ?.text.match(/^c5 other weave (.*)$/m)?.[1];
+  function rulesOfOther(policies: ReadonlyMap<string, Policy>, more: Partial<Member> = {}): string {
+    const other = member("other", 5, more);
+    return containerRules([member("db", 2), other], policies)(other).rules;
+  }
 
   it("checks its own connections, because others may still know its address as that of a linked task", () => {
     expect(rulesOfOther(POLICIES)).toContain("ip daddr { 10.32.0.2 } drop");
@@ -148,13 +143,13 @@ describe("the policy on a master", () => {
     expect(readPolicy(host, "web")?.links?.map(({ port }) => port)).toEqual([3, 2, 1]);
   });
 
-  it("keeps only a protected task off old agents, and has it wait for its rules", () => {
+  it("has only a protected task wait for its rules", () => {
     const definition = '{"resources":[],"command":{}}';
     amend({});
     expect(withProtection(host, "web", definition)).toBe(definition);
 
     amend({ mode: "enforce" });
 
-    expect(withProtection(host, "web", definition)).toMatch(/"level-2".*"CDKTF_MESOS_PROTECTED"/);
+    expect(withProtection(host, "web", definition)).toMatch(/"CDKTF_MESOS_PROTECTED"/);
   });
 });

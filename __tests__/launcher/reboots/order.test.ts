@@ -1,5 +1,5 @@
 import { LABELS } from "../../../launcher/model/definition";
-import { MOVING_LABEL, MOVING_NAME } from "../../../launcher/model/framework-info";
+import { MOVING_LABEL } from "../../../launcher/model/framework-info";
 import type { FrameworkJson } from "../../../launcher/model/mesos-json";
 import * as commands from "../../../launcher/reboots/commands";
 import { agentJson, frameworkJson, taskJson, type TaskOptions } from "../support/mesos-state";
@@ -268,7 +268,6 @@ describe("the choice of a machine", () => {
       "web had no healthy successor",
       () => runs("web", {}, { labels: [{ key: "a" }, { key: MOVING_LABEL }] }),
     ],
-    ["old had no healthy successor", () => runs("old", {}, { name: MOVING_NAME })],
   ])("is postponed, and logged once: %s", async (reason, happen) => {
     host.report([FIRST, SECOND]);
     happen();

@@ -335,7 +335,7 @@ describe("the report of wait-service", () => {
     expect(await report()).toContain("  COMMAND health check failed: Command exited with status 1\n");
   });
 
-  it("has the output of an earlier attempt if the last one has written nothing, its failed check, and an old agent", async () => {
+  it("has the output of an earlier attempt if the last one has written nothing, and its failed check", async () => {
     const log = (text: string) =>
       `W1123 01:57:48.870725  1401 health_checker.cpp:283] HTTP health check ${text}\n`;
     host.mesos.tasks = async () => ({
@@ -343,31 +343,15 @@ describe("the report of wait-service", () => {
         attempt(`F${timestamp}`, [{ state: "TASK_FAILED", timestamp }]),
       ),
     });
-    serveFiles(
-      host,
-      {
-        "F10/stdout": "no disk\n",
-        "F10/stderr": log("failed: code 500") + log("failed 1 times"),
-        "F20/stderr": "",
-      },
-      { launcher_dir: "/usr/libexec/mesos", network_cni_config_dir: "/etc/cdktf-mesos/cni" },
-    );
-
-    expect(await report()).toContain(
-      "end of what web-1 wrote to its standard output:\n  no disk\nlast failed health check of web-1:\n  HTTP health check failed: code 500\n" +
-        "the agent at 10.0.1.1 was set up by an earlier release: it cannot pull OCI images, and runs every image as root. " +
-        "If this image needs more, renew the agents: npx cdktf-mesos renew\nto see",
-    );
-  });
-
-  it("names an agent that cannot get images from a folder", async () => {
-    const message = "curl: (6) Could not resolve host: cdktf-mesos.local";
-    host.mesos.tasks = async () => ({
-      completed_tasks: [attempt("F1", [{ state: "TASK_FAILED", message }])],
+    serveFiles(host, {
+      "F10/stdout": "no disk\n",
+      "F10/stderr": log("failed: code 500") + log("failed 1 times"),
+      "F20/stderr": "",
     });
 
     expect(await report()).toContain(
-      "web-1 has written nothing\nthe agent at 10.0.1.1 was set up by an earlier release, and cannot get images from a folder; ",
+      "end of what web-1 wrote to its standard output:\n  no disk\nlast failed health check of web-1:\n  HTTP health check failed: code 500\n" +
+        "to see",
     );
   });
 
@@ -389,13 +373,13 @@ describe("the report of wait-service", () => {
     );
   });
 
-  it("names the agents that cannot keep replicas apart", async () => {
-    host.install(definitionOf(TASK, {}, { resources: needs({ spread: 1 }) }));
-    agents(agentJson(1), agentJson(2, { resources: { spread: "[0-999999]" } }));
+  it("names the agents that lack the format, unless the task is for a plain Mesos", async () => {
+    agents(agentJson(1), agentJson(2, { resources: { "level-6": 1 } }));
+    expect(await report()).not.toContain("format-7");
 
-    expect((await report()).match(/.*cannot keep replicas apart/g)).toEqual([
-      "the agent at 10.0.1.1 was set up by an earlier release, and cannot keep replicas apart",
-    ]);
+    host.install(definitionOf(TASK, {}, { resources: needs({ "format-7": 0.001 }) }));
+
+    expect(await report()).toContain("agents without format-7 get no tasks: 10.0.1.2; renew them");
   });
 
   it("names the agent with the volumes of a task if it is full, and how to make room", async () => {

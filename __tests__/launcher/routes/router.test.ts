@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathsOf } from "../../../launcher/model/paths";
-import { encrypt, idOf, queryRoutes, routerSecret } from "../../../launcher/routes/router";
+import { decrypt, encrypt, idOf, queryRoutes, routerSecret } from "../../../launcher/routes/router";
 import { shareRoutes } from "../../../launcher/routes/service-routes";
 import { nodeDisk } from "../../../launcher/system/node-disk";
 import { nodeProcesses } from "../../../launcher/system/node-processes";
@@ -15,8 +15,8 @@ describe("the real router.sh", () => {
   const paths = pathsOf(`${folder}/launcher`, folder);
   const host: Host = { ...(new TestHost() as Host), paths, files: nodeDisk, processes: nodeProcesses };
   const library = `${paths.router}/lib/router.sh`;
-  const router = (call: string[], input: Buffer | string = "") =>
-    execFileSync("bash", ["-c", 'source "$0" && "$@"', library, ...call], { input, encoding: "utf8" });
+  const router = (call: string[]) =>
+    execFileSync("bash", ["-c", 'source "$0" && "$@"', library, ...call], { encoding: "utf8" });
 
   beforeAll(() => {
     cpSync(join(__dirname, "../../../lib/mesos/access/routes/node"), paths.router, { recursive: true });
@@ -27,19 +27,12 @@ describe("the real router.sh", () => {
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  it.each(["", "fifteen letters", "web 10.32.0.1 80 web-1\nüber"])(
-    "decrypts %j, and gives it the same id",
-    (text) => {
-      const secret = routerSecret(host) ?? "";
-      const encrypted = encrypt(secret, text);
+  it.each(["", "fifteen letters", "web 10.32.0.1 80 web-1\nüber"])("gives %j the same id", (text) => {
+    const secret = routerSecret(host) ?? "";
 
-      expect(router(["router_cipher", "-d"], encrypted)).toBe(`${text}\n`);
-      expect(router(["router_cipher", "-d", "-base64", "-A"], `${encrypted.toString("base64")}\n`)).toBe(
-        `${text}\n`,
-      );
-      expect(router(["router_id", text])).toBe(`${idOf(secret, text)}\n`);
-    },
-  );
+    expect(router(["router_id", text])).toBe(`${idOf(secret, text)}\n`);
+    expect(decrypt(secret, encrypt(secret, text))).toBe(text);
+  });
 
   it("gets the routes of all services, and the names that need a certificate", async () => {
     const line = (name: string, certificate: string) =>
@@ -49,9 +42,6 @@ describe("the real router.sh", () => {
 
     await shareRoutes(host);
 
-    expect(router(["router_cipher", "-d"], readFileSync(`${paths.routes}/public/routes`))).toBe(
-      lines.api + lines.web,
-    );
     expect(nodeDisk.read(`${paths.routes}/names`)).toBe("web.org\n");
     expect(await queryRoutes(host, lines.web, ".[] | title")).toEqual(["web.org"]);
     expect(await queryRoutes(host, lines.web, ".[].host // empty")).toEqual(["web.org"]);

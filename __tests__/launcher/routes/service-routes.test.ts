@@ -1,9 +1,12 @@
 import type { Command } from "../../../launcher/commands/command";
 import { ROUTE_COMMANDS } from "../../../launcher/commands/routes";
+import { askLeader } from "../../../launcher/feed/call";
 import { LABELS } from "../../../launcher/model/definition";
 import { installRoutes, prepareRoutes } from "../../../launcher/routes/service-routes";
 import { agentJson, definitionOf, masterState } from "../support/mesos-state";
 import { RoutedHost } from "./routed-host";
+
+jest.mock("../../../launcher/feed/call");
 
 const printed = (stdout: string) => ({ code: 0, stdout, stderr: "" });
 
@@ -53,10 +56,6 @@ describe("the routes of an upload", () => {
         host.processes.run = async () => ({ code: 1, stdout: "", stderr });
       },
     ],
-    [
-      "web has routes with properties that the cluster's router does not know yet",
-      () => (host.processes.run = async () => printed('web {"routes":[{"isExtended":true}]}\n')),
-    ],
   ])("are refused: %s", async (message, arrange) => {
     arrange();
 
@@ -77,25 +76,27 @@ describe("await-routes", () => {
   const SERVED = "await-routes: the routers serve web at web.org, web.org/api\n";
   const run = () => host.run("await-routes", ROUTE_COMMANDS["await-routes"] as Command, ["web"]);
 
-  /** Only the router of the first agent answers. It applies an index after three seconds. */
+  /** Only the router of the first agent confirms, after three seconds. */
   function answer(reasonAt: (seconds: number) => string | undefined = () => undefined): void {
+    jest
+      .mocked(askLeader)
+      .mockImplementation(async () => ({ confirmed: host.clock.elapsed() < 3 ? [] : ["10.0.1.1"] }));
     host.processes.run = async (program, args) => {
       const reason = reasonAt(host.clock.elapsed());
       const uncertified = [{ host: "other.org", reason: "it is being ordered" }];
       if (reason !== undefined) uncertified.push({ host: "web.org", reason });
       if (program.endsWith("router-status")) return printed(JSON.stringify({ uncertified }));
-      if (args.includes("router_jq"))
-        return printed(args.join().includes("title") ? "web.org\nweb.org/api\n" : "web.org\n");
-      return printed(args.includes("10.0.1.1") ? `router ID ${host.clock.now() - 3} 0\n` : "");
+      return printed(args.join().includes("title") ? "web.org\nweb.org/api\n" : "web.org\n");
     };
   }
 
-  it("waits for the routers, but not for lost agents or those that AWS scales", async () => {
+  it("waits for the routers, but not for lost agents, old ones or those that AWS scales", async () => {
     host.files.put(`${host.paths.routerSettings}/settings.json`, '{"scaledGroups":["group-spot"]}');
     const slaves = [
       agentJson(1),
       agentJson(2, { active: false }),
-      agentJson(3, { resources: { "group-spot": 1 } }),
+      agentJson(3, { resources: { "group-spot": 1, "format-7": 1 } }),
+      agentJson(4, { resources: { "level-6": 1 } }),
     ];
     host.state = masterState([], { slaves });
     answer();

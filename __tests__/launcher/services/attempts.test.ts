@@ -181,12 +181,6 @@ describe("a try to start the run of a job", () => {
   const fills = (onFill: ScriptedLauncher["onFill"]) => (): unknown => (launcher.onFill = onFill);
   const seemsFull = (): unknown => (launcher.view = viewOf(FULL, 0));
 
-  function runOldScript(): void {
-    const { files, paths, processes } = launcher.host;
-    files.put(`${paths.units}/mesos-jobs.service`, "ExecStart=run-jobs");
-    processes.find = () => [{ kill: () => undefined }];
-  }
-
   function start(more: Partial<TaskInfo>, arrange?: () => unknown): Promise<RunOutcome> {
     put("json", JSON.stringify(definitionOf("db", { [LABELS.job]: "1 100 600 UTC" }, more)));
     arrange?.();
@@ -220,7 +214,6 @@ describe("a try to start the run of a job", () => {
     ["is cancelled if the leader is gone", {}, () => (seemsFull(), (launcher.host.state = undefined)), { kind: "cancelled" }, []],
     ["launches nothing without its secret", WITH_SECRET, () => undefined, refused("access denied"), []],
     ["launches nothing if its definition is damaged", {}, () => put("json", "{"), refused("db.json is damaged"), []],
-    ["is left to the job runner of an earlier release", {}, runOldScript, { kind: "cancelled" }, []],
     ["launches nothing if its settings are damaged", {}, () => put("job"), refused("db.job is damaged"), []],
     ["launches nothing if its amendment is damaged", {}, () => launcher.host.files.put(`${launcher.host.paths.tasks}/db.amendment`, ""), refused("db.amendment is damaged"), []],
     ["passes an incomplete definition to mesos-execute", { container: undefined, labels: undefined }, () => undefined, { ...SUBMITTED, hash: "-" }, [TASK]],

@@ -1,4 +1,3 @@
-import type { MasterState } from "../../../launcher/model/mesos-json";
 import { serviceLock } from "../../../launcher/model/paths";
 import { sha256 } from "../../../lib/private/hash";
 import { agentJson, frameworkJson, masterState, taskJson } from "../support/mesos-state";
@@ -18,8 +17,8 @@ describe("install-service", () => {
 
     expect(master.read("web-1.wanted")).toBe(`${OLD} ${sha256(V1)} ${FIRST}\n`);
     expect(master.reloaded).toEqual(["web"]);
-    // The second is a view, which a running launcher has at hand.
-    expect([asked.mock.calls.length, master.clock.elapsed()]).toEqual([2, 0]);
+    // That is a view, which a running launcher has at hand.
+    expect([asked.mock.calls.length, master.clock.elapsed()]).toEqual([1, 0]);
     expect(master.files.list(UPLOADS)).toEqual([]);
   });
 
@@ -181,74 +180,37 @@ describe("the secrets of a service", () => {
   });
 });
 
-describe("a service that an earlier release started as root", () => {
-  const hasUser = (task: string) => master.read(`${task}.json`).includes('"CDKTF_MESOS_USER"');
-  const run = (line: string, id: string, user?: string) =>
-    taskJson(id, { hash: sha256(line), labels: user === undefined ? {} : { "cdktf-mesos:user": user } });
-  const asRoot = [run(V1, OLD)];
-  const ended = { completed_frameworks: [frameworkJson("F", undefined, { completed_tasks: asRoot })] };
-  const agent = (id: string) => ({ slaves: [agentJson(1, { id, reregistered_time: 1 })] });
+describe("an installed definition", () => {
+  async function installed(more: object) {
+    await master.deploy(FIRST, uploaded("web-1", "1", more));
+    return JSON.parse(master.read(`${OLD}.json`));
+  }
 
-  beforeEach(() => {
-    const completed_executors = [{ id: OLD, completed_tasks: asRoot }];
-    master.mesos.agentState = async () => ({
-      id: "A",
-      completed_frameworks: [{ id: "F", completed_executors }],
-    });
-  });
+  it.each([
+    [[], "", "image"],
+    [[{ name: "CDKTF_MESOS_USER", value: "app" }], "app", "app"],
+  ])("with the variables %j has the user %j, and a label for it", async (variables, value, label) => {
+    const { command, labels } = await installed({ command: { environment: { variables } } });
 
-  it.each<[string, Partial<MasterState>]>([
-    ["runs", { frameworks: [frameworkJson("F", asRoot[0])] }],
-    ["has lost its agent", { frameworks: [frameworkJson("F", undefined, { unreachable_tasks: asRoot })] }],
-    ["has crashed or was stopped", ended],
-    ["did so before all masters were replaced", agent("earlier-S0")],
-  ])("stays root on a new master if it %s, until its definition changes", async (_, known) => {
-    master.state = masterState([], known);
-
-    expect(await master.deploy(SECOND, V1, uploaded("web-2"))).toEqual(SILENT);
-    expect([NEW, `web-2-${SECOND}`].map(hasUser)).toEqual([false, false]);
-
-    await master.deploy(THIRD, V2);
-    expect(hasUser(`web-1-${THIRD}`)).toBe(true);
-  });
-
-  it("is not looked for on an agent that has known only this leader", async () => {
-    master.state = masterState([], agent("M-S0"));
-    await master.deploy(SECOND, V1);
-
-    expect(hasUser(NEW)).toBe(true);
-  });
-
-  it("is looked for once the agents have registered, or after 15 seconds", async () => {
-    master.lackAgent();
-    master.clock.after(5, () => (master.state = masterState([], agent("earlier-S0"))));
-    await master.deploy(SECOND, V1);
-    expect([hasUser(NEW), master.clock.elapsed()]).toEqual([false, 5]);
-
-    master = new Master();
-    master.state = undefined;
-    expect([await master.deploy(SECOND, V1), master.clock.elapsed()]).toEqual([SILENT, 15]);
+    expect(command.environment.variables).toEqual([{ name: "CDKTF_MESOS_USER", value }]);
+    expect(labels.labels).toContainEqual({ key: "cdktf-mesos:user", value: label });
   });
 
   it.each([
-    ["is root again after a bad update", V2, false],
-    ["has a user if its last run had one", V1, true],
-  ])("%s", async (_, last, expected) => {
-    master.state = masterState([frameworkJson("G", run(last, NEW, "image"))], ended);
-    await master.deploy(SECOND, V2);
-    await master.deploy(THIRD, V1);
+    ["web", false],
+    ["registry:5000/web:latest", false],
+    ["web:1", undefined],
+  ])("has agents take %s from their cache: %s", async (name, cached) => {
+    const { container } = await installed({ container: { mesos: { image: { docker: { name } } } } });
 
-    expect(hasUser(`web-1-${THIRD}`)).toBe(expected);
+    expect(container.mesos.image.cached).toBe(cached);
   });
 
-  it("keeps the definition that a master has, whatever Mesos knows", async () => {
-    const old = uploaded(OLD, "1", {
-      labels: { labels: [{ key: "cdktf-mesos:definition", value: sha256(V1) }] },
-    });
-    master.put(`${OLD}.json`, old);
-    await master.deploy(SECOND, V1);
-
-    expect([master.names(), master.read(`${OLD}.json`)]).toEqual([[`${OLD}.json`, "web-1.wanted"], old]);
+  it.each([
+    [0, 2],
+    [15, 15],
+  ])("delays a first health check of %d seconds to %d", async (delay_seconds, expected) => {
+    expect((await installed({ health_check: { delay_seconds } })).health_check.delay_seconds).toBe(expected);
   });
 });
 
@@ -420,14 +382,14 @@ describe("amend-services", () => {
     expect(run).toHaveBeenCalledWith("ln", expect.arrayContaining(["/ui/assets/cdktf-mesos-completions"]));
   });
 
-  it("has the launcher read only the services whose amendment is new", async () => {
+  it("has the launcher read all policies, and only the services whose amendment is new", async () => {
     master.serveSharedFile();
     await master.deploy(FIRST, V1);
     master.reloaded.length = 0;
     for (let times = 0; times < 2; times++)
       expect(await amend('db {}\nweb {"restarts":"a b"}\n')).toEqual(SILENT);
 
-    expect(master.reloaded).toEqual(["web"]);
+    expect(master.reloaded).toEqual(["web", "*", "*"]);
     expect(master.names()).toEqual([`${OLD}.json`, "web-1.wanted", "web.amendment"]);
   });
 

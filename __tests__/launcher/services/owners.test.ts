@@ -5,6 +5,7 @@ import { readPolicy } from "../../../launcher/protection/policies";
 import { sha256 } from "../../../lib/private/hash";
 import { definitionOf } from "../support/mesos-state";
 import { FIRST, Master, SECOND, uploaded, UPLOADS } from "./master";
+import { asDeploy } from "../support/as-deploy";
 
 const [SHOP, BLOG] = ["1/shop", "2/blog"];
 const TASK = `web-1-${FIRST}`;
@@ -20,7 +21,7 @@ beforeEach(() => {
 });
 
 async function run(name: string, ...args: string[]): Promise<string> {
-  const { code, stderr } = await master.run(name, COMMANDS[name] as Command, args);
+  const { code, stderr } = await master.run(name, COMMANDS[name] as Command, asDeploy(name, args));
   if (code !== 0) throw new Error(stderr);
   return stderr;
 }
@@ -34,8 +35,7 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
   const jobs = kind === "job" ? ["web"] : [];
   const otherKind = kind === "job" ? "service" : "job";
 
-  /** Without an owner, as an earlier release. */
-  async function install(owner?: string, ...options: string[]): Promise<void> {
+  async function install(owner?: string): Promise<void> {
     master.files.put(`${UPLOADS}/web.json`, kind === "job" ? JOB : LINE);
     const generation = isInstalled() ? SECOND : FIRST;
     await run(
@@ -44,7 +44,6 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
       `${UPLOADS}/web.json`,
       generation,
       ...(owner ? [`--owner=${owner}`] : []),
-      ...options,
     );
     master.runs({ id: TASK, hash: sha256(LINE) });
   }
@@ -98,7 +97,7 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
     ["its stack", SHOP, SHOP],
     ["its stack under a new name", SHOP, "1/store"],
     ["its stack, whose state an old checkout has written since", SHOP, "/shop"],
-    ["any stack if an earlier release has installed it", undefined, "/blog"],
+    ["any stack if it has no owner", undefined, "/blog"],
   ])("is stopped by %s", async (_, owner, releaser) => {
     await install(owner);
     await release(releaser);
@@ -108,7 +107,7 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
 
   it.each([
     ["this release", BLOG, BLOG],
-    ["an earlier release", undefined, "/blog"],
+    ["no stack", undefined, "/blog"],
     ["another program with a stack of the same name", "2/shop", "2/shop"],
   ])(
     "moves to an earlier stack from one of %s, with its routes and its amendment",
@@ -201,7 +200,8 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
   it("loses the policy of its former stack if the new one has none", async () => {
     await amend(BLOG, { policy: { links: [{ to: "db" }] } }, ...jobs);
     await install(BLOG);
-    await install(SHOP, "--unamended");
+    await amend(SHOP, {}, ...jobs);
+    await install(SHOP);
 
     expect(readPolicy(master, "web")).toEqual({});
   });
@@ -225,7 +225,7 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
   it.each([
     ["declares it and has never deployed it", SHOP, ["web"]],
     ["has no tasks", SHOP, []],
-    ["has no tasks, if an earlier release has installed it", undefined, []],
+    ["has no tasks, if it has no owner", undefined, []],
   ])("outlasts the destroy of another stack that %s", async (_, owner, names) => {
     await install(owner);
 

@@ -118,20 +118,18 @@ describe("the agent's wrapper", () => {
     [
       "mounts outer volumes first",
       [inner, MOUNT],
-      {},
+      true,
       "RW\t/volumes/site/data\t/\t/data\nRW\t/volumes/site/data\t/in\t/data/in",
     ],
-    [
-      "mounts behind a well-known link",
-      [linked],
-      { "level-1": 1 },
-      "RW\t/volumes/site/data\t/\t/var/run/app",
-    ],
-    ["is not asked for that on an older agent", [linked], {}, undefined],
-    ["leaves other mounts to Mesos", [MOUNT], { "level-1": 1 }, undefined],
-  ])("%s", async (_, volumes, resources, expected) => {
+    ["mounts behind a well-known link", [linked], true, "RW\t/volumes/site/data\t/\t/var/run/app"],
+    ["is not asked for that on a plain Mesos", [linked], false, undefined],
+    ["leaves other mounts to Mesos", [MOUNT], true, undefined],
+  ])("%s", async (_, volumes, isOurs, expected) => {
+    const own = definition("web", volumes);
+    const format = { name: "format-7", type: "SCALAR", scalar: { value: 0.001 } } as const;
     install("web", [], volumes);
-    offer(resources);
+    if (isOurs) host.install({ ...own, resources: [...own.resources, format] });
+    offer(isOurs ? { "format-7": 1 } : {});
 
     const task = await started();
 
@@ -140,7 +138,6 @@ describe("the agent's wrapper", () => {
   });
 
   it.each([
-    [32, "renew the agents"],
     [34, `the volume at "/data/in" has a file or a symbolic link where its 'subPath' "in" needs a folder`],
   ])("is not reached if the fill exits with %i", (code, words) => {
     expect(volumeRefusal(definition("web", [inner, MOUNT]), `Command exited with status ${code}`)).toContain(

@@ -281,7 +281,7 @@ it.each([
 });
 
 it.each([
-  ["install-service", "NAME DEFINITIONS GENERATION [--owner=OWNER] [--unamended]"],
+  ["install-service", "NAME DEFINITIONS GENERATION [--owner=OWNER] [--no-start]"],
   ["stop-service", "NAME..."],
   ["stop-task", "TASK..."],
   ["pause-service", "NAME"],

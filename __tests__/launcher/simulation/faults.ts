@@ -123,7 +123,7 @@ export const HARMFUL: Readonly<Record<string, Fault>> = {
       return () => machines.forEach((machine) => (machine.isCutOff = false));
     });
   },
-  /** As an earlier release could leave it after a loss of power. */
+  /** As a failing disk can leave it. */
   emptyFile(scene) {
     const { world } = scene;
     const master = someMaster(scene);

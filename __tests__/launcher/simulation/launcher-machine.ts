@@ -9,6 +9,7 @@ import { durableFiles } from "../../../launcher/system/durable-files";
 import { Disk, HostProcess, PATHS } from "./host-process";
 import type { Cluster } from "./mesos/cluster";
 import type { Machine } from "./world/machine";
+import { asDeploy } from "../support/as-deploy";
 
 /** After how long systemd restarts the launcher, and how long a command waits for its answer. */
 const [RESTART_SEC, ANSWER_SEC] = [1, 30];
@@ -84,7 +85,7 @@ export class LauncherMachine {
     };
     host.log(`begins with ${args.join(" ")}`);
     process.after(machine.world.random.between(0.05, 0.2), async () => {
-      const code = await runCommand(name, command, context, args);
+      const code = await runCommand(name, command, context, asDeploy(name, args));
       host.log(`exits with ${code}`);
       outcome = { code, stdout, stderr };
       process.kill();

@@ -105,7 +105,7 @@ describe("a service with a volume", () => {
     await story.operator.install(DB);
     amend(story, "web", { mayMove: true, policy });
     amend(story, "db", { policy });
-    const { executors } = story.cluster.addAgent({ cpus: 8, mem: 8192, "level-2": 1 });
+    const { executors } = story.cluster.addAgent({ cpus: 8, mem: 8192 });
     for (;;) {
       const [successor] = executors.values();
       if (successor?.task.hasProcesses) return successor;

@@ -3,13 +3,14 @@ import { LABELS, type TaskInfo } from "../../../launcher/model/definition";
 import { FAILOVER_SEC, FRAMEWORK_NAME } from "../../../launcher/model/framework-info";
 import { parseTaskId } from "../../../launcher/model/ids";
 import type { AgentJson, FrameworkJson, MasterState, TaskJson } from "../../../launcher/model/mesos-json";
+import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
 
 export const OWN_ADDRESS = "10.0.0.1";
 
 /** The agent `A-1` at 10.0.1.1, and so on. */
 export function agentJson(number: number, more: Partial<AgentJson> = {}): AgentJson {
   const hostname = `10.0.1.${number}`;
-  const resources = { cpus: 2, mem: 2048 };
+  const resources = { cpus: 2, mem: 2048, [FORMAT_RESOURCE]: 1 };
   return { id: `A-${number}`, hostname, pid: `slave(1)@${hostname}:5051`, active: true, resources, ...more };
 }
 

@@ -14,7 +14,6 @@ describe("the table of secrets", () => {
       MESOS_AGENT_SECRET: BOTH,
       MESOS_LAUNCHER_SECRET: ["master"],
       MESOS_OPERATOR_SECRET: BOTH,
-      MESOS_DNS_SECRET: BOTH,
     });
   });
 
@@ -25,7 +24,6 @@ describe("the table of secrets", () => {
       "mesos-agent",
       "mesos-launcher",
       "mesos-operator",
-      "mesos-dns",
     ]);
   });
 });
@@ -64,7 +62,6 @@ describe("handedSecrets", () => {
         'MESOS_AGENT_SECRET="${sha256("mesos-agent:s")}"',
         'MESOS_LAUNCHER_SECRET="${sha256("mesos-launcher:s")}"',
         'MESOS_OPERATOR_SECRET="${sha256("mesos-operator:s")}"',
-        'MESOS_DNS_SECRET="${sha256("mesos-dns:s")}"',
         "",
       ],
     ],
@@ -74,7 +71,6 @@ describe("handedSecrets", () => {
         'WEAVE_PASSWORD="${sha256("weave:s")}"',
         'MESOS_AGENT_SECRET="${sha256("mesos-agent:s")}"',
         'MESOS_OPERATOR_SECRET="${sha256("mesos-operator:s")}"',
-        'MESOS_DNS_SECRET="${sha256("mesos-dns:s")}"',
         "",
       ],
     ],

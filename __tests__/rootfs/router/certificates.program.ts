@@ -128,8 +128,9 @@ describe("the certificate of a wildcard name", () => {
   let ordered: X509Certificate;
 
   async function serveFrom(master: Master): Promise<void> {
-    // As an agent of an earlier release reads them.
-    const fetch = `router_get certificates ${master.address} | router_cipher -d`;
+    const fetch =
+      `curl --fail --silent --noproxy '*' ${master.address}:5050/assets/cdktf-mesos/certificates` +
+      ' | openssl enc -d -aes-256-cbc -pbkdf2 -iter 1 -pass "file:$ROUTER_ETC/secret"';
     await becomes(() => master.output(fetch), master.read(STORE));
     await router.certify(master.read(STORE));
   }

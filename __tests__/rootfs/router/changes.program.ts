@@ -159,10 +159,6 @@ describe("a route that changes requests", () => {
       expect(await outcome("users.lan/", asking)).toBe("401");
   });
 
-  it("is closed on an agent of an earlier release", () => {
-    expect(findRoute(parseRoutes(line), "added.lan", "/")).toMatchObject({ cidrs: ["0.0.0.0/32"] });
-  });
-
   it.each<[TaskRoute, string]>([
     [{ htpasswd: "ann:canary" }, "htpasswd must have 1 to 100 lines"],
     [{ htpasswd: "\n" }, "htpasswd must have 1 to 100 lines"],

@@ -6,7 +6,7 @@ const NODE_LIBRARY = "opt/cdktf-mesos/lib/node.sh";
 const PATHS = /\/(?:(?:opt|etc|run)\/cdktf-mesos|etc\/systemd)/g;
 const EARLIER = ["bin/follow-routes", "lib/copies.lua", "lib/haproxy.jq"];
 
-describe("set-up-router on an agent with the router of an earlier release", () => {
+describe("set-up-router on an agent that has another version of the router", () => {
   let box: Sandbox;
   const install = () => box.run(box.path("upload/bin/set-up-router"), ["install"]);
   const installed = () =>
@@ -38,8 +38,7 @@ describe("set-up-router on an agent with the router of an earlier release", () =
     expect(installed()).toContain("lib/agent.js");
     expect(installed().filter((file) => EARLIER.includes(file))).toEqual(["lib/copies.lua"]);
     expect(box.read("steps").match(/.*(?:stop|start).*/g)).toEqual([
-      "stop mesos-router-follow.service earlier",
-      "start mesos-router-follow.service -- Part",
+      "restart mesos-router-follow.service -- Part",
     ]);
   });
 

@@ -16,7 +16,7 @@ const ASK_DAMAGE =
   'sudo find "$PWD"/launcher.js "$PWD"/bin "$PWD"/lib "$PWD"/images/blobs "$PWD"/images/manifests -type f -empty; ' +
   'sudo bin/damaged-files; } 2>/dev/null | sed "s/^/damaged /"; fi; ';
 
-/** Prints `behind ADDRESS UNIT` for each agent whose confirmations the leader's launcher lacks. */
+/** Prints `behind ADDRESS UNIT` for each agent whose confirmations the leader's launcher lacks, or `behind ADDRESS format`. */
 const ASK_BEHIND = 'sed "s/^/behind /" /run/cdktf-mesos/behind 2>/dev/null || true; ';
 
 /** The folders to which a node writes. Each may have a disk of its own. */
@@ -58,6 +58,7 @@ export async function machineRemarks(cluster: DeployedCluster, isOutage = false)
       ...diskRemarks(name, run, covered),
       ...unitRemarks(name, run),
       ...behindRemarks(run),
+      ...formatRemarks(run),
       ...damageRemarks(name, run),
     ];
   });
@@ -97,7 +98,7 @@ function unitRemarks(name: string, { stdout }: RemoteRun): string[] {
 }
 
 function behindRemarks({ stdout }: RemoteRun): string[] {
-  const lines = [...stdout.matchAll(/^behind (\S+) (\S+)$/gm)];
+  const lines = [...stdout.matchAll(/^behind (\S+) (mesos-\S+)$/gm)];
   const [, address, unit] = lines[0] ?? [];
   if (address === undefined) return [];
   const count = new Set(lines.map(([, one]) => one)).size;
@@ -105,6 +106,15 @@ function behindRemarks({ stdout }: RemoteRun): string[] {
   return [
     `${who} not follow changes, and may send connections to replicas that have ended; ` +
       `to see why, run there: sudo journalctl -n 50 -u ${unit}`,
+  ];
+}
+
+function formatRemarks({ stdout }: RemoteRun): string[] {
+  const addresses = [...stdout.matchAll(/^behind (\S+) format$/gm)].map(([, address]) => address);
+  if (addresses.length === 0) return [];
+  return [
+    `agents that have missed the migration get no tasks: ${addresses.join(", ")}; ` +
+      `run in the project that creates the cluster: npx ${COMMAND} renew`,
   ];
 }
 

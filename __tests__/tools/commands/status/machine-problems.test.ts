@@ -60,6 +60,12 @@ describe("the remarks of status on machines", () => {
     ]);
   });
 
+  it("name an agent that has missed the migration, with the fix", async () => {
+    expect(await remarks({ m2: { stdout: "behind 10.0.1.7 format\n" } })).toEqual([
+      expect.stringMatching(/get no tasks: 10.0.1.7; .* renew$/),
+    ]);
+  });
+
   it("name the damaged files of each master, with the fix", async () => {
     expect(
       await remarks({ m1: { stdout: "damaged /l/a\n" }, m3: { stdout: "damaged /l/b\ndamaged /l/c\n" } }),

@@ -75,8 +75,7 @@ class Story {
   ) {
     this.program = newProgram(world.random);
     const cluster = new Cluster(world, this.program.masters, this.observer);
-    for (let left = 2; left > 0; left--)
-      cluster.addAgent({ cpus: 16, mem: 32768, "level-1": 1, "level-2": 1, "level-3": 1, "level-4": 1 });
+    for (let left = 2; left > 0; left--) cluster.addAgent({ cpus: 16, mem: 32768, "format-7": 1 });
     this.masters = cluster.machines.map((machine) => new LauncherMachine(cluster, machine));
     this.provisioners = new Provisioners(cluster, this.masters);
     const now = () => generationAt(Math.floor(EPOCH + world.time));

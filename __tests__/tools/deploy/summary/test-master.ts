@@ -7,6 +7,7 @@ import { agreed, type Answers } from "../../../../tools/deploy/summary/declarati
 import type { Template } from "../../../../tools/stacks/template";
 import { TestHost } from "../../../launcher/support/test-host";
 import { evaluated, planOf, type PlanOptions } from "./plans";
+import { asDeploy } from "../../../launcher/support/as-deploy";
 
 /** A master of the cluster `demo`, with the real commands of the launcher. Nothing runs there. */
 export class TestMaster extends TestHost {
@@ -40,7 +41,7 @@ export class TestMaster extends TestHost {
   }
 
   public command(name: string, ...args: string[]) {
-    return this.run(name, COMMANDS[name] as Command, args);
+    return this.run(name, COMMANDS[name] as Command, asDeploy(name, args));
   }
 
   /** Gives a service routes, in the form that `accept-routes` prints. */

@@ -15,7 +15,7 @@ const WEAVE = "/etc/cdktf-mesos/secrets/weave";
 const JOINED = "/etc/cdktf-mesos/secrets/joined";
 const SECRET = "0123456789abcdef".repeat(4);
 /** Names of what an agent is handed. */
-const NAMES = "MESOS_AGENT_SECRET MESOS_DNS_SECRET MESOS_OPERATOR_SECRET WEAVE_PASSWORD";
+const NAMES = "MESOS_AGENT_SECRET MESOS_OPERATOR_SECRET WEAVE_PASSWORD";
 const AUTH = Buffer.from('{"auths":{}}').toString("base64");
 
 describe("the simulators for a node's programs", () => {
@@ -101,13 +101,13 @@ describe("the simulators for a node's programs", () => {
       "one is listed twice",
       "master",
       (all) => [...all, ...all.slice(0, 1)],
-      "a machine that is master needs MESOS_AGENT_SECRET MESOS_DNS_SECRET MESOS_LAUNCHER_SECRET",
+      "a machine that is master needs MESOS_AGENT_SECRET MESOS_LAUNCHER_SECRET",
     ],
     [
       "none is there",
       "master",
       () => [],
-      "a machine that is master needs MESOS_AGENT_SECRET MESOS_DNS_SECRET MESOS_LAUNCHER_SECRET",
+      "a machine that is master needs MESOS_AGENT_SECRET MESOS_LAUNCHER_SECRET",
     ],
     ["one is empty", "agent", ([, ...rest]) => ['WEAVE_PASSWORD=""', ...rest], "WEAVE_PASSWORD must be 64"],
     [

@@ -30,7 +30,7 @@ describe("mesos-dns", () => {
     port: 53,
     resolvers: [`${master.address}:5300`],
     mesosAuthentication: "basic",
-    mesosCredentials: { principal: "mesos-dns", secret: SECRETS["mesos-dns"] },
+    mesosCredentials: { principal: "operator", secret: SECRETS.operator },
   });
   const start = async (changes: Record<string, unknown> = {}) => {
     await agent.write("/etc/test/mesos-dns.json", JSON.stringify({ ...config(), ...changes }));

@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { DefaultsVersion, HealthCheck, type MesosTaskProps } from "../../../../../lib";
-import { runsAs } from "../../../../../launcher/model/docker-rules";
+import { HealthCheck, type MesosTaskProps, Protection } from "../../../../../lib";
+import { withUser } from "../../../../../launcher/model/docker-rules";
 import { nodeArchive } from "../../../../../lib/mesos/node/node-files";
 import { taskInfo } from "../../../../../lib/mesos/workloads/task-definitions/task-info";
 import { taskSpec } from "../../../../../lib/mesos/workloads/task-properties/task-spec";
@@ -17,7 +17,6 @@ import { temporaryDirectory } from "../support";
 const describeAsRoot = process.getuid?.() === 0 ? describe : describe.skip;
 
 const ARCHIVE = "/opt/cdktf-mesos/received.tar.gz";
-const { V6, V7 } = DefaultsVersion;
 
 /** Settings of the images, by their names. Each has the user `app`, and the folder `/data`. */
 const IMAGES = {
@@ -54,7 +53,7 @@ describeAsRoot("the process of a task, started by the programs of an agent", () 
     cluster = new NodeCluster({
       masters: 1,
       agents: 1,
-      resources: "cpus:1;mem:1024;level-1:1000",
+      resources: "cpus:1;mem:1024;format-7:1",
       images: new OwnImages(registries),
     });
     await cluster.boot();
@@ -75,10 +74,11 @@ describeAsRoot("the process of a task, started by the programs of an agent", () 
       taskName: "web",
       image: `example.org/${image}:1`,
       memoryMiB: 32,
-      defaultsVersion: V7,
+      protection: Protection.OFF,
+      fixedAddress: false,
       ...props,
     };
-    const task = runsAs(taskInfo(taskSpec(stack, { cluster: importedCluster(stack), ...given }), id), "");
+    const task = withUser(taskInfo(taskSpec(stack, { cluster: importedCluster(stack), ...given }), id));
     cluster.write(master, "/task.json", JSON.stringify(task));
     const execute = `exec mesos-execute --master=${master}:5050 --task=file:///task.json >/${id} 2>&1`;
     const command = cluster.instance(master).machine.start(["bash", "-c", execute]);
@@ -102,16 +102,11 @@ describeAsRoot("the process of a task, started by the programs of an agent", () 
 
   test.each<[keyof typeof IMAGES, Partial<MesosTaskProps>, string]>([
     ["server", { args: ["ls"] }, "file\n"],
-    ["server", { args: ["-u"], defaultsVersion: V6 }, "82\n"],
     ["entry", { args: ["a"] }, "entry a\n"],
     ["entry", { args: [] }, "entry\n"],
     ["bare", { args: ["sh", "-c", "pwd"], workingDirectory: "/new/a $b" }, "/new/a $b\n"],
     // the working directory has a folder of the program's name
-    [
-      "bare",
-      { command: ["id", "-u"], workingDirectory: "/", tmpfs: [{ path: "/id" }], defaultsVersion: V6 },
-      "82\n",
-    ],
+    ["bare", { command: ["id", "-u"], workingDirectory: "/", tmpfs: [{ path: "/id" }] }, "82\n"],
   ])("runs the image %s with %j", async (image, props, stdout) => {
     expect(await run(image, props)).toMatchObject({ stdout });
   });
@@ -129,7 +124,7 @@ describeAsRoot("the process of a task, started by the programs of an agent", () 
   it("keeps all output that is written by name, and the exit code", async () => {
     const shellCommand =
       "echo 1; echo 2 >/dev/stdout; echo 3 >&2; echo 4 >/proc/self/fd/2; printf 5 >/dev/stdout; exit 3";
-    const { said, ...output } = await run("bare", { shellCommand, defaultsVersion: V6 });
+    const { said, ...output } = await run("bare", { shellCommand });
 
     expect(output).toEqual({ stdout: "1\n2\n5", stderr: "3\n4\n" });
     expect(said).toContain("Command exited with status 3");
@@ -137,8 +132,7 @@ describeAsRoot("the process of a task, started by the programs of an agent", () 
 
   test.each<[Partial<MesosTaskProps>, string[]]>([
     [{}, ["main got USR1"]],
-    [{ stopSignal: "usr2", defaultsVersion: V6 }, ["main got USR2"]],
-    [{ defaultsVersion: V6 }, ["child got TERM", "main got TERM"]],
+    [{ stopSignal: "usr2" }, ["main got USR2"]],
   ])("is stopped with %j", async (props, lines) => {
     const healthCheck = HealthCheck.command("ls /dev/shm/ready /data", { intervalSec: 1 });
     const { stdout } = await run("server", { shellCommand: FAMILY, healthCheck, ...props }, "healthy.: 1");

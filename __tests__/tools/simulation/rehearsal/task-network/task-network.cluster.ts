@@ -15,7 +15,7 @@ const ASK_BY_UDP = `bash -c 'exec 3<>/dev/udp/${DB}/80; echo >&3; read -r -t 2 -
 
 /** Each of the services `web` and `db` fills an agent, and `web` links to port 80 of `db`. As for a user without root or subordinate ids. */
 function protectedServices(options: Partial<NodeClusterOptions>) {
-  const resources = "cpus:1;mem:1024;level-1:1;level-2:1;level-3:1;level-4:1;level-5:1;level-6:1";
+  const resources = "cpus:1;mem:1024;format-7:1";
   const mode = modesFor(1000).at(-1);
   const nodes = new NodeCluster({ masters: 1, agents: 2, resources, connected: true, mode, ...options });
   const [master = ""] = nodes.masters;

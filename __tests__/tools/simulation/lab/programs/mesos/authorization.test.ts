@@ -37,7 +37,7 @@ const RULES = readAcls(
     "utf8",
   ),
 );
-const PRINCIPALS = ["agent", "launcher", "operator", "mesos-dns"];
+const PRINCIPALS = ["agent", "launcher", "operator"];
 const CREDENTIALS = PRINCIPALS.map((principal) => ({ principal, secret: `${principal}-secret` }));
 
 /** Each rule as `action principal`: one that names two stands for two. */
@@ -281,9 +281,7 @@ const DONE: Readonly<Record<string, (cluster: Cluster) => Promise<boolean>>> = {
     return (await cluster.call("launcher", call)).status === 200 && cluster.leader.state.agents.length === 0;
   },
   "view_frameworks operator": seesFramework("operator"),
-  "view_frameworks mesos-dns": seesFramework("mesos-dns"),
   "view_tasks operator": seesTask("operator"),
-  "view_tasks mesos-dns": seesTask("mesos-dns"),
   "view_flags operator": async (cluster) => (await cluster.get("operator", "/flags")).status === 200,
   "access_mesos_logs operator": async (cluster) =>
     (await cluster.get("operator", "/files/download?path=/master/log")).status === 200,

@@ -7,12 +7,12 @@ beforeEach(() => (master = new Master()));
 
 const create = (generation: string, version = "1") =>
   master.command(
-    "create-service",
-    ["web", "-", generation, "--application=shop"],
+    "install-service",
+    ["web", "-", generation, "--application=shop", "--no-start"],
     `${uploaded("web-1", version)}\nend\n`,
   );
 
-describe("create-service", () => {
+describe("install-service --no-start", () => {
   it("installs a stopped service, which the next deploy starts", async () => {
     expect(await create(FIRST)).toEqual(SILENT);
     expect(readService(master, "web")).toMatchObject({ isPaused: true, wanted: [{ replica: "web-1" }] });
