@@ -765,6 +765,14 @@ export const TEXTS: Places<string> = {
     like: ["/srv/app7"],
     put: (stack, workingDirectory) => task(stack, { workingDirectory }),
   },
+  "MesosTaskProps.dataFolders": {
+    like: ["services/old7"],
+    put: (stack, folder) => task(stack, { dataFolders: { "services/web": folder } }),
+  },
+  "MesosTaskProps.abandonedData": {
+    like: ["image-volumes/services/old7"],
+    put: (stack, name) => task(stack, { abandonedData: [name] }),
+  },
   "MesosTaskProps.taskName": { like: ["a-task"], put: (stack, taskName) => task(stack, { taskName }) },
   "MailOptions.sender": {
     like: ["shop@example.com"],

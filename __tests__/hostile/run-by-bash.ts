@@ -44,7 +44,10 @@ function inlineScripts({ provisioner = [] }: Block): string[] {
   });
   return scripts.map((script: string) =>
     script
-      .replace(/\$\{(?:self\.[\w.]+|nonsensitive\([\w.()-]+|terraform_data\.\w+\.id)\}/g, "COMPUTED")
+      .replace(
+        /\$\{(?:self\.[\w.]+|nonsensitive\([\w.()-]+|terraform_data\.\w+\.id|aws_instance\.\w+\.private_ip)\}/g,
+        "COMPUTED",
+      )
       // Nothing has created the folder of an upload.
       .replace(/ >(?=\.cdktf-mesos\/)/g, " "),
   );

@@ -63,7 +63,9 @@ describe("the check of the agents", () => {
       const targets = targetsBesideAgentCheck(plan(["delete", "create"]), template);
 
       expect(all.filter(({ address }) => !targets.includes(address))).toEqual(
-        all.filter((one) => one === check || one.id.includes("Launcher_Links") || installing().includes(one)),
+        all.filter(
+          (one) => one === check || /Launcher_(Links|ComposeData)/.test(one.id) || installing().includes(one),
+        ),
       );
       expect(targetsBesideAgentCheck(plan(["no-op"]), template)).toEqual([]);
     });

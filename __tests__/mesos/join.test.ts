@@ -161,7 +161,7 @@ describe("Join", () => {
     const [master, agent] = [Master1, Agent1].map(({ provisioner }) => provisioner[1].file.content);
 
     expect(master).toContain(
-      '"${sha256("mesos-dns:${sensitive(coalesce(local.Cluster_Join_KeyLayout_Secret_F93678DC, var.secret, local.Cluster_Join_KeyLayout_Generated_013FA3DF, sha256(',
+      '"${sha256("weave:${sensitive(coalesce(local.Cluster_Join_KeyLayout_Secret_F93678DC, var.secret, local.Cluster_Join_KeyLayout_Generated_013FA3DF, sha256(',
     );
     expect(master).not.toContain("var.auth");
     expect(agent).toContain('REGISTRY_AUTH_JSON="${base64encode(var.auth)}"');

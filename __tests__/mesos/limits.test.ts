@@ -65,7 +65,12 @@ describe("the limits of a task", () => {
 
   it("compares the limit with the needs of a well-known image", () => {
     const stack = testStack();
-    const small = { cluster: importedCluster(stack), image: "mysql:8.4", memoryMiB: 64 };
+    const small = {
+      cluster: importedCluster(stack),
+      image: "mysql:8.4",
+      memoryMiB: 64,
+      keepImageVolumes: false,
+    };
     new MesosTask(stack, "Enough", { ...small, taskName: "enough", memoryLimitMiB: 512 });
     new MesosTask(stack, "Small", { ...small, taskName: "small", memoryLimitMiB: 128 });
 

@@ -137,7 +137,10 @@ describe("MesosTask", () => {
         { name: "format-7", scalar: { value: 0.001 } },
       ],
       kill_policy: { grace_period: { nanoseconds: 10e9 } },
-      command: { shell: false, environment: { variables: [] } },
+      command: {
+        shell: false,
+        environment: { variables: [{ name: "CDKTF_MESOS_GUARDS_VOLUMES", value: "yes" }] },
+      },
       container: { hostname: "web", network_infos: [{ name: "weave" }] },
       discovery: { ports: { ports: [] } },
     });
@@ -158,7 +161,12 @@ describe("MesosTask", () => {
       command: {
         value: "/app",
         arguments: ["/app", "${x}"],
-        environment: { variables: [{ name: "A", value: 'a "b"' }] },
+        environment: {
+          variables: [
+            { name: "A", value: 'a "b"' },
+            { name: "CDKTF_MESOS_GUARDS_VOLUMES", value: "yes" },
+          ],
+        },
       },
       discovery: { ports: { ports: [{ number: 80 }, { number: 65535 }] } },
     });
@@ -198,14 +206,14 @@ describe("MesosTask", () => {
   it("starts after its dependencies, in any order of declaration", () => {
     const stack = testStack();
     const cluster = importedCluster(stack);
-    const db = new MesosTask(stack, "Db", { cluster, taskName: "db", image: "mysql", ports: [3306] });
+    const db = new MesosTask(stack, "Db", { cluster, taskName: "db", image: "db:1", ports: [3306] });
     const links = [
       { taskName: db.taskName, port: 3306, startAfter: true },
       { taskName: "queue", port: 5672, startAfter: true },
       { taskName: "cache", port: 6379 },
     ];
     new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx", links });
-    new MesosTask(stack, "Queue", { cluster, taskName: "queue", image: "rabbitmq", ports: [5672] });
+    new MesosTask(stack, "Queue", { cluster, taskName: "queue", image: "queue:1", ports: [5672] });
     new MesosTask(stack, "Cache", { cluster, taskName: "cache", image: "redis", ports: [6379] });
 
     expect(connectingById(stack).Web_3C8945DB.depends_on.slice(4)).toEqual([
@@ -411,7 +419,8 @@ describe("MesosTask", () => {
   ])("warns if a well-known image needs more memory: %s with %i MiB", (image, memoryMiB, needed) => {
     const stack = testStack();
     const cluster = importedCluster(stack);
-    const { metadata } = new MesosTask(stack, "Web", { cluster, taskName: "web", image, memoryMiB }).node;
+    const props = { cluster, taskName: "web", image, memoryMiB, keepImageVolumes: false };
+    const { metadata } = new MesosTask(stack, "Web", props).node;
     const warning =
       `test/Web: 'memoryMiB' should be at least ${needed} for the image "${image}", got ${memoryMiB}; ` +
       `set memoryMiB: ${needed}`;

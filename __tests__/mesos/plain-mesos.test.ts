@@ -26,7 +26,8 @@ const OFF = { protection: Protection.OFF };
 
 function plain() {
   const stack = testStack();
-  return { stack, cluster: importedCluster(stack, { plainMesos: true }) };
+  const masterRoleArn = "arn:aws:iam::123456789012:role/masters";
+  return { stack, cluster: importedCluster(stack, { plainMesos: true, masterRoleArn }) };
 }
 
 describe("plainMesos", () => {
@@ -70,7 +71,13 @@ describe("plainMesos", () => {
 
   it("runs tasks, jobs and the shop without a check of agents, protection or fixed addresses", () => {
     const { stack, cluster } = plain();
-    new MesosTask(stack, "Web", { cluster, ...WEB, user: "root", hostPorts: [31000] });
+    new MesosTask(stack, "Web", {
+      cluster,
+      ...WEB,
+      user: "root",
+      hostPorts: [31000],
+      keepImageVolumes: false,
+    });
     new MesosJob(stack, "Job", { cluster, jobName: "job", image: WEB.image });
     new SockShop(stack, "Shop", { cluster, services: { "edge-router": { enabled: true } } });
 
@@ -89,7 +96,7 @@ describe("plainMesos", () => {
     ["healthCheck", () => ({ healthCheck: HealthCheck.exec(["true"]) })],
     ["healthCheck", () => ({ healthCheck: HealthCheck.fromImage() })],
     ["mayComplete", () => ({ mayComplete: true })],
-    ["role", (cluster) => ({ role: new TaskRole(cluster, "Role", {}) })],
+    ["role", (cluster) => ({ role: new TaskRole(cluster, "Role", { cluster }) })],
     ["memoryLimitMiB", () => ({ memoryLimitMiB: 1024 })],
     ["ulimits", () => ({ ulimits: { core: { soft: 0 } } })],
     ["capabilities", () => ({ capabilities: [] })],

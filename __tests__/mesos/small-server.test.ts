@@ -24,7 +24,7 @@ function synthWith(memoryMiB: number): void {
   Testing.synth(stack, true);
 }
 
-it("the README's blog leaves 640 MiB of one server free, enough for an update during a backup", () => {
-  expect(() => synthWith(320)).not.toThrow();
-  expect(() => synthWith(321)).toThrow("got 1282 MiB of tasks");
+it("the README's blog leaves 1,216 MiB of one server unreserved", () => {
+  expect(() => synthWith(608)).not.toThrow();
+  expect(() => synthWith(609)).toThrow("got 1282 MiB of tasks");
 });

@@ -20,7 +20,7 @@ import { terraformEnvironment } from "./terraform-environment";
 
 const REPOSITORY = join(__dirname, "../..");
 
-/** The modules with the app, which users of both first releases have: with default settings, and with all that create something. */
+/** The modules with the app: with default settings, and with all that create something. */
 const APP = ["default-mesos", "everything-mesos"];
 
 describe("every stack, deployed with the real provider", () => {
@@ -78,7 +78,7 @@ describe("every stack, deployed with the real provider", () => {
     return terraform(version, "apply", "-auto-approve", "-parallelism=30", ...args);
   }
 
-  it("begins with the demo shop, the provider of both first releases and the documented permissions", async () => {
+  it("begins with the demo shop, the oldest provider that a state may come from and the documented permissions", async () => {
     const { code, output } = await apply(FIRST_VERSION, ...APP.map((name) => `-target=module.${name}`));
 
     expect({ code, errors: errorsIn(output) }).toEqual({ code: 0, errors: [] });

@@ -33,8 +33,8 @@ export interface KeyForm {
   /** The file, made from the key as a program writes it. */
   readonly save: (key: string) => string | Buffer;
   /**
-   * Which keys Terraform (golang.org/x/crypto 0.31) and ssh (OpenSSH 9.2) both take in this form as it is, so that version 0.1
-   * could use them. None takes Ed25519 in PKCS #8.
+   * Which keys Terraform (golang.org/x/crypto 0.31) and ssh (OpenSSH 9.2) both take in this form as it is.
+   * None takes Ed25519 in PKCS #8.
    */
   readonly takenAsIs: "all" | "PEM" | "OpenSSH" | "none";
 }
@@ -65,7 +65,7 @@ export const KEY_FORMS: Readonly<Record<string, KeyForm>> = {
   },
 };
 
-/** Whether version 0.1 could use a key in a form. */
+/** Whether Terraform and ssh take a key in a form as it is. */
 export function wasTaken(kind: string, { takenAsIs }: KeyForm): boolean {
   if (kind === "Ed25519, PKCS #8" || takenAsIs === "none") return false;
   return takenAsIs === "all" || (takenAsIs === "OpenSSH") === kind.endsWith("OpenSSH");

@@ -22,10 +22,10 @@ import { bash, taskPid } from "./running-task";
 
 const ACCESS_KEY = "AKIACANARYFORACCESS1";
 const SECRET_KEY = "canary/for+the/secret+access+key+abcdefg";
-/** Every copy of every service, on two agents. */
-const UNITS = SOCK_SHOP_SERVICES.flatMap(({ name, hostPorts }) =>
-  hostPorts === undefined ? [`${name}-1`] : [`${name}-1`, `${name}-2`],
-).sort();
+/** The replica of every service. The shop has a route instead of its edge router. */
+const UNITS = SOCK_SHOP_SERVICES.filter(({ name }) => name !== "edge-router")
+  .map(({ name }) => `${name}-1`)
+  .sort();
 const CLUSTER_SECRET = "canary for the secret of the cluster";
 
 /** A cluster's passwords, as everybody computes them who knows its secret. */
@@ -55,8 +55,7 @@ describeTerraform("the demo shop, with keys of an account and a secret", () => {
   beforeAll(async () => {
     rehearsal = await startRehearsal({ directory: join(directory, "rehearsal") });
     project = await terraformProject(rehearsal.hooks);
-    // with the edge router: the other tests of a new cluster have routes
-    synthApp(project, { CDKTF_MESOS_AGENT_COUNT: "2", CDKTF_MESOS_DEFAULTS_VERSION: "3" });
+    synthApp(project, { CDKTF_MESOS_AGENT_COUNT: "2" });
     setVariables(project, {
       private_key_file: "~/rehearsal/id_ed25519",
       aws_key_name: "demo",
@@ -155,12 +154,15 @@ describeTerraform("the demo shop, with keys of an account and a secret", () => {
     const addresses = Object.keys(await stacks.mesos.resources());
     const address = addresses.find((name) => name.startsWith("null_resource.Cluster_Join_Agent2_"));
 
+    // The agent's router follows its join.
     expect(await run(stacks.mesos, "apply", `-replace=${address}`, "-var", "cluster_secret=")).toMatchObject({
       code: 0,
-      output: expect.stringContaining("1 added, 0 changed, 1 destroyed"),
+      output: expect.stringContaining("2 added, 0 changed, 2 destroyed"),
     });
     expect(await handed("agent-2")).toBe(`${handedChecksum("agent", secretOfKey())}\n`);
     expect(await handed("agent-1")).toBe(`${handedChecksum("agent", CLUSTER_SECRET)}\n`);
+    // Its tasks get their rules only with the cluster's own passwords.
+    expect(await run(stacks.mesos, "apply", `-replace=${address}`)).toMatchObject({ code: 0 });
   });
 
   it("reports the missing prerequisites of a master", async () => {
@@ -204,8 +206,6 @@ describeTerraform("the demo shop, with keys of an account and a secret", () => {
         agent: expect.stringMatching(/^sock-shop-agent-[12]$/),
       })),
     );
-    const routers = status.filter(({ service }) => service.startsWith("edge-router-"));
-    expect(routers.map(({ agent }) => agent).sort()).toEqual(["sock-shop-agent-1", "sock-shop-agent-2"]);
   });
 
   it("changes nothing in a second deploy", async () => {
@@ -220,7 +220,7 @@ describeTerraform("the demo shop, with keys of an account and a secret", () => {
 
     expect({ code, output }).toMatchObject({
       code: 0,
-      output: expect.stringContaining("16 added, 0 changed, 16 destroyed"),
+      output: expect.stringContaining("15 added, 0 changed, 15 destroyed"),
     });
     for (const service of UNITS) expect(output).toContain(`: ${service} runs as declared`);
     expect(before).toEqual(UNITS.map(() => expect.stringMatching(/^\d+$/)));

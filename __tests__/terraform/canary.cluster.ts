@@ -16,7 +16,7 @@ import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { Fn, TerraformStack, TerraformVariable } from "cdktf";
 
-import { ComposeApplication, DefaultsVersion, MesosTask, TaskFile, TaskSecret } from "../../lib";
+import { ComposeApplication, MesosTask, TaskFile, TaskSecret } from "../../lib";
 import { AUTHORITY_KEY, NODE_SECRETS } from "../../lib/mesos/node/node-secrets";
 import { sha256 } from "../../lib/private/hash";
 import { listenInside } from "../../tools/simulation/aws/account/machine-listener";
@@ -198,12 +198,12 @@ describeTerraform("a deploy with traceable secrets", () => {
     })) {
       const image = "weaveworksdemos/catalogue-db:0.3.0";
       const command = ["/bin/sleep", "infinity"];
-      new MesosTask(scope, taskName, { cluster, taskName, image, command, ...own, startTimeoutSec: 20 });
+      const common = { cluster, image, command, startTimeoutSec: 20, keepImageVolumes: false };
+      new MesosTask(scope, taskName, { ...common, taskName, ...own });
     }
     new ComposeApplication(scope, "Blog", {
       cluster,
       files: [writeProject({ "compose.yaml": composeFile() })],
-      defaultsVersion: DefaultsVersion.V10,
       services: {
         first: { keepImageVolumes: false },
         web: {

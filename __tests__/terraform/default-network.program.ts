@@ -16,7 +16,7 @@ function terraform(folder: string, networkId: string, ...args: string[]): string
   const stack = new TerraformStack(testApp(), "test");
   const cluster = new Construct(stack, "Mesos");
   const { record } = new MasterCount(cluster, "MasterCount", { clusterName: "test", masterCount: 1 });
-  if (networkId !== "an earlier release")
+  if (networkId !== "no record")
     keepDefaultNetwork(cluster, record, networkId === "none" ? undefined : new Construct(stack, networkId));
   writeFileSync(join(folder, "main.tf.json"), Testing.synth(stack));
   const { stdout, stderr } = spawnSync("terraform", [...args, "-no-color"], {
@@ -31,9 +31,9 @@ it.each([
   ["none", "MesosNetwork", "No changes"],
   ["none", "Network", 'declare the Network beside the cluster with the id "MesosNetwork"'],
   ["Network", "none", "put that property back"],
-  ["an earlier release", "none", "put that property back"],
-  ["an earlier release", "Network", "No changes"],
-  ["an earlier release", "MesosNetwork", "No changes"],
+  ["no record", "none", "put that property back"],
+  ["no record", "Network", "No changes"],
+  ["no record", "MesosNetwork", "No changes"],
 ])("a cluster whose network changes from %s to %s gets the answer: %s", (before, after, answer) => {
   const folder = mkdtempSync(join(directory, "state-"));
   expect(terraform(folder, before, "apply", "-auto-approve")).toContain("1 added");

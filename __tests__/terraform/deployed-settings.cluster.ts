@@ -1,10 +1,9 @@
 import { spawnSync } from "node:child_process";
-import { renameSync } from "node:fs";
+import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { DefaultsVersion } from "../../lib";
-import { checkOutRelease } from "../../development/package/extract-commit";
-import { updateApp } from "../../development/package/update-app";
+import { MesosStack, StateLocation } from "../../lib/app/index";
+import { readSettings } from "../../lib/app/settings/read-settings";
 import {
   describeTerraform,
   type StackFolder,
@@ -12,7 +11,6 @@ import {
   type TerraformRun,
   terraformProject,
 } from "../support/terraform";
-import { setVariables } from "./app-project";
 
 /** Another value than the default for every setting that shapes a cluster. */
 const SHAPE: Readonly<Record<string, string | number | boolean>> = {
@@ -30,14 +28,12 @@ const SHAPE: Readonly<Record<string, string | number | boolean>> = {
   flowLogDays: 14,
 };
 
-describeTerraform("a cluster of the first release, whose settings were in the environment", () => {
+describeTerraform("a cluster whose settings were in the environment", () => {
   let project: TerraformProject;
   let stack: StackFolder;
 
   beforeAll(async () => {
     project = await terraformProject();
-    stack = project.stack("mesos");
-    checkOutRelease(project.directory);
     const env = Object.entries(SHAPE).map(([name, value]) => [
       `CDKTF_MESOS_${name.replace(/[A-Z]/g, "_$&").toUpperCase()}`,
       String(value),
@@ -45,21 +41,16 @@ describeTerraform("a cluster of the first release, whose settings were in the en
     synth({}, Object.fromEntries(env) as Record<string, string>);
     const key = join(project.directory, "key");
     spawnSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
-    setVariables(project, { private_key_file: key, aws_key_name: "demo", admin_cidrs: ["203.0.113.7/32"] });
+    const variables = { private_key_file: key, aws_key_name: "demo", admin_cidrs: ["203.0.113.7/32"] };
+    writeFileSync(join(stack.directory, "terraform.tfvars.json"), JSON.stringify(variables));
     await launch();
-    updateApp(project.directory);
   });
   afterAll(() => project.close());
 
-  /** Runs `main.ts` as the CLI of cdktf does. */
-  function synth(context: object, env: Record<string, string> = {}): void {
-    const { status, stderr } = spawnSync(process.execPath, ["--require", "tsx/cjs", "main.ts"], {
-      cwd: project.directory,
-      env: { ...process.env, ...env, CDKTF_CONTEXT_JSON: JSON.stringify(context) },
-      encoding: "utf8",
-    });
-    expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
-    stack.changed();
+  function synth(context: Record<string, unknown>, env: Record<string, string> = {}): void {
+    const state = StateLocation.from(project.directory, undefined);
+    project.synth((app) => void new MesosStack(app, "mesos", readSettings(env, context), state));
+    stack = project.stack("mesos");
   }
 
   /** Applies all but what logs in to machines, which are only records here. */
@@ -81,9 +72,6 @@ describeTerraform("a cluster of the first release, whose settings were in the en
     return Object.fromEntries(lines.map(([, name, value]) => [name, JSON.parse(value ?? "")]));
   }
 
-  // A state of that release does not show whether TLS is on.
-  const { tls, ...SHOWN } = SHAPE;
-
   it("is left as it is by a deploy without settings, which names each of them and its value", async () => {
     const before = project.cloud.objects();
     synth({});
@@ -91,7 +79,7 @@ describeTerraform("a cluster of the first release, whose settings were in the en
     const { code, output } = oneLine(await stack.apply());
 
     expect(code).toBe(1);
-    expect(askedFor(output)).toEqual(SHOWN);
+    expect(askedFor(output)).toEqual(SHAPE);
     expect(output).toContain(
       'agentCount is not set, and its default 3 would replace the deployed value 5. To keep that, add this line to "context" in cdktf.json: "agentCount": 5',
     );
@@ -109,7 +97,7 @@ describeTerraform("a cluster of the first release, whose settings were in the en
     });
   });
 
-  it("keeps everything with the settings in cdktf.json, and its region before and after they are recorded", async () => {
+  it("keeps everything with the settings in cdktf.json, and its region", async () => {
     synth(SHAPE);
     const moved = async () => oneLine(await stack.plan("-var=aws_region=us-east-1"));
     // without a plan before it, which could hide the error
@@ -122,11 +110,6 @@ describeTerraform("a cluster of the first release, whose settings were in the en
 
     expect(await moved()).toMatchObject(refused);
     expect((await stack.plan()).output).toMatch(/^Plan: \d+ to add, 0 to change, 0 to destroy\.$/m);
-    await launch();
-    expect(await moved()).toMatchObject(refused);
-    // a new cluster would get the newest
-    const { "terraform_data.Settings": record } = await stack.resources();
-    expect(record.output.defaultsVersion).toBe(DefaultsVersion.V1);
   });
 
   it("stays the only one of its name when a clone without the state deploys it, unless that is allowed", async () => {
@@ -161,16 +144,9 @@ describeTerraform("a cluster of the first release, whose settings were in the en
     expect(tagged.output).toMatch(/^Plan: \d+ to add, [1-9]\d* to change, 0 to destroy\.$/m);
   });
 
-  it("is left as it is when the settings are forgotten afterwards", async () => {
+  it("is destroyed without settings", async () => {
     synth({});
 
-    const { code, output } = oneLine(await stack.plan());
-
-    expect(code).toBe(1);
-    expect(askedFor(output)).toEqual({ ...SHOWN, tls });
-  });
-
-  it("is destroyed without settings", async () => {
     expect(await stack.destroy()).toMatchObject({ code: 0 });
     expect(project.cloud.objects()).toEqual([]);
   });

@@ -42,7 +42,7 @@ describeTerraform("the demo shop in a VPC that another stack created", () => {
     const state = StateLocation.from(project.directory, undefined);
     const place = readNetwork(context.network, context.bastion, settings);
     project.synth((app) => {
-      const mesos = new MesosStack(app, "mesos", settings, state, {}, {}, {}, place);
+      const mesos = new MesosStack(app, "mesos", settings, state, {}, place);
       new SockShopStack(app, "sock-shop", settings, state, {}, place).addDependency(mesos);
     });
     setVariables(project, {

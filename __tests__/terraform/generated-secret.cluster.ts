@@ -93,7 +93,7 @@ describeTerraform("the secret of a cluster", () => {
     expect(await stack().plan(key("id.pub"))).toEqual(refusal("set that again"));
   });
 
-  it("is not generated for a cluster of version 0.1, whose state has no record of the key", async () => {
+  it("is not generated for a live cluster whose state has no record of the key", async () => {
     project.synth((app) => void new TerraformData(new TerraformStack(app, "demo"), "Reachable", {}));
     expect(await stack().apply()).toMatchObject({ code: 0 });
     synth();

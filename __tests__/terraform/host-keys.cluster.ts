@@ -11,8 +11,8 @@ import { describeTerraform } from "../support/terraform";
 import { LoopbackHosts, type LoopbackHost } from "./loopback-hosts";
 import { bash } from "./running-task";
 
-/** First line of the records of the first releases. */
-const EARLIER = "# all host keys, as the machine told them\n";
+/** First line of a record without an address. */
+const WITHOUT_ADDRESS = "# all host keys, as the machine told them\n";
 const INSTALLED = "ls /opt/cdktf-mesos/launcher 2>/dev/null || true";
 
 describeTerraform("the host key of a machine", () => {
@@ -39,7 +39,7 @@ describeTerraform("the host key of a machine", () => {
   }
 
   const stack = () => hosts.project.stack("known");
-  const heading = () => `${EARLIER.trimEnd()} at ${host.host}\n`;
+  const heading = () => `${WITHOUT_ADDRESS.trimEnd()} at ${host.host}\n`;
   const record = (id: string) => join(hosts.project.directory, "home/.cdktf-mesos/known_hosts.d", id);
   const shown = () => {
     const [kind, key] = readFileSync(
@@ -72,8 +72,8 @@ describeTerraform("the host key of a machine", () => {
     expect(readFileSync(record("i-first"), "utf8")).toBe(`${heading()}i-first ${shown()}\n`);
   });
 
-  it("may have been recorded by an earlier release: the record is completed, which Terraform 1.13 and newer must not notice", async () => {
-    writeFileSync(record("i-first"), `${EARLIER}i-first ${shown()}\n`);
+  it("may have been recorded without an address: the record is completed, which Terraform 1.13 and newer must not notice", async () => {
+    writeFileSync(record("i-first"), `${WITHOUT_ADDRESS}i-first ${shown()}\n`);
 
     expect(await deployAnew()).toMatchObject({ code: 0 });
     expect(readFileSync(record("i-first"), "utf8")).toBe(`${heading()}i-first ${shown()}\n`);

@@ -32,7 +32,7 @@ describeTerraform("the text that passwords are derived from", () => {
 
   const pathOf = (id: string) => join(project.directory, id);
 
-  /** The secret that a cluster of version 0.1 derives its passwords from, by the command in docs/operations.md. */
+  /** The secret that a cluster derives its passwords from, by the command in docs/operations.md. */
   const firstSecret = (content: string | Buffer) =>
     execFileSync("bash", ["-c", documentedCommand()], { input: content }).toString().trim();
 
@@ -67,7 +67,7 @@ describeTerraform("the text that passwords are derived from", () => {
   afterAll(() => project.close());
 
   it.each(files.filter(({ kind, form }) => wasTaken(kind, form)))(
-    "is that of the file, as in version 0.1: $kind, $name",
+    "is that of the file: $kind, $name",
     ({ id, key, form }) => expect(first[id]).toBe(firstSecret(form.save(key))),
   );
 

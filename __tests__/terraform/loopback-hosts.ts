@@ -84,12 +84,13 @@ export class LoopbackHosts {
     return { masters: booted, agents: await Promise.all(agents.map(boot("agent"))) };
   }
 
-  /** A cluster of hosts, in a stack that holds nothing else yet. */
+  /** A plain Mesos on these hosts, in a stack that holds nothing else yet. */
   public cluster(stack: TerraformStack, attributes: ClusterAttributes): IMesosCluster {
     new NullProvider(stack, "Null");
     return MesosCluster.fromAttributes(stack, "Cluster", {
       clusterName: "demo",
       masterUrl: "zk://10.0.0.4:2181/mesos",
+      plainMesos: true,
       ...attributes,
       ssh: {
         privateKeyFile: this.rehearsal.privateKeyFile,

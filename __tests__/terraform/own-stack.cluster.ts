@@ -5,7 +5,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { DefaultsVersion, HostCluster, type MesosClusterProps } from "../../lib";
+import { HostCluster, type MesosClusterProps } from "../../lib";
 import { testCluster, testNetwork } from "../support/stacks";
 import {
   describeTerraform,
@@ -56,7 +56,6 @@ describeTerraform("a cluster on AWS in a stack of your own", () => {
       new AwsProvider(stack, "Aws", { region });
       testCluster(stack, { agentCount: 1, ssh: { privateKeyFile }, ...props });
     });
-  const newest = { defaultsVersion: DefaultsVersion.V8 };
   const MOVED = "the cluster is in eu-west-1, but the region of the AWS provider is us-east-1";
 
   it("is refused by its first plan if its logins do not fit into the secret of a group that AWS scales", async () => {
@@ -74,7 +73,7 @@ describeTerraform("a cluster on AWS in a stack of your own", () => {
     expect(await refusal(stack, withLogin(49_000))).toMatch(/'registryAuth' must have at most 4\d{4} bytes/);
   });
 
-  it("keeps its region, also if an earlier release has not recorded it", async () => {
+  it("keeps its region, also if its state has no record of it", async () => {
     await deploy(cluster("first"));
     expect(await refusal(cluster("first", {}, "us-east-1"))).toContain(MOVED);
 
@@ -85,26 +84,25 @@ describeTerraform("a cluster on AWS in a stack of your own", () => {
     expect(await refusal(cluster("first", {}, "us-east-1"))).toContain(MOVED);
   });
 
-  it("does not mistake itself for a duplicate when it gets the newest defaults", async () => {
-    await deploy(cluster("first", newest));
+  it("does not mistake itself for a duplicate", async () => {
+    await deploy(cluster("first"));
 
-    expect(await refusal(cluster("first", newest))).toBe("none");
+    expect(await refusal(cluster("first"))).toBe("none");
   });
 
-  it("is not created beside one of the same name, unless that is allowed, as it was before", async () => {
-    expect(await refusal(cluster("second", newest))).toMatch(
+  it("is not created beside one of the same name, unless that is allowed", async () => {
+    expect(await refusal(cluster("second"))).toMatch(
       /a cluster named demo already runs in this region \(its first master has "eni-\w+"\)/,
     );
-    expect(await refusal(cluster("second", { ...newest, allowSameName: true }))).toBe("none");
-    expect(await refusal(cluster("second", { ...newest, clusterName: "other" }))).toBe("none");
-    expect(await refusal(cluster("second", { defaultsVersion: DefaultsVersion.V5 }))).toBe("none");
+    expect(await refusal(cluster("second", { allowSameName: true }))).toBe("none");
+    expect(await refusal(cluster("second", { clusterName: "other" }))).toBe("none");
   });
 
   it("can be destroyed, and created again", async () => {
-    await deploy(cluster("first", newest));
+    await deploy(cluster("first"));
     expect(await project.stack("first").destroy()).toMatchObject({ code: 0 });
 
-    expect(await refusal(cluster("second", newest))).toBe("none");
+    expect(await refusal(cluster("second"))).toBe("none");
   });
 });
 
@@ -165,10 +163,10 @@ describeTerraform("a host of your own with an instanceId", () => {
   };
 
   it.each([
-    ["second", (text: string) => text.replace(/("instance_id": ")[\d.]+_2"/g, '$12"')],
-    ["third", (text: string) => text],
-  ])("joins again only with another one, if the %s release has deployed it", async (name, asReleased) => {
-    await deploy(hosts(name, "2"), asReleased);
+    ["short", (text: string) => text.replace(/("instance_id": ")[\d.]+_2"/g, '$12"')],
+    ["long", (text: string) => text],
+  ])("joins again only with another one, if its state has the %s form", async (name, asStored) => {
+    await deploy(hosts(name, "2"), asStored);
 
     expect(await joins(hosts(name, "2"))).toEqual(["no-op", "no-op"]);
     expect(await joins(hosts(name, "3"))).toEqual(["delete,create", "delete,create"]);

@@ -9,7 +9,6 @@ import { MesosTask } from "../../lib";
 import { readSettings } from "../../lib/app/settings/read-settings";
 import { SockShopStack, StateLocation } from "../../lib/app/index";
 import type { IMesosCluster } from "../../lib/mesos/workloads/i-mesos-cluster";
-import { NEWEST_DEFAULTS } from "../../lib/mesos/workloads/task-properties/defaults-version";
 import { testCluster } from "../support/stacks";
 import { describeTerraform, type TerraformProject, terraformProject } from "../support/terraform";
 
@@ -86,7 +85,6 @@ describeTerraform("an image in Amazon ECR of a task in the demo shop's stack soc
       ssh_user: "ubuntu",
       master_role_arn: "",
       masters: [{ host: "198.51.100.1", instance_id: "i-1" }],
-      defaults_version: NEWEST_DEFAULTS,
       ...roles,
     };
     const outputs = { cluster: { value, type: typeOf(value) } };
@@ -116,16 +114,6 @@ describeTerraform("an image in Amazon ECR of a task in the demo shop's stack soc
     expect(output).toContain(`Role1_`);
     expect(output).toContain(`["${arn}"] will be created`);
     expect(output).toContain("arn:aws-cn:ecr:eu-west-1:123456789012:repository/web");
-  });
-
-  it("continues without them, and warns, if an earlier release deployed the cluster", async () => {
-    const { code, output } = await planWith({});
-
-    expect({ code, output }).toMatchObject({
-      code: 0,
-      output: expect.stringContaining("Deploy the stack of the cluster first"),
-    });
-    expect(output).not.toContain("aws_iam_role_policy");
   });
 });
 

@@ -13,7 +13,7 @@ describeTerraform("the names that clean-host gets for a renamed cluster", () => 
   afterEach(() => project.close());
 
   /** Creates the resource that cleans the host. It only prints those names. */
-  async function deploy(clusterName: string, isEarlierRelease = false): Promise<StackFolder> {
+  async function deploy(clusterName: string, lacksName = false): Promise<StackFolder> {
     let target = "";
     project.synth((app) => {
       const [hosts, ssh] = [[{ host: "127.0.0.11" }], { privateKeyFile: "/no/key" }];
@@ -28,7 +28,7 @@ describeTerraform("the names that clean-host gets for a renamed cluster", () => 
       target = `-target=terraform_data.${removal.friendlyUniqueId}`;
       const record = node.findChild("MasterCount").node.findChild("Record") as TerraformResource;
       record.dependsOn = [];
-      if (!isEarlierRelease) return;
+      if (!lacksName) return;
       record.addOverride("triggers_replace", undefined);
       removal.addOverride("input.cluster", undefined);
       removal.dependsOn = [`terraform_data.${record.friendlyUniqueId}`];
@@ -44,8 +44,8 @@ describeTerraform("the names that clean-host gets for a renamed cluster", () => 
   it.each([
     ["[new old]", false],
     ["[new new UNKNOWN]", true],
-  ])("are %s", async (names, isEarlierRelease) => {
-    await deploy("old", isEarlierRelease);
+  ])("are %s", async (names, lacksName) => {
+    await deploy("old", lacksName);
 
     expect((await (await deploy("new")).destroy()).output).toContain(names);
   });

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { type IMesosCluster, MesosTask } from "../../lib";
@@ -123,31 +123,6 @@ describeTerraform("a state in S3", () => {
     });
     expect(await open()).toEqual({ code: 0, output: "http://203.0.113.6\n" });
     s3.objects.set("/states/demo/mesos.tfstate", MESOS_STATE);
-  });
-
-  it("leaves a cluster of an earlier release its task defaults, and a newer one those that it has", async () => {
-    const keys = { AWS_ACCESS_KEY_ID: "ASIAKEY", AWS_SECRET_ACCESS_KEY: "x" };
-    const file = join(project.stack("sock-shop").directory, "cdk.tf.json");
-    const memory = () => /\\"own\\",.*?\\"mem\\".*?\\"value\\":(\d+)/.exec(readFileSync(file, "utf8"))?.[1];
-    const plan = async () => {
-      const { code, output } = await sockShop(keys).plan();
-      return { code, output: output.replace(/[\s│╷╵]+/g, " ") };
-    };
-    expect([(await plan()).code, memory()]).toEqual([0, "256"]);
-
-    s3.objects.set(
-      "/states/demo/mesos.tfstate",
-      mesosState({ defaults_version: 2 }, { defaults_version: "number" }),
-    );
-    expect(await plan()).toMatchObject({
-      code: 1,
-      output: expect.stringContaining('"context" in cdktf.json: "defaultsVersion": 2'),
-    });
-    synth({}, { defaultsVersion: 2 });
-    expect([(await plan()).code, memory()]).toEqual([0, "768"]);
-
-    s3.objects.set("/states/demo/mesos.tfstate", MESOS_STATE);
-    synth({});
   });
 
   it("stays the same state when its access settings change", async () => {

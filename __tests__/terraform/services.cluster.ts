@@ -20,7 +20,11 @@ const MASTERS = ["10.0.0.4", "10.0.0.5", "10.0.0.6"];
 /** Where no machine is. */
 const ELSEWHERE = ["127.0.0.2", "127.0.0.3", "127.0.0.4"];
 const RECORDS = "/run/cdktf-mesos/records";
-const RUNNING = { image: "weaveworksdemos/catalogue:0.3.5", command: ["/bin/sleep", "infinity"] };
+const RUNNING = {
+  image: "weaveworksdemos/catalogue:0.3.5",
+  command: ["/bin/sleep", "infinity"],
+  memoryMiB: 256,
+};
 
 /** Services, by name: the version in the environment of each, and what else is said of it. */
 type Services = Record<string, Partial<MesosTaskProps> & { version?: string }>;
@@ -104,9 +108,10 @@ describeTerraform("services", () => {
 
     const { code, output } = await declare({ ...KEPT, web: { version: "2" } }).apply();
 
+    // Three services, and the launcher of each master, whose amendments have lost a line.
     expect({ code, output }).toMatchObject({
       code: 0,
-      output: expect.stringContaining("3 added, 0 changed, 5 destroyed"),
+      output: expect.stringContaining("6 added, 0 changed, 8 destroyed"),
     });
     expect(await pid("keep")).toBe(before.keep);
     expect(await pid("web")).not.toBe(before.web);

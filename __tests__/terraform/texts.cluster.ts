@@ -116,7 +116,7 @@ describeTerraform("any text", () => {
 
   it.each(Object.keys(TASKS))("arrives unchanged in the definition: %s", async (taskName) => {
     const expected = taskInfo(
-      testTask({ taskName, user: "root", ...TASKS[taskName] }),
+      { ...testTask({ taskName, user: "root", ...TASKS[taskName] }), isPlainMesos: true },
       expect.stringMatching(new RegExp(`^${taskName}-1-\\d{14}$`)) as string,
     );
     const { labels, ...arrived } = await definition(machine(), taskName);

@@ -16,6 +16,7 @@ import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
 import { otherKeyFiles, validateLogins } from "../../ssh/host-logins";
 import { type MesosHost, nameOf } from "../../ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "../../ssh/private-key";
+import { validateFlag } from "../../workloads/task-properties/flag-check";
 import { Protection } from "../../workloads/task-properties/protection-options";
 import { resolveSshAccess, type SshAccess, validateHost } from "../../ssh/ssh-access";
 
@@ -192,7 +193,7 @@ function validateAttributes(scope: Construct, attributes: MesosClusterAttributes
   if (agentCount !== undefined) validateWholeNumber(scope, "agentCount", agentCount, [1, 1000]);
   validateAgentResources(scope, agentResources);
   validateKind(scope, "mastersRunTasks", attributes.mastersRunTasks, { kind: "flag" });
-  validateKind(scope, "plainMesos", attributes.plainMesos, { kind: "flag" });
+  validateFlag(scope, "plainMesos", attributes.plainMesos ?? false);
   const { masterType, masterRoleArn, agentRoleArns = [] } = attributes;
   if (masterType !== undefined) validateInstanceType(scope, "masterType", masterType);
   if (masterRoleArn !== undefined) validateIdentifier(scope, "masterRoleArn", masterRoleArn);
