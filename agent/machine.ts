@@ -8,10 +8,7 @@ export interface Machine extends Pick<Host, "clock" | "files" | "processes" | "n
   readonly settings: Readonly<Record<string, string | undefined>>;
   /** The addresses of the masters. */
   readonly masters: readonly string[];
-  readonly mesos: Pick<Mesos, "read" | "state"> & {
-    /** As `read`, for a file that is no text. */
-    readBytes(endpoint: string, path: string): Promise<Buffer | undefined>;
-  };
+  readonly mesos: Pick<Mesos, "read" | "state">;
   /** Calls a function when a name in an existing folder appears, changes or goes. Returns a function that ends this. */
   watch(folder: string, changed: (name: string) => void): () => void;
 }

@@ -1,4 +1,4 @@
-import { symlinkSync, unlinkSync } from "node:fs";
+import { unlinkSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import { NodeSandbox } from "./node-sandbox";
 

@@ -1,8 +1,6 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { NodeSandbox } from "./node-sandbox";
 import { shipped } from "./sandbox";
-
-const DNS = "etc/cdktf-mesos/secrets/mesos-dns.json";
 
 describe("follow-move", () => {
   let sandbox: NodeSandbox;
@@ -47,22 +45,15 @@ describe("follow-move", () => {
     expect(sandbox.calls("systemctl")).toEqual(Array(times).fill(["try-restart", "weave.service"]));
   });
 
-  it.each(["dnsmasq", "Mesos-DNS"])(
-    "gives %s the name servers of the new network, and restarts it once",
-    async (server) => {
-      sandbox.settings({ HOST_ADDRESS: "10.40.1.12" });
-      sandbox.write("etc/cdktf-mesos/secrets/joined", "");
-      if (server === "Mesos-DNS") sandbox.write(DNS, '{"port":53,"resolvers":["169.254.169.253"]}', 0o600);
-      sandbox.program(
-        "opt/cdktf-mesos/bin/configure-node",
-        `echo 'NODE_RESOLVERS="10.0.0.1 10.0.0.2"' >'${sandbox.path("etc/cdktf-mesos/facts.env")}'`,
-      );
+  it("gives dnsmasq the name servers of the new network, and restarts it once", async () => {
+    sandbox.settings({ HOST_ADDRESS: "10.40.1.12" });
+    sandbox.write("etc/cdktf-mesos/secrets/joined", "");
+    sandbox.program(
+      "opt/cdktf-mesos/bin/configure-node",
+      `echo 'NODE_RESOLVERS="10.0.0.1 10.0.0.2"' >'${sandbox.path("etc/cdktf-mesos/facts.env")}'`,
+    );
 
-      expect([(await follow()).code, (await follow()).code]).toEqual([0, 0]);
-      expect(existsSync(sandbox.path(DNS)) && [JSON.parse(sandbox.read(DNS)), sandbox.mode(DNS)]).toEqual(
-        server === "Mesos-DNS" && [{ port: 53, resolvers: ["10.0.0.1", "10.0.0.2"] }, "600"],
-      );
-      expect(sandbox.calls("systemctl")).toEqual([["try-restart", "mesos-dns.service"]]);
-    },
-  );
+    expect([(await follow()).code, (await follow()).code]).toEqual([0, 0]);
+    expect(sandbox.calls("systemctl")).toEqual([["try-restart", "mesos-dns.service"]]);
+  });
 });

@@ -1,7 +1,6 @@
 import { watch } from "fs";
 import { pathsOf } from "../../launcher/model/paths";
 import { durableFiles } from "../../launcher/system/durable-files";
-import { askMesos } from "../../launcher/system/mesos-http";
 import { nodeClock } from "../../launcher/system/node-clock";
 import { nodeDisk } from "../../launcher/system/node-disk";
 import { nodeMesos } from "../../launcher/system/node-mesos";
@@ -26,13 +25,7 @@ export function nodeMachine(root: string): Machine {
     clock: nodeClock,
     processes: nodeProcesses,
     network: nodeNetwork,
-    mesos: {
-      ...nodeMesos(host, masters),
-      async readBytes(endpoint, path) {
-        const answer = await askMesos(host, { endpoint, path, as: "operator" });
-        return answer?.status === 200 ? answer.body : undefined;
-      },
-    },
+    mesos: nodeMesos(host, masters),
     log: (line) => void process.stderr.write(`${line}\n`),
     watch(folder, changed) {
       const watcher = watch(folder, (_, name) => changed(name ?? "")).on("error", () => changed(""));

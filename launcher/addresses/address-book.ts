@@ -1,4 +1,4 @@
-import { type FixedAddress, MESOS_GRACE_SEC } from "../../lib/contracts/address-format";
+import type { FixedAddress } from "../../lib/contracts/address-format";
 import type { Launcher } from "../daemon/part";
 import { isDamaged } from "../model/damage";
 import { hostOf } from "../model/mesos-json";
@@ -6,6 +6,9 @@ import { readRemovals, type Removals } from "../model/removals";
 import { amendedNames, amendmentFile } from "../protection/policies";
 import { ADDRESSES_ASSET, assignmentsFile, readFixedAddress, servedFile } from "./address-files";
 import { type Assignment, assignmentsText, merged, parseAssignments, withNames } from "./assignments";
+
+/** Seconds that Mesos gives a task without a kill policy. */
+const MESOS_GRACE_SEC = 3;
 
 /** Seconds between two requests to the other masters: usually, and while a service lacks its address. */
 const ASK_SEC = { usual: 60, lacking: 2 };

@@ -4,8 +4,5 @@ export interface FixedAddress {
   readonly graceSec: number;
 }
 
-/** Seconds that Mesos gives a task without a kill policy. */
-export const MESOS_GRACE_SEC = 3;
-
 /** The range of all fixed addresses: part of the reserved 240.0.0.0/4, without the broadcast address at its end. */
 export const ADDRESS_RANGE = "240.0.0.0/5";

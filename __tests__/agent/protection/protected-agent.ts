@@ -45,7 +45,6 @@ export class ProtectedAgent {
       mesos: {
         read: async (endpoint, path) => this.assets.get(endpoint + path),
         state: nothing,
-        readBytes: nothing,
       },
       processes: {
         run: (_, args, { input } = {}) =>

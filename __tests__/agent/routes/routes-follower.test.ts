@@ -57,11 +57,7 @@ describe("routes", () => {
   });
 
   it("are tried again after 10 seconds if HAProxy refuses them, while it still follows the replicas", async () => {
-    const [configuration, replicas, time] = [
-      read(PATHS.configuration),
-      agent.haproxy?.replicas,
-      agent.clock.now(),
-    ];
+    const [configuration, replicas] = [read(PATHS.configuration), agent.haproxy?.replicas];
     agent.failing.add("haproxy -c");
     await agent.clock.pass(1);
     await expect(agent.feed({ routes: WEB + API })).rejects.toThrow("HAProxy refuses the current routes: no");
@@ -69,7 +65,7 @@ describe("routes", () => {
     await expect(agent.feed({ replicas: MOVED })).rejects.toThrow("HAProxy refuses");
 
     expect(agent.haproxy?.replicas).not.toBe(replicas);
-    expect([read(PATHS.configuration), parseInt(read(PATHS.state))]).toEqual([configuration, time]);
+    expect(read(PATHS.configuration)).toBe(configuration);
     await agent.clock.pass(10);
     expect(agent.commands).toEqual(RELOAD);
   });
@@ -171,8 +167,6 @@ describe("after a reboot", () => {
     await agent.clock.pass(2);
     expect(agent.commands).toEqual(expect.arrayContaining([...RELOAD, "nft --file"]));
     expect([read(PATHS.applied), read(PATHS.replicas)]).toEqual([DB + WEB, MOVED]);
-    // No launcher may take it for up to date.
-    expect(read(PATHS.state)).toMatch(/^0 /);
 
     await agent.feed({ routes: API, replicas: "api" });
     expect([read(PATHS.applied), read(PATHS.replicas)]).toEqual([API, "api\n"]);

@@ -452,7 +452,6 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
     ),
     [`${OPT}/lib/master-ports.nft`]: "is for masters that run tasks, which the part one-server tests",
     "/etc/sysctl.d/60-cdktf-mesos.conf": "raises a limit that a machine of the lab cannot change",
-    "/var/lib/cdktf-mesos/images-have-settings": "only saves the next start of Mesos some time",
     ...Object.fromEntries(
       [
         "lib/launch-info.sh",

@@ -120,7 +120,6 @@ test("a deploy names the router that does not confirm", async () => {
 test("the launcher names a router that hangs and an agent that does not connect, until they follow", async () => {
   await start(0.01, 100);
   new ProtectedAgent("10.0.1.2", host).start();
-  await host.client?.view(0);
   await host.pass(10);
   expect(host.files.read(laggardsFile(host.paths))).toBe(
     "10.0.1.1 mesos-network\n10.0.1.2 mesos-router-follow\n",

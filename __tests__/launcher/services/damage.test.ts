@@ -4,6 +4,8 @@ import { EventReader } from "../../../launcher/events/event-files";
 import { damagedFiles } from "../../../launcher/model/damage";
 import { readService } from "../../../launcher/model/declared";
 import { routeLines } from "../../../launcher/routes/service-routes";
+import { Broadcast } from "../../../launcher/feed/broadcast";
+import { POLICIES } from "../../../launcher/protection/tables";
 import { RunningLauncher } from "../daemon/running-launcher";
 import { definitionOf } from "../support/mesos-state";
 import type { TestHost } from "../support/test-host";
@@ -90,13 +92,16 @@ describe("the launcher's process", () => {
   it.each([
     ["publishes rules", "{}", true],
     ["leaves agents their rules while a policy is damaged", "", false],
-  ])("%s", async (_, text, hasIndex) => {
+  ])("%s", async (_, text, isPublished) => {
     const host = new RunningLauncher();
     host.files.put(`${ROOT}/tasks/db.amendment`, '{"policy":{"mode":"enforce"}}');
     host.files.put(`${ROOT}/tasks/web.amendment`, text);
+    const set = jest.spyOn(Broadcast.prototype, "set");
     await host.start(5);
+    const policies = set.mock.calls.filter(([table]) => table === POLICIES).pop();
+    set.mockRestore();
 
-    expect(host.files.exists(`${host.paths.run}/protection/index`)).toBe(hasIndex);
+    expect([policies?.[0], policies?.[1] !== undefined]).toEqual([POLICIES, isPublished]);
   });
 });
 

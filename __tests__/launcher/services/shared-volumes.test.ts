@@ -114,7 +114,7 @@ describe("the agent's wrapper", () => {
   const inner = { ...MOUNT, container_path: "/data/in", sub_path: "in" };
   const linked = { ...MOUNT, container_path: "/var/run/app" };
 
-  it.each<[string, Mount[], Amounts, string | undefined]>([
+  it.each<[string, Mount[], boolean, string | undefined]>([
     [
       "mounts outer volumes first",
       [inner, MOUNT],
