@@ -21,7 +21,8 @@ const OUTPUTS = {
   exports: { value: `export KEY="$HOME"'/a key'\nexport SSH_PORT=2222\nexport MASTER=192.0.2.1` },
 };
 
-const running = { state: "TASK_RUNNING", healthy: true, agent: "10.0.0.4", address: "10.32.0.1" };
+const running = { state: "TASK_RUNNING", healthy: true, well: true, agent: "10.0.0.4", address: "10.32.0.1" };
+const unwell = { ...running, well: false };
 
 function copy(name: string, mesos: readonly object[], state = "TASK_RUNNING") {
   const service = name.replace(/-\d+$/, "");
@@ -121,7 +122,7 @@ describe("the command sock-shop status", () => {
     writeFileSync(
       join(folder, "ssh"),
       `#!/bin/bash
-socket=$(tr '"' '\\n' <<<"$*" | grep '/agent\\.'); SSH_AUTH_SOCK=$socket ssh-add -L >'${folder}/keys'
+socket=$(tr '"' '\\n' <<<"$*" | grep '/cdktf-mesos-agent\\.'); SSH_AUTH_SOCK=$socket ssh-add -L >'${folder}/keys'
 ${answerOf(folder)}`,
       { mode: 0o755 },
     );
@@ -133,23 +134,23 @@ ${answerOf(folder)}`,
   it.each([
     [
       "is sick",
-      [{ ...running, healthy: false }],
+      [{ ...unwell, healthy: false }],
       "carts-1  running  sick    10.0.0.4  10.32.0.1  0         carts:0.4.8",
     ],
     ["has not started", [], "carts-1  not (failed)  -       -      -        0         carts:0.4.8"],
     [
       "is pulled",
-      [{ ...running, state: "TASK_STAGING" }],
+      [{ ...unwell, state: "TASK_STAGING" }],
       "carts-1  staging  well    10.0.0.4  10.32.0.1  0         carts:0.4.8",
     ],
     [
       "runs by another definition than the declared one",
-      [{ ...running, declared: false, image: "weaveworksdemos/carts:0.4.7" }],
+      [{ ...unwell, declared: false, image: "weaveworksdemos/carts:0.4.7" }],
       "carts-1  other (running)  well    10.0.0.4  10.32.0.1  0         carts:0.4.7",
     ],
     [
       "is on an agent that does not answer",
-      [{ ...running, reachable: false }],
+      [{ ...unwell, reachable: false }],
       "carts-1  unreachable  -       10.0.0.4  10.32.0.1  0         carts:0.4.8",
     ],
     [
@@ -168,10 +169,10 @@ ${answerOf(folder)}`,
     const { cluster, ...others } = OUTPUTS;
     const outputs = { ...others, cluster: { value: { ...cluster.value, outdated: ["shop-agent-1"] } } };
     const folder = project(outputs, [
-      copy("carts-1", [{ ...running, reachable: false }]),
+      copy("carts-1", [{ ...unwell, reachable: false }]),
       { ...copy("user-1", [], ""), last_state: "TASK_LOST", why: "its agent was lost" },
       { ...copy("user-db-1", [], ""), last_state: "TASK_LOST", why: "its agent was lost" },
-      // the master that answers is on standby, or was set up by an older release
+      // the master that answers is on standby
       copy("payment-1", [], ""),
     ]);
 
@@ -239,19 +240,22 @@ ${answerOf(folder)}`,
     child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr += text));
     const told = (line: string) => eventually(() => stdout.includes(line), 30_000);
 
-    expect(await told("0 of 1 are well")).toBe(true);
-    writeFileSync(join(folder, "copies"), JSON.stringify([copy("carts-1", [running])]));
-    expect(await told("1 of 1 are well")).toBe(true);
-    rmSync(join(folder, "copies"));
-    expect(await eventually(() => stderr.includes("sock-shop: no master could be queried"), 30_000)).toBe(
-      true,
-    );
-    writeFileSync(
-      join(folder, "copies"),
-      JSON.stringify([copy("carts-1", [running]), copy("user-1", [running])]),
-    );
-    expect(await told("2 of 2 are well")).toBe(true);
-    child.kill();
+    try {
+      expect(await told("0 of 1 are well")).toBe(true);
+      writeFileSync(join(folder, "copies"), JSON.stringify([copy("carts-1", [running])]));
+      expect(await told("1 of 1 are well")).toBe(true);
+      rmSync(join(folder, "copies"));
+      expect(await eventually(() => stderr.includes("sock-shop: no master could be queried"), 30_000)).toBe(
+        true,
+      );
+      writeFileSync(
+        join(folder, "copies"),
+        JSON.stringify([copy("carts-1", [running]), copy("user-1", [running])]),
+      );
+      expect(await told("2 of 2 are well")).toBe(true);
+    } finally {
+      child.kill();
+    }
     await once(child, "exit");
   });
 
@@ -558,15 +562,15 @@ esac
     return folder;
   }
 
-  const OLD = "echo 'sudo: /opt/cdktf-mesos/bin/kept-logs: command not found' >&2; exit 1";
-  const RENEW = "keeps no logs, because an earlier release set it up; sock-shop renew replaces it";
+  const FOREIGN = "echo 'sudo: /opt/cdktf-mesos/bin/kept-logs: command not found' >&2; exit 1";
+  const NO_LOGS = "keeps no logs, because sock-shop has not set it up";
 
   it("logs --since asks the agents, and names those that keep none", () => {
-    const folder = keeping("echo '1766311200.5 carts-1 stdout | one'", OLD);
+    const folder = keeping("echo '1766311200.5 carts-1 stdout | one'", FOREIGN);
 
     const { status, stdout, stderr } = sockShop(folder, "logs", "carts", "--since", "2025-12-21T10:00Z");
 
-    expect({ status, stderr }).toEqual({ status: 0, stderr: `sock-shop: 192.0.2.8 ${RENEW}\n` });
+    expect({ status, stderr }).toEqual({ status: 0, stderr: `sock-shop: 192.0.2.8 ${NO_LOGS}\n` });
     expect(stdout).toMatch(/^2025-12-21T\d\d:\d\d:00 carts-1 stdout \| one\n$/);
     const calls = readFileSync(join(folder, "calls"), "utf8");
     expect(calls).toMatch(
@@ -577,7 +581,7 @@ esac
   it.each([
     ["a service that wrote nothing", "carts", "true", 0, /^sock-shop: carts wrote nothing from /],
     ["an unknown service", "cart", "true", 2, /got "cart"; did you mean carts\? deployed: carts\n$/],
-    ["agents that keep none", "carts", OLD, 2, /192\.0\.2\.7 keeps no logs.*192\.0\.2\.8 keeps no logs/],
+    ["agents that keep none", "carts", FOREIGN, 2, /192\.0\.2\.7 keeps no logs.*192\.0\.2\.8 keeps no logs/],
   ])("logs --since reports %s", (_, service, answer, status, words) => {
     expect(sockShop(keeping(answer, answer), "logs", service, "--since", "1h")).toEqual({
       status,
