@@ -225,6 +225,13 @@ export function isMovable({ from, path }: DataLoss): boolean {
   return from === undefined && path !== "";
 }
 
+/** Whether a `MesosTask` gets a volume of its own for a `VOLUME` that was kept in the shared one. `move-data` copies that too. */
+export function getsOwnVolume({ isTask, path, from, to }: DataLoss): boolean {
+  return (
+    isTask === true && path !== "" && from !== undefined && to !== undefined && from.volume !== to.volume
+  );
+}
+
 function consentFor({ from, formerTask, path }: DataLoss): string {
   return from === undefined ? `${formerTask}:${path || "/"}` : nameOf(from);
 }
@@ -267,6 +274,8 @@ function lossLine(loss: DataLoss): string {
       ? line
       : `${line} 'dataFolders' gives it ${to.folder} instead.`;
   if (isMovable(loss)) return `${line} That data is only in its container, and would be deleted.`;
+  if (getsOwnVolume(loss))
+    return `${line} To copy the data into the new volume, run: npx cdktf-mesos move-data --with-edits`;
   if (isTask && to === undefined)
     return `${line} To keep the data, undo that change, or set keepImageVolumes to true.`;
   if (from === undefined) return `${line} To keep the data, give the path of each VOLUME a named volume.`;

@@ -1,6 +1,7 @@
 import { Instance as AwsInstance } from "@cdktf/provider-aws/lib/instance";
 import { Fn, type IResolveContext, type ITerraformDependable, Lazy } from "cdktf";
 import { Construct } from "constructs";
+import { USER_DATA_TAG } from "../contracts/aws-tags";
 import { keepAttribute } from "../private/kept-value";
 import { tags } from "../private/tags";
 import { isEbsOptimized } from "./instance-type";
@@ -57,6 +58,7 @@ const NOT_FOLLOWED = [
   "key_name",
   "user_data",
   "user_data_base64",
+  `tags["${USER_DATA_TAG}"]`,
   // Other subnets, or another number of zones: `keepSubnets` refuses a plan that would remove the subnet of a machine.
   "subnet_id",
   "availability_zone",

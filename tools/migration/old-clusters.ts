@@ -97,7 +97,7 @@ export function userDataOf(
     resourcesOf(template, "aws_instance").flatMap((instance) => {
       const id = instancesIn(state, instance.id)[0]?.attributes?.id;
       const [host] = [...instanceIds].find(([, one]) => one === id) ?? [];
-      const config = userDataConfig(declaredUserData(template, instance));
+      const config = userDataConfig(declaredUserData(template, instance.args));
       return host === undefined || config === undefined ? [] : [[host, config] as const];
     }),
   );

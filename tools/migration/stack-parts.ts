@@ -1,10 +1,12 @@
 /** The parts and the changed copies of a stack that the migration applies. */
+import { USER_DATA_TAG, userDataChecksum } from "../../lib/contracts/aws-tags";
 import { dependenciesOf, withDependents } from "../deploy/part/dependencies";
 import { type Change, scriptCall } from "../deploy/summary/changes";
 import { resourcesOf } from "../deploy/unfinished-moves";
 import { constructPaths } from "../stacks/construct-paths";
 import { clusterSummaries } from "../stacks/cluster-summary";
-import { type Block, listOf, type Template } from "../stacks/template";
+import { type Block, blocksOf, listOf, type Template } from "../stacks/template";
+import { declaredUserData } from "../stacks/user-data";
 import type { Plan } from "../terraform/plan";
 import type { Pair } from "./differences";
 import type { ClusterPlan } from "./plan";
@@ -56,6 +58,21 @@ export function besideTasks(template: Template, whole: Plan = {}): string[] {
     },
   );
   return [...resources.map(({ address }) => address).filter((address) => !held.has(address)), ...others];
+}
+
+/** A copy of a stack that marks the machines of these clusters on AWS as having run their declared user-data. */
+export function withRenewedMachines(whole: Template, plans: readonly Pick<ClusterPlan, "name">[]): Template {
+  return changed(whole, (resources) => {
+    for (const { type, cluster, block = {} } of resources) {
+      if (type !== "aws_instance" || !plans.some(({ name }) => name === cluster)) continue;
+      const userData = declaredUserData(whole, block);
+      const [lifecycle = {}] = blocksOf(block.lifecycle);
+      if (typeof userData !== "string") continue;
+      Object.assign(block.tags as Block, { [USER_DATA_TAG]: userDataChecksum(userData) });
+      const ignored = listOf(lifecycle.ignore_changes).filter((one) => !String(one).includes(USER_DATA_TAG));
+      Object.assign(lifecycle, { ignore_changes: ignored });
+    }
+  });
 }
 
 /** A copy of a stack in which some services are installed without a start, and wait for no other task. The next deploy starts them. */

@@ -14,7 +14,7 @@ import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 import type { Pair } from "./differences";
 import { gatesOf, storedState, throughGates } from "./gate";
 import type { ClusterPlan, OldStack } from "./plan";
-import { besideTasks, setUpScripts, withoutRepeats, withUnstarted } from "./stack-parts";
+import { besideTasks, setUpScripts, withoutRepeats, withRenewedMachines, withUnstarted } from "./stack-parts";
 import { instancesIn } from "./state";
 import type { StackWork } from "./steps";
 
@@ -73,7 +73,8 @@ export class Stack implements StackWork {
       )
       .map(({ address }) => address);
     progress(`${runner.name}: setting up all but the tasks`);
-    await this.apply(runner.plan(false, signal, besideTasks(runner.template, this.props.shown), groups));
+    const scope = { targets: besideTasks(runner.template, this.props.shown), replaced: groups };
+    await this.apply(runner.planVariant(withRenewedMachines(runner.template, plans), scope, signal));
   }
 
   public async install(plans: readonly ClusterPlan[], services: readonly Pair[]): Promise<void> {

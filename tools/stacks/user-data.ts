@@ -1,6 +1,6 @@
 import { gunzipSync } from "node:zlib";
 import type { CloudConfig } from "../../lib/machine/cloud-config";
-import type { Template, TemplateResource } from "./template";
+import type { Block, Template } from "./template";
 
 /** A file that user-data puts on a machine. */
 export interface UserDataFile {
@@ -26,7 +26,7 @@ export function userDataConfig(userDataBase64: unknown): CloudConfig | undefined
 }
 
 /** The user-data of a machine in a stack. It is `sensitive("…")`, or the same with a local value that several machines share. */
-export function declaredUserData({ locals = {} }: Template, { args }: TemplateResource): unknown {
+export function declaredUserData({ locals = {} }: Template, args: Block): unknown {
   const [, text, local = ""] =
     /^\$\{sensitive\((?:"([^"]*)"|local\.([\w-]+))\)\}$/.exec(String(args.user_data_base64)) ?? [];
   return text ?? locals[local];

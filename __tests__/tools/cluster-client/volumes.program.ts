@@ -11,7 +11,6 @@ import { machineNamed } from "../../../tools/commands/replace";
 import { allowingLoss, volumesIn } from "../../../tools/cluster-client/volumes/deployed-volumes";
 import { refuseShared } from "../../../tools/commands/move-data/declared-volumes";
 import { lacksRoom, mayRestart } from "../../../tools/commands/move-data/make-room";
-import { STATELESS_IMAGES } from "../../../tools/sock-shop/shop-data";
 import { runningTask } from "../../../tools/commands/move-data/index";
 import { readState, volumeRemarks, volumeTable } from "../../../tools/cluster-client/volumes/volume-states";
 import { eventually, Sandbox } from "../../rootfs/sandbox";
@@ -123,11 +122,7 @@ it("move-data makes room only for tasks with volumes, and only with services of 
     false,
     false,
   ]);
-  expect(images.map((image) => mayRestart(replica({ image }), STATELESS_IMAGES))).toEqual([
-    true,
-    false,
-    false,
-  ]);
+  expect(images.map((image) => mayRestart(replica({ image })))).toEqual([true, false, false]);
 });
 
 describe("binary output", () => {

@@ -1,4 +1,5 @@
-import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
+import { gzipSync } from "node:zlib";
+import { CLUSTER_TAG, USER_DATA_TAG, userDataChecksum } from "../../../lib/contracts/aws-tags";
 import { blocksOf } from "../../stacks/template";
 import { userDataContent } from "../../stacks/user-data";
 import { isCombined, type Plan, type ResourceChange, tagOf, type Values } from "../../terraform/plan";
@@ -41,7 +42,7 @@ const PARTS: readonly Part[] = [
     describe: (before, after) => `subnet ${before}, now ${after || "a new one"}`,
   },
   {
-    read: (machine) => userDataContent(argumentOf(machine, "user_data_base64")).toString("latin1"),
+    read: (machine) => tagOf({ tags: machine.tags }, USER_DATA_TAG) ?? checksumOf(machine),
     describe: () => "older scripts or settings for the boot",
   },
 ];
@@ -52,6 +53,12 @@ function argument(name: string, describe: Part["describe"]): Part {
 
 function argumentOf(machine: Values, name: string): string {
   return String(machine[name] ?? "");
+}
+
+/** Only the content counts, because the packed bytes depend on the Node that has made them. */
+function checksumOf(machine: Values): string {
+  const content = userDataContent(argumentOf(machine, "user_data_base64"));
+  return userDataChecksum(gzipSync(content).toString("base64"));
 }
 
 function rootDiskOf({ root_block_device: disks }: Values): number {

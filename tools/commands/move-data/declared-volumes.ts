@@ -1,5 +1,6 @@
 import type { DeployedProject } from "../../cluster-client/deployed-cluster";
 import { contains } from "../../../lib/contracts/data-losses";
+import { IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import { readStack, stackFolder, stackNames } from "../../stacks/stack-files";
 import { resourcesOf, type Template } from "../../stacks/template";
@@ -8,14 +9,14 @@ import { resourcesOf, type Template } from "../../stacks/template";
 export interface DeclaredTask {
   readonly name: string;
   readonly stack: string;
-  /** Whether its volumes are folders that a Compose application has chosen. */
-  readonly isOfCompose?: boolean;
+  /** Whether its volumes come from the record of the data, and may be folders of a shared volume. */
+  readonly isRecorded?: boolean;
   readonly volumes: readonly { readonly name: string; readonly path: string; readonly subPath?: string }[];
 }
 
 type Mounted = Omit<DeclaredTask["volumes"][number], "path">;
 
-/** The tasks with volumes on the cluster. */
+/** The tasks with volumes on the cluster, without the mount that keeps an image's `VOLUME`. */
 export function declaredTasks({ folder, stack: home }: DeployedProject): DeclaredTask[] {
   const summaries = (stack: string) =>
     clusterSummaries(readStack(stackFolder(folder, stack))).map(([, summary]) => summary);
@@ -24,7 +25,11 @@ export function declaredTasks({ folder, stack: home }: DeployedProject): Declare
     summaries(stack)
       .filter(({ name, isImported }) => clusters.includes(name) && (isImported || stack === home))
       .flatMap(({ tasks = [] }) => tasks)
-      .flatMap(({ name, volumes }) => (volumes === undefined ? [] : [{ name, stack, volumes }])),
+      .flatMap(({ name, volumes }) =>
+        volumes === undefined
+          ? []
+          : [{ name, stack, volumes: volumes.filter(({ path }) => path !== IMAGE_VOLUMES_PATH) }],
+      ),
   );
 }
 
@@ -39,7 +44,7 @@ export function refuseShared(
 ): void {
   const mounts = [...moved, ...users].flatMap(({ volumes = [] }) => volumes.map(({ name }) => name));
   for (const task of moved) {
-    if (task.isOfCompose) {
+    if (task.isRecorded) {
       refuseUsed(
         task,
         [...moved, ...users].filter((one) => one !== task).flatMap(({ volumes = [] }) => volumes),

@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
 import { synthesizedProject } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
 import { skipSynthOption, withEditsOption } from "../../command-line/synth-option";
@@ -17,12 +18,11 @@ import { volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
 import { startVolumeData, switchData, unpack } from "../../cluster-client/volumes/volume-data";
 import { pause } from "../../cluster-client/volumes/volume-users";
 import { CLUSTER_HELP } from "../../command-line/help";
-import { STATELESS_IMAGES, switchOnVolumes } from "../../sock-shop/shop-data";
 import { COMMAND } from "../../terminal/command-name";
 import { print, progress } from "../../terminal/print";
-import { composeTasks, isOfApplication } from "./compose-tasks";
 import { type DeclaredTask, declaredTasks, offersIn, refuseShared } from "./declared-volumes";
 import { makingRoom } from "./make-room";
+import { isOfApplication, recordedTasks } from "./recorded-tasks";
 
 /** Interval of the keep-alive that makes an agent keep its task frozen, in milliseconds. */
 const ALIVE_MS = 10_000;
@@ -30,8 +30,7 @@ const ALIVE_MS = 10_000;
 const HELP = `
 It deploys the volumes, pauses each task, copies its data through this
 computer, and deploys the services. If the copying fails, the task goes on as
-before. It refuses services with several replicas. In the demo shop, it
-declares the volumes of the databases itself.
+before. It refuses services with several replicas.
 ${CLUSTER_HELP}`;
 
 export const command: Command = new Command("move-data")
@@ -53,7 +52,6 @@ export const command: Command = new Command("move-data")
  */
 async function moveData(project: DeployedProject, { withEdits }: EditOptions): Promise<void> {
   const replicas = askReplicas(await project.cluster());
-  switchOnVolumes(project, declaredTasks(project));
   const tasks = await tasksToMove(project, replicas, { withEdits });
   if (tasks.length === 0) {
     print("nothing to do: no live task lacks the volumes that the synthesized stacks declare");
@@ -61,7 +59,7 @@ async function moveData(project: DeployedProject, { withEdits }: EditOptions): P
   }
   refuseShared(tasks, [...replicas, ...(await askJobs(await project.cluster())).jobs]);
   // This refuses a service with several replicas before another one is stopped.
-  for (const { name, isOfCompose } of tasks) runningTask(replicas, name, isOfCompose);
+  for (const { name, isRecorded } of tasks) runningTask(replicas, name, isRecorded);
   const edits = { withEdits, movesData: true, intended: tasks.map(({ name }) => name) };
   const runners = [...new Set(tasks.map(({ stack }) => stack))].map((stack) =>
     StackRunner.open(project.folder, stack),
@@ -82,7 +80,7 @@ async function moveData(project: DeployedProject, { withEdits }: EditOptions): P
   const checked = { edits: { withEdits: true, movesData: true } };
   try {
     for (const runner of runners)
-      await makingRoom(await project.cluster(), deploy(runner, checked, scopeOf(runner)), STATELESS_IMAGES);
+      await makingRoom(await project.cluster(), deploy(runner, checked, scopeOf(runner)));
   } catch (error) {
     progress(`the data is in its volumes; to start the services with it, run: npx ${COMMAND} deploy`);
     throw error;
@@ -90,7 +88,7 @@ async function moveData(project: DeployedProject, { withEdits }: EditOptions): P
   print(`done; these have volumes now: ${tasks.map(({ name }) => name).join(", ")}`);
 }
 
-/** A new record of Compose services has nothing to compare, so Terraform does not refuse the plan. */
+/** A new record of the data has nothing to compare, so Terraform does not refuse the plan. */
 function scopeOf({ template }: StackRunner): PlanScope {
   return { replaced: dataRecords(template) };
 }
@@ -110,17 +108,30 @@ async function tasksToMove(
   edits: EditOptions,
 ): Promise<DeclaredTask[]> {
   const declared = declaredTasks(project);
-  const lacking = declared.filter(({ name }) =>
-    replicas.some(({ service, volumes }) => service === name && volumes === undefined),
+  const lacking = declared.filter(
+    ({ name, volumes }) =>
+      volumes.length > 0 && replicas.some((one) => one.service === name && !hasOwnVolumes(one)),
   );
-  const composed = await composeTasks(project, declared, () => createVolumes(project, edits));
-  if (composed.length === 0) return lacking;
-  // The other services of an application get folders too, for the files that a deploy uploads.
+  const recorded = await recordedTasks(project, declared, () => createVolumes(project, edits));
+  // The services of an application get folders too, for the files that a deploy uploads.
   const others = lacking.filter(
     ({ name, stack, volumes }) =>
       volumes.every(({ subPath }) => subPath === undefined) || !isOfApplication(project, stack, name),
   );
-  return [...others, ...composed.filter(({ name }) => !others.some((one) => one.name === name))];
+  // A task may get a volume of its own, and a folder for another VOLUME of its image.
+  const withOwn = (task: DeclaredTask): DeclaredTask => {
+    const own = others.find(({ name }) => name === task.name)?.volumes ?? [];
+    const more = task.volumes.filter(({ path }) => !own.some((one) => `${path}/`.startsWith(`${one.path}/`)));
+    return { ...task, volumes: [...own, ...more] };
+  };
+  return [
+    ...others.filter(({ name }) => !recorded.some((one) => one.name === name)),
+    ...recorded.map(withOwn),
+  ];
+}
+
+function hasOwnVolumes({ volumes = [] }: ReplicaStatus): boolean {
+  return volumes.some(({ path }) => path !== IMAGE_VOLUMES_PATH);
 }
 
 /** Deploys the stack of the cluster, but none of its services. */
@@ -140,9 +151,9 @@ async function deploy(runner: StackRunner, options: ApplyOptions, scope: PlanSco
 /** Copies the data of a task while it is frozen, and stops its service. */
 async function moveTask(
   cluster: DeployedCluster,
-  { name, volumes, isOfCompose }: DeclaredTask,
+  { name, volumes, isRecorded }: DeclaredTask,
 ): Promise<void> {
-  const running = runningTask(askReplicas(cluster), name, isOfCompose);
+  const running = runningTask(askReplicas(cluster), name, isRecorded);
   if (running === undefined) return;
   const host = await hostOf(cluster, running.agent);
   const hold = startVolumeData(cluster, host, "hold", running.task);
@@ -173,7 +184,7 @@ export function runningTask(
   mayHaveVolumes = false,
 ): { readonly task: string; readonly agent: string } | undefined {
   const replicas = all.filter((replica) => replica.service === service);
-  if (!mayHaveVolumes && replicas.some(({ volumes }) => volumes !== undefined)) return undefined;
+  if (!mayHaveVolumes && replicas.some(hasOwnVolumes)) return undefined;
   const tasks = replicas.flatMap(({ task, mesos }) => mesos.map((one) => ({ task, ...one })));
   if (tasks.length <= 1) return tasks[0];
   throw new Error(

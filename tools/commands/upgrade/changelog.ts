@@ -19,8 +19,6 @@ export function breakingLines(before: string, after: string): string[] {
     const entries = released.includes(name) ? [] : breaking.filter((entry) => !known.has(entry));
     return entries.length === 0 ? [] : [`Breaking changes (${name}):`, ...entries];
   });
-  if (before !== "" && released.every((name) => isOlder(name, "0.2.0")))
-    lines.push('Before you deploy, take the steps under "From 0.1.0" in docs/upgrade.md.');
   return lines.length > 0 ? lines : ["There are no breaking changes since your version."];
 }
 

@@ -9,7 +9,7 @@ the source is the cdktf-mesos that you run, so a newer clone can upgrade a proje
 If the installation or the synth fails, or you interrupt them, the project keeps its version. If you do not confirm the plan, the
 new version stays installed. Your program, your settings and your keys are never edited.
 
-After the deploy, it lists the machines to renew and the clusters with older defaults. Both steps are optional.
+If the cluster needs a migration, the deploy shows that plan. Afterwards, the command lists the machines that you can renew.
 
 Exit codes:
   0    done

@@ -27,11 +27,10 @@ describe("the breaking changes", () => {
     expect(breakingLines("", third)).toEqual(["Breaking changes (0.3.0):", "- old"]);
   });
 
-  it("are found in our changelog, and name the steps for 0.1.0", () => {
+  it("are found in our changelog", () => {
     const lines = breakingLines("## 0.1.0\n", readFileSync(join(REPOSITORY, "CHANGELOG.md"), "utf8"));
 
     expect(lines).toContain("Breaking changes (0.3.0):");
-    expect(lines.at(-1)).toContain('"From 0.1.0"');
   });
 });
 

@@ -7,7 +7,7 @@ import { macosPath } from "../../../../development/macos/macos-path";
 
 const COMMAND = join(__dirname, "../../../../tools/bin/cdktf-mesos.js");
 const PROGRAM = "tools/bin/cdktf-mesos.js";
-const CLUSTER = { name: "blog", isImported: false, olderDefaults: { used: 8, newest: 10 } };
+const CLUSTER = { name: "blog", isImported: false };
 
 let parent: string;
 beforeEach(() => {

@@ -1,4 +1,5 @@
 import { Lazy, Token } from "cdktf";
+import { USER_DATA_TAG } from "../../../contracts/aws-tags";
 import type { Machine } from "../../../machine/machine";
 
 /**
@@ -21,7 +22,9 @@ export function outdatedMachines(machines: readonly Machine[], others: readonly 
 /** The name of a machine, and texts with its present and its declared properties. */
 function comparison({ name, address, declared }: Machine): string {
   const { imageId, instanceType, userDataEndings, attachment, rootDiskGiB } = declared;
-  const endings = `[for ending in ${JSON.stringify(userDataEndings)} : endswith(${address}.user_data_base64, ending)]`;
+  // The first ending is the value of the tag.
+  const userData = `try(${address}.tags["${USER_DATA_TAG}"], ${address}.user_data_base64)`;
+  const endings = `[for ending in ${JSON.stringify(userDataEndings)} : endswith(${userData}, ending)]`;
   const pairs = [
     [`${address}.instance_type`, instanceType],
     // The state marks user-data as sensitive.

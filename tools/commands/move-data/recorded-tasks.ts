@@ -1,5 +1,11 @@
 import type { DeployedProject } from "../../cluster-client/deployed-cluster";
-import { type DataLoss, isMovable, lossText, recordedServices } from "../../../lib/contracts/data-losses";
+import {
+  type DataLoss,
+  getsOwnVolume,
+  isMovable,
+  lossText,
+  recordedServices,
+} from "../../../lib/contracts/data-losses";
 import { dataRecords, lostData } from "../../deploy/kept-data";
 import { readStack, stackFolder } from "../../stacks/stack-files";
 import { allResourcesOf } from "../../stacks/template";
@@ -7,12 +13,12 @@ import { StackRunner } from "../../terraform/stack-runner";
 import type { DeclaredTask } from "./declared-volumes";
 
 /**
- * The Compose services whose deploy is refused because their containers have the data of a `VOLUME`, with only the folders for that.
+ * The services whose deploy is refused because the data of a `VOLUME` would not be in its new place, with only the folders for that.
  *
  * @param createVolumes runs before the plan of another stack than the cluster's, which needs them
  * @throws Error if the deploy has other losses too
  */
-export async function composeTasks(
+export async function recordedTasks(
   project: DeployedProject,
   declared: readonly DeclaredTask[],
   createVolumes: () => Promise<void>,
@@ -25,7 +31,9 @@ export async function composeTasks(
     if (replaced.length === 0) continue;
     if (stack !== project.stack) await createVolumes();
     const losses = await runner.withPlan({ replaced }, (planned) => lostData(planned));
-    const others = losses.filter((loss) => !isMovable(loss) || loss.cluster !== name);
+    const others = losses.filter(
+      (loss) => !(isMovable(loss) || getsOwnVolume(loss)) || loss.cluster !== name,
+    );
     if (others.length > 0) throw new Error(lossText(others));
     tasks.push(...tasksFor(stack, losses));
   }
@@ -36,7 +44,7 @@ export async function composeTasks(
 export function isOfApplication({ folder }: DeployedProject, stack: string, name: string): boolean {
   return allResourcesOf(readStack(stackFolder(folder, stack)))
     .flatMap(({ args }) => recordedServices(args.input))
-    .some(({ task }) => task === name);
+    .some(({ task, isTask }) => task === name && !isTask);
 }
 
 /** Outer folders come first, because a copy replaces all that its folder has. */
@@ -44,7 +52,7 @@ function tasksFor(stack: string, losses: readonly DataLoss[]): DeclaredTask[] {
   return [...new Set(losses.map(({ formerTask }) => formerTask))].map((name) => ({
     name,
     stack,
-    isOfCompose: true,
+    isRecorded: true,
     volumes: losses
       .filter(({ formerTask }) => formerTask === name)
       .flatMap(({ path, to }) => (to ? { name: to.volume, path, subPath: to.folder || undefined } : []))
