@@ -112,7 +112,11 @@ export class UnfinishedMoves {
 
 /** All resources of a stack, as in a plan without changes. */
 export function resourcesOf(template: Template): Change[] {
-  const all = allResourcesOf(template).map(({ address }) => ({ address, change: { actions: ["no-op"] } }));
+  const all = allResourcesOf(template).map(({ address, type }) => ({
+    address,
+    type,
+    change: { actions: ["no-op"] },
+  }));
   return changesOf({ resource_changes: all }, template);
 }
 

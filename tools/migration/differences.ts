@@ -46,7 +46,7 @@ const RULES: readonly ((pair: Pair) => string | false)[] = [
   ({ old, now }) =>
     variableIn(old.definition, ARGS_VARIABLE) === undefined &&
     variableIn(now.definition, ARGS_VARIABLE) !== undefined &&
-    !isOfCompose(now) &&
+    isUsersOwn(now) &&
     "get their 'args' as in Docker: if the image has no entrypoint, they must be the whole command",
   ({ old, now }) =>
     [labelIn(old.definition, LABELS.user), variableIn(now.definition, USER_VARIABLE)].every(
@@ -68,7 +68,10 @@ const RULES: readonly ((pair: Pair) => string | false)[] = [
     labelIn(old.definition, LABELS.routes) === undefined &&
     now.routes.length > 0 &&
     `get routes that open them to the routers' clients: ${now.routes.join(", ")}`,
-  (pair) => changedVariables(pair).length > 0 && `get other values in ${changedVariables(pair).join(", ")}`,
+  (pair) =>
+    !pair.now.amendment.policy?.isInternal &&
+    changedVariables(pair).length > 0 &&
+    `get other values in ${changedVariables(pair).join(", ")}`,
 ];
 
 /** The changes of behaviour that apply to some of these tasks. */
@@ -129,6 +132,11 @@ function changedVariables({ old, now }: Pair): string[] {
     const after = now.values.get(name);
     return name.startsWith(VARIABLE_PREFIX) || !before || !after || before === after ? [] : name;
   });
+}
+
+/** Whether the user has declared it, and no construct of ours. */
+function isUsersOwn({ amendment: { policy } }: DeclaredTask): boolean {
+  return policy?.origin === undefined && !policy?.isInternal;
 }
 
 function isOfCompose({ amendment }: DeclaredTask): boolean {

@@ -8,11 +8,14 @@ import type { DeclaredTask } from "./program";
 export function missingLinks({ tasks, connections }: Facts, declared: readonly DeclaredTask[]): string[] {
   const before = new Map(tasks.map(({ name, policy }) => [name, policy]));
   const after = new Map(declared.map(({ name, amendment }) => [name, amendment.policy ?? {}]));
-  const named = tasks.flatMap(({ name: from, mentions }) =>
-    mentions
-      .filter((to) => !connections.some((one) => one.from === from && one.to === to))
-      .map((to) => ({ from, to, port: undefined })),
-  );
+  // The monitoring had the names of all tasks, also of those that it never asked.
+  const named = tasks
+    .filter(({ name }) => !after.get(name)?.isInternal)
+    .flatMap(({ name: from, mentions }) =>
+      mentions
+        .filter((to) => !connections.some((one) => one.from === from && one.to === to))
+        .map((to) => ({ from, to, port: undefined })),
+    );
   return [...connections, ...named].flatMap(({ from, to, port }) => {
     // A task of another project keeps its links.
     const [client, server] = [after.get(from), after.get(to)];
