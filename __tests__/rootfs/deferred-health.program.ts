@@ -6,6 +6,7 @@ const COMMANDS = {
   "begin-update": '[ "$1" = db ] || echo deferred db 60',
   "wait-service": 'case "$1 $3" in "db --started") exit 5 ;; db*) exit 1 ;; esac',
   "install-service": "",
+  "next-generation": "",
   "defer-wait": "",
   "fail-update": "",
 };

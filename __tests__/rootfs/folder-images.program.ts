@@ -4,6 +4,7 @@ import * as fs from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { join } from "node:path";
 
+import { FORMAT_OPTION } from "../../lib/contracts/format";
 import { launcherFolder } from "../../lib/mesos/workloads/deployment/launcher-folder";
 import { spreadNeeded } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
@@ -115,9 +116,9 @@ describe("an image from a folder", () => {
       "web.json",
       JSON.stringify({ name: "web", task_id: { value: "web-1" }, container, resources }),
     );
-    expect(await launcher(master, "install-service", "web", upload, `2026010${version}000000`)).toMatchObject(
-      { code: 0 },
-    );
+    expect(
+      await launcher(master, "install-service", "web", upload, `2026010${version}000000`, FORMAT_OPTION),
+    ).toMatchObject({ code: 0 });
     // The launcher's process does this when the update is complete.
     const isLeft = (name: string) => name !== "web-1.wanted" && !name.includes(`2026010${version}`);
     for (const name of fs.readdirSync(master.path("launcher/tasks")).filter(isLeft))
@@ -230,7 +231,7 @@ describe("an image from a folder", () => {
     await launcher(master, "set-image", "web", imageOf(6), "20260202000000");
     expect(wanted()).toEqual(declared);
 
-    await launcher(master, "keep-images", "remove");
+    await launcher(master, "keep-images", "remove", FORMAT_OPTION);
     expect(["usr", "launcher/images"].filter((path) => fs.existsSync(master.path(path)))).toEqual([]);
   });
 });

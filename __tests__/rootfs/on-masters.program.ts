@@ -135,7 +135,7 @@ describe("on-masters", () => {
       "release-service",
       "release-service web 1/blog service:shop",
     ],
-    ["names neither to the launcher of an earlier release", "web:service:shop", "status", "stop-service web"],
+    ["names neither to a launcher that knows no owners", "web:service:shop", "status", "stop-service web"],
   ])("stops a service, and %s", async (_, elsewhere, script, ran) => {
     sshRunsHere();
     for (const name of ["stop-service", script])
@@ -147,6 +147,21 @@ describe("on-masters", () => {
       stdout: `${ran}\n`,
       stderr: "",
     });
+  });
+
+  it.each([
+    [["stop-service", "web"], "release-service web 1/blog"],
+    [["uninstall-launcher", "1/blog", "web"], "uninstall-launcher 1/blog web"],
+  ])("passes the format with %j only to a master that has one", async (args, ran) => {
+    sshRunsHere();
+    for (const name of ["release-service", "uninstall-launcher"])
+      sandbox.write(`my launcher/bin/${name}`, `#!/bin/sh\necho ${name} "$@"\n`, 0o755);
+    env.LAUNCHER_OWNER = "1/blog";
+    expect((await sandbox.run(SCRIPT, args, env)).stdout).toBe(`${ran}\n`);
+
+    sandbox.write("my launcher/etc/format", "7\n");
+
+    expect((await sandbox.run(SCRIPT, args, env)).stdout).toBe(`${ran} --format=7\n`);
   });
 
   it("stops a service on all masters at once, and counts each result", async () => {
@@ -343,7 +358,7 @@ describe("on-masters", () => {
     await sandbox.run(SCRIPT, ["uninstall-launcher"], env);
     const script = "/opt/cdktf-mesos/launcher/bin/uninstall-launcher";
 
-    expect(sandbox.calls("ssh")[0]?.at(-1)).toMatch(`; if [ -x ${script} ]; then sudo ${script}; fi'`);
+    expect(sandbox.calls("ssh")[0]?.at(-1)).toMatch(`; if [ -x ${script} ]; then sudo ${script} $([ ! -e `);
   });
 
   it("fails if a login succeeds, and the command did not run", async () => {

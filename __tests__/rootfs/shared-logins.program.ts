@@ -71,6 +71,8 @@ describe("the steps of a deploy, with the real ssh", () => {
     const install = '[ -e "$HOME/$1.installed" ] || mv "$2" "$HOME/$1.installed"';
     sandbox.write("there/bin/install-service", `#!/bin/sh\n${install}\n`, 0o755);
     sandbox.write("there/bin/wait-service", "#!/bin/sh\nsleep 1\n", 0o755);
+    for (const name of ["next-generation", "begin-update"])
+      sandbox.write(`there/bin/${name}`, "#!/bin/sh\n", 0o755);
     await listen(0);
   });
 

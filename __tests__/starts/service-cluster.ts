@@ -65,7 +65,7 @@ export class ServiceCluster {
       const file = this.upload(service, `${service}-1`, cpus);
       return this.nodes.mustRun(
         this.master,
-        `${LAUNCHER}/bin/install-service ${service} ${file} ${GENERATION}`,
+        `${LAUNCHER}/bin/install-service ${service} ${file} ${GENERATION} --format=7`,
       );
     });
     await Promise.all(installs);

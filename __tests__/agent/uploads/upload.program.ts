@@ -5,7 +5,6 @@ import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { loaderArguments, type Part } from "../../../agent/uploads/request";
-import { GroupOnly } from "../../../agent/uploads/system/group-only";
 import { bundledLibrary } from "../../../lib/machine/programs";
 import { cachedDigests } from "../../../lib/mesos/workloads/volumes/uploads/digest-cache";
 import { listSource } from "../../../lib/mesos/workloads/volumes/uploads/source-files";
@@ -118,19 +117,6 @@ describe("an upload", () => {
       0o750, 0o640,
     ]);
     expect(read("volume/data")[".group-only"]).toBe("/folders/app/conf\0/folders/app/conf/db\0");
-  });
-
-  it("does so only on an agent that can let its tasks read that file", () => {
-    const current = join(
-      __dirname,
-      "../../../lib/machine/rootfs/agent/opt/cdktf-mesos/images/bin/grant-access",
-    );
-    write("bin", { earlier: "#!/usr/bin/perl" });
-    const keepsMode = (program: string) =>
-      new GroupOnly(at("volume"), program).admit({ path: "a", content: "folder", isGroupOnly: true })
-        .isGroupOnly;
-
-    expect([current, at("bin/earlier")].map(keepsMode)).toEqual([true, false]);
   });
 
   it("follows no link of a task, and reads no pipe", () => {

@@ -59,7 +59,10 @@ describe("serviceStatus", () => {
     const resources = `cpus:${cpus};mem:32`;
     const info = taskFromFlags({ name, shell: true, command: "sleep 600", env: {}, resources });
     write(id, `/opt/upload/${name}.json`, JSON.stringify({ ...info, task_id: { value: `${name}-1` } }));
-    await run(id, `${LAUNCHER}/bin/install-service ${name} /opt/upload/${name}.json ${GENERATION}`);
+    await run(
+      id,
+      `${LAUNCHER}/bin/install-service ${name} /opt/upload/${name}.json ${GENERATION} --format=7`,
+    );
   }
 
   it("is empty if nothing is launched", async () => {

@@ -41,7 +41,7 @@ function protectedServices(options: Partial<NodeClusterOptions>) {
     nodes.write(master, `${UPLOADS}/${name}-1.json`, JSON.stringify(definitionOf(name)));
     await nodes.mustRun(
       master,
-      `${LAUNCHER}/bin/amend-services ${UPLOADS}/amendment && ${LAUNCHER}/bin/install-service ${name} ${UPLOADS}/${name}-1.json 20260101000000`,
+      `${LAUNCHER}/bin/amend-services ${UPLOADS}/amendment && ${LAUNCHER}/bin/install-service ${name} ${UPLOADS}/${name}-1.json 20260101000000 --format=7`,
     );
   }
 
