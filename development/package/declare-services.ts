@@ -8,12 +8,7 @@ export const ROUTED_SHOP = SOCK_SHOP_SERVICES.map(({ name }) => name).filter(
 );
 
 const FILE = "lib/app/sock-shop-stack.ts";
-const CODE = sockShopCode(join(__dirname, "../.."));
-
-/** The file with `SockShop` in a copy of the app, for a copy of another release. */
-export function sockShopCode(project: string): string {
-  return readFileSync(join(project, FILE), "utf8");
-}
+const CODE = readFileSync(join(__dirname, "../..", FILE), "utf8");
 
 /**
  * Sets the property `services` of `SockShop` in a copy of the app.

@@ -4,25 +4,13 @@ import { join } from "node:path";
 
 const REPOSITORY = join(__dirname, "../..");
 
-/** The first release: its public API, and format version 1 of states, machines, launcher files and host-key records. */
+/** The oldest release with a cluster on AWS. The drills migrate it, and the benchmark of boots compares with it. */
 export const FIRST_RELEASE = "561a810";
 
-/** The release with format version 2 of these. */
+/** The oldest release with a cluster on hosts, which the drills migrate. */
 export const SECOND_RELEASE = "5f41f44";
 
-/** The release with format version 3, the last whose launcher was scripts. */
-export const THIRD_RELEASE = "c8bdaba4";
-
-/** The release with format version 4, the last whose agents ran Mesos-DNS. */
-export const FOURTH_RELEASE = "77708a9c";
-
-/** The last release, with format version 5. */
-export const LAST_RELEASE = "ba7bb509";
-
-/** All releases, the oldest first. */
-export const RELEASES = [FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE, FOURTH_RELEASE, LAST_RELEASE] as const;
-
-/** The release whose manual programs and scripts may follow. */
+/** The last release. Programs and scripts that follow its manual must keep working. */
 export const DOCUMENTED_RELEASE = "62b1d828";
 
 /** Files of the app in all releases: an update replaces all of them and keeps the states beside them. */

@@ -146,8 +146,6 @@ function variableEntries({ name, value, type, secret }: Variable): Entry[] {
     case "numberedFrom":
       // These follow from other properties.
       return [];
-    case "defaultsVersion":
-      return [member("Docker's rules for commands and signals")];
     case "init":
       return [member(CONTAINER), [`${CONTAINER}: init`, "name", INITS[value as Init]]];
     case "seccomp":
