@@ -1,6 +1,7 @@
 // A project that `new` of the previous release has made for one server. Its user runs `upgrade`, and edits nothing.
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { extractCommit } from "../../../development/package/extract-commit";
 import { cacheDirectory } from "../../../tools/simulation/lab/cache";
 import { installPackages } from "../../../tools/simulation/lab/host";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
@@ -84,7 +85,9 @@ async function prepare({ print }: RunOptions): Promise<{ images: string[] }> {
 async function start(place: LabPlace, { print }: RunOptions): Promise<NewProject> {
   const { directory, standIns, startProject } = place;
   const server = await bootHost(place.lab, 1, "master-agent");
-  const release = checkOut(directory, PREVIOUS_RELEASE, ["."]);
+  const release = checkOut(directory, PREVIOUS_RELEASE);
+  // `new` builds the package from the whole clone.
+  extractCommit(REPOSITORY, PREVIOUS_RELEASE, ["."], release);
   const project = await startProject({
     source: release,
     context: { "cdktf-mesos:labArtifacts": standIns.routes },

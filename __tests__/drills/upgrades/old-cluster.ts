@@ -16,11 +16,11 @@ export const PROGRAM = "tools/bin/cdktf-mesos.js";
 /** The release with the last format before today's. */
 export const PREVIOUS_RELEASE = "62b1d828";
 
-/** Checks out a release with its commands into the folder of a lab, and returns that checkout. */
-export function checkOut(directory: string, commit: string, others: readonly string[] = ["tools"]): string {
+/** Checks out the app of a release into the folder of a lab, and returns that checkout. */
+export function checkOut(directory: string, commit: string): string {
   const release = join(directory, "release");
   mkdirSync(release);
-  checkOutRelease(release, commit, others);
+  checkOutRelease(release, commit);
   return release;
 }
 

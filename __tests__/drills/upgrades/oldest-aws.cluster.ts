@@ -24,7 +24,7 @@ describeCluster(
     machines: lab({ onlyContainers: true, settings: () => ONE_AGENT }),
     start: async (place, { print }) => {
       const project = await place.startProject({
-        source: checkOut(place.directory, FIRST_RELEASE, []),
+        source: checkOut(place.directory, FIRST_RELEASE),
         context: { artifacts: oldArtifacts(place) },
       });
       return new OldCluster(project, { ...SHOP, env: ONE_AGENT, print });

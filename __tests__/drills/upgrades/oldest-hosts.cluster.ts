@@ -72,7 +72,7 @@ async function start(place: LabPlace, { print }: RunOptions): Promise<OldHosts> 
   const booted = await bootHosts(lab, { masters: 1, agents: 1 }, { clones: false, together: true });
   const [master, agent] = booted as [PlainHost, PlainHost];
   const project = await startProject({
-    source: checkOut(directory, SECOND_RELEASE, []),
+    source: checkOut(directory, SECOND_RELEASE),
     context: {
       artifacts: oldArtifacts(place),
       hosts: { user: "admin", masters: [master.host], agents: [agent.host] },
