@@ -4,6 +4,8 @@ import { join } from "node:path";
 
 import { type IMesosCluster, MesosTask } from "../../lib";
 import { MesosStack, SockShopStack, StateLocation } from "../../lib/app/index";
+import { FORMAT } from "../../lib/contracts/format";
+import { clusterOutputName } from "../../lib/contracts/terraform-names";
 import { readSettings } from "../../lib/app/settings/read-settings";
 import { SimulatedS3 } from "../support/simulated-s3";
 import {
@@ -112,6 +114,10 @@ describeTerraform("a state in S3", () => {
     const state = JSON.parse(MESOS_STATE);
     state.outputs.agent_addresses = { value: ["203.0.113.6"], type: ["list", "string"] };
     state.outputs.exports = { value: "KEY=/key SSH_PORT=22", type: "string" };
+    state.outputs[clusterOutputName("sock-shop", "0123abcd")] = {
+      value: { masters: [], format: FORMAT },
+      type: ["object", { masters: ["tuple", []], format: "number" }],
+    };
     s3.objects.set("/states/demo/mesos.tfstate", JSON.stringify(state));
     const { env } = sockShop({ AWS_ACCESS_KEY_ID: "ASIAKEY", AWS_SECRET_ACCESS_KEY: "x" });
     const open = () =>

@@ -14,8 +14,8 @@ interface CheckingLauncher extends Construct, LauncherAccess {
 }
 
 /**
- * Stops a deploy before it uploads files or installs any service or job, if an agent lacks the resource of the format, which every task
- * asks for. A plain Mesos and a cluster without tasks get no such check.
+ * Stops a deploy before it uploads files or installs any service or job, if no agent offers the resource of the format, which every
+ * task asks for. It names the agents that lack it. A plain Mesos and a cluster without tasks get no such check.
  */
 export class AgentCheck {
   private check?: NullResource;

@@ -157,7 +157,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   public readonly startOrder = new StartOrder();
   /** The versions of tasks, for those that restart with them. */
   public readonly followed = new FollowedTasks();
-  /** Refuses agents that lack the format. */
+  /** Names the agents that lack the format. */
   public readonly agentCheck: AgentCheck = new AgentCheck(this);
   /** The connections that tasks may open. */
   public readonly policies: TaskPolicies = new TaskPolicies(this);
