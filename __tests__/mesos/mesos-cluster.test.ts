@@ -172,6 +172,7 @@ describe("MesosCluster", () => {
           "key_name",
           "user_data",
           "user_data_base64",
+          'tags["cdktf-mesos:user-data"]',
           "subnet_id",
           "availability_zone",
           "instance_market_options",
