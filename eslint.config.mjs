@@ -46,11 +46,11 @@ const LAYERS = {
   "lib/mesos": ["node", "ssh", "workloads", "access", "cluster"],
   "lib/mesos/workloads": [
     ...["volumes", "placement", "task-properties", "task-definitions", "images"],
-    ...["deployment", "roles", "jobs", "."],
+    ...["deployment", "image-volumes", "roles", "jobs", "."],
   ],
   "lib/mesos/access": ["firewall", "routes", "balancers"],
   "lib/mesos/cluster": ["live-cluster-rules", "common", "imported", "aws", "hosts"],
-  "lib/compose": ["reading", "image-lookup", "planning", "live-rules", "."],
+  "lib/compose": ["reading", "planning", "live-rules", "."],
   "lib/app": ["settings", "variables", "state", "live-cluster-rules", "."],
   tools: [
     "system",

@@ -2,7 +2,7 @@ import { DefaultTokenResolver, StringConcat, Tokenization } from "cdktf";
 import { type ComposeApplicationProps, ComposeMount, UpdateStrategy } from "../../lib";
 import { variablesIn, readApplication } from "../../lib/compose/application-files";
 import { dataLosses, lossText, type ServiceData } from "../../lib/contracts/data-losses";
-import { DataRecord } from "../../lib/mesos/workloads/volumes/image-volumes/data-record";
+import { DataRecord } from "../../lib/mesos/workloads/image-volumes/data-record";
 import { Findings } from "../../lib/compose/reading/findings";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import type { ReplicaStatus } from "../../tools/cluster-client/replicas";

@@ -17,7 +17,7 @@ import type { OneOffRequest } from "../../lib/contracts/one-off-format";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import type { TaskSpec } from "../../lib/mesos/workloads/task-properties/task-rules";
-import { DataRecord } from "../../lib/mesos/workloads/volumes/image-volumes/data-record";
+import { DataRecord } from "../../lib/mesos/workloads/image-volumes/data-record";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { allResources } from "../support/template";
 import { withKnownImages } from "./known-images";

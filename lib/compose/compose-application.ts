@@ -9,7 +9,7 @@ import { counted } from "../private/counted";
 import { type ApplicationPlan, applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { type Declaration, declareApplication } from "./declaration";
-import { DataRecord } from "../mesos/workloads/volumes/image-volumes/data-record";
+import { DataRecord } from "../mesos/workloads/image-volumes/data-record";
 import { keepVariables } from "./live-rules/kept-variables";
 import { serviceData } from "./live-rules/service-data";
 import { unusedKeys } from "./planning/data-folders";

@@ -1,7 +1,7 @@
 import { TRAITS } from "../mesos/workloads/task-definitions/volume-info";
 import { TaskFile } from "../mesos/workloads/task-properties/task-file";
 import type { TaskVolume } from "../mesos/workloads/task-properties/task-volume";
-import { storeMount, storeVariables } from "../mesos/workloads/volumes/image-volumes/store";
+import { storeMount, storeVariables } from "../mesos/workloads/image-volumes/store";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { withDockerLifecycle } from "./lifecycle";
 import { ComposeMount, type ComposeServiceOptions } from "./planning/compose-service-options";

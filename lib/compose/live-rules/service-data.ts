@@ -1,4 +1,4 @@
-import { programMounts, volumeNameOf } from "../../mesos/workloads/volumes/image-volumes/data-record";
+import { programMounts, volumeNameOf } from "../../mesos/workloads/image-volumes/data-record";
 import type { IVolume } from "../../mesos/workloads/volumes/volume";
 import { ComposeMount } from "../planning/compose-service-options";
 import { takenPaths } from "../planning/image-volumes";

@@ -1,6 +1,6 @@
 import type { ImageCatalog } from "../../mesos/workloads/images/lookup/image-catalog";
 import { lookUpImages } from "../../mesos/workloads/images/lookup/image-sources";
-import type { ImageUse } from "../../mesos/workloads/volumes/image-volumes/volume-contents";
+import type { ImageUse } from "../../mesos/workloads/image-volumes/volume-contents";
 import { dockerfileOf, type ServiceImages } from "./images";
 import type { ComposeService } from "./service";
 

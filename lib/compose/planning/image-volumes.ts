@@ -9,14 +9,14 @@ import {
   placeObstacle,
   replicaObstacle,
   storeFolder,
-} from "../../mesos/workloads/volumes/image-volumes/store";
+} from "../../mesos/workloads/image-volumes/store";
 import {
   type ImageUse,
   isCache,
   isIdle,
   isKeepable,
   knownVolumes,
-} from "../../mesos/workloads/volumes/image-volumes/volume-contents";
+} from "../../mesos/workloads/image-volumes/volume-contents";
 import type { IVolume } from "../../mesos/workloads/volumes/volume";
 import { ComposeMount } from "./compose-service-options";
 import type { ImageUses } from "./image-uses";

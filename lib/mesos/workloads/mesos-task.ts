@@ -26,7 +26,7 @@ import type { MesosTaskProps } from "./task-properties/mesos-task-props";
 import { forwardings, listenedPorts } from "./task-properties/published-port";
 import type { CompleteTask } from "./task-properties/task-rules";
 import { taskSpec } from "./task-properties/task-spec";
-import { withImageVolumes } from "./volumes/image-volumes/task-store";
+import { withImageVolumes } from "./image-volumes/task-store";
 import { useUploads } from "./volumes/uploads/upload-users";
 import { Launcher } from "./deployment/launcher";
 

@@ -1,8 +1,8 @@
 /** The folder that keeps each `VOLUME` of a task's image, and the rules for it that tasks and Compose services share. */
-import { GUARD_VARIABLE, IMAGE_VOLUMES_PATH, UNKEPT_VARIABLE } from "../../../../contracts/definition-format";
-import type { TaskVolume } from "../../task-properties/task-volume";
-import { UpdateStrategy } from "../../task-properties/update-strategy";
-import type { IVolume, VolumePlace } from "../volume";
+import { GUARD_VARIABLE, IMAGE_VOLUMES_PATH, UNKEPT_VARIABLE } from "../../../contracts/definition-format";
+import type { TaskVolume } from "../task-properties/task-volume";
+import { UpdateStrategy } from "../task-properties/update-strategy";
+import type { IVolume, VolumePlace } from "../volumes/volume";
 
 /** The reason why a task cannot have the folder, as a clause, and the change that lifts it. */
 export interface Obstacle {

@@ -1,5 +1,5 @@
 /** Which `VOLUME` of an image has data, and the paths of well-known images that cannot be read. */
-import type { FoundImage } from "../../images/lookup/image-sources";
+import type { FoundImage } from "../images/lookup/image-sources";
 
 /** A container, as far as it decides what is written to a `VOLUME`. */
 export interface ImageUse extends FoundImage {

@@ -1,18 +1,18 @@
 /** Keeps the data in the `VOLUME` of a `MesosTask`'s image. A Compose application plans that itself, by the same rules. */
 import { Annotations } from "cdktf";
 import type { Construct } from "constructs";
-import type { ServiceData } from "../../../../contracts/data-losses";
-import { ValidationError } from "../../../../errors";
-import { Launcher } from "../../deployment/launcher";
-import { readDockerfile } from "../../images/dockerfile";
-import { lookUpImages, type ImageSource } from "../../images/lookup/image-sources";
-import { ImageCatalog } from "../../images/lookup/image-catalog";
-import { ImageFolder } from "../../images/task-image";
-import type { MesosTaskProps } from "../../task-properties/mesos-task-props";
-import type { CompleteTask } from "../../task-properties/task-rules";
-import type { TaskVolume } from "../../task-properties/task-volume";
-import { UpdateStrategy } from "../../task-properties/update-strategy";
-import { IMAGE_VOLUMES, Volumes } from "../volumes";
+import type { ServiceData } from "../../../contracts/data-losses";
+import { ValidationError } from "../../../errors";
+import { Launcher } from "../deployment/launcher";
+import { readDockerfile } from "../images/dockerfile";
+import { lookUpImages, type ImageSource } from "../images/lookup/image-sources";
+import { ImageCatalog } from "../images/lookup/image-catalog";
+import { ImageFolder } from "../images/task-image";
+import type { MesosTaskProps } from "../task-properties/mesos-task-props";
+import type { CompleteTask } from "../task-properties/task-rules";
+import type { TaskVolume } from "../task-properties/task-volume";
+import { UpdateStrategy } from "../task-properties/update-strategy";
+import { IMAGE_VOLUMES, Volumes } from "../volumes/volumes";
 import { DataRecord, programMounts, volumeNameOf } from "./data-record";
 import {
   becauseOf,

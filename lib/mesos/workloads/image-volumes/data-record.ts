@@ -1,10 +1,10 @@
 import { posix } from "node:path";
 import { Annotations, Aspects, Lazy } from "cdktf";
-import type { Launcher } from "../../deployment/launcher";
-import { sha256 } from "../../../../private/hash";
-import { localInputOf } from "../../../../private/local-state";
-import { TerraformData } from "../../../../private/terraform-data";
-import { terraformLiteral } from "../../../../private/terraform-literal";
+import type { Launcher } from "../deployment/launcher";
+import { sha256 } from "../../../private/hash";
+import { localInputOf } from "../../../private/local-state";
+import { TerraformData } from "../../../private/terraform-data";
+import { terraformLiteral } from "../../../private/terraform-literal";
 import {
   type DataLoss,
   type DataMount,
@@ -13,9 +13,9 @@ import {
   RECORD_KEY,
   recordedServices,
   type ServiceData,
-} from "../../../../contracts/data-losses";
-import type { TaskVolume } from "../../task-properties/task-volume";
-import type { IVolume } from "../volume";
+} from "../../../contracts/data-losses";
+import type { TaskVolume } from "../task-properties/task-volume";
+import type { IVolume } from "../volumes/volume";
 
 const ID = "ComposeData";
 
