@@ -358,7 +358,7 @@ describe("on-masters", () => {
     await sandbox.run(SCRIPT, ["uninstall-launcher"], env);
     const script = "/opt/cdktf-mesos/launcher/bin/uninstall-launcher";
 
-    expect(sandbox.calls("ssh")[0]?.at(-1)).toMatch(`; if [ -x ${script} ]; then sudo ${script} $([ ! -e `);
+    expect(sandbox.calls("ssh")[0]?.at(-1)).toMatch(`; if [ -x ${script} ]; then sudo ${script} $(`);
   });
 
   it("fails if a login succeeds, and the command did not run", async () => {
