@@ -44,7 +44,7 @@ export async function startRun(launcher: Launcher, start: Start): Promise<Outcom
   const use = readVolumeUse(host, service, definition);
   const rival = launcher.claims.rivalOf(start.task, use);
   if (rival !== undefined) return refused(notEnded(rival));
-  const placed = forAgent(definition, use, launcher.view.agents);
+  const placed = forAgent(definition, use);
   return launcher.claims.during(
     start.task,
     use,

@@ -126,10 +126,10 @@ export function readDefinition({ files, paths }: Reader, task: string): TaskInfo
 }
 
 /** The resources that a task would ask Mesos for now. */
-export function needsOf(host: Reader, task: Installed, agents: View["agents"]): TaskInfo["resources"] {
+export function needsOf(host: Reader, task: Installed): TaskInfo["resources"] {
   const definition = task.hasVolumes ? readDefinition(host, task.id) : undefined;
   if (definition === undefined) return task.resources;
-  return withShares(task.resources, readVolumeUse(host, task.service, definition), agents);
+  return withShares(task.resources, readVolumeUse(host, task.service, definition));
 }
 
 /** Whether this host starts and ends tasks: its master leads, or it is the only launcher, which can be any machine. */

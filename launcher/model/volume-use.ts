@@ -71,21 +71,13 @@ export function isOfVolume(hostPath: string | undefined, resource: string): bool
   return resource.split("@")[0] === `volume-${volumeNameOf(hostPath)}`;
 }
 
-/**
- * The resources that a task asks Mesos for. It takes a whole volume if it shares it with nobody, or if the agent cannot share it yet.
- */
-export function withShares(
-  resources: TaskInfo["resources"],
-  use: VolumeUse,
-  agents: readonly { readonly isActive: boolean; readonly resources: Amounts }[],
-): TaskInfo["resources"] {
-  return resources.map((resource) => {
-    const name = sharedResource(resource.name);
-    const isShared =
-      (use.get(resource.name) ?? []).length > 0 &&
-      agents.some((one) => one.isActive && name in one.resources);
-    return isShared ? { name, type: "SCALAR", scalar: { value: SHARE } } : resource;
-  });
+/** The resources that a task asks Mesos for. It takes a whole volume if it shares it with nobody. */
+export function withShares(resources: TaskInfo["resources"], use: VolumeUse): TaskInfo["resources"] {
+  return resources.map((resource) =>
+    use.get(resource.name)?.length
+      ? { name: sharedResource(resource.name), type: "SCALAR", scalar: { value: SHARE } }
+      : resource,
+  );
 }
 
 /** The volumes of which a task has all or a share, by their own resources. */

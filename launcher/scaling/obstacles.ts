@@ -1,7 +1,7 @@
 /** Finds out whether services can have the numbers of replicas that a user asks for. */
 import { damageText } from "../model/damage";
 import { isUpdating, replicaCount, type Service } from "../model/declared";
-import { type Ranges, type Scalar, sharedResource } from "../model/definition";
+import { type Ranges, type Scalar } from "../model/definition";
 import { hasRoom } from "../model/room";
 import type { Agent, View } from "../model/view";
 import { type VolumeUse, withShares } from "../model/volume-use";
@@ -16,11 +16,11 @@ type Needs = readonly (Scalar | Ranges)[];
 
 /** A sentence with a fix for each request that cannot be met. */
 export function obstaclesOf(requests: readonly Request[], view: View): string[] {
-  const refused = requests.flatMap((one) => ruleAgainst(one, view) ?? []);
+  const refused = requests.flatMap((one) => ruleAgainst(one) ?? []);
   return refused.length > 0 ? refused : lacksOfRoom(requests, view);
 }
 
-function ruleAgainst({ service, replicas, use }: Request, { agents }: View): string | undefined {
+function ruleAgainst({ service, replicas, use }: Request): string | undefined {
   const { name, scale, wanted, damaged } = service;
   if (damaged[0] !== undefined) return damageText(damaged[0]);
   if (scale?.policy && (replicas < scale.policy.minReplicas || replicas > scale.declared))
@@ -37,8 +37,6 @@ function ruleAgainst({ service, replicas, use }: Request, { agents }: View): str
         `only one replica of ${name} may write to the volume ${volume}, got ${replicas}; ` +
         "make its mounts read-only or, if the program is made for that, deploy it with 'allowConcurrentWriters' and more 'replicas'"
       );
-    if (agents.some(({ resources }) => resource in resources && !(sharedResource(resource) in resources)))
-      return `the volume ${volume} is not shared yet; deploy ${name} with 'replicas: 2' once`;
   }
   return undefined;
 }
@@ -48,7 +46,7 @@ function lacksOfRoom(requests: readonly Request[], view: View): string[] {
   const agents = new Map(view.agents.map((agent) => [agent.id, agent]));
   const all = requests.map((request) => ({
     ...request,
-    needs: withShares(request.service.installed[0]?.resources ?? [], request.use, view.agents),
+    needs: withShares(request.service.installed[0]?.resources ?? [], request.use),
     tasks: view.tasks.filter(({ service, isLive }) => isLive && service === request.service.name),
   }));
   for (const { tasks, replicas, needs } of all)

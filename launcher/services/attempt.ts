@@ -55,7 +55,7 @@ export class Attempt {
     const use = readVolumeUse(host, task.service, definition);
     const rival = launcher.claims.rivalOf(task, use);
     if (rival !== undefined) return { kind: "blocked", why: notEnded(rival) };
-    const placed = forAgent(withOwnImageVolumes(definition, task), use, launcher.view.agents);
+    const placed = forAgent(withOwnImageVolumes(definition, task), use);
     return launcher.claims.during(
       task,
       use,
@@ -178,6 +178,6 @@ export class Attempt {
 
 /** Whether an agent has room for a task. Without room, `mesos-execute` would keep all other tasks from starting until its time is over. */
 export function fits({ host, view }: Launcher, task: Installed): boolean {
-  const resources = needsOf(host, task, view.agents);
+  const resources = needsOf(host, task);
   return view.agents.some((agent) => hasRoom(agent, resources));
 }

@@ -1,12 +1,10 @@
 import type { Launcher } from "../daemon/part";
 import type { Installed } from "../model/declared";
-import { volumeResources } from "../model/definition";
 import { nextLookSec } from "../model/periods";
 import { Attempt, fits, type Outcome } from "./attempt";
 import type { Decision } from "./restart-and-update-rules";
 import { Recorder } from "./recorder";
 import { restOf } from "./backoff";
-import { lacksShares } from "./volumes";
 
 const NO_ROOM = "no sufficient offer: no agent has room for it";
 
@@ -70,10 +68,7 @@ export class Slot {
     const isAtHome = launcher.view.agents.some(
       ({ isActive, resources }) => isActive && definition.resources.every(({ name }) => name in resources),
     );
-    const isUnshared = launcher.view.agents.some((agent) =>
-      volumeResources(definition.resources).some((volume) => lacksShares(agent, volume)),
-    );
-    if (fits(launcher, definition) || (definition.hasVolumes && (!isAtHome || isUnshared))) return true;
+    if (fits(launcher, definition) || (definition.hasVolumes && !isAtHome)) return true;
     this.obstacle = undefined;
     if (recorder.record.output[recorder.record.output.length - 1] !== NO_ROOM) {
       recorder.say(NO_ROOM);

@@ -9,7 +9,6 @@ import {
 } from "../model/definition";
 import { needsFormat } from "../model/format";
 import { fillId, type TaskId } from "../model/ids";
-import type { Agent } from "../model/view";
 import { isOfVolume, type VolumeUse, withShares } from "../model/volume-use";
 import type { Host } from "../system/ports";
 
@@ -17,7 +16,7 @@ import type { Host } from "../system/ports";
 const LINKED = /^\/var\/(run|lock)(\/|$)/;
 
 /** A definition with the shares that it needs, and with the mounts behind well-known links left to the wrapper, if its agent has that. */
-export function forAgent(definition: TaskInfo, use: VolumeUse, agents: readonly Agent[]): TaskInfo {
+export function forAgent(definition: TaskInfo, use: VolumeUse): TaskInfo {
   const { container, resources } = definition;
   const isWrapped = needsFormat(resources);
   const volumes = container.volumes?.map((mount) =>
@@ -25,7 +24,7 @@ export function forAgent(definition: TaskInfo, use: VolumeUse, agents: readonly 
   );
   return {
     ...definition,
-    resources: withShares(resources, use, agents),
+    resources: withShares(resources, use),
     container: { ...container, volumes },
   };
 }

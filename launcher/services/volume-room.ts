@@ -120,6 +120,6 @@ export class VolumeRoom {
   }
 
   private demandOf(task: Installed): Demand {
-    return { replica: task.replica, resources: needsOf(this.context, task, this.launcher.view.agents) };
+    return { replica: task.replica, resources: needsOf(this.context, task) };
   }
 }

@@ -4,11 +4,10 @@
  * A master frees a volume as soon as it has lost or ended the task, whose processes may still write for a long time (MESOS-6608). The
  * agent lists the task's executor until the last of them has ended, so it is asked before each start.
  */
-import { sharedResource } from "../model/definition";
 import { parseTaskId, type TaskId } from "../model/ids";
 import type { AgentState } from "../model/mesos-json";
 import { parseOneOffId } from "../model/one-off";
-import type { Agent, View } from "../model/view";
+import type { View } from "../model/view";
 import { heldVolumes, isRival, type VolumeUse } from "../model/volume-use";
 import type { Host } from "../system/ports";
 
@@ -38,21 +37,7 @@ export async function volumesObstacle(
       phase === "TASK_STAGING" && volumes && isRival(use, service, volumes),
   );
   const user = volumesUser(state, task, use) ?? staging?.id;
-  if (user !== undefined) return { why: notEnded(user), heldBy: user };
-  // The stack of the cluster does this for its own tasks.
-  const unshared = [...use].flatMap(([name, sharers]) =>
-    sharers.length > 0 && lacksShares(agent, name) ? name : [],
-  );
-  if (unshared.length === 0) return undefined;
-  const command = `sudo /opt/cdktf-mesos/bin/volumes offer require ${unshared.map(sharedResource).join(" ")}`;
-  return {
-    why: `the agent with its volumes, ${agent.hostname}, cannot share them yet; run there: ${command}`,
-  };
-}
-
-/** Whether a task has all of a volume, and its agent offers no shares of it. */
-export function lacksShares({ resources, used }: Agent, volume: string): boolean {
-  return Number(used[volume] ?? 0) > 0 && !(sharedResource(volume) in resources);
+  return user === undefined ? undefined : { why: notEnded(user), heldBy: user };
 }
 
 /** The message for volumes that another task still holds. */

@@ -71,9 +71,18 @@ test.each<[string, string[], Record<string, string>?]>([
   const before = stored();
 
   const { code, stdout, stderr } = await run(`old/lib/mesos/ssh/local-scripts/bin/${script}`, args, {
-    ...{ SSH_HOSTS: "10.0.0.4/i-4", SSH_USER: "ubuntu", SSH_PORT: "22", SSH_KEY_FILE: sandbox.path("key") },
-    ...{ SSH_BASTION: "", SSH_BASTION_PORT: "22", SSH_TIMEOUT_SEC: "5", LAUNCHER_ROOT: root },
-    ...{ LAUNCHER_OWNER: "1/shop", DEPLOY_OPTIONS: "--owner=1/shop", DEFINITIONS: DEFINITION, ...env },
+    SSH_HOSTS: "10.0.0.4/i-4",
+    SSH_USER: "ubuntu",
+    SSH_PORT: "22",
+    SSH_KEY_FILE: sandbox.path("key"),
+    SSH_BASTION: "",
+    SSH_BASTION_PORT: "22",
+    SSH_TIMEOUT_SEC: "5",
+    LAUNCHER_ROOT: root,
+    LAUNCHER_OWNER: "1/shop",
+    DEPLOY_OPTIONS: "--owner=1/shop",
+    DEFINITIONS: DEFINITION,
+    ...env,
   });
 
   expect([code, stdout + stderr]).toEqual([1, expect.stringContaining(REFUSAL)]);

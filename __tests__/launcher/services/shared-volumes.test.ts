@@ -18,7 +18,9 @@ beforeEach(() => {
 });
 
 function offer(more: Amounts, used: Amounts = {}): void {
-  host.leadBy({ slaves: [agentJson(1, { resources: { [WHOLE]: 1, ...more }, used_resources: used })] });
+  host.leadBy({
+    slaves: [agentJson(1, { resources: { [WHOLE]: 1, [SHARES]: 1, ...more }, used_resources: used })],
+  });
 }
 
 function definition(name: string, volumes: readonly Mount[], labels = {}): TaskInfo {
@@ -91,22 +93,6 @@ describe("a task with a shared volume", () => {
     await host.start(10);
 
     expect(host.started).toHaveLength(1);
-  });
-
-  it("takes the whole volume if its agent offers no shares", async () => {
-    install("web", ["db"]);
-    offer({});
-
-    expect((await started())?.resources.map(({ name }) => name)).toEqual([WHOLE]);
-  });
-
-  it("says how to get shares if it needs them", async () => {
-    install("web", ["db"]);
-    runs("db-1", WHOLE);
-    offer({}, { [WHOLE]: 1 });
-    await host.start(5);
-
-    expect(host.record(id("web-1")).decision).toMatch(`bin/volumes offer require ${SHARES}`);
   });
 });
 

@@ -71,22 +71,12 @@ describe("a task that shares its volume with db", () => {
 });
 
 describe("a task asks Mesos for", () => {
-  const sharing = { isActive: true, resources: { [SHARES]: 1 } };
-  const other = { isActive: true, resources: {} };
-
-  it.each<[string, VolumeUse, (typeof other)[], object]>([
-    ["a share of a volume that it shares", beside("db"), [other, sharing], scalar(SHARES, 0.001)],
-    ["all of a volume that it does not share", beside(), [sharing], scalar(SITE)],
-    ["all of a volume whose use is unknown", new Map(), [sharing], scalar(SITE)],
-    ["all of a volume if no agent offers shares", beside("db"), [other], scalar(SITE)],
-    [
-      "all of a volume if its agent is not active",
-      beside("db"),
-      [{ ...sharing, isActive: false }],
-      scalar(SITE),
-    ],
-  ])("%s", (_, use, agents, expected) => {
-    expect(withShares([scalar("cpus"), scalar(SITE)], use, agents)).toEqual([scalar("cpus"), expected]);
+  it.each<[string, VolumeUse, object]>([
+    ["a share of a volume that it shares", beside("db"), scalar(SHARES, 0.001)],
+    ["all of a volume that it does not share", beside(), scalar(SITE)],
+    ["all of a volume whose use is unknown", new Map(), scalar(SITE)],
+  ])("%s", (_, use, expected) => {
+    expect(withShares([scalar("cpus"), scalar(SITE)], use)).toEqual([scalar("cpus"), expected]);
   });
 });
 
@@ -196,8 +186,6 @@ describe("the replica web-1", () => {
     ["another agent answers at that address", { state: { id: "A-9" } }, SILENT],
     ["its agent is not active", { agent: { active: false } }, `no active agent offers its volumes: ${SITE}`],
     ["no agent has both its volumes", { use: TWO, agent: { resources: { [SITE]: 1 } } }, `no active agent offers its volumes: ${SITE},${LOGS}`],
-    ["a sharer has all of its volumes, and the agent offers no shares", { use: TWO, agent: TAKEN },
-      `the agent with its volumes, 10.0.1.2, cannot share them yet; run there: sudo /opt/cdktf-mesos/bin/volumes offer require ${SHARES} shared-${LOGS}`],
   ])("waits if %s", async (_, scene, why) => {
     expect(await obstacle(scene)).toBe(why);
   });

@@ -56,7 +56,7 @@ export const oneOffTask: Command = {
     const fills = request.fill === "now";
     const id = oneOffId({ service: name, isAlone }, `${fills ? FILL : ""}${randomBytes(6).toString("hex")}`);
     const { entrypointWords = 0 } = parseAmendment(name, amendmentText(context, name));
-    const placed = forAgent(own, use, agents);
+    const placed = forAgent(own, use);
     const definition = oneOffDefinition(placed, request, { id, entrypointWords, readOnly, place });
     requireRoom(definition, agents);
     if (fills) {

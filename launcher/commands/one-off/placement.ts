@@ -34,12 +34,7 @@ export function placeOf(
 /** With all of a volume, Mesos itself keeps a second such task away. A share leaves the volume to the service. */
 function claimOf(agent: Agent, volume: string, isAlone: boolean): Scalar {
   const [whole, share] = [scalar(volume, 1), scalar(sharedResource(volume), LITTLE)];
-  if (isAlone && hasRoom(agent, [whole])) return whole;
-  if (share.name in agent.resources) return share;
-  throw new Failure(
-    `the agent with its volumes cannot share them yet; stop the service, or run once: npx cdktf-mesos ssh ${agent.hostname} -- ` +
-      `sudo /opt/cdktf-mesos/bin/volumes offer require ${share.name}`,
-  );
+  return isAlone && hasRoom(agent, [whole]) ? whole : share;
 }
 
 /** @throws Failure that says what the task needs and what is free, if it fits on none of these agents */

@@ -123,7 +123,7 @@ export async function statusOf(
       );
       let absence: Absence | undefined;
       if (view.leader !== undefined && mesos.length === 0 && !service.isPaused && !hasCompleted(task)) {
-        const resources = needsOf(host, task, view.agents);
+        const resources = needsOf(host, task);
         const restSec = restOf(record, host.clock.now(), host.periods);
         absence = absenceOf({ ...task, resources }, record, restSec, await attempts(), view.agents);
         if (isDown && leads(host, view)) absence = { ...absence, why: NO_LAUNCHER };

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Connects scripts to the registry client in registry.js, and finds its logins. Sourced; holds functions and the last answer.
-# `deploy --pull` of any release calls registry_open and registry_get.
+# `deploy --pull` calls registry_open and registry_get.
 
 REGISTRY_LOGINS=/etc/cdktf-mesos/secrets/docker.json
 REGISTRY_LOCKS=/run/cdktf-mesos-registries
