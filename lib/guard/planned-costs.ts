@@ -1,4 +1,4 @@
-/** The command `cdktf-mesos` loads this file by its path, so it must not import cdktf, which takes long to load. */
+/** The command `cdktf-mesos` loads this file, so it must not import cdktf, which takes long to load. */
 import { type Block, blocksOf } from "./blocks";
 import { type Costs, costsIn } from "./costs";
 import { launchTemplateId, usesOf } from "./uses";

@@ -3,7 +3,7 @@ import { clusterSummaries } from "../../stacks/cluster-summary";
 import type { PlannedStack } from "../../terraform/stack-runner";
 import { accessItems } from "./access";
 import { changesOf, scriptCall } from "./changes";
-import { costOf, loadPlannedCosts } from "./cost";
+import { costOf } from "./cost";
 import { containerData, storedData } from "./data";
 import type { Answers } from "./declarations";
 import { imageItems } from "./images";
@@ -38,7 +38,7 @@ export interface DeployPlan
  * @param asked from `askAgents`
  */
 export function summarize(
-  { plan = {}, template, folder, pulls, pending, access, notes: known = [] }: DeployPlan,
+  { plan = {}, template, pulls, pending, access, notes: known = [] }: DeployPlan,
   answers: Answers = new Map(),
   asked: readonly AskedUpload[] = [],
 ): Summary {
@@ -70,7 +70,7 @@ export function summarize(
   return {
     ...items,
     conflicts,
-    cost: costOf(all, plan, template, () => loadPlannedCosts(folder)),
+    cost: costOf(all, plan, template),
     others: all.flatMap(({ address, type, name, action, planned: { deposed } }) => {
       if (action === undefined || (listed.has(address) && deposed === undefined)) return [];
       return { address, type, name: deposed === undefined ? name : `${name} (old object)`, action };

@@ -3,12 +3,11 @@ import { join } from "node:path";
 
 import type { Configuration } from "../../../../lib/guard/configuration";
 import { costsIn } from "../../../../lib/guard/costs";
-import { plannedCosts } from "../../../../lib/guard/planned-costs";
 import { usageOf } from "../../../../lib/guard/usage";
 import { LoadBalancer } from "../../../../lib/mesos/access/balancers/load-balancer";
 import { summaryLines } from "../../../../tools/deploy/summary";
 import { changesOf } from "../../../../tools/deploy/summary/changes";
-import { costOf, type PlannedCosts } from "../../../../tools/deploy/summary/cost";
+import { costOf } from "../../../../tools/deploy/summary/cost";
 import type { ResourceChange, Values } from "../../../../tools/terraform/plan";
 import { testCluster } from "../../../support/stacks";
 import { planOf, summaryOf, synthesized, textOf } from "./plans";
@@ -84,15 +83,11 @@ describe("the cost", () => {
     expect(summaryOf(plan(hidden)).cost?.unknown).toEqual(["1 (sensitive)"]);
   });
 
-  test("needs the library only if a resource of AWS changes", () => {
-    const costWith = (actions: string, load: () => PlannedCosts | undefined) =>
-      costOf(changesOf(plan(change("aws_instance.a", actions, MACHINE, MACHINE)).plan, {}), {}, {}, load);
-    const load = jest.fn((): PlannedCosts => plannedCosts);
-    expect(costWith("no-op", load)).toBeNull();
-    expect(load).not.toHaveBeenCalled();
-    expect(costWith("update", () => undefined)?.unknown).toEqual([
-      expect.stringContaining("install the npm package"),
-    ]);
+  test("is computed only if a resource of AWS changes", () => {
+    const costWith = (actions: string) =>
+      costOf(changesOf(plan(change("aws_instance.a", actions, MACHINE, MACHINE)).plan, {}), {}, {});
+    expect(costWith("no-op")).toBeNull();
+    expect(costWith("update")).toMatchObject({ difference: 0 });
   });
 
   test("is computed without loading cdktf", () => {
