@@ -48,11 +48,15 @@ export function containerData(facts: Facts, declared: readonly DeclaredTask[]): 
         refusals.push(`${container.name} would lose its data in ${path}, because ${reason}; ${fix}`);
     };
     const consent = (path: string) => `add "${container.name}:${path}" to its 'abandonedData'`;
+    if (container.volumes === undefined && getsUnknownVolumes(old, now))
+      refusals.push(
+        `${container.name} would lose the data in any VOLUME of its image, because neither its agent nor a registry shows them; ` +
+          `give each of these paths a volume, and ${consent("/")}`,
+      );
     for (const copy of wanted) {
       const { path, to } = copy;
       const others = copies.flatMap((one) => (one.container === container ? [] : (one.to ?? [])));
-      if (container.host === undefined)
-        lose(path, "it runs on an agent that AWS scales", `save the data yourself, and ${consent(path)}`);
+      if (container.host === undefined) refusals.push(...outOfReach(now, path, volumes));
       else if ([...used, ...others].some((other) => contains(to, other) || contains(other, to)))
         lose(
           path,
@@ -69,7 +73,7 @@ export function containerData(facts: Facts, declared: readonly DeclaredTask[]): 
 }
 
 /** The paths of the image's `VOLUME` whose data is only in the container. */
-function ownVolumes({ volumes }: Container, { definition }: StoredTask, now?: DeclaredTask): string[] {
+function ownVolumes({ volumes = [] }: Container, { definition }: StoredTask, now?: DeclaredTask): string[] {
   const mounted = mountedPaths(definition);
   const unkept = variableIn(definition, UNKEPT_VARIABLE)?.split("\n") ?? [];
   return [...new Set([...volumes, ...(now?.data?.imagePaths ?? [])])]
@@ -88,7 +92,7 @@ function wantedCopies(
   const mounted = mountedPaths(old.definition);
   const wasKept = (path: string) =>
     mounted.some((folder) => isWithin(path, folder)) ||
-    (mounted.includes(IMAGE_VOLUMES_PATH) && !volumes.includes(path) && container.volumes.includes(path));
+    (mounted.includes(IMAGE_VOLUMES_PATH) && !volumes.includes(path) && container.volumes?.includes(path));
   const isNew = ({ path, kind, isReadOnly }: DataMount) =>
     !isReadOnly && kind !== "file" && !wasKept(path) && (volumes.includes(path) || !followsImage(now, path));
   const ofMounts = now.mounts
@@ -109,6 +113,26 @@ function wantedCopies(
     return { container, path, to: { volume: store.volume, folder: folder + path }, store: { folder, paths } };
   });
   return [...ofMounts, ...ofStore].sort((one, other) => one.path.length - other.path.length);
+}
+
+/** A refusal for a container on an agent without a login. A new volume shows that its folder has data, whatever the image says. */
+function outOfReach(
+  { name, data, mounts }: DeclaredTask,
+  path: string,
+  volumes: readonly string[],
+): string[] {
+  const hasData = volumes.includes(path) || mounts.some((one) => one.path === path && one.kind === "volume");
+  if (!hasData || data?.abandoned?.includes(`${name}:${path}`)) return [];
+  const consent = data === undefined ? "" : `, or add "${name}:${path}" to its 'abandonedData'`;
+  return [
+    `${name} would lose its data in ${path}, because it runs on an agent that AWS scales; save the data yourself, and then have AWS end that agent${consent}`,
+  ];
+}
+
+/** Whether a task begins to keep the `VOLUME` of an image that the synth could not read. */
+function getsUnknownVolumes(old: StoredTask, now: DeclaredTask): boolean {
+  const isNew = now.data?.store !== undefined && !mountedPaths(old.definition).includes(IMAGE_VOLUMES_PATH);
+  return isNew && now.data?.isUnread === true && !isGivenUp(now, "/");
 }
 
 /** Such a mount gets the code of each new image. A copy would count as changed by the task, and stay. */

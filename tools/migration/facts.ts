@@ -52,8 +52,8 @@ export interface Container {
   readonly replica: number;
   /** The host of its agent; absent if we have no login there, as in a group that AWS scales. */
   readonly host?: string;
-  /** The paths of its image's `VOLUME`, if its agent knows them. */
-  readonly volumes: readonly string[];
+  /** The paths of its image's `VOLUME`, if its agent shows the image's configuration. */
+  readonly volumes?: readonly string[];
   /** The KiB in each folder that the migration copies out of it, by the folder's path. */
   readonly folders: Readonly<Record<string, number>>;
 }

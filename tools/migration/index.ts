@@ -11,13 +11,13 @@ import { Machines } from "./machines";
 import { currentLogin, findClusters, type FoundCluster, loginTo, userDataOf } from "./old-clusters";
 import { findOldStacks, type FoundStack } from "./old-stacks";
 import { harmfulEdits, otherLines } from "./other-edits";
-import { declaredOn, planCluster, type Renewal } from "./plan";
+import { planSurveyed } from "./plan-surveyed";
 import { planLines } from "./plan-text";
-import { hasPresentFormat, isNode, readFacts, storedProgress, type Survey } from "./read-facts";
+import { isNode } from "./read-facts";
 import { forgottenSettings, otherRegion } from "./shop-settings";
 import { Stack } from "./stack";
-import { migrateAll, type MigratedCluster, READY } from "./steps";
-import { measureOn, surveyCluster, withFolders } from "./survey";
+import { migrateAll, type MigratedCluster } from "./steps";
+import { measureOn, surveyCluster } from "./survey";
 
 /** A migration that has changed nothing yet. */
 export interface Migration {
@@ -117,16 +117,7 @@ async function planFound({ project, stop }: Session, found: FoundCluster): Promi
   progress(`${name}: asking its machines`);
   const login = await loginTo(project, found);
   const survey = await surveyCluster(login);
-  const stored = storedProgress(survey);
-  const declared = declaredOn({ name, stacks });
-  const renewal = renewalOf(found, survey, stored?.done);
-  const live = readFacts(survey);
-  const facts =
-    stored?.facts ??
-    (renewal === "nothing"
-      ? { ...live, tasks: [], containers: [] }
-      : await withFolders(live, declared, measureOn(login)));
-  const plan = planCluster({ name, renewal, facts, stacks });
+  const { plan, done } = await planSurveyed({ name, isOwn, stacks }, survey, measureOn(login));
   const masters = [...survey.masters].flatMap(([host, files]) => (!isOwn || isNode(files) ? host : []));
   if (masters.length === 0)
     throw new Error(
@@ -136,7 +127,7 @@ async function planFound({ project, stop }: Session, found: FoundCluster): Promi
   const hadReboots = JSON.stringify(home.state.outputs ?? {}).includes('"reboot_hours":"');
   return {
     plan,
-    done: stored?.done,
+    done,
     machines: new Machines({
       cluster,
       current: () => currentLogin(project, found),
@@ -144,20 +135,9 @@ async function planFound({ project, stop }: Session, found: FoundCluster): Promi
       signal: stop.signal,
     }),
     lines: planLines(plan, {
-      hasBegun: renewal !== "nothing" && stored !== undefined,
+      hasBegun: plan.renewal !== "nothing" && done !== undefined,
       newRebootHours: hadReboots ? undefined : output.reboot_hours,
     }),
     refusals: [...(isOwn ? await harmfulEdits(found) : []), ...plan.refusals],
   };
-}
-
-/** @throws Error if another project must migrate the cluster first */
-function renewalOf({ name, isOwn }: FoundCluster, survey: Survey, done?: readonly string[]): Renewal {
-  if (isOwn) return "machines";
-  const isMigrated = done === undefined ? hasPresentFormat(survey) : done.includes(READY);
-  if (isMigrated) return "nothing";
-  if (![...survey.masters.values()].some(isNode)) return "launcher";
-  throw new Error(
-    `the machines of ${name} belong to another project, which must migrate them first; upgrade that project, and run npx ${COMMAND} deploy there`,
-  );
 }

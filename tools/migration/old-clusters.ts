@@ -31,10 +31,10 @@ export function findClusters(stacks: readonly FoundStack[]): FoundCluster[] {
   const clusters: (FoundCluster & { stacks: [FoundStack, ...FoundStack[]] })[] = [];
   for (const found of stacks)
     for (const { cluster: name } of found.gates) {
-      const output = plannedOutput(found, name);
       const isOwn = clusterSummaries(found.stack.template).some(
         ([, one]) => one.name === name && !one.isImported,
       );
+      const output = plannedOutput(found, name, isOwn);
       const same = clusters.find(
         (one) => !isOwn && (output ? placeOf(one.output) === placeOf(output) : one.name === name),
       );
@@ -48,12 +48,13 @@ export function findClusters(stacks: readonly FoundStack[]): FoundCluster[] {
   return clusters;
 }
 
-function plannedOutput({ planned }: FoundStack, cluster: string): ClusterOutput | undefined {
+function plannedOutput({ planned }: FoundStack, cluster: string, isOwn: boolean): ClusterOutput | undefined {
   const outputs = Object.entries(planned?.plan?.output_changes ?? {}).filter(([, { after }]) => after);
   const output = ownOutputs(
     Object.fromEntries(outputs.map(([name, { after }]) => [name, { value: after }])),
   ).find(({ name }) => name === cluster);
-  const exists = (machine: MachineOutput) => "host" in machine;
+  // A master on AWS keeps its address while it has no machine.
+  const exists = (machine: MachineOutput) => "host" in machine && (!isOwn || "instance_id" in machine);
   return (
     output && {
       ...output,

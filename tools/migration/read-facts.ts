@@ -43,7 +43,8 @@ export function hasPresentFormat({ masters }: Survey): boolean {
 
 /** The facts that an earlier run has stored before it stopped the cluster, and the steps that all masters know as done. */
 export function storedProgress({ masters }: Survey): { facts: Facts; done: string[] } | undefined {
-  const all = [...masters.values()];
+  // A master that the migration itself has set up has no facts, and only the end of the journal.
+  const all = [...masters.values()].filter((files) => `${MIGRATION_FOLDER}/facts.json` in files);
   const journals = all.map((files) => files[`${MIGRATION_FOLDER}/journal`]?.split("\n") ?? []);
   const halted = all.find((_, index) => journals[index]?.includes(HALTED));
   const facts = parsed<Facts>(halted?.[`${MIGRATION_FOLDER}/facts.json`]);
@@ -77,19 +78,21 @@ function containersOf({ masters, agents }: Survey): Container[] {
   const others = (state?.frameworks ?? [])
     .flatMap(({ tasks = [] }) => tasks)
     .filter(({ id, state }) => state === "TASK_RUNNING" && !reached.some((one) => one.id === id))
-    .flatMap(({ id }) => containerOf(id, undefined, []));
+    .flatMap(({ id }) => containerOf(id));
   return [...reached, ...others].sort((one, other) => (one.id < other.id ? -1 : 1));
 }
 
-function containerOf(id: string, host: string | undefined, volumes: readonly string[]): Container[] {
+function containerOf(id: string, host?: string, volumes?: readonly string[]): Container[] {
   const [, name, replica] = /^(.+)-(\d+)-\d{14}$/.exec(id) ?? [];
   return name === undefined ? [] : [{ id, name, replica: Number(replica), host, volumes, folders: {} }];
 }
 
 /** @see https://github.com/moby/docker-image-spec/blob/v1.3.1/spec.md */
-function volumesIn(configuration: string | undefined): string[] {
-  const volumes = parsed<{ config?: { Volumes?: object | null } }>(configuration)?.config?.Volumes ?? {};
-  return Object.keys(volumes).map((path) => posix.resolve("/", path));
+function volumesIn(configuration: string | undefined): string[] | undefined {
+  const { config } = parsed<{ config?: { Volumes?: object | null } | null }>(configuration) ?? {};
+  return config === undefined
+    ? undefined
+    : Object.keys(config?.Volumes ?? {}).map((path) => posix.resolve("/", path));
 }
 
 /** Either end may be the one that still has a closed connection. */

@@ -40,7 +40,7 @@ export function forgottenSettings(stacks: readonly OldStack[], planned: Block = 
     ...(isOnAws &&
     stored?.sshUser === undefined &&
     stored?.machineSystem === undefined &&
-    (declared.sshUser ?? "ubuntu") !== "ubuntu"
+    !/\bubuntu\b/.test(String(declared.sshUser ?? "ubuntu"))
       ? ['the machines run Ubuntu, and a live cluster cannot move to Debian; take "machineSystem" back']
       : []),
     ...(stored?.kept_monitoring === undefined &&

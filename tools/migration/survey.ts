@@ -1,9 +1,7 @@
 /** Asks the machines of a cluster what they have stored. It changes nothing. */
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { shownNames } from "../cluster-client/nodes";
-import { containerData } from "./container-data";
-import type { Facts } from "./facts";
-import type { DeclaredTask } from "./program";
+import type { Measure } from "./plan-surveyed";
 import { isNode, parseFiles, type Survey } from "./read-facts";
 import type { Files } from "./read-tasks";
 import { runScript } from "./scripts";
@@ -41,12 +39,6 @@ export async function readMachine(cluster: DeployedCluster, host: string): Promi
   return { ...files, ...parseFiles(await runScript(cluster, host, ["containers", "describe"])) };
 }
 
-/** Prints the KiB in each folder of an agent's containers, or undefined if it has none; and then the free KiB. */
-export type Measure = (
-  host: string,
-  folders: readonly (readonly [id: string, path: string])[],
-) => Promise<(number | undefined)[]>;
-
 /** Measures with the script `containers`. */
 export function measureOn(cluster: DeployedCluster): Measure {
   return async (host, folders) => {
@@ -57,34 +49,4 @@ export function measureOn(cluster: DeployedCluster): Measure {
       .split("\n")
       .map((line) => (line === "-" ? undefined : Number(line)));
   };
-}
-
-/** Adds to the facts the folders that the new program needs from the containers, as far as these have them. */
-export async function withFolders(
-  facts: Facts,
-  declared: readonly DeclaredTask[],
-  measure: Measure,
-): Promise<Facts> {
-  const { copies } = containerData(facts, declared);
-  const sizes = new Map<object, number | undefined>();
-  const agents = await Promise.all(
-    facts.agents.map(async (agent) => {
-      const own = copies.filter(({ container }) => container.host === agent.host);
-      if (own.length === 0) return agent;
-      const measured = await measure(
-        agent.host,
-        own.map(({ container, path }) => [container.id, path]),
-      );
-      own.forEach((copy, index) => sizes.set(copy, measured[index]));
-      return { ...agent, freeKiB: measured[own.length] };
-    }),
-  );
-  const containers = facts.containers.map((container) => {
-    const folders = copies.flatMap((copy) => {
-      const size = copy.container === container ? sizes.get(copy) : undefined;
-      return size === undefined ? [] : [[copy.path, size] as const];
-    });
-    return { ...container, folders: Object.fromEntries(folders) };
-  });
-  return { ...facts, agents, containers };
 }

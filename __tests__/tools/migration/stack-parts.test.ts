@@ -1,0 +1,108 @@
+import { USER_DATA_TAG } from "../../../lib/contracts/aws-tags";
+import { outdatedMachines } from "../../../tools/cluster-client/machines/outdated";
+import type { ClusterPlan } from "../../../tools/migration/plan";
+import {
+  besideTasks,
+  setUpScripts,
+  withoutRepeats,
+  withRenewedMachines,
+  withUnstarted,
+} from "../../../tools/migration/stack-parts";
+import { instancesIn } from "../../../tools/migration/state";
+import { constructPaths } from "../../../tools/stacks/construct-paths";
+import { allResourcesOf, type Block, resourcesOf, type Template } from "../../../tools/stacks/template";
+import { declaredUserData, userDataConfig } from "../../../tools/stacks/user-data";
+import { planOf, upgraded } from "./recorded";
+
+let plan: ClusterPlan;
+let template: Template;
+beforeAll(async () => {
+  plan = await planOf(upgraded("c8bdaba4/tasks"));
+  template = plan.stacks[0]!.template;
+});
+
+const pathsOf = (addresses: readonly string[]) =>
+  addresses.map((address) => constructPaths(template).get(address) ?? address);
+const blockOf = (stack: Template, path: string) =>
+  allResourcesOf(stack).find(({ address }) => constructPaths(stack).get(address) === path)?.args as Block;
+
+it("the scripts that run again set up machines and install tasks, but create no volume and run no job", () => {
+  const paths = pathsOf(setUpScripts(template, [plan]));
+
+  expect(paths).toEqual(
+    expect.arrayContaining([
+      "Mesos/Join/Master1",
+      "Mesos/Join/Agent1",
+      "Mesos/Volumes/Host-agent-1/Offer",
+      "Mesos/Launcher/Master1",
+      "Plain/Resource",
+      "Nightly/Resource",
+    ]),
+  );
+  expect(paths.filter((path) => /Teardown|Volumes\/data|Nightly\/(?:Run|Version)/.test(path))).toEqual([]);
+});
+
+it("the first apply has the volumes and the launcher, and the rules of firewalls that go, but no task", () => {
+  const removed = (type: string) => ({ address: `${type}.Old`, type, change: { actions: ["delete"] } });
+  const paths = pathsOf(
+    besideTasks(template, {
+      resource_changes: [removed("aws_vpc_security_group_ingress_rule"), removed("terraform_data")],
+    }),
+  );
+
+  expect(paths).toEqual(
+    expect.arrayContaining([
+      "Mesos/Volumes/Host-agent-1/Offer",
+      "Mesos/Launcher/Master1",
+      "aws_vpc_security_group_ingress_rule.Old",
+    ]),
+  );
+  expect(
+    paths.filter((path) =>
+      /^(?:Plain|Database|terraform_data)|Nightly\/(?:Run|Resource)|Teardown\/Services/.test(path),
+    ),
+  ).toEqual([]);
+});
+
+it("a stopped service and a finished job leave the same state as in any deploy", () => {
+  const variant = withoutRepeats(template, [plan]);
+
+  expect(JSON.stringify(blockOf(variant, "Plain/Resource").provisioner)).toContain(" --no-start");
+  expect(blockOf(variant, "Nightly/Run").provisioner).toBeUndefined();
+  expect(allResourcesOf(variant).map(({ args }) => args.triggers)).toEqual(
+    allResourcesOf(template).map(({ args }) => args.triggers),
+  );
+  expect(JSON.stringify(template)).not.toContain("--no-start");
+});
+
+it("a service that is only installed is replaced by the next deploy", () => {
+  expect(blockOf(withUnstarted(template, plan.stopped), "Plain/Resource").triggers).toHaveProperty(
+    "unstarted",
+  );
+});
+
+it("a machine that has run its new user-data is not outdated", () => {
+  const { state } = plan.stacks[0]!;
+  const outdated = (stack: Template) =>
+    outdatedMachines({
+      resource_changes: resourcesOf(stack, "aws_instance").map(({ id, address, args }) => {
+        const old = instancesIn(state, id)[0]?.attributes;
+        const after = { ...old, user_data_base64: declaredUserData(stack, args) };
+        return {
+          address,
+          change: { actions: ["delete", "create"], before: { ...old, tags: args.tags }, after },
+        };
+      }),
+    });
+  const renewed = withRenewedMachines(template, [plan]);
+  const [{ args }] = resourcesOf(renewed, "aws_instance") as [
+    { args: Block } & ReturnType<typeof resourcesOf>[number],
+  ];
+
+  expect(outdated(template)).toHaveLength(2);
+  expect(outdated(renewed)).toEqual([]);
+  expect(JSON.stringify(args.lifecycle)).not.toContain(USER_DATA_TAG);
+  expect(userDataConfig(declaredUserData(renewed, args))?.command).toEqual([
+    "/opt/cdktf-mesos/bin/boot-node",
+  ]);
+});
