@@ -84,7 +84,7 @@ export async function migrate(
   }));
   await migrateAll(clusters, works).catch((error: unknown) => {
     progress(
-      `The migration has not finished. It keeps its progress and the data; to continue, run npx ${COMMAND} deploy again.`,
+      `The migration has not finished. Its progress and your data are kept; to continue, run npx ${COMMAND} deploy again.`,
     );
     throw error;
   });

@@ -5,9 +5,11 @@ import { type Change, scriptCall } from "../deploy/summary/changes";
 import { resourcesOf } from "../deploy/unfinished-moves";
 import { constructPaths } from "../stacks/construct-paths";
 import { clusterSummaries } from "../stacks/cluster-summary";
+import { metadataOf } from "../stacks/resource-metadata";
 import { type Block, blocksOf, listOf, type Template } from "../stacks/template";
 import { declaredUserData } from "../stacks/user-data";
 import type { Plan } from "../terraform/plan";
+import { imageIn } from "./definitions";
 import type { Pair } from "./differences";
 import type { ClusterPlan } from "./plan";
 
@@ -33,6 +35,18 @@ export function setUpScripts(
   return resourcesOf(template)
     .filter((one) => one.type === "null_resource" && (installs.includes(one.address) || isOfCluster(one)))
     .map(({ address }) => address);
+}
+
+/** A word `NAME:TAG=FILES` for each image from a folder that tasks on these clusters get, and none has had. */
+export function newImages(
+  template: Template,
+  plans: readonly Pick<ClusterPlan, "facts" | "declared">[],
+): string[] {
+  const stored = plans.flatMap(({ facts }) => facts.tasks.map(({ definition }) => imageIn(definition)));
+  const names = plans.flatMap(({ declared }) => declared.map(({ name }) => name));
+  return [...metadataOf(template).values()]
+    .flatMap(({ image }) => (image?.tasks.some((name) => names.includes(name)) && image.build) || [])
+    .filter((word) => !stored.some((image) => image.endsWith(`/${word.split("=")[0]}`)));
 }
 
 /**

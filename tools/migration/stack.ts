@@ -1,4 +1,6 @@
 /** The migration's work with Terraform on a stack. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
@@ -14,7 +16,14 @@ import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 import type { Pair } from "./differences";
 import { gatesOf, storedState, throughGates } from "./gate";
 import type { ClusterPlan, OldStack } from "./plan";
-import { besideTasks, setUpScripts, withoutRepeats, withRenewedMachines, withUnstarted } from "./stack-parts";
+import {
+  besideTasks,
+  newImages,
+  setUpScripts,
+  withoutRepeats,
+  withRenewedMachines,
+  withUnstarted,
+} from "./stack-parts";
 import { instancesIn } from "./state";
 import type { StackWork } from "./steps";
 
@@ -37,6 +46,21 @@ export class Stack implements StackWork {
   constructor(private readonly props: StackProps) {
     this.runner = throughGates(props.runner, "running");
     this.signal = props.session.stop.signal;
+  }
+
+  public async tryBuilds(plans: readonly ClusterPlan[]): Promise<void> {
+    const { template, folder } = this.runner;
+    const words = newImages(template, plans);
+    if (words.length === 0) return;
+    const script = spawn("bash", [path.join(__dirname, "bin/try-builds"), ...words], {
+      cwd: folder,
+      stdio: ["ignore", 2, 2],
+    });
+    const [code] = (await once(script, "exit")) as [number | null];
+    if (code !== 0)
+      throw new Error(
+        "an image could not be built, so the cluster was not stopped; fix the build, and deploy again",
+      );
   }
 
   /** A later run keeps the copy of the first. */

@@ -35,6 +35,8 @@ export interface MachineWork {
 
 /** The work with Terraform on one stack. */
 export interface StackWork {
+  /** Builds the images that these clusters lack, on this computer only. */
+  tryBuilds(plans: readonly ClusterPlan[]): Promise<void>;
   /** Keeps a copy of the state on this computer. */
   saveState(): Promise<void>;
   /** Takes the scripts that have set up the retired parts out of the state, so that they run again. */
@@ -71,7 +73,13 @@ export async function migrateAll(
   stacks: readonly MigratedStack[],
 ): Promise<void> {
   const journals = clusters.map((cluster) => new Journal(cluster));
-  for (const { work } of stacks) await work.saveState();
+  const running = journals.flatMap(({ plan, hasBegun }) =>
+    hasBegun || plan.renewal === "nothing" ? [] : plan,
+  );
+  for (const { stack, work } of stacks) {
+    await work.tryBuilds(running.filter((plan) => plan.stacks.includes(stack)));
+    await work.saveState();
+  }
   for (const journal of journals) if (journal.plan.renewal !== "nothing") await stopCluster(journal);
   for (const stack of stacks) {
     const own = journals.filter(({ plan }) => plan.stacks.includes(stack.stack));

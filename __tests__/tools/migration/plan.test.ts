@@ -186,7 +186,10 @@ describe("an unprotected cluster", () => {
         /^monitoring connects to port 5432 of database, which protection would block; .*Protection.REPORT/,
       ),
     ]);
-    const reporting = upgraded(TASKS, edit("main.ts", "agentCount: 1,", '$& protection: require(\"cdktf-mesos\").Protection.REPORT,'));
+    const reporting = upgraded(
+      TASKS,
+      edit("main.ts", "agentCount: 1,", '$& protection: require(\"cdktf-mesos\").Protection.REPORT,'),
+    );
     expect((await planOf(connected(reporting))).refusals).toEqual([]);
   });
 

@@ -3,6 +3,7 @@ import { outdatedMachines } from "../../../tools/cluster-client/machines/outdate
 import type { ClusterPlan } from "../../../tools/migration/plan";
 import {
   besideTasks,
+  newImages,
   setUpScripts,
   withoutRepeats,
   withRenewedMachines,
@@ -105,4 +106,22 @@ it("a machine that has run its new user-data is not outdated", () => {
   expect(userDataConfig(declaredUserData(renewed, args))?.command).toEqual([
     "/opt/cdktf-mesos/bin/boot-node",
   ]);
+});
+
+it("only the images that no task has had are built beforehand", async () => {
+  const built = await planOf(
+    upgraded("62b1d828/compose", {
+      files: {
+        Dockerfile: () => "FROM scratch\n",
+        "compose.yaml": (text) => text.replace(/image: .*/, "build: ."),
+      },
+    }),
+  );
+  const stack = built.stacks[0]!.template;
+  const definition = built.declared.find(({ name }) => name === "app-web")!.definition;
+  const tasks = built.facts.tasks.map((task) => ({ ...task, definition }));
+
+  expect(newImages(stack, [built])).toEqual([expect.stringMatching(/^app-web:[0-9a-f]{16}=/)]);
+  expect(newImages(stack, [{ ...built, facts: { ...built.facts, tasks } }])).toEqual([]);
+  expect(newImages(stack, [])).toEqual([]);
 });

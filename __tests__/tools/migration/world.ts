@@ -111,6 +111,7 @@ export class World {
 
   private stackWork({ name, template }: OldStack): StackWork {
     return {
+      tryBuilds: async (plans) => expect(plans.length === 0 || this.phase === "running").toBe(true),
       saveState: async () => void this.saved.add(name),
       forget: async () => void this.forgotten.add(name),
       setUp: async () => {
