@@ -83,12 +83,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
   const { services, skipped, proxies } = divided(read, tree, options, findings);
   const order = new ServiceOrder(services, skipped, read.inactive);
   const secretsFor = secretsOf(services);
-  const images = new ServiceImages(
-    services,
-    options.project,
-    composeFilesOf(read),
-    read.lookup(NAME_VARIABLE),
-  );
+  const images = imagesOf(services, read, options);
   const uses = imageUses(services, images, options.catalog);
   const mounts = new ServiceMounts(services, project, read.folder, {
     ...options,
@@ -146,6 +141,10 @@ function divided(
   const services = wanted.filter((one) => !proxies.replaced.has(one));
   const skipped = [...all.keys()].filter((name) => !services.some((one) => one.name === name));
   return { services, skipped, proxies };
+}
+
+function imagesOf(services: ComposeService[], read: ReadProject, options: PlanOptions): ServiceImages {
+  return new ServiceImages(services, options.project, composeFilesOf(read), read.lookup(NAME_VARIABLE));
 }
 
 function warnOfNetworks(tree: Tree, findings: Findings): void {
