@@ -29,7 +29,7 @@ export class LoopbackFeed {
   private stopListening?: () => void;
 
   /** @param agent the address of the only agent */
-  constructor(agent: string) {
+  constructor(agent: string, secret = WEAVE_SECRET) {
     const periods = { ...DEFAULT_PERIODS, CONFIRM_SEC };
     const topic = (this.topic = new Broadcast(
       { clock, periods },
@@ -40,7 +40,7 @@ export class LoopbackFeed {
       ...nodeNetwork,
       listen: (...args) => (this.stopListening = nodeNetwork.listen(...args)),
     };
-    const files = { ...nodeDisk, read: () => (this.isSilent ? undefined : WEAVE_SECRET) };
+    const files = { ...nodeDisk, read: () => (this.isSilent ? undefined : secret) };
     new FeedServer(
       { clock, network, files, address: this.address, paths: pathsOf(""), log: console.error },
       {

@@ -2,7 +2,9 @@ import type { Socket as UdpSocket } from "node:dgram";
 import { once } from "node:events";
 import * as http from "node:http";
 import * as net from "node:net";
-import { encrypt, idOf } from "../../../launcher/routes/router";
+import { LoopbackFeed } from "../../../development/kernel-agent/loopback-feed";
+import { REPLICAS, ROUTES, rowsOfLines } from "../../../launcher/routes/tables";
+import { FEED_PORT } from "../../../lib/contracts/ports";
 import { programText } from "../../../lib/machine/programs";
 import { routeUpload } from "../../../lib/mesos/workloads/task-definitions/route-upload";
 import {
@@ -25,9 +27,7 @@ const DNS = { port: 53, taskPort: 5353, cidrs, protocol: PortProtocol.UDP };
 
 let agent: PrivateNetwork, outside: PrivateNetwork, tasks: PrivateNetwork;
 let machine: RouterMachine;
-/** The files that the master shares, as a launcher without a feed writes them. */
-const shared: Record<string, string> = { routes: "", copies: "" };
-let time = 1;
+const feed = new LoopbackFeed(ON_WEAVE, SECRET);
 const sockets: net.Socket[] = [];
 
 /** The line that a master makes of the upload of a task. */
@@ -36,14 +36,13 @@ function accept(task: string, publishedPorts: PublishedPort[], routes: object[] 
   return machine.begin(`accept-routes ${task} '${machine.write("upload", upload)}' /dev/null`).ended;
 }
 
-/** Makes the master share news, and waits until the router has applied them. */
+/** Feeds new tables, and waits until the router has applied them. */
 async function publish(ports: PublishedPort[], replicas: string[], routes: object[] = []): Promise<void> {
-  shared.routes = (await accept("db", ports, routes)).stdout.trim();
+  feed.topic.set(ROUTES, rowsOfLines((await accept("db", ports, routes)).stdout));
   const line = (replica: string, at: number) =>
     `db ${replica}${replica.includes(" ") ? "" : " 0,tcp/5432,udp/5353"} db-${at}`;
-  shared.copies = replicas.map(line).join("\n") || "db";
-  time++;
-  await becomes(() => machine.read("run/mesos-router/state").split(" ")[0], String(time));
+  feed.topic.set(REPLICAS, rowsOfLines(replicas.map(line).join("\n") || "db"));
+  await feed.publish();
 }
 
 async function connect(from = OFFICE, port = DB.port, to = AGENT): Promise<net.Socket> {
@@ -111,12 +110,12 @@ beforeAll(async () => {
   }
   await answerUdp(agent, ON_WEAVE, 53, "Mesos-DNS");
   await answerUdp(agent, AGENT, 53, "the agent itself");
-  const master = http.createServer(({ url = "" }, response) => {
-    const text = shared[url.replace(/.*\//, "")];
-    const ids = [shared.copies, shared.routes].map((one = "") => idOf(SECRET, one));
-    response.end(text === undefined ? `${time} 1 ${ids.join(" ")} -\n` : encrypt(SECRET, text));
+  const master = net.createServer((socket) => {
+    const toFeed = net.connect(FEED_PORT, feed.address);
+    for (const one of [socket, toFeed]) sockets.push(one.on("error", () => undefined));
+    socket.pipe(toFeed).pipe(socket);
   });
-  await agent.serve(master, "127.0.0.1", 5050);
+  await agent.serve(master, "127.0.0.1", FEED_PORT);
   const program = machine.write("agent.js", programText("agent"));
   machine.begin(`exec '${process.execPath}' '${program}' routes`, {
     CDKTF_MESOS_SYSTEM_FOLDER: machine.directory,
@@ -125,6 +124,7 @@ beforeAll(async () => {
 });
 
 afterAll(() => {
+  feed.close();
   for (const socket of sockets) socket.destroy();
   for (const one of [tasks, outside, agent, machine]) one?.remove();
 });
