@@ -15,7 +15,7 @@ export interface ClusterOutput {
   /** Addresses by which Mesos knows the masters, and then the agents; absent if it is imported, and perhaps until it is migrated. */
   readonly node_addresses?: readonly string[];
   readonly outdated: readonly string[];
-  /** `FORMAT`. It is lower or absent until the cluster is migrated. */
+  /** `FORMAT`. It is lower or absent before a migration, and 0 during one. */
   readonly format?: number;
   /** Absent if machines do not reboot by themselves. */
   readonly reboot_hours?: string;

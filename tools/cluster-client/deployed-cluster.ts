@@ -27,8 +27,8 @@ export interface DeployedCluster {
   readonly name?: string;
   /** Folder of the project that creates it, if that is another one. */
   readonly otherProject?: string;
-  /** Only present until it is migrated to the present format. */
-  readonly isOld?: true;
+  /** Absent if it has the present format. Once the migration is `unfinished`, the machines and the launcher have that. */
+  readonly migration?: "due" | "unfinished";
   readonly user: string;
   /** Hosts of the masters. A host is an address, or the name of a machine that shares its address with another. */
   readonly masters: readonly string[];
@@ -110,7 +110,7 @@ export function clusterOf(
   return {
     name,
     otherProject: cluster.home?.project,
-    ...((cluster.format ?? 0) < FORMAT && { isOld: true }),
+    ...((cluster.format ?? 0) < FORMAT && { migration: cluster.format === 0 ? "unfinished" : "due" }),
     user: cluster.ssh_user,
     masters: masters.map(hostOf),
     agents: agents.map(hostOf),

@@ -116,7 +116,7 @@ function replicasBy(cluster: DeployedCluster, command: string): ReplicaStatus[] 
       `the launcher on ${host} is damaged, and prints nothing; run cdktf-mesos deploy --repair`,
     );
   const replicas = JSON.parse(stdout) as ReplicaStatus[];
-  return cluster.isOld ? withHealth(replicas) : replicas;
+  return cluster.migration === "due" ? withHealth(replicas) : replicas;
 }
 
 /**

@@ -9,14 +9,17 @@ const WORKING = ["status", "ssh", "cp", "backup", "restore", "recover", "accept-
 const OF_PROJECT = ["deploy", "diff", "destroy", "upgrade"];
 
 /** Says that a cluster is not migrated yet, and how to do that. */
-export function migrationAdvice({ otherProject }: Pick<DeployedCluster, "otherProject">): string {
+export function migrationAdvice({ migration, otherProject }: DeployedCluster): string {
+  if (migration === "unfinished")
+    return `the migration has not finished; to continue it, run: npx ${COMMAND} deploy`;
   const where = otherProject === undefined ? "" : ` in ${otherProject}, and then here`;
   return `the cluster is still in the format of an earlier release; to migrate it, run${where}: npx ${COMMAND} deploy`;
 }
 
 /** @throws Error if the command needs a migrated cluster, and this one is not */
 export function refuseBeforeMigration(cluster: DeployedCluster, command: string | undefined): void {
-  if (!cluster.isOld || command === undefined || [...WORKING, ...OF_PROJECT].includes(command)) return;
+  if (cluster.migration !== "due" || command === undefined || [...WORKING, ...OF_PROJECT].includes(command))
+    return;
   throw new Error(
     `${migrationAdvice(cluster)}\nThat shows its plan and asks first. Until then, these commands work: ${WORKING.join(", ")} and destroy`,
   );

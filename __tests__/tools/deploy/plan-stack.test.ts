@@ -1,4 +1,4 @@
-import { ComposeApplication, DefaultsVersion } from "../../../lib";
+import { ComposeApplication } from "../../../lib";
 import { planPart } from "../../../tools/deploy/part";
 import { StackPlanner } from "../../../tools/deploy/plan-stack";
 import type { Session } from "../../../tools/deploy/session";
@@ -16,22 +16,18 @@ jest.mock("../../../tools/deploy/summary/masters", () => ({
   askMasters: jest.fn(),
 }));
 
-const { V10, V11 } = DefaultsVersion;
 const files = [
   writeProject({ "compose.yaml": "services: {web: {image: a}, worker: {image: a}, cache: {image: a}}" }),
 ];
 const WORKER = [expect.stringMatching(/^null_resource\.Blog_worker_/)];
 
 it.each([
-  ["is left to the masters in a whole deploy", V11, undefined, []],
-  ["is installed again if the deploy names it", V11, ["blog-worker", "blog-cache"], WORKER],
-  ["is not planned if the deploy names another", V11, ["blog-cache"], []],
-  ["is installed again after a return to V10", V10, undefined, WORKER],
-])("a service that was rolled back with a failed one %s", async (_, defaultsVersion, names, replaced) => {
+  ["is left to the masters in a whole deploy", undefined, []],
+  ["is installed again if the deploy names it", ["blog-worker", "blog-cache"], WORKER],
+  ["is not planned if the deploy names another", ["blog-cache"], []],
+])("a service that was rolled back with a failed one %s", async (_, names, replaced) => {
   const template = synthesized((stack) =>
-    withKnownImages(
-      () => new ComposeApplication(stack, "Blog", { cluster: testCluster(stack), files, defaultsVersion }),
-    ),
+    withKnownImages(() => new ComposeApplication(stack, "Blog", { cluster: testCluster(stack), files })),
   );
   const planned = {
     name: "test",

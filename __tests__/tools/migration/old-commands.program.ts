@@ -43,7 +43,6 @@ function run(words: string, outputs: object, healthy: boolean | null = null) {
 
 it.each([
   ["has no format", own()],
-  ["is being migrated", own(0)],
   ["is the first demo shop", declared({ master_url: "zk://" })],
   ["has outputs written by hand too", { ...declared({ masters: [{ host: "other" }] }), ...own() }],
 ])("restart refuses a cluster that %s, before it logs in", async (_, outputs) => {
@@ -56,6 +55,7 @@ it.each([
 
 it.each([
   ["is migrated", own(FORMAT)],
+  ["is being migrated, where a service may fail to start", own(0)],
   ["has only outputs written by hand", declared()],
 ])("ps lists the replicas of a cluster that %s", async (_, outputs) => {
   expect(await run("ps", outputs)).toMatchObject({ stdout: expect.stringContaining("web-1"), stderr: "" });

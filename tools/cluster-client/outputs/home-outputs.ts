@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { FORMAT } from "../../../lib/contracts/format";
 import { VOLUMES_OUTPUT } from "../../../lib/contracts/terraform-names";
 import { DEFAULT_WORKSPACE } from "../../stacks/backend";
 import { selectedWorkspace } from "../../stacks/data-folder";
@@ -35,7 +36,7 @@ export function withHomeOutputs(
         urls,
         internal_urls,
         outdated: [],
-        format: Math.min(cluster.format ?? 0, now.format ?? 0),
+        format: now.format === FORMAT ? cluster.format : now.format,
       },
       { ...outputs, ...Object.fromEntries(volumes) },
     ];

@@ -115,7 +115,7 @@ async function status(cluster: DeployedCluster, options: StatusOptions): Promise
     report(cluster, json === true).then(printReport, async (error: Error) => {
       throw await explained(cluster, error);
     });
-  if (cluster.isOld) warn(migrationAdvice(cluster));
+  if (cluster.migration) warn(migrationAdvice(cluster));
   await show();
   while (watch === true) {
     await sleep(WATCH_MS);
@@ -211,8 +211,8 @@ function withStates(
   };
 }
 
-function outdatedLines({ outdated, isOld }: DeployedCluster): string[] {
-  if (outdated.length === 0 || isOld) return [];
+function outdatedLines({ outdated, migration }: DeployedCluster): string[] {
+  if (outdated.length === 0 || migration) return [];
   const machines = `${outdated.join(", ")} ${outdated.length === 1 ? "is" : "are"} out of date`;
   return [`${machines}; for the reasons, run: npx ${COMMAND} renew --dry-run`];
 }
