@@ -4,7 +4,8 @@ import type { Template } from "./template";
 
 /**
  * Does some work in a temporary folder with a changed copy of a stack, and links to all its other files. The stack's own folder stays as
- * it is, so a killed command leaves nothing that a later deploy would read. Relative paths out of `cdktf.out` mean the same in both.
+ * it is, so a killed command leaves nothing that a later deploy would read. Relative paths to other stacks and out of `cdktf.out`
+ * mean the same in both.
  */
 export async function inVariantFolder<T>(
   folder: string,
@@ -15,11 +16,16 @@ export async function inVariantFolder<T>(
   const variant = path.join(parent, path.basename(folder));
   try {
     fs.mkdirSync(variant);
-    for (const name of fs.readdirSync(folder))
-      if (name !== "cdk.tf.json") fs.symlinkSync(path.join(folder, name), path.join(variant, name));
+    linkEntries(path.dirname(folder), parent, path.basename(folder));
+    linkEntries(folder, variant, "cdk.tf.json");
     fs.writeFileSync(path.join(variant, "cdk.tf.json"), JSON.stringify(template));
     return await work(variant);
   } finally {
     fs.rmSync(parent, { recursive: true, force: true });
   }
+}
+
+function linkEntries(from: string, to: string, except: string): void {
+  for (const name of fs.readdirSync(from))
+    if (name !== except) fs.symlinkSync(path.join(from, name), path.join(to, name));
 }
