@@ -16,6 +16,6 @@ export function oldAgentsText(agents: readonly Pick<Agent, "hostname">[]): strin
   addresses.sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
   return (
     `agents without ${FORMAT_RESOURCE} get no tasks: ${addresses.join(", ")}; ` +
-    "renew them in the project that creates the cluster: npx cdktf-mesos renew"
+    "renew them in the project that creates the cluster (npx cdktf-mesos renew), or switch them off if it no longer lists them"
   );
 }

@@ -3,7 +3,7 @@ import { agentJson, masterState } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 
 const NAMED =
-  "agents without format-7 get no tasks: 10.0.1.2, 10.0.1.10; renew them in the project that creates the cluster: npx cdktf-mesos renew\n";
+  "agents without format-7 get no tasks: 10.0.1.2, 10.0.1.10; renew them in the project that creates the cluster (npx cdktf-mesos renew), or switch them off if it no longer lists them\n";
 const OLD = [10, 2].map((number) => agentJson(number, { resources: { "level-6": 1 } }));
 
 let host: TestHost;

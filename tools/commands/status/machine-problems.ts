@@ -114,7 +114,7 @@ function formatRemarks({ stdout }: RemoteRun): string[] {
   if (addresses.length === 0) return [];
   return [
     `agents that have missed the migration get no tasks: ${addresses.join(", ")}; ` +
-      `run in the project that creates the cluster: npx ${COMMAND} renew`,
+      `renew them in the project that creates the cluster (npx ${COMMAND} renew), or switch them off if it no longer lists them`,
   ];
 }
 

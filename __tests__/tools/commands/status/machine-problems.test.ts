@@ -62,7 +62,7 @@ describe("the remarks of status on machines", () => {
 
   it("name an agent that has missed the migration, with the fix", async () => {
     expect(await remarks({ m2: { stdout: "behind 10.0.1.7 format\n" } })).toEqual([
-      expect.stringMatching(/get no tasks: 10.0.1.7; .* renew$/),
+      expect.stringMatching(/get no tasks: 10.0.1.7; renew them .* switch them off/),
     ]);
   });
 
