@@ -40,16 +40,18 @@ function main(): void {
     { ...route, path: "/admin", password: Fn.lower("OPEN-SESAME") },
     { host: NAMES.redirected, redirectTo: `https://${NAMES.notes}` },
   ];
+  const links = declared.jobSchedule === undefined ? [{ taskName: "database", port: 5432 }] : [];
   new MesosTask(cluster, "Notes", {
     ...notesTask(cluster, "notes", version, port),
     replicas,
-    links: declared.jobSchedule === undefined ? [{ taskName: "database", port: 5432 }] : [],
+    links,
     routes: [route, ...(moreRoutes ? more : [])],
     updateStrategy: stopsFirst ? UpdateStrategy.STOP_FIRST : undefined,
     startTimeoutSec: version === "bad" ? 30 : undefined,
   });
   new MesosTask(cluster, "Wiki", {
     ...notesTask(cluster, "wiki", "wiki", 8080),
+    links,
     routes: [{ host: NAMES.wiki, port: 8080 }],
   });
   app.synth();
