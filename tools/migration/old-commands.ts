@@ -25,6 +25,18 @@ export function refuseBeforeMigration(cluster: DeployedCluster, command: string 
   );
 }
 
+/** @throws Error with the fix, unless the cluster is migrated. Terraform replaces the disk, and its plan would stop at the gate */
+export function refuseSnapshotBeforeMigration(cluster: DeployedCluster): void {
+  if (cluster.migration === undefined) return;
+  const fix =
+    cluster.migration === "due"
+      ? "Or install the release that has deployed the cluster again, restore with it, and then upgrade."
+      : "If a service of this volume does not start, take it out of your program for that deploy, and keep the volume.";
+  throw new Error(
+    `a disk can be made from a snapshot only after the migration, and ${migrationAdvice(cluster)}\n${fix}`,
+  );
+}
+
 /** The launchers of the first formats do not report `well`. */
 export function withHealth(replicas: readonly ReplicaStatus[]): ReplicaStatus[] {
   return replicas.map((replica) => ({

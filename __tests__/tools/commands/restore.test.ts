@@ -16,12 +16,16 @@ jest.mock("../../../tools/terraform/stack-runner", () => ({
 }));
 
 /** Restores a volume whose disk `vol-1` Terraform replaces by `vol-2`, and returns the steps. */
-async function stepsOfRestore(snapshot: () => Promise<string>, kept = true): Promise<string[]> {
+async function stepsOfRestore(
+  snapshot: () => Promise<string>,
+  kept = true,
+  migration?: string,
+): Promise<string[]> {
   const steps: string[] = [];
   const step = (name: string) => () => Promise.resolve(void steps.push(name));
   const cluster = () => {
     const disk = { id: steps.includes("apply") ? "vol-2" : "vol-1", address: "aws_ebs_volume.a", kept };
-    return Promise.resolve({ volumes: [{ cluster: "shop", name: "db", disk }] });
+    return Promise.resolve({ migration, volumes: [{ cluster: "shop", name: "db", disk }] });
   };
   jest.mocked(usersOf).mockReturnValue(["postgres"]);
   jest.mocked(makeSnapshot).mockImplementation((_, { id }) => snapshot().finally(step(`snapshot of ${id}`)));
@@ -50,6 +54,13 @@ describe("a restore from a snapshot", () => {
     expect(progress).toHaveBeenCalledWith(
       expect.stringMatching(/^throttled; .* replaced data, .* backup db$/),
     );
+  });
+
+  it.each([
+    ["due", "restore with it, and then upgrade"],
+    ["unfinished", "take it out of your program for that deploy"],
+  ])("is refused with another way while the migration is %s", async (migration, fix) => {
+    await expect(stepsOfRestore(() => Promise.resolve("snap-2"), true, migration)).rejects.toThrow(fix);
   });
 
   it("makes no snapshot of a disk with deleteOnRemoval", async () => {

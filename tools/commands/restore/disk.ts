@@ -4,6 +4,7 @@ import { allowingLoss, volumeNamed } from "../../cluster-client/volumes/deployed
 import { makeSnapshot } from "../../cluster-client/volumes/snapshots";
 import { withLateStop } from "../../cluster-client/volumes/volume-users";
 import { applyKeepingMachines } from "../../deploy/machines/machine-stack";
+import { refuseSnapshotBeforeMigration } from "../../migration/old-commands";
 import { COMMAND } from "../../terminal/command-name";
 import { progress } from "../../terminal/print";
 import { StackRunner } from "../../terraform/stack-runner";
@@ -18,6 +19,7 @@ export async function restoreDisk(
 ): Promise<void> {
   const { name, disk } = volume;
   if (disk === undefined) throw new Error(`${name} is a folder, and only a disk can be made from a snapshot`);
+  refuseSnapshotBeforeMigration(cluster);
   if (!disk.kept && !accept) {
     throw new Error(
       `${name} has 'deleteOnRemoval', so its present data would be deleted without a snapshot. ` +
