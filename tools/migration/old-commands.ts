@@ -1,6 +1,5 @@
 /** The commands that work on a cluster before its migration. They look at it, reach its machines, and save or restore its data. */
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
-import type { ReplicaStatus } from "../cluster-client/replicas";
 import { COMMAND } from "../terminal/command-name";
 
 const WORKING = ["status", "ssh", "cp", "backup", "restore", "recover", "accept-host-key", "lost-machines"];
@@ -37,8 +36,18 @@ export function refuseSnapshotBeforeMigration(cluster: DeployedCluster): void {
   );
 }
 
+/** The part of a replica's status that shows its health. */
+interface Reported {
+  readonly mesos: readonly {
+    readonly state: string;
+    readonly healthy?: boolean | null;
+    readonly declared?: boolean;
+    readonly reachable?: boolean;
+  }[];
+}
+
 /** The launchers of the first formats do not report `well`. */
-export function withHealth(replicas: readonly ReplicaStatus[]): ReplicaStatus[] {
+export function withHealth<Replica extends Reported>(replicas: readonly Replica[]): Replica[] {
   return replicas.map((replica) => ({
     ...replica,
     mesos: replica.mesos.map((task) => ({
