@@ -38,7 +38,7 @@ describe("context.hosts", () => {
     const { mesos, shop } = stacks(HOSTS);
     const { provider, output, variable } = configurationOf(mesos);
 
-    expect(Object.keys(provider)).toEqual(["null"]);
+    expect(Object.keys(provider)).toEqual(["null", "terraform"]);
     expect(output.agent_addresses.value).toEqual(["192.168.1.12", "192.168.1.13"]);
     expect(output.cluster.value).toMatchObject({
       ssh_user: "me",
@@ -50,7 +50,7 @@ describe("context.hosts", () => {
       ],
     });
     expect([variable.agent_count.default, variable.aws_key_name.default]).toEqual([2, "none"]);
-    expect(Object.keys(configurationOf(shop).provider)).toEqual(["null"]);
+    expect(Object.keys(configurationOf(shop).provider)).toEqual(["null", "terraform"]);
   });
 
   it("takes both stacks and the outputs through a jump host, to a master with a login of its own", () => {

@@ -187,6 +187,7 @@ describe("the demo shop", () => {
 describe("the stack mesos", () => {
   it("uses the keys it is given, else the provider's usual chain", () => {
     expect(mesosJson.provider).toEqual({
+      terraform: [{ alias: expect.any(String) }],
       aws: [
         {
           region: "${var.aws_region}",
@@ -404,7 +405,7 @@ describe("the stack mesos", () => {
 
 describe("the stack sock-shop", () => {
   it("needs no cloud provider", () => {
-    expect(sockShopJson.provider).toEqual({ null: [{}] });
+    expect(sockShopJson.provider).toEqual({ null: [{}], terraform: [{ alias: expect.any(String) }] });
     expect(Object.keys(sockShopJson.resource).sort()).toEqual(["null_resource", "terraform_data"]);
   });
 
@@ -475,7 +476,7 @@ describe("the stack sock-shop", () => {
     const { provider } = configurationOf(stack);
     rmSync(directory, { recursive: true });
 
-    expect(Object.keys(provider).sort()).toEqual(["aws", "null"]);
+    expect(Object.keys(provider).sort()).toEqual(["aws", "null", "terraform"]);
   });
 
   it("waits for machines and services as long as its variables say", () => {

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { App, LocalBackend, TerraformOutput, TerraformStack, Testing } from "cdktf";
 import { FORMAT, MIGRATION_VARIABLE } from "../../lib/contracts/format";
-import { formatGate, outputFormat } from "../../lib/mesos/workloads/deployment/format-gate";
+import { formatGate, outputFormat, requireGate } from "../../lib/mesos/workloads/deployment/format-gate";
 import { TerraformData } from "../../lib/private/terraform-data";
 import { closedGates, type StoredState } from "../../tools/migration/gate";
 import { oldFormatMarks } from "../../tools/migration/old-commands-recover";
@@ -49,7 +49,7 @@ function project(earlier?: { trigger?: string }) {
   const closed = (): string[] =>
     closedGates(template, JSON.parse(state()) as StoredState).map(({ cluster }) => cluster);
   const runner = { template, read: async () => [state()] } as unknown as StackRunner;
-  return { runner, terraform, file, state, closed };
+  return { runner, write, terraform, file, state, closed };
 }
 
 it("lets a new cluster pass, also after a first deploy that was interrupted", () => {
@@ -106,6 +106,24 @@ it("stops the deploy of a cluster in a later format", () => {
   writeFileSync(file, state().replaceAll(`"value": ${FORMAT},`, `"value": ${FORMAT + 1},`));
 
   expect(terraform("plan")).toContain("Install that release");
+});
+
+it("stops a program without a gate for as long as the gate is required", () => {
+  const { write, terraform, state } = project();
+  const withoutGate = (): string => {
+    write(() => undefined);
+    return terraform(...APPLY);
+  };
+  write((stack, oldest) => requireGate(formatGate(stack, "blog", oldest)));
+  terraform(...APPLY);
+  const before = state();
+
+  expect(withoutGate()).toContain("needs_a_newer_cdktf_mesos_and_this_cluster is required");
+  expect(state()).toBe(before);
+
+  write((stack, oldest) => formatGate(stack, "blog", oldest));
+  terraform(...APPLY);
+  expect(withoutGate()).toContain("terraform_data.Format: Destruction complete");
 });
 
 it("shows its refusal in cdktf deploy, after a plan of 4,000 lines", () => {

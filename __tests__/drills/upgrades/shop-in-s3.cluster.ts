@@ -5,7 +5,7 @@ import { APP, PROGRAMS } from "../../../development/package/extract-commit";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { S3_LOGIN, SimulatedS3 } from "../../support/simulated-s3";
 import { describeCluster, lab, type RunOptions } from "../harness";
-import { DEPLOY, migrationDrills } from "./migration-drills";
+import { changingNothing, DEPLOY, migrationDrills } from "./migration-drills";
 import { checkOut, OldCluster, PREVIOUS_RELEASE } from "./old-cluster";
 import { deployOldShop, DESTROY, ONE_AGENT, restartDatabases, SHOP, SHOP_MIGRATION } from "./old-shop";
 
@@ -36,7 +36,12 @@ describeCluster(
     const after = ["s3-migrate"];
     drill.each(migrationDrills({ prefix: "s3", ...SHOP_MIGRATION, migrate }));
     drill("s3-volumes", "the orders survive a restart of the databases", restartDatabases, { after });
-    drill("s3-old-checkout", "a deploy from a checkout of the release is refused", deployOldCode, { after });
+    drill(
+      "s3-old-checkout",
+      "a deploy from a checkout of the release is refused before any change",
+      deployOldCode,
+      { after },
+    );
   },
 );
 
@@ -63,11 +68,12 @@ async function deployOldCode(shop: ShopInS3): Promise<void> {
     rmSync(join(shop.project.project, entry), { recursive: true });
     cpSync(join(shop.release, entry), join(shop.project.project, entry), { recursive: true });
   }
-  await shop.cluster.whileTasksGoOn(async () => {
-    const output = await shop.cdktfDeploy(1).finally(() => SHOP_MIGRATION.install(shop));
-    shop.options.print(output.slice(-2000));
-    await SHOP_MIGRATION.requireRows(shop);
-    // It must have left nothing that today's code refuses, or repairs by a restart.
-    await shop.command(DEPLOY);
-  });
+  try {
+    await changingNothing(shop, async () => {
+      expect((await shop.cdktfDeploy(1)).slice(-5000)).toContain("needs_a_newer_cdktf_mesos");
+    });
+  } finally {
+    SHOP_MIGRATION.install(shop);
+  }
+  await SHOP_MIGRATION.requireRows(shop);
 }

@@ -304,6 +304,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    */
   public addVolume(volumeName: string, props: VolumeProps = {}): IVolume {
     warnOfUnknownProperties(this, "VolumeProps", props, `${volumeName}.`);
+    this._launcher.requireGate();
     return this.#volumes.add(volumeName, props);
   }
 

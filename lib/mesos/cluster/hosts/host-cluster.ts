@@ -142,6 +142,7 @@ export class HostCluster extends Construct implements IMesosCluster {
    */
   public addVolume(volumeName: string, props: HostVolumeProps = {}): IVolume {
     warnOfUnknownProperties(this, "HostVolumeProps", props, `${volumeName}.`);
+    this._launcher.requireGate();
     return this.#volumes.add(volumeName, props);
   }
 

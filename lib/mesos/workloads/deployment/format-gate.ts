@@ -6,6 +6,9 @@ import { markNewCluster } from "../../../private/new-cluster-mark";
 import { TerraformData } from "../../../private/terraform-data";
 import { withMetadata } from "../../../private/with-metadata";
 
+/** States refer to it, so it must never change. */
+const GATE_PROVIDER = "needs_a_newer_cdktf_mesos_and_this_cluster";
+
 /**
  * Creates the resource that records the format of a cluster. A state without it gets 0, unless the cluster is new. A destroy passes.
  *
@@ -32,6 +35,17 @@ export function formatGate(scope: Construct, clusterName: string, oldest: Terraf
     },
   });
   return withMetadata(gate, () => ({ formatOf: { cluster: clusterName, oldest: oldest.friendlyUniqueId } }));
+}
+
+/**
+ * Makes Terraform refuse every plan of a program without this gate, such as an old checkout, which would delete what it does not declare.
+ * The gate gets a provider configuration of its own, without which Terraform cannot plan its removal. The error quotes that alias.
+ *
+ * That also refuses a program from which the cluster was removed, so use it only while the cluster has something to lose.
+ */
+export function requireGate(gate: TerraformData): void {
+  TerraformStack.of(gate).addOverride("provider.terraform", [{ alias: GATE_PROVIDER }]);
+  gate.addOverride("provider", `terraform.${GATE_PROVIDER}`);
 }
 
 /** Expression for the format in a cluster's output. It names no resource, because a plan with `-target` would then skip that output. */

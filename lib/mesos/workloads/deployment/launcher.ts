@@ -20,7 +20,7 @@ import { ClusterOutput, type ClusterOutputProps } from "./cluster-output";
 import { clusterSummary, SummaryComment } from "./cluster-summary";
 import { DeclaredTasks } from "./declared-tasks";
 import { FolderImages } from "./folder-images";
-import { formatGate } from "./format-gate";
+import { formatGate, requireGate } from "./format-gate";
 import { ImageFolder } from "../images/task-image";
 import { launcherFolder } from "./launcher-folder";
 import { nodeJsArguments } from "../../node/node-artifacts";
@@ -173,7 +173,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   private readonly routes: DeclaredRoutes;
   private readonly teardown: Teardown;
   private readonly builds = new Map<string | undefined, Preparations>();
-  private readonly gate?: TerraformData;
+  private gate?: TerraformData;
   private applications?: Applications;
   private imageRights?: ImageRights;
   private files?: NullResource[];
@@ -255,6 +255,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     const routers = this.routes.add(scope, spec);
     this.teardown.add(spec.taskName);
     this.folderImages?.addTask(spec.image, spec.taskName);
+    this.requireGate();
     return [this.teardown.services, ...this.upload(), ...routers];
   }
 
@@ -268,6 +269,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     warnOfAwsMistakes(scope, this, spec);
     this.teardown.addJob(spec.taskName);
     this.folderImages?.addTask(spec.image, spec.taskName);
+    this.requireGate();
     return [this.teardown.services, ...this.upload()];
   }
 
@@ -420,6 +422,11 @@ export class Launcher extends Construct implements ClusterLauncher {
     return this.teardown.names;
   }
 
+  /** Stops the plans of programs without a gate, because this stack has a task or a volume to lose. */
+  public requireGate(): void {
+    if (this.gate !== undefined) requireGate(this.gate);
+  }
+
   /** Uploads the launcher to every master. Further calls return the same resources. */
   public upload(): NullResource[] {
     this.files ??= this.createFiles();
@@ -429,7 +436,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   private createFiles(): NullResource[] {
     const asset = scriptDirectory(this, "Files", launcherFolder());
     const removal = this.teardown.addLauncher();
-    const gate = this.gate ?? formatGate(this, this.clusterName, removal);
+    const gate = (this.gate ??= formatGate(this, this.clusterName, removal));
     const steps = this.installation(asset.path);
     return this.hosts.map((machine, index) => {
       const resource = new NullResource(this, `Master${index + 1}`, {
