@@ -14,17 +14,16 @@ const CODE = readFileSync(join(__dirname, "../..", FILE), "utf8");
  * Sets the property `services` of `SockShop` in a copy of the app.
  *
  * @param services its value, as in TypeScript
- * @param code the file without that property
  */
-export function declareServices(project: string, services: string, code = CODE): void {
-  const changed = code.replace('new SockShop(this, "SockShop", {', `$& services: ${services},`);
-  if (changed === code) throw new Error(`${FILE} must create SockShop with the id "SockShop"`);
+export function declareServices(project: string, services: string): void {
+  const changed = CODE.replace('new SockShop(this, "SockShop", {', `$& services: ${services},`);
+  if (changed === CODE) throw new Error(`${FILE} must create SockShop with the id "SockShop"`);
   writeFileSync(join(project, FILE), changed);
 }
 
 /** Disables all services but some in a copy of the app. */
-export function declareOnly(project: string, names: readonly string[], code = CODE): void {
+export function declareOnly(project: string, names: readonly string[]): void {
   const others = SOCK_SHOP_SERVICES.filter(({ name }) => !names.includes(name));
   const disabled = others.map(({ name }) => [name, { enabled: false }]);
-  declareServices(project, JSON.stringify(Object.fromEntries(disabled)), code);
+  declareServices(project, JSON.stringify(Object.fromEntries(disabled)));
 }

@@ -7,18 +7,10 @@ const UPLOAD = "/home/ubuntu/.cdktf-mesos/launcher";
 /** Where the launcher is on a master. */
 export const LAUNCHER = "/opt/cdktf-mesos/launcher";
 
-/**
- * Installs the launcher on a master, as Terraform does it.
- *
- * @param source its folder, if it is not that of this clone
- */
-export async function installLauncher(
-  cluster: NodeCluster,
-  address: string,
-  source = launcherFolder(),
-): Promise<void> {
+/** Installs the launcher on a master, as Terraform does it. */
+export async function installLauncher(cluster: NodeCluster, address: string): Promise<void> {
   fs.rmSync(cluster.onHost(address, UPLOAD), { recursive: true, force: true });
-  fs.cpSync(source, cluster.onHost(address, UPLOAD), { recursive: true });
+  fs.cpSync(launcherFolder(), cluster.onHost(address, UPLOAD), { recursive: true });
   const hosts = cluster.masters.map((master) => `${master}:2181`).join(",");
   cluster.write(address, `${UPLOAD}/etc/master`, `zk://${hosts}/mesos`);
   cluster.write(address, `${UPLOAD}/etc/amendments`, "");
