@@ -56,7 +56,7 @@ describeTerraform("a rehearsal of services that complete, follow others, or have
 
   async function command(line: string, code = 0): Promise<string> {
     const run = await kept.shell(`node_modules/.bin/cdktf-mesos ${line}`);
-    expect({ code: run.code, output: run.output }).toMatchObject({ code });
+    if (run.code !== code) throw new Error(`${line} must exit with ${code}, got ${run.code}:\n${run.output}`);
     return run.output;
   }
 
@@ -98,6 +98,7 @@ describeTerraform("a rehearsal of services that complete, follow others, or have
     );
     expect(await command("status")).toMatch(/^app-web-1 +running/m);
     expect((await command("events once")).match(/started/g)).toHaveLength(1);
+    await deploy("compose.yaml", "httpd -p", "httpd -f -p");
   });
 
   it("keeps the data in the VOLUME of a task's image through a restart, an update and new names", async () => {

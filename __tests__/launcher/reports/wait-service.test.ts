@@ -179,6 +179,7 @@ describe("wait-service", () => {
   test.each([
     ["the image has no 'web' in /etc/passwd", "; correct 'user', or give its number"],
     ["the image has no HEALTHCHECK; use another 'healthCheck' than HealthCheck.fromImage", ""],
+    ["the image's VOLUME '/db' would lose its data at each restart; set keepImageVolumes to true", ""],
   ])("fails long before its time limit when %s", async (reason, fix) => {
     record(host, TASK, { failures: 1 });
     host.mesos.tasks = async () => ({ completed_tasks: [attempt("F1", [{ state: "TASK_FAILED" }])] });

@@ -69,7 +69,11 @@ export async function refusalOfImage(host: Host, view: View, hash: string): Prom
   const lines = failed === undefined ? [] : await lastLines(fileOf(host, view, failed, "stderr"));
   const cause = lines.find((line) => /^the image has no '.*' in \/etc\/(passwd|group)$/.test(line));
   if (cause !== undefined) return `${cause}; correct 'user', or give its number`;
-  return lines.find((line) => /^the image has no (ENTRYPOINT|HEALTHCHECK); /.test(line));
+  return lines.find((line) =>
+    /^the image( has no (ENTRYPOINT|HEALTHCHECK)|'s VOLUME .* would lose its data at each restart); /.test(
+      line,
+    ),
+  );
 }
 
 /** The last three runs of a definition, the newest last. A task that has filled its volumes explains no failure, and is left out. */

@@ -203,7 +203,7 @@ class Wait {
     await endFrameworks(this.context, this.name, frameworks);
   }
 
-  /** Waiting does not help if Mesos refuses a definition, AWS a secret, or the image lacks a user, an entrypoint or a check. */
+  /** Waiting does not help if Mesos refuses a definition, AWS a secret, or the agent the image, as for a missing user or a `VOLUME` that is not kept. */
   private async failIfRefused(view: View, records: Records): Promise<void> {
     const { context } = this;
     for (const [want, { refusal, failures }] of records) {
