@@ -1,7 +1,5 @@
 import { type TerraformStack, TerraformVariable } from "cdktf";
 
-import { MesosStack, SockShopStack, StateLocation } from "../../../lib/app/index";
-import { readSettings } from "../../../lib/app/settings/read-settings";
 import { MesosJob } from "../../../lib/mesos/workloads/jobs/mesos-job";
 import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
 import { applyKeepingMachines } from "../../../tools/deploy/machines/machine-stack";
@@ -9,8 +7,7 @@ import { type EditOptions, effectLines, refuseEdits } from "../../../tools/deplo
 import { ScriptReader } from "../../../tools/deploy/progress/script-reader";
 import type { Template } from "../../../tools/stacks/template";
 import type { StackRunner } from "../../../tools/terraform/stack-runner";
-import { testApp, testCluster } from "../../support/stacks";
-import { configurationOf } from "../../support/template";
+import { testCluster } from "../../support/stacks";
 import { planOf, summaryOf, synthesized, type TestPlan } from "./summary/plans";
 
 /** A cluster with tasks of these names and images. `migrate` is a job, and the image `variable` comes from one. */
@@ -72,22 +69,11 @@ test("a refused plan stops no task", async () => {
   expect(before).not.toHaveBeenCalled();
 });
 
-test("move-data edits only the databases of the shop", () => {
-  const shop = (shopVolumes: boolean) => {
-    const [app, state, context] = [
-      testApp(),
-      StateLocation.from("/", undefined),
-      { shopVolumes, monitoring: true, defaultsVersion: 2 },
-    ];
-    for (const [key, value] of Object.entries(context)) app.node.setContext(key, value);
-    const settings = readSettings({}, context);
-    new MesosStack(app, "mesos", settings, state);
-    return configurationOf(new SockShopStack(app, "sock-shop", settings, state)) as Template;
-  };
-  const plan = planOf(shop(false), shop(true));
+test("move-data edits only the tasks whose data it moves", () => {
+  const both = planOf(LIVE, program({ ...IMAGES, db: "postgres:17", web: "web:2" }));
 
-  expect(check(plan)).toThrow("carts-db");
-  expect(check(plan, { intended: ["carts-db", "orders-db", "user-db"] })).not.toThrow();
+  expect(check(EDITED, { intended: ["db"] })).not.toThrow();
+  expect(check(both, { intended: ["db"] })).toThrow("undeployed edits of web, and");
 });
 
 test("the progress of a renewal leaves out systemd's advice to reload", () => {

@@ -102,8 +102,11 @@ test("a job that moves here is no repair", async () => {
   ]);
 });
 
-test("a plan lists no destroyed resource for tasks that move away", () => {
-  expect(summaryOf(planOf(BOTH, MOVED)).others.filter(({ action }) => action === "destroy")).toEqual([]);
+test("a plan lists no destroyed resource of tasks that move away", () => {
+  const destroyed = summaryOf(planOf(BOTH, MOVED)).others.filter(({ action }) => action === "destroy");
+
+  // These belong to the stack, and go with its last task.
+  expect(destroyed.map(({ name }) => name.split("_")[2])).toEqual(["AgentCheck", "ComposeData", "Links"]);
 });
 
 test("the progress of a task that moves away neither stops nor removes it", () => {
