@@ -13,7 +13,7 @@ import type { DeclaredTask } from "./program";
 export interface Copy {
   readonly container: Container;
   readonly path: string;
-  /** Absent if the program has no such task, so that the copy stays on the agent. */
+  /** Absent if the program has no place for it, so that the copy stays on the agent. */
   readonly to?: DataFolder;
   /** For the `VOLUME` of an image: the folder that keeps all of them, and those that this copy has. */
   readonly store?: { readonly folder: string; readonly paths: readonly string[] };
@@ -22,6 +22,8 @@ export interface Copy {
 /** The copies, and the reasons why other data cannot be kept. */
 export interface ContainerData {
   readonly copies: readonly Copy[];
+  /** A word `TASK:PATH` for each `VOLUME` that the program gives up. */
+  readonly disposed: readonly string[];
   readonly refusals: readonly string[];
 }
 
@@ -30,7 +32,7 @@ const PASSING = ["/tmp", "/run", "/var/run", "/dev", "/proc", "/sys"];
 
 /** Plans the copies, whether or not the containers have such folders. */
 export function containerData(facts: Facts, declared: readonly DeclaredTask[]): ContainerData {
-  const [copies, refusals]: [Copy[], string[]] = [[], []];
+  const [copies, disposed, refusals]: [Copy[], string[], string[]] = [[], [], []];
   const used = facts.tasks.flatMap(foldersOf);
   for (const container of facts.containers) {
     const old = facts.tasks.find(({ name }) => name === container.name);
@@ -44,8 +46,9 @@ export function containerData(facts: Facts, declared: readonly DeclaredTask[]): 
     }
     const wanted = wantedCopies(container, old, now, volumes);
     const lose = (path: string, reason: string, fix: string) => {
-      if (volumes.some((one) => isWithin(one, path)) && !isGivenUp(now, path))
-        refusals.push(`${container.name} would lose its data in ${path}, because ${reason}; ${fix}`);
+      if (!volumes.some((one) => isWithin(one, path))) return;
+      if (isGivenUp(now, path)) disposed.push(`${container.name}:${path}`);
+      else refusals.push(`${container.name} would lose its data in ${path}, because ${reason}; ${fix}`);
     };
     const consent = (path: string) => `add "${container.name}:${path}" to its 'abandonedData'`;
     if (container.volumes === undefined && getsUnknownVolumes(old, now))
@@ -56,7 +59,9 @@ export function containerData(facts: Facts, declared: readonly DeclaredTask[]): 
     for (const copy of wanted) {
       const { path, to } = copy;
       const others = copies.flatMap((one) => (one.container === container ? [] : (one.to ?? [])));
-      if (container.host === undefined) refusals.push(...outOfReach(now, path, volumes));
+      if (now.data?.abandoned?.includes(`${container.name}:${path}`))
+        disposed.push(`${container.name}:${path}`);
+      else if (container.host === undefined) refusals.push(...outOfReach(now, path, volumes));
       else if ([...used, ...others].some((other) => contains(to, other) || contains(other, to)))
         lose(
           path,
@@ -67,9 +72,13 @@ export function containerData(facts: Facts, declared: readonly DeclaredTask[]): 
     }
     for (const path of volumes.filter((one) => !wanted.some((copy) => isWithin(one, copy.path))))
       if (!now.mounts.some((mount) => isWithin(path, mount.path)))
-        lose(path, "no volume keeps this VOLUME of its image", "set 'keepImageVolumes' to true, or to false");
+        lose(
+          path,
+          "no volume keeps this VOLUME of its image",
+          "set 'keepImageVolumes: true' to keep it, or false to give it up",
+        );
   }
-  return { copies, refusals: [...new Set(refusals)] };
+  return { copies, disposed: [...new Set(disposed)], refusals: [...new Set(refusals)] };
 }
 
 /** The paths of the image's `VOLUME` whose data is only in the container. */
@@ -122,7 +131,7 @@ function outOfReach(
   volumes: readonly string[],
 ): string[] {
   const hasData = volumes.includes(path) || mounts.some((one) => one.path === path && one.kind === "volume");
-  if (!hasData || data?.abandoned?.includes(`${name}:${path}`)) return [];
+  if (!hasData) return [];
   const consent = data === undefined ? "" : `, or add "${name}:${path}" to its 'abandonedData'`;
   return [
     `${name} would lose its data in ${path}, because it runs on an agent that AWS scales; save the data yourself, and then have AWS end that agent${consent}`,

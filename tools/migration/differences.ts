@@ -2,6 +2,7 @@
 import {
   ARGS_VARIABLE,
   COMPLETE_VARIABLE,
+  FILES_VARIABLE,
   LABELS,
   USER_VARIABLE,
   VALUES_MARK,
@@ -31,47 +32,51 @@ const LOGIN = /PASS|SECRET|TOKEN|KEY|SALT|USER|DATABASE|_DB$/i;
 
 /** Each gives the text of a difference, if that applies to a task. */
 const RULES: readonly ((pair: Pair) => string | false)[] = [
+  (pair) =>
+    otherImage(pair) !== undefined &&
+    `the image ${otherImage(pair)} instead of ${imageIn(pair.old.definition)}`,
+  (pair) => (isUsersOwn(pair.now) || isOfCompose(pair.now)) && hasOtherCommand(pair) && "another command",
   ({ old, now }) =>
     old.policy.mode !== "enforce" &&
     now.amendment.policy?.mode === "enforce" &&
-    "accept only the connections that links or Compose networks declare. The migration has found no others, but it cannot see " +
-      "rare ones. To be sure, first give the cluster 'protection: Protection.REPORT'",
-  ({ old, now }) => !old.hasFixedAddress && now.amendment.address !== undefined && "get fixed addresses",
+    "protection, which blocks connections that no link or Compose network declares. The migration looks for others, but cannot see " +
+      "rare ones. To be sure, first set the cluster's 'protection' to REPORT",
+  ({ old, now }) => !old.hasFixedAddress && now.amendment.address !== undefined && "a fixed address",
   ({ old, now }) =>
     memoryIn(old.definition) !== memoryIn(now.definition) &&
-    `reserve ${memoryIn(now.definition)} MiB instead of ${memoryIn(old.definition)}`,
+    `${memoryIn(now.definition)} MiB of memory instead of ${memoryIn(old.definition)}`,
   ({ old, now }) =>
     graceIn(old.definition) !== graceIn(now.definition) &&
-    `get ${graceIn(now.definition)} seconds to stop instead of ${graceIn(old.definition)}`,
+    `${graceIn(now.definition)} seconds to stop instead of ${graceIn(old.definition)}`,
   ({ old, now }) =>
     variableIn(old.definition, ARGS_VARIABLE) === undefined &&
     variableIn(now.definition, ARGS_VARIABLE) !== undefined &&
     isUsersOwn(now) &&
-    "get their 'args' as in Docker: if the image has no entrypoint, they must be the whole command",
+    "'args' as in Docker: if the image has no entrypoint, they must be the whole command",
   ({ old, now }) =>
     [labelIn(old.definition, LABELS.user), variableIn(now.definition, USER_VARIABLE)].every(
       (one) => one === undefined,
-    ) && "run as the user that their image names, and no longer as root. To keep root, set 'user: \"root\"'",
+    ) && "the user that the image names instead of root. To keep root, set 'user: \"root\"'",
   (pair) =>
     wasGuessed(pair) &&
-    "follow their Compose file as Docker does: mounts without :ro are writable, local files are uploaded into them, and " +
+    "the Compose file is read as Docker reads it: mounts without :ro are writable, local files are uploaded into them, and " +
       "'restart' decides what follows an exit",
   (pair) =>
     lackedDockerRules(pair) &&
-    "start, restart and update as in Docker, and get its seccomp filter. A plain 'depends_on' no longer waits for health",
+    "starts, restarts and updates as in Docker, with its seccomp filter. A plain 'depends_on' no longer waits for health",
   ({ old, now }) =>
     old.isJob &&
     !now.isJob &&
     mayComplete(now) &&
-    "become services that may complete. To keep a job, set 'job: true'",
+    "a service that may complete instead of a job. To keep a job, set 'job: true'",
   ({ old, now }) =>
     labelIn(old.definition, LABELS.routes) === undefined &&
     now.routes.length > 0 &&
-    `get routes that open them to the routers' clients: ${now.routes.join(", ")}`,
+    `new routes, open to the routers' clients: ${now.routes.join(", ")}`,
   (pair) =>
     !pair.now.amendment.policy?.isInternal &&
     changedVariables(pair).length > 0 &&
-    `get other values in ${changedVariables(pair).join(", ")}`,
+    `other values in ${changedVariables(pair).join(", ")}`,
 ];
 
 /** The changes of behaviour that apply to some of these tasks. */
@@ -110,18 +115,43 @@ export function mayComplete({ definition }: DeclaredTask): boolean {
   return variableIn(definition, COMPLETE_VARIABLE) !== undefined;
 }
 
-/** Whether a job or a one-time step has the image, the words and the values with which it has run. */
+/** Whether a job or a one-time step has all with which it has run. In doubt it has not, and runs again. */
 export function doesTheSame(pair: Pair): boolean {
-  const { old, now } = pair;
-  const image = imageIn(now.definition);
-  const words = ({ command }: StoredTask["definition"]) =>
-    [command?.value ?? [], command?.arguments ?? []].flat();
-  const [before, after] = [words(old.definition), words(now.definition)];
-  // Words that are known only to Terraform or are secret stand for any others.
-  const isHidden = after.some((word) => word === UNKNOWN || word.includes(`$(${VARIABLE_PREFIX}`));
-  const hasSameWords = isHidden || before.every((word) => after.includes(word));
-  const hasSameImage = [UNKNOWN, old.pin?.tag, imageIn(old.definition)].includes(image);
-  return hasSameImage && hasSameWords && changedVariables(pair).length === 0;
+  const [before, after] = [pair.old, pair.now].map(({ definition }) =>
+    JSON.stringify([
+      variablesIn(definition)
+        .flatMap(({ name }) => (name.startsWith(VARIABLE_PREFIX) ? [] : name))
+        .sort(),
+      variableIn(definition, FILES_VARIABLE),
+      labelIn(definition, LABELS.uploads),
+      labelIn(definition, LABELS.secrets)?.split(VALUES_MARK)[0] || undefined,
+    ]),
+  );
+  const isKnown = imageIn(pair.now.definition) !== UNKNOWN || pair.now.build !== undefined;
+  return (
+    before === after &&
+    isKnown &&
+    !otherImage(pair) &&
+    !hasOtherCommand(pair) &&
+    changedVariables(pair).length === 0
+  );
+}
+
+/** The new image, if it is known to be another one. That of a folder may be in a registry whose address only Terraform knows. */
+function otherImage({ old, now }: Pair): string | undefined {
+  const [was, is] = [imageIn(old.definition), imageIn(now.definition)];
+  if (now.build !== undefined) return was.endsWith(`/${now.build}`) ? undefined : now.build;
+  return [UNKNOWN, old.pin?.tag, was].includes(is) ? undefined : is;
+}
+
+/** The defaults have moved words between the program and its arguments, and into secrets. */
+function hasOtherCommand({ old, now }: Pair): boolean {
+  const [before = [], after = []] = [old, now].map(({ definition: { command } }) =>
+    [command?.value ?? [], command?.arguments ?? []].flat(),
+  );
+  const isHidden = (word: string) => word === UNKNOWN || word.includes(`$(${VARIABLE_PREFIX}`);
+  const isAdded = after.some((word) => !isHidden(word) && !before.includes(word));
+  return isAdded || (!after.some(isHidden) && before.some((word) => !after.includes(word)));
 }
 
 /** The names of the user's variables and secrets that have another value now. */

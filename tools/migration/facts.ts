@@ -12,6 +12,10 @@ export interface Facts {
   readonly root: string;
   readonly tasks: readonly StoredTask[];
   readonly containers: readonly Container[];
+  /** The ids of containers on our agents whose definition no master has. */
+  readonly strays: readonly string[];
+  /** Whether Mesos has listed its tasks. Only that shows those on agents without a login. */
+  readonly isComplete: boolean;
   /** The connections between tasks that were open, or had just been closed. */
   readonly connections: readonly Connection[];
   readonly agents: readonly Agent[];

@@ -7,6 +7,7 @@ import type { Block } from "../stacks/template";
 import { COMMAND } from "../terminal/command-name";
 import { print, progress } from "../terminal/print";
 import { TerraformFailure } from "../terraform/run-terraform";
+import { closedGates, storedState } from "./gate";
 import { Machines } from "./machines";
 import { currentLogin, findClusters, type FoundCluster, loginTo, userDataOf } from "./old-clusters";
 import { findOldStacks, type FoundStack } from "./old-stacks";
@@ -16,7 +17,7 @@ import { planLines } from "./plan-text";
 import { isNode } from "./read-facts";
 import { forgottenSettings, otherRegion } from "./shop-settings";
 import { Stack } from "./stack";
-import { migrateAll, type MigratedCluster } from "./steps";
+import { migrateAll, type MigratedCluster, type MigratedStack } from "./steps";
 import { measureOn, surveyCluster } from "./survey";
 
 /** A migration that has changed nothing yet. */
@@ -28,6 +29,7 @@ export interface Migration {
 }
 
 interface PlannedCluster extends MigratedCluster {
+  readonly machines: Machines;
   readonly lines: readonly string[];
   readonly refusals: readonly string[];
 }
@@ -40,8 +42,13 @@ export function needsMigration(error: unknown): boolean {
 /** @throws Error if a machine does not answer; TerraformFailure if a plan fails */
 export async function planMigration(session: Session): Promise<Migration> {
   const stacks = await findOldStacks(session);
+  progress("asking the machines what they have stored");
   const clusters = await planClusters(session, stacks);
-  const others = stacks.flatMap(({ planned }) => (planned ? otherLines(planned) : []));
+  const others = stacks.flatMap(({ stack, planned }) =>
+    planned
+      ? otherLines(planned)
+      : `Terraform can plan ${stack.name} only later. If that plan deletes a resource, you are asked again.`,
+  );
   return { stacks, clusters, lines: [...clusters.flatMap(({ lines }) => lines), ...others] };
 }
 
@@ -63,17 +70,14 @@ export async function migrate(
   options: ApplyOptions & { readonly skipUrlCheck?: boolean },
 ): Promise<string[]> {
   const migration = await planMigration(session);
-  const { stacks } = migration;
+  const { stacks, clusters } = migration;
   migration.lines.forEach(print);
   requireNoRefusals(migration);
   await confirm(
-    `Migrate ${migration.clusters.map(({ plan }) => plan.name).join(" and ")}?`,
+    `Migrate ${clusters.map(({ plan }) => plan.name).join(" and ")}?`,
     options,
     session.stop.signal,
   );
-  // Tasks may have moved while the user read the plan.
-  const clusters = options.autoApprove ? migration.clusters : await planClusters(session, stacks);
-  requireNoRefusals({ clusters });
   const results = new Results(
     session,
     stacks.map(({ runner }) => runner),
@@ -82,17 +86,42 @@ export async function migrate(
     stack,
     work: new Stack({ session, options, runner, stack, shown: planned?.plan, hear: results.hear }),
   }));
+  const running = clusters.flatMap(({ plan }) =>
+    plan.renewal === "nothing" || plan.journal.length > 0 ? [] : plan,
+  );
+  for (const { stack, work } of works)
+    await work.tryBuilds(running.filter((plan) => plan.stacks.includes(stack)));
+  const releases: (() => void)[] = [];
+  try {
+    for (const { machines } of clusters) releases.push(await machines.lock());
+    await migrateLocked(session, stacks, works);
+  } finally {
+    for (const release of releases) release();
+  }
+  print("The migration is done.");
+  for (const { stack } of stacks) results.changed(stack.name);
+  await results.print();
+  if (!options.skipUrlCheck) await results.check([]);
+  return stacks.map(({ stack }) => stack.name);
+}
+
+/** Tasks may have moved since the plan was shown, and another deploy may have migrated the cluster. */
+async function migrateLocked(
+  session: Session,
+  stacks: readonly FoundStack[],
+  works: readonly MigratedStack[],
+): Promise<void> {
+  for (const { runner, stack } of stacks)
+    if (closedGates(stack.template, await storedState(runner)).length === 0)
+      throw new Error(`another deploy has migrated ${stack.name} meanwhile; deploy again`);
+  const clusters = await planClusters(session, stacks);
+  requireNoRefusals({ clusters });
   await migrateAll(clusters, works).catch((error: unknown) => {
     progress(
       `The migration has not finished. Its progress and your data are kept; to continue, run npx ${COMMAND} deploy again.`,
     );
     throw error;
   });
-  print("The migration is done.");
-  for (const { stack } of stacks) results.changed(stack.name);
-  await results.print();
-  if (!options.skipUrlCheck) await results.check([]);
-  return stacks.map(({ stack }) => stack.name);
 }
 
 async function planClusters(session: Session, stacks: readonly FoundStack[]): Promise<PlannedCluster[]> {
@@ -114,10 +143,9 @@ async function planFound({ project, stop }: Session, found: FoundCluster): Promi
     ...forgottenSettings(stacks, record?.change.after?.input as Block | undefined),
   ];
   if (mistakes.length > 0) throw new Error(mistakes.join("\n"));
-  progress(`${name}: asking its machines`);
   const login = await loginTo(project, found);
   const survey = await surveyCluster(login);
-  const { plan, done } = await planSurveyed({ name, isOwn, stacks }, survey, measureOn(login));
+  const plan = await planSurveyed({ name, isOwn, stacks }, survey, measureOn(login));
   const masters = [...survey.masters].flatMap(([host, files]) => (!isOwn || isNode(files) ? host : []));
   if (masters.length === 0)
     throw new Error(
@@ -127,17 +155,13 @@ async function planFound({ project, stop }: Session, found: FoundCluster): Promi
   const hadReboots = JSON.stringify(home.state.outputs ?? {}).includes('"reboot_hours":"');
   return {
     plan,
-    done,
     machines: new Machines({
       cluster,
       current: () => currentLogin(project, found),
       userData: userDataOf(found, login),
       signal: stop.signal,
     }),
-    lines: planLines(plan, {
-      hasBegun: plan.renewal !== "nothing" && done !== undefined,
-      newRebootHours: hadReboots ? undefined : output.reboot_hours,
-    }),
+    lines: planLines(plan, hadReboots ? undefined : output.reboot_hours),
     refusals: [...(isOwn ? await harmfulEdits(found) : []), ...plan.refusals],
   };
 }

@@ -23,7 +23,9 @@ export function missingLinks({ tasks, connections }: Facts, declared: readonly D
     if (isDropped(before.get(from) ?? {}, before.get(to) ?? {}, to, port)) return [];
     const sign = port === undefined ? `has the host name of ${to}` : `connects to port ${port} of ${to}`;
     const fix = linkAdvice(client, server, { to, protocol: "tcp", port });
-    return `${from} ${sign}, which protection would block; ${fix}, or give the cluster 'protection: Protection.REPORT'`;
+    const isListed = declared.some(({ name, ports }) => name === to && ports.includes(port ?? ports[0] ?? 0));
+    const andPort = isListed ? "" : `, and that port to the 'ports' of ${to}`;
+    return `${from} ${sign}, which protection would block; ${fix}${andPort}; or set the cluster's 'protection' to REPORT`;
   });
 }
 

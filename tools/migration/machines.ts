@@ -18,6 +18,7 @@ import { shellWord } from "../terminal/shell-word";
 import type { Copy } from "./container-data";
 import type { Pair } from "./differences";
 import { archiveName, type Facts, MIGRATION_FOLDER } from "./facts";
+import { lockCluster } from "./lock";
 import type { ClusterPlan } from "./plan";
 import { copiedSize } from "./plan-text";
 import { announced, onAll, runAsRoot, runScript } from "./scripts";
@@ -43,6 +44,9 @@ const HOST_CORRECTIONS = [
 
 const IN_FOLDER = `install -d -m 0755 ${posix.dirname(MIGRATION_FOLDER)}; install -d -m 0700 ${MIGRATION_FOLDER}; cd ${MIGRATION_FOLDER}`;
 
+/** On a plain Mesos, the folder above has nothing else. */
+const REMOVE_FOLDER = `rmdir ${MIGRATION_FOLDER} ${posix.dirname(MIGRATION_FOLDER)} 2>/dev/null || true`;
+
 export class Machines implements MachineWork {
   private readonly cluster: DeployedCluster;
   private readonly name: string;
@@ -53,6 +57,7 @@ export class Machines implements MachineWork {
   }
 
   public storeFacts(facts: Facts): Promise<void> {
+    this.props.signal.throwIfAborted();
     return this.onMasters(
       `${IN_FOLDER}; rm -rf journal launcher; cat >facts.json; sync facts.json .`,
       JSON.stringify(facts),
@@ -74,6 +79,7 @@ export class Machines implements MachineWork {
 
   public endTasks(plan: ClusterPlan): Promise<void> {
     const { facts, copies, graceSec, renewal } = plan;
+    this.props.signal.throwIfAborted();
     const size = copies.length === 0 ? "" : `, and copying ${copiedSize(copies)} out of their containers`;
     return announced(`${this.name}: ending the tasks${size}`, async () => {
       if (renewal === "launcher")
@@ -97,6 +103,7 @@ export class Machines implements MachineWork {
   public async retire(plan: ClusterPlan): Promise<void> {
     const { masters, agents } = this.cluster;
     const hosts = [...new Set([...masters, ...agents])];
+    this.props.signal.throwIfAborted();
     await this.retireLauncher(plan, "remove", `${FORMAT}`);
     if (plan.renewal !== "machines") return;
     await announced(
@@ -147,34 +154,43 @@ export class Machines implements MachineWork {
       const { time } = await checkScale(cluster, [`${name}=${scale}`]);
       await onLaunchers(cluster, launcherScript("scale-services", `${time}`, `${name}=${scale}`));
     } catch (error) {
-      return warn(`${name} was not scaled: ${(error as Error).message}`);
+      const { message } = error as Error;
+      // The new program may forbid that number, which no later run would change.
+      if (!message.endsWith("Nothing was changed.")) throw error;
+      return warn(`${name} was not scaled: ${message}`);
     }
     // It was installed without a start.
     if (scale === 0) await resume(cluster, name);
   }
 
-  public async cleanUp({ facts, copies, foreign }: ClusterPlan, isLast: boolean): Promise<void> {
+  public async cleanUp(plan: ClusterPlan, filled: readonly Copy[], isLast: boolean): Promise<void> {
+    const { masters, agents } = this.cluster;
     const fileOf = ({ container, path }: Copy) => `${MIGRATION_FOLDER}/${archiveName(container, path)}`;
-    const hosts = [...new Set([...this.cluster.masters, ...this.cluster.agents])];
-    await onAll(hosts, (host) => {
-      const filled = copies.filter(({ container, to }) => container.host === host && to !== undefined);
-      const own = ["weave-gets-another-name", ...(isLast ? ["facts.json", "journal", "launcher"] : [])];
-      // The launcher has dropped the earlier images of each service while it had no definition.
-      const history = `for file in launcher/pins/*/history; do cp --archive --no-clobber "$file" ${shellWord(facts.root)}/"\${file#*/}" || true; done 2>/dev/null`;
-      const removal = `rm -rf ${[...own, ...filled.map(fileOf)].map(shellWord).join(" ")}`;
+    // The launcher has dropped the earlier images of each service while it had no definition.
+    const history = `for file in launcher/pins/*/history; do cp -an "$file" ${shellWord(plan.facts.root)}/"\${file#*/}" || true; done 2>/dev/null`;
+    await this.onMasters(`${IN_FOLDER}; ${history}${isLast ? "; rm -rf launcher" : ""}`);
+    await onAll(agents, (host) => {
+      const files = filled.filter(({ container }) => container.host === host).map(fileOf);
       return runAsRoot(
         this.cluster,
         host,
-        `${IN_FOLDER}; ${history}; ${removal}; rmdir "$PWD" "\${PWD%/*}" 2>/dev/null || true`,
+        `rm -f ${files.map(shellWord).join(" ")}${masters.includes(host) ? "" : `; ${REMOVE_FOLDER}`}`,
       );
     });
-    for (const copy of copies) {
+    for (const copy of plan.copies) {
       const { name, host } = copy.container;
-      if (copy.to === undefined && !foreign.some((task) => task.name === name))
-        print(
-          `${name} has left the program; a copy of its ${copy.path} stays on ${host}, in ${fileOf(copy)}`,
-        );
+      if (copy.to === undefined && !plan.foreign.some((task) => task.name === name))
+        print(`no volume has taken ${copy.path} of ${name}; its copy stays on ${host}, in ${fileOf(copy)}`);
     }
+  }
+
+  public dropJournal(): Promise<void> {
+    return this.onMasters(`rm -f ${MIGRATION_FOLDER}/{facts.json,journal}; ${REMOVE_FOLDER}`);
+  }
+
+  /** @returns a function that releases the lock */
+  public lock(): Promise<() => void> {
+    return lockCluster(this.cluster);
   }
 
   private async retireNode(host: string): Promise<void> {
@@ -211,7 +227,7 @@ export class Machines implements MachineWork {
     );
   }
 
-  private onMasters(line: string, input: string): Promise<void> {
+  private onMasters(line: string, input?: string): Promise<void> {
     return onAll(this.cluster.masters, (host) => runAsRoot(this.cluster, host, line, input));
   }
 }

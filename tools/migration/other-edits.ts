@@ -5,11 +5,13 @@ import { withKeyAgents } from "../cluster-client/ssh/key-agent";
 import { removedVolumes } from "../cluster-client/volumes/deployed-volumes";
 import { summarize, summaryLines } from "../deploy/summary";
 import { isWiped } from "../deploy/summary/machines";
+import type { Plan } from "../terraform/plan";
 import type { PlannedStack } from "../terraform/stack-runner";
 import type { FoundCluster } from "./old-clusters";
 import { isNode } from "./read-facts";
 import { readMachine } from "./survey";
 
+const SCRIPT = /^(?:null_resource|terraform_data)$/;
 const LATER = "take that edit back until the cluster is migrated";
 
 /** The summary of a plan without its tasks and scripts; no lines if nothing is left. */
@@ -19,12 +21,11 @@ export function otherLines(planned: PlannedStack): string[] {
     ...summary,
     services: [],
     jobs: [],
-    access: [],
-    routes: [],
+    access: summary.access.filter(({ addresses }) => addresses.some((one) => one.startsWith("aws_iam"))),
     images: summary.images.filter(({ action }) => action !== "check"),
-    uploads: [],
+    uploads: summary.uploads.filter(({ action }) => action !== "check"),
     data: summary.data.filter(({ action }) => action !== "may-lose"),
-    others: summary.others.filter(({ type }) => !/^(?:null_resource|terraform_data)$/.test(type)),
+    others: summary.others.filter(({ type }) => !SCRIPT.test(type)),
     outputsChange: false,
     notes: [],
   }).slice(1);
@@ -53,4 +54,13 @@ export async function harmfulEdits({
     if (!staying.includes(id) && (await readMachine(cluster, host).then(isNode, () => false)))
       refusals.push(`the deploy would remove or replace the machine ${host}, which still runs; ${LATER}`);
   return refusals;
+}
+
+/** The resources that a plan deletes or replaces, apart from our scripts and the groups that AWS scales. */
+export function deletedBy({ resource_changes: changes = [] }: Plan = {}): string[] {
+  return changes.flatMap(({ address, type = "", change }) =>
+    change.actions.includes("delete") && !SCRIPT.test(type) && type !== "aws_autoscaling_group"
+      ? address
+      : [],
+  );
 }

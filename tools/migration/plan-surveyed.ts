@@ -2,10 +2,10 @@
 import { COMMAND } from "../terminal/command-name";
 import { containerData } from "./container-data";
 import type { Facts } from "./facts";
+import { READY } from "./journal";
 import { type ClusterPlan, declaredOn, type OldStack, planCluster, type Renewal } from "./plan";
 import type { DeclaredTask } from "./program";
 import { hasPresentFormat, isNode, readFacts, storedProgress, type Survey } from "./read-facts";
-import { READY } from "./steps";
 
 /** A cluster with its old stacks. */
 export interface Surveyed {
@@ -21,30 +21,28 @@ export type Measure = (
   folders: readonly (readonly [id: string, path: string])[],
 ) => Promise<(number | undefined)[]>;
 
-/**
- * @returns the plan, and the journal if the migration has begun
- * @throws Error if another project must migrate the cluster first
- */
+/** @throws Error if another project must migrate the cluster first */
 export async function planSurveyed(
   cluster: Surveyed,
   survey: Survey,
   measure: Measure,
-): Promise<{ plan: ClusterPlan; done?: readonly string[] }> {
+): Promise<ClusterPlan> {
   const { name, stacks } = cluster;
   const stored = storedProgress(survey);
-  const renewal = renewalOf(cluster, survey, stored?.done);
+  const renewal = renewalOf(cluster, survey, stored?.journal);
   const live = readFacts(survey);
   const facts =
     stored?.facts ??
     (renewal === "nothing"
-      ? { ...live, tasks: [], containers: [], connections: [] }
+      ? { ...live, tasks: [], containers: [], strays: [], connections: [] }
       : await withFolders(live, declaredOn(cluster), measure));
-  return { plan: planCluster({ name, renewal, facts, stacks }), done: stored?.done };
+  const agents = cluster.isOwn ? [...survey.agents.keys()] : undefined;
+  return planCluster({ name, renewal, facts, stacks, agents, journal: stored?.journal ?? [] });
 }
 
-function renewalOf({ name, isOwn }: Surveyed, survey: Survey, done?: readonly string[]): Renewal {
+function renewalOf({ name, isOwn }: Surveyed, survey: Survey, journal?: readonly string[]): Renewal {
   if (isOwn) return "machines";
-  const isMigrated = done === undefined ? hasPresentFormat(survey) : done.includes(READY);
+  const isMigrated = journal === undefined ? hasPresentFormat(survey) : journal.includes(READY);
   if (isMigrated) return "nothing";
   if (![...survey.masters.values()].some(isNode)) return "launcher";
   throw new Error(

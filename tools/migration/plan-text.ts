@@ -1,15 +1,8 @@
 /** The plan of a cluster's migration, for people. */
 import { printable } from "../terminal/printable";
 import type { Copy } from "./container-data";
-import type { ClusterPlan } from "./plan";
-
-/** Facts for the plan that come from the outputs of a cluster. */
-export interface Surroundings {
-  /** Whether an earlier run has begun the migration. */
-  readonly hasBegun: boolean;
-  /** The hours in which machines reboot for updates, if they have not done so far. */
-  readonly newRebootHours?: string;
-}
+import { type ClusterPlan, hasScaledAgents } from "./plan";
+import { sizeOf } from "./saved-data";
 
 const DOWNTIME = {
   machines:
@@ -19,15 +12,21 @@ const DOWNTIME = {
   nothing: "the services of this project start again",
 };
 
-/** The lines of a plan, without its refusals. */
-export function planLines(plan: ClusterPlan, { hasBegun, newRebootHours }: Surroundings): string[] {
+/**
+ * The lines of a plan, without its refusals.
+ *
+ * @param newRebootHours the hours in which machines reboot for updates, if they have not done so far
+ */
+export function planLines(plan: ClusterPlan, newRebootHours?: string): string[] {
   const { facts, renewal, declared } = plan;
+  const hasBegun = renewal !== "nothing" && plan.journal.length > 0;
+  const foreign = renewal === "nothing" ? [] : plan.foreign;
   const ofPairs = (pairs: ClusterPlan["stopped"]) => pairs.map(({ now }) => now);
   const running = facts.tasks.filter(
     ({ name, isJob }) => isJob && facts.containers.some((one) => one.name === name),
   );
-  const hasGroups = plan.stacks.some(
-    ({ template }) => template.resource?.aws_autoscaling_group !== undefined,
+  const unreached = facts.tasks.filter(({ name }) =>
+    facts.containers.some((one) => one.name === name && one.host === undefined),
   );
   const sections = {
     Downtime: [
@@ -38,32 +37,50 @@ export function planLines(plan: ClusterPlan, { hasBegun, newRebootHours }: Surro
     Machines:
       renewal === "machines"
         ? [
-            "are renewed in place, and keep their addresses, host keys, passwords, volumes and logs",
-            hasGroups && "those that AWS scales are replaced",
+            "are renewed in place, and keep their addresses, host keys, passwords and volumes",
+            hasScaledAgents(plan) && "those that AWS scales are replaced",
             facts.agents.some(({ hasOldImages }) => hasOldImages) && "pull their images again",
             newRebootHours &&
               `reboot for updates from now on, at ${newRebootHours}; to change that, set 'rebootHours'`,
           ]
         : [],
-    Data: plan.copies.map(copyLine),
+    Data: [
+      ...plan.copies.map((copy) =>
+        copyLine(
+          copy,
+          copy.to ? `moves into the volume ${copy.to.volume}` : `is saved on ${copy.container.host}`,
+        ),
+      ),
+      ...plan.lost.map((copy) => copyLine(copy, `IS LOST, because ${copy.container.host} is gone`)),
+      plan.disposed.length > 0 && `lost, as the program declares it disposable: ${plan.disposed.join(", ")}`,
+      hasScaledAgents(plan) &&
+        listed("nothing is copied from agents that AWS scales, where these run", unreached),
+      renewal === "machines" && "all other files outside volumes are lost, as at any restart",
+      renewal === "machines" &&
+        listed(
+          "that holds even for folders that another project is about to put into volumes, in",
+          foreign.filter(({ isJob }) => !isJob),
+        ),
+    ],
     Tasks: [
       listed(
         "new",
         declared.filter(({ name }) => !facts.tasks.some((task) => task.name === name)),
       ),
       listed("removed", plan.removed),
-      listed("stay stopped", ofPairs(plan.stopped.filter(({ old }) => old.isStopped))),
+      listed("stopped, as before", ofPairs(plan.stopped.filter(({ old }) => old.isStopped))),
       listed(
-        "stay scaled",
+        "scaled, as before",
         plan.scaled.map(({ old }) => ({ name: `${old.name}=${old.scale}` })),
       ),
-      listed("have run, and do not run again", ofPairs(plan.finished)),
-      listed("RUN AGAIN, because their image, command or variables differ", plan.repeated),
-      listed("run now, and are ended", running),
       listed(
-        "belong to another project, and stay down until you deploy that with this release",
-        renewal === "nothing" ? [] : plan.foreign,
+        "back at the declared number of replicas when you start them",
+        ofPairs(plan.stopped.filter(({ old }) => old.isStopped && old.scale !== undefined)),
       ),
+      listed("finished, and not run again", ofPairs(plan.finished)),
+      listed("RUN AGAIN, because their image, command, variables or files differ", plan.repeated),
+      listed("ended in the middle of a run", running),
+      listed("of another project, and down until you deploy that with this release", foreign),
     ],
     Changes: plan.differences.map(({ names, text }) => `${names.join(", ")}: ${text}`),
   };
@@ -81,15 +98,14 @@ export function planLines(plan: ClusterPlan, { hasBegun, newRebootHours }: Surro
 
 /** The size of some copies, like `48 MiB`. */
 export function copiedSize(copies: readonly Copy[]): string {
-  const mib = copies.reduce((sum, { container, path }) => sum + (container.folders[path] ?? 0), 0) / 1024;
+  const mib = sizeOf(copies) / 1024;
   return mib < 1024 ? `${Math.ceil(mib)} MiB` : `${(mib / 1024).toFixed(1)} GiB`;
 }
 
-function copyLine(copy: Copy): string {
-  const { container, path, to } = copy;
+function copyLine(copy: Copy, fate: string): string {
+  const { container, path } = copy;
   const owner = container.replica === 1 ? container.name : `${container.name}-${container.replica}`;
-  const place = to === undefined ? `is saved on ${container.host}` : `moves into the volume ${to.volume}`;
-  return `${path} of ${owner} (${copiedSize([copy])}) ${place}`;
+  return `${path} of ${owner} (${copiedSize([copy])}) ${fate}`;
 }
 
 function listed(what: string, tasks: readonly { readonly name: string }[]): string | false {

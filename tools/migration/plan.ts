@@ -13,8 +13,10 @@ import {
 } from "./differences";
 import type { Facts, StoredTask } from "./facts";
 import type { StoredState } from "./gate";
+import { taskEntry } from "./journal";
 import { missingLinks } from "./links";
 import { type DeclaredTask, declaredTasks, type ProgramStack } from "./program";
+import { savedData } from "./saved-data";
 import { instancesIn, valueIn } from "./state";
 
 /**
@@ -34,18 +36,26 @@ export interface OldCluster {
   readonly renewal: Renewal;
   readonly facts: Facts;
   readonly stacks: readonly OldStack[];
+  /** Empty until the migration has begun. */
+  readonly journal: readonly string[];
+  /** The hosts of the agents that it has now, if these stacks know all. */
+  readonly agents?: readonly string[];
 }
 
 /** What the migration does with a cluster. */
 export interface ClusterPlan extends OldCluster {
   readonly declared: readonly DeclaredTask[];
-  /** The folders that it copies out of containers. */
+  /** The folders that it copies out of containers, unless they are in their volumes already. */
   readonly copies: readonly Copy[];
+  /** Copies whose agent is gone. */
+  readonly lost: readonly Copy[];
+  /** A word `TASK:PATH` for each `VOLUME` that the program declares disposable. */
+  readonly disposed: readonly string[];
   /** The time that tasks get to end. */
   readonly graceSec: number;
   /** The services that stay stopped, also those that were scaled to 0. */
   readonly stopped: readonly Pair[];
-  /** The services that get their number of replicas again. */
+  /** The services that get their number of replicas again. That would start a stopped one. */
   readonly scaled: readonly Pair[];
   /** The jobs and one-time steps that have run, and do not run again. */
   readonly finished: readonly Pair[];
@@ -59,8 +69,6 @@ export interface ClusterPlan extends OldCluster {
   readonly refusals: readonly string[];
 }
 
-/** Room that the copies must leave on a disk. */
-const SPARE_KIB = 256 * 1024;
 /** A database needs longer for its last writes than tasks get by default. */
 const COPY_GRACE_SEC = 30;
 
@@ -71,17 +79,22 @@ export function declaredOn({ name, stacks }: Pick<OldCluster, "name" | "stacks">
 
 /** Plans the migration of a cluster whose containers have been measured. */
 export function planCluster(cluster: OldCluster): ClusterPlan {
-  const { facts, stacks } = cluster;
+  const { facts, stacks, journal } = cluster;
   const declared = declaredOn(cluster);
   const pairs = facts.tasks.flatMap((old) => {
     const now = declared.find(({ name }) => name === old.name);
     return now === undefined ? [] : { old, now };
   });
   const data = containerData(facts, declared);
-  const copies = data.copies.filter(({ container, path }) => path in container.folders);
-  const left = facts.tasks.filter((task) => !pairs.some(({ old }) => old === task));
+  const { copies, lost, refusals } = savedData(cluster, declared, data.copies);
+  const left = facts.tasks.filter(
+    (task) => !pairs.some(({ old }) => old === task) && !journal.includes(taskEntry("deployed", task)),
+  );
   const own = stacks.flatMap(({ state }) =>
     instancesIn(state, /Teardown_Services_/).map((one) => one.index_key),
+  );
+  const removed = left.filter(
+    (task) => own.includes(task.name) || journal.includes(taskEntry("removed", task)),
   );
   const once = pairs.filter(({ now }) => now.run !== undefined || mayComplete(now));
   const finished = once.filter((pair) => hasRun(pair, stacks) && doesTheSame(pair));
@@ -89,6 +102,8 @@ export function planCluster(cluster: OldCluster): ClusterPlan {
     ...cluster,
     declared,
     copies,
+    lost,
+    disposed: data.disposed,
     graceSec: Math.max(
       copies.length > 0 ? COPY_GRACE_SEC : 1,
       ...facts.tasks.map((one) => graceIn(one.definition)),
@@ -97,18 +112,42 @@ export function planCluster(cluster: OldCluster): ClusterPlan {
     scaled: pairs.filter(({ old, now }) => !now.isJob && old.scale !== undefined && !old.isStopped),
     finished,
     repeated: once.filter((pair) => hasRun(pair, stacks) && !finished.includes(pair)).map(({ now }) => now),
-    removed: left.filter(({ name }) => own.includes(name)),
-    foreign: left.filter(({ name }) => !own.includes(name)),
+    removed,
+    foreign: left.filter((task) => !removed.includes(task)),
     differences: differences(pairs),
     refusals: [
+      ...blindSpots(cluster),
       ...data.refusals,
+      ...refusals,
       ...movedData(pairs, declared, stacks),
       ...pairs.flatMap(misreadings),
       ...missingLinks(facts, declared),
-      ...lackOfRoom(facts, copies),
       ...lackOfMemory(cluster, pairs),
     ],
   };
+}
+
+/** Whether AWS scales some agents of a cluster. */
+export function hasScaledAgents({ renewal, stacks }: OldCluster): boolean {
+  return (
+    renewal === "machines" &&
+    stacks.some(({ template }) => template.resource?.aws_autoscaling_group !== undefined)
+  );
+}
+
+/** The refusals for containers whose data the plan cannot judge. */
+function blindSpots(cluster: OldCluster): string[] {
+  const { strays, isComplete } = cluster.facts;
+  const refusals = strays.map(
+    (id) =>
+      `${id} runs, but no master has its definition; if it is a command of yours, wait until it has ended, ` +
+      "and otherwise repair the cluster with the release that has deployed it",
+  );
+  if (isComplete || !hasScaledAgents(cluster)) return refusals;
+  return [
+    ...refusals,
+    "no master of Mesos leads, so the tasks on agents that AWS scales are unknown; try again once one does",
+  ];
 }
 
 /** A master that was replaced has no runs, but the state still has the resource that waited for one. */
@@ -149,18 +188,9 @@ function movedData(
   return losses.length === 0 ? refusals : [...refusals, lossText(losses)];
 }
 
-function lackOfRoom({ agents }: Facts, copies: readonly Copy[]): string[] {
-  return agents.flatMap(({ host, freeKiB = Infinity }) => {
-    const own = copies.filter(({ container }) => container.host === host);
-    const needed = own.reduce((sum, { container, path }) => sum + (container.folders[path] ?? 0), SPARE_KIB);
-    if (own.length === 0 || needed <= freeKiB) return [];
-    const [neededMiB, freeMiB] = [needed, freeKiB].map((kib) => Math.ceil(kib / 1024));
-    return `the copies need ${neededMiB} MiB on ${host}, which has ${freeMiB} MiB free; delete files there, or grow its disk`;
-  });
-}
-
 /** The synth does not know the memory of hosts, and a service that no longer fits would stay down. */
-function lackOfMemory({ facts, stacks }: OldCluster, pairs: readonly Pair[]): string[] {
+function lackOfMemory(cluster: OldCluster, pairs: readonly Pair[]): string[] {
+  const { facts } = cluster;
   const sum = (numbers: readonly number[]) => numbers.reduce((all, one) => all + one, 0);
   const running = pairs.filter(
     ({ old, now }) => !old.isStopped && !mayComplete(now) && imageIn(old.definition) !== "",
@@ -168,8 +198,8 @@ function lackOfMemory({ facts, stacks }: OldCluster, pairs: readonly Pair[]): st
   const needed = sum(running.map(({ now }) => now.replicas * memoryIn(now.definition)));
   const offered = sum(facts.agents.map(({ memoryMiB = Infinity }) => memoryMiB));
   const grown = running.filter(({ old, now }) => memoryIn(now.definition) > memoryIn(old.definition));
-  const canGrow = stacks.some(({ template }) => template.resource?.aws_autoscaling_group !== undefined);
-  if (facts.agents.length === 0 || canGrow || needed <= offered || grown.length === 0) return [];
+  if (facts.agents.length === 0 || hasScaledAgents(cluster) || needed <= offered || grown.length === 0)
+    return [];
   const former = grown.map(({ old }) => `${old.name} had ${memoryIn(old.definition)}`).join(", ");
   return [
     `the services would reserve ${needed} MiB, and the agents offer ${offered} MiB; set a lower 'memoryMiB' (${former})`,

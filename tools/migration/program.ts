@@ -10,6 +10,7 @@ import { UNKNOWN } from "../deploy/summary/definitions";
 import { type Job, tasksOf } from "../deploy/summary/tasks";
 import { resourcesOf } from "../deploy/unfinished-moves";
 import { clusterSummaries, type Task } from "../stacks/cluster-summary";
+import { metadataOf } from "../stacks/resource-metadata";
 import type { Template } from "../stacks/template";
 import { variablesIn } from "./definitions";
 
@@ -32,8 +33,12 @@ export interface DeclaredTask {
   readonly definition: Partial<TaskInfo>;
   /** The number of replicas that must fit. */
   readonly replicas: number;
+  /** `NAME:TAG` of its image, if that is built from a folder. */
+  readonly build?: string;
   readonly amendment: Amendment;
   readonly routes: readonly string[];
+  /** The TCP ports that others may link to. */
+  readonly ports: readonly number[];
   /** Its mounts of volumes, apart from the one that keeps its image's `VOLUME`. */
   readonly mounts: readonly DataMount[];
   /** Absent if the program declares its image's `VOLUME` disposable. */
@@ -51,6 +56,10 @@ export function declaredTasks(stack: ProgramStack, cluster: string): DeclaredTas
   const records = resources.flatMap((one) =>
     one.cluster === cluster ? recordedServices(one.block?.input) : [],
   );
+  const metadata = metadataOf(stack.template);
+  const images = resources.flatMap(
+    (one) => (one.cluster === cluster && metadata.get(one.address)?.image) || [],
+  );
   const { services, jobs } = tasksOf(resources, [], new Map());
   const read = (task: Job, isJob: boolean): DeclaredTask[] => {
     const { name, resource, definition, amendment, run } = task;
@@ -66,7 +75,9 @@ export function declaredTasks(stack: ProgramStack, cluster: string): DeclaredTas
         run: run?.address,
         definition: definition.info,
         replicas: isJob ? 0 : leastReplicas(resource, definition.replicas),
+        build: images.find((image) => image.tasks.includes(name))?.build?.split("=")[0],
         amendment,
+        ports: summary?.ports ?? [],
         routes: summary?.routes ?? [],
         mounts: data?.mounts ?? mountsOf(summary, definition.info),
         data,

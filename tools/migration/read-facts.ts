@@ -3,6 +3,7 @@ import { posix } from "node:path";
 import { FORMAT, FORMAT_FILE } from "../../lib/contracts/format";
 import { parsed } from "../deploy/summary/definitions";
 import { type Agent, type Connection, type Container, type Facts, MIGRATION_FOLDER } from "./facts";
+import { HALTED } from "./journal";
 import { type Files, launcherRoot, readTasks } from "./read-tasks";
 
 /** What the machines of a cluster have printed, by their hosts. A machine with both roles is in both maps. */
@@ -17,9 +18,6 @@ interface MesosState {
     readonly tasks?: readonly { readonly id: string; readonly state: string }[];
   }[];
 }
-
-/** The journal's entry on a master that has begun to stop. Until then, the facts may still change. */
-export const HALTED = "halted";
 
 /** Parses the lines `PATH CONTENT_IN_BASE64` of those scripts. */
 export function parseFiles(printed: string): Files {
@@ -42,14 +40,14 @@ export function hasPresentFormat({ masters }: Survey): boolean {
 }
 
 /** The facts that an earlier run has stored before it stopped the cluster, and the steps that all masters know as done. */
-export function storedProgress({ masters }: Survey): { facts: Facts; done: string[] } | undefined {
+export function storedProgress({ masters }: Survey): { facts: Facts; journal: string[] } | undefined {
   // A master that the migration itself has set up has no facts, and only the end of the journal.
   const all = [...masters.values()].filter((files) => `${MIGRATION_FOLDER}/facts.json` in files);
   const journals = all.map((files) => files[`${MIGRATION_FOLDER}/journal`]?.split("\n") ?? []);
   const halted = all.find((_, index) => journals[index]?.includes(HALTED));
   const facts = parsed<Facts>(halted?.[`${MIGRATION_FOLDER}/facts.json`]);
-  const done = (journals[0] ?? []).filter((step) => journals.every((journal) => journal.includes(step)));
-  return facts && { facts, done };
+  const done = (journals[0] ?? []).filter((entry) => journals.every((one) => one.includes(entry)));
+  return facts && { facts, journal: [...new Set([HALTED, ...done])].filter(Boolean) };
 }
 
 /** The facts of a cluster that still runs. Its containers have no `folders` yet. */
@@ -59,9 +57,12 @@ export function readFacts(survey: Survey): Facts {
   const tasks = readTasks(masters, new Set(found.map(({ name }) => name)));
   const containers = found.filter(({ name }) => tasks.some((task) => task.name === name));
   return {
-    root: launcherRoot(masters[0] ?? {}),
+    // A master that is new has no launcher yet.
+    root: launcherRoot(Object.assign({}, ...masters) as Files),
     tasks,
     containers,
+    strays: found.flatMap((one) => (one.host === undefined || containers.includes(one) ? [] : one.id)),
+    isComplete: masters.some((files) => "mesos/state" in files),
     connections: connectionsOf(containers, survey),
     agents: [...survey.agents].map(([host, files]) => agentOf(host, files)),
   };

@@ -6,15 +6,16 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { withPins } from "../cluster-client/pins";
 import { keepingCopy } from "../cluster-client/state-copy";
-import { type ApplyOptions, applyPlan } from "../deploy/apply";
+import { type ApplyOptions, applyPlan, confirm } from "../deploy/apply";
 import { dataRecords } from "../deploy/kept-data";
 import type { Session } from "../deploy/session";
 import { resourcesOf } from "../deploy/unfinished-moves";
-import { progress } from "../terminal/print";
+import { print, progress } from "../terminal/print";
 import type { Plan } from "../terraform/plan";
 import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 import type { Pair } from "./differences";
 import { gatesOf, storedState, throughGates } from "./gate";
+import { deletedBy, otherLines } from "./other-edits";
 import type { ClusterPlan, OldStack } from "./plan";
 import {
   besideTasks,
@@ -48,6 +49,7 @@ export class Stack implements StackWork {
     this.signal = props.session.stop.signal;
   }
 
+  /** Builds the images that these clusters lack, on this computer only. */
   public async tryBuilds(plans: readonly ClusterPlan[]): Promise<void> {
     const { template, folder } = this.runner;
     const words = newImages(template, plans);
@@ -71,7 +73,7 @@ export class Stack implements StackWork {
     await fs.promises.mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
     await fs.promises.writeFile(`${file}.part`, JSON.stringify(state), { mode: 0o600 });
     await fs.promises.rename(`${file}.part`, file);
-    progress(`${name}: a copy of the old state is in ${file}`);
+    progress(`${name}: a copy of the old state is in ${file}; delete it once all works`);
   }
 
   /** Unlike `-replace`, this outlasts an interrupted apply. */
@@ -139,6 +141,10 @@ export class Stack implements StackWork {
     try {
       const planned = await planning;
       this.signal.throwIfAborted();
+      if (deletedBy(planned.plan).some((address) => !deletedBy(this.props.shown).includes(address))) {
+        otherLines(planned).forEach(print);
+        await confirm("The plan of the migration did not show all of this. Go on?", options, this.signal);
+      }
       if (planned.plan !== undefined)
         await withPins(pins, () => applyPlan(session, runner, planned, options, hear));
     } finally {

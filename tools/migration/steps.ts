@@ -1,11 +1,13 @@
 /**
- * The order of a migration. Each step can be repeated after an interruption, until the next one has begun. A journal on the masters
- * has those that must not be repeated after that.
+ * The order of a migration. After an interruption, each step is taken again, unless the journal on the masters shows that a later one has
+ * made that harmful.
  */
 import type { Copy } from "./container-data";
 import type { Pair } from "./differences";
-import { archiveName, type Facts } from "./facts";
+import type { Facts } from "./facts";
+import { filledEntry, isFilled, READY, stackEntry, taskEntry } from "./journal";
 import type { ClusterPlan, OldStack } from "./plan";
+import { savedFolders } from "./saved-data";
 
 /** The work on the machines of one cluster. */
 export interface MachineWork {
@@ -26,22 +28,26 @@ export interface MachineWork {
   /** Gives a deployed service its former number of replicas. */
   scale(service: Pair): Promise<void>;
   /**
-   * Deletes the copies that are in their volumes.
+   * Deletes copies that are in their volumes.
    *
-   * @param isLast whether no other stack needs the facts
+   * @param isLast whether no other project is left to migrate, so that the copies of the launchers' folders go too
    */
-  cleanUp(plan: ClusterPlan, isLast: boolean): Promise<void>;
+  cleanUp(plan: ClusterPlan, filled: readonly Copy[], isLast: boolean): Promise<void>;
+  /** Deletes the facts and the journal. */
+  dropJournal(): Promise<void>;
 }
 
 /** The work with Terraform on one stack. */
 export interface StackWork {
-  /** Builds the images that these clusters lack, on this computer only. */
-  tryBuilds(plans: readonly ClusterPlan[]): Promise<void>;
   /** Keeps a copy of the state on this computer. */
   saveState(): Promise<void>;
   /** Takes the scripts that have set up the retired parts out of the state, so that they run again. */
   forget(plans: readonly ClusterPlan[]): Promise<void>;
-  /** Deploys all but the tasks. */
+  /**
+   * Deploys all but the tasks.
+   *
+   * @param plans those of the clusters whose machines are retired
+   */
   setUp(plans: readonly ClusterPlan[]): Promise<void>;
   /** Installs services without starting them. */
   install(plans: readonly ClusterPlan[], services: readonly Pair[]): Promise<void>;
@@ -53,8 +59,6 @@ export interface StackWork {
 /** A cluster under migration. */
 export interface MigratedCluster {
   readonly plan: ClusterPlan;
-  /** The journal so far; undefined if the migration has not begun. */
-  readonly done?: readonly string[];
   readonly machines: MachineWork;
 }
 
@@ -64,104 +68,96 @@ export interface MigratedStack {
   readonly work: StackWork;
 }
 
-/** The journal's entry once the machines can run tasks again. */
-export const READY = "ready";
-
 /** Takes the steps that are left. The stacks are in the order of their dependencies. */
 export async function migrateAll(
   clusters: readonly MigratedCluster[],
   stacks: readonly MigratedStack[],
 ): Promise<void> {
-  const journals = clusters.map((cluster) => new Journal(cluster));
-  const running = journals.flatMap(({ plan, hasBegun }) =>
-    hasBegun || plan.renewal === "nothing" ? [] : plan,
-  );
-  for (const { stack, work } of stacks) {
-    await work.tryBuilds(running.filter((plan) => plan.stacks.includes(stack)));
-    await work.saveState();
-  }
-  for (const journal of journals) if (journal.plan.renewal !== "nothing") await stopCluster(journal);
-  for (const stack of stacks) {
-    const own = journals.filter(({ plan }) => plan.stacks.includes(stack.stack));
-    await deployStack(stack, own);
+  const all = clusters.map((cluster) => new Progress(cluster));
+  for (const { work } of stacks) await work.saveState();
+  for (const cluster of all) if (cluster.needsRenewal) await stopCluster(cluster);
+  for (const stack of stacks)
+    await deployStack(
+      stack,
+      all.filter(({ plan }) => plan.stacks.includes(stack.stack)),
+    );
+  // No later deploy comes back to a stack that has the present format, so all that matters is cleaned up before.
+  for (const { plan, machines, journal } of all) {
+    const filled = savedFolders(plan.facts).filter((copy) => isFilled(journal, copy));
+    await machines.cleanUp(plan, filled, plan.foreign.length === 0);
   }
   for (const { work } of stacks) await work.recordFormat();
-  for (const journal of journals) {
-    const { plan, machines } = journal;
-    await machines.cleanUp(
-      plan,
-      plan.foreign.every(({ name }) => journal.has(`deployed ${name}`)),
+  for (const { plan, machines } of all) if (plan.foreign.length === 0) await machines.dropJournal();
+}
+
+/**
+ * A setup that was interrupted begins here again. Terraform may have recorded a script that it has cut off as done, and a master that is set
+ * up in place would wait for the others.
+ */
+async function stopCluster({ plan, machines }: Progress): Promise<void> {
+  if (plan.journal.length === 0) await machines.storeFacts(plan.facts);
+  await machines.stopLaunchers(plan);
+  await machines.endTasks(plan);
+  await machines.retire(plan);
+}
+
+async function deployStack({ stack, work }: MigratedStack, clusters: readonly Progress[]): Promise<void> {
+  const plansOf = (some: readonly Progress[]) => some.map(({ plan }) => plan);
+  const forgotten = stackEntry("forgotten", stack.state.lineage);
+  const fresh = clusters.filter(({ journal, needsRenewal }) => needsRenewal || !journal.includes(forgotten));
+  if (fresh.length > 0) await work.forget(plansOf(fresh));
+  // In every run, because the program may have other volumes or machines by now.
+  await work.setUp(plansOf(clusters.filter(({ needsRenewal }) => needsRenewal)));
+  for (const one of fresh) await one.add(forgotten, READY);
+  // The deploy takes the removed tasks out of the state.
+  for (const one of clusters) await one.add(...one.plan.removed.map((task) => taskEntry("removed", task)));
+  for (const one of clusters) await restore(one, { stack, work });
+  await work.deploy(plansOf(clusters));
+  for (const one of clusters) {
+    const { scaled, declared } = one.plan;
+    for (const service of scaled.filter(({ now }) => now.stack === stack.name))
+      await one.machines.scale(service);
+    await one.add(
+      ...declared.flatMap((task) => (task.stack === stack.name ? taskEntry("deployed", task) : [])),
     );
   }
 }
 
-async function stopCluster(journal: Journal): Promise<void> {
-  const { plan, machines } = journal;
-  if (!journal.hasBegun) await machines.storeFacts(plan.facts);
-  await journal.once("stopped", async () => {
-    await machines.stopLaunchers(plan);
-    await machines.endTasks(plan);
-  });
-  await journal.once("retired", () => machines.retire(plan));
+/** Gives the tasks of a stack their data and their completions, before any of them starts. */
+async function restore(cluster: Progress, { stack, work }: MigratedStack): Promise<void> {
+  const { plan, machines, journal } = cluster;
+  const names = plan.declared.flatMap((task) => (task.stack === stack.name ? task.name : []));
+  for (const copy of plan.copies.filter(({ container, to }) => to && names.includes(container.name))) {
+    await machines.fill(copy);
+    await cluster.add(filledEntry(copy));
+  }
+  const steps = plan.finished.filter(({ now }) => names.includes(now.name) && !now.isJob);
+  const completed = stackEntry("completed", stack.state.lineage);
+  if (steps.length === 0 || journal.includes(completed)) return;
+  await work.install([plan], steps);
+  for (const step of steps) await machines.complete(plan, step);
+  await cluster.add(completed);
 }
 
-async function deployStack({ stack, work }: MigratedStack, journals: readonly Journal[]): Promise<void> {
-  const once = async (step: string, take: (plans: readonly ClusterPlan[]) => Promise<void>) => {
-    // Other projects may have stacks of the same name.
-    const entry = `${step} ${stack.state.lineage}`;
-    const left = journals.filter((journal) => !journal.has(entry));
-    if (left.length > 0) await take(left.map(({ plan }) => plan));
-    for (const journal of left) await journal.add(entry);
-  };
-  await once("forgotten", (plans) => work.forget(plans));
-  await once("set-up", (plans) => work.setUp(plans));
-  const isOwn = ({ now }: Pair) => now.stack === stack.name;
-  for (const journal of journals) {
-    const { plan, machines } = journal;
-    await journal.once(READY, () => undefined);
-    const names = plan.declared.flatMap((task) => (task.stack === stack.name ? task.name : []));
-    for (const copy of plan.copies.filter(({ container }) => names.includes(container.name)))
-      await journal.once(`filled ${archiveName(copy.container, copy.path)}`, () => machines.fill(copy));
-    const steps = plan.finished.filter((one) => isOwn(one) && !one.now.isJob);
-    await journal.once(`completed ${stack.state.lineage}`, async () => {
-      if (steps.length > 0) await work.install([plan], steps);
-      for (const step of steps) await machines.complete(plan, step);
-    });
-  }
-  await work.deploy(journals.map(({ plan }) => plan));
-  for (const journal of journals) {
-    const { plan, machines } = journal;
-    for (const service of plan.scaled.filter(isOwn)) await machines.scale(service);
-    const names = [...plan.declared.filter((task) => task.stack === stack.name), ...plan.removed];
-    await journal.add(...names.map(({ name }) => `deployed ${name}`));
-  }
-}
-
-class Journal {
+/** A cluster with its growing journal. */
+class Progress implements MigratedCluster {
   public readonly plan: ClusterPlan;
   public readonly machines: MachineWork;
-  public readonly hasBegun: boolean;
-  private readonly done: Set<string>;
+  public readonly journal: string[];
 
-  constructor({ plan, machines, done }: MigratedCluster) {
+  constructor({ plan, machines }: MigratedCluster) {
     this.plan = plan;
     this.machines = machines;
-    this.hasBegun = done !== undefined;
-    this.done = new Set(done);
+    this.journal = [...plan.journal];
   }
 
-  public has(step: string): boolean {
-    return this.done.has(step);
+  public get needsRenewal(): boolean {
+    return this.plan.renewal !== "nothing" && !this.journal.includes(READY);
   }
 
-  public async add(...steps: string[]): Promise<void> {
-    await this.machines.note(...steps);
-    for (const step of steps) this.done.add(step);
-  }
-
-  public async once(step: string, take: () => Promise<void> | undefined): Promise<void> {
-    if (this.has(step)) return;
-    await take();
-    await this.add(step);
+  public async add(...entries: string[]): Promise<void> {
+    const added = entries.filter((entry) => !this.journal.includes(entry));
+    if (added.length > 0) await this.machines.note(...added);
+    this.journal.push(...added);
   }
 }

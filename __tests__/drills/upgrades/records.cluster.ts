@@ -2,6 +2,7 @@
 import type { ChildProcess } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { checkOutRelease } from "../../../development/package/extract-commit";
 import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
 import { cacheDirectory } from "../../../tools/simulation/lab/cache";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
@@ -12,7 +13,7 @@ import { linkModules } from "../../tools/simulation/rehearsal/small-project";
 import { describeCluster, lab, type RunOptions } from "../harness";
 import { mustSucceed } from "../lab-cluster";
 import { DEPLOY, requireRefusal } from "./migration-drills";
-import { checkOut, OldCluster, PREVIOUS_RELEASE, PROGRAM, REPOSITORY } from "./old-cluster";
+import { OldCluster, PREVIOUS_RELEASE, PROGRAM, REPOSITORY } from "./old-cluster";
 import { DESTROY } from "./old-shop";
 
 /** `cache` writes its last row only when it is asked to stop. The job and the step each add a line to `runs`. */
@@ -37,7 +38,7 @@ const cluster = new MesosCluster(stack, "Mesos", {
 cluster.addScalingGroup("Burst", { agentType: "t3.medium", minCount: 1, maxCount: 2 });
 const common = { cluster, image: "${BOX}", memoryMiB: 64, cpus: 0.05 };
 const disk = [{ volume: cluster.addVolume("disk", { sizeGiB: 1 }), path: "/shared" }];
-const runs = [{ volume: cluster.addVolume("runs"), path: "/shared" }];
+const runs = [{ volume: cluster.addVolume("runs", { deleteOnRemoval: true }), path: "/shared" }];
 const idle = ["sleep", "100000"];
 const cache = "trap 'sleep 1; echo last >>/shared/rows; exit' TERM QUIT; while :; do sleep 1; done";
 new MesosTask(stack, "Database", { ...common, taskName: "database", command: idle, volumes: disk });
@@ -45,7 +46,7 @@ new MesosTask(stack, "Cache", {
   ...common,
   taskName: "cache",
   command: ["sh", "-c", cache],
-  volumes: [{ volume: cluster.addVolume("anchor"), path: "/anchor" }, ${mount}],
+  volumes: [{ volume: cluster.addVolume("anchor", { deleteOnRemoval: true }), path: "/anchor" }, ${mount}],
   ${keep}
 });
 for (const taskName of ["paused", "many", "none"])
@@ -127,7 +128,9 @@ async function start(
   { directory, standIns, startProject }: LabPlace,
   { print, programs }: RunOptions,
 ): Promise<Records> {
-  const [release, source] = [checkOut(directory, PREVIOUS_RELEASE), path.join(directory, "source")];
+  const [release, source] = [path.join(directory, "release"), path.join(directory, "source")];
+  fs.mkdirSync(release);
+  checkOutRelease(release, PREVIOUS_RELEASE, ["tools"]);
   const modules = path.join(source, "node_modules");
   linkModules(modules, path.join(release, "lib"));
   const files = {
@@ -136,6 +139,9 @@ async function start(
       app: "node --require tsx/cjs main.ts",
       sendCrashReports: "false",
     }),
+    // Without these, the program would find this work tree around the lab, and not its own library.
+    "package.json": "{}",
+    "tsconfig.json": "{}",
     "main.ts": program(),
     "compose.yaml": COMPOSE,
   };
@@ -169,7 +175,7 @@ async function migrate(records: Records): Promise<void> {
   // Only the real Mesos shows the VOLUME of an image.
   const kept = records.hasRealMesos
     ? { keep: "keepImageVolumes: true" }
-    : { mount: '{ volume: cluster.addVolume("rows"), path: "/shared" }' };
+    : { mount: '{ volume: cluster.addVolume("rows", { deleteOnRemoval: true }), path: "/shared" }' };
   const edited = program({ ...kept, drop: "keepImageVolumes: false" });
   fs.writeFileSync(path.join(project.project, "main.ts"), edited);
   for (const step of STEPS) await killAt(records, step);

@@ -4,7 +4,7 @@ import type { Files } from "../../../tools/migration/read-tasks";
 import { planLines } from "../../../tools/migration/plan-text";
 import { forgottenSettings, otherRegion } from "../../../tools/migration/shop-settings";
 import { type Edits, planOf, upgraded, type Upgraded, withFiles } from "./recorded";
-import { World } from "./world";
+import { Killed, World } from "./world";
 
 const [SERVER, OLD_COMPOSE, TASKS] = ["62b1d828/compose", "77708a9c/compose", "c8bdaba4/tasks"];
 const ROOT = "/opt/cdktf-mesos/launcher";
@@ -34,7 +34,7 @@ const withSecret = (name: string, value: string) => (text: string) => {
 describe("the data in the VOLUME of a task", () => {
   it("stops the migration unless the program keeps it or gives it up", async () => {
     expect((await planOf(upgraded(SERVER))).refusals).toEqual([
-      "plain would lose its data in /shared, because no volume keeps this VOLUME of its image; set 'keepImageVolumes' to true, or to false",
+      "plain would lose its data in /shared, because no volume keeps this VOLUME of its image; set 'keepImageVolumes: true' to keep it, or false to give it up",
     ]);
     expect(await planOf(upgraded(SERVER, plainWith("keepImageVolumes: false")))).toMatchObject({
       refusals: [],
@@ -109,10 +109,79 @@ describe("the data in the VOLUME of a task", () => {
     const plan = await planOf(upgraded(SERVER, edit("main.ts", /^new MesosTask.*\n/m, "")));
 
     expect(plan.removed).toMatchObject([{ name: "plain" }]);
-    expect(planLines(plan, { hasBegun: false })).toContain(
-      "  Data      /shared of plain (48 MiB) is saved on 10.47.255.240",
+    expect(planLines(plan)).toContain("  Data      /shared of plain (48 MiB) is saved on 10.47.255.240");
+  });
+});
+
+describe("a migration that was interrupted before any service started", () => {
+  const mounting = (volume: string) =>
+    upgraded(OLD_COMPOSE, {
+      files: {
+        "compose.yaml": (text) =>
+          `${text.replace("    ports:", `    volumes: ["${volume}:/shared"]\n$&`)}  ${volume}:\n`,
+      },
+    });
+
+  /** Kills the first run once something is true. */
+  async function interrupted(cluster: Upgraded, isReached: (world: World) => boolean): Promise<World> {
+    for (let moment = 0; ; moment++) {
+      const world = new World(cluster, moment);
+      await expect(world.deploy()).rejects.toThrow(Killed);
+      if (isReached(world)) return world;
+    }
+  }
+
+  it("fills the folder that the program names by now", async () => {
+    const journalOf = ({ survey }: World) => JSON.stringify([...survey.masters.values()]);
+    const world = await interrupted(mounting("first"), (one) => journalOf(one).includes("filled app-web"));
+    await world.deploy(mounting("second"));
+
+    expect(world.volumes.get("app-data/volumes/second")).toBe("/shared of app-web");
+  });
+
+  it("is refused if the program would mount another folder than the one that was saved", async () => {
+    const at = (path: string) =>
+      upgraded(
+        SERVER,
+        plainWith(
+          `keepImageVolumes: false, volumes: [{ volume: cluster.addVolume("own"), path: "${path}" }]`,
+        ),
+      );
+    const { survey } = await interrupted(at("/shared"), ({ archives }) => archives.size > 0);
+
+    expect((await planOf({ ...at("/shared/inner"), survey })).refusals).toEqual([
+      expect.stringMatching(
+        /^plain would start without its data, which was saved from \/shared, and not from \/shared\/inner; /,
+      ),
+    ]);
+  });
+
+  it("goes on without the copies of an agent that is gone, and says so", async () => {
+    const cluster = mounting("first");
+    const { survey } = await interrupted(cluster, ({ archives }) => archives.size > 0);
+    const plan = await planOf({ ...cluster, survey: { ...survey, agents: new Map() } });
+
+    expect(plan).toMatchObject({ copies: [], refusals: [] });
+    expect(planLines(plan)).toContainEqual(
+      expect.stringMatching(/\/shared of app-web \(48 MiB\) IS LOST, because .* is gone$/),
     );
   });
+});
+
+it("data that does not fit on its new disk is refused", async () => {
+  const shop = upgraded(
+    TASKS,
+    edit(
+      "main.ts",
+      'path: "/shared" }',
+      '$&, { volume: cluster.addVolume("logs", { sizeGiB: 1 }), path: "/logs" }',
+    ),
+  );
+  const plan = await planOf(shop, () => Promise.resolve([3 * 2 ** 20, 10 * 2 ** 20]));
+
+  expect(plan.refusals).toEqual([
+    "the volume logs has 1 GiB, and its data needs 3 GiB; use a volume with a greater 'sizeGiB'",
+  ]);
 });
 
 describe("a Compose file from before version 10", () => {
@@ -156,8 +225,13 @@ describe("a Compose file from before version 10", () => {
     ]);
   });
 
-  it("runs a job again only if that has changed", async () => {
-    const plan = await planOf(upgraded(OLD_COMPOSE, edit("compose.yaml", "echo migrated", "echo other")));
+  it.each([
+    ["echo migrated", "echo other"],
+    ["echo migrated", "echo migrated twice"],
+    ["echo migrated", "$&\n    environment: [NEW=1]"],
+    [/(migrate:\n.*box:)1/, "$12"],
+  ])("runs a job again if %s becomes %j", async (from, to) => {
+    const plan = await planOf(upgraded(OLD_COMPOSE, edit("compose.yaml", from, to)));
 
     expect(plan).toMatchObject({ finished: [], repeated: [{ name: "app-migrate" }] });
   });
@@ -183,7 +257,7 @@ describe("an unprotected cluster", () => {
   it("is refused with the link for a connection that is open, unless it only reports", async () => {
     expect((await planOf(connected(upgraded(TASKS)))).refusals).toEqual([
       expect.stringMatching(
-        /^monitoring connects to port 5432 of database, which protection would block; .*Protection.REPORT/,
+        /^monitoring connects to port 5432 of database, which protection would block; .*'protection' to REPORT/,
       ),
     ]);
     const reporting = upgraded(
@@ -227,6 +301,14 @@ it("services that need more memory than the agents offer are refused", async () 
 
   expect((await planOf(small)).refusals).toEqual([
     expect.stringMatching(/the agents offer 1024 MiB; set a lower 'memoryMiB' \(plain had 768\)$/),
+  ]);
+});
+
+it("a container whose definition is damaged is refused", async () => {
+  const plan = await planOf(withDefinition(upgraded(OLD_COMPOSE), "app-web", () => ""));
+
+  expect(plan.refusals).toEqual([
+    expect.stringMatching(/^app-web-1-\d+ runs, but no master has its definition/),
   ]);
 });
 

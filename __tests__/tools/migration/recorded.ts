@@ -64,8 +64,8 @@ export function upgraded(id: string, edits: Edits = {}): Upgraded {
 }
 
 /** The plan for a cluster on which no migration has begun. */
-export async function planOf(cluster: Upgraded, sizes = measure): Promise<ClusterPlan> {
-  return (await planSurveyed(cluster, cluster.survey, sizes)).plan;
+export function planOf(cluster: Upgraded, sizes = measure): Promise<ClusterPlan> {
+  return planSurveyed(cluster, cluster.survey, sizes);
 }
 
 /** The same cluster with other files on all masters, or on all agents. */

@@ -12,7 +12,8 @@ const KEEPING: Edits = {
   files: { "main.ts": (text) => text.replace('taskName: "plain",', "$& keepImageVolumes: true,") },
 };
 
-const outcomeOf = ({ volumes, started, ran, scales, recorded }: World) => ({
+const outcomeOf = ({ volumes, started, ran, scales, recorded, archives }: World) => ({
+  archives: [...archives.keys()],
   volumes: Object.fromEntries(volumes),
   started: [...started].sort(),
   ran: [...ran],
@@ -36,13 +37,13 @@ describe.each(recordedIds())("the cluster %s", (id) => {
     const world = new World(cluster);
     await world.deploy();
 
-    const lines = planLines(plan, { hasBegun: false });
+    const lines = planLines(plan);
     expectGolden(
       `migration/${id.replace("/", "-")}.txt`,
       `${lines.join("\n")}\n\n${JSON.stringify(outcomeOf(world), undefined, 2)}\n`,
     );
     expect([...world.volumes.values()]).not.toContain("lost");
-    expect([world.ran.size, world.archives.size]).toEqual([0, 0]);
+    expect([world.ran.size, world.archives.size, world.hasJournal]).toEqual([0, 0, false]);
   });
 
   it("has the same outcome after a kill at any moment", async () => {
@@ -55,6 +56,8 @@ describe.each(recordedIds())("the cluster %s", (id) => {
       await world.deploy();
 
       expect({ moment, ...outcomeOf(world) }).toEqual({ moment, ...outcomeOf(whole) });
+      // Only a kill after the format is recorded leaves the journal.
+      if (moment < whole.moments - 3) expect(world.hasJournal).toBe(false);
     }
   });
 });

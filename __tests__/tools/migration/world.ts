@@ -4,7 +4,8 @@ import { resourcesOf } from "../../../tools/deploy/unfinished-moves";
 import { archiveName, MIGRATION_FOLDER } from "../../../tools/migration/facts";
 import type { OldStack } from "../../../tools/migration/plan";
 import { planSurveyed } from "../../../tools/migration/plan-surveyed";
-import { HALTED, readFacts, type Survey } from "../../../tools/migration/read-facts";
+import { HALTED } from "../../../tools/migration/journal";
+import { readFacts, type Survey } from "../../../tools/migration/read-facts";
 import { type Files, launcherRoot } from "../../../tools/migration/read-tasks";
 import { withoutRepeats } from "../../../tools/migration/stack-parts";
 import { type MachineWork, migrateAll, type StackWork } from "../../../tools/migration/steps";
@@ -33,6 +34,7 @@ export class World {
   private phase: "running" | "halted" | "ended" | "retired" | "set-up" = "running";
   private readonly saved = new Set<string>();
   private readonly forgotten = new Set<string>();
+  private readonly deployed = new Set<string>();
   private readonly completed = new Set<string>();
 
   /** @param killedAt the moment at which the first run ends */
@@ -47,13 +49,25 @@ export class World {
   public async deploy(
     { stacks: all, isOwn }: Pick<Upgraded, "stacks" | "isOwn"> = this.cluster,
   ): Promise<void> {
-    const stacks = all.filter(({ name }) => !this.recorded.has(name));
+    // A deploy takes the tasks that have left the program out of the state.
+    const stateOf = ({ name, state }: OldStack) =>
+      this.deployed.has(name)
+        ? { ...state, resources: state.resources?.filter((one) => !one.name.includes("Teardown_Services")) }
+        : state;
+    const stacks = all
+      .filter(({ name }) => !this.recorded.has(name))
+      .map((one) => ({ ...one, state: stateOf(one) }));
     if (stacks.length === 0) return;
-    const surveyed = { name: this.cluster.name, stacks, isOwn: isOwn && stacks[0] === all[0] };
-    const { plan, done } = await planSurveyed(surveyed, this.survey, measure);
+    const surveyed = { name: this.cluster.name, stacks, isOwn: isOwn && stacks[0]?.name === all[0]?.name };
+    const plan = await planSurveyed(surveyed, this.survey, measure);
     expect(plan.refusals).toEqual([]);
     const works = stacks.map((stack) => ({ stack, work: this.mortal(this.stackWork(stack)) }));
-    await migrateAll([{ plan, done, machines: this.mortal(this.machineWork()) }], works);
+    await migrateAll([{ plan, machines: this.mortal(this.machineWork()) }], works);
+  }
+
+  /** Whether the masters still have a journal. */
+  public get hasJournal(): boolean {
+    return [...this.survey.masters.values()].some((files) => JOURNAL in files);
   }
 
   private machineWork(): MachineWork {
@@ -67,9 +81,9 @@ export class World {
       },
       stopLaunchers: async ({ stacks }) => {
         expect([...this.saved]).toEqual(expect.arrayContaining(stacks.map(({ name }) => name)));
-        expect(["running", "halted", "ended"]).toContain(this.phase);
+        expect(this.started.size).toBe(0);
         note(HALTED);
-        if (this.phase === "running") this.phase = "halted";
+        this.phase = "halted";
       },
       endTasks: async ({ facts }) => {
         expect(["halted", "ended"]).toContain(this.phase);
@@ -91,6 +105,7 @@ export class World {
           [`${launcherRoot(files)}/etc/format`]: "7\n",
         }));
         this.phase = "retired";
+        this.forgotten.clear();
       },
       fill: async ({ container, path, to }) => {
         expect([this.phase, this.started.has(container.name)]).toEqual(["set-up", false]);
@@ -101,17 +116,15 @@ export class World {
       },
       complete: async (_, { now }) => void this.completed.add(now.name),
       scale: async ({ old }) => void this.scales.set(old.name, old.scale),
-      cleanUp: async ({ copies }, isLast) => {
-        for (const { container, path, to } of copies)
-          if (to) this.archives.delete(archiveName(container, path));
-        if (isLast) this.onMasters((files) => without(files, (path) => path.startsWith(MIGRATION_FOLDER)));
-      },
+      cleanUp: async (_, filled) =>
+        filled.forEach(({ container, path }) => this.archives.delete(archiveName(container, path))),
+      dropJournal: async () =>
+        this.onMasters((files) => without(files, (path) => path.startsWith(MIGRATION_FOLDER))),
     };
   }
 
   private stackWork({ name, template }: OldStack): StackWork {
     return {
-      tryBuilds: async (plans) => expect(plans.length === 0 || this.phase === "running").toBe(true),
       saveState: async () => void this.saved.add(name),
       forget: async () => void this.forgotten.add(name),
       setUp: async () => {
@@ -124,6 +137,7 @@ export class World {
       install: async () => expect(this.phase).toBe("set-up"),
       deploy: async (plans) => {
         expect(this.phase).toBe("set-up");
+        this.deployed.add(name);
         for (const resource of resourcesOf(
           withoutRepeats({ resource: { null_resource: tasksIn(template) } }, plans),
         )) {
