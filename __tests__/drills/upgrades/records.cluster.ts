@@ -5,6 +5,7 @@ import * as path from "node:path";
 import { checkOutRelease } from "../../../development/package/extract-commit";
 import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
 import { cacheDirectory } from "../../../tools/simulation/lab/cache";
+import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { within } from "../../../tools/simulation/lab/within";
 import { boxImage } from "../../cycle/containers/box-image";
@@ -167,8 +168,8 @@ async function deploy(records: Records): Promise<void> {
 
 async function migrate(records: Records): Promise<void> {
   const { cluster, modules, project } = records;
-  const pins = () =>
-    mustSucceed(cluster.masters[0]!, "sh", "-c", "grep -r sha256 /opt/cdktf-mesos/launcher/pins | sort");
+  const [master, agent] = [cluster.masters[0], cluster.agents[0]] as [LabMachine, LabMachine];
+  const pins = () => mustSucceed(master, "sh", "-c", "grep -r sha256 /opt/cdktf-mesos/launcher/pins | sort");
   const before = await pins();
   fs.rmSync(modules, { recursive: true });
   linkModules(modules);
@@ -187,9 +188,9 @@ async function migrate(records: Records): Promise<void> {
   expect(await read("database", "rows")).toMatch(/^1\n2\n3\n?$/);
   expect(await read("cache", "rows")).toMatch(/^1\n2\n3\nlast\n?$/);
   expect(await read("web", "runs")).toMatch(/^step\n?$/);
-  expect(
-    await mustSucceed(cluster.agents[0]!, "cat", "/var/lib/cdktf-mesos-volumes/records/runs/data/runs"),
-  ).toMatch(/^job\n?$/);
+  expect(await mustSucceed(agent, "cat", "/var/lib/cdktf-mesos-volumes/records/runs/data/runs")).toMatch(
+    /^job\n?$/,
+  );
   await within(60, "the replicas", async () => {
     const names = (await cluster.tasks()).map(({ id }) => id.replace(/-\d{14}$/, "")).sort();
     expect(names).toEqual(["app-web-1", "cache-1", "database-1", "many-1", "many-2", "many-3"]);
