@@ -39,12 +39,17 @@ const TEMPLATE = {
 };
 
 /** Runs the command on a cluster whose `db` already has another folder, and returns its steps and its error. */
-async function stepsFor(...losses: DataLoss[]): Promise<string[]> {
+function stepsFor(...losses: DataLoss[]): Promise<string[]> {
+  return stepsWith([], losses);
+}
+
+/** The same with more changes in the plan. */
+async function stepsWith(changes: readonly object[], losses: readonly DataLoss[]): Promise<string[]> {
   const steps: string[] = [];
   const step = (...words: unknown[]) => Promise.resolve(void steps.push(words.join(" ")));
   const cluster = () => Promise.resolve({ name: "home", volumes: [{ name: "data" }] });
   const withPlan = (_: object, use: (planned: object) => unknown) =>
-    use({ plan: { resource_changes: [CHECK] }, template: {} });
+    use({ plan: { resource_changes: [CHECK, ...changes] }, template: {} });
   jest.mocked(synthesizedProject).mockReturnValue({ stack: "one", cluster } as never);
   jest.mocked(stackNames).mockReturnValue(["one"]);
   jest.mocked(readStack).mockReturnValue(TEMPLATE as never);
@@ -56,6 +61,7 @@ async function stepsFor(...losses: DataLoss[]): Promise<string[]> {
     { service: "db", task: "db-1", mesos: [{}], volumes: [{ name: "data", subPath: "volumes/logs" }] },
     { service: "web", task: "web-1", mesos: [{}] },
     { service: "web", task: "web-2", mesos: [{}] },
+    { service: "stopped", task: "stopped-1", mesos: [] },
   ] as never);
   jest.mocked(startVolumeData).mockImplementation((_cluster, _host, ...args) => {
     void step(...args);
@@ -95,5 +101,27 @@ describe("move-data for a Compose application", () => {
     ["the data is in another folder", { from: folder("volumes/old") }, "would no longer find its data"],
   ])("changes nothing if %s", async (_, change, error) => {
     expect(await stepsFor({ ...LOSS, ...change })).toEqual([expect.stringContaining(error)]);
+  });
+});
+
+describe("move-data for a task that gets a volume of its own", () => {
+  const own = { ...LOSS, isTask: true, from: { volume: "image-volumes", folder: "services/db/d" } };
+
+  it("copies the data from the shared volume", async () => {
+    expect(await stepsFor(own)).toEqual(await stepsFor(LOSS));
+  });
+
+  it("changes nothing if the shared volume would be released first", async () => {
+    const address = 'terraform_data.Mesos_Volumes_Kept_1["image-volumes"]';
+
+    expect(await stepsWith([{ address, change: { actions: ["delete"] } }], [own])).toEqual([
+      expect.stringContaining('cluster.addVolume("image-volumes")'),
+    ]);
+  });
+
+  it("changes nothing if the task does not run, as it would then start with an empty volume", async () => {
+    expect(await stepsFor({ ...own, task: "stopped", formerTask: "stopped" })).toEqual([
+      expect.stringContaining("stopped must run"),
+    ]);
   });
 });

@@ -11,6 +11,8 @@ export interface DeclaredTask {
   readonly stack: string;
   /** Whether its volumes come from the record of the data, and may be folders of a shared volume. */
   readonly isRecorded?: boolean;
+  /** Whether its data is in another volume, and so exists even while no task runs. */
+  readonly isInVolume?: boolean;
   readonly volumes: readonly { readonly name: string; readonly path: string; readonly subPath?: string }[];
 }
 

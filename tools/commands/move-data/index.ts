@@ -59,7 +59,7 @@ async function moveData(project: DeployedProject, { withEdits }: EditOptions): P
   }
   refuseShared(tasks, [...replicas, ...(await askJobs(await project.cluster())).jobs]);
   // This refuses a service with several replicas before another one is stopped.
-  for (const { name, isRecorded } of tasks) runningTask(replicas, name, isRecorded);
+  for (const task of tasks) sourceOf(replicas, task);
   const edits = { withEdits, movesData: true, intended: tasks.map(({ name }) => name) };
   const runners = [...new Set(tasks.map(({ stack }) => stack))].map((stack) =>
     StackRunner.open(project.folder, stack),
@@ -149,11 +149,9 @@ async function deploy(runner: StackRunner, options: ApplyOptions, scope: PlanSco
 }
 
 /** Copies the data of a task while it is frozen, and stops its service. */
-async function moveTask(
-  cluster: DeployedCluster,
-  { name, volumes, isRecorded }: DeclaredTask,
-): Promise<void> {
-  const running = runningTask(askReplicas(cluster), name, isRecorded);
+async function moveTask(cluster: DeployedCluster, task: DeclaredTask): Promise<void> {
+  const { name, volumes } = task;
+  const running = sourceOf(askReplicas(cluster), task);
   if (running === undefined) return;
   const host = await hostOf(cluster, running.agent);
   const hold = startVolumeData(cluster, host, "hold", running.task);
@@ -175,6 +173,18 @@ async function moveTask(
     hold.input.end();
   }
   await hold.ended;
+}
+
+/** @throws Error if the data is in a volume, and no container can give it: the service would start without it */
+function sourceOf(
+  replicas: readonly ReplicaStatus[],
+  { name, isRecorded, isInVolume }: DeclaredTask,
+): ReturnType<typeof runningTask> {
+  const running = runningTask(replicas, name, isRecorded);
+  if (running !== undefined || !isInVolume) return running;
+  throw new Error(
+    `${name} must run, because its data is copied through its container; run npx ${COMMAND} start ${name}, and then move-data again`,
+  );
 }
 
 /** The task with the data of a service; undefined if there is none, as after an earlier run has stopped it. */

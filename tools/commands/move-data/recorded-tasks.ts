@@ -1,4 +1,5 @@
 import type { DeployedProject } from "../../cluster-client/deployed-cluster";
+import { removedVolumes } from "../../cluster-client/volumes/deployed-volumes";
 import {
   type DataLoss,
   getsOwnVolume,
@@ -16,7 +17,7 @@ import type { DeclaredTask } from "./declared-volumes";
  * The services whose deploy is refused because the data of a `VOLUME` would not be in its new place, with only the folders for that.
  *
  * @param createVolumes runs before the plan of another stack than the cluster's, which needs them
- * @throws Error if the deploy has other losses too
+ * @throws Error if the deploy has other losses too, or removes a volume with data that is to be copied
  */
 export async function recordedTasks(
   project: DeployedProject,
@@ -30,14 +31,30 @@ export async function recordedTasks(
     const replaced = dataRecords(runner.template);
     if (replaced.length === 0) continue;
     if (stack !== project.stack) await createVolumes();
-    const losses = await runner.withPlan({ replaced }, (planned) => lostData(planned));
+    const [losses, removed] = await runner.withPlan(
+      { replaced },
+      async (planned) => [await lostData(planned), removedVolumes(planned.plan ?? {})] as const,
+    );
     const others = losses.filter(
       (loss) => !(isMovable(loss) || getsOwnVolume(loss)) || loss.cluster !== name,
     );
     if (others.length > 0) throw new Error(lossText(others));
+    refuseRemovedSource(losses, removed);
     tasks.push(...tasksFor(stack, losses));
   }
   return tasks;
+}
+
+/** The plan that creates the new volumes also releases those that have left the program, and kills the tasks that use their disks. */
+function refuseRemovedSource(losses: readonly DataLoss[], removed: readonly string[]): void {
+  for (const { formerTask, from } of losses) {
+    if (from === undefined || !removed.includes(from.volume)) continue;
+    throw new Error(
+      `the data of ${formerTask} is in the volume ${from.volume}, which would be removed before the copy. Nothing was changed.\n` +
+        "Declare that volume before your tasks, run move-data again, and then delete the line:\n" +
+        `  cluster.addVolume("${from.volume}"); // on AWS, with its size, as in { sizeGiB: 20 }`,
+    );
+  }
 }
 
 /** Whether a task is a service of a Compose application. */
@@ -53,6 +70,7 @@ function tasksFor(stack: string, losses: readonly DataLoss[]): DeclaredTask[] {
     name,
     stack,
     isRecorded: true,
+    isInVolume: losses.some((loss) => loss.formerTask === name && getsOwnVolume(loss)),
     volumes: losses
       .filter(({ formerTask }) => formerTask === name)
       .flatMap(({ path, to }) => (to ? { name: to.volume, path, subPath: to.folder || undefined } : []))
