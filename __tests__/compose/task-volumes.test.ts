@@ -110,10 +110,17 @@ describe("a task whose image has a VOLUME", () => {
     [IMAGE, "/srv/data"],
     [IMAGE, "/srv"],
     ["unreadable/postgres:17", "/var/lib/postgresql/data"],
+    ["unreadable/postgres:alpine", "/var/lib/postgresql/data"],
     ["unreadable/postgres:18", "/var/lib/postgresql"],
     ["unreadable/mongo:8", "/data/db"],
   ])("needs no folder for %s with a volume at %s", (image, path) => {
     expect(declared((cluster) => ({ image, ...mountAt(path)(cluster) })).mounts).toEqual([`own/ at ${path}`]);
+  });
+
+  it("leaves a VOLUME in the volume around it, also if it has the folder", () => {
+    const { spec, mounts } = declared((cluster) => ({ keepImageVolumes: true, ...mountAt("/srv")(cluster) }));
+
+    expect([mounts, spec.environment[UNKEPT_VARIABLE]]).toEqual([["own/ at /srv", STORE], "/srv/data"]);
   });
 
   it.each<Props>([

@@ -35,7 +35,7 @@ import { type ImageUse, isCache, isIdle, knownVolumes } from "./volume-contents"
 export function withImageVolumes(scope: Construct, task: CompleteTask, given: MesosTaskProps): CompleteTask {
   if (task.keepImageVolumes === false) return task;
   const use = imageUse(scope, given);
-  const known = knownVolumes(use);
+  const known = knownVolumes(use).filter((path) => !isWrongGuess(task, use, path));
   const unmounted = known.filter((path) => !isMounted(task, path));
   const idle = unmounted.filter((path) => isIdle(use, path));
   const open = unmounted.filter((path) => !idle.includes(path));
@@ -52,7 +52,8 @@ export function withImageVolumes(scope: Construct, task: CompleteTask, given: Me
   }
   const store =
     obstacle === undefined && (task.keepImageVolumes || open.length > 0) ? storeOf(scope, task) : undefined;
-  const unkept = store === undefined ? unmounted : idle;
+  const unkept =
+    store === undefined ? unmounted : [...idle, ...known.filter((path) => isInVolume(task, path))];
   const imagePaths = known.filter((path) => !unkept.includes(path));
   record(scope, task, store, { imagePaths, isUnread: store && isUnknown(use) });
   return {
@@ -83,6 +84,16 @@ function imageUse(
 function isUnknown(use: ImageUse): boolean {
   const { unread, volumes } = use.configuration;
   return unread !== undefined && knownVolumes(use).every((path) => volumes.includes(path));
+}
+
+/** A tag may not show the version of PostgreSQL, but a volume at the path of those up to 17 does. */
+function isWrongGuess({ volumes }: CompleteTask, { configuration }: ImageUse, path: string): boolean {
+  return !configuration.volumes.includes(path) && volumes.some((one) => one.path === `${path}/data`);
+}
+
+/** The agent would give such a path a folder too, so the volume around it and its backups would lack that data. */
+function isInVolume({ volumes }: CompleteTask, path: string): boolean {
+  return volumes.some((one) => !one.readOnly && path.startsWith(`${one.path}/`));
 }
 
 /** A mount is the user's choice for all that lies in it. */
