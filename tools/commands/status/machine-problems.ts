@@ -26,7 +26,7 @@ const FOLDERS =
 /** Prints `down UNIT` for each unit that should run and does not, and the use of the disks. Machines of a rehearsal have neither. */
 const ASK =
   "test -d /run/systemd/system || exit 0; " +
-  "for unit in weave zookeeper mesos-master mesos-launcher mesos-agent mesos-network; do " +
+  "for unit in weave zookeeper mesos-master mesos-launcher mesos-agent mesos-dns mesos-network; do " +
   'systemctl is-enabled --quiet "$unit" && ! systemctl is-active --quiet "$unit" && echo "down $unit"; ' +
   `done; sudo sh -c 'df -P ${FOLDERS}; df -Pi ${FOLDERS} | sed "s/^/inodes /"'`;
 

@@ -54,6 +54,16 @@ describe("the remarks of status on machines", () => {
     ]);
   });
 
+  it("find an agent's name server that has stopped", async () => {
+    await remarks({});
+    const ask = /for unit in .*; done/.exec(jest.mocked(onEach).mock.calls[0]?.[2] ?? "")?.[0];
+    const systemctl = `systemctl() { [ "$1 $3" != 'is-active mesos-dns' ]; }`;
+
+    expect(execFileSync("sh", ["-c", `${systemctl}; ${ask}; true`], { encoding: "utf8" })).toBe(
+      "down mesos-dns\n",
+    );
+  });
+
   it("name an agent that the leader's launcher finds behind", async () => {
     expect(await remarks({ m2: { stdout: "behind 10.0.1.7 mesos-network\n" } })).toEqual([
       expect.stringMatching(/^the agent 10.0.1.7 does not follow changes, .* -u mesos-network$/),
