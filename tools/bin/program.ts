@@ -9,6 +9,7 @@ import { requireUnixLineEnds } from "../command-line/require-unix-line-ends";
 import { COMMANDS, type ListedCommand, loadCommand } from "../commands";
 import { IS_SHOP_ALIAS } from "../sock-shop/alias";
 import { ignoreClosedOutput } from "../terminal/closed-output";
+import { refuseUnreadUrl } from "../terminal/cluster-url";
 import { COMMAND } from "../terminal/command-name";
 import { progress } from "../terminal/print";
 
@@ -73,7 +74,8 @@ function describeProgram(): Command {
     .configureHelp({ subcommandTerm: (command) => command.name(), visibleOptions: () => [] })
     .addHelpText("after", `${HELP}\n--version prints the version, which is ${version}.`)
     .showHelpAfterError("Add --help to see the commands.")
-    .hook("preAction", () => requireUnixLineEnds(__filename));
+    .hook("preAction", () => requireUnixLineEnds(__filename))
+    .hook("preAction", refuseUnreadUrl);
 }
 
 /** Loads a command. The options that choose a cluster may come before or after its name. */

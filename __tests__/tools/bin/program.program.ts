@@ -33,6 +33,17 @@ test.each(COMMANDS)("the help of $name lists its exit codes", ({ name, kind }) =
 });
 
 describe("cdktf-mesos", () => {
+  test("refuses a URL in SOCK_SHOP_URL, which it does not read", () => {
+    const env = { ...process.env, SOCK_SHOP_URL: "http://127.0.0.1:8080", CDKTF_MESOS_URL: "" };
+    const { status, stderr } = spawnSync(process.execPath, [join(TOOLS, "bin/cdktf-mesos.js"), "open"], {
+      cwd: __dirname,
+      encoding: "utf8",
+      env,
+    });
+
+    expect([status, stderr]).toEqual([2, expect.stringContaining("rename that variable to CDKTF_MESOS_URL")]);
+  });
+
   test("lists new, deploy and status first, with one line for each command", () => {
     const { stdout: help } = run("cdktf-mesos", "--help");
 
