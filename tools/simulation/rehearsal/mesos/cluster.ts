@@ -87,8 +87,7 @@ export class Cluster extends RunningCluster {
     const { seed, messageDelaySec } = options;
     super(rules, { state: seed === undefined ? {} : { seed }, messageDelaySec });
     this.images = options.images ?? new OwnImages();
-    const machines = () => [...this.nodes.values()].map(({ machine }) => machine);
-    if (network) this.network = new TaskNetwork(network, new MesosDns(machines));
+    if (network) this.network = new TaskNetwork(network, new MesosDns());
   }
 
   /** Starts the master at this address. */

@@ -23,9 +23,9 @@ export const WORK_DIRECTORY = "/var/lib/mesos/agent";
 /** CNI networks that every agent has. */
 const NETWORKS = ["weave", "weave-aliases"];
 
-/** Settings of nearly all tasks that make no difference to a simulated image: it ends at any signal, and its health is not checked. */
+/** Settings of nearly all tasks that make no difference to a simulated image: it has no `VOLUME`, and its health is not checked. */
 const WITHOUT_EFFECT = [
-  ...["DEFAULTS_VERSION", "HEALTH_CHECK", "INIT", "SECCOMP", "ADDED_CAPABILITIES"],
+  ...["GUARDS_VOLUMES", "UNKEPT_VOLUMES", "HEALTH_CHECK", "INIT", "SECCOMP", "ADDED_CAPABILITIES"],
   ...["OWN_NETWORK", "CONTAINER_NAME", "NUMBERED_FROM"],
 ].map((name) => `CDKTF_MESOS_${name}`);
 

@@ -36,7 +36,7 @@ export interface Filters {
   readonly advice?: string;
 }
 
-/** Whether an agent runs the program. Those of earlier releases and of existing clusters do not. */
+/** Whether an agent runs the program. Those of an existing cluster do not. */
 export function runsAgentProgram({ root }: Pick<Machine, "root">): boolean {
   return fs.existsSync(`${root}/etc/systemd/system/mesos-network.service`);
 }

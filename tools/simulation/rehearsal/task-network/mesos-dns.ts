@@ -1,11 +1,11 @@
-import * as fs from "node:fs";
-import type { ClusterState } from "../../mesos/cluster-state";
+import { TASK_DOMAIN } from "../../../../lib/contracts/task-domain";
+import { type ClusterState, runningAnywhere } from "../../mesos/cluster-state";
 import { DNS_DEFAULTS, type DnsConfig } from "../../mesos/dns/config";
 import { decode, respond } from "../../mesos/dns/dns-server";
 import { type MesosState, type Records, recordsOf } from "../../mesos/dns/records";
 import { stateJson } from "../../mesos/http/state-json";
-import type { Machine } from "../machine";
 import { TTL_SEC } from "./dnsmasq";
+import { namesOf } from "./resolv-conf";
 
 const CONFIG: DnsConfig = {
   ...DNS_DEFAULTS,
@@ -14,19 +14,9 @@ const CONFIG: DnsConfig = {
   ttl: TTL_SEC.agent,
 };
 
-/** The launchers' table. After its version, each line has an application, a name and its addresses. */
-const TABLE = "/run/cdktf-mesos/names";
-
-/** In the place of an application: the name of a task, which all applications see. */
-const EVERY_APPLICATION = "*";
-
-/** The name servers of agents that do not run our program: Mesos-DNS, and for applications a dnsmasq that follows the launchers' table. */
+/** The name servers of an existing cluster, whose agents do not run our program here: Mesos-DNS, and those of applications. */
 export class MesosDns {
   private state?: ClusterState;
-  private table: readonly string[] = [];
-
-  /** @param machines those that have power */
-  constructor(private readonly machines: () => readonly Machine[]) {}
 
   /** Notes a change in the cluster. While there is no leader, the last known tasks remain. */
   public update(state: ClusterState): void {
@@ -51,28 +41,19 @@ export class MesosDns {
     );
   }
 
-  private ofApplication(address: string, [application, ...aliases]: readonly string[]): Records {
-    if (application === undefined) return new Map();
-    const lines = this.newestTable().map((line) => line.split(" "));
-    const own = aliases.map((alias) => [application, alias, address]);
-    return new Map([...recordsIn(lines, EVERY_APPLICATION), ...recordsIn([...lines, ...own], application)]);
-  }
-
-  private newestTable(): readonly string[] {
-    for (const machine of this.machines()) {
-      const file = machine.locate(TABLE);
-      const lines = fs.existsSync(file) ? fs.readFileSync(file, "utf8").split("\n") : [];
-      if (Number(lines[0]) >= Number(this.table[0] ?? 0)) this.table = lines;
+  /** An application sees the short name of every task, unless it has that alias. */
+  private ofApplication(client: string, [application, ...aliases]: readonly string[]): Records {
+    if (application === undefined || this.state === undefined) return new Map();
+    const cluster = this.ofCluster();
+    const tasks = new Map<string, readonly string[]>();
+    const own = new Map<string, readonly string[]>(aliases.map((alias) => [alias, [client]]));
+    for (const { info } of runningAnywhere(this.state)) {
+      const addresses = cluster.get(`${info.name}.${TASK_DOMAIN}`) ?? [];
+      const [owner, ...names] = namesOf(info);
+      tasks.set(info.name, addresses);
+      for (const alias of owner === application ? names : [])
+        own.set(alias, [...new Set([...(own.get(alias) ?? []), ...addresses])]);
     }
-    return this.table;
+    return new Map([...tasks, ...own]);
   }
-}
-
-function recordsIn(lines: readonly (readonly string[])[], application: string): Records {
-  const records = new Map<string, string[]>();
-  for (const [owner, name, ...addresses] of lines) {
-    if (owner === application && name !== undefined)
-      records.set(name, [...new Set([...(records.get(name) ?? []), ...addresses])]);
-  }
-  return records;
 }

@@ -15,8 +15,7 @@ export const NETWORK_PORTS = [DNS_PORT, WEAVE_PORT];
 
 const WEAVE_DEFAULT_RANGE = parseCidr("10.32.0.0/12") as Cidr;
 
-const UNPROTECTED =
-  "A rehearsal does not protect tasks with hostPorts, or on agents of an existing cluster or an earlier release";
+const UNPROTECTED = "A rehearsal does not protect tasks with hostPorts, or on agents of an existing cluster";
 
 /** Options for the network of a cluster's tasks. */
 export interface NetworkOptions {
