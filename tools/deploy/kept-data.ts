@@ -1,4 +1,4 @@
-/** Refuses plans after which a Compose service would lack its data, wherever the state is. */
+/** Refuses plans after which a task or a Compose service would lack its data, wherever the state is. */
 import { IMAGE_VOLUMES_PATH, MOUNTS_VARIABLE, type TaskInfo } from "../../lib/contracts/definition-format";
 import { allResourcesOf, type Template } from "../stacks/template";
 import type { PlannedStack } from "../terraform/stack-runner";
@@ -22,7 +22,7 @@ export async function refuseLostData(planned: PlannedStack): Promise<void> {
   if (losses.length > 0) throw new Error(lossText(losses));
 }
 
-/** Addresses of the resources that record where Compose services keep their data. */
+/** Addresses of the resources that record where tasks and Compose services keep their data. */
 export function dataRecords(template: Template): string[] {
   return allResourcesOf(template)
     .filter(({ args }) => recordedServices(args.input).length > 0)

@@ -1,4 +1,4 @@
-/** Parts of plans around the resource that refuses tasks for which agents are too old. */
+/** Parts of plans around the resource that stops a deploy if no agent has the present format. */
 import { allResourcesOf, type Template } from "../stacks/template";
 import type { Plan } from "./plan";
 
@@ -21,8 +21,8 @@ export function checksBeforeRemovals(plan: Plan): string[] {
 }
 
 /**
- * The resources to which the replacement of agents must be limited while the stack declares tasks that need renewed ones: all that
- * it declares, apart from the check of the agents and what waits for it. That check fails until the last one is renewed.
+ * The resources to which the replacement of agents must be limited while the check of the agents has not passed: all that the stack
+ * declares, apart from that check and what waits for it. It may fail until an agent is renewed.
  *
  * @param plan replaces every machine
  * @returns none if the plan has no such check

@@ -38,7 +38,8 @@ beforeAll(async () => {
   for (const name of ["systemctl", "mesos-execute"]) sandbox.command(name, "");
   // No process of the launcher runs here, so each command runs by itself.
   sandbox.command("node", `[[ $* == *' ping' ]] || exec '${process.execPath}' "$@"`);
-  sandbox.command("ssh", sshInto("bash"));
+  // A deploy uploads into the folder in which a login begins.
+  sandbox.command("ssh", `cd '${sandbox.directory}'\n${sshInto("bash")}`);
   sandbox.command("sudo", 'exec "$@"');
   sandbox.write("key", makeKeyPair("").private, 0o600);
   expect(await run("upload/bin/install-launcher", [root, "1"])).toMatchObject({ code: 0 });

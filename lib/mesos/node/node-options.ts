@@ -79,7 +79,6 @@ export interface NodeOptions {
    * Hours in which machines that need a reboot for updates get one, drained and one after another, like `"02:00-05:00"` or
    * `"22:00-04:00 Europe/Berlin"`; or `"off"`. Without a time zone, that of the AWS region counts, or that of your first master.
    *
-   *
    * @default - `"02:00-05:00"` on AWS, and `"off"` on hosts of your own
    */
   readonly rebootHours?: string;

@@ -156,13 +156,13 @@ function repetition(service: Task, tasks: Tasks): Effect | undefined {
   return update(service, comparison, ["the last deploy rolled it back"], declaration);
 }
 
-/** Terraform stops the services that go before it starts any. */
 /** No line of the program shows that the service gets a volume. */
 function keptImageData({ definition: { info } }: Task): string | undefined {
   const store = info?.container?.volumes?.find((one) => one.container_path === IMAGE_VOLUMES_PATH);
   return store && `keeps its image's VOLUME in ${store.host_path?.split("/").at(-2)}/${store.sub_path}`;
 }
 
+/** Terraform stops the services that go before it starts any. */
 function start(service: Task, tasks: Tasks): Effect {
   const replicas = firstReplicas(service);
   if (!isRenamed(service, tasks))

@@ -108,7 +108,7 @@ export function validateMountPath(
 }
 
 /** @throws ValidationError unless it is a folder within a volume */
-export function validateSubPath(
+function validateSubPath(
   scope: Construct,
   property: string,
   subPath: string,
