@@ -37,10 +37,16 @@ export function describeContainers(
         stat -f -c "%T %b" /scratch
         touch /scratch/new /tmp/new /usr/share/nginx/html/greeting 2>&1 | grep -c Read-only`;
 
-      expect((await exec(task, script)).split("\n")).toEqual([
-        ...(task === "unknown" ? [expect.stringContaining("this image is simulated")] : []),
+      // SSH keeps no order between stdout and stderr, so the errors are printed last.
+      const { output } = await kept().shell(
+        `{ errors=$(node_modules/.bin/cdktf-mesos exec ${task} -- /bin/sh -c '${script}' 2>&1 >&3); } 3>&1
+        printf %s "$errors"`,
+      );
+
+      expect(output.split("\n")).toEqual([
         ...[user, "/usr/src/app", soft, "456"],
         ...["hello", "the secret", "tmpfs 2048", "2"],
+        ...(task === "unknown" ? [expect.stringContaining("this image is simulated")] : []),
       ]);
     });
 
