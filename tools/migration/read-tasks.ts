@@ -7,12 +7,12 @@ import type { Scale } from "../../lib/contracts/scale-format";
 import { parsed } from "../deploy/summary/definitions";
 import { imageIn, labelIn, variablesIn } from "./definitions";
 import type { Completion, StoredTask } from "./facts";
+import { mentionedHosts } from "./mentioned-hosts";
 
 /** The texts of a machine's files, by their paths. */
 export type Files = Readonly<Record<string, string | undefined>>;
 
 const UNITS = "/etc/systemd/system";
-const HOST_NAME = /(?<![\w.-])(?:tasks\.)?([a-z][a-z0-9-]*)\.mesos-executeinstance\b/g;
 
 /** A task, with the time of the deploy that declared it. */
 type Dated = readonly [declaredAt: number, task: StoredTask];
@@ -100,17 +100,13 @@ class LauncherFolder {
   private common(name: string, definition: TaskInfo): Omit<StoredTask, "isJob" | "completions"> {
     const { policy = {}, address } = parsed<Amendment>(this.read(`tasks/${name}.amendment`)) ?? {};
     const variables = variablesIn(definition);
-    const texts = [
-      JSON.stringify({ ...definition.command, environment: undefined }),
-      ...variables.filter((one) => !/^no_proxy$/i.test(one.name)).map((one) => String(valueOf(one) ?? "")),
-    ];
-    const mentions = new Set([...texts.join("\n").matchAll(HOST_NAME)].map(([, other = ""]) => other));
+    const values = new Map(variables.map((one) => [one.name, String(valueOf(one) ?? "")]));
     const { resources, container, kill_policy, labels } = definition;
     const command = { ...definition.command, environment: { variables: variables.map(withoutSecret) } };
     return {
       name,
       definition: { resources, container, kill_policy, labels, command },
-      mentions: [...mentions].filter((other) => other !== name),
+      mentions: mentionedHosts(definition, values).filter((other) => other !== name),
       policy,
       hasFixedAddress: address !== undefined,
       pin: this.pin(name, definition),
