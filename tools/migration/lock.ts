@@ -2,8 +2,10 @@
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { streamOn } from "../cluster-client/ssh/stream";
 
-/** The lock ends with the input, so also when this process is killed. */
-const COMMAND = "sudo flock --wait 10 /run/cdktf-mesos-migration-deploy.lock sh -c 'echo locked; cat'";
+/** The lock ends with its input, or after this many seconds without a line, as when the connection is lost. */
+const SILENCE_SEC = 90;
+const HOLD = `echo locked; while read -r -t ${SILENCE_SEC}; do :; done`;
+const COMMAND = `sudo flock --wait 10 /run/cdktf-mesos-migration-deploy.lock bash -c '${HOLD}'`;
 
 /**
  * Takes a lock on the first master.
@@ -17,16 +19,19 @@ export async function lockCluster(cluster: DeployedCluster): Promise<() => void>
   const { done } = await output[Symbol.asyncIterator]()
     .next()
     .catch(() => ({ done: true }));
-  if (done !== true)
+  if (done !== true) {
+    const alive = setInterval(() => input.write("\n"), (SILENCE_SEC / 6) * 1000);
     return () => {
+      clearInterval(alive);
       input.end();
       kill();
     };
+  }
   const reason = await ended.then(
     () => "",
     (error: Error) => error.message,
   );
   throw new Error(
-    `another deploy is migrating ${cluster.name}, or its first master does not answer (${reason}); try again when that has ended`,
+    `another deploy is migrating ${cluster.name}, or its first master does not answer (${reason}); the lock of a deploy that has lost its connection ends within ${SILENCE_SEC} seconds`,
   );
 }

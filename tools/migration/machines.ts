@@ -7,7 +7,8 @@ import type { CloudConfig } from "../../lib/machine/cloud-config";
 import { tarGzip } from "../../lib/machine/tar";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { launcherScript } from "../cluster-client/launcher-directory";
-import { onLaunchers, resume } from "../cluster-client/service-control";
+import { onLaunchers } from "../cluster-client/service-control";
+import { onHost } from "../cluster-client/ssh/run";
 import { outputOf, streamOn } from "../cluster-client/ssh/stream";
 import { volumeNamed } from "../cluster-client/volumes/deployed-volumes";
 import { switchData, unpack } from "../cluster-client/volumes/volume-data";
@@ -126,6 +127,8 @@ export class Machines implements MachineWork {
         const cluster = await this.props.current();
         const volume = volumeNamed(cluster, to?.volume ?? "");
         const archive = `${MIGRATION_FOLDER}/${archiveName(container, path)}`;
+        // An empty file is the user's consent to go on without the data.
+        if ((await onHost(cluster, host, `sudo find ${shellWord(archive)} -empty`)).stdout !== "") return;
         await unpack(cluster, volume, outputOf(streamOn(cluster, host, `sudo cat ${shellWord(archive)}`)));
         await switchData(cluster, volume, to?.folder);
         // Without these marks, the agent would add the image's files that the task has deleted: see `image-volumes.sh`.
@@ -157,10 +160,8 @@ export class Machines implements MachineWork {
       const { message } = error as Error;
       // The new program may forbid that number, which no later run would change.
       if (!message.endsWith("Nothing was changed.")) throw error;
-      return warn(`${name} was not scaled: ${message}`);
+      warn(`${name} was not scaled: ${message}`);
     }
-    // It was installed without a start.
-    if (scale === 0) await resume(cluster, name);
   }
 
   public async cleanUp(plan: ClusterPlan, filled: readonly Copy[], isLast: boolean): Promise<void> {

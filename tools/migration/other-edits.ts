@@ -19,6 +19,10 @@ export function otherLines(planned: PlannedStack): string[] {
   const summary = summarize(planned);
   const lines = summaryLines(planned.name, {
     ...summary,
+    // The migration replaces the machines of a group.
+    machines: summary.machines.filter(
+      (one) => !one.addresses.some((at) => at.startsWith("aws_autoscaling_group.")),
+    ),
     services: [],
     jobs: [],
     access: summary.access.filter(({ addresses }) => addresses.some((one) => one.startsWith("aws_iam"))),

@@ -2,7 +2,14 @@
 import { posix } from "node:path";
 import { FORMAT, FORMAT_FILE } from "../../lib/contracts/format";
 import { parsed } from "../deploy/summary/definitions";
-import { type Agent, type Connection, type Container, type Facts, MIGRATION_FOLDER } from "./facts";
+import {
+  type Agent,
+  archiveName,
+  type Connection,
+  type Container,
+  type Facts,
+  MIGRATION_FOLDER,
+} from "./facts";
 import { HALTED } from "./journal";
 import { type Files, launcherRoot, readTasks } from "./read-tasks";
 
@@ -40,14 +47,28 @@ export function hasPresentFormat({ masters }: Survey): boolean {
 }
 
 /** The facts that an earlier run has stored before it stopped the cluster, and the steps that all masters know as done. */
-export function storedProgress({ masters }: Survey): { facts: Facts; journal: string[] } | undefined {
+export function storedProgress({ masters, agents }: Survey): { facts: Facts; journal: string[] } | undefined {
   // A master that the migration itself has set up has no facts, and only the end of the journal.
   const all = [...masters.values()].filter((files) => `${MIGRATION_FOLDER}/facts.json` in files);
   const journals = all.map((files) => files[`${MIGRATION_FOLDER}/journal`]?.split("\n") ?? []);
   const halted = all.find((_, index) => journals[index]?.includes(HALTED));
   const facts = parsed<Facts>(halted?.[`${MIGRATION_FOLDER}/facts.json`]);
   const done = (journals[0] ?? []).filter((entry) => journals.every((one) => one.includes(entry)));
-  return facts && { facts, journal: [...new Set([HALTED, ...done])].filter(Boolean) };
+  return (
+    facts && {
+      facts: { ...facts, containers: facts.containers.map((one) => atItsCopies(one, agents)) },
+      journal: [...new Set([HALTED, ...done])].filter(Boolean),
+    }
+  );
+}
+
+/** An agent on AWS gets another address when it is stopped and started. */
+function atItsCopies(container: Container, agents: Survey["agents"]): Container {
+  const copies = Object.keys(container.folders).map(
+    (path) => `${MIGRATION_FOLDER}/${archiveName(container, path)}`,
+  );
+  const [host = container.host] = [...agents].find(([, files]) => copies.some((one) => one in files)) ?? [];
+  return { ...container, host };
 }
 
 /** The facts of a cluster that still runs. Its containers have no `folders` yet. */

@@ -3,7 +3,7 @@ import { VOLUME_TAG } from "../../lib/contracts/aws-tags";
 import { type Block, resourcesOf } from "../stacks/template";
 import type { Copy } from "./container-data";
 import { isWithin } from "./definitions";
-import type { Facts } from "./facts";
+import { archiveName, type Facts, MIGRATION_FOLDER } from "./facts";
 import { filledEntry, isFilled, taskEntry } from "./journal";
 import type { OldCluster } from "./plan";
 import type { DeclaredTask } from "./program";
@@ -48,11 +48,19 @@ export function savedData(
     copies,
     lost,
     refusals: [
+      ...lost.flatMap((copy) => (copy.to === undefined ? [] : lostText(copy))),
       ...copies.flatMap((copy) => misplaced(copy, wanted, declared)),
       ...(journal.length === 0 ? lackOfRoom(facts, copies) : []),
       ...smallDisks(cluster, copies),
     ],
   };
+}
+
+function lostText({ container, path }: Copy): string {
+  return (
+    `the copy of ${path} of ${container.name} was on ${container.host}, which is no agent any more. To go on without that data, ` +
+    `run on any agent: sudo install -D /dev/null ${MIGRATION_FOLDER}/${archiveName(container, path)}`
+  );
 }
 
 /** A refusal if a task would mount a folder above or below the one that was saved. */

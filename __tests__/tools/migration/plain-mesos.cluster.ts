@@ -18,17 +18,20 @@ import { App, TerraformStack } from "cdktf";
 import { MesosCluster, MesosTask } from "cdktf-mesos";
 
 const app = new App();
-const stack = new TerraformStack(app, "existing");
-new NullProvider(stack, "Null");
-const cluster = MesosCluster.fromAttributes(stack, "Mesos", {
-  clusterName: "metal",
-  masters: [{ host: "10.1.0.11" }, { host: "10.1.0.12" }, { host: "10.1.0.13" }],
-  masterUrl: "zk://10.1.0.11:2181,10.1.0.12:2181,10.1.0.13:2181/mesos",
-  ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "admin" },
-  directory: "/opt/elsewhere",
-  // plainMesos
-});
-new MesosTask(stack, "Cache", { cluster, taskName: "cache", image: "redis:6.0.17-alpine", ports: [6379] });
+// Nothing in the program shows that the two share their cluster, as with two projects.
+for (const name of ["first", "second"]) {
+  const stack = new TerraformStack(app, name);
+  new NullProvider(stack, "Null");
+  const cluster = MesosCluster.fromAttributes(stack, "Mesos", {
+    clusterName: name,
+    masters: [{ host: "10.1.0.11" }, { host: "10.1.0.12" }, { host: "10.1.0.13" }],
+    masterUrl: "zk://10.1.0.11:2181,10.1.0.12:2181,10.1.0.13:2181/mesos",
+    ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "admin" },
+    directory: "/opt/elsewhere",
+    // plainMesos
+  });
+  new MesosTask(stack, "Cache", { cluster, taskName: name, image: "redis:6.0.17-alpine", ports: [6379] });
+}
 app.synth();
 `;
 
@@ -52,7 +55,16 @@ for (const release of ["c8bdaba4", "62b1d828"])
       };
       fs.writeFileSync(join(source, "cdktf.json"), JSON.stringify(settings));
       project = await startRehearsedProject({ directory, source });
-      expect(await project.cdktf(["deploy", "--auto-approve", "--skip-provider-lock"])).toMatchObject({
+      expect(
+        await project.cdktf([
+          "deploy",
+          "first",
+          "second",
+          "--auto-approve",
+          "--skip-provider-lock",
+          "--parallelism=1",
+        ]),
+      ).toMatchObject({
         code: 0,
       });
       fs.rmSync(join(source, "node_modules"), { recursive: true });
@@ -65,21 +77,26 @@ for (const release of ["c8bdaba4", "62b1d828"])
     });
 
     it("has its plan shown by diff", async () => {
-      expect(await command("diff")).toMatchObject({
+      expect(await command("diff", "first")).toMatchObject({
         code: 2,
         output: expect.stringContaining("start again with the new launcher") as string,
       });
     });
 
-    it("is migrated by deploy, after which only the new task runs", async () => {
-      expect(await command("deploy", "--auto-approve")).toMatchObject({
-        code: 0,
-        output: expect.stringContaining("The migration is done.") as string,
-      });
-      expect(await command("status")).toMatchObject({
-        code: 0,
-        output: expect.stringMatching(/^1 of 1 /m) as string,
-      });
+    it("is migrated by deploy, which names the tasks that wait for another project", async () => {
+      const { code, output } = await command("deploy", "first", "--auto-approve");
+
+      expect({ code, output }).toMatchObject({ code: 0 });
+      expect(output).toMatch(/of another project, .*: second$[^]*^The migration is done/m);
+      expect((await command("status", "--stack", "first")).output).toMatch(/^1 of 1 /m);
+    });
+
+    it("gets those tasks back with the deploy of that project, which stops nothing", async () => {
+      const { code, output } = await command("deploy", "second", "--auto-approve");
+
+      expect({ code, output }).toMatchObject({ code: 0 });
+      expect(output).not.toContain("stopping the masters");
+      expect((await command("status", "--stack", "first")).output).toMatch(/^2 of 2 /m);
       expect(await command("diff")).toMatchObject({ code: 0 });
     });
   });

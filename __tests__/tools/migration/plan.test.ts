@@ -1,5 +1,6 @@
 // Recorded clusters with edited programs and other answers of their machines.
-import { parseFiles, readFacts } from "../../../tools/migration/read-facts";
+import { MIGRATION_FOLDER } from "../../../tools/migration/facts";
+import { parseFiles, readFacts, type Survey } from "../../../tools/migration/read-facts";
 import type { Files } from "../../../tools/migration/read-tasks";
 import { planLines } from "../../../tools/migration/plan-text";
 import { forgottenSettings, otherRegion } from "../../../tools/migration/shop-settings";
@@ -156,15 +157,19 @@ describe("a migration that was interrupted before any service started", () => {
     ]);
   });
 
-  it("goes on without the copies of an agent that is gone, and says so", async () => {
+  it("is refused if the agent with a copy is gone, and finds one that has another address", async () => {
     const cluster = mounting("first");
-    const { survey } = await interrupted(cluster, ({ archives }) => archives.size > 0);
-    const plan = await planOf({ ...cluster, survey: { ...survey, agents: new Map() } });
+    const { survey, archives } = await interrupted(cluster, (world) => world.archives.size > 0);
+    const on = (agents: Survey["agents"]) => planOf({ ...cluster, survey: { ...survey, agents } });
+    const files = { [`${MIGRATION_FOLDER}/${[...archives.keys()].join()}`]: "" };
 
-    expect(plan).toMatchObject({ copies: [], refusals: [] });
-    expect(planLines(plan)).toContainEqual(
-      expect.stringMatching(/\/shared of app-web \(48 MiB\) IS LOST, because .* is gone$/),
-    );
+    expect((await on(new Map())).refusals).toEqual([
+      expect.stringMatching(/^the copy of \/shared of app-web was on .*, which is no agent any more/),
+    ]);
+    expect(await on(new Map([["other", files]]))).toMatchObject({
+      refusals: [],
+      copies: [{ container: { host: "other" } }],
+    });
   });
 });
 

@@ -37,7 +37,7 @@ describe.each(MACHINES)("the %s", (_, recorded) => {
       (step) => `retire-launcher ${root} ${step}`,
     );
     const steps = [...(isMaster ? ofLauncher : []), "retire-node", "remove-docker"];
-    const lines = [`mkdir ${MIGRATION_FOLDER}`, ...steps.flatMap((step) => [step, step])];
+    const lines = steps.flatMap((step) => [step, step]);
     const matching = (...patterns: RegExp[]) =>
       paths.filter((path) => patterns.some((one) => one.test(path)));
     const kept = matching(

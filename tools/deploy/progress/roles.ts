@@ -149,7 +149,7 @@ function scriptRole({ provisioner, triggers }: Block): Role | undefined {
   for (const [pattern, kind, create, result] of SCRIPTS) {
     const name = pattern.exec(commands.join("\n"))?.[1];
     if (name === undefined) continue;
-    const isUnstarted = (triggers as Block | undefined)?.unstarted !== undefined;
+    const isUnstarted = JSON.stringify(provisioner).includes(" --no-start");
     return isUnstarted
       ? { kind, name, create: "installing", result: "installed without a start" }
       : { kind, name, create, result };
