@@ -31,6 +31,20 @@ export function interruptOnAbort(child: ChildProcess, folder: string, signal: Ab
   child.once("close", () => signal.removeEventListener("abort", interrupt));
 }
 
+/** Becomes Terraform, with a relay behind each output. A relay that loses its reader discards the rest. */
+const RELAYED = `
+relay() { trap '' INT; cat 2>/dev/null || { "$@"; cat >/dev/null; }; }
+interrupt() { [[ $(cat ${STOPPING} 2>/dev/null) == "$$" ]] || { echo $$ >${STOPPING}; kill -INT -- -$$; }; }
+exec "$@" > >(relay interrupt) 2> >(relay true >&2)`;
+
+/**
+ * Wraps a command line, so that Terraform stops in order if this process is killed.
+ * Otherwise SIGPIPE would end it at its next line of output, even while it writes its state.
+ */
+export function survivingOurEnd(program: string, args: readonly string[]): [string, string[]] {
+  return ["bash", ["--norc", "-c", RELAYED, "terraform", program, ...args]];
+}
+
 /** Waits until a Terraform that was interrupted in this folder has ended, and says so. */
 export async function awaitStopped(folder: string, signal?: AbortSignal): Promise<void> {
   const pid = stoppingIn(folder);

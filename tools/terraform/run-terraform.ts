@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { createInterface } from "node:readline";
 import { dataEnvironment } from "../stacks/data-folder";
 import { useFolderFor } from "../stacks/folder-lock";
-import { interruptOnAbort } from "./interrupted-terraform";
+import { interruptOnAbort, survivingOurEnd } from "./interrupted-terraform";
 import { terraformToStart } from "./provide-terraform";
 
 /** With this, Go collects garbage less often. A plan then takes a fifth less time, but Terraform and its providers need more memory. */
@@ -67,7 +67,8 @@ export async function runTerraform(
   };
   // with this option in the environment, any init could overwrite a state
   const isForced = args[0] === "init" && `${env.TF_CLI_ARGS} ${env.TF_CLI_ARGS_init}`.includes("-force-copy");
-  const child = spawn(program, isForced ? [...args, "-force-copy=false"] : args, {
+  const [command, words] = args[0] === "apply" ? survivingOurEnd(program, args) : [program, args];
+  const child = spawn(command, isForced ? [...words, "-force-copy=false"] : words, {
     cwd: folder,
     env,
     detached: true,

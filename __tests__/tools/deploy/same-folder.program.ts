@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { synthesizeOnce } from "../../../tools/stacks/current-stacks";
+import { isAlive } from "../../../tools/terraform/interrupted-terraform";
 import { StackRunner } from "../../../tools/terraform/stack-runner";
 import { eventually } from "../../../tools/simulation/aws/account/eventually";
 import { failure, projectForEachTest, type StacksProject } from "./stacks-project";
@@ -52,6 +53,18 @@ it("a killed deploy blocks a synth only as long as its Terraform runs", async ()
 
   expect(refused).toMatchObject(failure(`Terraform (process ${terraform}) is using the stacks`));
   expect(await project.run("synth")).toMatchObject({ code: 0 });
+});
+
+it("the Terraform of a killed deploy stops in order, and the next deploy continues", async () => {
+  project.declare({ app: { then: "echo $PPID >../../../terraform; while sleep 0.1; do echo on; done" } });
+  const deploy = project.start("deploy --auto-approve");
+  await eventually(() => project.read("terraform") !== "", 240_000);
+  deploy.kill("SIGKILL");
+  await eventually(() => !isAlive(Number(project.read("terraform"))), 60_000);
+
+  expect(project.read("terraform.app.tfstate")).toContain('"tainted"');
+  project.declare({ app: {} });
+  expect(await project.run("deploy --auto-approve")).toMatchObject({ code: 0 });
 });
 
 it("renew and the other commands that run Terraform hold the folder, and notice a synth too", async () => {
