@@ -67,12 +67,12 @@ export class StateCopies {
     for (const cluster of this.clusters) await this.connect(cluster, purpose, writes);
     this.warnOfSilence(purpose);
     this.warnOfOtherName();
-    await this.checkFirstFetch(stacks);
+    this.checkFirstFetch(stacks);
     let hasFetched = false;
     for (const stack of stacks) {
       if (isForced()) stack.force();
       if (stack.obstacle !== undefined && purpose !== "read") throw new Error(stack.obstacle);
-      if (await stack.fetch()) hasFetched = true;
+      if (stack.fetch()) hasFetched = true;
       if (stack.obstacle !== undefined) warn(stack.obstacle);
       // An override waits for the user to confirm the plan.
       else if (writes && !stack.isForced && (await stack.save()))
@@ -160,10 +160,9 @@ export class StateCopies {
   }
 
   /** It comes before the fetch, because with the state even plain cdktf could remove the other project's services. */
-  private async checkFirstFetch(stacks: readonly StackCopy[]): Promise<void> {
+  private checkFirstFetch(stacks: readonly StackCopy[]): void {
     if (isForced() || !stacks.every(({ local }) => this.lacksState(local.stack))) return;
-    const states: string[] = [];
-    for (const stack of stacks) states.push((await stack.peek()) ?? "{}");
+    const states = stacks.map((stack) => stack.peek() ?? "{}");
     const program = stackNames(this.project).map((name) =>
       readStackOrNothing(stackFolder(this.project, name)),
     );

@@ -2,6 +2,7 @@
 import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { gunzipSync } from "node:zlib";
 import { printable } from "../../terminal/printable";
 import type { DeployedCluster } from "../deployed-cluster";
 import { machineLogin } from "../ssh/login";
@@ -10,9 +11,11 @@ import { onHost, scriptCommand } from "../ssh/run";
 import { recordsFolder, sshArgs } from "../ssh/ssh-args";
 import type { DeclaredCluster } from "./declared-clusters";
 import { hasEnded, ownName } from "./holder";
-import type { Kept } from "./rules";
+import { type Kept, versionOf } from "./rules";
 
 const REFUSED = 3;
+
+const VERSION_KEYS = ["lineage", "serial", "digest"] as const;
 
 /** On a blank host, root may have no sudo. */
 const AS_ROOT = '$([ "$(id -u)" = 0 ] || echo sudo -n)';
@@ -58,9 +61,16 @@ export class Master {
 
   public kept(key: string): Kept {
     const version = ([, lineage = "", serial]: string[]) => ({ lineage, serial: Number(serial) });
-    const [copy, mark] = [this.line("copy", key), this.line("outdated", key)];
+    const [header, mark] = [this.line("copy", key), this.line("outdated", key)];
+    const copy = header?.[3]
+      ? { ...version(header), revision: Number(header[0]), digest: header[3] }
+      : undefined;
+    const text = unpacked(this.line("content", key)?.[0]);
+    const found = versionOf(text);
+    const isWhole = copy !== undefined && VERSION_KEYS.every((name) => found?.[name] === copy[name]);
     return {
-      copy: copy && { ...version(copy), revision: Number(copy[0]) || 0, digest: copy[3] ?? "" },
+      copy: isWhole ? { ...copy, text } : undefined,
+      damaged: header && !isWhole ? { was: copy } : undefined,
       mark: mark && { ...version(mark), token: mark[0] ?? "", who: printable(mark.slice(3).join(" ")) },
     };
   }
@@ -107,7 +117,7 @@ export class Master {
 
   /** Renews the lock. It leaves the report alone, which a later request may have overtaken. */
   public async renew(): Promise<void> {
-    if (this.isHeld) await this.ask(["lock", this.token, ownName(), "report"]);
+    if (this.isHeld) await this.ask(["lock", this.token, ownName()]);
   }
 
   /** Records the host key that it has shown, unless one is recorded. */
@@ -148,17 +158,20 @@ export class Master {
   }
 
   private hear(report: string | undefined): boolean {
-    // reversed, because a mark in memory comes last, and is newer than one on the disk
-    if (report !== undefined)
-      this.report = report
-        .split("\n")
-        .map((line) => line.split(" "))
-        .reverse();
+    if (report !== undefined) this.report = report.split("\n").map((line) => line.split(" "));
     return report !== undefined;
   }
 
   private line(...start: string[]): string[] | undefined {
     return this.report.find((words) => start.every((word, at) => words[at] === word))?.slice(start.length);
+  }
+}
+
+function unpacked(encoded = ""): string {
+  try {
+    return gunzipSync(Buffer.from(encoded, "base64")).toString();
+  } catch {
+    return "";
   }
 }
 

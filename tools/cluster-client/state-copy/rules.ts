@@ -22,8 +22,18 @@ export interface Mark extends Omit<Version, "digest"> {
 
 /** A master's copy of a stack's state, and the mark if that copy is outdated. */
 export interface Kept {
-  readonly copy?: Copy;
+  /** Only if it is whole. */
+  readonly copy?: Copy & { readonly text: string };
+  /** In place of a copy that cannot be read, with its version if that is still known. */
+  readonly damaged?: { readonly was?: Copy };
   readonly mark?: Mark;
+}
+
+/** The sum of what all masters keep. */
+export interface Newest extends Omit<Kept, "mark"> {
+  /** The highest of any copy, whole or not; 0 if there is none. */
+  readonly revision: number;
+  readonly marks: readonly Mark[];
 }
 
 /** A stack's local state, with the notes on how it relates to the copy. */
@@ -67,11 +77,29 @@ export function versionOf(text: string): Local["state"] {
   }
 }
 
-/** The newest copy, and the marks on it. A master that has missed an upload may still have a mark that is settled. */
-export function newest(all: readonly Kept[]): { copy?: Copy; marks: Mark[] } {
-  const revision = Math.max(0, ...all.map(({ copy }) => copy?.revision ?? 0));
-  const current = all.filter(({ copy }) => (copy?.revision ?? 0) === revision);
-  return { copy: current[0]?.copy, marks: current.flatMap(({ mark }) => mark ?? []) };
+/**
+ * The newest whole copy, and the marks on the newest of all. A master that has missed an upload may still have a mark that is settled.
+ * The result has `damaged` only if no master has that version whole.
+ */
+export function newest(all: readonly Kept[]): Newest {
+  const revisionOf = ({ copy, damaged }: Kept) => (copy ?? damaged?.was)?.revision ?? 0;
+  const sorted = [...all].sort((a, b) => revisionOf(b) - revisionOf(a));
+  const revision = revisionOf(sorted[0] ?? {});
+  const current = sorted.filter((one) => revisionOf(one) === revision);
+  return {
+    revision,
+    copy: sorted.find(({ copy }) => copy)?.copy,
+    damaged: current.some(({ copy }) => copy) ? undefined : current.find(({ damaged }) => damaged)?.damaged,
+    marks: current.flatMap(({ mark }) => mark ?? []),
+  };
+}
+
+/** Whether a folder has the state of a damaged copy, or a successor of it. */
+export function canRepair(local: Local, was: Copy | undefined): boolean {
+  if (was === undefined) return false;
+  // The damage may be in the digest.
+  const digest = local.synced?.revision === was.revision ? local.synced.digest : was.digest;
+  return local.state?.digest === digest || compare(local, { ...was, digest }) === "ahead";
 }
 
 /** How the state in a folder relates to the copy. */

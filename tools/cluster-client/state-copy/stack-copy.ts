@@ -1,22 +1,20 @@
 /** Keeps the local state of one stack in step with its copies on the masters. */
 import { randomUUID } from "node:crypto";
 import * as path from "node:path";
-import { gunzipSync, gzipSync } from "node:zlib";
+import { gzipSync } from "node:zlib";
 import { COMMAND } from "../../terminal/command-name";
 import { progress, warn } from "../../terminal/print";
 import { shellWord } from "../../terminal/shell-word";
 import { ownName } from "./holder";
 import { type LocalCopy, writePrivately } from "./local-copy";
 import type { Master } from "./master";
-import { compare, type Copy, hasResult, type Mark, newest, NO_LINEAGE, versionOf } from "./rules";
+import { canRepair, compare, hasResult, type Newest, newest, NO_LINEAGE } from "./rules";
 
 const FORCE = `npx ${COMMAND} deploy --force-state`;
 
 export class StackCopy {
   /** The revision and the marks that the user has overridden. */
-  private forced?: { readonly revision?: number; readonly tokens: readonly string[] };
-  /** The last download. Firewalls may limit the logins. */
-  private downloaded = "";
+  private forced?: { readonly revision: number; readonly tokens: readonly string[] };
 
   /** @param masters gives those of all clusters of the stack, with their reports */
   constructor(
@@ -26,8 +24,8 @@ export class StackCopy {
 
   /** Accepts this folder's state in spite of what the masters have now. A newer copy is still fetched. */
   public force(): void {
-    const { copy, marks } = this.newest;
-    this.forced = { revision: copy?.revision, tokens: marks.map(({ token }) => token) };
+    const { revision, marks } = this.newest;
+    this.forced = { revision, tokens: marks.map(({ token }) => token) };
   }
 
   public get isForced(): boolean {
@@ -36,8 +34,24 @@ export class StackCopy {
 
   /** Why this folder must not change the stack, and the fix. */
   public get obstacle(): string | undefined {
-    const [{ copy, marks }, local, { stack, file }] = [this.newest, this.local.read(), this.local];
-    if (compare(local, copy) === "diverged" && this.forced?.revision !== copy?.revision) {
+    const [{ revision, copy, damaged, marks }, local, { stack, file }] = [
+      this.newest,
+      this.local.read(),
+      this.local,
+    ];
+    const isOverridden = this.forced?.revision === revision;
+    const ifLost = (override: string) =>
+      copy === undefined && local.state?.isStub !== false
+        ? 'If that folder is lost, see "If the masters have no copy" in docs/second-computer.md.'
+        : `If that folder is lost, ${override}: ${FORCE}`;
+    if (damaged !== undefined && !canRepair(local, damaged.was) && !isOverridden) {
+      return [
+        `the masters' copy of the state of ${stack} is damaged, and this folder ${damaged.was || !local.state ? "does" : "may"} not have the newest state.`,
+        `To repair the copy, run ${damaged.was ? `npx ${COMMAND} deploy` : FORCE} in the folder that has deployed last.`,
+        ifLost("go on with an older state, and read the plan"),
+      ].join("\n");
+    }
+    if (damaged === undefined && compare(local, copy) === "diverged" && !isOverridden) {
       const name = path.relative(".", file);
       return [
         `the state of ${stack} in this folder (serial ${local.state?.serial}) and the masters' copy (serial ${copy?.serial}) have both changed.`,
@@ -50,25 +64,21 @@ export class StackCopy {
     return [
       `the masters' copy of the state of ${stack} is outdated: ${mark.who} has begun a change, and has not uploaded the result.`,
       `When that has ended, run npx ${COMMAND} status in its folder, or deploy if it was interrupted.`,
-      copy === undefined && local.state?.isStub !== false
-        ? 'If that folder is lost, see "If the masters have no copy" in docs/second-computer.md.'
-        : `If that folder is lost, go on without its last changes: ${FORCE}`,
+      ifLost("go on without its last changes"),
     ].join("\n");
   }
 
   /** The text of the newest copy, if there is one. It writes nothing. */
-  public async peek(): Promise<string | undefined> {
-    const { copy } = this.newest;
-    return copy && this.download(copy);
+  public peek(): string | undefined {
+    return this.newest.copy?.text;
   }
 
   /** @returns whether the copy was newer, and has replaced the local state */
-  public async fetch(): Promise<boolean> {
+  public fetch(): boolean {
     const [{ copy }, local] = [this.newest, this.local.read()];
-    if (copy === undefined || compare(local, copy) !== "behind") return false;
-    const text = await this.download(copy);
+    if (copy === undefined || !this.isBehind) return false;
     const backup = local.text === "" ? "" : `; the earlier one is in ${this.local.backUp(local.text, copy)}`;
-    writePrivately(this.local.file, text);
+    writePrivately(this.local.file, copy.text);
     this.local.noteSynced(copy);
     progress(`${this.local.stack}: fetched the state from the masters${backup}`);
     return true;
@@ -76,12 +86,12 @@ export class StackCopy {
 
   /** Marks the copy as outdated, before an apply. @throws Error if another folder has got in between, as while a laptop slept */
   public async mark(): Promise<void> {
-    const [{ state }, token, { copy }] = [this.local.read(), randomUUID(), this.newest];
+    const [{ state }, token, { revision }] = [this.local.read(), randomUUID(), this.newest];
     if (this.isStranger) return;
     this.local.noteToken(token);
     const mark = `${token} ${state?.lineage ?? NO_LINEAGE} ${state?.serial ?? 0} ${ownName()}`;
     for (const master of this.masters().filter(({ isHeld }) => isHeld))
-      await master.change(["mark", ...this.seenOn(master), `${copy?.revision ?? 0}`, mark]);
+      await master.change(["mark", ...this.seenOn(master), `${revision}`, mark]);
   }
 
   /**
@@ -106,9 +116,9 @@ export class StackCopy {
   }
 
   private async upload(): Promise<boolean> {
-    const [{ copy }, local, { key, isBusy }] = [this.newest, this.local.read(), this.local];
+    const [{ copy, revision: seen }, local, { key, isBusy }] = [this.newest, this.local.read(), this.local];
     const [{ state, synced, text }, relation] = [local, compare(local, copy)];
-    if (state === undefined || isBusy || this.isStranger || relation === "behind") return false;
+    if (state === undefined || isBusy || this.isStranger || this.isBehind) return false;
     if (this.obstacle !== undefined) throw new Error(this.obstacle);
     const nodes = this.masters().filter(({ isNode }) => isNode);
     const kept = nodes.map((one) => one.kept(key));
@@ -117,33 +127,18 @@ export class StackCopy {
       return false;
     }
     if (copy !== undefined && relation !== "same" && copy.digest !== synced?.digest)
-      progress(
-        `${this.local.stack}: saved the masters' copy in ${this.local.backUp(await this.download(copy))}`,
-      );
+      progress(`${this.local.stack}: saved the masters' copy in ${this.local.backUp(copy.text)}`);
     // New masters cannot know how far lost ones had counted. A lower revision would let other clones put their old states back.
-    const isFirst = copy === undefined && problemsOf(this.masters()) === "";
-    const latest = isFirst ? Math.floor(Date.now() / 1000) : (copy?.revision ?? 0);
+    const isFirst = seen === 0 && problemsOf(this.masters()) === "";
+    const latest = isFirst ? Math.floor(Date.now() / 1000) : seen;
     const revision = Math.max(latest, synced?.revision ?? 0) + 1;
     const header = `${revision} ${state.lineage} ${state.serial} ${state.digest}`;
     const data = gzipSync(text).toString("base64");
-    const put = (one: Master) =>
-      one.change(["put", ...this.seenOn(one), `${copy?.revision ?? 0}`, header], data);
+    const put = (one: Master) => one.change(["put", ...this.seenOn(one), `${seen}`, header], data);
     if (!(await Promise.all(nodes.map(put))).includes(true))
       throw new Error(`${problemsOf(nodes)}. Your next command here uploads it`);
     this.local.noteSynced(this.newest.copy);
     return true;
-  }
-
-  private async download({ digest }: Copy): Promise<string> {
-    if (versionOf(this.downloaded)?.digest === digest) return this.downloaded;
-    const { key, stack } = this.local;
-    const sources = this.masters().filter((one) => one.kept(key).copy?.digest === digest);
-    for (const master of sources) {
-      const text = unpacked(await master.ask(["get", key]));
-      if (versionOf(text)?.digest === digest) return (this.downloaded = text);
-    }
-    const why = problemsOf(sources) || "it has just changed, or is damaged";
-    throw new Error(`the masters' copy of the state of ${stack} could not be fetched: ${why}`);
   }
 
   /** The master refuses a change if it has got another mark since its report. */
@@ -151,8 +146,14 @@ export class StackCopy {
     return [this.local.key, master.kept(this.local.key).mark?.token ?? "none"];
   }
 
-  private get newest(): { copy?: Copy; marks: Mark[] } {
+  private get newest(): Newest {
     return newest(this.masters().map((one) => one.kept(this.local.key)));
+  }
+
+  /** A whole copy that is older than a damaged one never replaces the newest state. */
+  private get isBehind(): boolean {
+    const [{ copy, damaged }, local] = [this.newest, this.local.read()];
+    return compare(local, copy) === "behind" && !canRepair(local, damaged?.was);
   }
 
   /** Whether the cluster runs, and neither side has its state. The apply refuses that, and must leave no trace on the masters. */
@@ -167,12 +168,4 @@ export function problemsOf(masters: readonly Master[]): string {
   return masters
     .flatMap(({ host, problem }) => (problem === undefined ? [] : `${host}: ${problem}`))
     .join("; ");
-}
-
-function unpacked(encoded = ""): string {
-  try {
-    return gunzipSync(Buffer.from(encoded, "base64")).toString();
-  } catch {
-    return "";
-  }
 }

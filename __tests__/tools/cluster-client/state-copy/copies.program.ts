@@ -135,7 +135,9 @@ it("gives a clone the local states and the secret, which only root can read on t
     "my secret",
     "*\n",
   ]);
-  expect(fs.readdirSync(join(root, HOSTS[0], STATES))).toEqual(["default@mesos.copy", "default@shop.copy"]);
+  expect(fs.readdirSync(join(root, HOSTS[0], STATES))).toEqual(
+    ["mesos.copy", "mesos.version", "shop.copy", "shop.version"].map((name) => `default@${name}`),
+  );
   for (const file of [STATES, "etc/cdktf-mesos/secrets/cluster"])
     expect(fs.statSync(join(root, HOSTS[0], file)).mode & 0o77).toBe(0);
   expect(printed).not.toContain("my secret");
@@ -283,7 +285,10 @@ it("uploads after a failed apply, and fetches the newest copy although a master 
 
   expect(read("b/mesos.tfstate")).toBe(stateText(2));
   expect(read(/b\/mesos\S+backup/.exec(printed)?.[0] ?? "")).toBe(stateText(1));
-  expect(fs.readdirSync(join(root, HOSTS[0], STATES))).toEqual(["default@mesos.copy"]);
+  expect(fs.readdirSync(join(root, HOSTS[0], STATES))).toEqual([
+    "default@mesos.copy",
+    "default@mesos.version",
+  ]);
 });
 
 it("is refused by the lock of another command until that expires, and leaves none of its own", async () => {
@@ -317,6 +322,79 @@ it("lets only the owner of the newest state go on while the masters cannot write
 
   await expect(command("a")).rejects.toThrow("(serial 9) and the masters' copy (serial 3) have both changed");
   expect(read("a/mesos.tfstate")).toBe(stateText(9));
+});
+
+describe("a damaged copy", () => {
+  const COPY = `${STATES}/default@mesos.copy`;
+  const halve = (text: string) => text.slice(0, text.length - 40);
+  const damage = (change: (text: string) => string, hosts: readonly string[] = HOSTS, file = COPY) =>
+    hosts.forEach((host) => write(`${host}/${file}`, change(read(host, file))));
+  const ADVICE = /copy of the state of mesos is damaged[^]*deploy in the folder that has deployed last/;
+
+  it.each<[string, (text: string) => string]>([
+    ["that is cut off", halve],
+    ["that is cut off in its first line", (text) => text.slice(0, 14)],
+    ["that is empty", () => ""],
+    ["of other bytes", () => "\0\0x[$y] é\n\0?\n"],
+    ["with a wrong digest", (text) => text.replace(/[0-9a-f]\n/, (end) => (end[0] === "0" ? "1\n" : "0\n"))],
+  ])("%s stops a new clone with advice, until the good clone has deployed", async (_, change) => {
+    await command("a");
+    damage(change);
+
+    await expect(command("b")).rejects.toThrow(ADVICE);
+    await command("a");
+    await command("b");
+
+    expect(read("b/mesos.tfstate")).toBe(stateText(1));
+  });
+
+  it("is repaired from another master", async () => {
+    await command("a");
+    const whole = read(HOSTS[0], COPY);
+    damage(halve, HOSTS.slice(0, 2));
+
+    await command("b");
+
+    expect([read("b/mesos.tfstate"), read(HOSTS[0], COPY).split("\n")[1]]).toEqual([
+      stateText(1),
+      whole.split("\n")[1],
+    ]);
+  });
+
+  it("is replaced by an older state, of a clone or of a master, only by force", async () => {
+    await command("a");
+    await command("b");
+    write(`${HOSTS[2]}/down`);
+    await deploy("a", 2);
+    fs.rmSync(join(root, HOSTS[2], "down"));
+    damage(() => "", HOSTS.slice(0, 2));
+
+    await expect(command("b")).rejects.toThrow(ADVICE);
+    fs.rmSync(join(root, "b/mesos.tfstate"));
+    await expect(command("b")).rejects.toThrow(ADVICE);
+    process.env.CDKTF_MESOS_FORCE_STATE = "true";
+    await command("b");
+    delete process.env.CDKTF_MESOS_FORCE_STATE;
+
+    await command("b");
+    expect(read("b/mesos.tfstate")).toBe(stateText(1));
+  });
+
+  it("of an unknown version, with a damaged mark, is replaced only by force", async () => {
+    await command("a");
+    for (const host of HOSTS) {
+      for (const name of fs.readdirSync(join(root, host, STATES))) write(`${host}/${STATES}/${name}`);
+      fs.writeFileSync(join(root, host, STATES, "default@mesos.outdated"), Buffer.from([255, 0, 254]));
+    }
+
+    await expect(command("a")).rejects.toThrow(/is damaged[^]*--force-state/);
+    process.env.CDKTF_MESOS_FORCE_STATE = "true";
+    await deploy("a", 2);
+    delete process.env.CDKTF_MESOS_FORCE_STATE;
+    await command("b");
+
+    expect(read("b/mesos.tfstate")).toBe(stateText(2, "a"));
+  });
 });
 
 it("leaves nothing on a blank host, or on one of another cluster", async () => {

@@ -6,7 +6,7 @@ import {
   versionOf,
 } from "../../../../tools/cluster-client/state-copy/rules";
 
-const COPY = { revision: 5, lineage: "l", serial: 50, digest: "copy" };
+const COPY = { revision: 5, lineage: "l", serial: 50, digest: "copy", text: "" };
 const MARK = { token: "t", lineage: "l", serial: 50, who: "ann" };
 
 const state = (serial: number, digest = "own", lineage = "l", isStub = false) => ({
@@ -54,6 +54,7 @@ it.each<[string, boolean, Partial<Local>]>([
 
 it("ignores the mark of a master that has missed an upload", () => {
   expect(newest([{ copy: { ...COPY, revision: 4 }, mark: MARK }, { copy: COPY }, {}])).toEqual({
+    revision: 5,
     copy: COPY,
     marks: [],
   });
