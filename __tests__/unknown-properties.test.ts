@@ -8,11 +8,6 @@ import { importedCluster, testCluster, testStack } from "./support/stacks";
 /** A misspelt property, which no compiler sees once it is spread. */
 const wrong = (name: string, value: unknown = 1): object => ({ [name]: value });
 
-function ignoredIn(stack: TerraformStack): string[] {
-  const entries = stack.node.findAll().flatMap(({ node }) => node.metadata);
-  return entries.map(({ data }) => String(data)).filter((text) => text.includes("no such property"));
-}
-
 function task(stack: TerraformStack, more: object): MesosTask {
   const cluster = importedCluster(stack, { agentCount: 3 });
   return new MesosTask(stack, "Web", { cluster, taskName: "web", image: "app:1", ...more });
@@ -30,17 +25,15 @@ function hosts(stack: TerraformStack, more: object = {}): HostCluster {
 
 describe("a property that does not exist", () => {
   it.each([
+    ["volume", "did you mean 'volumes'?"],
     ["replica", "did you mean 'replicas'?"],
     ["memory", "did you mean 'memoryMiB'?"],
     ["env", "did you mean 'environment'?"],
     ["instances", "remove it, or find the right name in API.md"],
-  ])("gets a warning without its value: %s", (name, fix) => {
-    const stack = testStack();
-    task(stack, wrong(name, "secret"));
-
-    expect(ignoredIn(stack)).toEqual([
-      `'${name}' is ignored, because MesosTaskProps has no such property; ${fix}`,
-    ]);
+  ])("is refused without its value: %s", (name, fix) => {
+    expect(() => task(testStack(), wrong(name, "secret"))).toThrow(
+      new Error(`test/Web: '${name}' is not a property of MesosTaskProps; ${fix}`),
+    );
   });
 
   it.each<[string, (stack: TerraformStack) => unknown]>([
@@ -49,6 +42,7 @@ describe("a property that does not exist", () => {
       "secrets.A.feld",
       (stack) => task(stack, { secrets: { A: TaskSecret.fromParameter("a", wrong("feld")) } }),
     ],
+    ['ulimits["nofile"].max', (stack) => task(stack, { ulimits: { nofile: { soft: 1, max: 2 } } })],
     ["agentsCount", (stack) => testCluster(stack, wrong("agentsCount"))],
     [
       "data.sizeGB",
@@ -91,23 +85,22 @@ describe("a property that does not exist", () => {
         return new MesosJob(stack, "Job", { cluster, jobName: "job", image: "app:1", volumes });
       },
     ],
-  ])("is found, and reported once, at %s", (path, declare) => {
-    const stack = testStack();
-    declare(stack);
-
-    expect(ignoredIn(stack)).toEqual([expect.stringContaining(`'${path}' is ignored`)]);
+    [
+      "artifacts.mesos[0].sha265",
+      (stack) => {
+        const mesos = library.ArtifactSource.download("https://example.com/mesos.deb", wrong("sha265"));
+        return hosts(stack, { artifacts: { mesos: [mesos] } });
+      },
+    ],
+  ])("is found at %s", (path, declare) => {
+    expect(() => declare(testStack())).toThrow(`'${path}' is not a property`);
   });
 
-  it("is not reported of the stacks of the demo shop, which pass their settings on", () => {
-    const { mesos, sockShop } = appStacks({ CDKTF_MESOS_MONITORING: "true" });
-
-    expect([mesos, sockShop].flatMap(ignoredIn)).toEqual([]);
+  it("may be among the settings that the stacks of the demo shop pass on", () => {
+    expect(() => appStacks({ CDKTF_MESOS_MONITORING: "true" })).not.toThrow();
   });
 
-  it("gets no warning if it is undefined", () => {
-    const stack = testStack();
-    task(stack, { replica: undefined });
-
-    expect(ignoredIn(stack)).toEqual([]);
+  it("may be undefined", () => {
+    expect(() => task(testStack(), { replica: undefined })).not.toThrow();
   });
 });

@@ -207,7 +207,7 @@ describe("build", () => {
 describe("the properties of an application", () => {
   it.each([
     [{ services: { wbe: {} } }, `'services' must name services of the file, got "wbe"; there are web`],
-    [{ services: { web: { replica: 2 } as object } }, `'services.web' must have only the properties skip,`],
+    [{ services: { web: { replica: 2 } as object } }, `'services["web"].replica' is not a property`],
     [
       { services: { web: { mounts: { "/b": "files" } } as object } },
       `'services.web.mounts' must name paths that it mounts, got "/b"; there are /a`,

@@ -52,7 +52,6 @@ describe("the limits of a task", () => {
     [{ ulimits: { files: { soft: 1 } } }, 'sigpending, stack, got "files"'],
     [{ ulimits: { nofile: 1024 } }, "'ulimits.nofile' must be an object, got 1024"],
     [{ ulimits: { nofile: { hard: 1 } } }, "'ulimits.nofile.soft' must be a number, got nothing"],
-    [{ ulimits: { nofile: { soft: 1, max: 2 } } }, 'only the properties soft, hard, got "max"'],
     [{ ulimits: { core: { soft: -2 } } }, "or -1 for no limit, got -2"],
     [
       { ulimits: { core: { soft: 2, hard: 1 } } },

@@ -119,7 +119,7 @@ describe("MesosJob", () => {
     ["'timeZone' must come with a 'schedule'", { timeZone: "UTC" }],
     [`'jobName' must be unique on the cluster, got "web" again`, { jobName: "web" }],
     ["'memoryMiB' must be at most 4064", { memoryMiB: 5000 }],
-    ['got "replicas"', { replicas: 2 } as Partial<MesosJobProps>],
+    ["'replicas' is not a property", { replicas: 2 } as Partial<MesosJobProps>],
     ["'links.restartAfter' must be false", { links: [{ taskName: "web", port: 80, restartAfter: true }] }],
     ["with 'runOnDeploy' if it has a schedule", NIGHTLY, { startAfterJobs: ["migrate"] }],
     [

@@ -124,7 +124,7 @@ describe("outbound", () => {
   it.each<[unknown, string]>([
     [MAIL, "'outbound' must be a list of objects, got an object"],
     [Token.asList("${var.rules}"), "'outbound' must be a list known at synth, got a token"],
-    [[{ ...MAIL, cidr: "x" }], `'outbound[0]' must have only the properties port, lastPort, protocol, cidrs`],
+    [[{ ...MAIL, cidr: "x" }], `'outbound[0].cidr' is not a property`],
     [[{ cidrs: MAIL.cidrs }], "'outbound[0].port' must be a number, got nothing"],
     [[MAIL, { ...MAIL, port: 0 }], "'outbound[1].port' must be a whole number from 1 to 65535, got 0"],
     [[{ ...MAIL, lastPort: 25 }], "'outbound[0].lastPort' must be a whole number from 587 to 65535, got 25"],

@@ -169,7 +169,7 @@ describe("the routes of a task", () => {
 
   it.each<[string, TaskRoute | TaskRoute[], Partial<MesosTaskProps>?]>([
     ["'routes' must be at most 100, got 101", Array.from({ length: 101 }, () => ({}))],
-    [`'routes' must have only the properties host, path,`, { pasword: "x" } as TaskRoute],
+    [`'routes[0].pasword' is not a property`, { pasword: "x" } as TaskRoute],
     [
       `'routes' must be unique on the cluster, got "a.com/b"`,
       [
@@ -428,7 +428,7 @@ describe("the routers of a cluster", () => {
   });
 
   it.each<[string, Partial<RouterOptions>]>([
-    ["'router' must have only the properties cidrs,", { acmeMail: "me@a.com" } as Partial<RouterOptions>],
+    ["'router.acmeMail' is not a property", { acmeMail: "me@a.com" } as Partial<RouterOptions>],
     ["'router.cidrs' must be a list of strings, got nothing", { cidrs: undefined }],
     [`'router.cidrs' must hold networks like "203.0.113.7/32", got "all"`, { cidrs: ["all"] }],
     [`'router.trustedProxies' must hold networks like`, { trustedProxies: ["10.0.0.1"] }],

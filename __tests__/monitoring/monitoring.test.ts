@@ -203,7 +203,7 @@ describe("Monitoring", () => {
       { alerts: {} },
       "'alerts' must have one of mail, slack, teams, discord, ntfy, webhook, heartbeat, got none",
     ],
-    [{ alerts: { slak: SECRET } as object }, `'alerts' must have only the properties mail, slack`],
+    [{ alerts: { slak: SECRET } as object }, `'alerts.slak' is not a property`],
     [
       { alerts: { slack: "https://canary" } as object },
       "'alerts.slack' must be a TaskSecret, got something else",

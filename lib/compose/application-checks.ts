@@ -12,10 +12,10 @@ import { validateDataFolders } from "../mesos/workloads/task-properties/task-vol
 import {
   type PropertyKind,
   type PropertyKinds,
-  refuseUnknown,
   validateKind,
   validateKinds,
 } from "../private/property-kinds";
+import { refuseUnknownProperties } from "../private/unknown-properties";
 import { isProjectFolder } from "./application-files";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount, type ComposeServiceOptions } from "./planning/compose-service-options";
@@ -116,7 +116,7 @@ export function applicationNameOf(scope: Construct, props: ComposeApplicationPro
 /** @throws ValidationError if a property is unknown, or of the wrong kind */
 export function validateProps(scope: Construct, props: ComposeApplicationProps): void {
   validateKinds(scope, props, { required: { cluster: "object" }, optional: PROPS });
-  refuseUnknown(scope, "props", props, ["cluster", ...Object.keys(PROPS)]);
+  refuseUnknownProperties(scope, "ComposeApplicationProps", props);
   if (props.protection !== undefined) validateProtection(scope, "protection", props.protection);
   if (props.defaultsVersion !== undefined) validateDefaultsVersion(scope, props.defaultsVersion);
   validatePortCidrs(scope, props);
@@ -131,7 +131,6 @@ export function validateProps(scope: Construct, props: ComposeApplicationProps):
   for (const [service, options] of Object.entries(props.services ?? {})) {
     const name = `services.${service}`;
     validateKind(scope, name, options, { kind: "object", isRequired: true });
-    refuseUnknown(scope, name, options, Object.keys(OPTIONS));
     for (const [key, kind] of Object.entries(OPTIONS))
       validateKind(scope, `${name}.${key}`, options[key as keyof ComposeServiceOptions], { kind });
     if (options.replicas === 0)

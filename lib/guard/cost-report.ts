@@ -8,7 +8,7 @@ import { watchSynth, writableStackFolder } from "../private/synth-output";
 import { TerraformData } from "../private/terraform-data";
 import { terraformLiteral } from "../private/terraform-literal";
 import { validateKnownNumber } from "../private/whole-number";
-import { warnOfUnknownProperties } from "../private/unknown-properties";
+import { refuseUnknownProperties } from "../private/unknown-properties";
 import { configurationOf, resolve } from "./configuration";
 import { budgetProblem, costPage, costText } from "./cost-text";
 import { type Costs, costsIn, withOtherRegions } from "./costs";
@@ -72,7 +72,7 @@ export class CostReport extends Construct {
     private readonly props: CostReportProps,
   ) {
     super(scope, id);
-    warnOfUnknownProperties(this, "CostReportProps", props);
+    refuseUnknownProperties(this, "CostReportProps", props);
     this.stack = TerraformStack.of(this);
     validate(this, props);
     if (props.monthlyBudget !== undefined) this.limit(props.region);

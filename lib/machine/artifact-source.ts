@@ -56,13 +56,16 @@ export class ArtifactSource {
     // A route without a key would be trusted, and programs in JavaScript have no type check.
     const { packageName, version, url, keyUrl = "" } = props;
     const keyFingerprint = props.keyFingerprint.replace(/ /g, "").toUpperCase();
-    return new ArtifactSource({ kind: "apt", package: packageName, version, url, keyUrl, keyFingerprint });
+    return new ArtifactSource(
+      { kind: "apt", package: packageName, version, url, keyUrl, keyFingerprint },
+      props,
+    );
   }
 
   /** A file to download: a `.deb`, or the program itself. */
   public static download(url: string, options: DownloadOptions = {}): ArtifactSource {
     const allowUnverified = options.allowUnverified === true ? true : undefined;
-    return new ArtifactSource({ kind: "download", url, sha256: options.sha256, allowUnverified });
+    return new ArtifactSource({ kind: "download", url, sha256: options.sha256, allowUnverified }, options);
   }
 
   /** A container image in a Docker registry, with a tag or a digest. */
@@ -78,5 +81,11 @@ export class ArtifactSource {
   private constructor(
     /** @internal */
     public readonly _route: ArtifactRoute,
+    /**
+     * The options as they were given, which the cluster checks for unknown properties.
+     *
+     * @internal
+     */
+    public readonly _options?: AptPackage | DownloadOptions,
   ) {}
 }

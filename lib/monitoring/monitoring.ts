@@ -17,7 +17,7 @@ import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-ta
 import { leastReplicas } from "../mesos/workloads/task-properties/task-autoscaling";
 import { validateRegistry } from "../private/docker-registry";
 import { validateWholeNumber } from "../private/whole-number";
-import { ownProps, warnOfUnknownProperties } from "../private/unknown-properties";
+import { ownProps, refuseUnknownProperties } from "../private/unknown-properties";
 import type { AlertOptions } from "./alert-options";
 import { addHistoryVolume, DEFAULT_HISTORY_GIB, HISTORY_PATH } from "./history";
 import { openMailPort } from "./mail-port";
@@ -55,7 +55,7 @@ export class Monitoring extends Construct {
 
   constructor(scope: Construct, id: string, props: MonitoringProps) {
     super(scope, id);
-    warnOfUnknownProperties(this, "MonitoringProps", props);
+    refuseUnknownProperties(this, "MonitoringProps", props);
     this.#props = props;
     const { cluster, alerts, route, historyGiB = DEFAULT_HISTORY_GIB } = props;
     validateRegistry(this, props.registry);

@@ -3,7 +3,7 @@ import { Construct, type IConstruct } from "constructs";
 import { ValidationError } from "../errors";
 import { followProvider } from "../private/aws-provider";
 import { validateIdentifier } from "../private/identifier";
-import { warnOfUnknownProperties } from "../private/unknown-properties";
+import { refuseUnknownProperties } from "../private/unknown-properties";
 import { addressAt, Cidr, cidrContains, parseCidr } from "./cidr";
 import { CidrAllocator } from "./cidr-allocator";
 import type { INetwork } from "./i-network";
@@ -99,7 +99,7 @@ export class ImportedNetwork extends Construct implements INetwork {
 
   constructor(scope: Construct, id: string, attributes: NetworkAttributes) {
     super(scope, id);
-    warnOfUnknownProperties(this, "NetworkAttributes", attributes);
+    refuseUnknownProperties(this, "NetworkAttributes", attributes);
     followProvider(this, undefined, attributes.provider);
     const ranges = vpcRanges(this, attributes);
     const reserved = reservedRange(this, attributes, ranges);

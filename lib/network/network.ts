@@ -24,7 +24,7 @@ import type { ZoneSubnet } from "./zone-subnet";
 import { longestPrefix, MAX_ZONES, subnetCidrs } from "./subnet-cidrs";
 import type { INetwork } from "./i-network";
 import { counted } from "../private/counted";
-import { warnOfUnknownProperties } from "../private/unknown-properties";
+import { refuseUnknownProperties } from "../private/unknown-properties";
 import { refuseHcl } from "../private/refuse-hcl";
 
 /** NAT gateways, through which machines in private subnets reach the internet. */
@@ -127,7 +127,7 @@ export class Network extends Construct implements INetwork {
 
   constructor(scope: Construct, id: string, props: NetworkProps) {
     super(scope, id);
-    warnOfUnknownProperties(this, "NetworkProps", props);
+    refuseUnknownProperties(this, "NetworkProps", props);
     followProvider(this, undefined, props.provider);
     validateOwnerName(this, "networkName", props.networkName);
     const zones = validateZones(this, props);

@@ -1,5 +1,6 @@
-import { Annotations, Token } from "cdktf";
+import { Token } from "cdktf";
 import type { IConstruct } from "constructs";
+import { ValidationError } from "../errors";
 import { misspeltName } from "./misspelt-key";
 import { PROPERTY_NAMES } from "./property-names";
 
@@ -17,50 +18,48 @@ export function ownProps<Props extends object>(props: Props): Props {
 }
 
 /**
- * Warns of each property that a public type does not have, also in the objects within it. `tsx` runs a program without a check of its
+ * Refuses a property that a public type does not have, also in the objects within it. `tsx` runs a program without a check of its
  * types, and even `tsc` does not check an object that is spread into another.
  *
- * It is no error, because programs that work may pass on props of their own.
- *
  * @param prefix path of the object in the props, like `healthCheck.`
+ * @throws ValidationError with the name that was probably meant
  */
-export function warnOfUnknownProperties(
+export function refuseUnknownProperties(
   scope: IConstruct,
   struct: Struct,
   props: unknown,
   prefix = "",
 ): void {
-  if (!isObject(props) || own.has(props)) return;
+  // A value of the wrong kind has its own error.
+  if (!isObject(props) || Array.isArray(props) || own.has(props)) return;
   const known = new Map(
     PROPERTY_NAMES[struct].split(" ").map((one) => one.split(":") as [string, string | undefined]),
   );
   for (const [name, value] of Object.entries(props)) {
     if (value === undefined) continue;
-    if (!known.has(name)) warn(scope, struct, prefix, name, [...known.keys()]);
+    if (!known.has(name)) throw refusal(scope, struct, prefix, name, [...known.keys()]);
     const [, inner, isMany] = /^(\w+)(\*)?$/.exec(known.get(name) ?? "") ?? [];
     if (inner === undefined || !isObject(value)) continue;
-    if (!isMany) warnOfUnknownProperties(scope, inner as Struct, value, `${prefix}${name}.`);
+    if (!isMany) refuseUnknownProperties(scope, inner as Struct, value, `${prefix}${name}.`);
     for (const [key, one] of isMany ? Object.entries(value) : []) {
       const place = Array.isArray(value) ? key : JSON.stringify(key);
-      warnOfUnknownProperties(scope, inner as Struct, one, `${prefix}${name}[${place}].`);
+      refuseUnknownProperties(scope, inner as Struct, one, `${prefix}${name}[${place}].`);
     }
   }
 }
 
 /** The value is left out, as it may be a secret. */
-function warn(
+function refusal(
   scope: IConstruct,
   struct: Struct,
   prefix: string,
   name: string,
   known: readonly string[],
-): void {
+): ValidationError {
   const meant = misspeltName(name, known, SHORTEST_GUESS) ?? known.find((one) => one.startsWith(name));
   const fix =
     meant === undefined ? "remove it, or find the right name in API.md" : `did you mean '${meant}'?`;
-  Annotations.of(scope).addWarning(
-    `'${prefix}${name}' is ignored, because ${struct} has no such property; ${fix}`,
-  );
+  return new ValidationError(scope, `'${prefix}${name}' is not a property of ${struct}; ${fix}`);
 }
 
 /** An instance of a class has members that nobody means as properties. */

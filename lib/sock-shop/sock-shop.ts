@@ -12,7 +12,7 @@ import type { MonitoringOptions } from "../monitoring/monitoring-props";
 import { validateRegistry } from "../private/docker-registry";
 import { validateKind } from "../private/property-kinds";
 import { validateWholeNumber } from "../private/whole-number";
-import { ownProps, warnOfUnknownProperties } from "../private/unknown-properties";
+import { ownProps, refuseUnknownProperties } from "../private/unknown-properties";
 import { SOCK_SHOP_CHARTS } from "./charts";
 import { imageName } from "./image-name";
 import { type SockShopServiceOptions, validateServices } from "./service-options";
@@ -125,7 +125,7 @@ export class SockShop extends Construct {
 
   constructor(scope: Construct, id: string, props: SockShopProps) {
     super(scope, id);
-    warnOfUnknownProperties(this, "SockShopProps", props);
+    refuseUnknownProperties(this, "SockShopProps", props);
     const routes = shopRoutes(this, props.cluster, props.services ?? {}, props.routes);
     const services: Record<string, SockShopServiceOptions> = {
       ...props.services,

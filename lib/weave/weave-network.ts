@@ -4,7 +4,7 @@ import { ADDRESS_RANGE } from "../contracts/address-format";
 import { ValidationError } from "../errors";
 import { Cidr, cidrsOverlap, parseCidr } from "../network/cidr";
 import { validateWholeNumber } from "../private/whole-number";
-import { warnOfUnknownProperties } from "../private/unknown-properties";
+import { refuseUnknownProperties } from "../private/unknown-properties";
 
 /** Name of the CNI network, which tasks use to join it. */
 export const WEAVE_NETWORK_NAME = "weave";
@@ -49,7 +49,7 @@ export class WeaveNetwork extends Construct {
 
   constructor(scope: Construct, id: string, props: WeaveNetworkProps = {}) {
     super(scope, id);
-    warnOfUnknownProperties(this, "WeaveNetworkProps", props);
+    refuseUnknownProperties(this, "WeaveNetworkProps", props);
     this.ipRange = props.ipRange ?? "10.32.0.0/12";
     this.mtu = props.mtu ?? 8916;
     this.encrypted = props.encrypted ?? true;

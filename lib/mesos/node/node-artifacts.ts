@@ -2,6 +2,7 @@ import type { Construct } from "constructs";
 import { Token } from "cdktf";
 import { LAB_ARTIFACTS } from "../../contracts/context-keys";
 import { ValidationError } from "../../errors";
+import { refuseUnknownProperties } from "../../private/unknown-properties";
 import type { ArtifactRoute } from "../../machine/artifact-route";
 import { isAddress, routeProblem, trustProblem } from "../../machine/artifact-rules";
 import type { ArtifactSource } from "../../machine/artifact-source";
@@ -94,7 +95,9 @@ function givenRoutes(
       `'artifacts.${name}' must hold at least one source, got []; leave it out for the default`,
     );
   }
-  return sources.map(({ _route }, index) => {
+  return sources.map(({ _route, _options }, index) => {
+    const struct = _route.kind === "apt" ? "AptPackage" : "DownloadOptions";
+    refuseUnknownProperties(scope, struct, _options, `artifacts.${name}[${index}].`);
     const problem = routeProblem(name, _route) ?? trustProblem(throughMirror(_route, mirror));
     if (problem !== undefined) throw new ValidationError(scope, `'artifacts.${name}[${index}]' ${problem}`);
     return throughMirror(_route, mirror);

@@ -1,7 +1,7 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Construct } from "constructs";
 import type { Forwarding } from "../../contracts/summary-format";
-import { warnOfUnknownProperties } from "../../private/unknown-properties";
+import { refuseUnknownProperties } from "../../private/unknown-properties";
 import { ApplicationUpdate } from "./deployment/application-update";
 import {
   definitionTriggers,
@@ -54,7 +54,7 @@ export class MesosTask extends Construct {
 
   constructor(scope: Construct, id: string, props: MesosTaskProps) {
     super(scope, id);
-    warnOfUnknownProperties(this, "MesosTaskProps", props);
+    refuseUnknownProperties(this, "MesosTaskProps", props);
     const spec = specOf(this, props);
     warnOfLittleMemory(this, spec);
     const launcher = Launcher.of(props.cluster);

@@ -2,7 +2,7 @@ import { Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { CheckBlock } from "../../private/check-block";
-import { warnOfUnknownProperties } from "../../private/unknown-properties";
+import { refuseUnknownProperties } from "../../private/unknown-properties";
 import type { IMesosCluster } from "./i-mesos-cluster";
 import { Launcher } from "./deployment/launcher";
 
@@ -34,7 +34,7 @@ const OUTPUT = "services";
 export class ServiceCheck extends Construct {
   constructor(scope: Construct, id: string, props: ServiceCheckProps) {
     super(scope, id);
-    warnOfUnknownProperties(this, "ServiceCheckProps", props);
+    refuseUnknownProperties(this, "ServiceCheckProps", props);
     const { address = "http://127.0.0.1:5052/", cluster } = props;
     if (!Token.isUnresolved(address) && !/^https?:\/\/[^\s"\\$%]+$/.test(address)) {
       throw new ValidationError(

@@ -13,7 +13,7 @@ import { requireAwsProvider } from "../../../private/aws-provider-version";
 import { validateIdentifier } from "../../../private/identifier";
 import { validateKind } from "../../../private/property-kinds";
 import { tags } from "../../../private/tags";
-import { warnOfUnknownProperties } from "../../../private/unknown-properties";
+import { refuseUnknownProperties } from "../../../private/unknown-properties";
 import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck, validateText } from "./balancer-parts";
 import { validateOpenPort } from "../firewall/firewall";
 import type { MesosCluster } from "../../cluster/aws/mesos-cluster";
@@ -108,7 +108,7 @@ export class LoadBalancer extends Construct {
     private readonly props: LoadBalancerProps,
   ) {
     super(scope, id);
-    warnOfUnknownProperties(this, "LoadBalancerProps", props);
+    refuseUnknownProperties(this, "LoadBalancerProps", props);
     validateLoadBalancer(this, props);
     requireAwsProvider(this);
     followProvider(this, props.cluster, props.provider);

@@ -11,7 +11,7 @@ import { followProvider } from "../../../private/aws-provider";
 import { requireAwsProvider } from "../../../private/aws-provider-version";
 import { validateIdentifier } from "../../../private/identifier";
 import { validateKinds } from "../../../private/property-kinds";
-import { warnOfUnknownProperties } from "../../../private/unknown-properties";
+import { refuseUnknownProperties } from "../../../private/unknown-properties";
 import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck, validateText } from "./balancer-parts";
 import type { MesosCluster } from "../../cluster/aws/mesos-cluster";
 import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS } from "../../../contracts/ports";
@@ -85,7 +85,7 @@ export class NetworkLoadBalancer extends Construct {
 
   constructor(scope: Construct, id: string, props: NetworkLoadBalancerProps) {
     super(scope, id);
-    warnOfUnknownProperties(this, "NetworkLoadBalancerProps", props);
+    refuseUnknownProperties(this, "NetworkLoadBalancerProps", props);
     this.#props = props;
     validateKinds(this, props, {
       required: { cluster: "object" },

@@ -8,7 +8,7 @@ import { refuseErroredState } from "../../../private/errored-state";
 import { validateIdentifier } from "../../../private/identifier";
 import { givenDependencies, ownDependencies } from "../../../private/own-dependencies";
 import { TerraformData } from "../../../private/terraform-data";
-import { warnOfUnknownProperties } from "../../../private/unknown-properties";
+import { refuseUnknownProperties } from "../../../private/unknown-properties";
 import { keepClusterAccount } from "../live-cluster-rules/kept-account";
 import {
   type AgentGroup,
@@ -162,7 +162,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
 
   constructor(scope: Construct, id: string, props: MesosClusterOptions) {
     super(scope, id);
-    warnOfUnknownProperties(this, "MesosClusterProps", props);
+    refuseUnknownProperties(this, "MesosClusterProps", props);
     refuseErroredState(this);
     followProvider(this, props?.network, props?.provider);
     const options = withNetwork(this, props);
@@ -235,7 +235,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    * @throws ValidationError when a property is not valid, or the cluster has tasks already
    */
   public addAgentGroup(groupName: string, props: AgentGroupProps): AgentGroup {
-    warnOfUnknownProperties(this, "AgentGroupProps", props, `${groupName}.`);
+    refuseUnknownProperties(this, "AgentGroupProps", props, `${groupName}.`);
     const { agentType, count, resources, ...others } = planAgentGroup(this, groupName, props);
     refuseLateGroup(this, groupName, this._launcher.taskNames);
     const hosts = this._nodes.addAgents(groupName, {
@@ -275,7 +275,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    * @throws ValidationError when a property is not valid, or the cluster has tasks already
    */
   public addScalingGroup(groupName: string, props: ScalingGroupProps): string {
-    warnOfUnknownProperties(this, "ScalingGroupProps", props, `${groupName}.`);
+    refuseUnknownProperties(this, "ScalingGroupProps", props, `${groupName}.`);
     const plan = planScalingGroup(this, groupName, props);
     const { agentType, count, maxCount, resources, ...others } = plan;
     refuseLateGroup(this, groupName, this._launcher.taskNames);
@@ -303,7 +303,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    * @throws ValidationError when the name is not valid or is taken, or a property is not valid
    */
   public addVolume(volumeName: string, props: VolumeProps = {}): IVolume {
-    warnOfUnknownProperties(this, "VolumeProps", props, `${volumeName}.`);
+    refuseUnknownProperties(this, "VolumeProps", props, `${volumeName}.`);
     this._launcher.requireGate();
     return this.#volumes.add(volumeName, props);
   }

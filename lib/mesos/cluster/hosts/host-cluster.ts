@@ -2,7 +2,7 @@ import { type ITerraformDependable, Lazy } from "cdktf";
 import { Construct } from "constructs";
 import { refuseErroredState } from "../../../private/errored-state";
 import { TerraformData } from "../../../private/terraform-data";
-import { warnOfUnknownProperties } from "../../../private/unknown-properties";
+import { refuseUnknownProperties } from "../../../private/unknown-properties";
 import { AGENT_PORTS } from "../../workloads/placement/host-ports";
 import { validateCidrs } from "../../../network/cidr-checks";
 import { validateDescription, validateOpenPort, validateRuleId } from "../../access/firewall/firewall";
@@ -62,7 +62,7 @@ export class HostCluster extends Construct implements IMesosCluster {
 
   constructor(scope: Construct, id: string, props: HostClusterProps) {
     super(scope, id);
-    warnOfUnknownProperties(this, "HostClusterProps", props);
+    refuseUnknownProperties(this, "HostClusterProps", props);
     refuseErroredState(this);
     const plan = planHosts(this, props);
     this.#plan = plan;
@@ -141,7 +141,7 @@ export class HostCluster extends Construct implements IMesosCluster {
    * @throws ValidationError when the name is not valid or is taken, or the host is no agent
    */
   public addVolume(volumeName: string, props: HostVolumeProps = {}): IVolume {
-    warnOfUnknownProperties(this, "HostVolumeProps", props, `${volumeName}.`);
+    refuseUnknownProperties(this, "HostVolumeProps", props, `${volumeName}.`);
     this._launcher.requireGate();
     return this.#volumes.add(volumeName, props);
   }

@@ -1,7 +1,7 @@
 import { TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { ownProps, warnOfUnknownProperties } from "../../../private/unknown-properties";
+import { ownProps, refuseUnknownProperties } from "../../../private/unknown-properties";
 import { Launcher } from "../../workloads/deployment/launcher";
 import type { SharedCluster } from "../../workloads/deployment/shared-cluster";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
@@ -18,7 +18,7 @@ export function referToCluster(
   cluster: IMesosCluster,
   options: ClusterReferenceOptions,
 ): ClusterReference {
-  warnOfUnknownProperties(scope, "ClusterReferenceOptions", options);
+  refuseUnknownProperties(scope, "ClusterReferenceOptions", options);
   if ((cluster as Partial<IMesosCluster> | undefined)?._launcher === undefined) {
     throw new ValidationError(
       scope,

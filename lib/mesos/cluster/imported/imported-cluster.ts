@@ -9,7 +9,7 @@ import { validateKind } from "../../../private/property-kinds";
 import type { TerraformData } from "../../../private/terraform-data";
 import type { MachineSize } from "../../../machine/instance-type";
 import { validateWholeNumber } from "../../../private/whole-number";
-import { warnOfUnknownProperties } from "../../../private/unknown-properties";
+import { refuseUnknownProperties } from "../../../private/unknown-properties";
 import { validateAgentResources, validateInstanceType } from "../common/agent-size";
 import { Launcher, type LauncherOptions, type LauncherProps } from "../../workloads/deployment/launcher";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
@@ -120,7 +120,7 @@ export class ImportedCluster extends Construct implements IMesosCluster {
     super(scope, id);
     const { attributes, launcher, check, original }: ClusterReference =
       typeof source === "function" ? source(this) : { attributes: source };
-    warnOfUnknownProperties(this, "MesosClusterAttributes", attributes);
+    refuseUnknownProperties(this, "MesosClusterAttributes", attributes);
     refuseErroredState(this);
     followProvider(this, original, attributes.provider);
     validateAttributes(this, attributes);

@@ -5,7 +5,7 @@ import { ValidationError } from "../../../errors";
 import { validateKind } from "../../../private/property-kinds";
 import { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";
-import { warnOfUnknownProperties } from "../../../private/unknown-properties";
+import { refuseUnknownProperties } from "../../../private/unknown-properties";
 import { originalProject } from "../../workloads/images/image-plan";
 import { referenceTo } from "./cluster-reference";
 import { DeployedValues } from "./deployed-values";
@@ -25,7 +25,7 @@ export function referToProject(
   folder: string,
   options: ProjectReferenceOptions,
 ): ClusterReference {
-  warnOfUnknownProperties(scope, "ProjectReferenceOptions", options);
+  refuseUnknownProperties(scope, "ProjectReferenceOptions", options);
   validateKind(scope, "workspace", options.workspace, { kind: "text" });
   const project = projectFolder(scope, folder);
   const { stack, outputName, output } = declaredCluster(

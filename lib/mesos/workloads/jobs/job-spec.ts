@@ -1,11 +1,10 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { type PropertyKinds, refuseUnknown, validateKinds } from "../../../private/property-kinds";
+import { type PropertyKinds, validateKinds } from "../../../private/property-kinds";
 import { LABELS, type TaskInfo } from "../../../contracts/definition-format";
 import { nameLabels } from "../task-definitions/name-info";
 import { withMounts } from "../task-definitions/mount-info";
 import { taskInfo } from "../task-definitions/task-info";
-import type { ContainerOptions } from "../task-properties/container-options";
 import { wholeNumber } from "../task-properties/number-checks";
 import { type CompleteTask, DEFAULT_START_TIMEOUT_SEC } from "../task-properties/task-rules";
 import { taskSpec } from "../task-properties/task-spec";
@@ -34,47 +33,6 @@ const OWN: PropertyKinds<MesosJobProps> = {
   startTimeoutSec: "number",
 };
 
-const SHARED: Readonly<Record<keyof ContainerOptions, true>> = {
-  cluster: true,
-  image: true,
-  shellCommand: true,
-  command: true,
-  args: true,
-  user: true,
-  environment: true,
-  secrets: true,
-  secretsVersion: true,
-  cpus: true,
-  memoryMiB: true,
-  volumes: true,
-  workingDirectory: true,
-  stopSignal: true,
-  memoryLimitMiB: true,
-  ulimits: true,
-  capabilities: true,
-  files: true,
-  tmpfs: true,
-  sharedMemoryMiB: true,
-  readOnlyRoot: true,
-  application: true,
-  aliases: true,
-  localHostName: true,
-  extraHosts: true,
-  protection: true,
-  networks: true,
-  clusterAccess: true,
-  labels: true,
-  links: true,
-  startAfterJobs: true,
-  startAfterTasks: true,
-  dependsOn: true,
-  role: true,
-  restartWith: true,
-  killGraceSec: true,
-  defaultsVersion: true,
-  agentGroup: true,
-};
-
 /**
  * Checks the props of a job and applies their defaults.
  *
@@ -82,7 +40,6 @@ const SHARED: Readonly<Record<keyof ContainerOptions, true>> = {
  */
 export function jobSpec(scope: Construct, props: MesosJobProps): JobSpec {
   validateKinds(scope, props, { required: { jobName: "text" }, optional: OWN });
-  refuseUnknown(scope, "props", props, ["jobName", ...Object.keys(OWN), ...Object.keys(SHARED)]);
   const { jobName, timeZone, timeLimitSec = 3600, tries = 1 } = props;
   const { runOnDeploy = props.schedule === undefined, startTimeoutSec = DEFAULT_START_TIMEOUT_SEC } = props;
   validateTaskName(scope, jobName, "jobName");

@@ -1,5 +1,5 @@
 import { Construct } from "constructs";
-import { warnOfUnknownProperties } from "../../../private/unknown-properties";
+import { refuseUnknownProperties } from "../../../private/unknown-properties";
 import { Launcher } from "../deployment/launcher";
 import { warnOfLittleMemory } from "../task-properties/image-memory";
 import { installJob } from "./install-job";
@@ -13,7 +13,7 @@ export class MesosJob extends Construct {
 
   constructor(scope: Construct, id: string, props: MesosJobProps) {
     super(scope, id);
-    warnOfUnknownProperties(this, "MesosJobProps", props);
+    refuseUnknownProperties(this, "MesosJobProps", props);
     const job = jobSpec(this, props);
     warnOfLittleMemory(this, job.task);
     const task = Launcher.of(props.cluster).followed.withLabels(this, job.task);

@@ -4,7 +4,7 @@ import { ValidationError } from "../../../errors";
 import { validateKnownList } from "../../../private/known-at-synth";
 import { validateKind } from "../../../private/property-kinds";
 import { validateWholeNumber } from "../../../private/whole-number";
-import { warnOfUnknownProperties } from "../../../private/unknown-properties";
+import { refuseUnknownProperties } from "../../../private/unknown-properties";
 import { validateTexts } from "./text-checks";
 
 /** Timing of a health check, and the number of failures that make a task unhealthy. */
@@ -205,7 +205,7 @@ export class HealthCheck {
    */
   public _validate(scope: Construct): void {
     validateQuestion(scope, this.question);
-    warnOfUnknownProperties(scope, "HealthCheckOptions", this.options, "healthCheck.");
+    refuseUnknownProperties(scope, "HealthCheckOptions", this.options, "healthCheck.");
     for (const [property, { least }] of Object.entries(OPTIONS)) {
       const value = this.options[property as keyof typeof OPTIONS];
       if (value !== undefined) validateWholeNumber(scope, `healthCheck.${property}`, value, [least, 86400]);

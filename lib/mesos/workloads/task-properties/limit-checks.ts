@@ -48,7 +48,6 @@ export function validateUlimits(
   for (const [name, limit] of Object.entries(limits)) {
     const path = `${property}.${name}`;
     validateKind(scope, path, limit, { kind: "object", isRequired: true });
-    refuseUnknown(scope, path, limit, ["soft", "hard"]);
     const { soft, hard = soft } = limit;
     validateValue(scope, `${path}.soft`, soft);
     validateValue(scope, `${path}.hard`, hard);

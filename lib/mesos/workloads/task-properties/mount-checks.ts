@@ -65,7 +65,6 @@ export const OWNER = /^[0-3]?\d{1,9}(?::[0-3]?\d{1,9})?$/;
 export function validateTmpfs(scope: Construct, property: string, folders: TaskTmpfs[]): void {
   validateCount(scope, property, folders, "mount a folder above them");
   for (const folder of folders) {
-    refuseUnknown(scope, property, folder, ["path", "sizeMiB", "mode", "owner"]);
     const { path, sizeMiB, mode, owner } = folder;
     if (path === "/dev/shm") {
       throw new ValidationError(

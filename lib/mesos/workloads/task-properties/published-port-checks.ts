@@ -1,7 +1,7 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { validateNetworks } from "../../../network/cidr-checks";
-import { refuseUnknown, validateKind } from "../../../private/property-kinds";
+import { validateKind } from "../../../private/property-kinds";
 import { validateWholeNumber } from "../../../private/whole-number";
 import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS, SSH_PORT, usedFor } from "../../../contracts/ports";
 import { HealthCheck } from "./health-check";
@@ -20,20 +20,11 @@ export const MOST_PORTS = 100;
 /** Port at which a machine gets its address. */
 const DHCP_PORT = 68;
 
-const PROPERTIES: readonly (keyof PublishedPort)[] = [
-  "port",
-  "cidrs",
-  "taskPort",
-  "protocol",
-  "keepClientAddress",
-];
-
 /** @throws ValidationError when a port is not valid or is one of the machines, or nobody may connect to it */
 export function validatePublishedPorts(scope: Construct, property: string, ports: PublishedPort[]): void {
   const refuse = (message: string) => new ValidationError(scope, `'${property}${message}`);
   if (ports.length > MOST_PORTS) throw refuse(`' must be at most ${MOST_PORTS}, got ${ports.length}`);
   for (const published of ports) {
-    refuseUnknown(scope, property, published, PROPERTIES);
     const { port, taskPort = port, protocol = PortProtocol.TCP, cidrs } = published;
     for (const [name, value] of Object.entries({ port, taskPort })) {
       validateKind(scope, `${property}.${name}`, value, { kind: "number", isRequired: true });

@@ -3,7 +3,7 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { validateKnown } from "../../../private/known-at-synth";
-import { refuseUnknown, validateKind } from "../../../private/property-kinds";
+import { validateKind } from "../../../private/property-kinds";
 import { validateSecret } from "../../../private/secret-check";
 import type { TaskRoute } from "./task-route";
 
@@ -71,7 +71,6 @@ export function validateRedirects(scope: Construct, { redirects = [] }: TaskRout
   if (redirects.length > MOST_REDIRECTS)
     throw refuse("redirects", `at most ${MOST_REDIRECTS}`, redirects.length);
   for (const redirect of redirects) {
-    refuseUnknown(scope, "routes.redirects", redirect, ["pattern", "location", "permanent"]);
     for (const name of ["pattern", "location"] as const) {
       validateKind(scope, `routes.redirects.${name}`, redirect[name], { kind: "text", isRequired: true });
       validateKnown(scope, `routes.redirects.${name}`, redirect[name]);

@@ -3,7 +3,7 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { validateNetworks } from "../../../network/cidr-checks";
 import { validateKnown } from "../../../private/known-at-synth";
-import { refuseUnknown, validateKind } from "../../../private/property-kinds";
+import { validateKind } from "../../../private/property-kinds";
 import { validateSecret } from "../../../private/secret-check";
 import { validateWholeNumber } from "../../../private/whole-number";
 import { HealthCheck } from "./health-check";
@@ -49,12 +49,6 @@ const TEXTS = {
   },
 } as const;
 
-const PROPERTIES: readonly (keyof TaskRoute)[] = [
-  ...(Object.keys(TEXTS) as (keyof typeof TEXTS)[]),
-  ...(["port", "cidrs", "password", "unavailablePage", "certificate"] as const),
-  ...(["htpasswd", "redirects", "requestHeaders", "responseHeaders", "compress"] as const),
-];
-
 /** The rule that a text of a route breaks, if any. */
 export function brokenRule(name: keyof typeof TEXTS, text: string | undefined): string | undefined {
   return text === undefined || TEXTS[name].form.test(text) ? undefined : TEXTS[name].rule;
@@ -69,8 +63,6 @@ export function validateRoutes(scope: Construct, property: string, routes: TaskR
     );
   }
   for (const route of routes) {
-    // A misspelt `password` would leave a route open.
-    refuseUnknown(scope, property, route, PROPERTIES);
     for (const name of Object.keys(TEXTS) as (keyof typeof TEXTS)[]) validateText(scope, name, route[name]);
     validateKind(scope, "routes.port", route.port, { kind: "number" });
     if (route.port !== undefined) validateWholeNumber(scope, "routes.port", route.port, [1, 65535]);

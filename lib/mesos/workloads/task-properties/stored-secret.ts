@@ -2,7 +2,7 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { validateIdentifier } from "../../../private/identifier";
-import { warnOfUnknownProperties } from "../../../private/unknown-properties";
+import { refuseUnknownProperties } from "../../../private/unknown-properties";
 
 /** Options for a secret that is stored in AWS. */
 export interface StoredSecretOptions {
@@ -60,7 +60,7 @@ export function validateStoredSecret(
   property: string,
   { service, id, field, keyArn, ...others }: StoredSecret,
 ): void {
-  warnOfUnknownProperties(scope, "StoredSecretOptions", others, `${property}.`);
+  refuseUnknownProperties(scope, "StoredSecretOptions", others, `${property}.`);
   const [form, rule] = RULES[service];
   if (!Token.isUnresolved(id) && !form.test(id)) {
     throw new ValidationError(scope, `'${property}' must be ${rule}, got ${JSON.stringify(id)}`);
