@@ -6,6 +6,7 @@ import {
   RegistryClient,
   type Request,
 } from "../../lib/contracts/registry-client";
+import { NO_SUCH_IMAGE } from "../../lib/contracts/script-lines";
 import { Curl, type Run } from "./curl";
 
 /** How the last file was reached. The next request, or the download of a layer, starts from that. */
@@ -56,10 +57,10 @@ export function requestFile(
 
 function refusal({ status, body }: Answer, usedLogin: string | undefined): string {
   const reason = reasonIn(body) || "it gives no reason";
-  if (status === 404) return `has no such image or tag: ${reason}`;
+  if (status === 404) return `${NO_SUCH_IMAGE} or tag: ${reason}`;
   if (status !== 401 && status !== 403) return `answers ${status}: ${reason}`;
   return usedLogin === undefined
-    ? `needs a login, or has no such image: ${reason}; set 'registryAuth'`
+    ? `needs a login, or ${NO_SUCH_IMAGE}: ${reason}; set 'registryAuth'`
     : `refuses the login ${usedLogin}: ${reason}`;
 }
 

@@ -26,3 +26,6 @@ export const TOO_LITTLE_DISK = "which has less free";
 
 /** The answer of `ask-registries` for an image with a manifest of schema 1, whose digest cannot be computed. */
 export const OLDEST_FORMAT = "the image has Docker's oldest format";
+
+/** In the message of a task whose image its registry does not have. Some registries answer the same for a private image. */
+export const NO_SUCH_IMAGE = "has no such image";

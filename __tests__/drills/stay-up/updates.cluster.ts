@@ -138,7 +138,7 @@ const UPDATES: readonly Drill<StayUpCluster>[] = [
       await Promise.all([installAll(next), planned]);
       await reaches(next, 2);
       expect((await cluster.deploy(next[0] as Service, FAILING_SEC)).output).toMatch(
-        /stops-3 waits for its turn.*stops: stops-2 is [^,]+ after/s,
+        /stops-3 waits for its turn.*stops: stops-2 (is [^,]+ after|cannot get its image)/s,
       );
       cluster.planFor("stops");
       await cluster.converges();

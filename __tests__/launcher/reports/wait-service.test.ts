@@ -191,6 +191,38 @@ describe("wait-service", () => {
     expect(stderr).toContain(logged(`web: ${reason}${fix}`));
   });
 
+  const pullFails = (message: string) => {
+    const statuses = [{ state: "TASK_FAILED", message: `Failed to launch container: ${message}` }];
+    host.mesos.tasks = async () => ({ completed_tasks: [attempt("F1", statuses)] });
+    serveFiles(host, {});
+  };
+
+  test.each([
+    "registry.example has no such image or tag: manifest unknown",
+    "registry-1.docker.io needs a login, or has no such image: authentication required",
+    "Unexpected HTTP response '404 Not Found' when trying to get the manifest",
+  ])("fails at the first pull that ends with: %s", async (message) => {
+    pullFails(message);
+    host.clock.after(0.9, () => record(host, TASK, { failures: 1 }));
+
+    const { code, stderr } = await wait(600);
+
+    expect([code, host.clock.elapsed()]).toEqual([1, 1]);
+    expect(stderr).toContain(`web: web-1 cannot get its image: Failed to launch container: ${message}`);
+  });
+
+  test.each([
+    ["the registry is busy", "registry.example answers 429: too many requests", 5],
+    ["the image was missing before this wait", "registry.example has no such image or tag", 4],
+  ])("continues waiting if %s", async (_, message, failures) => {
+    pullFails(message);
+    record(host, TASK, { failures: 4 });
+    host.clock.after(1, () => record(host, TASK, { failures }));
+    host.clock.after(30, () => runs(taskJson(TASK)));
+
+    expect((await wait(600)).code).toBe(0);
+  });
+
   it("says once why a replica keeps ending, and continues waiting", async () => {
     const ended = (framework: string, timestamp: number, id = TASK) =>
       attempt(framework, [{ state: "TASK_FAILED", message: `status ${timestamp}`, timestamp }], { id });

@@ -1,4 +1,5 @@
 /** Reports why a replica of a service does not start. */
+import { NO_SUCH_IMAGE } from "../../../lib/contracts/script-lines";
 import { plainLine } from "../../events/event";
 import { type Attempt, attemptsIn, reasonOf } from "../../model/attempts";
 import { readDefinition, type Wanted } from "../../model/declared";
@@ -14,6 +15,9 @@ import { SandboxFile, type Stream, STREAMS } from "./sandbox";
 const WRITTEN_LINES = 15;
 const EARLY_LINES = 3;
 const STREAM_NAMES = { stdout: "standard output", stderr: "standard error" };
+
+/** How Mesos reports a missing image on agents without our programs. */
+const MESOS_NOT_FOUND = "'404 Not Found' when trying to get the manifest";
 
 /** A report on a wanted task, and on what Mesos ran of its definition. */
 export async function reportOn(
@@ -63,9 +67,16 @@ export async function lastEnd(host: Host, view: View, wanted: Wanted): Promise<s
   return lines.map(plainLine);
 }
 
+/** The message of a replica's last failed run, if its registry has answered that the image does not exist. */
+export async function missingImage(host: Host, { replica, hash }: Wanted): Promise<string | undefined> {
+  const message = (await lastFailure(host, hash))?.status?.message ?? "";
+  const isMissing = [NO_SUCH_IMAGE, MESOS_NOT_FOUND].some((text) => message.includes(text));
+  return isMissing ? plainLine(`${replica} cannot get its image: ${reasonOf({ message })}`) : undefined;
+}
+
 /** Why the last failed run of a definition does not fit its image, if that is why it failed. The agent's mesos-containerizer writes that. */
 export async function refusalOfImage(host: Host, view: View, hash: string): Promise<string | undefined> {
-  const failed = (await lastAttempts(host, hash)).filter((one) => stateOf(one) === "TASK_FAILED").pop();
+  const failed = await lastFailure(host, hash);
   const lines = failed === undefined ? [] : await lastLines(fileOf(host, view, failed, "stderr"));
   const cause = lines.find((line) => /^the image has no '.*' in \/etc\/(passwd|group)$/.test(line));
   if (cause !== undefined) return `${cause}; correct 'user', or give its number`;
@@ -74,6 +85,10 @@ export async function refusalOfImage(host: Host, view: View, hash: string): Prom
       line,
     ),
   );
+}
+
+async function lastFailure(host: Host, hash: string): Promise<Attempt | undefined> {
+  return (await lastAttempts(host, hash)).filter((one) => stateOf(one) === "TASK_FAILED").pop();
 }
 
 /** The last three runs of a definition, the newest last. A task that has filled its volumes explains no failure, and is left out. */

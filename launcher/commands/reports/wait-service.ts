@@ -19,7 +19,7 @@ import { takeRestartMark } from "../services/restart-mark";
 import { requireCurrent } from "../services/service-files";
 import { isHopeless } from "./crash-loop";
 import { type Progress, progressOf, Stability } from "./progress";
-import { lastEnd, refusalOfImage, reportOn } from "./report";
+import { lastEnd, missingImage, refusalOfImage, reportOn } from "./report";
 
 const COMPLETED = "has completed: it exited with 0, and does not start again";
 
@@ -88,6 +88,8 @@ class Wait {
   private readonly logged = new Map<string, string>();
   /** When the output of a failed task may be searched for its cause again. That asks the agent, so it is done less often. */
   private searchAt = 0;
+  /** The failures of each replica when the wait began. Those do not show whether its image is still missing. */
+  private readonly earlierFailures = new Map<string, number>();
   private hasToldEnd = false;
   /** The replicas that are not spare. That may change during the wait. */
   private wanted: readonly Wanted[] = [];
@@ -203,14 +205,17 @@ class Wait {
     await endFrameworks(this.context, this.name, frameworks);
   }
 
-  /** Waiting does not help if Mesos refuses a definition, AWS a secret, or the agent the image, as for a missing user or a `VOLUME` that is not kept. */
+  /** Waiting does not help if Mesos refuses a definition, AWS a secret, or the registry or the agent the image, as for a typo or a missing user. */
   private async failIfRefused(view: View, records: Records): Promise<void> {
     const { context } = this;
     for (const [want, { refusal, failures }] of records) {
       if (refusal !== undefined) return this.fail(view, want, refusal);
+      const earlier = Math.min(failures, this.earlierFailures.get(want.id) ?? failures);
+      this.earlierFailures.set(want.id, earlier);
       if (failures === 0 || context.clock.elapsed() < this.searchAt) continue;
       this.searchAt = context.clock.elapsed() + context.periods.TICK_SEC;
-      const why = await refusalOfImage(context, view, want.hash);
+      const missing = failures > earlier ? await missingImage(context, want) : undefined;
+      const why = missing ?? (await refusalOfImage(context, view, want.hash));
       if (why !== undefined) return this.fail(view, want, why);
     }
   }

@@ -82,9 +82,8 @@ export const REHEARSAL_FAULTS: Readonly<Record<string, RehearsalFault>> = {
   "image-missing": {
     description: `the image of ${VICTIM} does not exist`,
     outcome: "fails",
-    texts: ["404 Not Found", "wanted TASK_RUNNING and healthy for 2s"],
+    texts: ["404 Not Found", "cannot get its image"],
     tasks: { [VICTIM]: "image-missing" },
-    env: () => SHORT_START,
   },
   "first-offer-too-small": {
     description: `the first offer for ${VICTIM} is too small, and Mesos makes no other`,
