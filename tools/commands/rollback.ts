@@ -16,7 +16,7 @@ import { COMMAND } from "../terminal/command-name";
 import { print, progress, warn } from "../terminal/print";
 import { shellWord } from "../terminal/shell-word";
 
-const HELP = `${clusterHelp("all services run that version", "a service did not become healthy, and has returned to its last version")}
+const HELP = `${clusterHelp("all services run that version", "a service did not become healthy, and has returned to its last version; or a master was not reached")}
 
 Examples:
   $ npx ${COMMAND} rollback
@@ -99,7 +99,9 @@ async function setImage(cluster: DeployedCluster, name: string, image: string): 
     cluster,
     launcherScript("set-image", shellWord(name), shellWord(image), generation),
   );
-  if (missed.length > 0) warn(`not reached: ${missed.join(", ")}; repeat this with --to when they are back`);
+  if (missed.length === 0) return;
+  warn(`not reached: ${missed.join(", ")}; repeat this with --to when they are back`);
+  process.exitCode = 1;
 }
 
 /** The largest generation that a master proposes. This computer's clock may be wrong. */

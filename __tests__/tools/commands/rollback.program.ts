@@ -81,3 +81,20 @@ it("rollback of an application leaves another one with the same image alone", as
 
   expect((await sandbox.run(script, [])).stdout.match(/\S+(?= has version 1)/g)).toEqual(["staging-report"]);
 });
+
+it("rollback exits with 1 if a master has missed it", async () => {
+  sandbox.command(
+    "ssh",
+    `${BEGINS}
+    case $* in
+      *192.0.2.2*) exit 255 ;;
+      *list-images*) echo "earlier ${OLD} 20260101000000"; echo "job ${NEW} 20260201000000 report ${NEW}" ;;
+      *next-generation*) echo 20990101000001 ;;
+    esac`,
+  );
+
+  expect(await sandbox.run(commandScript("rollback"), [])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("not reached: 192.0.2.2"),
+  });
+});
