@@ -1,4 +1,4 @@
-import { USER_VARIABLE, WORKDIR_VARIABLE } from "../../../lib/contracts/definition-format";
+import { USER_VARIABLE, type Variable, WORKDIR_VARIABLE } from "../../../lib/contracts/definition-format";
 import { ONE_OFF_NAME } from "../../../lib/contracts/one-off-format";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { visiting } from "../../cluster-client/visits";
@@ -31,8 +31,7 @@ function imageTask(id: string, run: ImageRun): object {
   const { image, command, cpus, memory, variables, user = "", workdir, timeLimit } = run;
   const scalar = (name: string, value: number) => ({ name, type: "SCALAR", scalar: { value } });
   // with this variable, agents start a task as Docker does: see launcher/model/docker-rules.ts
-  const all = Object.entries({
-    ...variables,
+  const own = Object.entries({
     [USER_VARIABLE]: user,
     ...(workdir !== undefined && { [WORKDIR_VARIABLE]: workdir }),
   });
@@ -47,7 +46,12 @@ function imageTask(id: string, run: ImageRun): object {
       value: command[0],
       arguments: command,
       user: "root",
-      environment: { variables: all.map(([name, value]) => ({ name, value })) },
+      environment: {
+        variables: [
+          ...Object.entries(variables).map(secret),
+          ...own.map(([name, value]) => ({ name, value })),
+        ],
+      },
     },
     container: {
       type: "MESOS",
@@ -58,5 +62,15 @@ function imageTask(id: string, run: ImageRun): object {
     // Anyone who may start it could also `connect` to every task.
     labels: visiting("*"),
     max_completion_time: timeLimit === undefined ? undefined : { nanoseconds: timeLimit * 1e9 },
+  };
+}
+
+/** Any value may be a password. Mesos shows those of plain variables, and so do the arguments of its executor. */
+function secret([name, value]: [string, string]): Variable {
+  if (value === "") return { name, value };
+  return {
+    name,
+    type: "SECRET",
+    secret: { type: "VALUE", value: { data: Buffer.from(value).toString("base64") } },
   };
 }
