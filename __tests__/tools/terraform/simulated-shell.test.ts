@@ -1,3 +1,4 @@
+import { importedCluster, testStack } from "../../support/stacks";
 import { requireSimulatedShell, SIMULATED_VARIABLE } from "../../../tools/terraform/aws-environment";
 
 it.each([".rehearsal", ".lab"])(
@@ -12,3 +13,12 @@ it.each([".rehearsal", ".lab"])(
     expect(() => requireSimulatedShell("/my notes/project", {})).not.toThrow();
   },
 );
+
+it("a synth refuses that copy too, because cdktf would deploy it to real hosts", () => {
+  const folder = jest.spyOn(process, "cwd").mockReturnValue("/notes/.rehearsal/run-7-1-a/project");
+  try {
+    expect(() => importedCluster(testStack())).toThrow("first run: source /notes/.rehearsal/run-7-1-a/");
+  } finally {
+    folder.mockRestore();
+  }
+});

@@ -5,6 +5,7 @@ import { AMENDMENTS_FILE } from "../../../contracts/amendment-format";
 import type { ClusterSummary } from "../../../contracts/summary-format";
 import { ValidationError } from "../../../errors";
 import { dropCircularWaits } from "../../../private/circular-waits";
+import { requireSimulatedShell } from "../../../private/simulated-shell";
 import { provideNullProvider } from "../../../private/null-provider";
 import { followRenamedProject } from "../../../private/renamed-project";
 import { scriptDirectory } from "../../../machine/script-directory";
@@ -184,6 +185,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     private readonly props: LauncherProps,
   ) {
     super(scope, id);
+    requireSimulatedShell(process.cwd());
     const { directory = "/opt/cdktf-mesos", repair = "", forget = false } = props.options;
     const { isPlainMesos = false } = props;
     const protection = props.options.protection ?? (isPlainMesos ? Protection.OFF : Protection.ENFORCE);
