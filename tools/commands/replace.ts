@@ -8,7 +8,6 @@ import type { EditOptions } from "../deploy/machines/other-edits";
 import { isMaster, type NamedMachine } from "../cluster-client/machines/outdated";
 import { replaceMachines } from "../deploy/machines/replace-machines";
 import type { SynthOptions } from "../stacks/current-stacks";
-import { withAcceptedEdits } from "../stacks/unasked-edits";
 import { StackRunner } from "../terraform/stack-runner";
 import { finishCarrying } from "../cluster-client/volumes/carry-folders";
 import { foldersOnAws } from "../cluster-client/volumes/deployed-volumes";
@@ -39,7 +38,7 @@ export const command: Command = new Command("replace")
   .addOption(skipSynthOption())
   .addHelpText("after", HELP)
   .action((nodes: string[], options: SynthOptions & EditOptions & { accept?: boolean }) =>
-    replace(owningMachines(synthesizedProject(options)), nodes, withAcceptedEdits(options)),
+    replace(owningMachines(synthesizedProject(options)), nodes, options),
   );
 
 /**

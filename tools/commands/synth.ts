@@ -2,7 +2,6 @@ import { Command } from "commander";
 import { EXIT_CODES } from "../command-line/help";
 import { outputFolder, stackNames } from "../stacks/stack-files";
 import { synthesize } from "../stacks/synthesize";
-import { acceptEdits } from "../stacks/unasked-edits";
 import { print, progress } from "../terminal/print";
 
 const HELP = `
@@ -17,6 +16,5 @@ export const command: Command = new Command("synth")
   .addHelpText("after", HELP)
   .action(() => {
     synthesize(".").forEach(progress);
-    acceptEdits(".");
     print(`synthesized in ${outputFolder(".")}: ${stackNames(".").join(", ")}`);
   });

@@ -5,7 +5,6 @@ import { isProject, readCdktfJson } from "./cdktf-json";
 import { FolderInUse } from "./folder-lock";
 import { outputFolder } from "./stack-files";
 import { settledProjects, synthesize } from "./synthesize";
-import { notingEdits } from "./unasked-edits";
 
 /** The option `--skip-synth`. */
 export interface SynthOptions {
@@ -26,7 +25,7 @@ export function synthesizeOnce(project: string, { skipSynth }: SynthOptions = {}
   if (skipSynth || !isProject(project) || !readCdktfJson(project).app) return false;
   progress(reason === undefined ? "synthesizing the stacks" : `synthesizing, because ${reason}`);
   try {
-    notingEdits(project, () => synthesize(project));
+    synthesize(project);
     return true;
   } catch (error) {
     if (!(error instanceof FolderInUse)) throw error;

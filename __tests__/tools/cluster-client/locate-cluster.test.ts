@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { locateCluster } from "../../../tools/cluster-client/locate-cluster";
 import { synthesizeOnce } from "../../../tools/stacks/current-stacks";
 import { settledProjects } from "../../../tools/stacks/synthesize";
-import { acceptEdits, withAcceptedEdits } from "../../../tools/stacks/unasked-edits";
 import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 jest.mock("../../../tools/terminal/print");
@@ -114,19 +113,4 @@ test.each([
   synthesizeOnce(project);
 
   expect(synths()).toBe(count);
-});
-
-test("an edit needs consent until the user has synthesized it, also at the second try", () => {
-  const isAccepted = (withEdits?: boolean) => {
-    settledProjects.clear();
-    synthesizeOnce(project);
-    return withAcceptedEdits({ withEdits }, project).withEdits;
-  };
-  acceptEdits(project);
-  expect(isAccepted()).toBe(true);
-
-  declare("other.tfstate");
-  expect([isAccepted(), isAccepted(), isAccepted(true)]).toEqual([false, false, true]);
-  acceptEdits(project);
-  expect(isAccepted()).toBe(true);
 });

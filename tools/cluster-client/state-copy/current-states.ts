@@ -1,7 +1,6 @@
 /** The ways in which commands get the current states. */
 import type { SynthOptions } from "../../stacks/current-stacks";
 import { synthesize } from "../../stacks/synthesize";
-import { notingEdits } from "../../stacks/unasked-edits";
 import { progress, warn } from "../../terminal/print";
 import { type Purpose, StateCopies } from ".";
 import type { LoginOptions } from "./declared-clusters";
@@ -16,9 +15,7 @@ export async function openCopies(
   if (skipSynth)
     return warn("the stacks were synthesized without this state; to be safe, leave out --skip-synth");
   progress("synthesizing the stacks again, with that state");
-  const synth = () => synthesize(process.cwd());
-  if (purpose === "read") notingEdits(process.cwd(), synth);
-  else synth();
+  synthesize(process.cwd());
 }
 
 /** For a command that only needs the machines. It asks the masters only if this folder lacks the state, or owes them an upload. */

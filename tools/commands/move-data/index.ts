@@ -12,7 +12,6 @@ import { askJobs } from "../../cluster-client/jobs";
 import { askReplicas, type ReplicaStatus } from "../../cluster-client/replicas";
 import { outputOf, type Stream } from "../../cluster-client/ssh/stream";
 import type { SynthOptions } from "../../stacks/current-stacks";
-import { withAcceptedEdits } from "../../stacks/unasked-edits";
 import { type PlanScope, StackRunner } from "../../terraform/stack-runner";
 import { volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
 import { startVolumeData, switchData, unpack } from "../../cluster-client/volumes/volume-data";
@@ -41,9 +40,7 @@ export const command: Command = new Command("move-data")
   .addOption(withEditsOption())
   .addOption(skipSynthOption())
   .addHelpText("after", HELP)
-  .action((options: SynthOptions & EditOptions) =>
-    moveData(synthesizedProject(options), withAcceptedEdits(options)),
-  );
+  .action((options: SynthOptions & EditOptions) => moveData(synthesizedProject(options), options));
 
 /**
  * Gives live tasks the volumes that their stacks declare, with the data of their containers. After an interruption, the next call goes on.

@@ -11,7 +11,6 @@ import { mastersRunTasks, replaceMachines } from "../../deploy/machines/replace-
 import { refreshAdvice } from "../../cluster-client/machines/scaling-groups";
 import { askReplicas, replicaName, type ReplicaStatus, isHealthy } from "../../cluster-client/replicas";
 import type { SynthOptions } from "../../stacks/current-stacks";
-import { withAcceptedEdits } from "../../stacks/unasked-edits";
 import { StackRunner } from "../../terraform/stack-runner";
 import { finishCarrying } from "../../cluster-client/volumes/carry-folders";
 import { CLUSTER_HELP } from "../../command-line/help";
@@ -59,7 +58,7 @@ export const command: Command = new Command("renew")
   .addOption(skipSynthOption())
   .addHelpText("after", CLUSTER_HELP)
   .action((options: RenewOptions & SynthOptions) =>
-    renew(owningMachines(synthesizedProject(options)), withAcceptedEdits(options)),
+    renew(owningMachines(synthesizedProject(options)), options),
   );
 
 /**

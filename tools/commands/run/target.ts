@@ -9,7 +9,6 @@ import { declaredReplicas, type ReplicaStatus } from "../../cluster-client/repli
 import { fullName } from "../../cluster-client/service-names";
 import { synthesizeOnce } from "../../stacks/current-stacks";
 import { wasEdited } from "../../stacks/stale-stacks";
-import { notingEdits } from "../../stacks/unasked-edits";
 import { progress, warn } from "../../terminal/print";
 import { type Declared, readDeclared } from "../../deploy/declared-services";
 import { notDeployed } from "./dependencies";
@@ -86,9 +85,7 @@ function install({ stack, service }: Declared): void {
   // The deploy gets Ctrl-C too, and must have time to write its state.
   const ignore = (): void => undefined;
   process.on("SIGINT", ignore);
-  const { status, signal } = notingEdits(process.cwd(), () =>
-    spawnSync(process.execPath, [PROGRAM, ...words], { stdio: ["ignore", 2, 2] }),
-  );
+  const { status, signal } = spawnSync(process.execPath, [PROGRAM, ...words], { stdio: ["ignore", 2, 2] });
   process.off("SIGINT", ignore);
   if (status === INTERRUPTED || signal === "SIGINT") process.exit(INTERRUPTED);
   if (status !== 0) throw new Error(`${service} was not installed, so the command did not run`);
