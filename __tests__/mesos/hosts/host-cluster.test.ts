@@ -99,11 +99,7 @@ describe("HostCluster", () => {
       MASTER_ID: "1",
       MESOS_RESOURCES: expect.stringContaining("ports:"),
     });
-    expect(rulesOf(stack, "Agent").match(/(?<=tcp dport )(?:2181|6783|443)/g)).toEqual([
-      "2181",
-      "6783",
-      "443",
-    ]);
+    expect(rulesOf(stack, "Agent").match(/(?<=tcp dport )(?:2181|6783|443)/g)).toEqual(["2181", "443"]);
   });
 
   it("has the other agents close the masters' ports only if a master runs tasks", () => {
@@ -289,6 +285,34 @@ describe("HostCluster", () => {
         expect(rulesOf(stack, role)).toMatch(
           /policy accept;\s+udp dport 6784 meta ipsec missing drop\s+\}\s+\}\s+$/,
         );
+    });
+
+    describe.each([true, false])("with firewall: %s", (firewall) => {
+      const server = { host: "192.168.1.11" };
+      const clusterOf = (...others: { host: string }[]) =>
+        hostCluster({ firewall, masters: [server], agents: [server, ...others] });
+      const weaveRules = (cluster: HostCluster) =>
+        Object.entries(locals(TerraformStack.of(cluster)))
+          .filter(([name]) => name.includes("MasterAgentRules"))
+          .flatMap(([, rules]) => rules.match(/\S.*(?:6783|l4proto 50).*/g) ?? []);
+
+      it("closes Weave's ports while the host is alone", () => {
+        const cluster = clusterOf();
+
+        expect(weaveRules(cluster)).toEqual(
+          firewall ? [] : ['iifname != "lo" tcp dport 6783 drop', 'iifname != "lo" udp dport 6783-6784 drop'],
+        );
+        expect(cluster.portsToOpen.join()).not.toMatch(/6783|ESP/);
+      });
+
+      it("opens them for a second host", () => {
+        const cluster = clusterOf({ host: "192.168.1.12" });
+
+        expect(weaveRules(cluster)).toEqual(
+          firewall ? ["tcp dport 6783 accept", "udp dport 6783-6784 accept", "meta l4proto 50 accept"] : [],
+        );
+        expect(cluster.portsToOpen.join()).toContain("tcp 6783");
+      });
     });
 
     it("does not open a port of Mesos", () => {

@@ -39,7 +39,7 @@ export interface HostClusterProps extends LauncherOptions, NodeOptions {
    * Whether the hosts are closed to other networks, except for SSH and the ports that you open. If not, open the ports in
    * `portsToOpen` in your own firewall.
    *
-   * One rule stays in either case: UDP 6784 takes only packets that Weave has encrypted.
+   * In either case, Weave's ports are closed while the cluster has only one host, and UDP 6784 takes only packets that Weave has encrypted.
    *
    * @default true
    */

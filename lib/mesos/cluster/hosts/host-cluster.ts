@@ -56,6 +56,7 @@ export class HostCluster extends Construct implements IMesosCluster {
   /** Dependencies for resources that need a ready cluster. */
   public readonly ready: ITerraformDependable[];
   readonly #plan: HostPlan;
+  readonly #isAlone: boolean;
   readonly #volumes: HostVolumes;
   readonly #routers: Routers;
   readonly #open: OpenPort[] = [];
@@ -66,6 +67,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     refuseErroredState(this);
     const plan = planHosts(this, props);
     this.#plan = plan;
+    this.#isAlone = nodesOf(plan).length === 1;
     this.clusterName = props.clusterName;
     this.sshUser = plan.ssh.user;
     this.masters = plan.masters.map(({ machine }) => machine);
@@ -112,7 +114,7 @@ export class HostCluster extends Construct implements IMesosCluster {
   /** Ports and interfaces that a firewall of your own must open, a line for each. SSH comes on top of them. */
   public get portsToOpen(): string[] {
     return (["masters", "agents"] as const).flatMap((role) =>
-      portsToOpen(role, this.#open, this.#routers.options, this.#routers.published.all),
+      portsToOpen(role, this.#isAlone, this.#open, this.#routers.options, this.#routers.published.all),
     );
   }
 
@@ -265,7 +267,6 @@ export class HostCluster extends Construct implements IMesosCluster {
     }
     const removalProps = { clusterName: this.clusterName, isNew: guard.isNew, ssh, forget, gone, dependsOn };
     const saved = savedArtifacts(this, props.artifactFolder, privateKey);
-    const isAlone = nodesOf(this.#plan).length === 1;
     const setUp = (host: PlannedHost, removal: ITerraformDependable) => {
       const roles = rolesOf(host, this.#plan);
       const { files, archive, rules } = shared.of(roles);
@@ -283,7 +284,7 @@ export class HostCluster extends Construct implements IMesosCluster {
         }),
         settings: hostSettings(roles, host, { ...props, ...this.#plan, files }),
         routerPorts: props.router && roles.includes("agent") ? this.#routerPorts() : undefined,
-        isAlone,
+        isAlone: this.#isAlone,
         saved,
       }).done;
     };
@@ -327,9 +328,11 @@ export class HostCluster extends Construct implements IMesosCluster {
     artifactMirror: mirror,
     firewall = true,
   }: HostClusterProps): SharedHostFiles {
-    const { taskRange: tasks, nodeRange: nodes } = this.#plan;
+    const network = { tasks: this.#plan.taskRange, nodes: this.#plan.nodeRange, isAlone: this.#isAlone };
     return new SharedHostFiles(this, artifactsFile(this, artifacts, { mirror }), (roles) =>
-      firewall ? nftablesRules(roles, { tasks, nodes }, this.#open, this.#routers.options) : weaveOnlyRules(),
+      firewall
+        ? nftablesRules(roles, network, this.#open, this.#routers.options)
+        : weaveOnlyRules(this.#isAlone),
     );
   }
 }

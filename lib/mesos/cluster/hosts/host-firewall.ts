@@ -16,14 +16,21 @@ import type { ClusterPort } from "../../access/routes/published-ports";
 /** Number of the protocol by which agents share an address. */
 export const VRRP = 112;
 
-/** Ranges of the cluster's own network. */
-export interface HostRanges {
+/** The cluster's own network. */
+export interface HostNetwork {
+  /** Range of the tasks' addresses. */
   readonly tasks: string;
+  /** Range of the hosts' addresses. */
   readonly nodes: string;
+  /** Whether it has only one host, whose Weave needs no open port. */
+  readonly isAlone: boolean;
 }
 
 /** Weave drops unencrypted packets only if they come from its peers. This rule is the first, as a forged one may belong to a known flow. */
 const ONLY_IPSEC = `udp dport ${FAST_PATH_PORT} meta ipsec missing drop`;
+
+/** They are the same for both roles. */
+const WEAVE_RULES = ownRules("masters").filter(isWeave);
 
 const FROM_WEAVE = `iifname ${WEAVE_INTERFACES}`;
 
@@ -43,7 +50,7 @@ const FOR_TASKS = ["tcp dport 5051", "tcp dport 53", "udp dport 53", `tcp dport 
  */
 export function nftablesRules(
   roles: Role | readonly Role[],
-  { tasks, nodes }: HostRanges,
+  { tasks, nodes, isAlone }: HostNetwork,
   open: readonly OpenPort[],
   router?: RouterOptions,
 ): string {
@@ -55,9 +62,10 @@ export function nftablesRules(
     "meta l4proto { icmp, ipv6-icmp, igmp } accept",
     "udp dport { 68, 546 } accept",
     "tcp dport $ssh_ports accept",
-    ...ownRules(roles).map((rule) =>
-      isWeave(rule) ? `${match(rule)} accept` : `${FROM_WEAVE} ip saddr ${nodes} ${match(rule)} accept`,
-    ),
+    ...ownRules(roles)
+      .filter((rule) => !isWeave(rule))
+      .map((rule) => `${FROM_WEAVE} ip saddr ${nodes} ${match(rule)} accept`),
+    ...(isAlone ? [] : WEAVE_RULES).map((rule) => `${match(rule)} accept`),
     ...(isAgent ? FOR_TASKS : []).map((port) => `${FROM_WEAVE} ip saddr ${tasks} ${port} accept`),
     ...(isAgent ? [tasks, nodes] : []).map((range) => `${FROM_WEAVE} ip saddr ${range} ${HOST_PORTS} accept`),
     ...(isAgent && router ? routerRules(router) : []),
@@ -70,8 +78,10 @@ export function nftablesRules(
 }
 
 /** Rules for hosts that their owner's firewall closes. They only keep strangers out of Weave's network. */
-export function weaveOnlyRules(): string {
-  return inputTable("accept", [ONLY_IPSEC]);
+export function weaveOnlyRules(isAlone: boolean): string {
+  // The owner's own VPN may need ESP.
+  const closed = isAlone ? WEAVE_RULES.filter(({ ports }) => ports !== undefined) : [];
+  return inputTable("accept", [ONLY_IPSEC, ...closed.map((rule) => `iifname != "lo" ${match(rule)} drop`)]);
 }
 
 function inputTable(policy: "accept" | "drop", lines: readonly string[]): string {
@@ -96,14 +106,15 @@ function routerRules({ sharedAddress }: RouterOptions): string[] {
 /** Ports and interfaces that an owner's own firewall must open on hosts of a role, for people. */
 export function portsToOpen(
   role: Role,
+  isAlone: boolean,
   open: readonly OpenPort[],
   router?: RouterOptions,
   published: readonly ClusterPort[] = [],
 ): string[] {
   return [
-    ...ownRules(role)
-      .filter(isWeave)
-      .map((rule) => `${role}: ${portOf(rule)} from all hosts of the cluster: ${rule.why}`),
+    ...(isAlone ? [] : WEAVE_RULES).map(
+      (rule) => `${role}: ${portOf(rule)} from all hosts of the cluster: ${rule.why}`,
+    ),
     `${role}: all traffic from and to the interface weave: nodes and tasks talk to each other there`,
     ...(role === "agents"
       ? [
