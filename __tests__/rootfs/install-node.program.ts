@@ -118,6 +118,7 @@ describe("install-node", () => {
     sandbox.command(
       "apt-get",
       `cat ~/etc/apt/sources.list.d/cdktf-mesos.list >~/list 2>/dev/null && cp ~/list ~/used
+      if grep -qs signed-by ~/list; then echo 'W: GPG error: EXPKEYSIG'; exit 100; fi
       [[ $* != *0.7.1* ]] || { echo "E: Version '1.11.0-0.7.1*' for 'aventer-mesos' was not found"; exit 100; }`,
     );
 
@@ -398,22 +399,11 @@ describe("install-node", () => {
       expect(sandbox.read("list")).toMatch(/\] http:\/\/repo\.example\.com\/Debian\/ noble main\n$/);
     });
 
-    it.each([
-      ["another key", [["0123", "-"]], `must have the fingerprint ${FINGERPRINT}, got 0123:-:)`],
-      [
-        "a second key",
-        [
-          [FINGERPRINT, "-"],
-          ["0123", "-"],
-        ],
-        `must have the fingerprint ${FINGERPRINT}, got `,
-      ],
-      ["no key at all", [], `must have the fingerprint ${FINGERPRINT}, got )`],
-      ["an expired key", [[FINGERPRINT, "e", "1727481600"]], "has expired on 2024-09-28"],
-    ] as [string, [string, string, string?][], string][])("with %s is not used", async (_, keys, reason) => {
-      key(...keys);
+    it("with a revoked key stops the boot, even if another source would work", async () => {
+      routes({ mesos: [APT, DOWNLOAD] });
+      key([FINGERPRINT, "r"]);
 
-      expect(await refusal()).toContain(reason);
+      expect(await refusal()).toContain("(its key is revoked)");
       expect(existsSync(sandbox.path("list"))).toBe(false);
     });
 

@@ -70,6 +70,13 @@ describe("join-node", () => {
     );
   });
 
+  it("prints the warnings of the boot, which a deploy on AWS would not show", async () => {
+    machine("agent");
+    sandbox.write("var/lib/cdktf-mesos/artifacts/mesos.warning", "warning: no signature\n");
+
+    expect(await join()).toMatchObject({ code: 0, stdout: "warning: no signature\n" });
+  });
+
   it("gives an agent its files, and none of a master's secrets", async () => {
     machine("agent");
     await join();

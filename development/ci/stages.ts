@@ -25,6 +25,7 @@ const THOROUGH = [
   "rootfs/node-status.program.ts",
   "rootfs/router/certificates.program.ts",
   "rootfs/shared-logins.program.ts",
+  "rootfs/signatures.program.ts",
   "terraform/other-zlib.program.ts",
   "tools/cluster-client/state-copy/copies.program.ts",
   "tools/commands/several-services.program.ts",

@@ -87,7 +87,7 @@ export const NODE_JS_DOWNLOADS: Readonly<Record<string, DownloadRoute>> = {
  * Sources of a package from AVENTER's repositories. We know of no copy of the repository for Debian, whose path has no code name.
  *
  * Their key expires every two years. So they are all tried again without it, over HTTPS, which then protects them like a download.
- * The copy comes last then, because its owners could change it unnoticed.
+ * The copy comes last then, because its owners could change it unnoticed. After a wrong key or signature, machines try no other source.
  *
  * @param version the versions that may be installed, the preferred one first
  */

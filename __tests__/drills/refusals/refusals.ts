@@ -148,7 +148,9 @@ export const REFUSED_MACHINES: readonly Refusal[] = [
       mesos: [aptSource({ ...(standIns.routes.mesos[0] as Route), keyFingerprint: "A".repeat(40) })],
     }),
     check: "install-node",
-    says: [/^'artifacts\.mesos' must name .* \(its key must have the fingerprint A{40}, got [0-9A-F]{40}/],
+    says: [
+      /^'artifacts\.mesos' must have a valid signature, .* \(its key must have the fingerprint A{40}, got [0-9A-F]{40}/,
+    ],
   }),
   refusedBoot({
     name: "resolver-silent",

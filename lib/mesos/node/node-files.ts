@@ -35,8 +35,6 @@ const BOOT_FILES: ReadonlySet<string> = new Set([
   ...[
     "apt.sh",
     "artifacts.sh",
-    "checks-agent.sh",
-    "checks-master.sh",
     "download.sh",
     "forget.sh",
     "network.sh",

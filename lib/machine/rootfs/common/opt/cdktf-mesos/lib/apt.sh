@@ -1,10 +1,13 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2034 # apt_ran is for install-node
+# shellcheck disable=SC2034 # apt_ran is for install-node, and apt_wrong for download.sh
 # Installs packages with apt. The reason for a failure is in apt_reason. Sourced after node.sh.
 
 apt_reason=
 apt_updated=
 apt_told=
+apt_output=
+# apt's reason if a signed repository has failed its verification.
+apt_wrong=
 apt_ran=
 
 # Another program of the image may be at work with dpkg or the indexes: it is waited for. apt itself waits only for dpkg.
@@ -32,6 +35,7 @@ apt_run() {
     if [[ $apt_reason != "$apt_told" ]]; then cat "$log" >&2; fi
     apt_told=$apt_reason
   fi
+  apt_output=$(<"$log")
   rm "$log"
   return "$status"
 }
@@ -55,7 +59,7 @@ apt_install_from() {
   # shellcheck source=/dev/null
   codename=$(source /etc/os-release && echo "$VERSION_CODENAME")
   apt_install_for "$codename" "$@" && return
-  [[ $codename == trixie || $codename == resolute ]] || return 1
+  [[ -z $apt_wrong && ($codename == trixie || $codename == resolute) ]] || return 1
   own=$apt_reason
   apt_install_for noble "$@" && return
   apt_reason="$own; for noble: $apt_reason"
@@ -77,6 +81,10 @@ apt_install_for() {
     done
   fi
   rm "$list"
+  # The words of gpgv, of sqv, which apt 3 uses, and of apt itself.
+  if [[ $status != 0 && $trust == signed-by=* ]]; then
+    apt_wrong=$(grep -m 1 -E "BADSIG|NO_PUBKEY|Missing key|manipulated|${url%/}.*(Sum mismatch|unexpected size)" <<<"$apt_output") || true
+  fi
   return "$status"
 }
 

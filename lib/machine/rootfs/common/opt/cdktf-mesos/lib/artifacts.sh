@@ -19,15 +19,21 @@ artifact_install() {
 }
 
 artifact_try_routes() {
-  local name=$1 words
+  local name=$1 words first=
   failures=
   # shellcheck disable=SC2034 # used by download.sh
   while IFS='|' read -r words ROUTE_KIND ROUTE_URL ROUTE_PACKAGE ROUTE_IMAGE ROUTE_VERSION ROUTE_SHA256 ROUTE_UNVERIFIED \
     ROUTE_KEY_URL ROUTE_KEY ROUTE_CODENAME; do
     if artifact_try "$name"; then
+      # join-node prints it, because a deploy does not show the boot of a machine on AWS.
+      if [[ -n $first && -n $ROUTE_URL && -z $ROUTE_KEY$ROUTE_SHA256 ]]; then
+        node_write "$NODE_STATE/artifacts/$name.warning" 0644 echo "warning: $name came from $ROUTE_URL without a signature or checksum," \
+          "because its first source failed ($first); 'artifactFolder' avoids that"
+      fi
       node_write "$NODE_STATE/artifacts/$name" 0644 echo "$words"
       return
     fi
+    first=${first:-$artifact_reason}
     failures+="${failures:+;} $words ($artifact_reason)"
   done < <(artifact_routes "$name")
   return 1
@@ -60,7 +66,7 @@ artifact_try() {
   artifact_reason=
   case $ROUTE_KIND in
     distribution) [[ " ${artifact_packages[*]} " == *" $ROUTE_PACKAGE "* ]] || apt_install "$ROUTE_PACKAGE" || status=$? ;;
-    apt) artifact_from_repository || status=$? ;;
+    apt) artifact_from_repository "$name" || status=$? ;;
     download) artifact_download "$name" || status=$? ;;
     artifactFolder) wait_until 900 artifact_is_saved "$name" && artifact_from_folder "$name" || status=$? ;;
     image) artifact_unpack || status=$? ;;

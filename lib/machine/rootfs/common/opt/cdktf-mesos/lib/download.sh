@@ -37,8 +37,9 @@ artifact_fetch() {
   esac
 }
 
+# A wrong key or signature stops the boot, like a wrong checksum. With an expired key, apt still tells a wrong signature from a right one.
 artifact_from_repository() {
-  local status=0 key=/etc/apt/keyrings/cdktf-mesos.asc install=(apt_install_from)
+  local keys status=1 key=/etc/apt/keyrings/cdktf-mesos.asc install=(apt_install_from)
   if [[ -z $ROUTE_KEY$ROUTE_KEY_URL && $ROUTE_URL == https:* ]]; then
     [[ -z $ROUTE_CODENAME ]] || install=(apt_install_for "$ROUTE_CODENAME")
     "${install[@]}" "$ROUTE_URL" 'trusted=yes check-valid-until=no' "$ROUTE_PACKAGE" "$ROUTE_VERSION"
@@ -46,21 +47,20 @@ artifact_from_repository() {
   fi
   command -v gpg >/dev/null || apt_install gpg || return
   install -d -m 0755 "$(dirname "$key")"
-  download "$ROUTE_KEY_URL" "$key" \
-    && artifact_trusts "$key" \
-    && apt_install_from "$ROUTE_URL" "signed-by=$key" "$ROUTE_PACKAGE" "$ROUTE_VERSION" || status=$?
-  rm -f "$key"
-  return "$status"
-}
-
-# The file must hold the key we know, and no other: apt would trust them all.
-artifact_trusts() {
-  local keys
-  keys=$(apt_keys "$1")
-  if [[ $keys != "$ROUTE_KEY":* || $keys == *$'\n'* ]]; then
-    artifact_reason="its key must have the fingerprint $ROUTE_KEY, got ${keys//$'\n'/ }"
+  if ! download "$ROUTE_KEY_URL" "$key" || ! keys=$(apt_keys "$key" | grep .); then
+    artifact_reason=${artifact_reason:-$ROUTE_KEY_URL has no key}
+  # The file must hold the key we know, and no other: apt would trust them all.
+  elif [[ $keys != "$ROUTE_KEY":* || $keys == *$'\n'* ]]; then
+    apt_wrong="its key must have the fingerprint $ROUTE_KEY, got ${keys//$'\n'/ }"
+  elif [[ $keys == *:r:* ]]; then
+    apt_wrong="its key is revoked"
+  elif apt_install_from "$ROUTE_URL" "signed-by=$key" "$ROUTE_PACKAGE" "$ROUTE_VERSION"; then
+    status=0
   elif [[ $keys == *:e:* ]]; then
     artifact_reason="its key has expired on $(date --utc --date "@${keys##*:}" +%F)"
   fi
-  [[ -z $artifact_reason ]]
+  rm -f "$key"
+  [[ -z $apt_wrong ]] || node_die "'artifacts.$1' must have a valid signature, got a wrong one from $ROUTE_URL ($apt_wrong);" \
+    "find out why before you name another source"
+  return "$status"
 }

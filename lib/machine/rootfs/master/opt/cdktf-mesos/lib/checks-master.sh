@@ -32,16 +32,6 @@ quorum() {
   echo "$MESOS_QUORUM of $(wc -w <<<"$MASTERS") masters must be up"
 }
 
-# Another list or quorum than the other masters' is nothing that waiting cures.
-master_checks_before_secrets() {
-  local words
-  if words=$("$ROOT/bin/check-ensemble" 2>&1); then
-    status_add ensemble ok "no master says otherwise"
-  else
-    status_add ensemble failed "$words"
-  fi
-}
-
 # A server without a majority serves no clients, so name the missing servers.
 zookeeper_detail() {
   local master silent=()

@@ -14,6 +14,16 @@ master_configure() {
   sysctl --quiet --ignore --pattern=^net --load=/etc/sysctl.d/60-cdktf-mesos.conf
 }
 
+# Another list or quorum than the other masters' is nothing that waiting cures.
+master_checks_before_secrets() {
+  local words
+  if words=$("$ROOT/bin/check-ensemble" 2>&1); then
+    status_add ensemble ok "no master says otherwise"
+  else
+    status_add ensemble failed "$words"
+  fi
+}
+
 # One master alone has no list of servers.
 zoo_cfg() {
   cat "$ROOT/lib/zoo.cfg"

@@ -1,0 +1,124 @@
+/** The real apt and gpg read repositories in folders. Only curl and dpkg are replaced. */
+import { execFileSync } from "node:child_process";
+import * as fs from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+import {
+  buildRepository,
+  KEY_FILE,
+  signRepository,
+} from "../../tools/simulation/lab/programs/package/apt-repository";
+import { NodeSandbox } from "./node-sandbox";
+
+const RELEASE = "noble/dists/noble/Release";
+const IN_RELEASE = "noble/dists/noble/InRelease";
+const PACKAGE = "noble/pool/main/mesos.deb";
+const FALLBACK = "https://example.com/fallback.deb";
+
+type Kind = "valid" | "expired" | "other";
+
+describe("a signed repository of Mesos", () => {
+  const fingerprints: Partial<Record<Kind, string>> = {};
+  let built: string;
+  let sandbox: NodeSandbox;
+
+  beforeAll(async () => {
+    built = fs.mkdtempSync(join(tmpdir(), "signatures-"));
+    fs.mkdirSync(join(built, "package/DEBIAN"), { recursive: true, mode: 0o755 });
+    const control = "Package: mesos\nVersion: 1\nArchitecture: all\nMaintainer: test\nDescription: test\n";
+    fs.writeFileSync(join(built, "package/DEBIAN/control"), control);
+    execFileSync("dpkg-deb", ["--build", "package", "mesos.deb"], { cwd: built });
+    const valid = await buildRepository([join(built, "mesos.deb")], "noble", join(built, "valid"));
+    fingerprints.valid = valid.fingerprint;
+    for (const kind of ["expired", "other"] as const) {
+      fs.cpSync(join(built, "valid"), join(built, kind), { recursive: true });
+      const [release, key] = [join(built, kind, RELEASE), join(built, kind, KEY_FILE)];
+      fingerprints[kind] = (await signRepository(release, key, kind === "expired")).fingerprint;
+    }
+  });
+  afterAll(() => fs.rmSync(built, { recursive: true }));
+  afterEach(() => sandbox.remove());
+
+  /** Makes a machine whose first source is a copy of a repository, and whose second has no signature. */
+  function machineWith(kind: Kind): void {
+    sandbox = new NodeSandbox("agent");
+    fs.cpSync(join(built, kind), sandbox.path("served"), { recursive: true });
+    sandbox.write("served/fallback.deb", "");
+    sandbox.write("etc/os-release", "VERSION_CODENAME=noble\n");
+    for (const folder of ["etc/apt/sources.list.d", "var/lib/apt/lists", "var/cache/apt/archives"])
+      sandbox.write(`${folder}/partial/.keep`, "");
+    sandbox.write("var/lib/dpkg/status", "");
+    sandbox.write("apt.conf", `Dir "${sandbox.directory}/"; APT::Sandbox::User "root";\n`);
+    sandbox.command(
+      "apt-get",
+      `[[ $* != *fallback.deb ]] || exit 0\nAPT_CONFIG='${sandbox.path("apt.conf")}' exec /usr/bin/apt-get --download-only "$@"`,
+    );
+    sandbox.command("curl", `cp '${sandbox.path("served")}'/"$(basename "\${@: -1}")" "\${@: -2:1}"`);
+    const signed = {
+      kind: "apt",
+      package: "mesos",
+      url: `copy:${sandbox.path("served")}`,
+      keyUrl: `https://example.com/${KEY_FILE}`,
+      keyFingerprint: fingerprints[kind],
+    };
+    const mesos = [signed, { kind: "download", url: FALLBACK }];
+    sandbox.write("etc/cdktf-mesos/artifacts.json", JSON.stringify({ mesos }));
+  }
+
+  const install = () =>
+    sandbox.shell(["node", "apt", "artifacts", "download"], "PLACE_APT_OPTIONS=(); artifact_install mesos");
+  const notes = () => sandbox.snapshot("var/lib/cdktf-mesos");
+  const serve = (file: string, text: string) => sandbox.write(`served/${file}`, text);
+  const served = (file: string) => sandbox.read(`served/${file}`);
+  const remove = (file: string) => fs.rmSync(sandbox.path("served", file), { recursive: true });
+  const ofOther = (file: string) => fs.readFileSync(join(built, "other", file), "utf8");
+
+  it("is used without a warning if all is right", async () => {
+    machineWith("valid");
+
+    expect(await install()).toMatchObject({ code: 0, stderr: "" });
+    expect(Object.values(notes())).toEqual([expect.stringContaining(" apt copy:")]);
+  });
+
+  const otherKey = () => serve(KEY_FILE, ofOther(KEY_FILE));
+  const otherSigner = () => serve(IN_RELEASE, ofOther(IN_RELEASE));
+  const changedIndex = () => serve(IN_RELEASE, served(IN_RELEASE).replace("Suite:", "Label: x\nSuite:"));
+
+  it.each<[string, Kind, () => unknown, string]>([
+    ["another key", "valid", otherKey, "its key must have the fingerprint"],
+    ["a second key", "valid", () => serve(KEY_FILE, served(KEY_FILE) + ofOther(KEY_FILE)), "fingerprint"],
+    ["the signature of another key", "valid", otherSigner, "NO_PUBKEY|Missing key"],
+    ["a changed index", "valid", changedIndex, "BADSIG|manipulated"],
+    ["a changed package", "valid", () => serve(PACKAGE, "x"), "Hash Sum mismatch|unexpected size"],
+    ["an expired key and the signature of another", "expired", otherSigner, "NO_PUBKEY|Missing key"],
+    ["an expired key and a changed index", "expired", changedIndex, "BADSIG|manipulated"],
+  ])("stops the setup if it has %s", async (_, kind, change, reason) => {
+    machineWith(kind);
+    change();
+
+    expect(await install()).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(`'artifacts.mesos' must have a valid signature, got .*(${reason})`),
+    });
+    expect(sandbox.calls("curl").flat()).not.toContain(FALLBACK);
+    expect(notes()).toEqual({});
+    expect(Object.keys(sandbox.snapshot("etc/apt")).join()).not.toMatch(/cdktf-mesos\.(list|asc)/);
+  });
+
+  it.each<[string, Kind, () => unknown, string]>([
+    ["its key has expired", "expired", () => undefined, "its key has expired on 2024-01-02"],
+    ["its key is gone", "valid", () => remove(KEY_FILE), "No such file"],
+    ["a web page has replaced its key", "valid", () => serve(KEY_FILE, "<html>"), "has no key"],
+    ["it is gone", "valid", () => remove("noble"), "Release"],
+    ["a web page has replaced its index", "valid", () => serve(IN_RELEASE, "<html>"), "InRelease"],
+  ])("is skipped with a warning if %s", async (_, kind, change, reason) => {
+    machineWith(kind);
+    change();
+
+    expect((await install()).code).toBe(0);
+    expect(sandbox.read("var/lib/cdktf-mesos/artifacts/mesos.warning")).toMatch(
+      new RegExp(`^warning: mesos came from ${FALLBACK} without a signature or checksum, .*${reason}`),
+    );
+  });
+});
