@@ -7,7 +7,7 @@ import { damagePart } from "../events/damage";
 import { eventsPart } from "../events/recorder";
 import { Feed } from "../feed/feed";
 import { laggardsPart } from "../feed/laggards";
-import { jobsPart } from "../jobs/job-runner";
+import { JobRunner } from "../jobs/job-runner";
 import { onlyService } from "../model/view";
 import { namesPart } from "../names/publisher";
 import { pinsPart } from "../pins/pinner";
@@ -34,7 +34,9 @@ export function startLauncher(host: Host): LauncherClient {
   const { network, routes } = feed.topics;
   const scales = new Scales(launcher);
   const removals = new SharedRemovals(launcher, context);
-  const completions = new Completions(launcher, () => scales.sharedText() + removals.sharedText());
+  const jobs = new JobRunner(launcher);
+  const moreLines = (): string => scales.sharedText() + removals.sharedText() + jobs.shared.text();
+  const completions = new Completions(launcher, moreLines);
   const room = new VolumeRoom(launcher, context);
   const services = new ServiceRunner(launcher, feed.departures, completions, scales, removals, room);
   launcher.start([
@@ -47,7 +49,7 @@ export function startLauncher(host: Host): LauncherClient {
     new Autoscaler(launcher, routes, scales),
     completions,
     services,
-    jobsPart(launcher),
+    jobs,
     new AbandonedDrains(launcher, context),
     routesPart(launcher, routes),
     namesPart(launcher, network),

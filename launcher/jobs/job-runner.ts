@@ -4,7 +4,6 @@
  * Every master follows all runs. Only the leading one starts them, and only once the agents have reported what they run: see census.ts.
  */
 import type { PollIntervals, Launcher, Part, Update } from "../daemon/part";
-import { leads } from "../model/declared";
 import type { Leader, View } from "../model/view";
 import type { Host } from "../system/ports";
 import { NO_LEADER } from "./census";
@@ -15,13 +14,11 @@ import { ListedRuns } from "./listed-runs";
 import { metricsText, type PlannedJob } from "./metrics";
 import { dueNow } from "./plan";
 import { Planner } from "./planner";
+import { SharedRuns } from "./shared-runs";
 import { isRefusal, Starter } from "./starter";
 
-export function jobsPart(launcher: Launcher): Part {
-  return new JobRunner(launcher);
-}
-
-class JobRunner implements Part {
+export class JobRunner implements Part {
+  public readonly shared: SharedRuns;
   private readonly host: Host;
   private readonly store: JobStore;
   private readonly planner: Planner;
@@ -44,6 +41,7 @@ class JobRunner implements Part {
     this.store = new JobStore(this.host);
     this.planner = new Planner(this.host);
     this.starter = new Starter(launcher, this.store, this.planner);
+    this.shared = new SharedRuns(launcher, this.store);
   }
 
   public owns(name: string): boolean {
@@ -78,6 +76,8 @@ class JobRunner implements Part {
     const { view } = this.launcher;
     const listed = this.listed?.view === view ? this.listed : (this.listed = new ListedRuns(view));
     this.askCalendar(jobs);
+    const question = this.shared.ask();
+    if (question !== undefined) this.inBackground(question);
     if (follower !== undefined) for (const planned of jobs) this.tend(planned, follower, listed);
     const lookSec = follower === undefined ? Infinity : this.look(follower, listed);
     const status = statusFiles(this.host);
@@ -91,8 +91,10 @@ class JobRunner implements Part {
   private read(name: string): boolean {
     const isKnown = this.owns(name);
     if (this.store.read(name) === undefined) this.planner.forget(name);
-    else if (!isKnown)
+    else if (!isKnown) {
+      this.shared.noteNewJob();
       this.store.learn(this.follower?.census.runs().filter(({ task }) => task.service === name) ?? []);
+    }
     return isKnown || this.owns(name);
   }
 
@@ -135,9 +137,7 @@ class JobRunner implements Part {
     this.hasNews = false;
     this.lookedAt = clock.elapsed();
     this.followed = listed.view;
-    const work = isNew
-      ? follower.follow(listed, mustAsk).then(() => this.pass(follower, listed.view))
-      : follower.askLeader();
+    const work = isNew ? follower.follow(listed, mustAsk) : follower.askLeader();
     this.inBackground(work.finally(() => (this.isLooking = false)));
     return Infinity;
   }
@@ -151,27 +151,9 @@ class JobRunner implements Part {
       if (!listed.isWatched(task) && hasEnded(job, task.id)) launcher.end(task, "its run is over");
     const due = dueNow(plan, this.planner.now());
     if (due === undefined || live.length > 0 || follower.census.lacks !== undefined) return;
-    if (!this.starter.isReady(job, follower, leadsSince)) return;
+    if (!this.shared.isCurrent || !this.starter.isReady(job, follower, leadsSince)) return;
     const mayStart = (): boolean => launcher.leads && this.currentFollower() === follower;
     this.inBackground(this.starter.start(job, due.task, follower, mayStart));
-  }
-
-  /** Marks runs as done that have long been due while another master leads. Otherwise this one would repeat them as soon as it leads. */
-  private pass(follower: Follower, view: View): void {
-    const before = this.planner.now() - this.host.periods.PASSED_SEC;
-    // An old view means that this machine was paused, and may lead by now.
-    const isRecent = this.host.clock.now() - view.askedAt < this.host.periods.UNLISTED_SEC;
-    if (follower.census.lacks !== undefined || !isRecent) return;
-    const passed = this.store.all().flatMap((job) => dueNow(this.planner.plan(job), before - 1) ?? []);
-    if (passed.length === 0 || leads(this.host, view)) return;
-    const unseen = {
-      state: "TASK_UNKNOWN",
-      hash: "-",
-      agent: "-",
-      framework: "-",
-      message: "this master has not seen it",
-    };
-    this.store.learn(passed.map(({ task }) => ({ ...unseen, task, began: before, ended: before })));
   }
 
   private secondsUntilDue({ job, plan: { running, due } }: PlannedJob): number {

@@ -1,5 +1,6 @@
 import type { Host } from "../system/ports";
 import { type Job, jobFile, readJob, statusFiles } from "./job-files";
+import { withoutNeedlessTries } from "./plan";
 import { describeRun, lineOf, type Run, withRun } from "./runs";
 
 /** The jobs in the memory of the launcher's process. Each change goes there first, so that a full disk repeats no run. */
@@ -30,8 +31,11 @@ export class JobStore {
     const before = new Map<string, Job>();
     for (const run of runs) {
       const job = this.jobs.get(run.task.service);
-      const record = job && withRun(job.runs, run);
-      if (job === undefined || record === undefined || record === job.runs) continue;
+      const merged = job && withRun(job.runs, run);
+      if (job === undefined || merged === undefined || merged === job.runs) continue;
+      const record = withoutNeedlessTries({ ...job, runs: merged }, this.host.periods);
+      if (record.length === job.runs.length && record.every((one, index) => one === job.runs[index]))
+        continue;
       if (!before.has(job.name)) before.set(job.name, job);
       this.jobs.set(job.name, { ...job, runs: record });
     }

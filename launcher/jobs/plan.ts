@@ -2,7 +2,7 @@
 import { generationAt, secondsOf, type TaskId } from "../model/ids";
 import type { Periods } from "../model/periods";
 import type { Job } from "./job-files";
-import { type Run, runId } from "./runs";
+import { hasSucceeded, type Run, runId } from "./runs";
 
 export interface Due {
   readonly task: TaskId;
@@ -35,7 +35,8 @@ export function planOf(job: Job, scheduled: number | undefined, now: number, per
   const running = last?.ended === 0 ? last : undefined;
   const unsureUntil = last === undefined ? 0 : unsureUntilOf(job, last, periods);
   const freeAt = Math.max(running === undefined ? (last?.ended ?? 0) : now, unsureUntil);
-  const failure = last === running || /^TASK_(FINISHED|UNKNOWN)$/.test(last?.state ?? "") ? undefined : last;
+  const isDone = last?.state === "TASK_UNKNOWN" || lastTries(job).some(hasSucceeded);
+  const failure = last === running || isDone ? undefined : last;
   const retry = failure && nextTry(job, failure, freeAt, periods);
   const next = retry ?? askedRun(job, freeAt, now) ?? scheduledRun(job, scheduled);
   const due = next && { task: next.task, at: Math.max(next.at, freeAt + periods.GAP_SEC) };
@@ -51,6 +52,26 @@ export function planOf(job: Job, scheduled: number | undefined, now: number, per
 /** The run that should start now. */
 export function dueNow({ running, due }: Plan, now: number): Due | undefined {
   return running === undefined && due !== undefined && now >= due.at ? due : undefined;
+}
+
+/**
+ * The record without the tries that never began, and that an earlier try has made needless. A new leader that has not heard of dropped
+ * tries starts the first one again. If the later ones stayed, this master would start one more.
+ */
+export function withoutNeedlessTries(job: Job, periods: Periods): readonly Run[] {
+  const decides = (run: Run): boolean =>
+    run.state !== "TASK_DROPPED" &&
+    (run.ended === 0 || hasSucceeded(run) || run.task.number >= triesAfter(job, run, periods));
+  const tries = lastTries(job);
+  const needless = tries.filter(
+    ({ state }, index) => state === "TASK_DROPPED" && tries.slice(index + 1).some(decides),
+  );
+  return job.runs.filter((run) => !needless.includes(run));
+}
+
+/** The tries of the last run, the latest first. */
+function lastTries({ runs }: Job): Run[] {
+  return runs.filter(({ task }) => task.generation === runs[0]?.task.generation);
 }
 
 function unsureUntilOf({ limitSec }: Job, { state, began, ended }: Run, periods: Periods): number {

@@ -64,9 +64,7 @@ export function withRun(runs: readonly Run[], run: Run): readonly Run[] {
   if (index >= RUNS_KEPT || (known !== undefined && !isNews(run, known))) return runs;
   const newer = runs.slice(0, index);
   const older = runs.slice(known === undefined ? index : index + 1);
-  // The new leader has not heard of the tries that were dropped later either. If they stayed, this master would start one more.
-  const kept = isStartedAgain(run, known) ? newer.filter((one) => !isDroppedTryOf(run, one)) : newer;
-  return [...kept, run, ...older].slice(0, RUNS_KEPT);
+  return [...newer, run, ...older].slice(0, RUNS_KEPT);
 }
 
 /** A new leader that never heard of a dropped try starts it under the same id. */
@@ -74,8 +72,9 @@ function isStartedAgain(run: Run, known: Run | undefined): boolean {
   return known?.state === "TASK_DROPPED" && run.framework !== known.framework;
 }
 
-function isDroppedTryOf(run: Run, { task, state }: Run): boolean {
-  return state === "TASK_DROPPED" && task.generation === run.task.generation;
+/** Whether a master has concluded the end of a run, and no agent has reported it. */
+export function isAssumed({ state }: Run): boolean {
+  return /^TASK_(DROPPED|GONE|UNREACHABLE|UNKNOWN)/.test(state);
 }
 
 function isBefore(one: TaskId, other: TaskId): boolean {
@@ -87,7 +86,7 @@ function isNews(run: Run, known: Run): boolean {
   const mayBeLive = known.ended === 0 || isStartedAgain(run, known);
   if (run.ended === 0) return mayBeLive && run.state !== known.state && run.state !== "TASK_STAGING";
   if (known.ended === 0) return true;
-  return run.state !== known.state && /^TASK_(DROPPED|GONE|UNREACHABLE|UNKNOWN)/.test(known.state);
+  return run.state !== known.state && isAssumed(known);
 }
 
 /**
@@ -144,5 +143,9 @@ export function describeRun({ task, state, began, ended, message }: Run): string
 
 /** The end of the last success, or 0. */
 export function succeededAt(runs: readonly Run[]): number {
-  return runs.find(({ state }) => state === "TASK_FINISHED")?.ended ?? 0;
+  return runs.find(hasSucceeded)?.ended ?? 0;
+}
+
+export function hasSucceeded({ state }: Run): boolean {
+  return state === "TASK_FINISHED";
 }

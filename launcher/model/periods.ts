@@ -57,8 +57,6 @@ export const DEFAULT_PERIODS = {
   /** Pause after a run could not be started, as services need room too, and the time after which a run counts as late. */
   AGAIN_SEC: 30,
   LATE_SEC: 300,
-  /** Time for which a run may be due while another master leads. Then this one marks it as done, because agents remember only 50 tasks. */
-  PASSED_SEC: 3600,
   /** Time limit for an agent to pull an image: its `--executor_registration_timeout`. */
   PULL_SEC: 600,
   /** The wait after the first quick failure, which doubles with each further one, and the longest wait. */

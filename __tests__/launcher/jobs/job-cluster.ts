@@ -1,6 +1,6 @@
-import type { Launcher, LaunchRequest, LaunchResult, Part, RunResult } from "../../../launcher/daemon/part";
+import type { Launcher, LaunchRequest, LaunchResult, RunResult } from "../../../launcher/daemon/part";
 import { VolumeClaims } from "../../../launcher/daemon/volume-claims";
-import { jobsPart } from "../../../launcher/jobs/job-runner";
+import { JobRunner } from "../../../launcher/jobs/job-runner";
 import { parseRuns } from "../../../launcher/jobs/runs";
 import { leads } from "../../../launcher/model/declared";
 import { LABELS, type TaskInfo } from "../../../launcher/model/definition";
@@ -164,7 +164,7 @@ class FakeLauncher implements Launcher {
   public readonly claims: VolumeClaims = new VolumeClaims(this);
   public readonly host: TestHost;
   public readonly services = new Map();
-  public readonly part: Part;
+  public readonly part: JobRunner;
   public readonly ended = new Set<string>();
   public readonly hindrances: string[] = [];
   public view: View = viewOf(undefined, 0);
@@ -177,7 +177,7 @@ class FakeLauncher implements Launcher {
 
   constructor(private readonly cluster: JobCluster) {
     this.host = cluster.host;
-    this.part = jobsPart(this);
+    this.part = new JobRunner(this);
     this.part.reload?.();
     const watch = (): void => {
       void this.refresh();

@@ -202,12 +202,64 @@ describe("a master that does not lead", () => {
     expect(cluster.states("job")).toEqual(["FINISHED"]);
   });
 
-  it("treats a run as done once it has been due for an hour", async () => {
+  it("starts a run that the last leader could not start for hours", async () => {
     cluster.install("job", "1 100 600 UTC hourly");
-    await cluster.pass(7190);
-    expect(cluster.states("job")).toEqual([]);
-    await cluster.pass(20);
-    expect(cluster.states("job")).toEqual(["UNKNOWN"]);
+    await cluster.pass(7300);
+    cluster.elect(OWN_ADDRESS);
+    await cluster.pass(15);
+
+    expect(cluster.started).toEqual(["job-1-20261224040000"]);
+  });
+});
+
+describe("a run that only another master remembers", () => {
+  /** Returns what that master shares after a run with this end. */
+  async function sharedAfter(state: string, message?: string): Promise<string> {
+    await askRun();
+    cluster.report(state, { message });
+    await cluster.pass(5);
+    const text = cluster.launcher.part.shared.text();
+    cluster = new JobCluster();
+    return text;
+  }
+
+  it.each(["FINISHED", "FAILED"])(
+    "is not repeated if it is %s, even if that master is slow to answer",
+    async (state) => {
+      const text = await sharedAfter(state);
+      cluster.host.mesos.read = () => cluster.host.clock.sleep(20).then(() => text);
+      await askRun();
+      await cluster.pass(120);
+
+      expect([cluster.started, cluster.states("job")]).toEqual([[], [state]]);
+    },
+  );
+
+  it("is shared without the free text of its message, which anyone could read", async () => {
+    expect(await sharedAfter("FAILED", "cannot pull registry.internal/app")).not.toContain("registry");
+    expect(await sharedAfter("FAILED", "Command exited with status 3")).toContain("status 3");
+  });
+});
+
+describe("after two tries that did not start, a run of another leader", () => {
+  const vanish = (): unknown => (cluster.last.atLeader = cluster.last.atAgent = undefined);
+
+  it.each(
+    ["FINISHED", "FAILED", "RUNNING"].flatMap((state) => [5, 25, 40].map((sec) => [state, sec] as const)),
+  )("that is %s is not repeated, if the leader changed %i s after the second try", async (state, seconds) => {
+    await askRun();
+    vanish();
+    while (cluster.started.length < 2) await cluster.pass(1);
+    vanish();
+    await cluster.pass(seconds);
+    cluster.elect(OTHER);
+    cluster.submit(RUN);
+    cluster.report(state);
+    await cluster.pass(60);
+    cluster.elect(OWN_ADDRESS);
+    await cluster.pass(120);
+
+    expect([cluster.started, cluster.states("job")]).toEqual([[RUN, `job-2-${ASKED}`, RUN], [state]]);
   });
 });
 

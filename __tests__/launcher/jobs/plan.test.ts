@@ -1,5 +1,5 @@
 import type { Job } from "../../../launcher/jobs/job-files";
-import { dueNow, type Plan, planOf, scheduleBase } from "../../../launcher/jobs/plan";
+import { dueNow, type Plan, planOf, scheduleBase, withoutNeedlessTries } from "../../../launcher/jobs/plan";
 import {
   describeRun,
   lineOf,
@@ -246,17 +246,33 @@ describe("a record", () => {
   });
 
   // prettier-ignore
-  it.each<[string, string, News, string, string[]]>([
-    ["forgets a later dropped try", "DROPPED", [SECOND, "DROPPED", 2, 2], "F2", ["FINISHED"]],
-    ["keeps it if no new leader has started the first", "DROPPED", [SECOND, "DROPPED", 2, 2], "F1", ["DROPPED", "FINISHED"]],
-    ["keeps it if the first had begun", "GONE", [SECOND, "DROPPED", 2, 2], "F2", ["DROPPED", "FINISHED"]],
-    ["keeps a later try that has begun", "DROPPED", [SECOND, "RUNNING", 2], "F2", ["RUNNING", "FINISHED"]],
-    ["keeps a dropped try of a later run", "DROPPED", ["1-20270102030000", "DROPPED", 2, 2], "F2", ["DROPPED", "FINISHED"]],
-  ])("when the first try succeeds after all, %s", (_, known, later, framework, expected) => {
-    const success = { ...(recordOf([[FIRST, "FINISHED", 5, 9]])[0] as Run), framework };
-    const record = withRun(recordOf([[FIRST, known, 1, 1], later]), success);
+  it.each<[string, News, News, number, string[]]>([
+    ["forgets a dropped try after a success", [FIRST, "FINISHED", 5, 9], [SECOND, "DROPPED", 2, 2], 2, ["FINISHED"]],
+    ["forgets it while an earlier try runs", [FIRST, "RUNNING", 5], [SECOND, "DROPPED", 2, 2], 2, ["RUNNING"]],
+    ["forgets it after the failure of the only try", [FIRST, "FAILED", 5, 9], [SECOND, "DROPPED", 2, 2], 1, ["FAILED"]],
+    ["keeps it after a failure that has a try left", [FIRST, "FAILED", 1, 2], [SECOND, "DROPPED", 3, 3], 2, ["DROPPED", "FAILED"]],
+    ["keeps it after another dropped try", [FIRST, "DROPPED", 1, 2], [SECOND, "DROPPED", 3, 3], 1, ["DROPPED", "DROPPED"]],
+    ["keeps a later try that has begun", [FIRST, "FINISHED", 5, 9], [SECOND, "RUNNING", 2], 1, ["RUNNING", "FINISHED"]],
+    ["keeps a dropped try of a later run", [FIRST, "FINISHED", 5, 9], ["1-20270102030000", "DROPPED", 2, 2], 1, ["DROPPED", "FINISHED"]],
+  ])("%s", (_, first, later, tries, expected) => {
+    const record = withoutNeedlessTries(jobOf({ runs: [first, later], tries }), DEFAULT_PERIODS);
 
     expect(record.map(({ state }) => state)).toEqual(expected.map((state) => `TASK_${state}`));
+  });
+
+  it("gets no further try once an earlier one has succeeded after all", () => {
+    const job = jobOf({
+      runs: [
+        [FIRST, "FINISHED", 5, 9],
+        [SECOND, "FAILED", 6, 7],
+      ],
+      tries: 3,
+    });
+
+    expect(planOf(job, undefined, DAY + 100, DEFAULT_PERIODS)).toMatchObject({
+      due: undefined,
+      hasFailed: false,
+    });
   });
 
   it("keeps the last 100 runs", () => {

@@ -1,7 +1,7 @@
 import { type Job, readJob } from "../../jobs/job-files";
 import type { Plan } from "../../jobs/plan";
 import { Planner } from "../../jobs/planner";
-import { describeRun, type Run } from "../../jobs/runs";
+import { describeRun, hasSucceeded, type Run } from "../../jobs/runs";
 import { droppedOf } from "../../protection/refusals";
 import { type Command, type Context, Failure } from "../command";
 import { TaskOutput } from "../reports/output";
@@ -57,7 +57,7 @@ class Wait {
     // A quick try can begin and end between two checks.
     for (const one of tries.reverse()) if (!this.reported.has(one.task.id)) await this.show(one, one !== run);
     if (run.ended === 0) return false;
-    if (run.state === "TASK_FINISHED") return true;
+    if (tries.some(hasSucceeded)) return true;
     if (plan.due?.task.generation !== run.task.generation) {
       for (const { text } of droppedOf(this.context, job.name)) this.say(text);
       throw new Failure(`${job.name} has failed`);

@@ -1,0 +1,1 @@
+/** What masters remember when one of them is replaced, in simulated time. */
