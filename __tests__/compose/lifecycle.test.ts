@@ -86,13 +86,22 @@ it.each([
 });
 
 it.each([
-  ["", "unlimited"],
+  ["", "if-served"],
+  ["ports: ['127.0.0.1:53:53/udp']", "unlimited"],
+  ["expose: [80]", "unlimited"],
+  ["healthcheck: {test: ok}", "unlimited"],
+  ["restart: on-failure", "unlimited"],
+  ["restart: always", "unlimited"],
   ['restart: "no"', "0"],
   ["restart: on-failure:2", "2"],
   ["restart: on-failure:0", "unlimited"],
   ["restart: always\ndeploy: {restart_policy: {condition: on-failure, max_attempts: 4}}", "4"],
 ])("%j allows %s restarts after failures", (keys, limit) => {
   expect(specOf(web(keys)).labels[RESTART_LABEL]).toBe(limit);
+});
+
+it.each([ROUTED, PUBLISHED])("a service without a policy and with %j always restarts", (options) => {
+  expect(specOf(web(""), options).labels[RESTART_LABEL]).toBe("unlimited");
 });
 
 describe("depends_on", () => {

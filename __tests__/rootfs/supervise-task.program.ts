@@ -39,14 +39,15 @@ describe("supervise-task", () => {
   );
 
   test.each([
-    ["", true, [0, null]],
-    ["true", false, [0, null]],
-    ["true", true, [null, "SIGTERM"]],
+    ["", true, 0, [0, null]],
+    ["true", false, 0, [0, null]],
+    ["true", true, 0, [null, "SIGTERM"]],
+    ["true", true, 1, [null, "SIGTERM"]],
   ])(
-    "lets no task complete that exits with 0 because it is stopped: may complete %j, stopped %s",
-    async (may, isStopped, end) => {
+    "lets no task complete or fail because it is stopped: may complete %j, stopped %s, exit code %i",
+    async (may, isStopped, code, end) => {
       const env = { ...process.env, CDKTF_MESOS_MAY_COMPLETE: may };
-      const script = `trap "exit 0" TERM; echo ready; ${isStopped ? "sleep 100 & wait" : ""}`;
+      const script = `trap "exit ${code}" TERM; echo ready; ${isStopped ? "sleep 100 & wait" : ""}`;
       const front = spawn(PROGRAM, argumentsFor(15, script), { env });
       const closed = once(front, "close");
       await once(front.stdout, "data");

@@ -1,5 +1,11 @@
 import type { Launcher, Part } from "../daemon/part";
-import { type Completion, readCompletion, revokeCompletion, writeCompletion } from "../model/completion";
+import {
+  type Completion,
+  isFinal,
+  readCompletion,
+  revokeCompletion,
+  writeCompletion,
+} from "../model/completion";
 import type { Installed, Service } from "../model/declared";
 import { hostOf, type MasterState } from "../model/mesos-json";
 import { groupBy } from "../model/view";
@@ -8,7 +14,7 @@ import { fetchShared, parseShared, sharedFile, sharedText } from "./shared-file"
 
 type Run = Pick<Completion, "task" | "framework" | "agent">;
 
-/** Records which replicas have completed. All masters copy that from each other, as Mesos forgets it when its leader changes. */
+/** Records which replicas have completed, or have failed for good. All masters copy that from each other, as Mesos forgets it when its leader changes. */
 export class Completions implements Part {
   /** The services with `mayComplete`. Undefined after a change. */
   private services?: readonly Service[];
@@ -42,14 +48,12 @@ export class Completions implements Part {
     const last = readCompletion(host, definition.id);
     if (last?.framework === run.framework) return last.holds;
     const holds = completes(service, definition, run.framework, view.tasks);
-    try {
-      writeCompletion(host, definition.id, { ...run, holds, serial: (last?.serial ?? 0) + 1 });
-    } catch (error) {
-      host.log(`${definition.id}: cannot record that it has completed: ${(error as Error).message}`);
-      return false;
-    }
-    this.changed.add(service.name);
-    return holds;
+    return this.record(definition, { ...run, holds }) && holds;
+  }
+
+  /** Records that the restart policy allows no more tries after this run. */
+  public giveUp(definition: Installed, run: Run, failure: string): void {
+    this.record(definition, { ...run, holds: false, failure });
   }
 
   public step(): undefined {
@@ -62,6 +66,19 @@ export class Completions implements Part {
     }
     this.publish();
     return undefined;
+  }
+
+  /** Returns whether the disk has taken it. */
+  private record({ id, service }: Installed, end: Omit<Completion, "serial">): boolean {
+    const { host } = this.launcher;
+    try {
+      writeCompletion(host, id, { ...end, serial: (readCompletion(host, id)?.serial ?? 0) + 1 });
+    } catch (error) {
+      host.log(`${id}: cannot record how it has ended: ${(error as Error).message}`);
+      return false;
+    }
+    this.changed.add(service);
+    return true;
   }
 
   private watched(): readonly Service[] {
@@ -113,7 +130,8 @@ export class Completions implements Part {
         // After a restart by hand, Mesos still lists the earlier runs.
         if (completion === undefined && run !== undefined) this.finish(service, definition, run);
         if (
-          completion?.holds &&
+          completion !== undefined &&
+          isFinal(completion) &&
           runsElsewhere(definition, completion.framework, tasksOf.get(replica) ?? [])
         ) {
           revokeCompletion(host, id);

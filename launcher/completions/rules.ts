@@ -6,7 +6,7 @@
  *
  * @see https://github.com/apache/mesos/blob/1.11.0/src/launcher/executor.cpp `CommandExecutor::reaped`
  */
-import type { Completion } from "../model/completion";
+import { type Completion, isFinal } from "../model/completion";
 import type { Installed, Service, Wanted } from "../model/declared";
 import type { Task } from "../model/view";
 
@@ -69,5 +69,5 @@ export function latestOf(
 
 /** Of two changes that masters have made without hearing of each other, the one that lets the replica run wins. */
 function rankOf(completion: Completion | undefined): number {
-  return completion === undefined ? 0 : 2 * completion.serial + Number(!completion.holds);
+  return completion === undefined ? 0 : 2 * completion.serial + Number(!isFinal(completion));
 }

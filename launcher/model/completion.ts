@@ -1,15 +1,17 @@
-/** The file `TASK.completion` beside a definition with `mayComplete`. It exists once a task of that definition has exited with 0. */
+/** The file `TASK.completion` beside a definition with `mayComplete`. It exists once a task of that definition has exited with 0, or has failed for good. */
 import type { Host } from "../system/ports";
 import { parseJson } from "./definition";
 
-/** The last run of a definition that has exited with 0 by itself. */
+/** The last run of a definition that has exited with 0 by itself, or after whose failure the restart policy allows no more. */
 export interface Completion {
   /** The ids of the task, its framework and its agent. */
   readonly task: string;
   readonly framework: string;
   readonly agent: string;
-  /** False if the replica must run all the same, as after `restart`. */
+  /** Whether the replica has completed. False if it must run all the same, as after `restart`. */
   readonly holds: boolean;
+  /** Why the replica stays down, if that run has failed. `holds` is false then. */
+  readonly failure?: string;
   /** Grows with each change. Masters take the highest from each other, so no clock decides. */
   readonly serial: number;
 }
@@ -29,8 +31,14 @@ export function writeCompletion(host: Store, task: string, completion: Completio
   host.files.write(completionFile(host, task), `${JSON.stringify(completion)}\n`);
 }
 
-/** Lets a definition that has completed run again. */
+/** Whether the replica does not start again. */
+export function isFinal({ holds, failure }: Completion): boolean {
+  return holds || failure !== undefined;
+}
+
+/** Lets a definition run again that has completed, or has failed for good. */
 export function revokeCompletion(host: Store, task: string): void {
   const last = readCompletion(host, task);
-  if (last?.holds) writeCompletion(host, task, { ...last, holds: false, serial: last.serial + 1 });
+  if (last !== undefined && isFinal(last))
+    writeCompletion(host, task, { ...last, holds: false, failure: undefined, serial: last.serial + 1 });
 }

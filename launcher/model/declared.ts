@@ -2,9 +2,10 @@
  * The services that deploys have installed on this master. The folder `tasks` has:
  *
  * - `TASK.json`: a definition, with its secrets. During an update, a replica has several.
- * - `TASK.completion`: its last run that has exited with 0; see completion.ts.
+ * - `TASK.completion`: its last run that has exited with 0, or has failed for good; see completion.ts.
  * - `REPLICA.wanted`: the task that should run the replica, the hash of its definition, and the generation that declared it.
  * - `NAME.paused`: the service was stopped by hand, at this time if the file is not empty.
+ * - `NAME.served`: the service is no one-time step; see services/served.ts.
  * - `NAME.previous`: the definitions to which a failed update returns, one a line.
  * - `NAME.update`: how the masters undo its last update by themselves; see updates/records.ts.
  * - `NAME.amendment` and `NAME.routes`: the settings that can change without a restart.
@@ -15,7 +16,15 @@ import type { Scale } from "../../lib/contracts/scale-format";
 import type { Host } from "../system/ports";
 import { type Completion, readCompletion } from "./completion";
 import { isDamaged } from "./damage";
-import { COMPLETE_VARIABLE, labelOf, parseJson, RESTART_LABEL, type TaskInfo, valueIn } from "./definition";
+import {
+  COMPLETE_VARIABLE,
+  IF_SERVED,
+  labelOf,
+  parseJson,
+  RESTART_LABEL,
+  type TaskInfo,
+  valueIn,
+} from "./definition";
 import { parseTaskId, type TaskId } from "./ids";
 import { readScale } from "./scale";
 import type { View } from "./view";
@@ -40,6 +49,8 @@ export interface Installed extends TaskId {
   readonly completion?: Completion;
   /** Only present if it restarts as in Docker: the greatest number of restarts after failures. */
   readonly restartLimit?: number;
+  /** Only present if a failure of its program is final until the service has served. */
+  readonly restartsIfServed?: true;
 }
 
 export interface Wanted extends TaskId {
@@ -59,6 +70,8 @@ export interface Service {
   readonly pausedAt: number;
   /** Whether it has a previous version: an update has begun, and is not complete. */
   readonly hasPrevious: boolean;
+  /** Only present if it has `restartsIfServed`, and a task of it has run for a while. */
+  readonly hasServed?: true;
   /** The paths of its damaged definitions, `.wanted` files, scale and amendment. While it has any, it is not known what should run. */
   readonly damaged: readonly string[];
   /** Only present if it was scaled by hand, or scales by load. The lists above include spare replicas; see `inUse`. */
@@ -66,6 +79,8 @@ export interface Service {
 }
 
 type Reader = Pick<Host, "files" | "paths">;
+
+export const servedFile = ({ paths }: Reader, name: string): string => `${paths.tasks}/${name}.served`;
 
 /** Reads one service. Its lists are empty if this master does not have it. */
 export function readService(host: Reader, name: string): Service {
@@ -139,7 +154,7 @@ export function leads({ files, paths, address }: Reader & Pick<Host, "address">,
 }
 
 function serviceOfFile(file: string): string | undefined {
-  return /^([a-z0-9-]+)(?:-\d+-\d{14}\.json|-\d+\.wanted|\.paused|\.previous|\.amendment|\.scale)$/.exec(
+  return /^([a-z0-9-]+)(?:-\d+-\d{14}\.json|-\d+\.wanted|\.paused|\.served|\.previous|\.amendment|\.scale)$/.exec(
     file,
   )?.[1];
 }
@@ -174,6 +189,7 @@ function serviceOf(host: Reader, name: string, files: readonly string[]): Servic
     pausedAt: Number(paused) || 0,
     hasPrevious: files.includes(`${name}.previous`),
     damaged,
+    ...(files.includes(`${name}.served`) && { hasServed: true }),
     ...(files.includes(`${name}.scale`) && { scale: readScale(host, name) }),
   };
 }
@@ -198,7 +214,8 @@ function installedOf(host: Reader, id: TaskId, definition: TaskInfo | undefined)
     restarts: labelOf(definition, "restarts")?.split(" ") ?? [],
     names: labelOf(definition, "names")?.split(" "),
     isRouted: labelOf(definition, "routes") !== undefined || undefined,
-    ...(limit !== undefined && { restartLimit: limit === "unlimited" ? Infinity : Number(limit) }),
+    ...(limit !== undefined && { restartLimit: /^\d+$/.test(limit) ? Number(limit) : Infinity }),
+    ...(limit === IF_SERVED && { restartsIfServed: true }),
     ...(mayComplete && { mayComplete, completion: readCompletion(host, id.id) }),
   };
 }

@@ -14,10 +14,15 @@ const OWN_EXIT = /^Command (?:exited with status|terminated with signal) /;
 /** The results of a SIGTERM, which a machine sends when it reboots for updates. */
 const STOPPED = /(?:status 143|signal Terminated)$/;
 
+/** The results of a SIGKILL. Mesos names another reason if the memory limit was the cause. */
+const KILLED = /(?:status 137|signal Killed)$/;
+
 export interface Exit extends Pick<Update, "state" | "reason" | "message"> {
   readonly ranSec: number;
   /** The greatest number of restarts after failures. */
   readonly limit: number;
+  /** Whether it may be a one-time step. A failure is final then, unless something else has killed it. */
+  readonly mayBeStep?: boolean;
   /** Whether it is the new version in an update. That keeps the longer pauses, in which a deploy decides on its rollback. */
   readonly isOnTrial: boolean;
 }
@@ -27,10 +32,14 @@ export function afterExit(record: TaskRecord, exit: Exit, now: number): Partial<
   const { state, reason, message = "", ranSec, limit } = exit;
   const isOwn = OWN_EXIT.test(message) || reason === "REASON_CONTAINER_LIMITATION_MEMORY";
   if (!isOwn || state === "TASK_KILLED") return {};
-  const crashes = (record.crashes ?? 0) + Number(state === "TASK_FAILED" && !STOPPED.test(message));
-  if (crashes > limit) {
+  const hasFailed = state === "TASK_FAILED" && !STOPPED.test(message);
+  const crashes = (record.crashes ?? 0) + Number(hasFailed);
+  const isFailedStep = exit.mayBeStep === true && hasFailed && !KILLED.test(message);
+  if (isFailedStep || crashes > limit) {
     const cause = OWN_EXIT.test(message) ? message : "Memory limit exceeded";
-    const refusal = `${cause}, and its restart policy allows no more tries; to try again, use the command restart`;
+    const refusal = isFailedStep
+      ? `${cause}, and it has no restart policy; to try again, use the command restart, or give it 'restart: on-failure'`
+      : `${cause}, and its restart policy allows no more tries; to try again, use the command restart`;
     return { crashes, refusal, isGivenUp: true };
   }
   if (exit.isOnTrial) return { crashes };

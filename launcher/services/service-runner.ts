@@ -14,6 +14,7 @@ import { isFixed, type PendingReplica, precedenceOf } from "./precedence";
 import { nextRestarts } from "./followers";
 import type { Recorder } from "./recorder";
 import { retire } from "./retirement";
+import { markServed } from "./served";
 import { Slot } from "./slot";
 import type { VolumeRoom } from "./volume-room";
 
@@ -64,7 +65,7 @@ export class ServiceRunner implements Part {
     }
     for (const [id, definition] of installed) {
       const slot = this.slots.get(id) ?? new Slot(this.launcher, definition);
-      slot.definition = definition;
+      slot.follow(definition);
       this.slots.set(id, slot);
     }
   }
@@ -95,16 +96,24 @@ export class ServiceRunner implements Part {
     if (!definition || !recorder?.note(update) || !isOver || update.isFill) return;
     if (this.complete(definition, recorder, update) || task?.isMoving) return;
     const ranSec = task?.startedAt ? (task.isLive ? host.clock.now() : task.since) - task.startedAt : 0;
-    const { restartLimit: limit } = definition;
-    const failed = { ...update, ranSec };
-    recorder.fail(limit === undefined ? failed : { ...failed, limit, isOnTrial: this.isOnTrial(definition) });
+    this.fail(definition, recorder, update, ranSec);
     // Before the update is acknowledged, as it does not come again.
     recorder.save();
   }
 
-  private isOnTrial({ id, service: name }: Installed): boolean {
-    const service = this.launcher.services.get(name);
-    return service?.hasPrevious === true && service.wanted.some((one) => one.id === id);
+  /** Applies the restart policy. If that gives the replica up, all masters learn of it. */
+  private fail(definition: Installed, recorder: Recorder, update: Update, ranSec: number): void {
+    const { host, services } = this.launcher;
+    const { id, restartLimit: limit, restartsIfServed, mayComplete } = definition;
+    const service = services.get(definition.service);
+    if (limit === undefined || service === undefined) return recorder.fail({ ...update, ranSec });
+    const isOnTrial = service.hasPrevious && service.wanted.some((one) => one.id === id);
+    const mayBeStep = restartsIfServed && !service.hasServed && ranSec < host.periods.STEADY_SEC;
+    recorder.fail({ ...update, ranSec, limit, isOnTrial, mayBeStep });
+    const { isGivenUp, refusal = "" } = recorder.record;
+    const { id: task, framework, agent = "", state } = update;
+    if (mayComplete && isGivenUp && state === "TASK_FAILED")
+      this.completions.giveUp(definition, { task, framework, agent }, refusal);
   }
 
   /** Records an exit with 0, and returns whether it has completed the replica. */
@@ -125,6 +134,8 @@ export class ServiceRunner implements Part {
     this.followStarts();
     const tasks = this.endings.judge(view.tasks.filter(({ service }) => services.has(service)));
     const tasksOf = groupBy(tasks, ({ service }) => service);
+    for (const service of [...services.values()])
+      if (markServed(host, service, tasksOf.get(service.name) ?? [])) this.launcher.reload(service.name);
     const at = {
       leader: view.leader,
       stopping: view.stopping,

@@ -1,6 +1,7 @@
 import type { Launcher } from "../daemon/part";
 import type { Installed } from "../model/declared";
 import { nextLookSec } from "../model/periods";
+import { withoutFailures } from "../model/record";
 import { Attempt, fits, type Outcome } from "./attempt";
 import type { Decision } from "./restart-and-update-rules";
 import { Recorder } from "./recorder";
@@ -29,6 +30,16 @@ export class Slot {
     public definition: Installed,
   ) {
     this.recorder = new Recorder(launcher, definition);
+  }
+
+  /** Takes the definition as it was read again. Another master may have given it up, or have let it start again. */
+  public follow(definition: Installed): void {
+    const { recorder } = this;
+    const failure = definition.completion?.failure;
+    if (failure !== undefined) recorder.set({ refusal: failure, isGivenUp: true });
+    else if (this.definition.completion?.failure !== undefined)
+      recorder.set(withoutFailures(recorder.record));
+    this.definition = definition;
   }
 
   /** The seconds until its last failures allow another try. */

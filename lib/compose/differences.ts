@@ -62,8 +62,8 @@ export const DIFFERENCES = {
     instead: "Mount a volume there.",
   },
   "always-restarts": {
-    here: "A service without `restart` starts again after a failure, and any failed one after a reboot.",
-    reason: "The cluster also moves tasks and reboots machines.",
+    here: "A service without `restart` restarts after a failure if it has ports or a check, or has run for a minute.",
+    reason: "A server must not stay down.",
     instead: 'Write `restart: "no"` or `on-failure:N`.',
   },
   "stays-completed": {

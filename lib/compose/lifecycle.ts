@@ -1,5 +1,5 @@
 /** A service starts, is checked, restarts and is updated as under Docker. */
-import { RESTART_LABEL, RETRIES_LABEL } from "../contracts/lifecycle-format";
+import { IF_SERVED, RESTART_LABEL, RETRIES_LABEL } from "../contracts/lifecycle-format";
 import { UpdateStrategy } from "../mesos/workloads/task-properties/update-strategy";
 import { restartLimitOf } from "./planning/order";
 import type { PlannedService } from "./planning/plan";
@@ -10,7 +10,11 @@ import { defined, type Properties } from "./planning/service";
 export function withDockerLifecycle({ service, isJob }: PlannedService, properties: Properties): Properties {
   const sized = { ...properties, ...leastReservations(service) };
   if (isJob) return sized;
-  const { healthCheck, updateStrategy, routes = [], labels } = properties;
+  const { healthCheck, updateStrategy, routes = [], publishedPorts = [], labels } = properties;
+  const { ports = [], expose = [] } = service.keys;
+  // Unlike under Docker, a server without any policy does not stay down.
+  const isServer =
+    healthCheck !== undefined || [ports, expose, routes, publishedPorts].some(({ length }) => length > 0);
   const counted = service.options.healthCheck === undefined ? healthCheck?._withRetries() : undefined;
   return defined({
     ...sized,
@@ -19,7 +23,7 @@ export function withDockerLifecycle({ service, isJob }: PlannedService, properti
     updateStrategy: updateStrategy ?? (routes.length === 0 ? UpdateStrategy.STOP_FIRST : undefined),
     labels: {
       ...labels,
-      [RESTART_LABEL]: `${restartLimitOf(service) ?? "unlimited"}`,
+      [RESTART_LABEL]: `${restartLimitOf(service) ?? (isServer ? "unlimited" : IF_SERVED)}`,
       ...(counted && { [RETRIES_LABEL]: `${counted.retries}` }),
     },
   });

@@ -23,19 +23,12 @@ async function runs({ world, judge }: Story): Promise<string[]> {
 const onAll = ({ masters }: Story, command: string, ...args: string[]) =>
   Promise.all(masters.map((master) => master.run(command, args)));
 
-async function reboot({ world }: Story, ...masters: LauncherMachine[]): Promise<void> {
-  for (const master of masters) master.losePower();
-  await world.sleep(30);
-  for (const master of masters) master.boot();
-  await world.sleep(30);
-}
-
 it("a service that has completed is as declared on all masters, and outlasts reboots, a stop and the same deploy", () =>
   Story.play(async (story) => {
     await story.operator.install(ONCE);
     expect((await onAll(story, "wait-service", "cache", "60")).map(({ code }) => code)).toEqual([0, 0, 0]);
-    await reboot(story, story.master);
-    await reboot(story, ...story.masters);
+    await story.reboot(story.master);
+    await story.reboot(...story.masters);
     await onAll(story, "pause-service", "cache");
     await onAll(story, "resume-service", "cache");
     await story.operator.deploy(ONCE, false);
@@ -54,7 +47,7 @@ it("a completion outlasts the replacement of one master after another", () =>
       await story.world.sleep(10);
       for (const file of master.disk.list(PATHS.tasks)) master.disk.remove(`${PATHS.tasks}/${file}`);
       master.disk.sync(PATHS.tasks);
-      await reboot(story, master);
+      await story.reboot(master);
       await story.operator.deploy(ONCE, false);
     }
 
@@ -66,10 +59,10 @@ it("a restart by hand runs it again, also if a master misses that", () =>
     await story.operator.deploy(SERVER, false);
     for (const executor of story.agentOf("cache-1").executors.values()) executor.finish();
     expect(await runs(story)).toEqual(["good-0"]);
-    const away = reboot(story, story.masters.find((one) => one !== story.master) as LauncherMachine);
+    const away = story.reboot(story.masters.find((one) => one !== story.master) as LauncherMachine);
     await onAll(story, "restart-copy", "cache-1");
     await away;
-    await reboot(story, story.master);
+    await story.reboot(story.master);
     for (const executor of story.agentOf("cache-1").executors.values()) executor.crash();
 
     expect([await runs(story), story.running]).toEqual([["good-0", "good-0", "good-0"], ["cache-1:good-0"]]);

@@ -44,6 +44,14 @@ export class Story {
       .sort();
   }
 
+  /** Cuts the power of masters for half a minute, and gives them as long to come back. */
+  public async reboot(...masters: LauncherMachine[]): Promise<void> {
+    for (const master of masters) master.losePower();
+    await this.world.sleep(30);
+    for (const master of masters) master.boot();
+    await this.world.sleep(30);
+  }
+
   public agentOf(replica: string): Agent {
     const runsIt = ({ executors }: Agent) =>
       [...executors.values()].some(({ task }) => task.id.replica === replica);

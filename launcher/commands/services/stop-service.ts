@@ -1,5 +1,5 @@
 import { jobFile } from "../../jobs/job-files";
-import { readService, type Service } from "../../model/declared";
+import { readService, servedFile, type Service } from "../../model/declared";
 import { noteRemoval, versionOf } from "../../model/removals";
 import { scaleFile } from "../../model/scale";
 import { formerSharersFile } from "../../model/sharers";
@@ -110,6 +110,7 @@ async function forget(context: Context, name: string): Promise<void> {
     pausedFile,
     unstartedFile,
     scaleFile,
+    servedFile,
     updateFile,
   ])
     context.files.remove(fileOf(context, name));

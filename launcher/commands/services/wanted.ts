@@ -7,6 +7,7 @@ import {
   readService,
   type Service,
 } from "../../model/declared";
+import { readCompletion, revokeCompletion } from "../../model/completion";
 import { pruneArchives } from "../../model/task-files";
 import { isSettled, type Task, type View } from "../../model/view";
 import { installRoutes } from "../../routes/service-routes";
@@ -125,9 +126,10 @@ function servingIn({ agents }: View): (task: Task) => boolean {
   return ({ isHealthy, agent, isFill }) => (isHealthy || silent.has(agent)) && !isFill;
 }
 
-/** Makes the launcher start these tasks, even if the service was stopped by hand. Their last failures do not delay them. */
+/** Makes the launcher start these tasks, even if the service was stopped by hand. Their last failures do not hold them back. */
 export async function startTasks(context: Context, name: string, tasks: readonly string[]): Promise<void> {
   await releaseRoutes(context, name);
+  for (const task of tasks) if (readCompletion(context, task)?.failure) revokeCompletion(context, task);
   context.files.remove(pausedFile(context, name));
   await context.launcher.reload(name, tasks);
 }

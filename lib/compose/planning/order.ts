@@ -150,13 +150,14 @@ const CONDITIONS: Readonly<Record<string, RestartPolicy["condition"]>> = {
   any: "any",
 };
 
-/** The greatest number of restarts after failures, if the file sets one. A server without any policy should not stay down. */
-export function restartLimitOf({ keys }: ComposeService): number | undefined {
+/** The greatest number of restarts after failures, if the file has a policy. */
+export function restartLimitOf({ keys }: ComposeService): number | "unlimited" | undefined {
   // `restartsOf` has made the reports.
   const silent = { keys, report: () => undefined };
   const { condition, retries, path } = policyOfDeploy(silent) ?? policyOfRestart(silent);
-  if (path === undefined || condition === "any") return undefined;
-  return condition === "none" ? 0 : retries || undefined;
+  if (path === undefined) return undefined;
+  if (condition === "none") return 0;
+  return (condition === "on-failure" && retries) || "unlimited";
 }
 
 /** Checks `restart` and `deploy.restart_policy`, which overrides it. They become `mayComplete` of a task, or the `tries` of a job. */
@@ -170,14 +171,8 @@ export function restartsOf(service: ComposeService, isJob: boolean): Properties 
   return { tries: triesOf(policy) };
 }
 
-function taskRestarts(service: ComposeService, { condition, retries, path }: RestartPolicy): Properties {
+function taskRestarts(service: ComposeService, { condition }: RestartPolicy): Properties {
   if (condition === "any") return {};
-  if (path !== undefined && (condition === "none" || retries !== undefined))
-    service.report(
-      "decided",
-      path,
-      "after its last failure, it stays down only until the leading master reboots or changes; to run it once, set the property job",
-    );
   const input = find(service.tree, "stdin_open");
   if (input !== undefined && [true, "true"].includes(plain(input) as string))
     service.report(

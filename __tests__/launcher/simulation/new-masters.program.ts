@@ -1,1 +1,0 @@
-/** What masters remember when one of them is replaced, in simulated time. */

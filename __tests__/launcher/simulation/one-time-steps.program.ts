@@ -1,0 +1,101 @@
+/** Compose services that must not run again after a failure, in simulated time. A `crashing` version exits with 1 within 8 seconds. */
+import { IF_SERVED, RESTART_LABEL } from "../../../launcher/model/definition";
+import { Story } from "./story";
+import type { ServiceSpec } from "./workload";
+
+const stepWith = (policy: string, version = "crashing-0"): ServiceSpec => ({
+  name: "step",
+  replicas: 1,
+  version,
+  update: "STOP_FIRST",
+  isChecked: false,
+  mayComplete: true,
+  labels: { [RESTART_LABEL]: policy },
+});
+
+/** The number of tasks that were launched, a while later. */
+async function runs({ world, judge }: Story): Promise<number> {
+  await world.sleep(120);
+  return judge.tasks.length;
+}
+
+function crash(story: Story, code?: number): void {
+  for (const executor of story.agentOf("step-1").executors.values()) executor.crash(code);
+}
+
+async function untilItRuns(story: Story): Promise<void> {
+  while (story.running.length === 0) await story.world.sleep(0.5);
+}
+
+it.each([
+  [IF_SERVED, 1],
+  ["0", 1],
+  ["2", 3],
+])(
+  "with the policy %s, a step that fails has %i runs, whichever master leads, until it is started by hand",
+  (policy, count) =>
+    Story.play(async (story) => {
+      await story.operator.install(stepWith(policy));
+      expect(await runs(story)).toBe(count);
+      await story.reboot(story.master);
+      await story.reboot(...story.masters);
+      expect(await runs(story)).toBe(count);
+      for (const master of story.masters) {
+        expect(JSON.parse((await master.run("status", [])).stdout)).toMatchObject([{ unit: "failed" }]);
+        expect(await master.run("wait-service", ["step", "600"])).toMatchObject({
+          code: 1,
+          stderr: expect.stringContaining("Command exited with status 1"),
+        });
+      }
+
+      await Promise.all(story.masters.map((master) => master.run("resume-service", ["step"])));
+      expect(await runs(story)).toBe(2 * count);
+    }, 3),
+);
+
+it("a step that fails after half a minute runs once", () =>
+  Story.play(async (story) => {
+    await story.operator.install(stepWith(IF_SERVED, "good-0"));
+    await untilItRuns(story);
+    await story.world.sleep(30);
+    crash(story);
+
+    expect(await runs(story)).toBe(1);
+  }));
+
+it("one that is killed from outside starts again", () =>
+  Story.play(async (story) => {
+    await story.operator.install(stepWith(IF_SERVED, "good-0"));
+    await untilItRuns(story);
+    crash(story, 137);
+
+    expect([await runs(story), story.running]).toEqual([2, ["step-1:good-0"]]);
+  }));
+
+it("a service that has served restarts after quick failures too, under another leader and in another version", () =>
+  Story.play(async (story) => {
+    await story.operator.deploy(stepWith(IF_SERVED, "good-0"), false);
+    await story.world.sleep(90);
+    await story.reboot(story.master);
+    await story.operator.install(stepWith(IF_SERVED, "good-1"));
+    while (story.running[0] !== "step-1:good-1") await story.world.sleep(0.5);
+    for (let round = 0; round < 2; round++) {
+      crash(story);
+      await story.world.sleep(1);
+      await untilItRuns(story);
+    }
+
+    expect([await runs(story), story.running]).toEqual([4, ["step-1:good-1"]]);
+  }, 3));
+
+it("a long step that has completed does not count as a server", () =>
+  Story.play(async (story) => {
+    await story.operator.deploy(stepWith(IF_SERVED, "good-0"), false);
+    await story.world.sleep(90);
+    for (const executor of story.agentOf("step-1").executors.values()) executor.finish();
+    await story.world.sleep(10);
+    await story.operator.install(stepWith(IF_SERVED, "crashing-1"));
+    await story.reboot(story.master);
+
+    expect(await runs(story)).toBe(2);
+  }, 3));
