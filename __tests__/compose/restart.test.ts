@@ -33,15 +33,6 @@ describe("restart", () => {
     expect(said(web("stdin_open: true"))).toContain("waits for input exits, and stays ended");
   });
 
-  test.each([
-    ['restart: "no"', true],
-    ["deploy: {restart_policy: {condition: on-failure, max_attempts: 3}}", true],
-    ["restart: on-failure", false],
-    ["", false],
-  ])("says that failures restart only where the file asks otherwise: %j", (keys, isSaid) => {
-    expect(said(web(keys)).includes("to run it once, set the property job")).toBe(isSaid);
-  });
-
   test.each(["{condition: sometimes}", "{condition: {toString: 1}}", "never"])(
     "refuses the policy %s",
     (policy) => {

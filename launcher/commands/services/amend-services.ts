@@ -43,7 +43,7 @@ export const amendServices: Command = {
     }
     await context.launcher.reload(ALL_POLICIES);
     await serveAddresses(context);
-    await serveCompletions(context, stack, jobs.length > 0);
+    await serveCompletions(context, stack);
   },
 };
 
@@ -70,13 +70,12 @@ async function serveAddresses(context: Context): Promise<void> {
 }
 
 /** Publishes through Mesos which replicas have completed, which jobs have run, and what was removed. With one master, only monitoring reads that. */
-async function serveCompletions(context: Context, names: readonly string[], hasJobs: boolean): Promise<void> {
+async function serveCompletions(context: Context, names: readonly string[]): Promise<void> {
   const mayComplete = names.some((name) => parseJson<Amendment>(amendmentText(context, name))?.mayComplete);
   if (!mayComplete && otherLaunchers(context).length === 0) return;
   if (await linkAsset(context, COMPLETIONS_ASSET, sharedFile(context.paths))) return;
-  const what = mayComplete ? "services have completed" : hasJobs ? "jobs have run" : "services were removed";
-  const problem = `the Mesos master on this host cannot serve which ${what}`;
-  if ((mayComplete || hasJobs) && context.mesos.masters().length > 1)
+  const problem = `the Mesos master on this host cannot serve which services ${mayComplete ? "have completed" : "were removed"}`;
+  if (mayComplete && context.mesos.masters().length > 1)
     throw new Failure(`${problem}; deploy again when it runs`);
   context.log(problem);
 }
