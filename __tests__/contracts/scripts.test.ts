@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { SEAL } from "../../lib/contracts/backup-format";
 import { TABLE_NAME } from "../../agent/addresses/rules";
 import { ROLES_FOLDER } from "../../agent/roles/renew-credentials";
 import { mainFileOf, MARKERS } from "../../lib/contracts/databases";
@@ -47,6 +48,7 @@ describe("a script that repeats a value of the TypeScript code", () => {
     [`${LOCAL}/applications.sh`, `ONLY_STARTED=${ONLY_STARTED}\n`],
     [`${LOCAL}/applications.sh`, `"${FAILED_DEPENDENCY}$service"`],
     ["lib/mesos/workloads/volumes/backups/bin/volume-data", `${TOO_LITTLE_DISK} ($((free >> 20)) MiB)`],
+    ["lib/mesos/workloads/volumes/backups/bin/volume-data", `SEAL='${SEAL.trimEnd()}'\n`],
     [`${LOCAL}/host-keys.sh`, CHANGED_HOST_KEY],
     ["tools/deploy/pull/bin/ask-registries", `echo "${OLDEST_FORMAT}"`],
     ["tools/commands/exec/bin/enter-task", `"${ROLES_FOLDER}/`],

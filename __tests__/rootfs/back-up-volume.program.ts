@@ -4,6 +4,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 
+import { SEAL } from "../../lib/contracts/backup-format";
 import { createQuickRepository, PASSWORD } from "../support/quick-repository";
 import { eventually, Sandbox, shipped } from "./sandbox";
 
@@ -30,7 +31,7 @@ beforeEach(async () => {
   cpSync(shipped("mesos/workloads/volumes/backups/bin"), box.path(BIN), { recursive: true });
   for (const script of ["back-up-volume", "volume-data"])
     box.relocate(`${BIN}/${script}`, "/opt/cdktf-mesos");
-  box.relocate(`${BIN}/back-up-volume`, "/run/");
+  for (const script of ["back-up-volume", "volume-data"]) box.relocate(`${BIN}/${script}`, "/run/");
   box.command("volumes", 'if [[ $1 == status ]]; then echo "db ok"; fi');
   cpSync(box.path("bin/volumes"), box.path("opt/cdktf-mesos/bin/volumes"));
   box.write("opt/cdktf-mesos/lib/node.sh", "node_settings() { NODE_ADDRESS=agent; }");
@@ -220,7 +221,7 @@ describe("a scheduled backup", () => {
 
     expect(await backUp()).toMatchObject({ code: 0, stdout: expect.stringContaining("waiting for another") });
 
-    expect([box.read("read"), box.calls("tar").length]).toEqual(["archive\narchive\n", 1]);
+    expect([box.read("read"), box.calls("tar").length]).toEqual([`archive\n${SEAL}`.repeat(2), 1]);
     expect(box.calls("restic").flat().includes("unlock")).toBe(unlocks);
   });
 });

@@ -9,6 +9,7 @@ import { type DeployedVolume, volumeNamed } from "../cluster-client/volumes/depl
 import { repositoryFor, Restic } from "../cluster-client/volumes/restic";
 import { makeSnapshot } from "../cluster-client/volumes/snapshots";
 import { identityOf, startVolumeData } from "../cluster-client/volumes/volume-data";
+import { holdingVolume } from "../cluster-client/volumes/volume-lock";
 import { noteBackup } from "../cluster-client/volumes/volume-states";
 import { CLUSTER_HELP } from "../command-line/help";
 import { COMMAND } from "../terminal/command-name";
@@ -24,7 +25,8 @@ const FULL_MIB = 256;
 
 const HELP = `
 In restic, each volume is the archive /VOLUME.tar, with the cluster's name as its
-host. If you end the command with SIGKILL, that archive may be incomplete.
+host. A backup that is interrupted or killed does not count. If another
+operation runs on a volume, such as a restore, its backup waits for that.
 
 A backup needs only SSH, so it also works while Mesos is down. The tasks of a
 volume pause while its agent makes a local copy. With --direct, or if the disk is
@@ -94,8 +96,9 @@ async function backUp(
   if (repository !== undefined) {
     const restic = new Restic(repository);
     await restic.prepare();
-    const identity = await identityOf(cluster, volume);
-    return restic.store(volume, archiveOf(cluster, volume, direct), identity);
+    return holdingVolume(cluster, volume, { kind: "backup" }, async () =>
+      restic.store(volume, archiveOf(cluster, volume, direct), await identityOf(cluster, volume)),
+    );
   }
   if (disk === undefined) {
     throw new Error(

@@ -12,6 +12,7 @@ import { onHost } from "../cluster-client/ssh/run";
 import { outputOf, streamOn } from "../cluster-client/ssh/stream";
 import { volumeNamed } from "../cluster-client/volumes/deployed-volumes";
 import { switchData, unpack } from "../cluster-client/volumes/volume-data";
+import { holdingVolume } from "../cluster-client/volumes/volume-lock";
 import { checkScale } from "../commands/scale/check";
 import { plural } from "../terminal/plural";
 import { print, progress, warn } from "../terminal/print";
@@ -129,8 +130,10 @@ export class Machines implements MachineWork {
         const archive = `${MIGRATION_FOLDER}/${archiveName(container, path)}`;
         // An empty file is the user's consent to go on without the data.
         if ((await onHost(cluster, host, `sudo find ${shellWord(archive)} -empty`)).stdout !== "") return;
-        await unpack(cluster, volume, outputOf(streamOn(cluster, host, `sudo cat ${shellWord(archive)}`)));
-        await switchData(cluster, volume, to?.folder);
+        await holdingVolume(cluster, volume, { kind: "move" }, async (held) => {
+          await unpack(cluster, held, outputOf(streamOn(cluster, host, `sudo cat ${shellWord(archive)}`)));
+          await switchData(cluster, held, { subPath: to?.folder });
+        });
         // Without these marks, the agent would add the image's files that the task has deleted: see `image-volumes.sh`.
         const marks = store?.paths.map((one) => createHash("md5").update(`${one}\n`).digest("hex"));
         const folder = shellWord(`${volume.folder}/data/${store?.folder}/.filled`);

@@ -11,6 +11,9 @@ jest.mock("node:fs", () => ({
 }));
 jest.mock("../../../tools/cluster-client/ssh/run");
 jest.mock("../../../tools/cluster-client/volumes/volume-states");
+jest.mock("../../../tools/cluster-client/volumes/volume-lock", () =>
+  jest.requireActual("../../support/free-volumes"),
+);
 jest.mock("../../../tools/cluster-client/volumes/volume-users");
 jest.mock("../../../tools/terminal/print");
 

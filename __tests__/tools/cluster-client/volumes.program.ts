@@ -4,6 +4,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
+import { SEAL } from "../../../lib/contracts/backup-format";
 import { ownBytes } from "../../../tools/cluster-client/ssh/login-shell";
 import { outputOf, streamOf } from "../../../tools/cluster-client/ssh/stream";
 import type { ReplicaStatus } from "../../../tools/cluster-client/replicas";
@@ -189,7 +190,7 @@ it.each([
 it("restic stores nothing of an archive that breaks off", () => {
   box.command(
     "restic",
-    `[[ $1 == version ]] || { trap 'exit 1' INT; while read -r _; do :; done; touch '${box.path("stored")}'; }`,
+    `[[ $1 == backup ]] || exec echo null; { trap 'exit 1' INT; while read -r _; do :; done; touch '${box.path("stored")}'; }`,
   );
   const code = `const { outputOf, streamOf } = require("./ssh/stream");
     const ssh = streamOf("ssh", require("child_process").spawn("sh", ["-c", "echo part; sleep 0.3; echo broken >&2; exit 255"]));
@@ -204,13 +205,18 @@ describe("the script volume-data", () => {
   const id = `db-1-${process.pid}`;
   const executor = { id, tasks: [{ resources: { "volume-a": 1 } }] };
   const run = (...args: string[]) => box.run(box.path("volume-data"), args);
+  const OLD = "data.before-20270101000000";
+  /** Gives an operation the turn, as a session does that has since lost its lock. */
+  const giveTurn = (volume: string, operation = "mine") =>
+    box.write(`run/cdktf-mesos-volumes/${volume.replaceAll("/", "-")}`, operation);
   let folder: string;
 
   beforeEach(() => {
     folder = box.path("volumes/a");
     box.write("volumes/a/data/rows", "old");
     box.write("volume-data", fs.readFileSync(join(TOOL, "bin/volume-data"), "utf8"));
-    box.relocate("volume-data", "/opt/cdktf-mesos");
+    for (const path of ["/opt/cdktf-mesos", "/run/"]) box.relocate("volume-data", path);
+    giveTurn(folder);
     box.write("opt/cdktf-mesos/bin/volumes", '#!/bin/sh\necho "a ${STATE:-ok} 0 0 none 0"', 0o755);
     box.write("opt/cdktf-mesos/lib/node.sh", "node_settings() { NODE_ADDRESS=agent; }");
     box.write("opt/cdktf-mesos/lib/services.sh", `mesos_get() { cat '${box.path("state")}'; }`);
@@ -227,7 +233,11 @@ describe("the script volume-data", () => {
     const states = `grep -h ^State /proc/${pid}/status /proc/${other}/status /proc/${box.read("child").trim()}/status | cut -f 2 | cut -c 1`;
 
     box.command("tar", states);
-    expect(await run("copy", folder, "volume-a")).toEqual({ code: 0, stdout: "T\nT\nT\n", stderr: "" });
+    expect(await run("copy", folder, "volume-a")).toEqual({
+      code: 0,
+      stdout: `T\nT\nT\n${SEAL}`,
+      stderr: "",
+    });
     box.command("tar", "exit 2");
     expect(await run("copy", folder, "volume-a")).toMatchObject({ code: 2, stdout: "" });
 
@@ -255,7 +265,11 @@ describe("the script volume-data", () => {
     await startTask();
     box.command("tar", `${body()}\necho archive`);
 
-    expect(await run("copy", folder, "volume-a")).toEqual({ code: 0, stdout: "archive\n", stderr: "" });
+    expect(await run("copy", folder, "volume-a")).toEqual({
+      code: 0,
+      stdout: `archive\n${SEAL}`,
+      stderr: "",
+    });
   });
 
   it.each([
@@ -291,7 +305,7 @@ describe("the script volume-data", () => {
     box.command("find", `cp '${box.path("later")}' '${box.path("state")}'`);
     box.command("tar", `grep ^State /proc/${pid}/status | cut -f 2 | cut -c 1`);
 
-    expect(await run("copy", folder, "volume-a")).toEqual({ code: 0, stdout: "T\n", stderr: "" });
+    expect(await run("copy", folder, "volume-a")).toEqual({ code: 0, stdout: `T\n${SEAL}`, stderr: "" });
   });
 
   it("copies one volume at a time, as the end of a copy resumes a task that may have both", async () => {
@@ -329,8 +343,10 @@ describe("the script volume-data", () => {
       code: 1,
       stdout: "",
     });
-    expect(await box.run(script, ["unpack", folder], { STATE: "no-disk" })).toMatchObject({ code: 1 });
-    expect(await run("switch", folder)).toMatchObject({ code: 1 });
+    expect(await box.run(script, ["unpack", folder, "mine"], { STATE: "no-disk" })).toMatchObject({
+      code: 1,
+    });
+    expect(await run("switch", folder, "mine", "incoming", OLD)).toMatchObject({ code: 1 });
     expect(fs.readdirSync(folder)).toEqual(["data"]);
   });
 
@@ -338,14 +354,14 @@ describe("the script volume-data", () => {
     fs.chmodSync(join(folder, "data"), 0o750);
     const both = spawn("bash", [
       "-c",
-      'bash "$0" pack "$1" | bash "$0" unpack "$1"',
+      'bash "$0" pack "$1" | bash "$0" unpack "$1" mine',
       box.path("volume-data"),
       folder,
     ]);
     await once(both, "close");
     box.write("volumes/a/data/rows", "new");
 
-    const { stdout } = await run("switch", folder);
+    const { stdout } = await run("switch", folder, "mine", "incoming", OLD);
 
     expect([box.read("volumes/a/data/rows"), fs.readFileSync(`${stdout.trim()}/rows`, "utf8")]).toEqual([
       "old",
@@ -354,9 +370,53 @@ describe("the script volume-data", () => {
     expect(fs.statSync(join(folder, "data")).mode & 0o777).toBe(0o750);
   });
 
+  it("has all of the old or all of the new data, each with its identity, wherever a switch is killed", async () => {
+    const identities = { old: `${"a".repeat(16)} empty\n`, new: `${"b".repeat(16)} empty\n` };
+    const countDown = `left=$(<~/left); echo $((left - 1)) >~/left; ((left != 0)) || { kill -9 $PPID; exit 1; }`;
+    for (const name of ["ln", "mv", "rm", "rmdir", "sync"])
+      box.write(
+        `bin/${name}`,
+        `#!/bin/bash\n${countDown}; [[ ${name} == sync ]] || PATH=/usr/bin:/bin exec ${name} "$@"`,
+        0o755,
+      );
+    const seen = new Set<string>();
+    for (let calls = 0, code: number | null = null; code !== 0; calls++) {
+      fs.rmSync(folder, { recursive: true });
+      box.write("volumes/a/data/rows", "old");
+      box.write("volumes/a/.cdktf-mesos-identity", identities.old);
+      box.write("volumes/a/incoming/rows", "new");
+      box.write("volumes/a/incoming/.cdktf-mesos-identity", identities.new);
+      box.write("left", `${calls}`);
+      giveTurn(folder);
+
+      ({ code } = await run("switch", folder, "mine", "incoming", OLD));
+      box.write("left", "-1");
+      await run("end-turn", folder, "mine");
+
+      const rows = box.read("volumes/a/data/rows") as "old" | "new";
+      expect(fs.readdirSync(join(folder, "data"))).toEqual(["rows"]);
+      expect(box.read("volumes/a/.cdktf-mesos-identity")).toBe(identities[rows]);
+      if (rows === "new") expect(box.read(`volumes/a/${OLD}/.cdktf-mesos-identity`)).toBe(identities.old);
+      seen.add(`${rows} ${code}`);
+    }
+    expect([...seen]).toEqual(["old null", "new null", "new 0"]);
+  });
+
+  it("refuses the switch of an operation that has lost its lock to another", async () => {
+    box.write("volumes/a/incoming/rows", "of the other");
+    giveTurn(folder, "other");
+
+    expect((await run("switch", folder, "mine", "incoming", OLD)).stderr).toContain("has lost its lock");
+    expect(box.read("volumes/a/data/rows")).toBe("old");
+  });
+
   it("carries the identity to a new machine with the data", async () => {
     const moved = box.path("new/a");
-    const carry = box.write("carry", 'bash "$1" pack "$2" | bash "$1" unpack "$3"; bash "$1" switch "$3"');
+    const carry = box.write(
+      "carry",
+      'bash "$1" pack "$2" | bash "$1" unpack "$3" mine; bash "$1" switch "$3" mine incoming old',
+    );
+    giveTurn(moved);
     await box.run(carry, [box.path("volume-data"), folder, moved]);
 
     const { stdout } = await run("identity", folder);
@@ -369,7 +429,7 @@ describe("the script volume-data", () => {
   it("switches one folder, keeps its old data and the other folders, and follows no link", async () => {
     const switchTo = (text: string, subPath: string) => {
       box.write("volumes/a/incoming/rows", text);
-      return run("switch", folder, subPath);
+      return run("switch-part", folder, "mine", subPath);
     };
     fs.symlinkSync(box.path("opt"), join(folder, "data/link"));
 

@@ -17,6 +17,9 @@ jest.mock("../../../tools/cluster-client/nodes");
 jest.mock("../../../tools/cluster-client/replicas");
 jest.mock("../../../tools/cluster-client/ssh/stream");
 jest.mock("../../../tools/cluster-client/volumes/volume-data");
+jest.mock("../../../tools/cluster-client/volumes/volume-lock", () =>
+  jest.requireActual("../../support/free-volumes"),
+);
 jest.mock("../../../tools/cluster-client/volumes/volume-users");
 jest.mock("../../../tools/deploy/kept-data");
 jest.mock("../../../tools/deploy/machines/machine-stack");
@@ -69,7 +72,7 @@ async function stepsWith(changes: readonly object[], losses: readonly DataLoss[]
   });
   jest
     .mocked(switchData)
-    .mockImplementation((_, { name }, subPath) => step("switch", name, subPath).then(() => true));
+    .mockImplementation((_, { name }, options) => step("switch", name, options?.subPath).then(() => true));
   jest.mocked(pause).mockImplementation((_, name) => step("pause", name));
   jest.mocked(applyKeepingMachines).mockImplementation((_, scope) => step(...Object.entries(scope).flat()));
   await command.parseAsync(["--with-edits"], { from: "user" }).catch(step);

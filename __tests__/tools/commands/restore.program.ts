@@ -32,6 +32,7 @@ const project = { cluster: () => Promise.resolve(cluster) } as DeployedProject;
 const run = (options: object, id?: string) => restore(project, "db", id, options);
 const output = () => [print, progress].flatMap((one) => jest.mocked(one).mock.calls).join("\n");
 const rows = () => box.read("home/db/data/rows");
+const hasUnpacked = () => fs.readdirSync(box.path("home/db")).some((name) => name.startsWith("incoming"));
 const launcher = (name: string, body: string) =>
   box.write(`${LAUNCHER}/bin/${name}`, `#!/bin/bash\n${body}`, 0o755);
 
@@ -70,7 +71,7 @@ beforeEach(() => {
     '[[ $4 != volume-data ]] || exec bash ~/volume-data "${@:5}"; exec "${@/#\\/opt/$HOME/opt}"',
   );
   fs.copyFileSync(shipped("mesos/workloads/volumes/backups/bin/volume-data"), box.path("volume-data"));
-  for (const path of ["/opt/cdktf-mesos", "/var/lib"]) box.relocate("volume-data", path);
+  for (const path of ["/opt/cdktf-mesos", "/var/lib", "/run/"]) box.relocate("volume-data", path);
   box.write("opt/cdktf-mesos/bin/volumes", "#!/bin/sh\necho db ok 0 0 ok 1000", 0o755);
   box.write("opt/cdktf-mesos/lib/node.sh", "node_settings() { NODE_ADDRESS=agent; }");
   box.write("opt/cdktf-mesos/lib/services.sh", "mesos_get() { echo '{}'; }");
@@ -160,7 +161,7 @@ it("lets a switch that has lost its connection end before it cleans up or starts
   box.command(
     "sudo",
     `[[ $4 == volume-data ]] || exec "\${@/#\\/opt/$HOME/opt}"
-    case $5 in await-switch | discard) : >~/go ;; esac
+    case $5 in end-turn) : >~/go ;; esac
     [[ $5 == switch ]] || exec bash ~/volume-data "\${@:5}"
     bash ~/volume-data "\${@:5}" &>/dev/null &
     until [[ -e ~/switching ]]; do sleep 0.1; done; echo connection lost >&2; exit 255`,
@@ -194,7 +195,7 @@ it("changes nothing if restic fails at the end, or there is nothing to restore",
   await expect(run(YES)).rejects.toThrow("damaged");
 
   expect(rows()).toBe("present");
-  expect(["steps", "home/db/incoming"].filter((one) => fs.existsSync(box.path(one)))).toEqual([]);
+  expect([fs.existsSync(box.path("steps")), hasUnpacked()]).toEqual([false, false]);
 });
 
 describe("as a process", () => {
@@ -237,7 +238,7 @@ describe("as a process", () => {
 
     expect((await ended).stderr).toMatch(/the data of db is unchanged\ninterrupted\n$/);
     expect([rows(), box.read("steps")]).toEqual(["present", "resume\n"]);
-    expect(fs.existsSync(box.path("home/db/incoming"))).toBe(false);
+    expect(hasUnpacked()).toBe(false);
   });
 
   it("ends restic on the agent after Ctrl-C", async () => {
@@ -251,6 +252,6 @@ describe("as a process", () => {
     await interruptAt("dumps", pid);
 
     expect((await ended).stderr).toContain("the data of db is unchanged");
-    await eventually(() => fs.existsSync(box.path("ended")) && !fs.existsSync(box.path("home/db/incoming")));
+    await eventually(() => fs.existsSync(box.path("ended")) && !hasUnpacked());
   });
 });

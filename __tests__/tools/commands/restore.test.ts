@@ -8,6 +8,9 @@ import { usersOf, withLateStop } from "../../../tools/cluster-client/volumes/vol
 jest.mock("../../../tools/deploy/machines/machine-stack");
 jest.mock("../../../tools/cluster-client/volumes/snapshots");
 jest.mock("../../../tools/cluster-client/volumes/volume-data");
+jest.mock("../../../tools/cluster-client/volumes/volume-lock", () =>
+  jest.requireActual("../../support/free-volumes"),
+);
 jest.mock("../../../tools/cluster-client/volumes/volume-users");
 jest.mock("../../../tools/cluster-client/service-control");
 jest.mock("../../../tools/terminal/print");

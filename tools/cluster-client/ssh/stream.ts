@@ -48,17 +48,30 @@ export function streamOn(cluster: DeployedCluster, host: string, command: string
   return streamWith(sshArgs(cluster, host), host, command);
 }
 
-function streamWith(login: readonly string[], host: string, command: string): Stream {
-  const ssh = spawn("ssh", ["-T", ...login, readableLine(command)]);
+function streamWith(login: readonly string[], host: string, command: string, detached = false): Stream {
+  const ssh = spawn("ssh", ["-T", ...login, readableLine(command)], { detached });
   const stream = streamOf(host, endingErrors(ssh));
   return { ...stream, output: ownBytes(stream.output, stream.ended) };
 }
 
 /** Starts a local script on a host, as root. It travels in the command line, because its input may be data. */
 export function startScript(cluster: DeployedCluster, host: string, file: string, ...args: string[]): Stream {
+  return streamWith(openedLogin(cluster, host), host, scriptLine(file, args));
+}
+
+/** The same for a script that must survive Ctrl-C. It must end when its input does. */
+export function startDetachedScript(
+  cluster: DeployedCluster,
+  host: string,
+  file: string,
+  ...args: string[]
+): Stream {
+  return streamWith(openedLogin(cluster, host), host, scriptLine(file, args), true);
+}
+
+function scriptLine(file: string, args: readonly string[]): string {
   const script = `eval "$(echo ${readFileSync(file).toString("base64")} | base64 -d)"`;
-  const command = ["sudo", "bash", "-c", script, basename(file), ...args];
-  return streamWith(openedLogin(cluster, host), host, command.map(shellWord).join(" "));
+  return ["sudo", "bash", "-c", script, basename(file), ...args].map(shellWord).join(" ");
 }
 
 /** Opens the shared connection first, because a stream cannot be repeated. If that fails, the stream's own login shows why. */

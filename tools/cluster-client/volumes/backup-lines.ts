@@ -1,17 +1,13 @@
 /** Describes backups for people. */
+import { isCutOff, isDatedAhead } from "../../../lib/contracts/backup-format";
 import { localTime } from "../../terminal/past-time";
 import { printable } from "../../terminal/printable";
 import { textTable } from "../../terminal/text-table";
 import { EMPTY, type Identity, identityIn, tagValue, UNTAGGED } from "./backup-choice";
 import type { Backup } from "./restic";
 
-/** A backup with the size of its archive, if restic reports that. */
-export interface SizedBackup extends Backup {
-  readonly bytes?: number;
-}
-
 /** One line with the id, the age, the size and the origin of a backup. */
-export function describeBackup(backup: SizedBackup, now = Date.now()): string {
+export function describeBackup(backup: Backup, now = Date.now()): string {
   const name = `${backup.hostname}${backup.paths.join().replace(/\.tar$/, "")}`;
   // At the end of a sentence, this would read as if the restored volume were empty.
   const origin = originOf(backup).replace(", started empty", "");
@@ -22,12 +18,12 @@ export function describeBackup(backup: SizedBackup, now = Date.now()): string {
 
 /** A local time with its age. */
 export function describeTime(time: string, now = Date.now()): string {
-  return `${minuteOf(time)} (${ageOf(time, now)} ago)`;
+  return `${minuteOf(time)} (${isDatedAhead({ time }, now) ? "a date in the future" : `${ageOf(time, now)} ago`})`;
 }
 
 /** A table of backups, with a star at the chosen one. */
 export function backupTable(
-  backups: readonly SizedBackup[],
+  backups: readonly Backup[],
   current?: Identity,
   chosen?: Backup,
   now = Date.now(),
@@ -56,12 +52,14 @@ function minuteOf(time: string): string {
 }
 
 function ageOf(time: string, now: number): string {
+  if (isDatedAhead({ time }, now)) return "unknown";
   const minutes = Math.max(0, Math.floor((now - Date.parse(time)) / 60_000));
   if (minutes < 120) return `${minutes} min`;
   return minutes < 2880 ? `${Math.floor(minutes / 60)} h` : `${Math.floor(minutes / 1440)} days`;
 }
 
-function sizeOf({ bytes }: SizedBackup): string {
+function sizeOf({ bytes, tags }: Backup): string {
+  if (isCutOff({ bytes, tags })) return "cut off";
   if (!bytes) return "size unknown";
   if (bytes < 2 ** 20) return `${Math.ceil(bytes / 2 ** 10)} KiB`;
   return bytes < 2 ** 30 ? `${(bytes / 2 ** 20).toFixed(1)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;

@@ -9,9 +9,12 @@ import { relieve, reuse } from "../machines/relieve";
 import { askReplicas, isStopped } from "../replicas";
 import { outputOf } from "../ssh/stream";
 import { type DeployedVolume, foldersOnAws } from "./deployed-volumes";
-import { startVolumeData, switchData, unpack, volumeData } from "./volume-data";
+import { heldStep, startVolumeData, switchData, unpack } from "./volume-data";
+import { holdingVolume, holdingVolumes, type Operation } from "./volume-lock";
 import { askVolumes, type SeenVolume } from "./volume-states";
 import { startUsers, stopUsers, usersOf } from "./volume-users";
+
+const MOVE: Operation = { kind: "move" };
 
 /** The replacement of machines that may hold folder volumes. */
 export interface Replacement {
@@ -42,7 +45,7 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
   const services = usersIfKnown(old, folders, acceptLoss);
   try {
     const intact = folders.filter(({ seen }) => seen.state === "ok");
-    await replace(folders, () => save(old, intact));
+    await replace(folders, () => holdingVolumes(old, intact, MOVE, () => save(old, intact)));
   } catch (error) {
     await cluster()
       .then((now) => finishCarrying(now, true))
@@ -57,7 +60,7 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
   const carried = foldersOnAws(renewed).filter((one) => folders.some(({ name }) => name === one.name));
   for (const volume of carried) {
     if (copyOf(volume) === undefined && unlisted.some(({ name }) => name === volume.name))
-      await volumeData(renewed, volume.host, "start-empty", volume.folder);
+      await holdingVolume(renewed, volume, MOVE, (held) => heldStep(renewed, held, "start-empty"));
     await putBack(renewed, volume);
   }
   await startUsers(renewed, services, carried);
@@ -148,8 +151,10 @@ async function putBack(cluster: DeployedCluster, volume: DeployedVolume): Promis
   const file = copyOf(volume);
   if (file === undefined) return;
   progress(`copying ${volume.name} to the new ${volume.agent}`);
-  await unpack(cluster, volume, fs.createReadStream(file));
-  await switchData(cluster, volume);
+  await holdingVolume(cluster, volume, MOVE, async (held) => {
+    await unpack(cluster, held, fs.createReadStream(file));
+    await switchData(cluster, held);
+  });
 }
 
 function forget(volume: DeployedVolume): void {

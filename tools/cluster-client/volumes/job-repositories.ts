@@ -7,7 +7,7 @@ import { onMaster } from "../ssh/run";
 import { Interrupted, outputOf } from "../ssh/stream";
 import type { DeployedVolume } from "./deployed-volumes";
 import type { Repository } from "./restic";
-import { startVolumeData } from "./volume-data";
+import { requireWhole, startVolumeData } from "./volume-data";
 
 /** The command in the installed definition of a job. */
 interface JobCommand {
@@ -64,7 +64,8 @@ function onAgent(cluster: DeployedCluster, { host }: DeployedVolume, command: Jo
   return {
     title: `${address} of the job ${command.arguments[3]}`,
     read: (...args) => run("restic", ...args),
-    unpack: async (_, { folder }, ...args) => void (await run("fetch", folder, ...args)),
+    unpack: async (_, volume, ...args) =>
+      requireWhole(volume, await run("fetch", volume.folder, volume.operation, ...args)),
   };
 }
 

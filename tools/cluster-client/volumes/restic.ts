@@ -1,22 +1,30 @@
 import { spawn, spawnSync } from "node:child_process";
 import { text } from "node:stream/consumers";
+import { isCutOff, type StoredBackup, tagsOfNext } from "../../../lib/contracts/backup-format";
 import { progress } from "../../terminal/print";
 import { feed, outputOf, type Stream, streamOf } from "../ssh/stream";
 import type { DeployedCluster } from "../deployed-cluster";
 import { type Identity, tagsOf } from "./backup-choice";
 import type { DeployedVolume } from "./deployed-volumes";
-import { unpack } from "./volume-data";
+import { type HeldVolume, unpack } from "./volume-data";
 
 const PASSWORDS = ["RESTIC_PASSWORD", "RESTIC_PASSWORD_FILE", "RESTIC_PASSWORD_COMMAND"];
 
+/** A restore must also work if an agent was lost while its scheduled backup had locked the repository. */
+export const NO_LOCK = "--no-lock";
+
 /** A backup as `restic snapshots --json` prints it; the parts that we read. */
-export interface Backup {
+export interface Backup extends StoredBackup {
   readonly short_id: string;
-  readonly time: string;
   /** The cluster. */
   readonly hostname: string;
   readonly paths: readonly string[];
-  readonly tags?: readonly string[];
+}
+
+/** The last line of `restic backup --json`; the parts that we read. */
+interface Summary {
+  readonly snapshot_id: string;
+  readonly total_bytes_processed: number;
 }
 
 /** The names by which the backups of a volume are found. */
@@ -28,8 +36,8 @@ export interface Repository {
   readonly title: string;
   /** Runs restic, and returns its output. */
   read(...args: string[]): Promise<string>;
-  /** Runs restic, and unpacks its output beside the data of a volume. Nothing is left if that fails. */
-  unpack(cluster: DeployedCluster, volume: DeployedVolume, ...args: string[]): Promise<void>;
+  /** Runs restic, and unpacks its output beside the data of a volume. @throws CutOffArchive */
+  unpack(cluster: DeployedCluster, volume: HeldVolume, ...args: string[]): Promise<void>;
 }
 
 /** A repository of restic, which runs on this computer. Each backup is one tar archive. */
@@ -63,18 +71,27 @@ export class Restic implements Repository {
     }
   }
 
-  /** Stores an archive, and returns the id of the backup. Nothing is stored if the archive breaks off. */
+  /**
+   * Stores a sealed archive, and returns the id of the backup.
+   *
+   * @throws Error unless restic has stored all of it
+   */
   public async store(
     { cluster, name }: Named,
     archive: AsyncIterable<Buffer>,
     identity: Identity,
   ): Promise<string> {
     const options = ["--stdin", "--stdin-filename", `${name}.tar`, "--host", cluster, "--json", "--quiet"];
-    const printed = await feed(archive, this.start("backup", ...options, "--tag", tagsOf(identity).join()));
-    return /"snapshot_id":"(\w{8})/.exec(printed)?.[1] ?? "";
+    const existing = await snapshotsIn(this, "--path", `/${name}.tar`);
+    const tags = [...tagsOf(identity), ...tagsOfNext(existing, Date.now())];
+    const printed = await feed(archive, this.start("backup", ...options, "--tag", tags.join()));
+    const summary = JSON.parse(/\{.*"snapshot_id".*\}/.exec(printed)?.[0] ?? "{}") as Partial<Summary>;
+    if (isCutOff({ tags, bytes: summary.total_bytes_processed ?? 0 }))
+      throw new Error("restic has not stored the whole archive, so this backup does not count; try again");
+    return summary.snapshot_id?.slice(0, 8) ?? "";
   }
 
-  public unpack(cluster: DeployedCluster, volume: DeployedVolume, ...args: string[]): Promise<void> {
+  public unpack(cluster: DeployedCluster, volume: HeldVolume, ...args: string[]): Promise<void> {
     return unpack(cluster, volume, outputOf(this.start(...args)));
   }
 
@@ -87,6 +104,11 @@ export class Restic implements Repository {
     const env = { ...process.env, RESTIC_REPOSITORY: this.repository };
     return streamOf(`restic ${args[0]}`, spawn("restic", args, { env }));
   }
+}
+
+/** The snapshots that match a filter of restic, without their sizes. */
+export async function snapshotsIn(repository: Repository, ...filter: string[]): Promise<Backup[]> {
+  return (JSON.parse(await repository.read("snapshots", NO_LOCK, "--json", ...filter)) ?? []) as Backup[];
 }
 
 /** The repository for a volume: the one that is given, or for a folder that in `RESTIC_REPOSITORY`. */

@@ -1,13 +1,23 @@
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import { COMMAND } from "../../terminal/command-name";
-import { print } from "../../terminal/print";
+import { print, warn } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
-import { feed, outputOf, startScript, type Stream } from "../ssh/stream";
+import { feed, outputOf, startDetachedScript, startScript, type Stream } from "../ssh/stream";
 import type { Identity } from "./backup-choice";
 import type { DeployedVolume } from "./deployed-volumes";
+import { type Listing, type Marked, namesOfSwitch } from "./old-data";
 
 const SCRIPT = path.join(__dirname, "../bin/volume-data");
+
+/** A volume whose lock this command has; see `holdingVolume`. */
+export interface HeldVolume extends DeployedVolume {
+  /** Identifies the holder to the script. */
+  readonly operation: string;
+}
+
+/** An archive has ended before its end marker, so nothing was unpacked. */
+export class CutOffArchive extends Error {}
 
 /** Starts the script `volume-data` on an agent. */
 export function startVolumeData(cluster: DeployedCluster, host: string, ...args: string[]): Stream {
@@ -19,6 +29,21 @@ export async function volumeData(cluster: DeployedCluster, host: string, ...args
   return (await text(outputOf(startVolumeData(cluster, host, ...args)))).trim();
 }
 
+/** Starts the session that takes the lock of a volume. */
+export function startLockSession(cluster: DeployedCluster, { host, folder, operation }: HeldVolume): Stream {
+  return startDetachedScript(cluster, host, SCRIPT, "keep-turn", folder, operation);
+}
+
+/** Runs a step of the script that needs the lock of a volume, and returns its output. */
+export function heldStep(
+  cluster: DeployedCluster,
+  { host, folder, operation }: HeldVolume,
+  step: "label" | "switch" | "switch-part" | "start-empty" | "finish" | "end-turn",
+  ...args: string[]
+): Promise<string> {
+  return volumeData(cluster, host, step, folder, operation, ...args);
+}
+
 /** The identity of a volume. A volume that has none gets one. */
 export async function identityOf(
   cluster: DeployedCluster,
@@ -28,69 +53,74 @@ export async function identityOf(
   return { id, origin };
 }
 
-/** Unpacks a tar archive beside the data of a volume. If reading or unpacking fails, the partial data is removed. */
-export async function unpack(
+/** The contents of a volume's folder, which has the data and the old data. */
+export async function listingOf(
   cluster: DeployedCluster,
   { host, folder }: DeployedVolume,
-  archive: AsyncIterable<Buffer>,
-): Promise<void> {
-  try {
-    await feed(archive, startVolumeData(cluster, host, "unpack", folder));
-  } catch (error) {
-    await volumeData(cluster, host, "discard", folder).catch(() => undefined);
-    throw error;
-  }
+): Promise<Listing> {
+  const [now, ...names] = (await volumeData(cluster, host, "list", folder)).split("\n");
+  return { now: Number(now), names };
 }
 
 /**
- * Switches a volume, or a folder in it, to the unpacked data, and prints how to delete the old data. No task may be using it.
+ * Unpacks a tar archive beside the data of a volume. The end of the lock removes it again, unless it has become the data.
+ *
+ * @throws CutOffArchive
+ */
+export async function unpack(
+  cluster: DeployedCluster,
+  volume: HeldVolume,
+  archive: AsyncIterable<Buffer>,
+): Promise<void> {
+  const { host, folder, operation } = volume;
+  requireWhole(volume, await feed(archive, startVolumeData(cluster, host, "unpack", folder, operation)));
+}
+
+/**
+ * @param verdict the output of the script's steps `unpack` and `fetch`
+ * @throws CutOffArchive
+ */
+export function requireWhole({ name }: DeployedVolume, verdict: string): void {
+  if (verdict.trim() !== "whole")
+    throw new CutOffArchive(`the archive for ${name} is cut off, so its data is unchanged`);
+}
+
+/** The parts of a switch that differ between its users. */
+export interface SwitchOptions {
+  /** Replace only this folder of the volume. */
+  readonly subPath?: string;
+  /** The name of old data to return to. @default the unpacked data */
+  readonly to?: string;
+  /** Marks the operation as unfinished, until the step `finish`. */
+  readonly kind?: Marked;
+}
+
+/**
+ * Switches a volume, or a folder in it, to other data, and prints how to delete the old data. No task may be using it.
  *
  * @returns whether there was old data
  */
 export async function switchData(
   cluster: DeployedCluster,
-  volume: DeployedVolume,
-  subPath?: string,
+  volume: HeldVolume,
+  { subPath, to = "incoming", kind }: SwitchOptions = {},
 ): Promise<boolean> {
-  return runSwitch(cluster, volume, "switch", ...(subPath ? [subPath] : []));
+  if (subPath) return reportOld(volume, await heldStep(cluster, volume, "switch-part", subPath));
+  const { old, mark = "" } = namesOfSwitch(await listingOf(cluster, volume), kind);
+  return reportOld(volume, await heldStep(cluster, volume, "switch", to, old, mark));
 }
 
-/** Data that a switch has replaced. */
-export interface OldData {
-  readonly name: string;
-  /** When it was replaced. */
-  readonly time: string;
+/** Removes the marks of `switchData`, once the operation has reported its success. That success stands even if this fails. */
+export async function finishOperation(cluster: DeployedCluster, volume: HeldVolume): Promise<void> {
+  const finish = () => heldStep(cluster, volume, "finish");
+  await finish()
+    .catch(finish)
+    .catch(({ message }: Error) =>
+      warn(`${volume.name} still has the mark of an unfinished operation: ${message}`),
+    );
 }
 
-/** The newest old data that a volume still has. */
-export async function lastOldData(
-  cluster: DeployedCluster,
-  { host, folder }: DeployedVolume,
-): Promise<OldData | undefined> {
-  const name = (await volumeData(cluster, host, "list", folder))
-    .match(/^data\.before-\d{14}$/gm)
-    ?.sort()
-    .at(-1);
-  if (name === undefined) return undefined;
-  return { name, time: name.replace(/\D+(....)(..)(..)(..)(..)(..)/, "$1-$2-$3T$4:$5:$6Z") };
-}
-
-/** Like `switchData`, but to old data. */
-export function switchBack(
-  cluster: DeployedCluster,
-  volume: DeployedVolume,
-  { name }: OldData,
-): Promise<boolean> {
-  return runSwitch(cluster, volume, "switch-back", name);
-}
-
-async function runSwitch(
-  cluster: DeployedCluster,
-  volume: DeployedVolume,
-  verb: string,
-  ...args: string[]
-): Promise<boolean> {
-  const old = await volumeData(cluster, volume.host, verb, volume.folder, ...args);
+function reportOld(volume: DeployedVolume, old: string): boolean {
   if (old === "") return false;
   const until =
     volume.machine !== undefined && volume.disk === undefined ? ` until ${volume.agent} is replaced` : "";

@@ -11,7 +11,7 @@ import { onLaunchers } from "../service-control";
 import { Interrupted } from "../ssh/stream";
 import type { DeployedVolume } from "./deployed-volumes";
 import { repeatUploads } from "./uploads";
-import { volumeData } from "./volume-data";
+import { type HeldVolume, heldStep, volumeData } from "./volume-data";
 
 /** Time in which npx passes the same Ctrl-C on again, in milliseconds. */
 const ECHO_MS = 600;
@@ -76,7 +76,7 @@ export async function startUsers(
 export function whileStopped<T>(
   cluster: DeployedCluster,
   services: readonly string[],
-  volumes: readonly DeployedVolume[],
+  volumes: readonly HeldVolume[],
   change: () => Promise<T>,
 ): Promise<T> {
   return withLateStop(cluster, services, volumes, (stop) => stop().then(change));
@@ -86,7 +86,7 @@ export function whileStopped<T>(
 export async function withLateStop<T>(
   cluster: DeployedCluster,
   services: readonly string[],
-  volumes: readonly DeployedVolume[],
+  volumes: readonly HeldVolume[],
   change: (stop: () => Promise<void>) => Promise<T>,
 ): Promise<T> {
   const state: { guard?: SafeStop; interrupts: number; hasFailed?: true } = { interrupts: 0 };
@@ -117,15 +117,14 @@ export async function withLateStop<T>(
 async function startAgain(
   cluster: DeployedCluster,
   services: readonly string[],
-  volumes: readonly DeployedVolume[],
+  volumes: readonly HeldVolume[],
   state: { readonly interrupts: number; readonly hasFailed?: true },
 ): Promise<void> {
   const before = state.interrupts;
   if (before > 0) await sleep(ECHO_MS);
   if (state.hasFailed) {
-    // A switch goes on without its ssh.
-    for (const { host, folder } of volumes)
-      await volumeData(cluster, host, "await-switch", folder).catch(() => undefined);
+    // A switch goes on without its ssh, or may have been killed halfway.
+    for (const volume of volumes) await heldStep(cluster, volume, "end-turn").catch(() => undefined);
   }
   const failure = await startUsers(cluster, services, volumes).catch((error: Error) => error);
   if (state.interrupts > before) return startAgain(cluster, services, volumes, state);

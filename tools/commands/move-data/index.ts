@@ -15,6 +15,7 @@ import type { SynthOptions } from "../../stacks/current-stacks";
 import { type PlanScope, StackRunner } from "../../terraform/stack-runner";
 import { volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
 import { startVolumeData, switchData, unpack } from "../../cluster-client/volumes/volume-data";
+import { holdingVolume } from "../../cluster-client/volumes/volume-lock";
 import { pause } from "../../cluster-client/volumes/volume-users";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { COMMAND } from "../../terminal/command-name";
@@ -158,8 +159,10 @@ async function moveTask(cluster: DeployedCluster, task: DeclaredTask): Promise<v
     for (const { name: volumeName, path, subPath } of volumes) {
       const volume = volumeNamed(cluster, volumeName);
       progress(`copying ${path} of ${name} to the volume ${volumeName}`);
-      await unpack(cluster, volume, outputOf(startVolumeData(cluster, host, "pack-container", pid, path)));
-      await switchData(cluster, volume, subPath);
+      await holdingVolume(cluster, volume, { kind: "move" }, async (held) => {
+        await unpack(cluster, held, outputOf(startVolumeData(cluster, host, "pack-container", pid, path)));
+        await switchData(cluster, held, { subPath });
+      });
     }
     // rejects if the task has resumed meanwhile
     await Promise.race([hold.ended, Promise.resolve()]);

@@ -6,6 +6,7 @@ import { SSH_COULD_NOT_CONNECT } from "../../cluster-client/ssh/ssh-args";
 import { allowingSources, volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
 import { makeSnapshot, newestSnapshot } from "../../cluster-client/volumes/snapshots";
 import { askVolumes, noteBackups } from "../../cluster-client/volumes/volume-states";
+import { holdingVolumes } from "../../cluster-client/volumes/volume-lock";
 import { startUsers, stopUsers, usersOf } from "../../cluster-client/volumes/volume-users";
 import type { ApplyOptions } from "../../deploy/apply";
 import type { PlannedStack } from "../../terraform/stack-runner";
@@ -124,23 +125,25 @@ async function carry(steps: Steps, moves: readonly Move[]): Promise<void> {
   await takeSnapshots(steps, moves);
   const states = await askVolumes(cluster, volumes);
   await holdReboots(cluster, progress);
-  try {
-    await stopUsers(cluster, services, volumes);
-    for (const copy of copies) await copy.copy();
-    const snapshots = await takeSnapshots(steps, moves);
-    if (snapshots.size > 0) planned = await plan(steps, moves, snapshots);
-    for (const copy of copies) await copy.switch();
-    steps.signal.throwIfAborted();
-  } catch (error) {
-    progress("nothing has moved, so the services start again on their old agent");
-    await Promise.all(copies.map((copy) => copy.undo()))
-      .then(() => startUsers(cluster, services, volumes))
-      .catch(({ message }: Error) => progress(`that has failed too, so run move-volume again: ${message}`));
-    throw error;
-  }
-  await steps.apply(planned).catch((error: unknown) => {
-    for (const copy of copies) progress(copy.keepAdvice());
-    throw error;
+  await holdingVolumes(cluster, volumes, { kind: "move", signal: steps.signal }, async () => {
+    try {
+      await stopUsers(cluster, services, volumes);
+      for (const copy of copies) await copy.copy();
+      const snapshots = await takeSnapshots(steps, moves);
+      if (snapshots.size > 0) planned = await plan(steps, moves, snapshots);
+      for (const copy of copies) await copy.switch();
+      steps.signal.throwIfAborted();
+    } catch (error) {
+      progress("nothing has moved, so the services start again on their old agent");
+      await Promise.all(copies.map((copy) => copy.undo()))
+        .then(() => startUsers(cluster, services, volumes))
+        .catch(({ message }: Error) => progress(`that has failed too, so run move-volume again: ${message}`));
+      throw error;
+    }
+    await steps.apply(planned).catch((error: unknown) => {
+      for (const copy of copies) progress(copy.keepAdvice());
+      throw error;
+    });
   });
   for (const copy of copies) print(copy.deleteAdvice());
   await noteBackups(await steps.clusterNow(), states);

@@ -21,7 +21,7 @@ import { farewell, type Losses, lossesOf, requireUsable } from "./losses";
 import { checkVolumeNames, type RecoverOptions, repeatedFlags } from "./options";
 import { exceedsRecovery, lostResources, setUpTargets, withBlocks } from "./resources";
 import { forgetLostSecret } from "./secret";
-import { describeSource, restoreVolumes, type Source, sourceOf, withBackup } from "./sources";
+import { describeSource, restoreVolumes, type Source, sourceOf, startRestored, withBackup } from "./sources";
 import { refuseUnsetVariables } from "./variables";
 
 /** @throws Error if the recovery is refused, or a step fails */
@@ -65,6 +65,9 @@ class Recovery {
     const { blank, lost, adopted } = losses;
     for (const name of [...(options.backup?.keys() ?? []), ...(options.startEmpty ?? [])])
       if (!lost.some((one) => one.name === name)) warn(`${name} is not lost, so it stays as it is`);
+    const launchers = answers.flatMap(({ host, hasLauncher }) => (hasLauncher ? host : []));
+    const kept = (cluster.volumes ?? []).filter((one) => !lost.includes(one) && !blank.includes(one.host));
+    if (hasBegun) await startRestored(cluster, kept, launchers);
     if (blank.length + lost.length + adopted.length > 0) {
       if (!options.allowUnset)
         for (const [{ template }, state] of this.states) refuseUnsetVariables(template, state);
@@ -77,7 +80,6 @@ class Recovery {
       blockVolumes(cluster, losses);
       await this.forget(losses, marks);
       if (blank.length === answers.length) await forgetLostSecret(runners[0], own, session.stop.signal);
-      const launchers = answers.flatMap(({ host, hasLauncher }) => (hasLauncher ? host : []));
       if (lost.length > 0) await this.restore(sources, launchers);
     } else if (hasBegun && !this.isDeployed) {
       print("An earlier recovery has restored all volumes, but has not deployed everything.");

@@ -1,16 +1,25 @@
 /** Chooses the data for each lost volume, and puts it in place. */
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { Interrupted } from "../../cluster-client/ssh/stream";
 import {
-  AmbiguousBackup,
   chooseBackup,
   describeBackup,
   type FoundBackup,
+  NeedsBackupId,
   repositoriesOf,
   unpackBackup,
 } from "../../cluster-client/volumes/backups";
 import type { DeployedVolume } from "../../cluster-client/volumes/deployed-volumes";
-import { switchData, volumeData } from "../../cluster-client/volumes/volume-data";
-import { usersOf, whileStopped } from "../../cluster-client/volumes/volume-users";
+import { hasUnfinishedRecovery } from "../../cluster-client/volumes/old-data";
+import {
+  finishOperation,
+  type HeldVolume,
+  heldStep,
+  listingOf,
+  switchData,
+} from "../../cluster-client/volumes/volume-data";
+import { holdingVolumes } from "../../cluster-client/volumes/volume-lock";
+import { startUsers, usersOf, whileStopped } from "../../cluster-client/volumes/volume-users";
 import { print, progress } from "../../terminal/print";
 import { surveyVolumes } from "./hosts";
 import type { RecoverOptions } from "./options";
@@ -61,18 +70,20 @@ export async function withBackup(
   progress(`looking for the backups of ${name}`);
   const repositories = await repositoriesOf(cluster, volume, options.from);
   const backup = await chooseBackup(undefined, volume, repositories, options.backup?.get(name)).catch(
-    (cause: Error) => {
-      const fix =
-        cause instanceof AmbiguousBackup
-          ? `To choose one, recover again with its id: --backup ${name}=${cause.suggested}`
-          : `${name} is not restored. Correct the cause, such as a wrong password or id, and recover again.\n${otherWays(name)}`;
-      throw new Error(`${cause.message}\n${fix}`, { cause });
-    },
+    (cause: Error) => rethrowWithFix(cause, name),
   );
   if (backup !== undefined || source.mayBeEmpty) return { ...source, backup, jobs: [] };
   throw new Error(
     `there is no backup of ${name} in ${repositories.map(({ title }) => title).join(" or ")}.\n${otherWays(name)}`,
   );
+}
+
+function rethrowWithFix(cause: Error, name: string): never {
+  const fix =
+    cause instanceof NeedsBackupId
+      ? `To choose one, recover again with its id: --backup ${name}=${cause.suggested}`
+      : `${name} is not restored. Correct the cause, such as a wrong password or id, and recover again.\n${otherWays(name)}`;
+  throw new Error(`${cause.message}\n${fix}`, { cause });
 }
 
 function otherWays(
@@ -98,33 +109,63 @@ export function describeSource({ volume: { name }, backup, jobs }: Source, optio
  *
  * @param launchers the masters that had services before. They would start one before it has the uploads that it mounts
  */
-export async function restoreVolumes(
+export function restoreVolumes(
   cluster: DeployedCluster,
   sources: readonly Source[],
   launchers: readonly string[],
   signal: AbortSignal,
 ): Promise<void> {
-  for (const { volume, backup } of sources) {
-    signal.throwIfAborted();
-    if (backup === undefined) continue;
-    progress(`${volume.name}: unpacking the backup ${describeBackup(backup)}`);
-    await unpackBackup(cluster, volume, backup);
-  }
-  const volumes = sources.map(({ volume }) => volume);
-  const { contents } = surveyVolumes(cluster);
-  const used = volumes.find(({ name }) => contents.get(name) !== "blocked");
-  if (used !== undefined)
-    throw new Error(`another command has changed the volume ${used.name} meanwhile; recover again`);
-  const release = async (): Promise<void> => {
-    for (const { volume, backup } of sources) {
-      await (backup
-        ? switchData(cluster, volume)
-        : volumeData(cluster, volume.host, "start-empty", volume.folder));
-      print(`${volume.name} ${backup ? "is restored" : "starts empty"}`);
+  const backupOf = ({ name }: HeldVolume) => sources.find(({ volume }) => volume.name === name)?.backup;
+  const lost = sources.map(({ volume }) => volume);
+  return holdingVolumes(cluster, lost, { kind: "recovery", signal }, async (volumes) => {
+    for (const volume of volumes) {
+      signal.throwIfAborted();
+      const backup = backupOf(volume);
+      if (backup === undefined) continue;
+      progress(`${volume.name}: unpacking the backup ${describeBackup(backup)}`);
+      await unpackBackup(cluster, volume, backup).catch((error: Error) => {
+        if (error instanceof Interrupted) throw error;
+        rethrowWithFix(error, volume.name);
+      });
     }
-  };
+    const { contents } = surveyVolumes(cluster);
+    const used = volumes.find(({ name }) => contents.get(name) !== "blocked");
+    if (used !== undefined)
+      throw new Error(`another command has changed the volume ${used.name} meanwhile; recover again`);
+    const release = async (): Promise<void> => {
+      for (const volume of volumes) {
+        await (backupOf(volume)
+          ? switchData(cluster, volume, { kind: "recovery" })
+          : heldStep(cluster, volume, "start-empty"));
+        print(`${volume.name} ${backupOf(volume) ? "is restored" : "starts empty"}`);
+      }
+    };
+    const living = { ...cluster, masters: launchers };
+    const services = launchers.length > 0 ? usersOf(living, volumes) : [];
+    signal.throwIfAborted();
+    await (services.length > 0 ? whileStopped(living, services, volumes, release) : release());
+    for (const volume of volumes) await finishOperation(cluster, volume);
+  });
+}
+
+/**
+ * Starts the services that a killed recovery has left stopped, on volumes that it had already restored.
+ *
+ * @param launchers the masters that have services
+ */
+export async function startRestored(
+  cluster: DeployedCluster,
+  volumes: readonly DeployedVolume[],
+  launchers: readonly string[],
+): Promise<void> {
+  if (launchers.length === 0) return;
+  const marked: DeployedVolume[] = [];
+  for (const volume of volumes)
+    if (hasUnfinishedRecovery(await listingOf(cluster, volume))) marked.push(volume);
+  if (marked.length === 0) return;
   const living = { ...cluster, masters: launchers };
-  const services = launchers.length > 0 ? usersOf(living, volumes) : [];
-  signal.throwIfAborted();
-  await (services.length > 0 ? whileStopped(living, services, volumes, release) : release());
+  await holdingVolumes(cluster, marked, { kind: "recovery" }, async (held) => {
+    await startUsers(living, usersOf(living, held), held);
+    for (const volume of held) await finishOperation(cluster, volume);
+  });
 }

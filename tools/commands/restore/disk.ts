@@ -2,6 +2,7 @@
 import type { DeployedProject } from "../../cluster-client/deployed-cluster";
 import { allowingLoss, volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
 import { makeSnapshot } from "../../cluster-client/volumes/snapshots";
+import { holdingVolume } from "../../cluster-client/volumes/volume-lock";
 import { withLateStop } from "../../cluster-client/volumes/volume-users";
 import { applyKeepingMachines } from "../../deploy/machines/machine-stack";
 import { refuseSnapshotBeforeMigration } from "../../migration/old-commands";
@@ -29,10 +30,12 @@ export async function restoreDisk(
   const runner = StackRunner.open(project.folder, project.stack).withEnvironment(
     allowingLoss([volume], snapshot),
   );
-  await withLateStop(cluster, services, [volume], async (stop) => {
-    const before = () => (disk.kept ? shortenFinalSnapshot(volume, disk).then(stop) : stop());
-    await applyKeepingMachines(runner, { replaced: [disk.address] }, { before, keepsServices: !skipSynth });
-  });
+  await holdingVolume(cluster, volume, { kind: "restore" }, (held) =>
+    withLateStop(cluster, services, [held], async (stop) => {
+      const before = () => (disk.kept ? shortenFinalSnapshot(volume, disk).then(stop) : stop());
+      await applyKeepingMachines(runner, { replaced: [disk.address] }, { before, keepsServices: !skipSynth });
+    }),
+  );
   await snapshotRestoredDisk(project, name);
 }
 

@@ -4,22 +4,35 @@ import { isBlank } from "../../cluster-client/ssh/run";
 import { Interrupted } from "../../cluster-client/ssh/stream";
 import { describeBackup, describeTime } from "../../cluster-client/volumes/backup-lines";
 import {
-  AmbiguousBackup,
   chooseBackup,
   type FoundBackup,
   listBackups,
+  NeedsBackupId,
   repositoriesOf,
   unpackBackup,
 } from "../../cluster-client/volumes/backups";
 import type { DeployedVolume } from "../../cluster-client/volumes/deployed-volumes";
+import {
+  dataBefore,
+  isUnfinished,
+  type Listing,
+  type OldData,
+  oldDataIn,
+} from "../../cluster-client/volumes/old-data";
 import { repositoryFor } from "../../cluster-client/volumes/restic";
-import { lastOldData, switchBack, switchData, volumeData } from "../../cluster-client/volumes/volume-data";
+import {
+  finishOperation,
+  type HeldVolume,
+  listingOf,
+  switchData,
+} from "../../cluster-client/volumes/volume-data";
+import { holdingVolume } from "../../cluster-client/volumes/volume-lock";
 import { whileStopped } from "../../cluster-client/volumes/volume-users";
 import { confirm } from "../../deploy/apply";
 import { COMMAND } from "../../terminal/command-name";
 import { print, progress } from "../../terminal/print";
 import { shellWord } from "../../terminal/shell-word";
-import type { RestoreOptions, Target } from "./target";
+import { reportWhenHealthy, type RestoreOptions, type Target } from "./target";
 
 /** Prints the backups of volumes. If a repository fails, it goes on with the other volumes. */
 export async function printBackups(
@@ -55,8 +68,9 @@ async function backupLines(
   }
   const { table, choice } = await listBackups(cluster, volume, repositories);
   const where = repositories.map(({ title }) => title).join(" and ");
-  if (choice === undefined) return [`${volume.name} has no backups in ${where}`];
-  const verdict = choice.doubt ? `restore needs an id: ${choice.doubt}` : "* is restored if you name no id";
+  if (table.length === 0) return [`${volume.name} has no backups in ${where}`];
+  const advice = choice?.doubt ? `restore needs an id: ${choice.doubt}` : "* is restored if you name no id";
+  const verdict = choice === undefined ? "none of these can be restored" : advice;
   return [`backups of ${volume.name} in ${where}:`, ...table, verdict];
 }
 
@@ -71,28 +85,49 @@ export async function restoreFiles(
   id: string | undefined,
   options: RestoreOptions,
 ): Promise<void> {
-  const { cluster, volume, services } = target;
+  const { cluster, volume } = target;
   const backup = await findBackup(target, id, options);
   const isNamed = repositoryFor(volume, options.from) !== undefined;
   if (!isNamed) {
     progress(`${backup.repository.title} has the backup ${describeBackup(backup)}`);
     await confirmChange(target, "this backup", options);
   }
-  progress(`unpacking the backup ${isNamed ? describeBackup(backup) : backup.short_id}`);
+  await holdingVolume(cluster, volume, { kind: "restore" }, async (held) => {
+    progress(`unpacking the backup ${isNamed ? describeBackup(backup) : backup.short_id}`);
+    await putInPlace(target, held, backup).catch((error: unknown) =>
+      rethrowWithCommand(error, volume, options),
+    );
+    // If a service is unhealthy, the user may try another backup, and still undo both.
+    if (await reportWhenHealthy(target, `${volume.name} is restored`)) await finishOperation(cluster, held);
+  });
+}
+
+async function putInPlace(
+  { cluster, services }: Target,
+  volume: HeldVolume,
+  backup: FoundBackup,
+): Promise<void> {
   const undo = `npx ${COMMAND} restore ${volume.name} --undo`;
   let outcome = `the data of ${volume.name} is unchanged`;
   try {
     await unpackBackup(cluster, volume, backup);
     await whileStopped(cluster, services, [volume], async () => {
       outcome = `${volume.name} may have the data of the backup already; to be sure, run this command again`;
-      if (await switchData(cluster, volume)) print(`to return to it, run:\n  ${undo}`);
+      if (await switchData(cluster, volume, { kind: "restore" }))
+        print(`to return to the data from before this restore, run:\n  ${undo}`);
       outcome = `${volume.name} has the data of the backup`;
     });
   } catch (error) {
-    await volumeData(cluster, volume.host, "discard", volume.folder).catch(() => undefined);
     progress(outcome);
     throw error;
   }
+}
+
+function rethrowWithCommand(error: unknown, { name }: DeployedVolume, { from }: RestoreOptions): never {
+  if (!(error instanceof NeedsBackupId)) throw error;
+  const address = from && (/\/\/[^/]*:[^/]*@/.test(from) ? "REPOSITORY" : shellWord(from));
+  const command = `npx ${COMMAND} restore ${name} ${error.suggested}${address ? ` --from ${address}` : ""}`;
+  throw new Error(`${error.message}\nname one by its id, for example:\n  ${command}`);
 }
 
 async function findBackup(
@@ -102,32 +137,66 @@ async function findBackup(
 ): Promise<FoundBackup> {
   const repositories = await repositoriesOf(cluster, volume, repositoryFor(volume, from));
   if (repositories.length === 0) throw new Error(noRepository(volume));
-  const backup = await chooseBackup(cluster, volume, repositories, id).catch((error: unknown) => {
-    if (!(error instanceof AmbiguousBackup)) throw error;
-    const address = from && (/\/\/[^/]*:[^/]*@/.test(from) ? "REPOSITORY" : shellWord(from));
-    const command = `npx ${COMMAND} restore ${volume.name} ${error.suggested}${address ? ` --from ${address}` : ""}`;
-    throw new Error(`${error.message}\nname one by its id, for example:\n  ${command}`);
-  });
+  const backup = await chooseBackup(cluster, volume, repositories, id).catch((error: unknown) =>
+    rethrowWithCommand(error, volume, { from }),
+  );
   if (backup !== undefined) return backup;
   throw new Error(
     `the repository has no backup of ${volume.name}; to restore that of another volume, name its id, which restic snapshots shows`,
   );
 }
 
-/** Swaps the data of a volume with the data that its last restore has replaced. */
-export async function undoRestore(target: Target, options: RestoreOptions): Promise<void> {
+/**
+ * Swaps the data of a volume with the data that its last restore has replaced. If an undo was interrupted, this only completes it.
+ *
+ * @param folder the name of other old data
+ */
+export async function undoRestore(
+  target: Target,
+  folder: string | undefined,
+  options: RestoreOptions,
+): Promise<void> {
   const { cluster, volume, services } = target;
-  const old = await lastOldData(cluster, volume);
-  if (old === undefined) {
-    const hint =
-      volume.disk === undefined
-        ? ""
-        : "; after a restore from a snapshot, restore a snapshot of the old disk";
-    throw new Error(`there is nothing to undo: ${volume.name} keeps no data from before a restore${hint}`);
+  const listing = await listingOf(cluster, volume);
+  const old = undoTarget(volume, listing, folder);
+  if (old === undefined)
+    progress(`an interrupted undo has already swapped the data of ${volume.name}; completing it`);
+  else {
+    progress(`${volume.name} keeps the data that it had until ${describeTime(old.time)}`);
+    for (const { name, time } of oldDataIn(listing).filter(({ name }) => name !== old.name))
+      progress(
+        `  for its data until ${describeTime(time)}, run instead: npx ${COMMAND} restore ${volume.name} ${name} --undo`,
+      );
+    await confirmChange(target, "that data", options);
   }
-  progress(`${volume.name} keeps the data that it had until ${describeTime(old.time)}`);
-  await confirmChange(target, "that data", options);
-  await whileStopped(cluster, services, [volume], () => switchBack(cluster, volume, old));
+  await holdingVolume(cluster, volume, { kind: "restore" }, async (held) => {
+    if (undoTarget(volume, await listingOf(cluster, volume), folder)?.name !== old?.name)
+      throw new Error(`another command has changed ${volume.name} meanwhile; run this command again`);
+    await whileStopped(
+      cluster,
+      services,
+      [held],
+      async () => old && switchData(cluster, held, { to: old.name, kind: "undo" }),
+    );
+    await reportWhenHealthy(target, `the restore of ${volume.name} is undone`);
+    await finishOperation(cluster, held);
+  });
+}
+
+/** The data to return to; undefined if an interrupted undo has already put it in place. */
+function undoTarget({ name, disk }: DeployedVolume, listing: Listing, folder?: string): OldData | undefined {
+  const kept = oldDataIn(listing);
+  const named = kept.find((one) => one.name === folder);
+  if (named === undefined && isUnfinished("undo", listing)) return undefined;
+  const old = folder === undefined ? dataBefore(listing) : named;
+  if (old !== undefined) return old;
+  if (kept.length > 0)
+    throw new Error(
+      `name one of the folders with old data of ${name}: ${kept.map((one) => one.name).join(", ")}`,
+    );
+  const hint =
+    disk === undefined ? "" : "; after a restore from a snapshot, restore a snapshot of the old disk";
+  throw new Error(`there is nothing to undo: ${name} keeps no data from before a restore${hint}`);
 }
 
 async function confirmChange(

@@ -2,18 +2,16 @@ import { existsSync } from "node:fs";
 import { Command, Option } from "commander";
 import { deployedProject, owningMachines, synthesizedProject } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
-import { replicasOf } from "../../cluster-client/replicas";
-import { becomesHealthy, printDependents } from "../../cluster-client/service-control";
 import { type DeployedVolume, volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
 import { usersOf } from "../../cluster-client/volumes/volume-users";
 import { clusterHelp } from "../../command-line/help";
 import { skipSynthOption } from "../../command-line/synth-option";
 import { synthesizeOnce, type SynthOptions } from "../../stacks/current-stacks";
 import { COMMAND } from "../../terminal/command-name";
-import { print, progress } from "../../terminal/print";
+import { progress } from "../../terminal/print";
 import { restoreDisk } from "./disk";
 import { printBackups, restoreFiles, undoRestore } from "./files";
-import type { RestoreOptions } from "./target";
+import { reportWhenHealthy, type RestoreOptions } from "./target";
 
 const HELP = `
 If you name no repository, it uses that of the volume's VolumeBackup, and asks
@@ -22,7 +20,10 @@ first. restic then runs on the agent, with the job's secrets.
 If the newest backup is of a volume that started empty, and an earlier volume of
 that name has backups too, you must name an id. For a new server, use recover.
 
-After an error or Ctrl-C, the services are started again.
+The data changes only once the whole backup is unpacked. After an error or
+Ctrl-C, the services are started again, and you can repeat the command. It is
+refused while another restore, a recovery or a move runs on the volume.
+
 A running job that uses the volume is ended, and new runs wait. With restic, the
 old data stays as data.before-TIME, until you delete it or replace an agent on
 AWS that has it in a folder.
@@ -40,7 +41,10 @@ export const command: Command = new Command("restore")
   .option("--from <repository>", "repository of restic (default for folders: RESTIC_REPOSITORY)")
   .option("--list", "only list the backups in restic, of this volume or of all")
   .addOption(
-    new Option("--undo", "return to the data from before the last restore").conflicts(["list", "from"]),
+    new Option(
+      "--undo",
+      "return to the data from before the last restore, or to the folder data.before-TIME that you name",
+    ).conflicts(["list", "from"]),
   )
   .option("--auto-approve", "do not ask")
   .option("--accept", "replace a disk with deleteOnRemoval, of which no snapshot is made")
@@ -49,7 +53,7 @@ export const command: Command = new Command("restore")
   .action(run);
 
 async function run(name: string | undefined, id: string | undefined, options: RestoreOptions): Promise<void> {
-  if (id !== undefined && (options.list || options.undo))
+  if (id !== undefined && (options.list || (options.undo && !id.startsWith("data.before-"))))
     command.error(`error: ${options.list ? "--list" : "--undo"} takes no backup`);
   if (options.list) {
     const cluster = await deployedProject().cluster();
@@ -70,7 +74,7 @@ async function run(name: string | undefined, id: string | undefined, options: Re
 /**
  * Gives a volume the data of a backup. The exit code is 1 if one of its services is not healthy in time then.
  *
- * @param backup id of a snapshot in AWS or of a backup in restic; by default the newest in restic
+ * @param backup id of a snapshot in AWS or of a backup in restic; by default the newest in restic. For an undo, a folder with old data
  */
 export async function restore(
   project: DeployedProject,
@@ -83,12 +87,10 @@ export async function restore(
   provideUploads(project, volume, options);
   const services = servicesOf(cluster, volume);
   const target = { cluster, volume, services };
-  if (options.undo) await undoRestore(target, options);
-  else if (backup?.startsWith("snap-")) await restoreDisk(project, target, backup, options);
-  else await restoreFiles(target, backup, options);
-  for (const service of services) if (!(await becomesHealthy(cluster, service))) return;
-  print(options.undo ? `the restore of ${name} is undone` : `${name} is restored`);
-  for (const service of services) printDependents(cluster, replicasOf(cluster, service));
+  if (options.undo) return undoRestore(target, backup, options);
+  if (!backup?.startsWith("snap-")) return restoreFiles(target, backup, options);
+  await restoreDisk(project, target, backup, options);
+  await reportWhenHealthy(target, `${name} is restored`);
 }
 
 function servicesOf(cluster: DeployedCluster, volume: DeployedVolume): string[] {

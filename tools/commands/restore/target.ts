@@ -1,6 +1,9 @@
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { replicasOf } from "../../cluster-client/replicas";
+import { becomesHealthy, printDependents } from "../../cluster-client/service-control";
 import type { DeployedVolume } from "../../cluster-client/volumes/deployed-volumes";
 import type { SynthOptions } from "../../stacks/current-stacks";
+import { print } from "../../terminal/print";
 
 /** A volume to restore, and the services that use it. */
 export interface Target {
@@ -18,4 +21,12 @@ export interface RestoreOptions extends SynthOptions {
   readonly list?: boolean;
   readonly undo?: boolean;
   readonly autoApprove?: boolean;
+}
+
+/** Waits until the services are healthy, and then prints a line of success. Otherwise it sets the exit code to 1, and returns false. */
+export async function reportWhenHealthy({ cluster, services }: Target, success: string): Promise<boolean> {
+  for (const service of services) if (!(await becomesHealthy(cluster, service))) return false;
+  print(success);
+  for (const service of services) printDependents(cluster, replicasOf(cluster, service));
+  return true;
 }

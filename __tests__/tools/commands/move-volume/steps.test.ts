@@ -10,6 +10,9 @@ import { print, progress } from "../../../../tools/terminal/print";
 
 jest.mock("../../../../tools/cluster-client/ssh/run");
 jest.mock("../../../../tools/cluster-client/volumes/snapshots");
+jest.mock("../../../../tools/cluster-client/volumes/volume-lock", () =>
+  jest.requireActual("../../../support/free-volumes"),
+);
 jest.mock("../../../../tools/cluster-client/volumes/volume-users");
 jest.mock("../../../../tools/commands/move-volume/folder-copy");
 jest.mock("../../../../tools/commands/move-volume/rules");

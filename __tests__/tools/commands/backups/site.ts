@@ -1,0 +1,180 @@
+/** A host with the volume `db` and its service. The commands, restic and the script `volume-data` are real; ssh and the launcher are not. */
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { SEAL, tagsOfNext } from "../../../../lib/contracts/backup-format";
+import { eventually, type Run, type Running, Sandbox, shipped } from "../../../rootfs/sandbox";
+import { createQuickRepository, PASSWORD } from "../../../support/quick-repository";
+
+const PROGRAM = join(__dirname, "../../../../tools/bin/cdktf-mesos.js");
+const LAUNCHER = "opt/cdktf-mesos/launcher";
+
+/** As with sshd, the command has a session and a pipe of its own, and outlives its client. */
+const SSH = `set -o pipefail; echo >>~/steps; line=\${*: -1}
+for place in /etc /opt /var/lib; do line=\${line//$place\\/cdktf-mesos/$HOME$place/cdktf-mesos}; done
+env -u RESTIC_PASSWORD setsid sh -c "$line" | cat`;
+
+const SUDO =
+  '[[ $1 != -n ]] || shift; [[ $4 != volume-data ]] || exec bash ~/volume-data "${@:5}"; exec "$@"';
+
+/** Whose data the volume has: the name that `fill` has got, `none`, or `damaged`. */
+export type Content = string;
+
+export class Site extends Sandbox {
+  public readonly folder = this.path("home/db");
+  public readonly repository = this.path("repository");
+  private readonly digests = new Map<string, Content>();
+  private readonly variables = { RESTIC_PASSWORD: PASSWORD, RESTIC_CACHE_DIR: this.path("cache") };
+
+  constructor() {
+    super();
+    createQuickRepository(this.repository);
+    this.program("bin/ssh", SSH);
+    this.program("bin/sudo", SUDO);
+    const script = fs.readFileSync(shipped("mesos/workloads/volumes/backups/bin/volume-data"), "utf8");
+    this.write("volume-data", script.replace(/=(?=\/(?:opt|run|var)\/)/g, `=${this.directory}`));
+    this.program("opt/cdktf-mesos/bin/volumes", "[[ -d ~/home/db/data ]] && echo db ok || echo db no-data");
+    this.write("opt/cdktf-mesos/lib/node.sh", "node_settings() { NODE_ADDRESS=agent; }");
+    this.write("opt/cdktf-mesos/lib/services.sh", "mesos_get() { echo '{}'; }");
+    this.write("etc/cdktf-mesos/node.env", 'CLUSTER_NAME="home"\n');
+    this.launcherScript(
+      "status",
+      `echo '[{"service": "postgres", "task": "p", "volumes": [{"name": "db"}]}]'`,
+    );
+    this.launcherScript("pause-service", ": >~/stopped");
+    this.launcherScript("resume-service", "rm -f ~/stopped");
+    this.launcherScript("wait-service", "true");
+    const variables = Object.entries({ RESTIC_REPOSITORY: this.repository, RESTIC_PASSWORD: PASSWORD });
+    const command = {
+      arguments: ["/bin/back-up-volume", this.folder, "volume-db", "nightly"],
+      environment: { variables: variables.map(([name, value]) => ({ name, value })) },
+    };
+    this.write(`${LAUNCHER}/jobs/nightly.json`, `${JSON.stringify({ command })}\n`);
+    this.write("home/db/filled", "");
+    this.write("steps", "");
+    this.write("command", 'cd; exec "$@"');
+  }
+
+  public program(path: string, body: string): void {
+    this.write(path, `#!/bin/bash\n${body}\n`, 0o755);
+  }
+
+  /** Replaces a script of the launcher. */
+  public launcherScript(name: string, body: string): void {
+    this.program(`${LAUNCHER}/bin/${name}`, body);
+  }
+
+  /** Gives the volume new data: many small files that end with zeros, as the pages of a database do, and a large one. */
+  public fill(name: Content): void {
+    this.lose();
+    for (let number = 0; number < 60; number++)
+      this.write(`home/db/data/${number % 4}/${number}`, `${name} ${number}`.padEnd(8704, "\0"));
+    this.write("home/db/data/rows", `${name}\n`.repeat(200_000));
+    this.digests.set(digestOf(join(this.folder, "data")), name);
+  }
+
+  public lose(): void {
+    fs.rmSync(join(this.folder, "data"), { recursive: true, force: true });
+  }
+
+  /** @param folder relative to that of the volume */
+  public content(folder = "data"): Content {
+    const path = join(this.folder, folder);
+    return fs.existsSync(path) ? (this.digests.get(digestOf(path)) ?? "damaged") : "none";
+  }
+
+  public has(name: string): boolean {
+    return fs.existsSync(this.path(name));
+  }
+
+  /** Starts a command of `cdktf-mesos` in a process group of its own, as a shell does. */
+  public type(line: string): Running {
+    const volumes = [
+      { cluster: "home", name: "db", host: "one", folder: this.folder, resource: "volume-db" },
+    ];
+    const SITE = JSON.stringify({ name: "home", masters: ["one"], agents: [], volumes });
+    const words = line.split(" ").concat(line.startsWith("backup") ? [] : "--auto-approve");
+    const node = [process.execPath, "--require", join(__dirname, "without-terraform.js"), PROGRAM];
+    return this.start(this.path("command"), [...node, ...words], { ...this.variables, SITE });
+  }
+
+  /** Runs a command, and returns its output. @throws Error with that output, if it fails */
+  public async succeed(line: string): Promise<string> {
+    const run = await this.type(line).ended;
+    if (run.code !== 0) throw new Error(`${line} has exited with ${run.code}:\n${outputOf(run)}`);
+    return outputOf(run);
+  }
+
+  /** Runs a line of bash that may use restic, and returns its output. */
+  public shell(line: string): string {
+    const env = {
+      ...this.variables,
+      PATH: process.env.PATH,
+      HOME: this.directory,
+      RESTIC_REPOSITORY: this.repository,
+    };
+    return execFileSync("bash", ["-ec", line], { cwd: this.directory, env, encoding: "utf8", stdio: "pipe" });
+  }
+
+  /** Stores the data as earlier releases did, and returns the id. @param filter a command that changes the archive */
+  public storeUnsealed(filter = "cat", options = ""): string {
+    const restic = `restic backup --json --quiet --stdin --stdin-filename db.tar --host home ${options}`;
+    const printed = this.shell(`tar --sort=name -cC home/db/data . | ${filter} | ${restic}`);
+    return /"snapshot_id":"(\w{8})/.exec(printed)?.[1] ?? "";
+  }
+
+  /** Stores the data as `backup` does, but faster. */
+  public storeSealed(): string {
+    return this.storeUnsealed(`{ cat; printf '${SEAL}'; }`, `--tag ${tagsOfNext([], Date.now()).join()}`);
+  }
+
+  /** The ids of all processes that the commands of this site have started, on either side of ssh. */
+  public processes(): number[] {
+    return fs.readdirSync("/proc").flatMap((pid) => {
+      try {
+        const isOwn =
+          /^\d+$/.test(pid) &&
+          fs.readFileSync(`/proc/${pid}/environ`, "latin1").split("\0").includes(`HOME=${this.directory}`);
+        return isOwn ? Number(pid) : [];
+      } catch {
+        return [];
+      }
+    });
+  }
+
+  /** Waits until the processes that a killed command has left have ended by themselves. */
+  public settled(): Promise<void> {
+    // One look can miss a process that starts while another ends.
+    return eventually(() => this.processes().length + this.processes().length === 0);
+  }
+
+  public override remove(): void {
+    for (const pid of this.processes()) signal(pid, "SIGKILL");
+    super.remove();
+  }
+}
+
+export function outputOf({ stdout, stderr }: Run): string {
+  return `${stderr}${stdout}`;
+}
+
+/** Sends a signal to a process that may have ended. */
+export function signal(pid: number, name: NodeJS.Signals): void {
+  try {
+    process.kill(pid, name);
+  } catch {
+    // it has
+  }
+}
+
+function digestOf(folder: string): string {
+  const hash = createHash("sha256");
+  for (const name of (fs.readdirSync(folder, { recursive: true }) as string[]).sort()) {
+    const path = join(folder, name);
+    // Old data keeps its identity among its files.
+    if (folder.includes("data.before-") && name.startsWith(".cdktf-mesos-")) continue;
+    hash.update(`${name}\0`).update(fs.statSync(path).isFile() ? fs.readFileSync(path) : "");
+  }
+  return hash.digest("hex");
+}

@@ -1,0 +1,154 @@
+import { eventually } from "../../../rootfs/sandbox";
+import { outputOf, Site } from "./site";
+
+/** Cuts an archive between two files, where tar sees no error. */
+const AT_HEADER = `head -c ${512 * 2 + 7 * (512 + 8704)}`;
+
+let site: Site;
+beforeEach(() => {
+  site = new Site();
+  site.fill("good");
+});
+afterEach(() => site.remove());
+
+it("does not count the backup of a command that was killed", async () => {
+  await site.succeed("backup --to repository");
+  site.fill("later");
+  const cut = `head -c 102400; : >~/sent; while [[ -e ~/sent ]]; do sleep 0.05; done`;
+  site.program("bin/cat", `if [[ -e /dev/fd/4 ]]; then ${cut}; else exec /bin/cat "$@"; fi`);
+  const { pid } = site.type("backup --to repository");
+  await eventually(() => site.has("sent"));
+  process.kill(pid, "SIGKILL");
+  await eventually(() => site.shell("ls repository/snapshots | wc -l") === "2\n");
+  site.shell("rm sent bin/cat");
+
+  await site.succeed("restore db");
+
+  expect(site.content()).toBe("good");
+  expect(await site.succeed("restore --list")).toMatch(/cut off.*\n\w{8} \* /);
+});
+
+it("does not count an archive that is complete, but lacks its seal", async () => {
+  await site.succeed("backup --to repository");
+  site.fill("written to during the copy");
+  const id = site.storeUnsealed("cat", "--tag sealed");
+
+  expect(outputOf(await site.type(`restore db ${id}`).ended)).toContain(`the backup ${id} is cut off`);
+  await site.succeed("restore db");
+
+  expect(site.content()).toBe("good");
+});
+
+describe("a backup of an earlier release that is cut off", () => {
+  it.each([
+    ["restore db", AT_HEADER, "restore db "],
+    ["restore db --from repository", "head -c 102400", "restore db "],
+    ["recover --from repository", AT_HEADER, "--backup db="],
+    ["recover", "head -c 102400", "--backup db="],
+  ])("is refused by %s after %s, which names the newest whole one", async (line, cut, advice) => {
+    const good = site.storeUnsealed();
+    site.fill("present");
+    site.storeUnsealed(AT_HEADER);
+    const id = site.storeUnsealed(cut);
+    if (line.startsWith("recover")) site.lose();
+    const before = site.content();
+
+    const run = await site.type(line).ended;
+
+    expect([run.code === 0, site.content()]).toEqual([false, before]);
+    expect(run.stderr).toContain(`the backup ${id} is cut off, so it was not restored`);
+    expect(run.stderr).toContain(`${advice}${good}`);
+    expect(site.shell("ls home/db")).not.toContain("incoming");
+  });
+});
+
+it("refuses a second restore while the first waits for the service", async () => {
+  site.storeUnsealed();
+  site.fill("present");
+  site.launcherScript("pause-service", "mkdir ~/waits && until [[ -e ~/go ]]; do sleep 0.05; done");
+  const first = site.type("restore db");
+  await eventually(() => site.has("waits"));
+
+  const second = await site.type("restore db").ended;
+  const backup = site.type("backup --to repository");
+  site.write("go", "");
+
+  expect(second.stderr).toContain("a restore of db is running; wait until it has ended");
+  expect([(await first.ended).code, (await backup.ended).code, site.content()]).toEqual([0, 0, "good"]);
+  expect(site.shell("restic dump latest /db.tar | tar -xO ./rows | uniq")).toBe("good\n");
+});
+
+describe("--undo", () => {
+  /** Presses Ctrl-C while the service starts on its new data. */
+  async function interrupt(line: string): Promise<void> {
+    site.launcherScript("wait-service", ": >~/waits; while echo; do sleep 0.05; done");
+    const { pid, ended } = site.type(line);
+    await eventually(() => site.has("waits"));
+    process.kill(-pid, "SIGINT");
+    await ended;
+    site.launcherScript("wait-service", "true");
+  }
+
+  beforeEach(() => {
+    site.storeUnsealed();
+    site.fill("original");
+  });
+
+  it("reaches the original data after a restore was interrupted and repeated", async () => {
+    await interrupt("restore db");
+    site.fill("after the first try");
+    await site.succeed("restore db");
+
+    const printed = await site.succeed("restore db --undo");
+
+    expect(site.content()).toBe("original");
+    await site.succeed(/restore db data\.before-\S+ --undo/.exec(printed)?.[0] ?? "");
+    expect(site.content()).toBe("after the first try");
+  });
+
+  it("does not swap back if it is itself interrupted and repeated", async () => {
+    await site.succeed("restore db");
+    await interrupt("restore db --undo");
+
+    await site.succeed("restore db --undo");
+
+    expect(site.content()).toBe("original");
+  });
+});
+
+it("prefers later backups to one that is dated a year ahead", async () => {
+  const future = `--time '${new Date().getFullYear() + 2}-01-01 00:00:00'`;
+  site.storeUnsealed("cat", future);
+  site.fill("later");
+  site.storeUnsealed();
+  site.fill("present");
+
+  expect(await site.succeed("restore db")).toContain("is dated in the future");
+
+  expect(site.content()).toBe("later");
+  expect(await site.succeed("restore --list")).toMatch(/-01-01 00:00 +unknown /);
+});
+
+it("needs an id if one of two repositories cannot be read", async () => {
+  const id = site.storeUnsealed();
+  site.shell(`cd opt/cdktf-mesos/launcher/jobs; sed 's|/repository|/gone|' nightly.json >other.json`);
+
+  expect((await site.type("restore db").ended).stderr).toMatch(
+    /gone of the job nightly may have a newer one/,
+  );
+  await site.succeed(`restore db ${id}`);
+});
+
+it("starts the services that a killed recover has left stopped", async () => {
+  site.storeUnsealed();
+  site.lose();
+  site.launcherScript("resume-service", "if mkdir ~/tried; then sleep 1; else rm ~/stopped; fi");
+  const { pid, ended } = site.type("recover");
+  await eventually(() => site.has("tried"));
+  process.kill(pid, "SIGKILL");
+  await ended;
+
+  await site.succeed("recover");
+
+  expect([site.content(), site.has("stopped")]).toEqual(["good", false]);
+});
