@@ -25,7 +25,7 @@ const ofCase = (name: string) => join(__dirname, "cases", name);
 const project = (keys: string, files: Files = {}) =>
   writeProject({ "compose.yaml": `services:\n  web: {${keys}}\n`, ...files });
 
-function onHosts(folder: string, props: Partial<ComposeApplicationProps> = {}, agentCount = 1) {
+function onHosts(folder: string, props: Partial<ComposeApplicationProps> = {}, agentCount = 1, cidrs = MINE) {
   const stack = testStack();
   const agents = [{ host: "192.0.2.1" }, { host: "192.0.2.2" }].slice(0, agentCount);
   const cluster = new HostCluster(stack, "Cluster", {
@@ -33,7 +33,7 @@ function onHosts(folder: string, props: Partial<ComposeApplicationProps> = {}, a
     masters: agents.slice(0, 1),
     agents,
     ssh: { privateKeyFile: "~/.ssh/home", port: 2200 },
-    router: { cidrs: MINE },
+    router: { cidrs },
   });
   new ComposeApplication(stack, "App", { cluster, files: [folder], portCidrs: MINE, ...props });
   const { specs } = Launcher.of(cluster);
@@ -134,7 +134,7 @@ describe("a file's own proxy", () => {
       /admits everyone/,
     ],
     [CADDY, "", /admits everyone. It also gets only HTTP/],
-    [`${NGINX}, ports: ["80:80"]`, "allow 10.0.0.0/8; deny all;", /admits everyone; to give it/],
+    [`${NGINX}, ports: ["80:80"]`, "allow 203.0.113.0/24; deny all;", /admits everyone; to give it/],
     [`${NGINX}, ports: ["80:80"]`, "# allow 10.0.0.0/8;", /^(?![^]*admits everyone)/],
   ])("behind a route causes a warning if that changes its rules (%#)", (keys, conf, warning) => {
     const { open, messages } = onHosts(project(keys, { conf }), {
@@ -143,6 +143,25 @@ describe("a file's own proxy", () => {
 
     expect(open).toBe("");
     expect(messages).toMatch(warning);
+  });
+
+  it.each([
+    [`${NGINX}, ports: ["80:80"]`, "location /admin { allow 10.0.0.0/8; deny all; }"],
+    [`${CADDY}, ${CADDYFILE}`, ":80 {\n@outside not remote_ip private_ranges\nabort @outside\n}"],
+  ])("is refused behind an open route if it admits private addresses (%#)", (keys, conf) => {
+    const behind = (web: object, more = "", cidrs = ["0.0.0.0/0"]) =>
+      onHosts(
+        project(keys, { conf: `${conf}\n${more}` }),
+        { services: { web: { routes: [{ port: 80 }], ...web } } },
+        1,
+        cidrs,
+      );
+
+    expect(() => behind({})).toThrow(/cannot run here[^]*admits everyone/);
+    expect(() => behind({ routes: [{ port: 80, cidrs: MINE }] })).not.toThrow();
+    expect(behind({}, "", MINE).messages).toContain("admits everyone");
+    expect(() => behind({ ignoreKeys: ["ports"] })).not.toThrow();
+    expect(() => behind({}, "real_ip_header X-Forwarded-For;")).not.toThrow();
   });
 
   it("is known to new and deploy by its command, whatever its image is", () => {

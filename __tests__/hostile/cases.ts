@@ -50,6 +50,7 @@ import {
   WeaveNetwork,
 } from "../../lib";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
+import { shopOn } from "../support/shop-volumes";
 import { importedCluster, testCluster, testNetwork, testStack } from "../support/stacks";
 import type { Case } from "./case";
 import { COMPOSE_NUMBERS, COMPOSE_TEXTS } from "./compose-cases";
@@ -115,7 +116,7 @@ const FEW = Object.fromEntries(
 );
 const shop = (stack: TerraformStack, props: Omit<SockShopProps, "cluster">) =>
   void new SockShop(stack, "Shop", {
-    cluster: importedCluster(stack, { agentCount: 3 }),
+    ...shopOn(importedCluster(stack, { agentCount: 3 })),
     services: FEW,
     ...props,
   });

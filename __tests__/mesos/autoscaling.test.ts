@@ -1,6 +1,7 @@
 import { Testing, type TerraformStack } from "cdktf";
 import { Monitoring, MesosTask, type MesosTaskProps, SockShop, Volume } from "../../lib";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
+import { shopOn } from "../support/shop-volumes";
 import { importedCluster, testCluster } from "../support/stacks";
 import { synthesized } from "../tools/deploy/summary/plans";
 
@@ -62,7 +63,7 @@ test("the check of capacity counts the maximum", () => {
 test("services of the shop scale by load, unless they keep data", () => {
   const shop = (name: string) => (stack: TerraformStack) =>
     new SockShop(stack, "Shop", {
-      cluster: importedCluster(stack),
+      ...shopOn(importedCluster(stack)),
       copies: 2,
       services: { [name]: { autoscaling } },
     });

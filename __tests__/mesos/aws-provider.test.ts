@@ -218,14 +218,17 @@ it("Terraform merges default tags that only it knows", () => {
 describe("provider", () => {
   const masterRoleArn = "arn:aws:iam::123456789012:role/masters";
 
-  it("is not guessed if all have an alias, and one warning names the fix", () => {
+  it("is not guessed if all have an alias, and one error names the fix", () => {
     const { stack } = westStack();
     const cluster = testCluster(stack, { agentCount: 1 });
     addTask(stack, cluster);
 
-    expect(distinctProviders(stack)).toEqual([undefined]);
-    expect(providerWarnings(stack)).toEqual([expect.stringMatching(/has an alias \(west\).*set 'provider'/)]);
-    expect(cluster.network.node.metadata).toHaveLength(1);
+    expect(
+      cluster.node
+        .findAll()
+        .concat(cluster.network)
+        .flatMap(({ node }) => node.validate()),
+    ).toEqual([expect.stringMatching(/'provider' of test.Network must be set, .*has an alias \(west\)/)]);
   });
 
   it("is inherited by its alias in another stack, which must have the same region", () => {
@@ -258,10 +261,9 @@ describe("provider", () => {
     expect(() => testNetwork(testStack(), { provider })).toThrow("'provider' must be in the same stack");
   });
 
-  it("is ignored with a warning if a program passes on a value of its own", () => {
-    const stack = testStack();
-    testNetwork(stack, { provider: "hetzner" as never });
-
-    expect(providerWarnings(stack)).toEqual([expect.stringContaining("not an AwsProvider")]);
+  it("must be an AwsProvider", () => {
+    expect(() => testNetwork(testStack(), { provider: "west" as never })).toThrow(
+      "'provider' must be an AwsProvider",
+    );
   });
 });

@@ -42,7 +42,7 @@ describe("the output of a cluster", () => {
 
   it("clashes with no other cluster or output, has no master URL, and may have sensitive values", () => {
     const stack = testStack();
-    const first = importedCluster(stack, { masterUrl: "zk://user:password@10.0.0.4:2181/mesos" });
+    const first = importedCluster(stack, { masterUrl: "zk://10.0.0.4:2181/mesos" });
     MesosCluster.fromAttributes(new Construct(stack, "Other"), "Cluster", {
       clusterName: "demo",
       masters: [{ host: "192.0.2.1" }],

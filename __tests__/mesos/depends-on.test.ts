@@ -13,7 +13,8 @@ import {
 import { dependenciesOf, withDependents } from "../../tools/deploy/part/dependencies";
 import { allResourcesOf, type Template } from "../../tools/stacks/template";
 import { writeProject } from "../compose/projects";
-import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
+import { shopOn } from "../support/shop-volumes";
+import { importedCluster, testCluster, testStack } from "../support/stacks";
 
 type Declare = (stack: TerraformStack, dependsOn?: ITerraformDependable[]) => unknown;
 
@@ -72,7 +73,7 @@ const CASES: [string, RegExp, Declare][] = [
     "the shop",
     /^null_resource\.Shop_/,
     (stack, dependsOn) =>
-      new SockShop(stack, "Shop", { cluster: importedCluster(stack), monitoring: true, dependsOn }),
+      new SockShop(stack, "Shop", { ...shopOn(importedCluster(stack)), monitoring: true, dependsOn }),
   ],
 ];
 
@@ -124,15 +125,14 @@ describe("dependsOn", () => {
     expect(Testing.synth(stack)).toContain('"null_resource.Own"');
   });
 
-  it("warns of other entries, and ignores them", () => {
+  it("refuses other entries, which nothing would wait for", () => {
     const stack = testStack();
-    task(stack, ["db", stack] as never);
 
-    expect(warningsOf(stack)).toEqual([
-      expect.stringContaining(
-        "'dependsOn' must list Terraform resources, data sources or modules, got a value of type string",
-      ),
-      expect.stringContaining("got test, which is ignored; for a task or a job, use 'startAfterTasks'"),
-    ]);
+    expect(() => task(testStack(), ["db"] as never)).toThrow(
+      "'dependsOn' must list Terraform resources, data sources or modules, got a value of type string",
+    );
+    expect(() => task(stack, [stack] as never)).toThrow(
+      "got test; for a task or a job, use 'startAfterTasks'",
+    );
   });
 });

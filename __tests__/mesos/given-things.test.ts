@@ -77,23 +77,21 @@ describe("existing hosts", () => {
     );
   });
 
-  it.each([
-    ["zk://user:password@a.example:2181/mesos", 1],
-    ["zk://a.example:2181/mesos", 0],
-    ["file:///etc/mesos/zk", 0],
-  ])("warn of a password in the master URL %j: %i", (masterUrl, count) => {
-    const { metadata } = importedCluster(testStack(), { masterUrl }).node;
+  it.each(["zk://user:canary@a.example:2181/mesos", "zk://user:canary@a b/mesos"])(
+    "refuse a password in the master URL %j, and do not show it",
+    (masterUrl) => {
+      expect(() => importedCluster(testStack(), { masterUrl })).toThrow(
+        /^(?!.*canary).*'masterUrl' must not contain a password/,
+      );
+    },
+  );
 
-    expect(metadata.filter(({ type }) => type === "@cdktf/warn")).toHaveLength(count);
-  });
-
-  it.each([
-    "zk://user:password@a.example:2181,10.0.0.5:2181/mesos/main",
-    "file:///etc/mesos/zk",
-    "a.example:5050",
-  ])("take the master URL %j", (masterUrl) => {
-    expect(importedCluster(testStack(), { masterUrl }).masterUrl).toBe(masterUrl);
-  });
+  it.each(["zk://a.example:2181,10.0.0.5:2181/mesos/main", "file:///etc/mesos/zk", "a.example:5050"])(
+    "take the master URL %j",
+    (masterUrl) => {
+      expect(importedCluster(testStack(), { masterUrl }).masterUrl).toBe(masterUrl);
+    },
+  );
 
   it.each(["/..", "/opt/../etc", "/opt/./x", "/opt/"])("fail with the directory %j", (directory) => {
     expect(() => importedCluster(testStack(), { directory })).toThrow(

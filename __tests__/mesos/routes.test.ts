@@ -161,7 +161,7 @@ describe("the routes of a task", () => {
     expect(secrets(configurationOf(stack))).toHaveLength(places.length);
   });
 
-  const secret = variable(testStack(), "secret").stringValue;
+  const secret = Fn.lower("token");
   const own = (chain: string, key = secret) => ({
     host: "a.com",
     certificate: RouteCertificate.own(chain, key),
@@ -385,16 +385,15 @@ describe("the routers of a cluster", () => {
   });
 
   it.each([
-    ["a.lan", 1],
-    [undefined, 1],
-    ["a.com", 0],
-  ])("warn of a password for %s, unless it gets a certificate", (host, count) => {
-    const stack = testStack();
-    const cluster = hosts(stack, { cidrs: ["0.0.0.0/0"] });
-    addTask(cluster, { routes: [{ host, password: Fn.lower("token") }] });
-    Testing.synth(stack);
+    [{ host: "a.lan" }, 1],
+    [{}, 1],
+    [{ host: "a.com" }, 0],
+    [{ host: "a.lan", certificate: RouteCertificate.none() }, 0],
+  ])("refuse a password without a certificate, unless the route asks for HTTP (%#)", (route, count) => {
+    const cluster = hosts(testStack(), { cidrs: ["0.0.0.0/0"] });
+    addTask(cluster, { routes: [{ ...route, password: Fn.lower("token") }] });
 
-    expect(cluster.node.metadata.filter(({ data }) => /clear text/.test(String(data)))).toHaveLength(count);
+    expect(cluster.node.validate()).toEqual(Array(count).fill(expect.stringContaining("clear text")));
   });
 
   it.each<[RouterOptions | undefined, boolean, boolean]>([

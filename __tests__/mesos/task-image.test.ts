@@ -115,15 +115,32 @@ describe("TaskImage.fromFolder", () => {
     expect(warningsOf(stack)).toEqual([expect.stringMatching(/\/a\.sh" and of 1 more ends in CR/)]);
   });
 
-  it("warns of a .env that the build gets", () => {
-    const warnings = (ignored: string) => {
+  describe("with a .env", () => {
+    const warningsWith = (copy: string, variables: string, ignored = "") => {
       const stack = testStack();
-      declare(stack, TaskImage.fromFolder(folderWith({ ...APP, ".env": "A=b", ".dockerignore": ignored })));
+      const files = { Dockerfile: `FROM a\n${copy}`, ".env": variables, ".dockerignore": ignored };
+      declare(stack, TaskImage.fromFolder(folderWith(files)));
       return warningsOf(stack);
     };
 
-    expect(warnings("")).toEqual([expect.stringMatching(/\/\.env", so the image may keep its secrets/)]);
-    expect(warnings(".env")).toEqual([]);
+    it.each([
+      ["COPY . .", "DB_PASSWORD=canary"],
+      ['ADD --chown=app ["./", "/app"]', "A=b\nexport API_KEY='canary'"],
+      ["COPY * /app/\nFROM b\nCOPY --from=0 /app /app", "DB=mysql://me:canary@db/app"],
+    ])("refuses %j, which would put its secret into the image", (copy, variables) => {
+      expect(() => warningsWith(copy, variables)).toThrow(
+        /^(?!.*canary).*'image' must not copy the secrets/s,
+      );
+    });
+
+    it.each([
+      ["COPY . .", "DB_PASSWORD=a", ".env"],
+      ["COPY . .", "DB_PASSWORD=a", "!.env"],
+      ["COPY . .", "PORT=80\nDB_PASSWORD=\n# TOKEN=a", ""],
+      ["COPY src .env ./\nCOPY --from=b . .", "DB_PASSWORD=a", ""],
+    ])("accepts %j with %j and the rule %j", (copy, variables, ignored) => {
+      expect(warningsWith(copy, variables, ignored)).toEqual([]);
+    });
   });
 
   it("finds a folder beside the project from the copy that a rehearsal makes", () => {

@@ -15,6 +15,7 @@ import { watchedTasks } from "../../lib/monitoring/watched-tasks";
 import { reachability, reachText } from "../../tools/inspect/reach";
 import { Sandbox } from "../rootfs/sandbox";
 import { definitionsOf } from "../support/connecting";
+import { shopOn } from "../support/shop-volumes";
 import { importedCluster, testApp, testCluster, testStack } from "../support/stacks";
 import { allResources, type Block, configurationOf, resourcesById } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
@@ -296,7 +297,9 @@ describe("SockShop", () => {
     const ids = (monitoring?: boolean) => {
       const stack = testStack();
       const cluster = importedCluster(stack, { agentCount: 3 });
-      return new SockShop(stack, "Shop", { cluster, monitoring }).node.children.map(({ node }) => node.id);
+      return new SockShop(stack, "Shop", { ...shopOn(cluster), monitoring }).node.children.map(
+        ({ node }) => node.id,
+      );
     };
 
     expect(ids(true).filter((id) => !ids().includes(id))).toEqual(["Monitoring"]);
@@ -306,7 +309,7 @@ describe("SockShop", () => {
   it("has it too with clusterMetrics", () => {
     const stack = testStack();
     const cluster = importedCluster(stack, { agentCount: 3 });
-    const shop = new SockShop(stack, "Shop", { cluster, clusterMetrics: true });
+    const shop = new SockShop(stack, "Shop", { ...shopOn(cluster), clusterMetrics: true });
 
     expect(shop.node.tryFindChild("Monitoring")).toBeInstanceOf(Monitoring);
   });

@@ -80,7 +80,7 @@ describe("a monitoring that is declared before its tasks is the same as one afte
   });
 });
 
-it("a monitoring without room for later tasks stays as it is, and warns", () => {
+it("a monitoring without room for later tasks is refused", () => {
   const declare = (count: number) => {
     const stack = testStack();
     const cluster = importedCluster(stack);
@@ -100,9 +100,7 @@ it("a monitoring without room for later tasks stays as it is, and warns", () => 
 
   many(100)(stack, cluster);
 
-  expect(warningsOf(stack)).toContainEqual(
-    expect.stringContaining("leaves out the tasks that are declared after it"),
-  );
+  expect(() => warningsOf(stack)).toThrow("'tasks'");
 });
 
 describe("tasks of another stack", () => {

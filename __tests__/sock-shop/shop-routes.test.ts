@@ -2,6 +2,9 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { TerraformStack } from "cdktf";
 
 import { type IMesosCluster, MesosCluster, Protection, SockShop, type SockShopProps } from "../../lib";
+import { ImportedCluster } from "../../lib/mesos/cluster/imported/imported-cluster";
+import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
+import { shopOn } from "../support/shop-volumes";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { type Block, resourcesOf } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
@@ -11,7 +14,12 @@ type ShopProps = Omit<SockShopProps, "cluster">;
 /** The routes of the front end, and whether the edge router runs. */
 function entrance(props: ShopProps, cluster: IMesosCluster = importedCluster(testStack())) {
   const stack = TerraformStack.of(cluster);
-  const { serviceNames } = new SockShop(stack, "Shop", { cluster, ...props });
+  const { serviceNames } = new SockShop(stack, "Shop", {
+    ...(cluster instanceof ImportedCluster && !Launcher.of(cluster).isPlainMesos
+      ? shopOn(cluster)
+      : { cluster }),
+    ...props,
+  });
   const scripts: Block[] = resourcesOf(stack, NullResource)
     .map(({ provisioner }) => provisioner?.at(-1)["local-exec"])
     .filter((script) => script?.environment?.ROUTES);

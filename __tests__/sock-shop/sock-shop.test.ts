@@ -8,7 +8,6 @@ import { Fn, Testing } from "cdktf";
 
 import { GUARD_VARIABLE } from "../../lib/contracts/definition-format";
 import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
-import { Volume } from "../../lib/mesos/cluster/imported/imported-volume";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { TaskSecret } from "../../lib/mesos/workloads/task-properties/task-secret";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
@@ -16,6 +15,7 @@ import { SHOP_VOLUMES } from "../../lib/sock-shop/shop-volumes";
 import { SockShop, type SockShopProps } from "../../lib/sock-shop/sock-shop";
 import { definitionsOf } from "../support/connecting";
 import { expectGolden } from "../support/golden";
+import { shopOn } from "../support/shop-volumes";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { type Block, configurationOf, resourcesById } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
@@ -34,12 +34,9 @@ type ShopProps = Omit<SockShopProps, "cluster">;
 function sockShop(props: ShopProps = {}, agents: Partial<MesosClusterAttributes> = AGENTS) {
   const stack = testStack();
   const cluster = importedCluster(stack, agents);
-  const volumes = Object.fromEntries(
-    SHOP_VOLUMES.map((name) => [name, Volume.fromId(cluster, `${name}@agent-1`)]),
-  );
   const edgeRouter = { enabled: true, ...props.services?.["edge-router"] };
   const services = { ...props.services, "edge-router": edgeRouter };
-  return { stack, cluster, shop: new SockShop(stack, "Shop", { cluster, volumes, ...props, services }) };
+  return { stack, cluster, shop: new SockShop(stack, "Shop", { ...shopOn(cluster), ...props, services }) };
 }
 
 /** The reconcile resource of each service, by name. */
@@ -421,20 +418,18 @@ describe("the data of SockShop", () => {
     );
   });
 
-  it("gets a warning on an imported cluster without volumes, unless that can have none", () => {
-    expect(warningsOf(sockShop({ volumes: {} }).stack)).toEqual([
-      expect.stringContaining(
-        "'volumes' lacks carts-db, orders-db, user-db, session-db, so a restart deletes their data",
-      ),
-    ]);
+  it("is refused on an imported cluster without volumes, unless it is disposable or that can have none", () => {
+    const services = Object.fromEntries(SHOP_VOLUMES.map((name) => [name, { keepImageVolumes: false }]));
+
+    expect(() => sockShop({ volumes: {} })).toThrow(
+      "'volumes' must have carts-db, orders-db, user-db, session-db, or each restart deletes their data",
+    );
+    expect(warningsOf(sockShop({ volumes: {}, services }).stack)).toEqual([]);
     expect(warningsOf(sockShop({ volumes: {} }, { ...AGENTS, plainMesos: true }).stack)).toEqual([]);
   });
 
-  it("has no volume for the sessions, and a warning, if user-db has a volume of the user's", () => {
-    const { shop } = onAws(["user-db"]);
-
-    expect(shop.volumes["session-db"]).toBeUndefined();
-    expect(shop.node.metadata[0]?.data).toContain('give "session-db" a volume on the same agent');
+  it("needs a volume for the sessions too, if user-db has a volume of the user's", () => {
+    expect(() => onAws(["user-db"])).toThrow("'volumes' must have session-db, or");
   });
 });
 

@@ -1,6 +1,6 @@
 /** Reads the files of an application with the variables of the user's shell. */
 import { statsOf } from "../private/file-stats";
-import { hasPassword, isSecretName } from "./planning/passwords";
+import { hasPassword, isSecretName } from "../private/passwords";
 import { Fatal, Findings } from "./reading/findings";
 import { filesIn, locate } from "./reading/location";
 import { type ProjectSource, type ReadProject, readProject } from "./reading/project";

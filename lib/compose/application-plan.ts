@@ -110,7 +110,7 @@ function planWithPorts(
     services.map(({ service }) => service),
     read.tree,
   );
-  reportPorts(services, cidrs);
+  reportPorts(services, context);
   return services;
 }
 

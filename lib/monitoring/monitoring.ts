@@ -8,7 +8,6 @@ import {
   TerraformStack,
 } from "cdktf";
 import { Construct } from "constructs";
-import { ValidationError } from "../errors";
 import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
 import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
@@ -96,16 +95,7 @@ export class Monitoring extends Construct {
     const tasks = this.#props.tasks ?? specs.map(({ taskName }) => ({ taskName }));
     if (this.#props.tasks === undefined) warnOfOtherStacks(this, launcher);
     const watched = watchedTasks(withAddresses(this.#props.cluster, [...tasks, ...own]), specs);
-    if (isDeepStrictEqual(watched, before)) return;
-    try {
-      this.#redefine(this.#prometheus(watched));
-    } catch (error) {
-      if (!(error instanceof ValidationError)) throw error;
-      Annotations.of(this).addWarning(
-        "it leaves out the tasks that are declared after it, because the settings of Prometheus would be too large; " +
-          "name the tasks to watch in 'tasks'",
-      );
-    }
+    if (!isDeepStrictEqual(watched, before)) this.#redefine(this.#prometheus(watched));
   }
 
   #redefine(prometheus: OwnTask): void {

@@ -1,7 +1,6 @@
 /** Decides which AWS provider the resources and data sources below a construct get. */
 import type { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import {
-  Annotations,
   Aspects,
   type IAspect,
   TerraformDataSource,
@@ -26,7 +25,8 @@ interface Choice {
 type AwsElement = TerraformResource | TerraformDataSource;
 
 const choices = new WeakMap<IConstruct, Choice>();
-const warned = new WeakSet<IConstruct>();
+/** The construct that reports a missing `provider`, by the one that should have it. */
+const reporters = new WeakMap<IConstruct, IConstruct>();
 
 /** An aspect also reaches the resources that are added after a constructor has run. */
 const SET_PROVIDER: IAspect = {
@@ -40,7 +40,7 @@ const SET_PROVIDER: IAspect = {
  *
  * @param owner the cluster or network to which it belongs, or a construct below that
  * @param provider its property `provider`
- * @throws ValidationError if that provider is in another stack
+ * @throws ValidationError if that is no AwsProvider, or is in another stack
  */
 export function followProvider(scope: IConstruct, owner?: IConstruct, provider?: TerraformProvider): void {
   if (!choices.has(scope)) {
@@ -74,15 +74,13 @@ export function providersOf(scope: IConstruct): AwsProvider[] {
   return TerraformStack.of(scope).allProviders().filter(isAwsProvider);
 }
 
-/** A program may pass on props of its own with this name, so a value of another kind is no error. */
 function usable(scope: IConstruct, provider: unknown): AwsProvider | undefined {
   if (provider === undefined) return undefined;
-  if (!isAwsProvider(provider)) {
-    Annotations.of(scope).addWarning(
-      "'provider' is ignored, because it is not an AwsProvider; pass the result of new AwsProvider(…)",
+  if (!isAwsProvider(provider))
+    throw new ValidationError(
+      scope,
+      "'provider' must be an AwsProvider; pass the result of new AwsProvider(…)",
     );
-    return undefined;
-  }
   validateProviderStack(scope, provider);
   return provider;
 }
@@ -104,20 +102,23 @@ function check(choice: Choice): string[] {
   // the construct of this stack whose property decides
   const own = chain.filter(({ scope }) => isSameStack(scope, choice.scope));
   const deciding = own.find(({ given }) => given) ?? (own.at(-1) as Choice);
-  if (!elements.every(hasProvider)) warnOfImpliedProvider(deciding.scope);
-  return chain.some(({ given }) => given) ? mismatch(deciding) : [];
+  return [
+    ...(elements.every(hasProvider) ? [] : impliedProvider(deciding.scope, choice.scope)),
+    ...(chain.some(({ given }) => given) ? mismatch(deciding) : []),
+  ];
 }
 
 /** Without a default provider, Terraform makes an empty one. Choosing an aliased one instead could move live resources. */
-function warnOfImpliedProvider(scope: IConstruct): void {
+function impliedProvider(scope: IConstruct, reporter: IConstruct): string[] {
   const aliases = providersOf(scope).map(({ alias }) => alias);
-  if (aliases.length === 0 || aliases.includes(undefined) || warned.has(scope)) return;
-  warned.add(scope);
-  Annotations.of(scope).addWarning(
-    `'provider' is not set, and every AwsProvider of this stack has an alias (${aliases.join(", ")}), so Terraform uses the ` +
-      "region and the credentials of your shell; set 'provider' to one of them. If this is deployed already, choose one with " +
-      "the region and the account that it is in",
-  );
+  if (aliases.length === 0 || aliases.includes(undefined)) return [];
+  if (!reporters.has(scope)) reporters.set(scope, reporter);
+  if (reporters.get(scope) !== reporter) return [];
+  return [
+    `'provider' of ${scope.node.path} must be set, because every AwsProvider of this stack has an alias (${aliases.join(", ")}), and ` +
+      "Terraform would use the region and the credentials of your shell; set it to one of them. If this is deployed already, choose " +
+      "one with the region and the account that it is in",
+  ];
 }
 
 /** Compares the regions of a construct and its owner. Their accounts may differ, as in a shared VPC. */

@@ -1,5 +1,6 @@
-import { Annotations, type ITerraformDependable, TerraformStack } from "cdktf";
+import { type ITerraformDependable, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
+import { ValidationError } from "../errors";
 
 /**
  * Returns the dependencies that a resource of this stack can name in `depends_on`.
@@ -20,20 +21,23 @@ export function ownDependencies(
 }
 
 /**
- * The same for the property `dependsOn`. A wrong entry is only a warning, because programs that work may pass on a property of their own
- * with this name.
+ * The same for the property `dependsOn`.
+ *
+ * @throws ValidationError for an entry that Terraform cannot wait for
  */
 export function givenDependencies(scope: Construct, dependsOn: unknown): ITerraformDependable[] {
   // An entry may be a list itself, as in `[cluster.ready]`.
   const entries: unknown[] = [dependsOn ?? []].flat(2);
-  for (const wrong of entries.filter((entry) => !isDependable(entry))) {
+  if (!entries.every(isDependable)) {
+    const wrong = entries.find((entry) => !isDependable(entry));
     const got = Construct.isConstruct(wrong) ? wrong.node.path : `a value of type ${typeof wrong}`;
-    Annotations.of(scope).addWarning(
-      `'dependsOn' must list Terraform resources, data sources or modules, got ${got}, which is ignored; ` +
+    throw new ValidationError(
+      scope,
+      `'dependsOn' must list Terraform resources, data sources or modules, got ${got}; ` +
         "for a task or a job, use 'startAfterTasks' or 'startAfterJobs', and for a cluster, its 'ready'",
     );
   }
-  return ownDependencies(scope, entries.filter(isDependable));
+  return ownDependencies(scope, entries);
 }
 
 function isDependable(entry: unknown): entry is ITerraformDependable {

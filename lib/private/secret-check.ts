@@ -1,16 +1,27 @@
-import { Token } from "cdktf";
+import { TerraformStack, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { warnOfForeignSecret } from "./secret-stack";
+import { referencesIn } from "./references";
 
-/** Checks a secret. The error leaves out its value, because many people may read the output. */
+/**
+ * Checks a secret. The error leaves out its value, because many people may read the output.
+ *
+ * @throws ValidationError if it is a literal, or comes from another stack, which would pass it on as an output in its state
+ */
 export function validateSecret(scope: Construct, property: string, secret: string | undefined): void {
   if (secret === undefined) return;
-  warnOfForeignSecret(scope, property, secret);
   if (!Token.isUnresolved(secret)) {
     throw new ValidationError(
       scope,
       `'${property}' must be a Terraform value, got a literal string, which would end up in the configuration; use a variable`,
     );
   }
+  const own = TerraformStack.of(scope);
+  const other = referencesIn(secret).find(({ originStack }) => originStack !== own)?.originStack;
+  if (other === undefined) return;
+  throw new ValidationError(
+    scope,
+    `'${property}' must come from the stack ${JSON.stringify(own.node.path)}, got a value of ${JSON.stringify(other.node.path)}, ` +
+      "whose state would hold it in clear text; declare its variable in this stack too",
+  );
 }

@@ -28,7 +28,8 @@ export interface SockShopServiceOptions {
    */
   readonly user?: string;
   /**
-   * Whether each `VOLUME` of an image of your own is kept, as for a `MesosTask`. `false` declares its data disposable.
+   * Whether each `VOLUME` of an image of your own is kept, as for a `MesosTask`. `false` declares its data disposable, and lets
+   * a database run without a volume.
    *
    * @default - as for a `MesosTask` if you set `image`; else false, as the shop's `volumes` have all data of customers
    */

@@ -1,4 +1,3 @@
-import { Annotations } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
@@ -8,6 +7,7 @@ import { Launcher } from "../mesos/workloads/deployment/launcher";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { SOCK_SHOP_SERVICES } from "./services";
 import { SESSION_DB } from "./sessions";
+import type { SockShopServiceOptions } from "./service-options";
 
 /** Names of the services that keep data of customers. Their volumes have the same names. */
 export const SHOP_VOLUMES = SOCK_SHOP_SERVICES.filter(({ dataPath }) => dataPath).map(({ name }) => name);
@@ -29,13 +29,14 @@ export function addShopVolumes(
 /**
  * The volumes of the enabled services: those that are given, and new ones if the cluster is not imported.
  *
- * @throws ValidationError when a volume is given for a service that keeps no data in one, or for two
+ * @throws ValidationError when a volume is given for a service that keeps no data in one, or for two, or when a database lacks one
  */
 export function shopVolumes(
   scope: Construct,
   cluster: IMesosCluster,
   enabled: readonly string[],
   given: Readonly<Record<string, IVolume>> = {},
+  services: Readonly<Record<string, SockShopServiceOptions>> = {},
 ): Record<string, IVolume> {
   const unknown = Object.keys(given).find((name) => !SHOP_VOLUMES.includes(name));
   if (unknown !== undefined) {
@@ -53,22 +54,19 @@ export function shopVolumes(
       `'volumes' must differ for each database, got ${JSON.stringify(twice.volumeName)} twice; add another volume`,
     );
   }
-  let missing = SHOP_VOLUMES.filter((name) => enabled.includes(name) && given[name] === undefined);
+  const missing = SHOP_VOLUMES.filter((name) => enabled.includes(name) && given[name] === undefined);
+  const isOwn = cluster instanceof MesosCluster || cluster instanceof HostCluster;
   // A default folder could tie logins to a second agent, or be lost where the given volume is not.
-  if (given["user-db"] !== undefined && missing.includes(SESSION_DB)) {
-    missing = missing.filter((name) => name !== SESSION_DB);
-    Annotations.of(scope).addWarning(
-      `'volumes' has "user-db" but not "${SESSION_DB}", so a restart loses the sessions, and the next order crashes the front end; ` +
-        `give "${SESSION_DB}" a volume on the same agent`,
+  const added = missing.filter((name) => isOwn && (name !== SESSION_DB || given["user-db"] === undefined));
+  const lost = missing.filter((name) => !added.includes(name) && services[name]?.keepImageVolumes !== false);
+  if (lost.length > 0 && !Launcher.of(cluster).isPlainMesos) {
+    const fix = isOwn
+      ? 'add a volume on the agent of "user-db"'
+      : "add volumes in the stack that creates the cluster, and pass them with Volume.fromId";
+    throw new ValidationError(
+      scope,
+      `'volumes' must have ${lost.join(", ")}, or each restart deletes their data; ${fix}, or set 'keepImageVolumes' of these services to false`,
     );
   }
-  if (cluster instanceof MesosCluster || cluster instanceof HostCluster)
-    return { ...given, ...addShopVolumes(cluster, missing) };
-  if (missing.length > 0 && !Launcher.of(cluster).isPlainMesos) {
-    Annotations.of(scope).addWarning(
-      `'volumes' lacks ${missing.join(", ")}, so a restart deletes their data; ` +
-        "add volumes in the stack that creates the cluster, and pass them here with Volume.fromId",
-    );
-  }
-  return given;
+  return isOwn ? { ...given, ...addShopVolumes(cluster, added) } : given;
 }

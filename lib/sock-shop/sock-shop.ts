@@ -137,7 +137,7 @@ export class SockShop extends Construct {
     refuseTooManyReplicas(this, props);
     const enabled = SOCK_SHOP_SERVICES.filter(({ name }) => services[name]?.enabled !== false);
     this.serviceNames = enabled.map(({ name }) => name);
-    this.volumes = shopVolumes(this, props.cluster, this.serviceNames, props.volumes);
+    this.volumes = shopVolumes(this, props.cluster, this.serviceNames, props.volumes, services);
     const shop = { ...props, routes, volumes: this.volumes };
     for (const service of enabled)
       this.#createTask(adapted(service, shop), shop, services[service.name] ?? {});

@@ -6,7 +6,7 @@ import { statsOf } from "../../private/file-stats";
 import { decodeText } from "../../private/text-file";
 import { find, membersOf } from "../reading/tree";
 import { unnamedIn } from "./compose-files";
-import { hasPassword, isSecretName } from "./passwords";
+import { hasPassword, isSecretName } from "../../private/passwords";
 import type { ComposeService } from "./service";
 
 /** The images of an application's services. Those with the same `build` share one. */

@@ -2,7 +2,7 @@
 import { WORD_VARIABLE, wordReference } from "../../contracts/definition-format";
 import { entriesOf, find, membersOf, OWN_VARIABLES, type Path, type Tree } from "../reading/tree";
 import { MOST_VARIABLES, reportSize, type ServiceVariable, variablesOf } from "./environment";
-import { hasPassword, isPassword } from "./passwords";
+import { hasPassword, isPassword } from "../../private/passwords";
 import { repeatsOneOf } from "./repeated-values";
 import type { ComposeService } from "./service";
 

@@ -2,20 +2,24 @@
 import { Token } from "cdktf";
 import { knownMounts } from "../planning/image-volumes";
 import { imageWithFiles } from "../proxies/built-proxy";
-import { hostPortOf } from "./closed-ports";
+import { hostPortOf, type PortContext } from "./closed-ports";
 import type { ServiceWithPorts } from "./planned-ports";
 import { CHALLENGE_ADVICE, ownProxyOf, portList } from "./summary";
 
 const GO_DIRECT =
   "to give it the ports of the file, remove the application's routes and set its property portCidrs";
 
-/** @param cidrs the application's `portCidrs` */
-export function reportPorts(services: readonly ServiceWithPorts[], cidrs: readonly string[]): void {
+/** @param context has the application's `portCidrs` */
+export function reportPorts(
+  services: readonly ServiceWithPorts[],
+  { cidrs, routers }: Pick<PortContext, "cidrs" | "routers">,
+): void {
   const ownProxy = ownProxyOf(services);
   for (const planned of services) {
     reportClosed(planned);
     // With routes from labels, it is behind a proxy under Docker too.
-    if (planned.service.options.routes?.length) warnOfRouter(planned);
+    if (planned.service.options.routes?.length)
+      warnOfRouter(planned, isPublic(planned, routers?.options?.cidrs));
     if (ownProxy?.service === planned.service.name && ownProxy.needsChallenge)
       warnOfCertificates(planned, cidrs);
   }
@@ -32,8 +36,8 @@ function reportClosed({ service, filePorts = [] }: ServiceWithPorts): void {
   }
 }
 
-/** Warns if a route changes the meaning of a proxy's settings. */
-export function warnOfRouter({ service, proxy }: ServiceWithPorts): void {
+/** Warns if a route changes the meaning of a proxy's settings, and refuses one that opens what the proxy keeps private. */
+export function warnOfRouter({ service, proxy }: ServiceWithPorts, isOpen = false): void {
   const endsHttps =
     service.keys.ports?.some((port) => hostPortOf(port) === 443) ||
     proxy?.sites.some(({ isHttps }) => isHttps);
@@ -42,7 +46,7 @@ export function warnOfRouter({ service, proxy }: ServiceWithPorts): void {
   if (!endsHttps && !proxy?.hasAddressRules && !isUnread) return;
   const loop = ". It also gets only HTTP, so a redirect to HTTPS never ends";
   service.report(
-    "warning",
+    isOpen && proxy?.admitsRouter ? "refused" : "warning",
     ["ports"],
     "behind the cluster's router, it sees the router's private address instead of the visitor's, so a rule that admits only " +
       `private addresses admits everyone${endsHttps ? loop : ""}; ${GO_DIRECT}, or move such rules to the route's cidrs`,
@@ -53,8 +57,7 @@ function warnOfCertificates(
   { service, proxy, mounts, imageVolumes }: ServiceWithPorts,
   cidrs: readonly string[],
 ): void {
-  if (!cidrs.some((cidr) => cidr === "0.0.0.0/0" || Token.isUnresolved(cidr)))
-    service.report("warning", ["ports"], CHALLENGE_ADVICE);
+  if (!mayAdmitAll(cidrs)) service.report("warning", ["ports"], CHALLENGE_ADVICE);
   if (proxy?.program !== "caddy") return;
   const folder = `${service.keys.environment?.XDG_DATA_HOME ?? "/data"}/caddy/`;
   const kept = [...mounts, ...knownMounts(imageVolumes), ...(service.options.volumes ?? [])];
@@ -64,4 +67,14 @@ function warnOfCertificates(
       ["volumes"],
       "without a volume, Caddy orders its certificates again after each restart, and Let's Encrypt issues only 5 a week; mount one at /data",
     );
+}
+
+/** Whether everyone may be able to use one of a service's own routes. */
+function isPublic({ service }: ServiceWithPorts, routerCidrs?: readonly string[]): boolean {
+  const served = (service.options.routes ?? []).filter(({ redirectTo }) => redirectTo === undefined);
+  return mayAdmitAll(routerCidrs) && served.some(({ cidrs }) => mayAdmitAll(cidrs));
+}
+
+function mayAdmitAll(cidrs?: readonly string[]): boolean {
+  return cidrs?.some((cidr) => cidr === "0.0.0.0/0" || Token.isUnresolved(cidr)) ?? true;
 }

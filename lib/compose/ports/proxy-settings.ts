@@ -1,4 +1,4 @@
-/** Skims the settings of a proxy that runs as a service. The results give advice and URLs, and never decide who may connect. */
+/** Skims the settings of a proxy that runs as a service. The results give advice, refusals and URLs, and never open anything. */
 import { hasPublicName } from "../../mesos/workloads/task-properties/task-route";
 import type { ComposeService } from "../planning/service";
 import { imageWithFiles } from "../proxies/built-proxy";
@@ -20,6 +20,8 @@ export interface ProxySettings {
   readonly sites: readonly ProxySite[];
   /** Whether it admits or limits visitors by their addresses. */
   readonly hasAddressRules: boolean;
+  /** Whether it admits private addresses, and does not read the visitor's address from a header. */
+  readonly admitsRouter: boolean;
   /** Whether it orders certificates for which the authority must connect to it. */
   readonly needsChallenge: boolean;
 }
@@ -37,6 +39,9 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
 const SETTINGS_FILE = /caddyfile[^/]*$|\.(?:caddy|conf|cfg|template|json|ya?ml|toml)$|\/sites-\w+\//i;
 const ADDRESS_RULE =
   /\b(?:remote_ip|client_ip|limit_(?:req|conn)_zone|require ip|ip(?:allow|white)list)\b|\b(?:allow|deny|src)[ \t]{1,20}[\da-f]{0,4}[.:]/i;
+const PRIVATE_RULE =
+  /\b(?:allow|src|remote_ip|client_ip|require ip)\b[^\n;]{0,200}[ \t](?:private_ranges|10\.|192\.168\.|172\.(?:1[6-9]|2\d|3[01])\.)/i;
+const READS_HEADER = /\b(?:real_ip_header|trusted_proxies|remoteipheader|set-src)\b/i;
 const CADDY_WITHOUT_CHALLENGE =
   /\b(?:local_certs|acme_dns|internal-certs|auto_https (?:off|disable_certs)|tls (?:internal|\/))|^[ \t]{0,20}dns /m;
 const ORDERS_CERTIFICATES = /nginx-(?:proxy-manager|certbot)/;
@@ -57,6 +62,7 @@ export function proxySettingsOf(service: ComposeService, project: Tree): ProxySe
     program,
     sites: sites.filter(({ host }) => HOST.test(host) && !host.endsWith(".localhost")).slice(0, MOST_SITES),
     hasAddressRules: ADDRESS_RULE.test(all),
+    admitsRouter: PRIVATE_RULE.test(all) && !READS_HEADER.test(all),
     needsChallenge:
       program === "caddy"
         ? sites.some(mayBePublic) && !CADDY_WITHOUT_CHALLENGE.test(all)

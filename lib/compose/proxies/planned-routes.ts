@@ -52,7 +52,8 @@ export function plannedRoutes(
     const needsCertificate = secured.has(route.host) && hasPublicName(route);
     reportHost(route.host ?? "", needsCertificate, rule, reporter);
     const show = (text: string, setting = origin) => shown(text, setting, lookup);
-    const isPlain = route.host !== undefined && !secured.has(route.host);
+    // Without a host, only a route with a password must ask for HTTP.
+    const isPlain = (route.host ?? route.htpasswd) !== undefined && !secured.has(route.host);
     return {
       service,
       route: isPlain ? { ...route, certificate: RouteCertificate.none() } : route,

@@ -45,7 +45,7 @@ import { keepClusterRegion } from "../live-cluster-rules/kept-region";
 import { MasterCount } from "../live-cluster-rules/master-count";
 import { outdatedMachines } from "../live-cluster-rules/outdated-machines";
 import { refuseSameName } from "../live-cluster-rules/same-name";
-import { keepWeaveRange } from "../live-cluster-rules/weave-range";
+import { keepNameAndRange } from "../live-cluster-rules/kept-name-and-range";
 import { leanAgentArchive } from "../../node/node-files";
 import type { NodeArtifacts } from "../../node/node-artifacts";
 import { ZOOKEEPER_PORT } from "../../../contracts/ports";
@@ -172,7 +172,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     const privateKey = checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh));
     this.#firewall = createFirewall(this, options, plan);
     const { groupIds } = this.#firewall;
-    keepWeaveRange(this, plan.weave.ipRange);
+    keepNameAndRange(this, props.clusterName, plan.weave.ipRange);
     const [reachable, record] = createChecks(this, options, plan, this.#firewall);
     const checks = [reachable, record];
     this._nodes = new Nodes(this, { plan, options, securityGroupIds: groupIds, dependsOn: checks });

@@ -7,7 +7,7 @@ import type { ClusterHost } from "./cluster-host";
 
 /** Properties for `HostCluster`. */
 export interface HostClusterProps extends LauncherOptions, NodeOptions {
-  /** Name of the cluster: at most 32 lower-case letters, digits and hyphens, beginning with a letter. */
+  /** Name of the cluster: at most 32 lower-case letters, digits and hyphens, beginning with a letter. A live cluster keeps it. */
   readonly clusterName: string;
   /** Hosts that become masters: 1, 3 or 5. A live cluster keeps their order, and can only go from 1 to 3, with `cdktf-mesos add-masters`. */
   readonly masters: ClusterHost[];

@@ -22,7 +22,7 @@ import { Routers } from "../../access/routes/routers";
 import { otherKeyFiles } from "../../ssh/host-logins";
 import type { MesosHost } from "../../ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "../../ssh/private-key";
-import { keepWeaveRange } from "../live-cluster-rules/weave-range";
+import { keepNameAndRange } from "../live-cluster-rules/kept-name-and-range";
 import { HostVolumes } from "../../workloads/volumes/host-volumes";
 import type { HostVolumeProps, IVolume } from "../../workloads/volumes/volume";
 import type { PlannedHost } from "./cluster-host";
@@ -259,7 +259,7 @@ export class HostCluster extends Construct implements IMesosCluster {
   ): ITerraformDependable[] {
     const { masters, agents, ssh, weave } = this.#plan;
     const { registryAuth, forget = false, gone = [] } = props;
-    keepWeaveRange(this, weave.ipRange);
+    keepNameAndRange(this, props.clusterName, weave.ipRange);
     const dependsOn = [guard.passed];
     if (registryAuth !== undefined) {
       const lifecycle = usableRegistryAuth(this, registryAuth);

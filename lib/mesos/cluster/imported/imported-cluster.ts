@@ -1,4 +1,4 @@
-import { Annotations, Token, type TerraformProvider } from "cdktf";
+import { Token, type TerraformProvider } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { followProvider } from "../../../private/aws-provider";
@@ -186,8 +186,9 @@ function withOwnIds(masters: readonly MesosHost[]): MesosHost[] {
 
 function validateAttributes(scope: Construct, attributes: MesosClusterAttributes): void {
   validateMasters(scope, attributes.masters);
+  // first, because the next error shows the URL
+  refusePassword(scope, attributes.masterUrl);
   validateMasterUrl(scope, attributes.masterUrl);
-  warnOfPassword(scope, attributes.masterUrl);
   validateOwnerName(scope, "clusterName", attributes.clusterName);
   const { agentCount, agentResources } = attributes;
   if (agentCount !== undefined) validateWholeNumber(scope, "agentCount", agentCount, [1, 1000]);
@@ -229,10 +230,11 @@ function validateMasterUrl(scope: Construct, url: string): void {
   }
 }
 
-function warnOfPassword(scope: Construct, url: string): void {
+function refusePassword(scope: Construct, url: string): void {
   if (!/^zk:\/\/[^/@]*:[^/@]*@/.test(url)) return;
-  Annotations.of(scope).addWarning(
-    "'masterUrl' contains a password, which Terraform's state holds in clear text; " +
+  throw new ValidationError(
+    scope,
+    "'masterUrl' must not contain a password, which Terraform's state would hold in clear text; " +
       "save the URL in a file on each master, and set 'masterUrl' to file:///PATH",
   );
 }

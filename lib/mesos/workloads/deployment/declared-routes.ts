@@ -42,6 +42,7 @@ export class DeclaredRoutes {
       validate: () => [
         ...this.loops(inApp.get(root) ?? []),
         ...this.problems(),
+        ...this.exposedPasswords(),
         ...(routers ? webPortProblems(routers, [...this.routes.values()][0]?.taskName) : []),
       ],
     });
@@ -125,21 +126,23 @@ export class DeclaredRoutes {
   private warn(cluster: IConstruct): void {
     for (const text of this.routers ? directPortWarnings(this.routers) : [])
       Annotations.of(cluster).addWarning(text);
-    this.warnOfPasswords(cluster);
   }
 
-  private warnOfPasswords(cluster: IConstruct): void {
+  private exposedPasswords(): string[] {
     const { options, balancer } = this.routers ?? {};
-    for (const [title, { route, path }] of this.routes) {
-      if (options === undefined || (route.password ?? route.htpasswd) === undefined) continue;
-      const hasHttps =
-        balancer?.proxies === undefined ? hasCertificate(route, options) : balancer.isPlain !== true;
-      if (hasHttps) continue;
-      Annotations.of(cluster).addWarning(
-        `the route ${title} of ${path} has a password but no certificate, so browsers send the password in clear text; ` +
-          `give ${balancer?.isPlain ? "the LoadBalancer a 'certificateArn'" : "it a public host name or a certificate of your own"}`,
+    if (options === undefined) return [];
+    return [...this.routes].flatMap(([title, { route, path }]) => {
+      if ((route.password ?? route.htpasswd) === undefined || route.certificate?._kind === "none") return [];
+      if (balancer?.proxies === undefined ? hasCertificate(route, options) : balancer.isPlain !== true)
+        return [];
+      const fix = balancer?.isPlain
+        ? "the LoadBalancer a 'certificateArn'"
+        : "it a public host name or a certificate of your own";
+      return (
+        `${path}: 'routes' must have a certificate if they have a password, got none for ${title}, so browsers would send it in ` +
+        `clear text; give ${fix}, or accept that with certificate: RouteCertificate.none()`
       );
-    }
+    });
   }
 
   private loops(others: readonly DeclaredRoutes[]): string[] {

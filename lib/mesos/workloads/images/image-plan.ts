@@ -24,7 +24,7 @@ import {
 } from "./build-context";
 import { DockerIgnore } from "./docker-ignore";
 import { ImageStore } from "./image-store";
-import { secretRules, withoutPlans } from "./secret-files";
+import { copiesSecrets, secretRules, withoutPlans } from "./secret-files";
 import type { FolderImageOptions, ImageFolder } from "./task-image";
 
 /** All that a build needs, and the name of its result. */
@@ -73,9 +73,9 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
   try {
     const dockerfile = options.dockerfileText ?? readText(file);
     const ignored = [...IGNORED, ...projectRules(scope, source, folder)];
-    const entries = listFiles(scope, folder, file, ignored, options.exclude ?? []);
+    const { entries, lines } = listFiles(scope, folder, file, ignored, options.exclude ?? []);
+    if (copiesSecrets(folder, entries, lines, dockerfile)) throw envFileError(scope, source.folder);
     warnOfLineEnds(scope, source.folder, scriptsWithCr(folder, entries));
-    if (entries.some(({ path }) => path === ".env")) warnOfEnvFile(scope, source.folder);
     const tag = sha256(JSON.stringify([dockerfile, args, options.version, contextHash(folder, entries)]));
     return { name, store, tag: tag.slice(0, 16), folder, entries, dockerfile, args };
   } catch (error) {
@@ -174,14 +174,14 @@ function projectRules(scope: Construct, { project }: ImageFolder, folder: string
   return ["**/cdktf.out", ...(isWithin ? [path.replace(/[\\*?[!#]/g, "\\$&")] : [])];
 }
 
-/** The files for the build. The rules themselves are not among them: the builder would apply them a second time. */
+/** The files for the build, and the lines of `.dockerignore`. The rules themselves are not among them: the builder would apply them a second time. */
 function listFiles(
   scope: Construct,
   folder: string,
   dockerfile: string,
   ignored: readonly string[],
   exclude: readonly string[],
-): ContextEntry[] {
+): { entries: ContextEntry[]; lines: string[] } {
   const names = [".dockerignore", ".containerignore"];
   const file = [`${dockerfile}.dockerignore`, ...names.map((name) => join(folder, name))].find(fs.existsSync);
   const lines = file === undefined ? [] : readText(file).split(/\r?\n/);
@@ -194,7 +194,8 @@ function listFiles(
       `${file === undefined ? "'image.exclude'" : JSON.stringify(file)} must have patterns of paths, ${(error as Error).message}`,
     );
   }
-  return withoutPlans(folder, listContext(folder, rules, fs.realpathSync(App.of(scope).outdir)), lines);
+  const entries = listContext(folder, rules, fs.realpathSync(App.of(scope).outdir));
+  return { entries: withoutPlans(folder, entries, lines), lines };
 }
 
 function warnOfLineEnds(scope: Construct, folder: string, [first, ...more]: readonly string[]): void {
@@ -206,10 +207,11 @@ function warnOfLineEnds(scope: Construct, folder: string, [first, ...more]: read
   );
 }
 
-function warnOfEnvFile(scope: Construct, folder: string): void {
-  Annotations.of(scope).addWarning(
-    `the build gets ${JSON.stringify(join(folder, ".env"))}, so the image may keep its secrets, and each change of it builds again. ` +
-      "Unless the build needs it, list it in .dockerignore",
+function envFileError(scope: Construct, folder: string): ValidationError {
+  return new ValidationError(
+    scope,
+    `'image' must not copy the secrets in ${JSON.stringify(join(folder, ".env"))} by accident, got a Dockerfile that copies the whole ` +
+      'folder; add the line ".env" to .dockerignore there, or "!.env" if the build needs that file',
   );
 }
 

@@ -1,4 +1,4 @@
-/** Recognizes passwords by their names and their forms. Only commands, configs and build arguments need that. */
+/** Recognizes passwords by their names and their forms. */
 
 /** Names of variables and options that hold passwords. Others end in words like these, but hold something else. */
 const SECRET_NAME =
