@@ -66,7 +66,7 @@ async function deployNamed(names: readonly string[], options: DeployOptions): Pr
     } catch (error) {
       // The migration deploys whole stacks, so any other deploy ends with the gate's advice.
       if (!needsMigration(error) || choice.services.size > 0 || flags.length > 0) throw error;
-      const migrated = await migrate(session, options);
+      const migrated = await migrate(session, options, names);
       const others = runners.filter(({ name }) => !migrated.includes(name));
       if (others.length > 0) await deployStacks(session, others, options, names, choice);
     }

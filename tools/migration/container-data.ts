@@ -91,7 +91,7 @@ function ownVolumes({ volumes = [] }: Container, { definition }: StoredTask, now
     .filter((path) => !now?.data?.otherPaths.some((other) => isWithin(path, other)));
 }
 
-/** A copy for each folder that gets a mount, the outer ones first. */
+/** A copy for each folder that gets a mount. Each replaces its folder in the volume, so the outer ones there come first. */
 function wantedCopies(
   container: Container,
   old: StoredTask,
@@ -121,7 +121,7 @@ function wantedCopies(
     const paths = open.filter((one) => isWithin(one, path));
     return { container, path, to: { volume: store.volume, folder: folder + path }, store: { folder, paths } };
   });
-  return [...ofMounts, ...ofStore].sort((one, other) => one.path.length - other.path.length);
+  return [...ofMounts, ...ofStore].sort((one, other) => one.to.folder.length - other.to.folder.length);
 }
 
 /** A refusal for a container on an agent without a login. A new volume shows that its folder has data, whatever the image says. */

@@ -18,6 +18,8 @@ export interface Facts {
   readonly isComplete: boolean;
   /** The connections between tasks that were open, or had just been closed. */
   readonly connections: readonly Connection[];
+  /** Those from tasks to ports of the cluster's machines. */
+  readonly machinePorts: readonly Omit<Connection, "to">[];
   readonly agents: readonly Agent[];
 }
 

@@ -2,6 +2,7 @@
 import { OLD_FORMAT_ERROR } from "../../lib/contracts/format";
 import { type ApplyOptions, confirm } from "../deploy/apply";
 import { Results } from "../deploy/progress/results";
+import { checkServices } from "../deploy/service-check";
 import type { Session } from "../deploy/session";
 import type { Block } from "../stacks/template";
 import { COMMAND } from "../terminal/command-name";
@@ -63,11 +64,13 @@ export function requireNoRefusals({ clusters }: Pick<Migration, "clusters">): vo
 /**
  * Shows the plan, asks, and migrates.
  *
+ * @param names those on the command line
  * @returns the names of the stacks that it has migrated and deployed
  */
 export async function migrate(
   session: Session,
   options: ApplyOptions & { readonly skipUrlCheck?: boolean },
+  names: readonly string[],
 ): Promise<string[]> {
   const migration = await planMigration(session);
   const { stacks, clusters } = migration;
@@ -98,6 +101,11 @@ export async function migrate(
   } finally {
     for (const release of releases) release();
   }
+  // Terraform does not look at the services that an earlier run has started. A repair needs the present format, so this comes last.
+  await checkServices(
+    { ...session, names, options },
+    works.flatMap(({ work }) => work.deployed ?? []),
+  );
   print("The migration is done.");
   for (const { stack } of stacks) results.changed(stack.name);
   await results.print();

@@ -4,6 +4,7 @@ import * as fs from "node:fs";
 import { join, posix } from "node:path";
 import { FORMAT } from "../../lib/contracts/format";
 import type { CloudConfig } from "../../lib/machine/cloud-config";
+// eslint-disable-next-line no-restricted-syntax -- this file of the library does not load cdktf
 import { tarGzip } from "../../lib/machine/tar";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { launcherScript } from "../cluster-client/launcher-directory";

@@ -19,7 +19,10 @@ const SHORT_NAMES = [
  *
  * @param variables the values of its variables and secrets, by their names
  */
-export function mentionedHosts(definition: TaskInfo, variables: ReadonlyMap<string, string>): string[] {
+export function mentionedHosts(
+  definition: Partial<TaskInfo>,
+  variables: ReadonlyMap<string, string>,
+): string[] {
   const { value = [], arguments: words = [] } = definition.command ?? {};
   const own = [...variables].filter(([name]) => !/^no_proxy$/i.test(name));
   const text = [[value, words].flat().join(" "), ...own.map((variable) => variable.join("="))].join("\n");

@@ -9,10 +9,15 @@ const OF_PROJECT = ["deploy", "diff", "destroy", "upgrade"];
 
 /** Says that a cluster is not migrated yet, and how to do that. */
 export function migrationAdvice({ migration, otherProject }: DeployedCluster): string {
-  if (migration === "unfinished")
-    return `the migration has not finished; to continue it, run: npx ${COMMAND} deploy`;
+  if (migration === "unfinished") return unfinishedAdvice();
   const where = otherProject === undefined ? "" : ` in ${otherProject}, and then here`;
   return `the cluster is still in the format of an earlier release; to migrate it, run${where}: npx ${COMMAND} deploy`;
+}
+
+/** @param project the folder of the project that has begun the migration, if that is another one */
+export function unfinishedAdvice(project?: string): string {
+  const where = project === undefined ? "" : ` in ${project}`;
+  return `the migration has not finished; to continue it, run${where}: npx ${COMMAND} deploy`;
 }
 
 /** @throws Error if the command needs a migrated cluster, and this one is not */

@@ -34,10 +34,12 @@ export async function planSurveyed(
   const facts =
     stored?.facts ??
     (renewal === "nothing"
-      ? { ...live, tasks: [], containers: [], strays: [], connections: [] }
+      ? { ...live, tasks: [], containers: [], strays: [], connections: [], machinePorts: [] }
       : await withFolders(live, declaredOn(cluster), measure));
   const agents = cluster.isOwn ? [...survey.agents.keys()] : undefined;
-  return planCluster({ name, renewal, facts, stacks, agents, journal: stored?.journal ?? [] });
+  const journal = stored?.journal ?? [];
+  const migrated = journal.includes(READY) ? live.tasks : [];
+  return planCluster({ name, renewal, facts, stacks, agents, journal, migrated });
 }
 
 function renewalOf({ name, isOwn }: Surveyed, survey: Survey, journal?: readonly string[]): Renewal {

@@ -18,13 +18,9 @@ const DOWNTIME = {
  * @param newRebootHours the hours in which machines reboot for updates, if they have not done so far
  */
 export function planLines(plan: ClusterPlan, newRebootHours?: string): string[] {
-  const { facts, renewal, declared } = plan;
+  const { facts, renewal } = plan;
   const hasBegun = renewal !== "nothing" && plan.journal.length > 0;
   const foreign = renewal === "nothing" ? [] : plan.foreign;
-  const ofPairs = (pairs: ClusterPlan["stopped"]) => pairs.map(({ now }) => now);
-  const running = facts.tasks.filter(
-    ({ name, isJob }) => isJob && facts.containers.some((one) => one.name === name),
-  );
   const unreached = facts.tasks.filter(({ name }) =>
     facts.containers.some((one) => one.name === name && one.host === undefined),
   );
@@ -62,26 +58,7 @@ export function planLines(plan: ClusterPlan, newRebootHours?: string): string[] 
           foreign.filter(({ isJob }) => !isJob),
         ),
     ],
-    Tasks: [
-      listed(
-        "new",
-        declared.filter(({ name }) => !facts.tasks.some((task) => task.name === name)),
-      ),
-      listed("removed", plan.removed),
-      listed("stopped, as before", ofPairs(plan.stopped.filter(({ old }) => old.isStopped))),
-      listed(
-        "scaled, as before",
-        plan.scaled.map(({ old }) => ({ name: `${old.name}=${old.scale}` })),
-      ),
-      listed(
-        "back at the declared number of replicas when you start them",
-        ofPairs(plan.stopped.filter(({ old }) => old.isStopped && old.scale !== undefined)),
-      ),
-      listed("finished, and not run again", ofPairs(plan.finished)),
-      listed("RUN AGAIN, because their image, command, variables or files differ", plan.repeated),
-      listed("ended in the middle of a run", running),
-      listed("of another project, and down until you deploy that with this release", foreign),
-    ],
+    Tasks: taskLines(plan, foreign),
     Changes: plan.differences.map(({ names, text }) => `${names.join(", ")}: ${text}`),
   };
   const lines = Object.entries(sections).flatMap(([title, texts]) =>
@@ -94,6 +71,34 @@ export function planLines(plan: ClusterPlan, newRebootHours?: string): string[] 
     `Migration of the cluster ${plan.name} (${stacks}), which an earlier release has deployed:`,
     ...lines,
   ].map(printable);
+}
+
+function taskLines(plan: ClusterPlan, foreign: ClusterPlan["foreign"]): (string | false)[] {
+  const { facts, declared } = plan;
+  const ofPairs = (pairs: ClusterPlan["stopped"]) => pairs.map(({ now }) => now);
+  const running = facts.tasks.filter(
+    ({ name, isJob }) => isJob && facts.containers.some((one) => one.name === name),
+  );
+  return [
+    listed(
+      "new",
+      declared.filter(({ name }) => !facts.tasks.some((task) => task.name === name)),
+    ),
+    listed("removed", plan.removed),
+    listed("stopped, as before", ofPairs(plan.stopped.filter(({ old }) => old.isStopped))),
+    listed(
+      "scaled, as before",
+      plan.scaled.map(({ old }) => ({ name: `${old.name}=${old.scale}` })),
+    ),
+    listed(
+      "back at the declared number of replicas when you start them",
+      ofPairs(plan.stopped.filter(({ old }) => old.isStopped && old.scale !== undefined)),
+    ),
+    listed("finished, and not run again", ofPairs(plan.finished)),
+    listed("RUN AGAIN, because their image, command, variables or files differ", plan.repeated),
+    listed("ended in the middle of a run", running),
+    listed("of another project, and down until you deploy that with this release", foreign),
+  ];
 }
 
 /** The size of some copies, like `48 MiB`. */

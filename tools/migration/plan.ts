@@ -14,7 +14,7 @@ import {
 import type { Facts, StoredTask } from "./facts";
 import type { StoredState } from "./gate";
 import { taskEntry } from "./journal";
-import { missingLinks } from "./links";
+import { missingAccess, missingLinks } from "./links";
 import { type DeclaredTask, declaredTasks, type ProgramStack } from "./program";
 import { savedData } from "./saved-data";
 import { instancesIn, valueIn } from "./state";
@@ -38,6 +38,8 @@ export interface OldCluster {
   readonly stacks: readonly OldStack[];
   /** Empty until the migration has begun. */
   readonly journal: readonly string[];
+  /** The tasks that the new launcher has by now, also those of other projects. */
+  readonly migrated: readonly StoredTask[];
   /** The hosts of the agents that it has now, if these stacks know all. */
   readonly agents?: readonly string[];
 }
@@ -121,7 +123,8 @@ export function planCluster(cluster: OldCluster): ClusterPlan {
       ...refusals,
       ...movedData(pairs, declared, stacks),
       ...pairs.flatMap(misreadings),
-      ...missingLinks(facts, declared),
+      ...missingLinks(facts, declared, cluster.migrated),
+      ...missingAccess(facts, declared),
       ...lackOfMemory(cluster, pairs),
     ],
   };

@@ -13,6 +13,7 @@ import { clusterSummaries, type Task } from "../stacks/cluster-summary";
 import { metadataOf } from "../stacks/resource-metadata";
 import type { Template } from "../stacks/template";
 import { variablesIn } from "./definitions";
+import { mentionedHosts } from "./mentioned-hosts";
 
 /** A synthesized stack. */
 export interface ProgramStack {
@@ -45,6 +46,8 @@ export interface DeclaredTask {
   readonly data?: ServiceData;
   /** The SHA-256 of each variable and secret whose value the synth knows, by its name. */
   readonly values: ReadonlyMap<string, string>;
+  /** The tasks whose host names are in these values or in its command. */
+  readonly mentions: readonly string[];
 }
 
 /** The services and jobs of a stack on the cluster with this name. */
@@ -66,6 +69,8 @@ export function declaredTasks(stack: ProgramStack, cluster: string): DeclaredTas
     if (resource.cluster !== cluster) return [];
     const summary = summaries.find((one) => one.name === name);
     const data = records.find((one) => one.task === name);
+    const values = [...valuesOf(task, stack.folder)];
+    const texts = new Map(values.map(([key, value]) => [key, String(value)]));
     return [
       {
         name,
@@ -81,7 +86,8 @@ export function declaredTasks(stack: ProgramStack, cluster: string): DeclaredTas
         routes: summary?.routes ?? [],
         mounts: data?.mounts ?? mountsOf(summary, definition.info),
         data,
-        values: valuesOf(task, stack.folder),
+        values: new Map(values.map(([key, value]) => [key, sha256(value)])),
+        mentions: mentionedHosts(definition.info, texts).filter((other) => other !== name),
       },
     ];
   };
@@ -108,7 +114,7 @@ function mountsOf(summary: Task | undefined, { container }: Partial<TaskInfo>): 
 }
 
 /** A secret that the synth knows is in a file, which either the script or Terraform uploads. */
-function valuesOf({ resource, definition }: Job, folder: string): Map<string, string> {
+function valuesOf({ resource, definition }: Job, folder: string): Map<string, string | Buffer> {
   const { environment } = scriptCall(resource, "start-service") ?? scriptCall(resource, "deploy-job") ?? {};
   const files = [
     ...(environment?.SECRET_FILES ?? "").matchAll(/^(?<file>\S+) "(?<name>.*)"$/gm),
@@ -118,12 +124,12 @@ function valuesOf({ resource, definition }: Job, folder: string): Map<string, st
   ];
   const secrets = files.flatMap(({ groups: { name = "", file = "" } = {} }) => {
     const found = path.resolve(folder, file.replace("${path.module}", "."));
-    return fs.existsSync(found) ? [[name, sha256(fs.readFileSync(found))] as const] : [];
+    return fs.existsSync(found) ? [[name, fs.readFileSync(found)] as const] : [];
   });
   const plain = variablesIn(definition.info).flatMap(({ name, value }) =>
-    value === undefined || value === UNKNOWN ? [] : [[name, sha256(value)] as const],
+    value === undefined || value === UNKNOWN ? [] : [[name, value] as const],
   );
-  return new Map([...plain, ...secrets]);
+  return new Map<string, string | Buffer>([...plain, ...secrets]);
 }
 
 /** In hexadecimal digits. */

@@ -26,6 +26,12 @@ interface MesosState {
   }[];
 }
 
+/** A protected container still reaches DNS, and its executor the agent. */
+const OPEN_PORTS = [53, 5051];
+
+/** Linux gives ports from here on to the clients of connections. */
+const FIRST_CLIENT_PORT = 32768;
+
 /** Parses the lines `PATH CONTENT_IN_BASE64` of those scripts. */
 export function parseFiles(printed: string): Files {
   const lines = [...printed.matchAll(/^(.+) ([\w+/=]*)$/gm)];
@@ -84,7 +90,7 @@ export function readFacts(survey: Survey): Facts {
     containers,
     strays: found.flatMap((one) => (one.host === undefined || containers.includes(one) ? [] : one.id)),
     isComplete: masters.some((files) => "mesos/state" in files),
-    connections: connectionsOf(containers, survey),
+    ...connectionsOf(containers, survey),
     agents: [...survey.agents].map(([host, files]) => agentOf(host, files)),
   };
 }
@@ -118,7 +124,10 @@ function volumesIn(configuration: string | undefined): string[] | undefined {
 }
 
 /** Either end may be the one that still has a closed connection. */
-function connectionsOf(containers: readonly Container[], { agents }: Survey): Connection[] {
+function connectionsOf(
+  containers: readonly Container[],
+  { masters, agents }: Survey,
+): Pick<Facts, "connections" | "machinePorts"> {
   const ends = containers.map(({ id, name, host = "" }) => {
     const printed = (what: string) => agents.get(host)?.[`container/${id}/${what}`] ?? "";
     const sockets = [...printed("sockets").matchAll(/^(\S+)\s.*\s\S+:(\d+)\s+(\S+):(\d+|\*)\s*$/gm)].map(
@@ -145,7 +154,20 @@ function connectionsOf(containers: readonly Container[], { agents }: Survey): Co
   const apart = all.filter(
     ({ from, to }) => from !== to || ends.filter(({ name }) => name === to).length > 1,
   );
-  return [...new Map(apart.map((one) => [JSON.stringify(one), one])).values()];
+  const machines = [...masters.values(), ...agents.values()].map(
+    (files) => /^NODE_ADDRESS="(.*)"$/m.exec(files["/etc/cdktf-mesos/facts.env"] ?? "")?.[1],
+  );
+  const machinePorts = ends.flatMap(({ name: from, sockets, ports }) =>
+    sockets
+      .filter(({ port, peer }) => machines.includes(peer) && !ports.includes(port))
+      .filter(({ peerPort }) => peerPort < FIRST_CLIENT_PORT && !OPEN_PORTS.includes(peerPort))
+      .map(({ peerPort: port }) => ({ from, port })),
+  );
+  return { connections: distinct(apart), machinePorts: distinct(machinePorts) };
+}
+
+function distinct<T>(all: readonly T[]): T[] {
+  return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
 }
 
 function agentOf(host: string, files: Files): Agent {

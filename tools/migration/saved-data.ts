@@ -5,8 +5,15 @@ import type { Copy } from "./container-data";
 import { isWithin } from "./definitions";
 import { archiveName, type Facts, MIGRATION_FOLDER } from "./facts";
 import { filledEntry, isFilled, taskEntry } from "./journal";
-import type { OldCluster } from "./plan";
-import type { DeclaredTask } from "./program";
+import type { DeclaredTask, ProgramStack } from "./program";
+
+/** The part of an `OldCluster` that decides where the saved folders go. */
+interface Saving {
+  readonly facts: Facts;
+  readonly stacks: readonly ProgramStack[];
+  readonly journal: readonly string[];
+  readonly agents?: readonly string[];
+}
 
 /** The saved folders that are in no volume yet. */
 export interface SavedData {
@@ -28,7 +35,7 @@ export function savedFolders({ containers }: Facts): Copy[] {
 
 /** @param wanted the copies that the program needs */
 export function savedData(
-  cluster: OldCluster,
+  cluster: Saving,
   declared: readonly DeclaredTask[],
   wanted: readonly Copy[],
 ): SavedData {
@@ -50,6 +57,7 @@ export function savedData(
     refusals: [
       ...lost.flatMap((copy) => (copy.to === undefined ? [] : lostText(copy))),
       ...copies.flatMap((copy) => misplaced(copy, wanted, declared)),
+      ...sharedFolders(copies),
       ...(journal.length === 0 ? lackOfRoom(facts, copies) : []),
       ...smallDisks(cluster, copies),
     ],
@@ -81,6 +89,23 @@ function misplaced(
   ];
 }
 
+/** A refusal for each copy that would replace an earlier one of its container. */
+function sharedFolders(copies: readonly Copy[]): string[] {
+  return copies.flatMap(({ container, path, to }, index) => {
+    const other = copies
+      .slice(0, index)
+      .find(
+        (one) =>
+          one.container === container && one.to?.volume === to?.volume && one.to?.folder === to?.folder,
+      );
+    if (to === undefined || other === undefined) return [];
+    return (
+      `${container.name} has data in ${other.path} and in ${path}, and both would move into the same folder of the volume ${to.volume}; ` +
+      "give each mount its own 'subPath', or add one of them only after the migration"
+    );
+  });
+}
+
 function lackOfRoom({ agents }: Facts, copies: readonly Copy[]): string[] {
   return agents.flatMap(({ host, freeKiB = Infinity }) => {
     const own = copies.filter(({ container }) => container.host === host);
@@ -91,7 +116,7 @@ function lackOfRoom({ agents }: Facts, copies: readonly Copy[]): string[] {
   });
 }
 
-function smallDisks({ stacks }: OldCluster, copies: readonly Copy[]): string[] {
+function smallDisks({ stacks }: Saving, copies: readonly Copy[]): string[] {
   return stacks
     .flatMap(({ template }) => resourcesOf(template, "aws_ebs_volume"))
     .flatMap(({ args: { tags, size } }) => {

@@ -41,6 +41,8 @@ export interface StackProps {
 }
 
 export class Stack implements StackWork {
+  /** The stack with the plan that has started its tasks in this run. */
+  public deployed?: PlannedStack;
   private readonly runner: StackRunner;
   private readonly signal: AbortSignal;
 
@@ -118,7 +120,9 @@ export class Stack implements StackWork {
     const { runner, signal } = this;
     const replaced = dataRecords(runner.template);
     progress(`${runner.name}: starting the tasks`);
-    await this.apply(runner.planVariant(withoutRepeats(runner.template, plans), { replaced }, signal), plans);
+    const planning = runner.planVariant(withoutRepeats(runner.template, plans), { replaced }, signal);
+    await this.apply(planning, plans);
+    this.deployed = await planning;
   }
 
   public async recordFormat(): Promise<void> {

@@ -20,7 +20,7 @@ beforeEach(() => (sandbox = new Sandbox()));
 afterEach(() => sandbox.remove());
 
 /** Runs a command on a cluster whose launcher does not report `well`. This ssh connects nowhere. */
-function run(words: string, outputs: object, healthy: boolean | null = null) {
+function run(words: string, outputs: object, healthy: boolean | null = null, before = ":") {
   const mesos = [{ framework: "F-1", state: "TASK_RUNNING", agent: "10.0.1.5", healthy }];
   const replica = {
     task: "web-1-20260101000000",
@@ -33,7 +33,7 @@ function run(words: string, outputs: object, healthy: boolean | null = null) {
   sandbox.command("terraform", `echo '${JSON.stringify(outputs)}'`);
   sandbox.command(
     "ssh",
-    `${BEGINS}; if [[ $* == */bin/status* ]]; then echo '${JSON.stringify([replica])}'; fi`,
+    `${BEGINS}; ${before}; if [[ $* == */bin/status* ]]; then echo '${JSON.stringify([replica])}'; fi`,
   );
   return sandbox.run(
     sandbox.write("run", `cd "$HOME" && exec '${process.execPath}' '${COMMAND}' ${words}`),
@@ -69,5 +69,37 @@ it.each([
     code,
     stdout: expect.stringContaining("web-1"),
     stderr: expect.stringContaining(ADVICE),
+  });
+});
+
+describe.each([
+  ["still has its old outputs", own()],
+  ["has the outputs of a migration", own(0)],
+])("a cluster whose migration has removed the launcher, and that %s", (_, outputs) => {
+  const UNFINISHED = "the migration has not finished; to continue it, run: npx cdktf-mesos deploy";
+  const RETIRED = `case $* in
+    */migration/journal*) printf '\\nhalted\\n'; exit ;;
+    */bin/status*) echo 'sudo: status: command not found' >&2; exit 1 ;;
+  esac`;
+
+  it("gets only the command that continues it from status", async () => {
+    const { code, stdout, stderr } = await run("status", outputs, null, RETIRED);
+
+    expect([code, stdout, stderr]).toEqual([2, "", `cdktf-mesos: ${UNFINISHED}\n`]);
+  });
+});
+
+it("other commands name the migration too, if the masters have no launcher", async () => {
+  const { stderr } = await run("ps", own(0), null, "echo 'command not found' >&2; exit 1");
+
+  expect(stderr).toContain("; to finish the migration, run: npx cdktf-mesos deploy");
+});
+
+it("status shows the replicas once the migration has set up the machines", async () => {
+  const ready = `if [[ $* == */migration/journal* ]]; then printf 'halted\\nready\\n'; fi`;
+
+  expect(await run("status", own(0), null, ready)).toMatchObject({
+    stdout: expect.stringContaining("web-1"),
+    stderr: expect.stringContaining("the migration has not finished"),
   });
 });

@@ -35,6 +35,15 @@ for (const name of ["first", "second"]) {
 app.synth();
 `;
 
+/** Fails after the task of the second stack has started. */
+const FAILING_STEP = `
+const second = app.node.findChild("second");
+const task = second.node.findChild("Cache").node.findChild("Resource");
+second.addOverride("resource.null_resource.Fails", {
+  depends_on: ["null_resource." + task.friendlyUniqueId],
+  provisioner: [{ "local-exec": { command: "false" } }],
+});`;
+
 // The first has a unit for each task, and the second one process, whose frameworks outlive it.
 for (const release of ["c8bdaba4", "62b1d828"])
   describeTerraform(`a plain Mesos with the launcher of ${release}`, () => {
@@ -92,11 +101,23 @@ for (const release of ["c8bdaba4", "62b1d828"])
     });
 
     it("gets those tasks back with the deploy of that project, which stops nothing", async () => {
+      const file = join(project.project, "main.ts");
+      const program = fs.readFileSync(file, "utf8");
+      fs.writeFileSync(file, program.replace("app.synth()", `${FAILING_STEP}\n$&`));
+      const { output } = await command("deploy", "second", "--auto-approve");
+      fs.writeFileSync(file, program);
+
+      expect(output).toContain("The migration has not finished");
+      expect(output).not.toContain("stopping the masters");
+      expect((await command("status", "--stack", "first")).output).toMatch(/^2 of 2 /m);
+    });
+
+    it("checks the services of an earlier run when the migration continues", async () => {
+      expect(await command("stop", "second", "--stack", "second")).toMatchObject({ code: 0 });
       const { code, output } = await command("deploy", "second", "--auto-approve");
 
       expect({ code, output }).toMatchObject({ code: 0 });
-      expect(output).not.toContain("stopping the masters");
-      expect((await command("status", "--stack", "first")).output).toMatch(/^2 of 2 /m);
+      expect(output).toMatch(/^second is stopped; [^]*^The migration is done/m);
       expect(await command("diff")).toMatchObject({ code: 0 });
     });
   });

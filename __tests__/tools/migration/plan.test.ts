@@ -4,7 +4,7 @@ import { parseFiles, readFacts, type Survey } from "../../../tools/migration/rea
 import type { Files } from "../../../tools/migration/read-tasks";
 import { planLines } from "../../../tools/migration/plan-text";
 import { forgottenSettings, otherRegion } from "../../../tools/migration/shop-settings";
-import { type Edits, planOf, upgraded, type Upgraded, withFiles } from "./recorded";
+import { type Edits, firstOf, planOf, upgraded, type Upgraded, withFiles } from "./recorded";
 import { Killed, World } from "./world";
 
 const [SERVER, OLD_COMPOSE, TASKS] = ["62b1d828/compose", "77708a9c/compose", "c8bdaba4/tasks"];
@@ -60,6 +60,31 @@ describe("the data in the VOLUME of a task", () => {
         /^plain would lose its data in \/shared, because the volume own has other data there; .* add "plain:\/shared" to its 'abandonedData'$/,
       ),
     ]);
+  });
+
+  describe("that mounts one volume twice", () => {
+    const plan = (subPath: string) => {
+      const mounts = `[{ volume, path: "/shared"${subPath} }, { volume, path: "/var/backups" }]`;
+      const cluster = upgraded(
+        SERVER,
+        plainWith(`volumes: ((volume) => ${mounts})(cluster.addVolume("own"))`),
+      );
+      return planOf(
+        withFiles(withFiles(cluster, "agents", without(/plain-2/)), "masters", without(/^mesos/)),
+      );
+    };
+
+    it("fills the whole volume before a folder in it", async () => {
+      const { copies } = await plan(', subPath: "db"');
+
+      expect(copies.flatMap(({ to }) => (to?.volume === "own" ? [to.folder] : []))).toEqual(["", "db"]);
+    });
+
+    it("is refused if one copy would replace the other", async () => {
+      expect((await plan("")).refusals).toEqual([
+        expect.stringMatching(/^plain has data in \/shared and in \/var\/backups, .* 'subPath'/),
+      ]);
+    });
   });
 
   describe("that keeps it", () => {
@@ -272,6 +297,27 @@ describe("an unprotected cluster", () => {
     expect((await planOf(connected(reporting))).refusals).toEqual([]);
   });
 
+  it("is refused if a task connects to a port of a machine, unless it has that access", async () => {
+    const plan = (edits?: Edits) =>
+      planOf(
+        withFiles(upgraded(TASKS, edits), "agents", (files) => {
+          const address = /NODE_ADDRESS="(.*)"/.exec(files["/etc/cdktf-mesos/facts.env"] ?? "")?.[1];
+          // The executor, DNS, a client of the task, and a database on the machine.
+          const sockets = [5051, 53, 45000, 5432].map(
+            (port) => `ESTAB 0 0 10.32.0.2:41000 ${address}:${port}\n`,
+          );
+          const database = pathOf(files, /^container\/database-/).replace(/image$/, "");
+          return { ...files, [`${database}sockets`]: sockets.join("") };
+        }),
+      );
+    const access = '$& clusterAccess: [require("cdktf-mesos").ClusterAccess.MACHINES],';
+
+    expect((await plan()).refusals).toEqual([
+      expect.stringMatching(/^database connects to port 5432 of a machine .* ClusterAccess.MACHINES; /),
+    ]);
+    expect((await plan(edit("main.ts", 'taskName: "database",', access))).refusals).toEqual([]);
+  });
+
   it("is refused if a task has the host name of another in a secret, unless it links to that", async () => {
     const named = (cluster: Upgraded) =>
       planOf(
@@ -400,6 +446,32 @@ describe("a stack that only uses its cluster", () => {
     expect(world.started.size).toBe(14);
   });
 
+  it.each([
+    ["to", "other", "front-end"],
+    ["from", "front-end", "other"],
+  ])("is refused if a connection %s a migrated project would be blocked", async (_, to, from) => {
+    const world = new World(shop);
+    await world.deploy(part(0));
+    const plan = (policy: object) => {
+      const migrated = withFiles({ ...shop, survey: world.survey }, "masters", (files) => ({
+        ...files,
+        [`${MIGRATION_FOLDER}/facts.json`]: JSON.stringify({
+          ...(JSON.parse(files[`${MIGRATION_FOLDER}/facts.json`] ?? "") as object),
+          connections: [{ from, to, port: 8079 }],
+        }),
+        [`${ROOT}/tasks/other-1.wanted`]: "other-1-20270101000000",
+        [`${ROOT}/tasks/other-1-20270101000000.json`]: "{}",
+        [`${ROOT}/tasks/other.amendment`]: JSON.stringify({ policy }),
+      }));
+      return planOf({ ...migrated, ...part(1) });
+    };
+
+    expect((await plan({ mode: "enforce" })).refusals).toEqual([
+      expect.stringContaining(`${from} connects to port 8079 of ${to}, which protection would block`),
+    ]);
+    expect((await plan({ mode: "report", links: [{ to: "front-end", port: 8079 }] })).refusals).toEqual([]);
+  });
+
   it("replaces only the launcher on a Mesos that we did not set up", async () => {
     const plain = withFiles(shop, "masters", without(/^\/etc\/cdktf-mesos|^mesos/));
     const plan = await planOf({ ...plain, ...part(1), survey: { ...plain.survey, agents: new Map() } });
@@ -431,7 +503,7 @@ describe("the shop's settings that an old state has not recorded", () => {
     const { stacks } = upgraded("561a810/shop", { env });
 
     expect(forgottenSettings(stacks)).toEqual([expect.stringContaining("the machines run Ubuntu")]);
-    expect(otherRegion(stacks[0]!, "ap-south-1")).toEqual([
+    expect(otherRegion(firstOf(stacks), "ap-south-1")).toEqual([
       expect.stringMatching(/^the cluster is in [\w-]+, but aws_region is ap-south-1/),
     ]);
   });

@@ -59,7 +59,7 @@ export function upgraded(id: string, edits: Edits = {}): Upgraded {
     const stack = join(outdir, "stacks", name);
     return { name, folder: stack, template: readStack(stack), state: recorded.states[name] ?? {} };
   });
-  const name = clusterSummaries(stacks[0]!.template)[0]?.[1].name ?? "";
+  const name = clusterSummaries(firstOf(stacks).template)[0]?.[1].name ?? "";
   return { name, isOwn: true, stacks, survey: surveyOf(recorded) };
 }
 
@@ -72,6 +72,12 @@ export function planOf(cluster: Upgraded, sizes = measure): Promise<ClusterPlan>
 export function withFiles(cluster: Upgraded, role: keyof Survey, change: (files: Files) => Files): Upgraded {
   const changed = new Map([...cluster.survey[role]].map(([host, files]) => [host, change(files)]));
   return { ...cluster, survey: { ...cluster.survey, [role]: changed } };
+}
+
+/** @throws Error if the list is empty */
+export function firstOf<T>([first]: readonly T[]): T {
+  if (first === undefined) throw new Error("the list is empty");
+  return first;
 }
 
 const folders: string[] = [];
@@ -102,7 +108,6 @@ function synthesizeProgram({ project }: RecordedCluster, folder: string, { files
     );
   const { outputText } = transpileModule(program, { compilerOptions: { module: ModuleKind.CommonJS } });
   const load = (name: string): unknown => (name === "cdktf-mesos" ? library : jest.requireActual(name));
-  // eslint-disable-next-line @typescript-eslint/no-implied-eval -- the program imports this work tree's library
   (new Function("require", "exports", outputText) as (...args: unknown[]) => void)(load, {});
 }
 

@@ -13,13 +13,13 @@ import { instancesIn } from "../../../tools/migration/state";
 import { constructPaths } from "../../../tools/stacks/construct-paths";
 import { allResourcesOf, type Block, resourcesOf, type Template } from "../../../tools/stacks/template";
 import { declaredUserData, userDataConfig } from "../../../tools/stacks/user-data";
-import { planOf, upgraded } from "./recorded";
+import { firstOf, planOf, upgraded } from "./recorded";
 
 let plan: ClusterPlan;
 let template: Template;
 beforeAll(async () => {
   plan = await planOf(upgraded("c8bdaba4/tasks"));
-  template = plan.stacks[0]!.template;
+  template = firstOf(plan.stacks).template;
 });
 
 const pathsOf = (addresses: readonly string[]) =>
@@ -83,7 +83,7 @@ it("a service that is only installed is replaced by the next deploy", () => {
 });
 
 it("a machine that has run its new user-data is not outdated", () => {
-  const { state } = plan.stacks[0]!;
+  const { state } = firstOf(plan.stacks);
   const outdated = (stack: Template) =>
     outdatedMachines({
       resource_changes: resourcesOf(stack, "aws_instance").map(({ id, address, args }) => {
@@ -117,8 +117,8 @@ it("only the images that no task has had are built beforehand", async () => {
       },
     }),
   );
-  const stack = built.stacks[0]!.template;
-  const definition = built.declared.find(({ name }) => name === "app-web")!.definition;
+  const stack = firstOf(built.stacks).template;
+  const definition = firstOf(built.declared.filter(({ name }) => name === "app-web")).definition;
   const tasks = built.facts.tasks.map((task) => ({ ...task, definition }));
 
   expect(newImages(stack, [built])).toEqual([expect.stringMatching(/^app-web:[0-9a-f]{16}=/)]);

@@ -120,7 +120,9 @@ export function onMaster(cluster: DeployedCluster, command: string): RemoteRun {
     if (!/command not found|No such file/.test(run.stderr)) break;
     const fix = isBlank(cluster, master)
       ? `it has none of the cluster's files; to set it up again, run: npx ${COMMAND} recover`
-      : "deploy the stack of the services first";
+      : cluster.migration
+        ? `to finish the migration, run: npx ${COMMAND} deploy`
+        : "deploy the stack of the services first";
     throw new NotDeployed(`no master could be queried: ${errors.join("; ")}; ${fix}`);
   }
   throw new Error(`no master could be queried: ${errors.join("; ")}`);

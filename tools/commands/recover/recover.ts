@@ -7,7 +7,7 @@ import { deployStacks } from "../../deploy/deploy";
 import { commandLine } from "../../deploy/failure";
 import { inSession, type Session } from "../../deploy/session";
 import type { Change } from "../../deploy/summary/changes";
-import { oldFormatMarks } from "../../migration/old-commands-recover";
+import { checkOldRecovery, oldFormatMarks, type OldRecovery } from "../../migration/old-commands-recover";
 import { resourcesOf } from "../../stacks/template";
 import { COMMAND } from "../../terminal/command-name";
 import { print, progress, warn } from "../../terminal/print";
@@ -72,7 +72,7 @@ class Recovery {
       const marks = new Map<StackRunner, string[]>();
       for (const runner of runners)
         marks.set(runner, await oldFormatMarks(runner, cluster.name ?? "", living));
-      const sources = await this.ask(losses);
+      const sources = await this.ask(losses, await checkOldRecovery(runners, cluster.name ?? ""));
       // first, because a deploy would create empty volumes once the state lacks them
       blockVolumes(cluster, losses);
       await this.forget(losses, marks);
@@ -107,7 +107,7 @@ class Recovery {
   }
 
   /** Shows what will happen, and throws unless the user agrees. */
-  private async ask({ blank, left, lost, adopted }: Losses): Promise<Source[]> {
+  private async ask({ blank, left, lost, adopted }: Losses, earlier: OldRecovery): Promise<Source[]> {
     const { cluster, options } = this;
     const lines = blank.map(
       (host) =>
@@ -128,11 +128,12 @@ class Recovery {
         );
         continue;
       }
-      const source = await sourceOf(cluster, volume, this.runners, options);
+      const source = await sourceOf(cluster, volume, this.runners, options, earlier.whyNoBackup(volume));
       sources.push(source);
       lines.push(`Volume    ${name} has no data on ${agent}, and ${describeSource(source, options)}`);
     }
     lines.push(
+      ...earlier.lines,
       `Deploy    ${this.runners.map(({ name }) => name).join(", ")}, with any other edits of your program`,
     );
     ["", `Recovery of ${cluster.name}:`, ...lines.map((line) => `  ${printable(line)}`)].forEach(print);

@@ -23,6 +23,8 @@ export interface Source {
   /** The resources of its scheduled backups, if the backup is yet to be found. Only the cluster can open their repositories. */
   readonly jobs: readonly string[];
   readonly mayBeEmpty: boolean;
+  /** Absent if the volume may well have a backup. */
+  readonly whyNoBackup?: string;
 }
 
 /**
@@ -35,16 +37,23 @@ export async function sourceOf(
   volume: DeployedVolume,
   stacks: readonly Stack[],
   options: RecoverOptions,
+  whyNoBackup?: string,
 ): Promise<Source> {
   const { name } = volume;
   if (options.startEmpty?.includes(name)) return { volume, jobs: [], mayBeEmpty: true };
   const jobs =
     options.from === undefined ? stacks.flatMap(({ template }) => backupJobs(template, volume)) : [];
-  const source = { volume, jobs, mayBeEmpty: isDisposable(stacks, volume) && !options.backup?.has(name) };
+  const source = {
+    volume,
+    jobs,
+    whyNoBackup,
+    mayBeEmpty: isDisposable(stacks, volume) && !options.backup?.has(name),
+  };
   // A variable in the shell must not make a recovery depend on a repository that it does not need.
   const from = options.from ?? (source.mayBeEmpty ? undefined : process.env.RESTIC_REPOSITORY);
   if (jobs.length > 0 || (!from && source.mayBeEmpty)) return source;
   if (from) return withBackup(cluster, source, { ...options, from });
+  if (whyNoBackup) throw new Error(`${whyNoBackup}.\n${emptyWay(name)}`);
   // --from would give the other volumes a backup made by hand too, in place of last night's.
   const fix = otherWays(name, "set RESTIC_REPOSITORY and RESTIC_PASSWORD");
   throw new Error(`the volume ${name} is lost, and the program has no VolumeBackup for it.\n${fix}`);
@@ -70,6 +79,7 @@ export async function withBackup(
     },
   );
   if (backup !== undefined || source.mayBeEmpty) return { ...source, backup, jobs: [] };
+  if (source.whyNoBackup) throw new Error(`${source.whyNoBackup}.\n${emptyWay(name)}`);
   throw new Error(
     `there is no backup of ${name} in ${repositories.map(({ title }) => title).join(" or ")}.\n${otherWays(name)}`,
   );
@@ -79,7 +89,11 @@ function otherWays(
   name: string,
   elsewhere = "add --from REPOSITORY, which applies to all lost volumes",
 ): string {
-  return `If its backups are elsewhere, ${elsewhere}. To go on without its data, add: --start-empty ${name}`;
+  return `If its backups are elsewhere, ${elsewhere}. ${emptyWay(name)}`;
+}
+
+function emptyWay(name: string): string {
+  return `To go on without its data, add: --start-empty ${name}`;
 }
 
 /** The line of the plan for a lost volume. */

@@ -25,6 +25,7 @@ import {
 } from "../../cluster-client/volumes/volume-states";
 import { clusterHelp } from "../../command-line/help";
 import { migrationAdvice } from "../../migration/old-commands";
+import { refuseWhileHalted } from "../../migration/old-commands-status";
 import { COMMAND } from "../../terminal/command-name";
 import { printReport, type Report, warn } from "../../terminal/print";
 import { explained, launcherRemarks, machineRemarks } from "./machine-problems";
@@ -115,6 +116,7 @@ async function status(cluster: DeployedCluster, options: StatusOptions): Promise
     report(cluster, json === true).then(printReport, async (error: Error) => {
       throw await explained(cluster, error);
     });
+  await refuseWhileHalted(cluster);
   if (cluster.migration) warn(migrationAdvice(cluster));
   await show();
   while (watch === true) {
