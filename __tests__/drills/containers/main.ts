@@ -95,13 +95,17 @@ function addShop(cluster: MesosCluster, token: TaskFile, volume: IVolume): void 
     cluster,
     application,
     image: pullName(IMAGES.redis),
-    keepImageVolumes: false,
     user: "root",
     links: EVERY_DB,
     volumes: [{ volume, path: "/shared" }],
     workingDirectory: "/shared",
   };
-  new MesosTask(cluster, "Writer", { ...writer, taskName: "writer", args: ["sleep", "infinity"] });
+  new MesosTask(cluster, "Writer", {
+    ...writer,
+    taskName: "writer",
+    keepImageVolumes: false,
+    args: ["sleep", "infinity"],
+  });
   const report = `{ ${ASK_DB}; getent hosts reporter; sha256sum /run/secrets/token; } | tee public/report`;
   new MesosJob(cluster, "Report", {
     ...writer,

@@ -107,7 +107,8 @@ export function install({ home, folder, office }: Laptop, release?: string): voi
   fs.symlinkSync(own, path.join(modules, "cdktf-mesos"));
   if (release === undefined) execFileSync("cp", ["--archive", ...parts, own], { cwd: CHECKOUT });
   else extractCommit(CHECKOUT, release, parts, own);
-  fs.writeFileSync(path.join(own, "package.json"), '{ "name": "cdktf-mesos", "main": "lib/index.ts" }');
+  const manifest = { name: "cdktf-mesos", version: "0.0.0", main: "lib/index.ts" };
+  fs.writeFileSync(path.join(own, "package.json"), JSON.stringify(manifest));
   const commands = {
     "cdktf-mesos": path.join(own, "tools/bin/cdktf-mesos.js"),
     terraform: path.join(own, "tools/terraform/bin/safe-terraform"),
