@@ -2,12 +2,14 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { type LimitOptions, MesosTask, type MesosTaskProps } from "../../lib";
+import { jobInfo, jobSpec } from "../../lib/mesos/workloads/jobs/job-spec";
 import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { DEFAULT_CAPABILITIES } from "../../lib/mesos/workloads/task-properties/limit-checks";
 import { taskSpec } from "../../lib/mesos/workloads/task-properties/task-spec";
 import { importedCluster, testStack, warningsOf } from "../support/stacks";
 
 const WEB = { taskName: "web", image: "nginx" };
+const FILTER = { name: "CDKTF_MESOS_SECCOMP", value: "true" };
 
 function specOf(props: Partial<MesosTaskProps>) {
   const stack = testStack();
@@ -30,7 +32,19 @@ describe("the limits of a task", () => {
     expect(infoOf({ ulimits, capabilities: kept.reverse() }).command.environment?.variables).toEqual([
       { name: "CDKTF_MESOS_ULIMITS", value: "core=0:0 memlock=unlimited:unlimited nofile=1024:unlimited" },
       { name: "CDKTF_MESOS_DROPPED_CAPABILITIES", value: "CHOWN DAC_OVERRIDE" },
+      FILTER,
     ]);
+  });
+
+  it.each([
+    [{}, [FILTER]],
+    [{ seccomp: false }, []],
+  ])("has a seccomp filter unless that is turned off, and so has a job: %j", (props, variables) => {
+    const stack = testStack();
+    const job = jobSpec(stack, { cluster: importedCluster(stack), jobName: "job", image: "a", ...props });
+
+    for (const { command } of [infoOf(props), jobInfo(job)])
+      expect(command.environment?.variables).toEqual(variables);
   });
 
   it("leaves the definition as it is if they change nothing", () => {

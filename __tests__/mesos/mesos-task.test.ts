@@ -139,7 +139,12 @@ describe("MesosTask", () => {
       kill_policy: { grace_period: { nanoseconds: 10e9 } },
       command: {
         shell: false,
-        environment: { variables: [{ name: "CDKTF_MESOS_GUARDS_VOLUMES", value: "yes" }] },
+        environment: {
+          variables: [
+            { name: "CDKTF_MESOS_GUARDS_VOLUMES", value: "yes" },
+            { name: "CDKTF_MESOS_SECCOMP", value: "true" },
+          ],
+        },
       },
       container: { hostname: "web", network_infos: [{ name: "weave" }] },
       discovery: { ports: { ports: [] } },
@@ -165,6 +170,7 @@ describe("MesosTask", () => {
           variables: [
             { name: "A", value: 'a "b"' },
             { name: "CDKTF_MESOS_GUARDS_VOLUMES", value: "yes" },
+            { name: "CDKTF_MESOS_SECCOMP", value: "true" },
           ],
         },
       },

@@ -48,6 +48,7 @@ describe("the definition of a task with names", () => {
     const info = taskInfo(spec, "web-1");
 
     expect(info.command.environment?.variables).toEqual([
+      { name: "CDKTF_MESOS_SECCOMP", value: "true" },
       { name: "CDKTF_MESOS_EXTRA_HOSTS", value: "192.0.2.7 nas,2001:db8::1 six.example" },
     ]);
   });

@@ -109,6 +109,7 @@ describe("plainMesos", () => {
     ["tmpfs", () => ({ tmpfs: [{ path: "/tmp" }] })],
     ["sharedMemoryMiB", () => ({ sharedMemoryMiB: 1 })],
     ["readOnlyRoot", () => ({ readOnlyRoot: true })],
+    ["seccomp", () => ({ seccomp: true })],
     ["routes", () => ({ ports: [80], routes: [{}] })],
     ["publishedPorts", () => ({ publishedPorts: [{ port: 5432, cidrs: ["192.0.2.0/24"] }] })],
     ["image", () => ({ image: TaskImage.fromFolder(join(__dirname, "../hostile/folder")) })],

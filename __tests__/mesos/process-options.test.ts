@@ -15,7 +15,9 @@ const infoOf = (...args: Parameters<typeof specOf>) => taskInfo(specOf(...args),
 
 function settingsOf(...args: Parameters<typeof specOf>) {
   const variables = infoOf(...args).command.environment?.variables ?? [];
-  return Object.fromEntries(variables.map(({ name, value }) => [name.replace("CDKTF_MESOS_", ""), value]));
+  const settings = variables.map(({ name, value }) => [name.replace("CDKTF_MESOS_", ""), value]);
+  // Every task has this one.
+  return Object.fromEntries(settings.filter(([name]) => name !== "SECCOMP"));
 }
 
 describe("the process of a task", () => {

@@ -3,7 +3,7 @@ import { replicaNames, taskInfo } from "../../lib/mesos/workloads/task-definitio
 import type { TaskSpec } from "../../lib/mesos/workloads/task-properties/task-rules";
 import { testTask } from "../support/task-spec";
 
-const SPEC = testTask({ image: "nginx:1.27", cpus: 0.5, memoryMiB: 64 });
+const SPEC = testTask({ image: "nginx:1.27", cpus: 0.5, memoryMiB: 64, seccomp: false });
 
 const UPDATE = { key: "cdktf-mesos:update", value: "START_FIRST" };
 

@@ -220,6 +220,13 @@ describeAsRoot("other containers", () => {
       "0.0.0.0",
     ],
     [
+      "a task without an init has the filter",
+      { INIT: "" },
+      {},
+      "echo $(grep Seccomp: /proc/self/status)",
+      "Seccomp: 2",
+    ],
+    [
       "the program is process 1, without a filter",
       { INIT: "none", SECCOMP: "" },
       {},
@@ -239,6 +246,13 @@ describeAsRoot("other containers", () => {
     expect(
       spawnSync("perl", ["-e", ENTER_TASK, task.framework, "", "true"], { encoding: "utf8" }),
     ).toMatchObject({ status: 0, stderr: "" });
+  });
+
+  it("run has the filter in a task without an init", async () => {
+    const task = start("grep Seccomp: /proc/self/status", { INIT: "", HELD: "yes" });
+    await eventually(() => task.executor() > 0, 60_000);
+
+    expect(enter("--held", task.framework)).toMatchObject({ status: 0, stdout: "Seccomp:\t2\n" });
   });
 
   it("run has a process 1 too, and the command's exit code", async () => {

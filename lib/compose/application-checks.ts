@@ -56,6 +56,7 @@ const OF_TASKS = [
   "memoryLimitMiB",
   "ulimits",
   "capabilities",
+  "seccomp",
   "volumes",
   "files",
   "tmpfs",

@@ -6,6 +6,9 @@ export const INIT_VARIABLE = "CDKTF_MESOS_INIT";
 /** Process 1 is an init that `follows` the main process to another user, or `stays` with the task's. With `none`, it is the main process. */
 export type Init = "follows" | "stays" | "none";
 
+/** Variable of a task whose system calls the agent filters. */
+export const SECCOMP_VARIABLE = "CDKTF_MESOS_SECCOMP";
+
 /** The alias `_replicas.NAME` gives the replicas of its service the names `NAME-1`, `NAME-2` and so on, and each an address that stays. */
 export const REPLICAS_PREFIX = "_replicas.";
 

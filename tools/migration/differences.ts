@@ -1,4 +1,5 @@
 /** Compares the tasks of an old cluster with those of the new program. */
+import { SECCOMP_VARIABLE } from "../../lib/contracts/container-format";
 import {
   ARGS_VARIABLE,
   COMPLETE_VARIABLE,
@@ -64,6 +65,10 @@ const RULES: readonly ((pair: Pair) => string | false)[] = [
   (pair) =>
     lackedDockerRules(pair) &&
     "starts, restarts and updates as in Docker, with its seccomp filter. A plain 'depends_on' no longer waits for health",
+  ({ now }) =>
+    isUsersOwn(now) &&
+    variableIn(now.definition, SECCOMP_VARIABLE) !== undefined &&
+    "a seccomp filter, as in Docker. To run without it, set 'seccomp: false'",
   ({ old, now }) =>
     old.isJob &&
     !now.isJob &&

@@ -46,13 +46,13 @@ export function withContainer(service: ComposeService, project: string, given: P
   // Under Docker, ports below 1024 need no capability.
   const kept = DEFAULT_CAPABILITIES.filter((name) => name === "NET_BIND_SERVICE" || keeps(service, name));
   const capabilities = kept.length < DEFAULT_CAPABILITIES.length ? kept : undefined;
-  const properties = defined({ ...given, readOnlyRoot: read_only || undefined, capabilities });
+  const seccomp = security_opt.some((option) => OTHER_SECCOMP.test(option)) ? false : undefined;
+  const properties = defined({ ...given, readOnlyRoot: read_only || undefined, capabilities, seccomp });
   const added = ADDED.filter((name) => keeps(service, name));
   const environment = {
     ...given.environment,
     [INIT_VARIABLE]: initOf(service),
     ...(added.length > 0 && { CDKTF_MESOS_ADDED_CAPABILITIES: added.join(" ") }),
-    ...(!security_opt.some((option) => OTHER_SECCOMP.test(option)) && { CDKTF_MESOS_SECCOMP: "true" }),
   };
   return { ...properties, environment, aliases: withReplicaNames(service, project, given.aliases) };
 }

@@ -149,7 +149,7 @@ function variableEntries({ name, value, type, secret }: Variable): Entry[] {
     case "init":
       return [member(CONTAINER), [`${CONTAINER}: init`, "name", INITS[value as Init]]];
     case "seccomp":
-      return [member(`${CONTAINER}: seccomp filter`)];
+      return [member("seccomp filter")];
     case "addedCapabilities":
       return [[`${CONTAINER}: capabilities`, "name", value]];
     case "containerName":

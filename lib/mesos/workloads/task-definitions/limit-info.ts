@@ -1,6 +1,7 @@
 /** The parts of a definition that carry `LimitOptions`. `task-limits.sh` on the agents reads the variables. */
 import { capabilityName, DEFAULT_CAPABILITIES, UNLIMITED } from "../task-properties/limit-checks";
 import type { TaskSpec } from "../task-properties/task-rules";
+import { SECCOMP_VARIABLE } from "../../../contracts/container-format";
 import type { TaskInfo } from "../../../contracts/definition-format";
 
 /** The limit above the reservation, if there is one. */
@@ -11,8 +12,9 @@ export function memoryLimit({
   return memoryLimitMiB > memoryMiB ? { mem: { value: memoryLimitMiB } } : undefined;
 }
 
-/** Variables for `ulimits` and `capabilities`. Neither their order nor their spelling changes the definition. */
-export function limitVariables({ ulimits = {}, capabilities }: TaskSpec): Record<string, string> {
+/** Variables for `ulimits`, `capabilities` and `seccomp`. Neither their order nor their spelling changes the definition. */
+export function limitVariables(spec: TaskSpec): Record<string, string> {
+  const { ulimits = {}, capabilities, seccomp = !spec.isPlainMesos } = spec;
   const text = (value: number): string => (value === UNLIMITED ? "unlimited" : `${value}`);
   const limits = Object.entries(ulimits).map(
     ([name, { soft, hard = soft }]) => `${name}=${text(soft)}:${text(hard)}`,
@@ -22,5 +24,6 @@ export function limitVariables({ ulimits = {}, capabilities }: TaskSpec): Record
   return {
     ...(limits.length > 0 && { CDKTF_MESOS_ULIMITS: limits.sort().join(" ") }),
     ...(dropped.length > 0 && { CDKTF_MESOS_DROPPED_CAPABILITIES: dropped.join(" ") }),
+    ...(seccomp && { [SECCOMP_VARIABLE]: "true" }),
   };
 }

@@ -10,7 +10,7 @@ export interface TaskUlimit {
   readonly hard?: number;
 }
 
-/** Limits on a task's memory, processes and capabilities. */
+/** Limits on a task's memory, processes, capabilities and system calls. */
 export interface LimitOptions {
   /**
    * Memory to which the task may grow, in MiB, from `memoryMiB` to 16,777,216. Java and Node size themselves by it. Only `memoryMiB`
@@ -41,4 +41,11 @@ export interface LimitOptions {
    * @default - CHOWN, DAC_OVERRIDE, FOWNER, FSETID, KILL, SETGID, SETUID, NET_BIND_SERVICE, SETPCAP and SYS_CHROOT
    */
   readonly capabilities?: string[];
+  /**
+   * Whether a seccomp filter refuses risky system calls, such as those for user namespaces, `io_uring` and `bpf`. Turn it off for a
+   * program that needs one of them, such as Chromium with its sandbox.
+   *
+   * @default - true, except on a cluster with `plainMesos`, which cannot filter
+   */
+  readonly seccomp?: boolean;
 }

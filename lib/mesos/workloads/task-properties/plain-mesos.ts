@@ -32,6 +32,7 @@ const USES: { readonly [Name in keyof TaskSpec]?: readonly [(task: TaskSpec) => 
     ({ capabilities = DEFAULT_CAPABILITIES }) =>
       DEFAULT_CAPABILITIES.some((name) => !capabilities.map(capabilityName).includes(name)),
   ],
+  seccomp: [({ seccomp = false }) => seccomp],
   spread: [
     ({ spread }) => spread,
     "leave it out, or the 'monitoring' and 'copies' of a SockShop, which use it",

@@ -93,6 +93,7 @@ export const TASK_RULES = {
   memoryLimitMiB: { kind: "number", check: wholeNumber(32, 2 ** 24) },
   ulimits: { kind: "object", check: validateUlimits },
   capabilities: { kind: "texts", check: validateCapabilities },
+  seccomp: { kind: "flag", check: validateFlag },
   ports: { kind: "numbers", check: validatePorts, default: () => [] },
   hostPorts: { kind: "numbers", check: validatePorts, default: () => [] },
   routes: { kind: "objects", check: validateRoutes, default: () => [] },

@@ -1,4 +1,5 @@
 # Filters the system calls of a process and its children. Loaded by task-rights.pl, and by enter-task of the command `exec`.
+# `perl seccomp.pl COMMAND…` runs a command under the filter.
 #
 # It refuses the risky calls that Docker refuses and that need no capability. Those that need one fail anyway, since a task cannot gain
 # any in a user namespace. So Mesos' program can still mount the container under this filter.
@@ -62,7 +63,12 @@ sub load {
   my $filter = join '', instruction($LOAD, $ARCHITECTURE), @rules, $ENOSYS;
   my $program = pack 'S x6 P', length($filter) / 8, $filter;
   syscall($PRCTL, $PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && syscall($SECCOMP, $SET_MODE_FILTER, $SPEC_ALLOW, $program) == 0
-    or die "cannot filter system calls: $!; to run without the filter, give the service security_opt: [seccomp=unconfined]\n";
+    or die "cannot filter system calls: $!; to run without the filter, set seccomp: false, or security_opt: [seccomp=unconfined] in a Compose file\n";
+}
+
+if (!caller) {
+  load();
+  exec { $ARGV[0] } @ARGV or die "starting the task: cannot run $ARGV[0]: $!\n";
 }
 
 1;

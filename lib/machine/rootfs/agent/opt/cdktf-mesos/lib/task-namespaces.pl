@@ -63,7 +63,6 @@ sub fork_isolated {
   my $main = new_process();
   return ($main, @init) if $main;
   mount_proc($how{root}) if !@init;
-  Seccomp::load() if $how{SECCOMP};
   return 0;
 }
 

@@ -111,6 +111,7 @@ start_isolated() {
 # For a check with a command, Mesos enters the mounts of this process. Its own kind of check must find the container there. Ours must find
 # the agent, and enters the container by itself.
 start_task() {
+  if [[ -n ${settings[SECCOMP]:-} ]]; then set -- /usr/bin/perl "${BASH_SOURCE[0]%/*}/seccomp.pl" "$@"; fi
   if [[ -n ${settings[INIT]:-} ]]; then start_isolated "$@"; fi
   local supervise=("$OWN/supervise-task" "$(stop_signal)") unshare=(unshare --mount --cgroup --ipc)
   # The init of s6-overlay must have the process id 1. It keeps the /proc that is there, with other numbers: health checks with a command
