@@ -1,5 +1,6 @@
 import { HostCluster, MesosTask } from "../../lib";
 import { testCluster, testStack, warningsOf } from "../support/stacks";
+import { allResources } from "../support/template";
 
 const router = { cidrs: ["203.0.113.7/32"] };
 const PROXY = {
@@ -15,6 +16,16 @@ describe("a task that takes a port of the routers", () => {
     new MesosTask(stack, "Proxy", { cluster: testCluster(stack, { agentCount: 1, router }), ...PROXY });
 
     expect(JSON.stringify(stack.toTerraform())).toMatch(/routeCidrs[^\]]*203\.0\.113\.7\/32/);
+  });
+
+  it("opens that port on AWS only after the routers have made their routes private", () => {
+    const stack = testStack();
+    new MesosTask(stack, "Proxy", { cluster: testCluster(stack, { agentCount: 1, router }), ...PROXY });
+    const rule = (port: number) =>
+      allResources(stack).find(({ block }) => block.for_each && block.from_port === port)?.block;
+
+    expect(rule(443)?.depends_on).toContainEqual(expect.stringMatching(/_Routers_Agent/));
+    expect(rule(80)).not.toHaveProperty("depends_on");
   });
 
   it("causes a warning if AWS may add agents, which have no router", () => {

@@ -40,6 +40,9 @@ export function openRouters(cluster: Construct, routers: Routers, firewall: Fire
     const direct = Lazy.anyValue({ produce: () => Fn.toset(networks()) });
     const rule = firewall.allowFromCidrs("agents", id, port, cidrs, why);
     rule?.addOverride("for_each", direct);
+    // A task's networks may be wider than those of the routes, which the routers must then limit first.
+    const limits = () => routers.published.find(port, "tcp") && routers.installed.map(dependable);
+    rule?.addOverride("depends_on", Lazy.anyValue({ produce: limits }));
     if (rule !== undefined) countForEach(rule, networks);
   }
   Aspects.of(cluster).add({
