@@ -86,22 +86,29 @@ export class UploadSession {
   }
 }
 
-/** Gives a restored or emptied volume the files of the last deploy, which its tasks expect. It only warns if it cannot. */
+/**
+ * Gives a restored or emptied volume the files of the last deploy, which its tasks expect. A failed upload sets the exit code, and does
+ * not throw, because the tasks must start again.
+ */
 export async function repeatUploads(
   cluster: DeployedCluster,
   { name, host, uploads = [] }: DeployedVolume,
 ): Promise<void> {
   for (const directory of uploads) {
+    const report = (why: string) =>
+      warn(`${name} may lack files of the last deploy: ${why}; see: npx ${COMMAND} diff`);
+    if (!fs.existsSync(directory)) {
+      report("the last synth has other files than the last deploy");
+      continue;
+    }
     try {
-      if (!fs.existsSync(directory)) throw new Error("the last synth has other files than the last deploy");
       const session = new UploadSession(cluster, host, directory);
       if ((await session.ask("check")) !== "outdated") continue;
       await session.upload();
       await session.ask("settle");
     } catch (error) {
-      warn(
-        `${name} may lack files of the last deploy: ${(error as Error).message}; see: npx ${COMMAND} diff`,
-      );
+      report((error as Error).message);
+      process.exitCode = 1;
     }
   }
 }
