@@ -36,7 +36,7 @@ describe("a volume on AWS", () => {
       cache: "",
       db: expect.stringContaining("Name=tag:cdktf-mesos:volume,Values=db "),
     });
-    expect(own(before)).toHaveLength(4);
+    expect(own(before)).toHaveLength(5);
     expect(own(after)).toEqual(own(before));
   });
 

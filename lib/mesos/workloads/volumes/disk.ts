@@ -2,6 +2,7 @@ import { DataAwsEbsSnapshot } from "@cdktf/provider-aws/lib/data-aws-ebs-snapsho
 import { DataAwsEbsSnapshotIds } from "@cdktf/provider-aws/lib/data-aws-ebs-snapshot-ids";
 import { DataAwsEbsVolume } from "@cdktf/provider-aws/lib/data-aws-ebs-volume";
 import { DataAwsSubnet } from "@cdktf/provider-aws/lib/data-aws-subnet";
+import { DataAwsEbsVolumes } from "@cdktf/provider-aws/lib/data-aws-ebs-volumes";
 import { EbsVolume } from "@cdktf/provider-aws/lib/ebs-volume";
 import { VolumeAttachment } from "@cdktf/provider-aws/lib/volume-attachment";
 import { type ITerraformDependable, type Postcondition, TerraformLocal } from "cdktf";
@@ -10,6 +11,7 @@ import { CLUSTER_TAG, VOLUME_TAG } from "../../../contracts/aws-tags";
 import type { Machine } from "../../../machine/machine";
 import { profileOption } from "../../../private/aws-provider";
 import { tags } from "../../../private/tags";
+import { TerraformData } from "../../../private/terraform-data";
 import type { OwnVolumeOptions } from "./volumes";
 
 /** Properties for `Disk`. */
@@ -31,6 +33,8 @@ export class Disk extends Construct {
   public readonly attachment: VolumeAttachment;
   /** The snapshots of all volumes of this name, the newest first. */
   private readonly snapshots: DataAwsEbsSnapshotIds;
+  /** Records the disks of this name that existed before this one. */
+  private readonly earlier: TerraformData;
 
   constructor(
     scope: Construct,
@@ -39,12 +43,16 @@ export class Disk extends Construct {
   ) {
     super(scope, id);
     const { clusterName, volumeName, machine } = props;
-    this.snapshots = new DataAwsEbsSnapshotIds(this, "Snapshots", {
-      owners: ["self"],
-      filter: [
-        { name: `tag:${CLUSTER_TAG}`, values: [clusterName] },
-        { name: `tag:${VOLUME_TAG}`, values: [volumeName] },
-      ],
+    const filter = [
+      { name: `tag:${CLUSTER_TAG}`, values: [clusterName] },
+      { name: `tag:${VOLUME_TAG}`, values: [volumeName] },
+    ];
+    this.snapshots = new DataAwsEbsSnapshotIds(this, "Snapshots", { owners: ["self"], filter });
+    const { friendlyUniqueId: namesakes } = new DataAwsEbsVolumes(this, "Namesakes", { filter });
+    this.earlier = new TerraformData(this, "Earlier", {
+      input: `\${join(", ", data.aws_ebs_volumes.${namesakes}.ids)}`,
+      dependsOn: props.dependsOn,
+      lifecycle: { ignoreChanges: ["input"] },
     });
     this.volume = this.createVolume();
     this.attachment = new VolumeAttachment(this, "Attachment", {
@@ -80,6 +88,7 @@ export class Disk extends Construct {
     const liveZone = `aws_ebs_volume.${this.volume.friendlyUniqueId}.availability_zone`;
     return [
       ...this.keptDataCheck(isNew),
+      ...this.earlierDiskCheck(isNew),
       this.check(
         `${liveSize} <= ${sizeGiB}`,
         `'sizeGiB' must be at least \${${liveSize}}, the size of its disk, got ${sizeGiB}. AWS cannot shrink a disk. ` +
@@ -109,7 +118,7 @@ export class Disk extends Construct {
       tags: { ...tags(clusterName, `volume-${volumeName}`), [VOLUME_TAG]: volumeName },
       // The provider waits for the snapshot, by default for 10 minutes.
       timeouts: { delete: "12h" },
-      dependsOn: this.props.dependsOn,
+      dependsOn: [...this.props.dependsOn, this.earlier],
       lifecycle: {
         // A change of the first four would replace the disk. You may change the type by hand.
         ignoreChanges: ["availability_zone", "encrypted", "kms_key_id", "snapshot_id", "type"],
@@ -135,6 +144,16 @@ export class Disk extends Construct {
       ...(useAnyData === true ? [] : [this.check(`!(${isNew}) || length(${ids}) > 0`, missing)]),
       this.fitCheck(`[for newest in ${newest} : newest if ${isNew}]`),
     ];
+  }
+
+  /** A disk that the state does not know has newer data than any snapshot. */
+  private earlierDiskCheck(isNew: string): Postcondition[] {
+    if (this.props.startEmpty === true) return [];
+    const ids = `terraform_data.${this.earlier.friendlyUniqueId}.input`;
+    const found =
+      `this volume is not in the Terraform state, but its disk \${${ids}} still exists. Deploy where the state is. If that is lost, make a ` +
+      "snapshot of the disk with the same tags, delete the disk, and set 'useKeptData' of the volume. For an empty volume, set 'startEmpty'.";
+    return [this.check(`!(${isNew}) || ${ids} == ""`, found)];
   }
 
   /** Expression for a list with the snapshot whose id an expression gives. It is empty if that id is. */

@@ -1,4 +1,5 @@
 import type { VolumeProps } from "../../../../../lib";
+import { CLUSTER_TAG, VOLUME_TAG } from "../../../../../lib/contracts/aws-tags";
 import type { Plan } from "../../../../../tools/terraform/plan";
 import type { CloudObject } from "../../../../../tools/simulation/aws/provider";
 import { removedVolumes } from "../../../../../tools/cluster-client/volumes/deployed-volumes";
@@ -36,6 +37,25 @@ describeTerraform("volumes in the simulated cloud", () => {
   function newest(type: string): CloudObject {
     return project.cloud.objects(type).at(-1) as CloudObject;
   }
+
+  it("refuses a new volume beside the disk of a lost state, unless it is to start empty", async () => {
+    const tags = { [CLUSTER_TAG]: "small", [VOLUME_TAG]: "data" };
+    project.cloud.put("aws_ebs_volume", {
+      id: "vol-0123",
+      region: "eu-west-1",
+      size: 2,
+      tags,
+      tags_all: tags,
+    });
+    try {
+      declare({ data: { sizeGiB: 2 } });
+      expect(refused(await terraform.plan())).toContain("its disk vol-0123 still exists");
+      declare({ data: { sizeGiB: 2, startEmpty: true } });
+      succeeded(await terraform.plan());
+    } finally {
+      project.cloud.remove("aws_ebs_volume", "vol-0123");
+    }
+  });
 
   it("plans no change after a deploy", async () => {
     declare({ data: { sizeGiB: 2 }, scratch: { sizeGiB: 1, deleteOnRemoval: true } });

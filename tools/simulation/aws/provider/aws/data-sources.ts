@@ -15,6 +15,7 @@ import {
   snapshotIds,
   subnets,
   volume,
+  volumes,
   vpcs,
 } from "./searches";
 import { zoneId, zoneNames } from "./zones";
@@ -27,6 +28,7 @@ export const DATA_SOURCES: Readonly<Record<string, DataSource>> = {
   aws_ebs_snapshot: snapshot,
   aws_ebs_snapshot_ids: snapshotIds,
   aws_ebs_volume: volume,
+  aws_ebs_volumes: volumes,
   aws_ec2_instance_type: instanceType,
   aws_instances: instances,
   aws_network_interfaces: networkInterfaces,

@@ -34,6 +34,9 @@ export const subnets = search("aws_subnet", { "vpc-id": ({ vpc_id: vpc }) => tex
 /** @see https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DescribeVpcs.html */
 export const vpcs = search("aws_vpc", {});
 
+/** @see https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DescribeVolumes.html */
+export const volumes = search("aws_ebs_volume", {});
+
 const findSnapshots = finder("aws_ebs_snapshot", { "volume-id": ({ volume_id: id }) => text(id) });
 const findVolumes = finder("aws_ebs_volume", { "volume-id": ({ id }) => id });
 
