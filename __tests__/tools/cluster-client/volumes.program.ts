@@ -95,7 +95,7 @@ it("move-data copies only a single task that has no volumes", () => {
 
   expect(runningTask([replica({})], "db")).toMatchObject({ task: "db-1-1", agent: "10.0.0.5" });
   expect(runningTask([replica({ mesos: [] })], "db")).toBeUndefined();
-  expect(runningTask([replica({}), replica({ volumes: [] })], "db")).toBeUndefined();
+  expect(runningTask([replica({}), replica({ volumes: [{ path: "/data" }] })], "db")).toBeUndefined();
   expect(() => runningTask([replica({}), replica({})], "db")).toThrow("must have one task");
 });
 
@@ -346,7 +346,7 @@ describe("the script volume-data", () => {
     expect(await box.run(script, ["unpack", folder, "mine"], { STATE: "no-disk" })).toMatchObject({
       code: 1,
     });
-    expect(await run("switch", folder, "mine", "incoming", OLD)).toMatchObject({ code: 1 });
+    expect(await run("switch", folder, "mine", "incoming", OLD, "")).toMatchObject({ code: 1 });
     expect(fs.readdirSync(folder)).toEqual(["data"]);
   });
 
@@ -361,7 +361,7 @@ describe("the script volume-data", () => {
     await once(both, "close");
     box.write("volumes/a/data/rows", "new");
 
-    const { stdout } = await run("switch", folder, "mine", "incoming", OLD);
+    const { stdout } = await run("switch", folder, "mine", "incoming", OLD, "");
 
     expect([box.read("volumes/a/data/rows"), fs.readFileSync(`${stdout.trim()}/rows`, "utf8")]).toEqual([
       "old",
@@ -389,7 +389,7 @@ describe("the script volume-data", () => {
       box.write("left", `${calls}`);
       giveTurn(folder);
 
-      ({ code } = await run("switch", folder, "mine", "incoming", OLD));
+      ({ code } = await run("switch", folder, "mine", "incoming", OLD, ""));
       box.write("left", "-1");
       await run("end-turn", folder, "mine");
 
@@ -406,7 +406,7 @@ describe("the script volume-data", () => {
     box.write("volumes/a/incoming/rows", "of the other");
     giveTurn(folder, "other");
 
-    expect((await run("switch", folder, "mine", "incoming", OLD)).stderr).toContain("has lost its lock");
+    expect((await run("switch", folder, "mine", "incoming", OLD, "")).stderr).toContain("has lost its lock");
     expect(box.read("volumes/a/data/rows")).toBe("old");
   });
 
@@ -414,7 +414,7 @@ describe("the script volume-data", () => {
     const moved = box.path("new/a");
     const carry = box.write(
       "carry",
-      'bash "$1" pack "$2" | bash "$1" unpack "$3" mine; bash "$1" switch "$3" mine incoming old',
+      'bash "$1" pack "$2" | bash "$1" unpack "$3" mine; bash "$1" switch "$3" mine incoming old ""',
     );
     giveTurn(moved);
     await box.run(carry, [box.path("volume-data"), folder, moved]);

@@ -71,6 +71,8 @@ export async function listBackups(
     (whole[0] && { backup: whole[0], doubt: `all its backups are of other clusters than ${volume.cluster}` });
   if (choice && unread.length > 0)
     choice = { doubt: `${unread.join(" or ")} may have a newer one`, ...choice };
+  for (const one of backups.slice(0, choice && backups.indexOf(choice.backup)).filter(isCutOff))
+    warn(`the backup ${one.short_id} is cut off, so it does not count`);
   for (const one of ofCluster.filter((one) => one !== choice?.backup && hasUnknownOrder(one, Date.now())))
     warn(
       `the backup ${one.short_id} is dated in the future, so it counts as the oldest; to restore it, name its id`,
@@ -204,10 +206,10 @@ async function sizesOf(
   repository: Repository,
   path: string,
   ...filter: string[]
-): Promise<Map<string, number>> {
+): Promise<Map<string, number | undefined>> {
   const printed = await repository.read("find", NO_LOCK, "--json", ...filter, "--", path);
   const found = JSON.parse(printed) as { snapshot: string; matches: { size?: number }[] }[];
-  return new Map(found.map(({ snapshot, matches }) => [snapshot.slice(0, 8), matches[0]?.size ?? 0]));
+  return new Map(found.map(({ snapshot, matches }) => [snapshot.slice(0, 8), matches[0]?.size]));
 }
 
 function rethrowInterrupt(error: unknown): undefined {

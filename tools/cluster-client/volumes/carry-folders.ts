@@ -9,7 +9,7 @@ import { relieve, reuse } from "../machines/relieve";
 import { askReplicas, isStopped } from "../replicas";
 import { outputOf } from "../ssh/stream";
 import { type DeployedVolume, foldersOnAws } from "./deployed-volumes";
-import { heldStep, startVolumeData, switchData, unpack } from "./volume-data";
+import { startEmpty, startVolumeData, switchData, unpack } from "./volume-data";
 import { holdingVolume, holdingVolumes, type Operation } from "./volume-lock";
 import { askVolumes, type SeenVolume } from "./volume-states";
 import { startUsers, stopUsers, usersOf } from "./volume-users";
@@ -60,7 +60,7 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
   const carried = foldersOnAws(renewed).filter((one) => folders.some(({ name }) => name === one.name));
   for (const volume of carried) {
     if (copyOf(volume) === undefined && unlisted.some(({ name }) => name === volume.name))
-      await holdingVolume(renewed, volume, MOVE, (held) => heldStep(renewed, held, "start-empty"));
+      await holdingVolume(renewed, volume, MOVE, (held) => startEmpty(renewed, held));
     await putBack(renewed, volume);
   }
   await startUsers(renewed, services, carried);

@@ -110,6 +110,12 @@ export async function switchData(
   return reportOld(volume, await heldStep(cluster, volume, "switch", to, old, mark));
 }
 
+/** Lets a volume that has lost its data start without any. */
+export async function startEmpty(cluster: DeployedCluster, volume: HeldVolume, kind?: Marked): Promise<void> {
+  const { mark = "" } = namesOfSwitch(await listingOf(cluster, volume), kind);
+  await heldStep(cluster, volume, "start-empty", mark);
+}
+
 /** Removes the marks of `switchData`, once the operation has reported its success. That success stands even if this fails. */
 export async function finishOperation(cluster: DeployedCluster, volume: HeldVolume): Promise<void> {
   const finish = () => heldStep(cluster, volume, "finish");

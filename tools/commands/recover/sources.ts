@@ -14,8 +14,8 @@ import { hasUnfinishedRecovery } from "../../cluster-client/volumes/old-data";
 import {
   finishOperation,
   type HeldVolume,
-  heldStep,
   listingOf,
+  startEmpty,
   switchData,
 } from "../../cluster-client/volumes/volume-data";
 import { holdingVolumes } from "../../cluster-client/volumes/volume-lock";
@@ -150,7 +150,7 @@ export function restoreVolumes(
       for (const volume of volumes) {
         await (backupOf(volume)
           ? switchData(cluster, volume, { kind: "recovery" })
-          : heldStep(cluster, volume, "start-empty"));
+          : startEmpty(cluster, volume, "recovery"));
         print(`${volume.name} ${backupOf(volume) ? "is restored" : "starts empty"}`);
       }
     };

@@ -12,7 +12,7 @@ import { seedsOr } from "../../../support/seeds";
 import { type Content, outputOf, signal, Site } from "./site";
 
 /** About how often each command calls ssh. */
-const STEPS: Readonly<Record<string, number>> = { backup: 4, restore: 16, undo: 13, recover: 21 };
+const STEPS: Readonly<Record<string, number>> = { backup: 3, restore: 15, undo: 12, recover: 19 };
 
 const BACKUP = "backup --to repository";
 const UNDO = "restore db --undo";
@@ -100,9 +100,9 @@ class Round {
     const { site, random } = this;
     const steps = STEPS[line === UNDO ? "undo" : (line.split(" ")[0] ?? "")] ?? 0;
     const first = this.steps;
-    const [faultAt, otherAt] = [random.between(1, steps * (other ? 1.5 : 1)), random.between(0, steps)];
-    const [kind, delayMs] = [random.pick(["Ctrl-C", "command", "part", "part"]), random.period(1, 300)];
-    const [whichCommand, whichPart] = [random.pick([0, 1]), random.between(0, 999)];
+    const [faultAt, otherAt] = [random.between(0, steps * (other ? 1.5 : 1)), random.between(0, steps)];
+    const [kind, delayMs] = [random.pick(["Ctrl-C", "command", "part", "part"]), random.period(1, 150)];
+    const [whichCommand, whichPart] = [random.pick([0, 1]), Math.floor(random.between(0, 1000))];
     const pids: number[] = [];
     const start = (one: string) => this.run(one, (pid) => pids.push(pid));
     const main = start(line);

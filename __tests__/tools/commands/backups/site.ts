@@ -34,7 +34,10 @@ export class Site extends Sandbox {
     this.program("bin/sudo", SUDO);
     const script = fs.readFileSync(shipped("mesos/workloads/volumes/backups/bin/volume-data"), "utf8");
     this.write("volume-data", script.replace(/=(?=\/(?:opt|run|var)\/)/g, `=${this.directory}`));
-    this.program("opt/cdktf-mesos/bin/volumes", "[[ -d ~/home/db/data ]] && echo db ok || echo db no-data");
+    this.program(
+      "opt/cdktf-mesos/bin/volumes",
+      "[[ -d ~/home/db/data ]] && echo db ok 0 0 ok 1000 || echo db no-data",
+    );
     this.write("opt/cdktf-mesos/lib/node.sh", "node_settings() { NODE_ADDRESS=agent; }");
     this.write("opt/cdktf-mesos/lib/services.sh", "mesos_get() { echo '{}'; }");
     this.write("etc/cdktf-mesos/node.env", 'CLUSTER_NAME="home"\n');

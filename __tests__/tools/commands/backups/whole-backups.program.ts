@@ -39,6 +39,16 @@ it("does not count an archive that is complete, but lacks its seal", async () =>
   expect(site.content()).toBe("good");
 });
 
+it("proves that a backup is whole although the sizes of all cannot be listed", async () => {
+  const id = site.storeSealed();
+  site.fill("present");
+  site.program("bin/restic", `[[ $1 != find || $* != *--path* ]] && PATH=\${PATH#*:} exec restic "$@"`);
+
+  expect(await site.succeed(`restore db ${id}`)).toContain("size unknown");
+
+  expect(site.content()).toBe("good");
+});
+
 describe("a backup of an earlier release that is cut off", () => {
   it.each([
     ["restore db", AT_HEADER, "restore db "],
@@ -139,16 +149,19 @@ it("needs an id if one of two repositories cannot be read", async () => {
   await site.succeed(`restore db ${id}`);
 });
 
-it("starts the services that a killed recover has left stopped", async () => {
+it.each([
+  ["recover", "good"],
+  ["recover --start-empty db", "none"],
+])("starts the services that a killed %s has left stopped", async (line, content) => {
   site.storeUnsealed();
   site.lose();
   site.launcherScript("resume-service", "if mkdir ~/tried; then sleep 1; else rm ~/stopped; fi");
-  const { pid, ended } = site.type("recover");
+  const { pid, ended } = site.type(line);
   await eventually(() => site.has("tried"));
   process.kill(pid, "SIGKILL");
   await ended;
 
   await site.succeed("recover");
 
-  expect([site.content(), site.has("stopped")]).toEqual(["good", false]);
+  expect([site.content(), site.has("stopped")]).toEqual([content, false]);
 });

@@ -56,7 +56,10 @@ const MODULES = {
   "deploy/deploy": { deployStacks: nothing },
   "deploy/session": { inSession },
   "deploy/start": { requireTerminal: nothing, afterSynth: (_options, load) => load() },
-  "migration/old-commands-recover": { oldFormatMarks: none },
+  "migration/old-commands-recover": {
+    oldFormatMarks: none,
+    checkOldRecovery: () => ({ lines: [], whyNoBackup: nothing }),
+  },
 };
 
 for (const [name, exports] of Object.entries(MODULES))
