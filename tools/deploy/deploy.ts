@@ -13,6 +13,7 @@ import { ofOtherProfiles, refuseMoreThanTasks, withOtherProfiles } from "./other
 import { type PlanOptions, StackPlanner } from "./plan-stack";
 import { applyPreparedFirst, type PlanSteps } from "./prepare-first";
 import { Results } from "./progress/results";
+import { restartFollowers } from "./pull/followers";
 import { checkServices, type DeployedStack } from "./service-check";
 import { inSession, type Session } from "./session";
 import { TerraformFailure } from "../terraform/run-terraform";
@@ -112,6 +113,7 @@ export async function deployStacks(
     await (planner.isPart(runner)
       ? steps.apply(planned)
       : applyPreparedFirst(runner, planned, steps, signal));
+    for (const followers of planned.followers ?? []) await restartFollowers(followers);
     results.changed(runner.name);
   };
   const deployed: DeployedStack[] = [];

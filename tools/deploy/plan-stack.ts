@@ -81,6 +81,7 @@ export class StackPlanner {
     return {
       ...last,
       pulls: this.options.pull ? pulled.flatMap((one) => one.pulls) : undefined,
+      followers: pulled.map((one) => one.followers),
       pins: pulled.flatMap((one) => one.pins),
       notes: [last, ...pulled].flatMap((one) => one.notes ?? []),
     };

@@ -10,6 +10,7 @@ import type { PlannedStack } from "../../terraform/stack-runner";
 import { deployedClusters } from "../deployed-clusters";
 import type { Session } from "../session";
 import type { Job } from "../summary/tasks";
+import { type Followers, followersOf } from "./followers";
 import { newDigests, type Pulled, taggedTasks } from "./new-digests";
 import { askRegistries } from "./registries";
 
@@ -25,9 +26,9 @@ export async function findPulls(
   planned: PlannedStack,
   named: readonly Job[],
   awaited: readonly Job[],
-): Promise<Pulled[]> {
+): Promise<(Pulled & { followers: Followers })[]> {
   const { signal } = session.stop;
-  const all: Pulled[] = [];
+  const all = [];
   for (const output of named.length === 0 ? [] : await deployedClusters(planned, signal)) {
     const isHere = ({ resource }: Job) => resource.cluster === output.name;
     if (!named.some(isHere)) continue;
@@ -38,7 +39,17 @@ export async function findPulls(
     if (tags.size > 0) progress(`${planned.name}: asking the registries for ${plural(tags.size, "tag")}`);
     const tagged = [...own, ...taggedTasks(awaited.filter(isHere), pins).filter(({ tag }) => tags.has(tag))];
     const found = await askRegistries(cluster, [...tags], signal);
-    all.push(newDigests(tagged, found, Boolean(process.env[SIMULATED_VARIABLE])));
+    const pulled = newDigests(tagged, found, Boolean(process.env[SIMULATED_VARIABLE]));
+    const followers = followersOf(
+      cluster,
+      pulled.pulls.map(({ name }) => name),
+    );
+    pulled.notes.push(
+      ...followers.services.map(
+        (name) => `${name} restarts afterwards, because it restarts with a pulled one`,
+      ),
+    );
+    all.push({ ...pulled, followers });
   }
   return all;
 }

@@ -1,6 +1,7 @@
 import type { Pin } from "../../cluster-client/pins";
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import type { PlannedStack } from "../../terraform/stack-runner";
+import type { Followers } from "../pull/followers";
 import { accessItems } from "./access";
 import { changesOf, scriptCall } from "./changes";
 import { costOf } from "./cost";
@@ -29,6 +30,8 @@ export interface DeployPlan
   extends PlannedStack, Partial<Pick<Summary, "pulls" | "pending" | "access" | "notes">> {
   /** The digests that its services and jobs get. */
   readonly pins?: readonly Pin[];
+  /** The services to restart once it is applied. */
+  readonly followers?: readonly Followers[];
 }
 
 /**
