@@ -161,18 +161,6 @@ describe("a large source", () => {
     );
   });
 
-  it("needs consent too if one of its files would be left out", () => {
-    const props = project();
-    fs.truncateSync(join(props.files[0] as string, "init/a.sql"));
-    fs.writeFileSync(Buffer.concat([Buffer.from(`${props.files[0]}/init/caf`), Buffer.from([0xe9])]), "");
-    const services = { web: { mounts: { "/docker-entrypoint-initdb.d": ComposeMount.UPLOAD } } };
-
-    expect(() => declare("", {}, props)).toThrow(
-      /would arrive incomplete, because "init.caf." has a name that is not UTF-8; .*ComposeMount.UPLOAD/,
-    );
-    expect(() => declare("", {}, { ...props, services })).not.toThrow();
-  });
-
   it("gets more time to load", () => {
     const services = { web: { mounts: { "/docker-entrypoint-initdb.d": ComposeMount.UPLOAD } } };
 

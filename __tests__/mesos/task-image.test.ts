@@ -116,30 +116,34 @@ describe("TaskImage.fromFolder", () => {
   });
 
   describe("with a .env", () => {
-    const warningsWith = (copy: string, variables: string, ignored = "") => {
+    const SERVED = "COPY . /usr/share/nginx/html";
+    const warningsWith = (copy: string, variables: string, more = {}) => {
       const stack = testStack();
-      const files = { Dockerfile: `FROM a\n${copy}`, ".env": variables, ".dockerignore": ignored };
-      declare(stack, TaskImage.fromFolder(folderWith(files)));
+      declare(
+        stack,
+        TaskImage.fromFolder(folderWith({ Dockerfile: `FROM a\n${copy}`, ".env": variables, ...more })),
+      );
       return warningsOf(stack);
     };
 
     it.each([
-      ["COPY . .", "DB_PASSWORD=canary"],
-      ['ADD --chown=app ["./", "/app"]', "A=b\nexport API_KEY='canary'"],
-      ["COPY * /app/\nFROM b\nCOPY --from=0 /app /app", "DB=mysql://me:canary@db/app"],
-    ])("refuses %j, which would put its secret into the image", (copy, variables) => {
+      [SERVED, "DB_PASSWORD=canary"],
+      ['WORKDIR /var/www/html\nADD --chown=app ["./", "."]', "A=b\nexport API_KEY='canary'"],
+      ["COPY * /usr/share/caddy/", "DB=mysql://me:canary@db/app"],
+    ])("refuses %j, with which a web server would serve its secret", (copy, variables) => {
       expect(() => warningsWith(copy, variables)).toThrow(
-        /^(?!.*canary).*'image' must not copy the secrets/s,
+        /^(?!.*canary).*'image' must not serve the secrets/s,
       );
     });
 
     it.each([
-      ["COPY . .", "DB_PASSWORD=a", ".env"],
-      ["COPY . .", "DB_PASSWORD=a", "!.env"],
-      ["COPY . .", "PORT=80\nDB_PASSWORD=\n# TOKEN=a", ""],
-      ["COPY src .env ./\nCOPY --from=b . .", "DB_PASSWORD=a", ""],
-    ])("accepts %j with %j and the rule %j", (copy, variables, ignored) => {
-      expect(warningsWith(copy, variables, ignored)).toEqual([]);
+      [SERVED, "DB_PASSWORD=a", { ".dockerignore": ".env" }, 0],
+      [SERVED, "DB_PASSWORD=a", { ".dockerignore": "!.env" }, 0],
+      [SERVED, "PORT=80\nDB_PASSWORD=\n# TOKEN=a", {}, 0],
+      ["COPY . /app", "DB_PASSWORD=a", {}, 1],
+      ["COPY . /var/www/html", "DB_PASSWORD=a", { "public/index.php": "" }, 1],
+    ])("accepts %j with %j and %j, and gives %i warnings", (copy, variables, more, count) => {
+      expect(warningsWith(copy, variables, more)).toHaveLength(count);
     });
   });
 

@@ -37,8 +37,6 @@ export interface PlannedUpload {
   readonly isExcluded: (path: string) => boolean;
   /** Its files, without folders; sizes are in bytes. */
   readonly files: readonly { readonly path: string; readonly size: number }[];
-  /** The first file or folder that cannot be uploaded, and why. */
-  readonly obstacle?: string;
 }
 
 /** The decision about a mount, with the message for the user. */

@@ -2,7 +2,7 @@
 import * as fs from "node:fs";
 import { basename, join, posix, relative } from "node:path";
 import type { MountTraits } from "../../contracts/definition-format";
-import { listSource, SPECIAL_FILE } from "../../mesos/workloads/volumes/uploads/source-files";
+import { listSource } from "../../mesos/workloads/volumes/uploads/source-files";
 import { statsOf } from "../../private/file-stats";
 import {
   type Bind,
@@ -84,10 +84,6 @@ export class KeptBinds {
       };
     try {
       const upload = this.uploads.get(bind.folder) ?? this.planUpload(bind);
-      if (upload.obstacle !== undefined && !isConfirmed)
-        return refusal(
-          `would arrive incomplete, because ${upload.obstacle}; to upload the rest, write ${choiceLine(bind, "UPLOAD")}; to start empty, write ComposeMount.VOLUME there`,
-        );
       const mib = Math.ceil(upload.files.reduce((sum, { size }) => sum + size, 0) / 2 ** 20);
       if (mib <= LARGE_MIB || isConfirmed) return { ...kept, upload, ...describe(bind, upload, kept.traits) };
       if (bind !== same[0]) return { ...kept, level: "decided", text: "" };
@@ -111,12 +107,9 @@ export class KeptBinds {
       leftOut.has(join(source, path)) ||
       basename(path) === ".DS_Store" ||
       this.isWithheld(join(source, path));
-    const { entries, skipped } = listSource(source, isExcluded);
-    const files = entries.filter(({ kind }) => kind !== "folder");
-    const lost = skipped.find(({ reason }) => reason !== SPECIAL_FILE);
-    const obstacle = lost && `${JSON.stringify(join(name, lost.path))} ${lost.reason}`;
+    const files = listSource(source, isExcluded).entries.filter(({ kind }) => kind !== "folder");
     const isWritable = related.some((one) => !one.isReadOnly && contains(one, bind));
-    const upload = { source, name, isWritable, isExcluded, files, obstacle };
+    const upload = { source, name, isWritable, isExcluded, files };
     this.uploads.set(folder, upload);
     return upload;
   }

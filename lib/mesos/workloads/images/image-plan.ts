@@ -23,8 +23,10 @@ import {
   scriptsWithCr,
 } from "./build-context";
 import { DockerIgnore } from "./docker-ignore";
+import { readDockerfile } from "./dockerfile";
+import { checkEnvFile } from "./env-file";
 import { ImageStore } from "./image-store";
-import { copiesSecrets, secretRules, withoutPlans } from "./secret-files";
+import { exceptionsIn, secretRules, withoutPlans } from "./secret-files";
 import type { FolderImageOptions, ImageFolder } from "./task-image";
 
 /** All that a build needs, and the name of its result. */
@@ -74,7 +76,8 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
     const dockerfile = options.dockerfileText ?? readText(file);
     const ignored = [...IGNORED, ...projectRules(scope, source, folder)];
     const { entries, lines } = listFiles(scope, folder, file, ignored, options.exclude ?? []);
-    if (copiesSecrets(folder, entries, lines, dockerfile)) throw envFileError(scope, source.folder);
+    if (!exceptionsIn(lines).includes(".env"))
+      checkEnvFile(scope, folder, entries, readDockerfile(dockerfile, options));
     warnOfLineEnds(scope, source.folder, scriptsWithCr(folder, entries));
     const tag = sha256(JSON.stringify([dockerfile, args, options.version, contextHash(folder, entries)]));
     return { name, store, tag: tag.slice(0, 16), folder, entries, dockerfile, args };
@@ -204,14 +207,6 @@ function warnOfLineEnds(scope: Construct, folder: string, [first, ...more]: read
     `the first line of ${JSON.stringify(join(folder, first))}${more.length === 0 ? "" : ` and of ${more.length} more`} ends in CR, ` +
       'as Windows saves it, so Linux cannot start the script: "No such file or directory". Save it with LF; ' +
       'for git, add "* text=auto eol=lf" to .gitattributes',
-  );
-}
-
-function envFileError(scope: Construct, folder: string): ValidationError {
-  return new ValidationError(
-    scope,
-    `'image' must not copy the secrets in ${JSON.stringify(join(folder, ".env"))} by accident, got a Dockerfile that copies the whole ` +
-      'folder; add the line ".env" to .dockerignore there, or "!.env" if the build needs that file',
   );
 }
 

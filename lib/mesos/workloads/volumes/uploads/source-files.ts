@@ -9,9 +9,6 @@ export const MOST_ENTRIES = 200_000;
 /** Begins the reason for a path that is skipped because reading it has failed. */
 export const UNREADABLE = "cannot be read";
 
-/** The reason for a skipped path that holds no data. */
-export const SPECIAL_FILE = "is a socket, a pipe or a device";
-
 /** Terraform's states, plans and variables, and the folders with copies of them. They may hold secrets, and change with each deploy. */
 const OF_TERRAFORM =
   /(?:^|\/)(?:\.terraform|cdktf\.out|\.rehearsal|\.lab|tfplan(?:\.json)?|[^/]*\.tf(?:state|plan|vars)(?:\.[^/]*)?)$/;
@@ -74,7 +71,7 @@ function examine(source: string, path: string): { entry: SourceEntry; names: str
   try {
     const stats = path === "" ? fs.statSync(file) : fs.lstatSync(file);
     const kind = kindOf(stats);
-    if (kind === undefined) return SPECIAL_FILE;
+    if (kind === undefined) return "is a socket, a pipe or a device";
     if (stats.isFile()) fs.accessSync(file, fs.constants.R_OK);
     const [size, isPrivate] = [stats.isFile() ? stats.size : 0, (stats.mode & 0o077) === 0];
     const isGroupOnly = !isPrivate && (stats.mode & 0o004) === 0;

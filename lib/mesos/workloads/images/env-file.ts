@@ -1,0 +1,49 @@
+/** Checks a `.env` that a build gets. It cannot be left out in silence, because builds and programs may read it. */
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { Annotations } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { hasPassword, isPassword } from "../../../private/passwords";
+import { decodeText } from "../../../private/text-file";
+import type { ContextEntry } from "./build-context";
+import type { DockerfileImage } from "./dockerfile";
+
+/** The folders that the official images of nginx, httpd, Caddy and PHP serve, with their hidden files. */
+const WEB_ROOT = /^\/(?:usr\/share\/(?:nginx\/html|caddy)|usr\/local\/apache2\/htdocs|var\/www\/html)\/?$/;
+
+/** A line of `.env` whose value is not empty. */
+const ASSIGNMENT = /^[ \t]*(?:export )?([\w.-]+)[ \t]*=[ \t]*["']?([^\s"'#][^\r\n"']*)/gm;
+
+const FIX = 'add the line ".env" to .dockerignore there, or "!.env" if the image needs that file';
+
+/**
+ * Warns of a `.env` with passwords.
+ *
+ * @throws ValidationError if a web server would serve it
+ */
+export function checkEnvFile(
+  scope: Construct,
+  folder: string,
+  entries: readonly ContextEntry[],
+  image: DockerfileImage | undefined,
+): void {
+  const file = join(folder, ".env");
+  if (!entries.some(({ path, kind }) => path === ".env" && (kind === "file" || kind === "program"))) return;
+  const variables = [...decodeText(fs.readFileSync(file)).matchAll(ASSIGNMENT)];
+  if (!variables.some(([, name = "", value = ""]) => isPassword(name, value) || hasPassword(value))) return;
+  const root = image?.steps.find(
+    ({ sources, destination = "" }) =>
+      WEB_ROOT.test(destination) && sources.some((one) => [".", "*"].includes(one)),
+  )?.destination;
+  // Frameworks such as Laravel serve only their folder `public`.
+  if (root !== undefined && !entries.some(({ path }) => path === "public")) {
+    throw new ValidationError(
+      scope,
+      `'image' must not serve the secrets in ${JSON.stringify(file)}, got a Dockerfile that copies them to ${root}; ${FIX}`,
+    );
+  }
+  Annotations.of(scope).addWarning(
+    `the build gets ${JSON.stringify(file)}, so the image may keep its secrets; ${FIX}`,
+  );
+}
