@@ -135,6 +135,7 @@ if (require.main === module) {
       join(folder, "../../machine/upload-bundle"),
       true,
     );
+    bundle({ backup: "agent/backups/main.ts" }, join(folder, "../../machine/backup-bundle"), true);
   } catch (error) {
     process.stderr.write(`${/** @type {Error} */ (error).message}\n`);
     process.exitCode = 1;

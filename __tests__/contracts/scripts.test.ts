@@ -8,7 +8,6 @@ import { IMAGE_VOLUMES_PATH } from "../../lib/contracts/definition-format";
 import { HOST_KEYS_FOLDER, PUBLIC_KEYS_FOLDER } from "../../lib/contracts/file-paths";
 import { FORMAT, FORMAT_FILE, FORMAT_OPTION } from "../../lib/contracts/format";
 import { EXECUTE_ADDRESS, RECORD_SERVERS } from "../../lib/contracts/ports";
-import { ROLE_VARIABLE } from "../../lib/contracts/role-format";
 import { HTPASSWD_LINE, ROUTER_HEALTH_PATH, STATE_PATH } from "../../lib/contracts/router";
 import {
   CHANGED_HOST_KEY,
@@ -53,7 +52,6 @@ describe("a script that repeats a value of the TypeScript code", () => {
     ["tools/deploy/pull/bin/ask-registries", `echo "${OLDEST_FORMAT}"`],
     ["tools/commands/exec/bin/enter-task", `"${ROLES_FOLDER}/`],
     [`${UNITS}/mesos-network.service`, ROLES_FOLDER.replace("/run/", " ")],
-    ["lib/mesos/workloads/volumes/backups/bin/back-up-volume", `{${ROLE_VARIABLE}:-}`],
     [`${ROUTER}/router.sh`, `ROUTER_HEALTH_PATH=${ROUTER_HEALTH_PATH}\n`],
     [`${ROUTER}/router.sh`, `ROUTER_STATE_PATH=${STATE_PATH}\n`],
     [`${ROUTER}/copies.lua`, `MOST_HELD = ${MOST_HELD} `],

@@ -119,6 +119,34 @@ describeTerraform("a rehearsal of the template for own hosts, with only the prog
     ]);
   });
 
+  it("fails a deploy whose backup cannot work, until that is corrected", async () => {
+    const deploy = (password: string, line: string) =>
+      kept.shell(`echo 'backup_password = "${password}"' >z.auto.tfvars\nnpx ${line} --auto-approve`);
+    const restic = (from: string, to: string) =>
+      kept.shell(`npx cdktf-mesos ssh agent-1 -- sudo mv /usr/local/bin/${from} /usr/local/bin/${to}`);
+    // The agent then has the real one.
+    expect(await restic("restic", "simulated")).toMatchObject({ code: 0 });
+    await edit('repository: "/var/backups/', 'memoryMiB: 99_000, repository: "/var/lib/cdktf-mesos/');
+    expect(await deploy("first", "cdktf-mesos deploy")).toEqual({
+      code: 1,
+      output: expect.stringMatching(/failed while checking the backup[^]*backup-data has no room to run/),
+    });
+
+    await edit("memoryMiB: 99_000, ", "");
+    expect(await deploy("first", "cdktf-mesos deploy")).toMatchObject({ code: 0 });
+
+    await edit("keep: 14", "keep: 15");
+    const wrong = await deploy("canary", "cdktf deploy --skip-provider-lock");
+    expect(wrong).toEqual({ code: 1, output: expect.stringContaining("has another 'password'") });
+    expect(wrong.output).not.toContain("canary");
+
+    expect(await deploy("first", "cdktf-mesos deploy backup-data")).toEqual({
+      code: 0,
+      output: expect.stringContaining("it has not passed its check yet"),
+    });
+    await restic("simulated", "restic");
+  });
+
   it("runs a task with a secret that AWS stores", async () => {
     const script = "/opt/cdktf-mesos/launcher/bin/fetch-secrets";
     // This comes first, because the launcher's own script would try the metadata address.

@@ -1,7 +1,15 @@
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack, TerraformVariable, Testing } from "cdktf";
 
-import { HostCluster, TaskSecret, Volume, VolumeBackup, type VolumeBackupProps } from "../../lib";
+import {
+  HostCluster,
+  MesosCluster,
+  MesosTask,
+  TaskSecret,
+  Volume,
+  VolumeBackup,
+  type VolumeBackupProps,
+} from "../../lib";
 import type { TaskInfo } from "../../lib/contracts/definition-format";
 import { definitionsOf } from "../support/connecting";
 import { importedCluster, testApp } from "../support/stacks";
@@ -56,6 +64,42 @@ describe("VolumeBackup", () => {
     expect(job?.depends_on).toContain("null_resource.Mesos_Volumes_Host-two_Offer");
     expect(offer?.triggers.volumes).toMatch(/^backups@two volume-b@two:\S+ volume-c@two:\S+$/);
     expect(offer?.depends_on).toContain("null_resource.Mesos_Volumes_Host-two_Backups");
+  });
+
+  it("is checked after all services, whenever its definition changes", () => {
+    const { stack, cluster, backUp, resources } = declared();
+    new MesosTask(stack, "early", { cluster, taskName: "early", image: "a:1" });
+    backUp("b", "two");
+    new MesosTask(stack, "late", { cluster, taskName: "late", image: "a:1" });
+
+    const { b_Check: check } = resources();
+
+    expect(check?.depends_on).toEqual(["null_resource.early", "null_resource.b", "null_resource.late"]);
+    expect(check?.triggers.version).toBe("${null_resource.b_Version.id}");
+    expect(JSON.stringify(check)).toMatch(/check-backup\\" backup-b .*"SSH_HOSTS":"192\S+ two\//);
+  });
+
+  it.each([
+    ["/var/backups", 1],
+    ["local:/var/backups", 1],
+    ["s3:s3.amazonaws.com/backups", 0],
+  ])("on AWS, with the repository %s, gives %d warnings", (repository, count) => {
+    const stack = new TerraformStack(testApp(), "home");
+    const cluster = new MesosCluster(stack, "Mesos", {
+      clusterName: "home",
+      keyName: "key",
+      adminCidrs: ["203.0.113.7/32"],
+      ssh: { privateKeyFile: "~/.ssh/key" },
+    });
+    const [volume, password] = [
+      cluster.addVolume("db", { sizeGiB: 1 }),
+      TaskSecret.fromVariable(stack, "password"),
+    ];
+    const props = { volume, password, repository, schedule: "03:00", timeZone: "UTC", keep: 7 };
+
+    const { metadata } = new VolumeBackup(stack, "Backup", props).node;
+
+    expect(metadata.filter(({ data }) => /lost with the machine/.test(String(data)))).toHaveLength(count);
   });
 
   it("gives other agents nothing", () => {

@@ -1,4 +1,5 @@
 /** Decides which agent gets the credentials of which role. It keeps nothing, so any master can answer. */
+import { BACKUP_RESOURCE } from "../../lib/contracts/backup-job";
 import { NO_LEADER } from "../../lib/contracts/script-lines";
 import { Aws } from "../aws/aws";
 import { assumeRole, type RoleAnswer } from "../aws/sts";
@@ -63,7 +64,9 @@ function grantOfContainer(state: MasterState, agent: AgentJson, container: strin
 /** `restore` runs restic outside any task. Only the agent that runs the job's backups gets its role for that. */
 function grantOfBackup(host: Host, { resources = {} }: AgentJson, name: string): Grant | undefined {
   const job = isName(name) ? parseJson<TaskInfo>(host.files.read(jobFile(host, name, "json"))) : undefined;
-  const runsThere = job?.resources.some((one) => one.name.startsWith("backups@") && one.name in resources);
+  const runsThere = job?.resources.some(
+    (one) => one.name.startsWith(BACKUP_RESOURCE) && one.name in resources,
+  );
   const arn = job && roleOf(job);
   return arn && runsThere ? { arn, name } : undefined;
 }

@@ -134,8 +134,8 @@ export async function deployStacks(
   await checkServices({ ...session, names, options }, deployed);
   await results.print();
   if (!options.skipUrlCheck) await results.check([...choice.services.values()].flat());
-  await room.warn(deployed, signal);
   moves.warn();
+  await room.warn(deployed, signal);
 }
 
 /** Plans that are made before their turn. They hold as long as no other stack is changed. */

@@ -1,3 +1,4 @@
+import { BACKUP_LACKS_ROOM } from "../../lib/contracts/backup-job";
 import { clusterOf, type DeployedCluster } from "../cluster-client/deployed-cluster";
 import { launcherScript } from "../cluster-client/launcher-directory";
 import { withKeyAgents } from "../cluster-client/ssh/key-agent";
@@ -12,18 +13,24 @@ import { type DeployedStack, unchangedIn } from "./service-check";
 export class JobRoom {
   /** Whether a master has warned during the deploy. That job may belong to another stack. */
   private hasHeard = false;
+  private stopsBackup = false;
 
   /** Takes a line of the output of an apply. */
   public hear(line: string): void {
     this.hasHeard ||= NO_ROOM.test(line);
   }
 
-  /** It never fails, because the deploy has succeeded. */
+  /** @throws Error if one of them is a scheduled backup. Masters that do not answer are no error, because the deploy has succeeded */
   public async warn(stacks: readonly DeployedStack[], signal: AbortSignal): Promise<void> {
     const lines: string[] = [];
     const failure = ({ message }: Error) => [`the room for jobs could not be checked: ${message}`];
     for (const stack of stacks) lines.push(...(await this.check(stack, signal).catch(failure)));
-    if (!signal.aborted) for (const line of new Set(lines)) progress(`\nwarning: ${printable(line)}`);
+    if (signal.aborted) return;
+    for (const line of new Set(lines)) progress(`\nwarning: ${printable(line)}`);
+    if (this.stopsBackup)
+      throw new Error(
+        "the changes are applied, but a scheduled backup has no room to run; make room, and deploy again",
+      );
   }
 
   private async check({ template, folder }: DeployedStack, signal: AbortSignal): Promise<string[]> {
@@ -33,18 +40,20 @@ export class JobRoom {
     const lines: string[] = [];
     for (const output of await deployedClusters({ folder }, signal))
       if (tasks.some(({ cluster }) => cluster === output.name))
-        lines.push(...(await askMasters(await withKeyAgents(clusterOf(output, folder)), signal)));
+        lines.push(...(await this.askMasters(await withKeyAgents(clusterOf(output, folder)), signal)));
     return lines;
   }
-}
 
-/** The lines of the first master that answers. */
-async function askMasters(cluster: DeployedCluster, signal: AbortSignal): Promise<string[]> {
-  for (const master of cluster.masters) {
-    signal.throwIfAborted();
-    const [run] = await onEach(cluster, [master], launcherScript("job-room"));
-    // a login shell may print lines of its own
-    if (run?.status === 0) return run.stdout.split("\n").filter((line) => line.startsWith("the job "));
+  /** The lines of the first master that answers. */
+  private async askMasters(cluster: DeployedCluster, signal: AbortSignal): Promise<string[]> {
+    for (const master of cluster.masters) {
+      signal.throwIfAborted();
+      const [run] = await onEach(cluster, [master], launcherScript("job-room"));
+      if (run?.status !== 0 && run?.status !== BACKUP_LACKS_ROOM) continue;
+      this.stopsBackup ||= run.status === BACKUP_LACKS_ROOM;
+      // a login shell may print lines of its own
+      return run.stdout.split("\n").filter((line) => line.startsWith("the job "));
+    }
+    return [];
   }
-  return [];
 }

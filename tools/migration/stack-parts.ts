@@ -114,7 +114,9 @@ export function withoutRepeats(
   return changed(whole, (resources) => {
     for (const resource of resources) {
       if (stopped.includes(resource.address)) keepStopped(resource);
-      if (runs.includes(resource.address)) Reflect.deleteProperty(resource.block ?? {}, "provisioner");
+      // A repository that is down must not hold up the migration.
+      if (runs.includes(resource.address) || scriptCall(resource, "check-backup") !== undefined)
+        Reflect.deleteProperty(resource.block ?? {}, "provisioner");
     }
   });
 }

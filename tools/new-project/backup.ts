@@ -88,8 +88,9 @@ function loginTodos(kind: string, missing: readonly string[]): string[] {
 
 /** Replaces the backup of the example, or gives a Compose application one. Either has a single volume. */
 export function backupProgram(original: string, backup: BackupPlan): string {
-  const program = backup.bucket ? original.replace(' } from "cdktf-mesos"', ", TaskRole$&") : original;
-  const example = /^new VolumeBackup\([^]*?^\}\);$/m;
+  const plain = original.replace(" TaskRole,", "");
+  const program = backup.bucket ? plain.replace(' } from "cdktf-mesos"', ", TaskRole$&") : plain;
+  const example = /^(?:const bucket.*\n)?new VolumeBackup\([^]*?^\}\);$/m;
   if (example.test(program)) return program.replace(example, () => declaration("volume", backup));
   return program
     .replace(' } from "cdktf-mesos"', ", TaskSecret, VolumeBackup$&")

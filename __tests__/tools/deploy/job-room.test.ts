@@ -121,18 +121,17 @@ function runOn({ cpus, memoryMiB }: typeof RENTED, template: Template): void {
     ),
     { slaves: [agentJson(1, { resources, used_resources: resources })] },
   );
-  jest
-    .mocked(onEach)
-    .mockImplementation(async (_, [host = ""], line) => [
-      host === "up"
-        ? { host, status: 0, ...(await master.command(line.replace(/.*\//, ""))) }
-        : { host, status: 255, stdout: "", stderr: "" },
-    ]);
+  jest.mocked(onEach).mockImplementation(async (_, [host = ""], line) => {
+    if (host !== "up") return [{ host, status: 255, stdout: "", stderr: "" }];
+    const run = await master.command(line.replace(/.*\//, ""));
+    return [{ host, status: run.code, ...run }];
+  });
 }
 
 async function warnings(template: Template, room = new JobRoom()): Promise<string> {
-  await room.warn([{ name: "test", folder: "/stack", template }], new AbortController().signal);
-  return jest.mocked(progress).mock.calls.join("");
+  const { signal } = new AbortController();
+  const failure = await room.warn([{ name: "test", folder: "/stack", template }], signal).catch(String);
+  return jest.mocked(progress).mock.calls.splice(0).join("") + (failure ? `\n${failure}` : "");
 }
 
 beforeEach(() => jest.resetAllMocks());
@@ -152,7 +151,7 @@ it.each([
   },
 );
 
-it("a deploy warns of a larger backup, and a stack without jobs asks only if it has taken the room", async () => {
+it("a deploy fails for a larger backup, and a stack without jobs asks only if it has taken the room", async () => {
   const template = blog(onHost, { memoryMiB: 500 });
   runOn(RENTED, template);
   const other = synthesized(
@@ -166,10 +165,11 @@ it("a deploy warns of a larger backup, and a stack without jobs asks only if it 
   expect(warning).toContain(
     "the job backup has no room to run: it needs 500 MiB, but 10.0.1.1 has 432 of 1200 MiB left",
   );
+  expect(warning).toContain("Error: the changes are applied, but a scheduled backup has no room");
   expect(definitionsIn(template).backup?.limits).toBeUndefined();
   const room = new JobRoom();
   room.hear(`null_resource.Web (local-exec): wait-service: ${warning.trim()}`);
-  expect(await warnings(other, room)).toBe(warning.repeat(2));
+  expect(await warnings(other, room)).toBe(warning);
 });
 
 it("a smaller reservation of the monitoring makes room, and keeps its limit", async () => {

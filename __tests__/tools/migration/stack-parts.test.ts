@@ -125,3 +125,11 @@ it("only the images that no task has had are built beforehand", async () => {
   expect(newImages(stack, [{ ...built, facts: { ...built.facts, tasks } }])).toEqual([]);
   expect(newImages(stack, [])).toEqual([]);
 });
+
+it("a backup is not checked, so a repository that is down does not hold up the migration", async () => {
+  const withBackup = await planOf(upgraded("62b1d828/compose"));
+  const whole = firstOf(withBackup.stacks).template;
+
+  expect(blockOf(whole, "Backup/Check")).toHaveProperty("provisioner");
+  expect(blockOf(withoutRepeats(whole, [withBackup]), "Backup/Check")).not.toHaveProperty("provisioner");
+});

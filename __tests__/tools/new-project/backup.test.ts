@@ -18,6 +18,20 @@ async function create(args: string[], env = {}) {
   };
 }
 
+it("the example on AWS backs up to a bucket of its own, which its job may create", async () => {
+  const [one = "", other = ""] = await Promise.all(
+    [1, 2].map(async () => {
+      const folder = join(writeProject({}), "notes");
+      writeTemplate(folder, await planFor([]));
+      return fs.readFileSync(join(folder, "main.ts"), "utf8");
+    }),
+  );
+  const bucketOf = (program: string) => /bucket = "(backups-notes-[0-9a-f]{8})"/.exec(program)?.[1];
+
+  expect(one).toMatch(/repository: `s3:.*\$\{bucket\}`[^]*"s3:CreateBucket"/);
+  expect(new Set([bucketOf(one), bucketOf(other), undefined]).size).toBe(3);
+});
+
 describe("new --backup", () => {
   it("replaces the example's backup, and keeps restic's password and key as secrets", async () => {
     const { shown, secrets } = await create([BUCKET, "--hosts"], { ...KEY, RESTIC_PASSWORD: 'hidden"${a}' });
@@ -43,7 +57,7 @@ describe("new --backup", () => {
     const { shown, secrets } = await create([amazon], KEY);
 
     expect(shown).toMatch(/TaskRole \} from[^]*role: new TaskRole[^]*"arn:aws:s3:::backups\/\*"/);
-    expect(shown + secrets).not.toContain("backup_key");
+    expect(shown + secrets).not.toMatch(/backup_key|const bucket|TaskRole,/);
     expect((await create([amazon], { TF_VAR_backup_key: "key" })).shown).not.toContain("TaskRole");
     expect((await create([amazon, "--hosts"])).shown).not.toContain("TaskRole");
   });

@@ -1,9 +1,10 @@
+import { BACKUP_LACKS_ROOM, BACKUP_RESOURCE } from "../../../lib/contracts/backup-job";
 import { jobFile, jobNames } from "../../jobs/job-files";
 import { mayRun, occupiedAgents, shortageOf } from "../../jobs/shortage";
 import { readServices } from "../../model/declared";
 import { parseJson, type TaskInfo } from "../../model/definition";
 import { hasRoom } from "../../model/room";
-import type { Command, Context } from "../command";
+import { type Command, type Context, Failure, requireName } from "../command";
 
 /** The commands of one deploy share a view of this age. */
 const AGE_SEC = 1;
@@ -14,23 +15,31 @@ interface Choice {
   readonly beside?: string;
 }
 
-/** Prints a line for each job that fits on no agent beside the services. */
+interface Shortage {
+  readonly line: string;
+  /** Whether it is a scheduled backup that nobody has stopped. */
+  readonly isBackup: boolean;
+}
+
+/** Prints a line for each job that fits on no agent beside the services. It fails if a backup is among them. */
 export const JOB_ROOM: Command = {
-  usage: "",
-  accepts: (args) => args.length === 0,
+  usage: "[JOB]",
+  accepts: (args) => args.length <= 1,
   isHosted: () => true,
-  async run(context) {
-    for (const line of await shortages(context, {})) context.print(`${line}\n`);
+  async run(context, [job]) {
+    const found = await shortages(context, { job: job && requireName(job) });
+    for (const { line } of found) context.print(`${line}\n`);
+    if (found.some(({ isBackup }) => isBackup)) throw new Failure("", BACKUP_LACKS_ROOM);
   },
 };
 
 /** Logs those lines. `tools/deploy/progress/script-reader.ts` recognises them. */
 export async function warnOfNoRoom(context: Context, choice: Choice): Promise<void> {
   // A failure here must not roll back a service that runs.
-  for (const line of await shortages(context, choice).catch(() => [])) context.log(`warning: ${line}`);
+  for (const { line } of await shortages(context, choice).catch(() => [])) context.log(`warning: ${line}`);
 }
 
-async function shortages(context: Context, { job, beside }: Choice): Promise<string[]> {
+async function shortages(context: Context, { job, beside }: Choice): Promise<Shortage[]> {
   const { files, launcher } = context;
   const jobs = (job === undefined ? jobNames(context) : [job]).map((name) => ({
     name,
@@ -50,6 +59,10 @@ async function shortages(context: Context, { job, beside }: Choice): Promise<str
     .filter(({ needs }) => beside === undefined || shared.some((agent) => mayRun(agent, needs)))
     .flatMap(({ name, needs }) => {
       const shortage = shortageOf(needs, occupied);
-      return shortage === undefined ? [] : `the job ${name} has no room to run: ${shortage}`;
+      if (shortage === undefined) return [];
+      const isBackup =
+        needs.some((one) => one.name.startsWith(BACKUP_RESOURCE)) &&
+        !files.exists(jobFile(context, name, "paused"));
+      return { line: `the job ${name} has no room to run: ${shortage}`, isBackup };
     });
 }

@@ -1,5 +1,6 @@
 /** The repositories of deployed `VolumeBackup` jobs. restic runs on the agent, because only that may have their paths, keys and network. */
 import { text } from "node:stream/consumers";
+import { repositoryFolder } from "../../../lib/contracts/backup-job";
 import { shellWord } from "../../terminal/shell-word";
 import type { DeployedCluster } from "../deployed-cluster";
 import { LAUNCHER_DIRECTORY } from "../launcher-directory";
@@ -29,15 +30,23 @@ const DEFINITIONS =
 
 /** The repository of each job that backs up a volume. */
 export function jobRepositories(cluster: DeployedCluster, volume: DeployedVolume): Repository[] {
+  return jobCommands(cluster, volume).map((command) => onAgent(cluster, volume, command));
+}
+
+/** The paths of those that are folders on the volume's agent. */
+export function jobFolders(cluster: DeployedCluster, volume: DeployedVolume): string[] {
+  return jobCommands(cluster, volume)
+    .flatMap(({ environment }) => environment.variables)
+    .flatMap((one) => (one.name === "RESTIC_REPOSITORY" && repositoryFolder(valueOf(one))) || []);
+}
+
+function jobCommands(cluster: DeployedCluster, volume: DeployedVolume): JobCommand[] {
   const mark = shellWord(`/back-up-volume","${volume.folder}",`);
   const { stdout } = onMaster(
     cluster,
     `sudo sh -ec ${shellWord(DEFINITIONS)} sh ${LAUNCHER_DIRECTORY} ${mark}`,
   );
-  return stdout
-    .split("\n")
-    .filter(Boolean)
-    .map((line) => onAgent(cluster, volume, commandIn(line)));
+  return stdout.split("\n").filter(Boolean).map(commandIn);
 }
 
 function commandIn(definition: string): JobCommand {

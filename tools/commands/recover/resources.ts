@@ -60,7 +60,8 @@ export function lostResources(
   const isLost = (one: Change): boolean => {
     if (ofVolumes.includes(one.address)) return true;
     if (one.type === "terraform_data") return cleansUpOnGone(one, cluster, losses);
-    if (one.type !== "null_resource") return false;
+    // The repository of a backup may be lost too, which must not keep the services of other stacks down.
+    if (one.type !== "null_resource" || scriptCall(one, "check-backup") !== undefined) return false;
     if (one.cluster === cluster.name && one.name.endsWith("/Join/Ready")) return blank.length > 0;
     return logsInTo(one, blank) && (repeatsRuns || scriptCall(one, "deploy-job")?.args[0] !== "run");
   };

@@ -5,6 +5,7 @@ import type { DeployedCluster, DeployedProject } from "../../cluster-client/depl
 import { StackRunner } from "../../terraform/stack-runner";
 import { askPins, withPins } from "../../cluster-client/pins";
 import { carryFolders } from "../../cluster-client/volumes/carry-folders";
+import { refuseLostBackups } from "../../cluster-client/volumes/local-repositories";
 import { ALREADY_CHECKED, applyKeepingMachines, checkPlan, type MachineStack } from "./machine-stack";
 import { isMaster, type NamedMachine } from "../../cluster-client/machines/outdated";
 
@@ -23,6 +24,8 @@ export async function replaceMachines(
   acceptLoss = false,
 ): Promise<void> {
   const cluster = await project.cluster();
+  const names = machines.map(({ name }) => name);
+  await refuseLostBackups(cluster, names);
   const services = machines.some(isMaster) ? otherStacks(project).filter((one) => mayUse(one, cluster)) : [];
   // With edits, a stack may need outputs that only the replacement deploys, so it cannot be planned yet.
   if (!stack.edits.withEdits)
@@ -34,7 +37,7 @@ export async function replaceMachines(
   await withPins(pins ?? [], async () => {
     await carryFolders({
       cluster: project.cluster,
-      machines: machines.map(({ name }) => name),
+      machines: names,
       acceptLoss,
       replace: (folders, before) => stack.replace(machines, folders, before),
     });

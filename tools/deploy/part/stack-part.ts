@@ -26,8 +26,8 @@ import { blockOf, dependenciesOf, withDependents, withNeeds } from "./dependenci
 /** Resources through which clients reach a service, although it does not wait for them. */
 const FRONT = /^aws_(?:lb|route53_record|acm_|(?:vpc_)?security_group)/;
 
-const resourcesOfTask = ({ resource, version, run }: Job): string[] =>
-  [resource, version, run].flatMap((one) => one?.address ?? []);
+const resourcesOfTask = ({ resource, version, run, check }: Job): string[] =>
+  [resource, version, run, check].flatMap((one) => one?.address ?? []);
 
 /**
  * Some services or jobs, and those without which they cannot start as declared: the jobs that they wait for, the services in their
@@ -76,7 +76,10 @@ export function stackPart(
   leaving: readonly Leaving[] = [],
   starts = true,
 ): StackPart {
-  const own = new Set(included.flatMap(resourcesOfTask));
+  // The check of a backup would start its schedule.
+  const own = new Set(
+    included.flatMap((task) => resourcesOfTask(starts ? task : { ...task, check: undefined })),
+  );
   const others = new Set(
     [...tasks.services, ...tasks.jobs].flatMap(resourcesOfTask).filter((one) => !own.has(one)),
   );

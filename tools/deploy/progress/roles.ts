@@ -59,6 +59,7 @@ const MACHINE_PARTS: readonly (readonly [RegExp, Steps])[] = [
 const SCRIPTS: readonly (readonly [RegExp, Role["kind"], string, string?])[] = [
   [/\/bin\/start-service"? (\S+)/, "service", "starting"],
   [/\/bin\/deploy-job"? install (\S+)/, "job", "installing the job"],
+  [/\/bin\/check-backup"? (\S+)/, "job", "checking the backup"],
   [/\/bin\/deploy-job"? run (\S+)/, "job", "running the job", "succeeded"],
   [/\/bin\/(?:deploy|push)-image"? \S*\/([^/:\s]+):/, "image", "preparing the image"],
 ];

@@ -8,7 +8,7 @@ type JobItem = Summary["jobs"][number];
 
 /** Finds what a plan does to each job. Their resources are in `lib/mesos/workloads/jobs/install-job.ts`. */
 export function jobItems(tasks: Tasks): JobItem[] {
-  const addressesOfJob = (job?: Job) => addressesOf(job?.version, job?.resource, job?.run);
+  const addressesOfJob = (job?: Job) => addressesOf(job?.version, job?.resource, job?.run, job?.check);
   const staying = tasks.jobs.flatMap((job): JobItem[] => {
     const { name, resource } = job;
     const addresses = addressesOfJob(job);
@@ -55,6 +55,8 @@ function effectOf(job: Job, tasks: Tasks): Pick<JobItem, "action" | "detail"> {
     ? comparison.differs !== "no"
     : version?.action !== undefined || isTainted(resource);
   if (differs) return { action: "update", detail: detail("applies to its next run") };
+  if (job.check?.action !== undefined && !isInstalled(job))
+    return { action: "check", detail: "it has not passed its check yet" };
   const changed = resource.before === undefined ? [] : changedTriggers(resource);
   return { action: "check", detail: detail(moves.length > 0 ? "" : whyChecked(changed)) };
 }

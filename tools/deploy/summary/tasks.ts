@@ -23,6 +23,8 @@ export interface Task {
 export interface Job extends Task {
   readonly version?: Change;
   readonly run?: Change;
+  /** The resource that finds out whether a scheduled backup can work. */
+  readonly check?: Change;
 }
 
 /** A service or a job that leaves the stack. */
@@ -114,8 +116,16 @@ function declaredIn(changes: readonly Change[]): Pick<Tasks, "services" | "jobs"
   const jobs = changes.flatMap((resource) => {
     const { args: [verb, name] = [], environment = {} } = scriptCall(resource, "deploy-job") ?? {};
     if (verb !== "install" || name === undefined) return [];
-    const [version, run] = ["Version", "Run"].map((id) => named.get(resource.name.replace(/Resource$/, id)));
-    return { ...read(resource, name, environment, version), version, run, old: version?.before && version };
+    const [version, run, check] = ["Version", "Run", "Check"].map((id) =>
+      named.get(resource.name.replace(/Resource$/, id)),
+    );
+    return {
+      ...read(resource, name, environment, version),
+      version,
+      run,
+      check,
+      old: version?.before && version,
+    };
   });
   return { services, jobs };
 }

@@ -1,5 +1,4 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import type { ITerraformDependable } from "cdktf";
 import type { Construct } from "constructs";
 import { ApplicationUpdate } from "../deployment/application-update";
 import {
@@ -9,13 +8,15 @@ import {
   KEEP_GENERATION,
   needsOf,
   renderDefinitions,
+  type Uploads,
 } from "../deployment/installation";
 import { launcherTriggers, withLaunchers } from "../deployment/launcher-access";
-import { checkHostKeys } from "../../ssh/host-keys";
+import { checkHostKeys, machineList } from "../../ssh/host-keys";
 import { definitionTokens } from "../task-definitions/task-definition";
 import type { TaskInfo } from "../../../contracts/definition-format";
 import { awaitedBy } from "../task-properties/task-link";
 import { useUploads } from "../volumes/uploads/upload-users";
+import type { VolumeHost } from "../volumes/volume-host";
 import type { JobSpec } from "./job-spec";
 import { Launcher } from "../deployment/launcher";
 
@@ -23,14 +24,9 @@ import { Launcher } from "../deployment/launcher";
  * Creates the resources of a job. `Version` is replaced only when the definition changes, and `Run` with it. So a new master or a repair
  * installs the job again, but neither repeats its run nor moves the time from which its schedule counts.
  *
- * @param needs more resources that must exist before it can run
+ * @param backupAgent the agent on which it runs, if it is the job of a `VolumeBackup`
  */
-export function installJob(
-  scope: Construct,
-  job: JobSpec,
-  info: TaskInfo,
-  needs: readonly ITerraformDependable[] = [],
-): void {
+export function installJob(scope: Construct, job: JobSpec, info: TaskInfo, backupAgent?: VolumeHost): void {
   const { task, runOnDeploy } = job;
   const name = task.taskName;
   const launcher = Launcher.of(task.cluster);
@@ -46,7 +42,11 @@ export function installJob(
       generation: version.getStringAttribute("triggers.generation"),
       ...launcherTriggers(launcher),
     },
-    dependsOn: [...launcher.addJob(scope, task, runOnDeploy), ...needsOf(scope, launcher, task), ...needs],
+    dependsOn: [
+      ...launcher.addJob(scope, task, runOnDeploy),
+      ...needsOf(scope, launcher, task),
+      ...(backupAgent ? [backupAgent.offered] : []),
+    ],
     provisioners: installOnLaunchers(scope, launcher, name, texts, [
       "deploy-job",
       `install ${name} \${self.triggers.generation}`,
@@ -61,6 +61,27 @@ export function installJob(
   if (runOnDeploy) ApplicationUpdate.of(scope)?.addStep(run);
   launcher.startOrder.add(name, installed, awaitedBy(task), run);
   if (!runOnDeploy) launcher.folderImages?.order(task.image, installed, "jobs");
+  if (backupAgent) createCheck(scope, job, texts, version, backupAgent);
+}
+
+/** The check of a backup is the last step, so it sees the room that the services leave, and its failure holds none of them back. */
+function createCheck(
+  scope: Construct,
+  { task }: JobSpec,
+  texts: Uploads,
+  version: NullResource,
+  agent: VolumeHost,
+): void {
+  const [name, launcher] = [task.taskName, Launcher.of(task.cluster)];
+  const environment = { SSH_HOSTS: machineList([...launcher.hosts, agent.machine]) };
+  const check = new NullResource(scope, "Check", {
+    triggers: { version: version.id, generation: version.getStringAttribute("triggers.generation") },
+    provisioners: installOnLaunchers(scope, launcher, name, { ...texts, environment }, [
+      "check-backup",
+      `${name} \${self.triggers.generation}`,
+    ]),
+  });
+  launcher.startOrder.addLast(check);
 }
 
 function createRun(

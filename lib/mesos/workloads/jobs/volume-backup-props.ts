@@ -22,7 +22,7 @@ export interface VolumeBackupProps {
    */
   readonly keep: number;
   /**
-   * Repository of restic, as the volume's agent reaches it, like `s3:s3.amazonaws.com/BUCKET` or `sftp:me@nas:/backups`. The first run
+   * Repository of restic, as the volume's agent reaches it, like `s3:s3.amazonaws.com/BUCKET` or `sftp:me@nas:/backups`. The deploy
    * creates it. Several volumes may share one.
    *
    * If another agent locks it for five minutes, a run stores its backup but fails, so give large volumes different times. A bucket needs a

@@ -1,9 +1,10 @@
-import { TerraformStack, Token } from "cdktf";
+import { Annotations, TerraformStack, Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { type PropertyKinds, refuseUnknown, validateKinds } from "../../../private/property-kinds";
 import type { IMesosCluster } from "../i-mesos-cluster";
 import { Launcher } from "../deployment/launcher";
+import { repositoryFolder } from "../../../contracts/backup-job";
 import type { TaskInfo } from "../../../contracts/definition-format";
 import { wholeNumber } from "../task-properties/number-checks";
 import { Protection } from "../task-properties/protection-options";
@@ -52,9 +53,12 @@ const CREATION_SEC = 30;
 /**
  * A job that backs up a volume with restic on a schedule, and keeps a number of backups. `cdktf-mesos restore` puts one back.
  *
- * The volume's task pauses while its agent writes a local copy, so each backup has the data of one moment.
+ * The volume's tasks pause while its agent writes a local copy, so each backup has the data of one moment. If the agent has no room for
+ * that, they pause for the whole transfer.
  *
- * A run that is killed stores nothing. It may leave a lock, which blocks backups, but not restores, for 30 minutes.
+ * A deploy fails if a new or changed job has no room to run, or cannot open its repository and write to it.
+ *
+ * A run that is killed leaves no backup that counts. It may leave a lock, which blocks backups, but not restores, for 30 minutes.
  */
 export class VolumeBackup extends Construct {
   /** Name of the job. */
@@ -71,6 +75,7 @@ export class VolumeBackup extends Construct {
     wholeNumber(1, 100_000)(this, "keep", keep);
     validatePassword(this, props);
     validateRepository(this, props);
+    if (agent.isOnAws) warnOfRootDisk(this, repository);
 
     this.jobName = props.jobName ?? `backup-${volume.volumeName}`;
     const { cluster, folder, resource } = volume._place;
@@ -99,7 +104,7 @@ export class VolumeBackup extends Construct {
         ...(heartbeatUrl && { BACKUP_HEARTBEAT_URL: heartbeatUrl }),
       },
     });
-    installJob(this, job, onAgent(jobInfo(job), backups.resource), [agent.offered]);
+    installJob(this, job, onAgent(jobInfo(job), backups.resource), agent);
     Launcher.of(cluster as IMesosCluster).policies.setOrigin(this.jobName, { place: "the VolumeBackup" });
   }
 }
@@ -140,6 +145,15 @@ function validatePassword(scope: Construct, { password, environment, secrets }: 
     if (other === undefined) continue;
     throw new ValidationError(scope, `'${property}' must not have "${other}"; 'password' sets the password`);
   }
+}
+
+/** A synth cannot see whether the user has mounted another disk there. `renew` and `replace` can, and refuse to delete backups. */
+function warnOfRootDisk(scope: Construct, repository = ""): void {
+  if (repositoryFolder(repository) === undefined) return;
+  Annotations.of(scope).addWarning(
+    `'repository' is a folder on the volume's machine, got ${JSON.stringify(repository)}; unless you mount another disk there, ` +
+      'the backups are lost with the machine, and renew refuses to replace it. Use a bucket, like "s3:s3.amazonaws.com/BUCKET"',
+  );
 }
 
 /** Errors leave out an address that may have a password. */

@@ -4,6 +4,7 @@ import { dependable } from "cdktf";
 /** Makes each task depend on the tasks it starts after, in whatever order they are declared. */
 export class StartOrder {
   private readonly declared = new Map<string, NullResource>();
+  private readonly last: NullResource[] = [];
   private readonly waiting: { readonly resource: NullResource; readonly after: string }[] = [];
 
   /**
@@ -14,6 +15,7 @@ export class StartOrder {
    */
   public add(taskName: string, resource: NullResource, after: readonly string[], awaited = resource): void {
     this.declared.set(taskName, awaited);
+    for (const one of this.last) one.dependsOn?.push(dependable(awaited));
     this.waiting.push(...after.map((name) => ({ resource, after: name })));
     for (const wait of [...this.waiting]) {
       const earlier = this.declared.get(wait.after);
@@ -21,5 +23,11 @@ export class StartOrder {
       wait.resource.dependsOn = [...(wait.resource.dependsOn ?? []), dependable(earlier)];
       this.waiting.splice(this.waiting.indexOf(wait), 1);
     }
+  }
+
+  /** Makes a resource wait for all tasks, also those that are declared later. */
+  public addLast(resource: NullResource): void {
+    resource.dependsOn = [...this.declared.values()].map(dependable);
+    this.last.push(resource);
   }
 }

@@ -1,4 +1,4 @@
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import {
   dependable,
@@ -8,6 +8,8 @@ import {
   type TerraformAsset,
 } from "cdktf";
 import { Construct } from "constructs";
+import { BACKUP_RESOURCE } from "../../../contracts/backup-job";
+import { bundledLibrary } from "../../../machine/programs";
 import { scriptDirectory } from "../../../machine/script-directory";
 import { onNode, uploadDirectory, UPLOADS } from "../../ssh/connection";
 import { sshEnvironment } from "../../ssh/host-keys";
@@ -86,6 +88,11 @@ export class VolumeHost extends Construct {
     return this.props.machine;
   }
 
+  /** Whether `renew` and `replace` delete its root disk. */
+  public get isOnAws(): boolean {
+    return this.props.isOnAws;
+  }
+
   /** Environment in which our local scripts log in to it. */
   public get environment(): Record<string, string> {
     return { ...sshEnvironment(this.ssh, [this.machine]), LAUNCHER_ROOT: VolumeHost.ROOT };
@@ -113,13 +120,21 @@ export class VolumeHost extends Construct {
     const files = sharedFiles(scope, "BackupFiles", "backups");
     // for packages.sh, which installs a package so that it goes with the node
     const libraries = sharedFiles(scope, "PackageFiles", "../../access/routes/node/lib");
+    const program = sharedFiles(scope, "BackupProgram", join(bundledLibrary(), "machine/backup-bundle"));
     const upload = `${UPLOADS}/backups`;
     const installed = new NullResource(this, "Backups", {
-      triggers: { instance_id: machine.instanceId ?? machine.host, files: files.assetHash },
+      triggers: {
+        instance_id: machine.instanceId ?? machine.host,
+        files: files.assetHash,
+        program: program.assetHash,
+      },
       dependsOn: [this.scripts],
       provisioners: onNode(this, ssh, machine, [
         uploadDirectory(files.path, upload, {
-          files: [{ source: `${libraries.path}/packages.sh`, destination: `${upload}/packages.sh` }],
+          files: [
+            { source: `${libraries.path}/packages.sh`, destination: `${upload}/packages.sh` },
+            { source: `${program.path}/backup.js`, destination: `${upload}/backup.js` },
+          ],
         }),
         remote(`sudo bash ${upload}/bin/install-backups`, `rm -r ${upload}`),
       ]),
@@ -127,7 +142,7 @@ export class VolumeHost extends Construct {
     // On a new machine, a run that is due starts as soon as the resource is offered.
     this.offered.dependsOn = [...(this.offered.dependsOn ?? []), dependable(installed)];
     const earlier = scope.node.children.filter((one) => one instanceof VolumeHost && one.backups);
-    this.backups = { resource: `backups@${host}`, rank: earlier.length };
+    this.backups = { resource: `${BACKUP_RESOURCE}${host}`, rank: earlier.length };
     this.volumes.push(this.backups.resource);
     return this.backups;
   }
@@ -152,5 +167,5 @@ function remote(...commands: string[]): RemoteExecProvisioner {
 /** The one copy of the files that all hosts of a cluster get. */
 function sharedFiles(scope: Construct, id: string, folder: string): TerraformAsset {
   const found = scope.node.tryFindChild(id) as TerraformAsset | undefined;
-  return found ?? scriptDirectory(scope, id, join(__dirname, folder));
+  return found ?? scriptDirectory(scope, id, resolve(__dirname, folder));
 }

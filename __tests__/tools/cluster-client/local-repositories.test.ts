@@ -1,0 +1,62 @@
+import { spawnSync } from "node:child_process";
+import type { DeployedCluster } from "../../../tools/cluster-client/deployed-cluster";
+import { onHost, onMaster } from "../../../tools/cluster-client/ssh/run";
+import { refuseLostBackups } from "../../../tools/cluster-client/volumes/local-repositories";
+import { replaceMachines } from "../../../tools/deploy/machines/replace-machines";
+import { Sandbox } from "../../rootfs/sandbox";
+
+jest.mock("../../../tools/cluster-client/ssh/run");
+
+const volume = { name: "db", folder: "/db", host: "h", agent: "agent-1", machine: "demo-agent-1" };
+const cluster = { volumes: [volume] } as unknown as DeployedCluster;
+
+let box: Sandbox;
+
+/** @param device that of the repository; the root disk is 1 */
+function declare(repository: string, device = 1): void {
+  const command = { environment: { variables: [{ name: "RESTIC_REPOSITORY", value: repository }] } };
+  jest
+    .mocked(onMaster)
+    .mockReturnValue({ host: "m", status: 0, stdout: JSON.stringify({ command }), stderr: "" });
+  box.command("stat", `if [[ $3 == / ]]; then echo 1; else echo ${device}; fi`);
+}
+
+beforeEach(() => {
+  box = new Sandbox();
+  box.write("backups/snapshots/4f2a", "");
+  box.command("sudo", 'exec "$@"');
+  jest.mocked(onHost).mockImplementation(async (_, host, command) => {
+    const { status } = spawnSync("sh", ["-c", command], {
+      env: { PATH: `${box.path("bin")}:${process.env.PATH}` },
+    });
+    return { host, status: status ?? 1, stdout: "", stderr: "" };
+  });
+});
+afterEach(() => box.remove());
+
+it("a machine whose root disk has backups is not replaced, even with --accept", async () => {
+  declare(box.path("backups"));
+  const project = { cluster: async () => cluster };
+
+  await expect(
+    replaceMachines(project as never, {} as never, [{ name: volume.machine }] as never, true),
+  ).rejects.toThrow(/the backups of db are in \S+ on the root disk of agent-1.*Set 'repository'/);
+  await refuseLostBackups(cluster, ["demo-agent-2"]);
+});
+
+it.each([
+  ["a bucket", () => declare("s3:s3.amazonaws.com/backups")],
+  ["on another disk", () => declare(box.path("backups"), 2)],
+  ["without backups", () => declare(box.path("empty"))],
+  [
+    "known only to a lost master",
+    () =>
+      jest.mocked(onMaster).mockImplementation(() => {
+        throw new Error("no master could be queried");
+      }),
+  ],
+])("a repository that is %s holds nothing up", async (_, prepare) => {
+  prepare();
+
+  await expect(refuseLostBackups(cluster, [volume.machine])).resolves.toBeUndefined();
+});

@@ -1,0 +1,41 @@
+/** Finds out for a deploy whether a job can store backups. It pauses no task, and runs outside of Mesos. */
+import { existsSync } from "fs";
+import { parseJson, type TaskInfo } from "../../../launcher/model/definition";
+import { jobOf, RUN, useRole } from "./job";
+import { forgetFailedStream } from "./long-pause";
+import { Restic } from "./restic";
+
+/**
+ * Opens or creates the repository, and writes and deletes a file in it.
+ *
+ * @param definition of the job, with its secrets
+ * @throws Error with the reason, but without these secrets
+ */
+export async function check(definition: string): Promise<void> {
+  const { command } = parseJson<TaskInfo>(definition) ?? {};
+  if (command === undefined) throw new Error("the master has sent no definition of the job");
+  const job = jobOf(command.arguments?.slice(1) ?? []);
+  const secrets: [name: string, value: string][] = [];
+  for (const { name, value = "", secret } of command.environment?.variables ?? []) {
+    const hidden = Buffer.from(secret && "value" in secret ? secret.value.data : "", "base64").toString();
+    process.env[name] = hidden || value;
+    if (hidden !== "") secrets.push([name, hidden]);
+  }
+  try {
+    if (!existsSync(`${RUN}/socket`))
+      throw new Error("the agent does not copy volumes; see there: systemctl status mesos-backups");
+    forgetFailedStream(job);
+    await useRole(`${job.name}.${process.pid}`);
+    const restic = new Restic();
+    await restic.prepare(job);
+    // The file is the lock that this takes. Another restic's lock only delays a backup.
+    const { code, stderr } = await restic.ask(["cat", "config"]);
+    if (code === 0 ? stderr.includes("unlocking") : !stderr.includes("already locked"))
+      throw new Error(`restic can read the repository, but cannot write or delete there: ${stderr.trim()}`);
+  } catch (error) {
+    const problem = error as Error;
+    for (const [name, value] of secrets) problem.message = problem.message.split(value).join(`[${name}]`);
+    problem.message = problem.message.replace(/\/\/[^/\s]*@/g, "//");
+    throw problem;
+  }
+}

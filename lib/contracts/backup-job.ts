@@ -1,0 +1,12 @@
+/** What the library, the machines and the commands know of the job of a `VolumeBackup`. */
+
+/** Exit code of the launcher's command `job-room` if such a job has no room. */
+export const BACKUP_LACKS_ROOM = 4;
+
+/** The name of the resource that only such jobs ask for begins with this. */
+export const BACKUP_RESOURCE = "backups@";
+
+/** The path of a repository of restic, if that is a folder on the agent. */
+export function repositoryFolder(repository: string): string | undefined {
+  return /^(?:local:)?(\/.*)/.exec(repository)?.[1];
+}

@@ -1,0 +1,41 @@
+/** Protects backups that a job keeps on the root disk of a machine on AWS. */
+import { shellWord } from "../../terminal/shell-word";
+import { printable } from "../../terminal/printable";
+import type { DeployedCluster } from "../deployed-cluster";
+import { onHost } from "../ssh/run";
+import type { DeployedVolume } from "./deployed-volumes";
+import { jobFolders } from "./job-repositories";
+
+/** Succeeds if the repository in its argument has backups, and is on the root disk. */
+const IS_AT_RISK = '[ -n "$(ls "$1/snapshots")" ] && [ "$(stat -Lc %d "$1")" = "$(stat -c %d /)" ]';
+
+/**
+ * A machine that does not answer is lost with its backups, and may be replaced.
+ *
+ * @param machines the tags `Name` of those that are to be replaced
+ * @throws Error with the fix, if that would delete backups
+ */
+export async function refuseLostBackups(
+  cluster: DeployedCluster,
+  machines: readonly string[],
+): Promise<void> {
+  for (const volume of cluster.volumes?.filter(({ machine = "" }) => machines.includes(machine)) ?? [])
+    for (const folder of foldersIfKnown(cluster, volume)) {
+      const command = `sudo sh -c ${shellWord(IS_AT_RISK)} sh ${shellWord(folder)}`;
+      if ((await onHost(cluster, volume.host, command)).status !== 0) continue;
+      throw new Error(
+        `the backups of ${volume.name} are in ${printable(folder)} on the root disk of ${volume.agent}, and would be deleted with it. ` +
+          "Set 'repository' of the VolumeBackup to a bucket, deploy, and run its job; then run this command again. " +
+          "To keep the old backups too, copy that folder first",
+      );
+    }
+}
+
+/** The only master may be the machine that is lost. */
+function foldersIfKnown(cluster: DeployedCluster, volume: DeployedVolume): string[] {
+  try {
+    return jobFolders(cluster, volume);
+  } catch {
+    return [];
+  }
+}
