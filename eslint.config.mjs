@@ -243,7 +243,7 @@ export default tseslint.config(
   {
     files: ["lib/contracts/**/*.ts"],
     rules: launcherImports({
-      regex: "^(?!\\./|(?:crypto|fs|os|path)$)",
+      regex: "^(?!\\./|(?:child_process|crypto|fs|os|path)$)",
       message: "commands and machines load lib/contracts without the rest of the library",
     }),
   },

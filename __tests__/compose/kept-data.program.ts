@@ -23,10 +23,12 @@ const KEPT = { dataFolders: { "volumes/rows": "services/db/srv/data" } };
 
 describeTerraform("a live Compose application", () => {
   let project: TerraformProject;
+  let firstDeploy: Awaited<ReturnType<StackFolder["apply"]>>;
 
   beforeAll(async () => {
     project = await terraformProject();
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", join(project.directory, "key")]);
+    firstDeploy = await declare("", {}).apply();
     expect(await declare("", ENV).apply()).toMatchObject({ code: 0 });
   });
   afterAll(() => project.close());
@@ -55,10 +57,17 @@ describeTerraform("a live Compose application", () => {
     return project.stack("one");
   }
 
+  it("was not created without its password", () => {
+    expect(firstDeploy.output).toContain("are not set:\n  PASSWORD\n");
+    expect(firstDeploy.output).not.toContain("Creating...");
+    expect(firstDeploy.code).toBe(1);
+  });
+
   it("is refused by Terraform without its .env or its data, before anything changes", async () => {
     const { code, output } = await declare(NAMED, {}).apply();
 
     expect(output).toContain("missing now:\n  PASSWORD\nRestore .env");
+    expect(output).not.toContain("are not set");
     expect(output).toContain(ADVICE);
     expect(output).not.toMatch(/(?:Destroying|Creating|Modifying)\.\.\./);
     expect(code).toBe(1);
@@ -109,9 +118,13 @@ describeTerraform("a live Compose application", () => {
     });
   });
 
-  it("is deployed as advised, and needs no .env after an empty value", async () => {
+  it("is deployed as advised, and an empty password must stay in .env", async () => {
     expect(await declare(NAMED, { ".env": "PASSWORD=\n" }, KEPT).apply()).toMatchObject({ code: 0 });
-    expect(await declare(NAMED, {}, KEPT).plan()).toMatchObject({ code: 0 });
+
+    const { output } = await declare(NAMED, {}, KEPT).plan();
+
+    expect(output).toContain("are not set:\n  PASSWORD\n");
+    expect(output).not.toContain("missing now");
   });
 
   it("remembers the folders of a removed service", async () => {

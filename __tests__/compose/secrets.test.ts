@@ -1,6 +1,8 @@
+import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { App } from "cdktf";
+import { gunzipSync } from "node:zlib";
+import { App, Testing } from "cdktf";
 import { type ComposeServiceOptions } from "../../lib";
 import { VALUES_MARK } from "../../lib/contracts/definition-format";
 import { TASK_DOMAIN } from "../../lib/contracts/task-domain";
@@ -266,4 +268,13 @@ describe("of the variables", () => {
     expect(refused).toEqual([expect.stringContaining(text)]);
     expect(refused.join()).not.toContain("canary");
   });
+});
+
+it("a mounted .env leaves only a short hash in the configuration", () => {
+  const { stack, spec } = declare(web("volumes: [./.env:/app/.env:ro]"), { ".env": "PASSWORD=hunter2" });
+  const archive = gunzipSync(spec("web").archive?.gzipped ?? "");
+
+  expect(archive.toString()).toContain("hunter2");
+  expect(Testing.synth(stack)).not.toContain(createHash("sha256").update(archive).digest("hex").slice(0, 8));
+  expect(spec("web").environment.CDKTF_MESOS_FILES).toMatch(/^[0-9a-f]{6}$/);
 });

@@ -181,7 +181,7 @@ describe("the files of a task", () => {
   it("may reach the limit, which counts for all of them together", () => {
     const source = write("a", Buffer.alloc(FILE_LIMITS.bytes));
 
-    expect(hashOf(TaskFile.fromPath(source))).toMatch(/[0-9a-f]{16}/);
+    expect(hashOf(TaskFile.fromPath(source))).toMatch(/^[0-9a-f]{6}$/);
     expect(() => specOf({ files: { "/a": TaskFile.fromPath(source), "/b": TEXT } })).toThrow(
       'got more with "/b"; build them into an image with TaskImage.fromFolder',
     );

@@ -1,7 +1,8 @@
 /** Recognises damaged files. A failing disk can leave them empty or cut short. */
+import { basename, dirname } from "path";
 import type { Host } from "../system/ports";
 import { parseJson } from "./definition";
-import { hashOfArchive } from "./task-files";
+import { hasHash } from "./task-files";
 
 type Store = Pick<Host, "files" | "paths">;
 
@@ -46,7 +47,7 @@ export function damagedFiles(host: Store): string[] {
     ...[paths.tasks, paths.jobs].flatMap(inFolder).filter((path) => isDamaged(host, path)),
     ...inFolder(`${paths.root}/owners`).filter((path) => !isObject(files.read(path) ?? "[]")),
     ...settings.filter((path) => /^\0*$/.test(files.read(path) ?? "absent")),
-    ...archives.filter((path) => !path.endsWith(`/${hashOfArchive(files.read(path) ?? "")}`)),
+    ...archives.filter((path) => !hasHash(files.read(path) ?? "", basename(dirname(path)), basename(path))),
   ];
 }
 

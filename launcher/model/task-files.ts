@@ -4,6 +4,7 @@
  */
 import { createHash, randomBytes } from "crypto";
 import { gunzipSync } from "zlib";
+import { shortHash } from "../../lib/contracts/short-hash";
 import type { Host } from "../system/ports";
 import { FILE_PREFIX, FILES_VARIABLE, parseJson, type TaskInfo, type Variable } from "./definition";
 
@@ -32,20 +33,21 @@ export function storeArchive(
   const hash = archiveHash(definition);
   if (hash === undefined) return true;
   const file = `${folderOf(host, name)}/${hash}`;
-  if (hashOfArchive(archive) !== hash) return hashOfArchive(host.files.read(file) ?? "") === hash;
+  if (!hasHash(archive, name, hash)) return hasHash(host.files.read(file) ?? "", name, hash);
   host.files.makeFolder(folderOf(host, name), 0o700);
   host.files.write(file, archive);
   return true;
 }
 
-/** Undefined if it is damaged. */
-export function hashOfArchive(archive: string): string | undefined {
+/** Whether an archive of a service or a job is whole, and has this hash: its SHA-256, or the `shortHash` of that. */
+export function hasHash(archive: string, name: string, hash: string): boolean {
   try {
-    return createHash("sha256")
+    const sum = createHash("sha256")
       .update(gunzipSync(Buffer.from(archive, "base64")))
       .digest("hex");
+    return hash === sum || hash === shortHash(sum, name);
   } catch {
-    return undefined;
+    return false;
   }
 }
 

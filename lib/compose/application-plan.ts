@@ -17,6 +17,7 @@ import { withLentBuilds } from "./planning/lent-builds";
 import { reportMailServers } from "./planning/mail-servers";
 import { type PlannedService, type PlanOptions, planServices } from "./planning/plan";
 import { reportMissingAddress } from "./planning/resources";
+import { unsetSecrets } from "./planning/unset-secrets";
 import { refuseHostNetwork } from "./ports/host-network";
 import { type ServiceWithPorts, withPorts } from "./ports/planned-ports";
 import { reportPorts } from "./ports/port-findings";
@@ -40,6 +41,8 @@ export interface ApplicationPlan {
   readonly catalog: ImageCatalog;
   /** The variables that its files ask for. */
   readonly variables: ReadonlyMap<string, VariableUse>;
+  /** Those that look like secrets, and that its services would get empty. A deploy refuses them. */
+  readonly unsetSecrets: readonly string[];
   /** All findings so far, except those about skipped services and ignored keys. */
   findings(): Finding[];
   /** Takes the values of `.env` and the shell out of a text that is no finding. */
@@ -87,6 +90,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     outline: read ? outlineOf(read, services, props, applicationName) : [],
     keepsData: services.some(hasData) || membersOf(find(read?.tree, "volumes")).size > 0,
     variables: variablesIn(found),
+    unsetSecrets: read ? unsetSecrets(services, read.tree, found.variables) : [],
     hide,
     findings: () => found.all.filter((one) => !isLeftOut(one, options)),
   };

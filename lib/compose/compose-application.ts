@@ -84,11 +84,11 @@ function warnOfUnusedKeys(scope: Construct, props: ComposeApplicationProps, plan
 function keepLiveData(
   scope: Construct,
   { cluster, abandonedData: abandoned }: ComposeApplicationProps,
-  { services, variables }: ApplicationPlan,
+  { services, variables, unsetSecrets }: ApplicationPlan,
   volume: IVolume | undefined,
 ): void {
   const launcher = Launcher.of(cluster);
-  keepVariables(launcher, scope, variables);
+  keepVariables(launcher, scope, variables, unsetSecrets);
   for (const planned of services)
     DataRecord.of(launcher).services.set(planned.service.taskName, {
       ...serviceData(planned, volume, variables),

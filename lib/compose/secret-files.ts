@@ -1,10 +1,10 @@
-import { scryptSync } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { writeAtSynth } from "../private/synth-output";
 import { VALUES_MARK } from "../contracts/definition-format";
+import { shortHash } from "../contracts/short-hash";
 import { TaskSecret } from "../mesos/workloads/task-properties/task-secret";
 import { sha256 } from "../private/hash";
 import type { PlannedService } from "./planning/plan";
@@ -53,16 +53,11 @@ export class SecretFiles extends Construct {
     return `${given ?? ""}${VALUES_MARK}${hash}`;
   }
 
-  /**
-   * A text that changes with these secrets, in all but one of a million cases. It becomes a part of the state, so it is too short to
-   * single out a good password, and slow to compute.
-   */
+  /** A text for the state that changes with these secrets, in all but one of a million cases. */
   private hashOf(taskName: string, files: readonly [string, SecretFile][]): string | undefined {
     const values = files.map(([file, { value }]) => `${file} ${value.toString("base64")}`);
     if (values.length === 0) return undefined;
-    return scryptSync(values.sort().join("\n"), `${this.node.path} ${taskName}`, 3, { N: 2 ** 12 })
-      .toString("hex")
-      .slice(0, 5);
+    return shortHash(values.sort().join("\n"), `${this.node.path} ${taskName}`).slice(0, 5);
   }
 
   private write(folder: string): void {

@@ -11,6 +11,7 @@ import {
 } from "../../lib/contracts/definition-format";
 import { RESTART_LABEL } from "../../lib/contracts/lifecycle-format";
 import { isFolderImage } from "../../lib/contracts/pin-format";
+import { shortHash } from "../../lib/contracts/short-hash";
 import { UNKNOWN } from "../deploy/summary/definitions";
 import { graceIn, imageIn, labelIn, memoryIn, variableIn, variablesIn } from "./definitions";
 import type { StoredTask } from "./facts";
@@ -127,7 +128,7 @@ export function doesTheSame(pair: Pair): boolean {
       variablesIn(definition)
         .flatMap(({ name }) => (name.startsWith(VARIABLE_PREFIX) ? [] : name))
         .sort(),
-      variableIn(definition, FILES_VARIABLE),
+      filesIn(definition, pair.now.name),
       labelIn(definition, LABELS.uploads),
       labelIn(definition, LABELS.secrets)?.split(VALUES_MARK)[0] || undefined,
     ]),
@@ -140,6 +141,12 @@ export function doesTheSame(pair: Pair): boolean {
     !hasOtherCommand(pair) &&
     changedVariables(pair).length === 0
   );
+}
+
+/** The hash of a task's files. Release 0.5.0 and earlier ones wrote the whole SHA-256. */
+function filesIn(definition: StoredTask["definition"], name: string): string | undefined {
+  const hash = variableIn(definition, FILES_VARIABLE);
+  return hash?.length === 64 ? shortHash(hash, name) : hash;
 }
 
 /** The new image, if it is known to be another one. That of a folder may be in a registry whose address only Terraform knows. */

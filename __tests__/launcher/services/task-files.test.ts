@@ -3,16 +3,18 @@ import type { Command } from "../../../launcher/commands/command";
 import { JOB_COMMANDS } from "../../../launcher/commands/jobs";
 import { FILES_VARIABLE, LABELS } from "../../../launcher/model/definition";
 import { withFiles } from "../../../launcher/model/task-files";
+import { shortHash } from "../../../lib/contracts/short-hash";
 import { sha256 } from "../../../lib/private/hash";
 import { FIRST, Master, SECOND, SILENT, THIRD, uploaded, UPLOADS } from "./master";
 
 const base64 = (bytes: string | Buffer) => Buffer.from(bytes).toString("base64");
 const archiveOf = (content: string) => base64(gzipSync(content));
+const hashOf = (content: string) => shortHash(sha256(content), "web");
 const stored = (on: Master) => on.files.list(`${on.paths.root}/files/web`);
-const hashes = (...contents: string[]) => contents.map(sha256).sort();
+const hashes = (...contents: string[]) => contents.map(hashOf).sort();
 
 function definition(replica: string, content: string, more: object[] = [], fields: object = {}): string {
-  const variables = [{ name: FILES_VARIABLE, value: sha256(content) }, ...more];
+  const variables = [{ name: FILES_VARIABLE, value: hashOf(content) }, ...more];
   return uploaded(replica, "1", { command: { environment: { variables } }, ...fields });
 }
 
@@ -35,7 +37,7 @@ beforeEach(() => void (master = new Master()));
 describe("the files of a task", () => {
   it("are stored once for all replicas, until the service is removed", async () => {
     expect(await deploy(master, FIRST, "one")).toEqual(SILENT);
-    expect(master.filesWith(archiveOf("one"))).toEqual([`${master.paths.root}/files/web/${sha256("one")}`]);
+    expect(master.filesWith(archiveOf("one"))).toEqual([`${master.paths.root}/files/web/${hashOf("one")}`]);
 
     await master.command("stop-service", ["web"]);
     expect(master.filesWith(archiveOf("one"))).toEqual([]);

@@ -10,11 +10,13 @@ import { missingVariablesText } from "../../contracts/data-losses";
  * so the condition can read it. A destroy passes.
  *
  * @param launcher the record is a part of the cluster, so that a deploy of one service writes it too
+ * @param unsetSecrets variables that stop even the first plan
  */
 export function keepVariables(
   launcher: Construct,
   { node }: Construct,
   variables: ReadonlyMap<string, VariableUse>,
+  unsetSecrets: readonly string[],
 ): void {
   const missing = [...variables].filter(([, { state }]) => state === "missing").map(([name]) => name);
   const entries = missing.map((name) => `try(self.input.${keyOf(name)}, "")`);
@@ -23,14 +25,31 @@ export function keepVariables(
     condition: `\${length(${lost}) == 0}`,
     errorMessage: missingVariablesText(terraformLiteral(node.path), `\${join(", ", ${lost})}`),
   };
+  const secretsCheck = {
+    // A condition must refer to something. The advice for lost values comes first.
+    condition: `\${self.input == null || length(${lost}) > 0}`,
+    errorMessage: terraformLiteral(unsetSecretsText(node.path, unsetSecrets)),
+  };
+  const postcondition = [
+    ...(missing.length > 0 ? [check] : []),
+    ...(unsetSecrets.length > 0 ? [secretsCheck] : []),
+  ];
   new TerraformData(launcher, `Variables-${node.addr.slice(-8)}`, {
     input: Object.fromEntries(
       [...variables].map(([name, { state }]) => [keyOf(name), state === "set" ? terraformLiteral(name) : ""]),
     ),
-    ...(missing.length > 0 && {
-      lifecycle: { ignoreChanges: missing.map((name) => `input.${keyOf(name)}`), postcondition: [check] },
+    ...(postcondition.length > 0 && {
+      lifecycle: { ignoreChanges: missing.map((name) => `input.${keyOf(name)}`), postcondition },
     }),
   });
+}
+
+/** Terraform wraps all lines but the indented ones. */
+function unsetSecretsText(subject: string, names: readonly string[]): string {
+  return (
+    `${subject}: these variables look like secrets, and are not set:\n  ${names.join(", ")}\n` +
+    "Set them in .env or in your shell. If one is meant to be empty, write NAME= in .env."
+  );
 }
 
 function keyOf(name: string): string {

@@ -80,5 +80,8 @@ function valueOf(
   const source =
     double?.replace(/\\([^])/g, (pair, letter: string) => ESCAPES[letter] ?? pair) ??
     (bare.split(" #")[0] as string).trimEnd();
-  return new Template(source, at, reading, name).whole().text;
+  const template = new Template(source, at, reading, name);
+  const { text } = template.whole();
+  for (const [unset, shown] of template.unset) reading.findings.variables.unsetInFiles.set(shown, unset);
+  return text;
 }

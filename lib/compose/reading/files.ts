@@ -123,8 +123,10 @@ export function completed(tree: Tree, name: string, { lookup, findings }: Readin
   if (tree.value !== null) return tree;
   const value = lookup(name);
   // Otherwise the name is itself the value of a variable.
-  if (!tree.variables?.length) findings.variables.add(name, value, true);
-  return value === undefined ? tree : { at: tree.at, tag: tree.tag, value, variables: [name] };
+  const isWritten = !tree.variables?.length;
+  if (isWritten) findings.variables.add(name, value, true);
+  if (value === undefined) return isWritten ? { ...tree, unset: [name] } : tree;
+  return { at: tree.at, tag: tree.tag, value, variables: [name] };
 }
 
 function withIncluded(document: Tree, reading: FileReading, including: readonly string[]): Tree {

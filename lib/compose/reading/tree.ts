@@ -14,6 +14,8 @@ export interface Tree {
   readonly value: Scalar | readonly Tree[] | ReadonlyMap<string, Tree>;
   /** Names of the variables whose values are in this text. They come from `.env`, an `env_file` or the shell. */
   readonly variables?: readonly string[];
+  /** Names of the variables that it lacks, because they are not set and have no default. */
+  readonly unset?: readonly string[];
   /** The text before those values were put in. */
   readonly template?: string;
   /** How it treats the value of an earlier file. */
@@ -64,8 +66,8 @@ export function withMember(tree: Tree, key: string, member: Tree | undefined): T
 
 /** Data that was computed from a value, such as the long form of a short one. All its parts have that value's origin. */
 export function derived(origin: Tree, data: unknown): Tree {
-  const { at, variables, template } = origin;
-  const part = (one: unknown): Tree => ({ at, variables, template, value: valueOf(one) });
+  const { at, variables, unset, template } = origin;
+  const part = (one: unknown): Tree => ({ at, variables, unset, template, value: valueOf(one) });
   const valueOf = (one: unknown): Tree["value"] => {
     if (Array.isArray(one)) return one.map(part);
     if (typeof one !== "object" || one === null) return one as Scalar;

@@ -9,6 +9,8 @@ export interface VariableUse {
 export class UsedVariables {
   /** By their names. One whose name must not be shown has a description instead. */
   public readonly all = new Map<string, VariableUse>();
+  /** The names of those that a file such as `.env` lacks in a value, by their descriptions. Each may be a part of a password with `$`. */
+  public readonly unsetInFiles = new Map<string, string>();
 
   /** A variable that only the `.env` of an included file has counts as set. */
   public add(name: string, value: string | undefined, isOptional = false): void {

@@ -39,13 +39,13 @@ export function interpolated(tree: Tree, path: Path, reading: Reading): Tree | u
   hidden.allow(String(value));
   if (typeof value !== "string" || !value.includes("$")) return tree;
   return reading.findings.attempt(at, path, () => {
-    const { text, variables } = new Template(value, at, reading).whole();
+    const { text, variables, unset } = new Template(value, at, reading).whole();
     hidden.addCompleted(
       keyOf(path, value),
       new Map(variables.map((name) => [name, reading.lookup(name) ?? ""])),
       text,
     );
-    return { ...tree, value: text, variables, template: value };
+    return { ...tree, value: text, variables, unset, template: value };
   });
 }
 
@@ -64,6 +64,8 @@ export class Template {
   private position = 0;
   private uses = 0;
   private readonly variables = new Set<string>();
+  /** How messages name each variable that is not set. */
+  public readonly unset = new Map<string, string>();
 
   /** @param key the variable whose value this is, in a file such as `.env`. Messages then name only that, as `$` may be in a password */
   constructor(
@@ -74,12 +76,12 @@ export class Template {
   ) {}
 
   /**
-   * The completed text, and the names of the variables whose values are in it.
+   * The completed text, and the names of the variables whose values are in it or are missing.
    *
    * @throws Unreadable if the syntax is wrong, or a required variable has no value
    */
-  public whole(): { text: string; variables: string[] } {
-    return { text: this.text(0, true), variables: [...this.variables] };
+  public whole(): { text: string; variables: string[]; unset: string[] } {
+    return { text: this.text(0, true), variables: [...this.variables], unset: [...this.unset.keys()] };
   }
 
   /** Reads to the end, or within braces to the closing one. A part that is not used is only skipped. */
@@ -126,9 +128,14 @@ export class Template {
   /** Notes that the text depends on a variable, and returns its name. */
   private use(name: string, isOptional = false): string {
     const { lookup, findings } = this.reading;
-    const shown = this.key === undefined ? name : `variable ${++this.uses} in the value of ${this.key}`;
-    findings.variables.add(shown, lookup(name), isOptional);
+    this.uses++;
+    findings.variables.add(this.shown(name), lookup(name), isOptional);
     return name;
+  }
+
+  /** How messages name the variable that was used last. */
+  private shown(name: string): string {
+    return this.key === undefined ? name : `variable ${this.uses} in the value of ${this.key}`;
   }
 
   private valueOf(name: string): string {
@@ -143,6 +150,7 @@ export class Template {
           ? `the variable ${name} is not set, so it is empty; set it in .env`
           : `the value of ${this.key} has a $ before a name that is not set, so that part is left out; ${QUOTE}`,
       );
+    if (value === undefined) this.unset.set(name, this.shown(name));
     if (value) this.variables.add(name);
     budget.spend(this.at, "characters", value?.length ?? 0);
     return value ?? "";

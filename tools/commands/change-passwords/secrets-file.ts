@@ -3,13 +3,15 @@ import { spawnSync } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { ignoreInGit } from "../../../lib/contracts/git-ignore";
 import { CHECKSUMS, SECRETS } from "../../../lib/contracts/terraform-names";
 
 export const SECRETS_FILE = "secrets.auto.tfvars";
 
 /** @throws Error if Git tracks the file, so that the next commit would publish the secret */
 export function requireUntracked(project: string): void {
-  if (git(project, "ls-files", "--error-unmatch") !== 0) return;
+  const args = ["ls-files", "--error-unmatch", SECRETS_FILE];
+  if (spawnSync("git", args, { cwd: project, stdio: "ignore" }).status !== 0) return;
   throw new Error(
     `the new secret belongs in ${SECRETS_FILE}, but Git tracks that file; run: git rm --cached ${SECRETS_FILE}`,
   );
@@ -32,7 +34,7 @@ export function saveNewSecret(project: string, clusterName: string, env = proces
     `${clusterName}:${checksum}`,
     env,
   );
-  ignoreInGit(project);
+  ignoreInGit(project, [SECRETS_FILE]);
   // The file may have the only copy of other passwords, so it is never half written.
   const draft = `${file}.new`;
   try {
@@ -57,18 +59,6 @@ function withWord(text: string, name: string, word: string, env: NodeJS.ProcessE
   const words = `${env[`TF_VAR_${name}`] ?? ""} ${saved ?? ""} ${word}`.match(/[\w:-]+/g);
   const value = `"${[...new Set(words)].join(" ")}"`;
   return saved === undefined ? withLine(text, `${name} = ${value}`) : text.replace(line, `$1${value}`);
-}
-
-/** Also in a folder that is no repository yet. */
-function ignoreInGit(project: string): void {
-  const file = path.join(project, ".gitignore");
-  const text = read(file);
-  if (git(project, "check-ignore") === 0 || text.split(/\r?\n/).includes(SECRETS_FILE)) return;
-  fs.writeFileSync(file, withLine(text, SECRETS_FILE));
-}
-
-function git(project: string, ...args: string[]): number | null {
-  return spawnSync("git", [...args, SECRETS_FILE], { cwd: project, stdio: "ignore" }).status;
 }
 
 function withLine(text: string, line: string): string {

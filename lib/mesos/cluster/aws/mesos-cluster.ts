@@ -5,6 +5,7 @@ import { validateCidrs } from "../../../network/cidr-checks";
 import type { INetwork } from "../../../network/i-network";
 import { followProvider } from "../../../private/aws-provider";
 import { refuseErroredState } from "../../../private/errored-state";
+import { hideFromGit } from "../../../private/hide-from-git";
 import { validateIdentifier } from "../../../private/identifier";
 import { givenDependencies, ownDependencies } from "../../../private/own-dependencies";
 import { TerraformData } from "../../../private/terraform-data";
@@ -164,6 +165,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     super(scope, id);
     refuseUnknownProperties(this, "MesosClusterProps", props);
     refuseErroredState(this);
+    hideFromGit(this);
     followProvider(this, props?.network, props?.provider);
     const options = withNetwork(this, props);
     const plan = planCluster(this, options);

@@ -1,6 +1,7 @@
 import { type ITerraformDependable, Lazy } from "cdktf";
 import { Construct } from "constructs";
 import { refuseErroredState } from "../../../private/errored-state";
+import { hideFromGit } from "../../../private/hide-from-git";
 import { TerraformData } from "../../../private/terraform-data";
 import { refuseUnknownProperties } from "../../../private/unknown-properties";
 import { AGENT_PORTS } from "../../workloads/placement/host-ports";
@@ -65,6 +66,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     super(scope, id);
     refuseUnknownProperties(this, "HostClusterProps", props);
     refuseErroredState(this);
+    hideFromGit(this);
     const plan = planHosts(this, props);
     this.#plan = plan;
     this.#isAlone = nodesOf(plan).length === 1;

@@ -3,6 +3,7 @@ import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { followProvider } from "../../../private/aws-provider";
 import { refuseErroredState } from "../../../private/errored-state";
+import { hideFromGit } from "../../../private/hide-from-git";
 import { validateIdentifier } from "../../../private/identifier";
 import { validateOwnerName } from "../../../private/owner-name";
 import { validateKind } from "../../../private/property-kinds";
@@ -122,6 +123,7 @@ export class ImportedCluster extends Construct implements IMesosCluster {
       typeof source === "function" ? source(this) : { attributes: source };
     refuseUnknownProperties(this, "MesosClusterAttributes", attributes);
     refuseErroredState(this);
+    hideFromGit(this);
     followProvider(this, original, attributes.provider);
     validateAttributes(this, attributes);
     const { agentCount, agentResources, masterType, masterRoleArn, agentRoleArns = [] } = attributes;

@@ -32,7 +32,7 @@ type Files = readonly (readonly [path: string, file: TaskFile])[];
 export function withMounts(scope: Construct, task: CompleteTask): CompleteTask {
   validateOwnVariables(scope, task);
   const files = Object.entries(task.files ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
-  const archive = files.length > 0 ? packFiles(scope, files) : undefined;
+  const archive = files.length > 0 ? packFiles(scope, task.taskName, files) : undefined;
   const steps = mountSteps(scope, task, fileSteps(files, archive));
   const lines = steps.map(({ kind, name = "-", detail = "-", path }) =>
     [kind, name, detail, path].join("\t"),

@@ -5,6 +5,7 @@ import { join, resolve, sep } from "node:path";
 import { gzipSync } from "node:zlib";
 import { App, Token } from "cdktf";
 import type { Construct } from "constructs";
+import { shortHash } from "../../../contracts/short-hash";
 import { ValidationError } from "../../../errors";
 import { tar, type TarEntry } from "../../../machine/tar";
 import { exceedsLimits, FILE_LIMITS, listSource, sizeOf, type SourceEntry } from "./file-source";
@@ -13,7 +14,7 @@ import type { TaskFile } from "./task-file";
 
 /** A tar archive with an entry `1` for the first file or folder of a task, and so on. */
 export interface FilesArchive {
-  /** SHA-256 of the archive before compression, which is the same on every computer. */
+  /** The `shortHash` of its SHA-256 before compression, which is the same on every computer. A file such as `.env` may have a password. */
   readonly hash: string;
   readonly gzipped: Buffer;
   /** The paths in the container that get a folder. */
@@ -25,7 +26,11 @@ export interface FilesArchive {
  *
  * @throws ValidationError if a source cannot be read, or the files exceed a limit
  */
-export function packFiles(scope: Construct, files: readonly (readonly [string, TaskFile])[]): FilesArchive {
+export function packFiles(
+  scope: Construct,
+  taskName: string,
+  files: readonly (readonly [string, TaskFile])[],
+): FilesArchive {
   const listed: SourceEntry[] = [];
   const folders: string[] = [];
   const entries = files.flatMap(([path, file], index) => {
@@ -36,7 +41,7 @@ export function packFiles(scope: Construct, files: readonly (readonly [string, T
     return reading(scope, path, file, () => own.map((entry) => tarEntry(`${index + 1}`, file, entry)));
   });
   const archive = tar(entries);
-  const hash = createHash("sha256").update(archive).digest("hex");
+  const hash = shortHash(createHash("sha256").update(archive).digest("hex"), taskName);
   const gzipped = gzipSync(archive);
   if (gzipped.length > FILE_LIMITS.compressedBytes)
     throw tooLarge(scope, `${gzipped.length} bytes compressed`);

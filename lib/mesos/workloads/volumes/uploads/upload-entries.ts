@@ -1,9 +1,10 @@
 /** Turns the files of a source into the entries of a manifest, and these into a version. */
-import { createHash, scryptSync } from "node:crypto";
+import { createHash } from "node:crypto";
 import { readlinkSync } from "node:fs";
 import { join, posix } from "node:path";
 import { findDatabases, isOpaque } from "../../../../contracts/databases";
 import type { FileDigest } from "../../../../contracts/file-digest";
+import { shortHash } from "../../../../contracts/short-hash";
 import { type SourceFiles, UNREADABLE } from "./source-files";
 import type { UploadEntry, UploadManifest } from "../../../../contracts/upload-format";
 
@@ -44,15 +45,12 @@ export function uploadEntries(
   };
 }
 
-/**
- * A text that changes with the entries, in all but one of 16 million cases. It becomes a part of the state, so it is too short to single
- * out a good password, and slow to compute. The content of databases does not count, as a deploy never updates them.
- */
+/** A short hash of the entries, for the state. The content of databases does not count, as a deploy never updates them. */
 export function versionOf(entries: readonly UploadEntry[], salt: string): string {
   const hash = createHash("sha256");
   for (const { path, content, database } of entries) {
     if (database === undefined) hash.update(`${path}\0${content}\0`);
     else if (database === path) hash.update(`${path}\0\0`);
   }
-  return scryptSync(hash.digest(), salt, 3, { N: 2 ** 12 }).toString("hex");
+  return shortHash(hash.digest(), salt);
 }

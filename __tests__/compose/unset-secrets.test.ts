@@ -1,0 +1,50 @@
+/** `kept-data.program.ts` has the same with Terraform. */
+import { Testing } from "cdktf";
+import type { ComposeApplicationProps } from "../../lib";
+import { declare, web } from "./application";
+
+/** The variables for which a plan stops. */
+function refused(yaml: string, env = "", props: Partial<ComposeApplicationProps> = {}): string | undefined {
+  const { stack } = declare(yaml, { ".env": env }, props);
+  return /look like secrets, and are not set:\\n {2}(.*?)\\n/.exec(Testing.synth(stack))?.[1];
+}
+
+it.each([
+  ["environment: { URL: 'mysql://blog:${DB_PASSWORD}@db/blog' }", "DB_PASSWORD"],
+  ["environment: [A=$API_KEY, B=$API_KEY, C=$OTHER_TOKEN]", "API_KEY, OTHER_TOKEN"],
+  ["environment: [DB_PASSWORD]", "DB_PASSWORD"],
+  ["environment: { DB_PASSWORD: $DB }", "DB"],
+  ["environment: { A: '${B:-${DB_PASSWORD}}' }", "DB_PASSWORD"],
+  ["command: redis-server --requirepass $REDIS_PASSWORD", "REDIS_PASSWORD"],
+  ["healthcheck: { test: 'check ${TOKEN}' }", "TOKEN"],
+])("a deploy refuses %s", (keys, names) => {
+  expect(refused(web(keys))).toBe(names);
+  expect(refused(web(keys), names.replace(/(\w+),? ?/g, "$1=\n"))).toBeUndefined();
+});
+
+it("a deploy refuses one in a config that a service gets", () => {
+  const configs = "configs: { one: { content: 'auth $TOKEN' }, other: { content: $UNUSED_TOKEN } }";
+
+  expect(refused(web("configs: [one]", configs))).toBe("TOKEN");
+});
+
+it("a deploy refuses one in .env without its name, which may be a part of a password", () => {
+  expect(refused(web("environment: [URL]"), "URL=mysql://blog:${DB_PASSWORD}@db")).toBe(
+    "variable 1 in the value of URL",
+  );
+});
+
+it.each([
+  "environment: { A: '${DB_PASSWORD:-}', B: '${TOKEN-none}', C: '${KEY:+on}' }",
+  "environment: [LEVEL, TITLE=$TITLE, PASSWORD_FILE]",
+  "environment: { DB_PASSWORD: 'x${SUFFIX}' }",
+])("a deploy accepts %s", (keys) => expect(refused(web(keys))).toBeUndefined());
+
+it("a variable counts only if a service gets it", () => {
+  const other = (keys = "") => `  other: { image: app:1, environment: [A=$TOKEN]${keys} }`;
+
+  expect(refused(web("", other()))).toBe("TOKEN");
+  expect(refused(web("", other(", profiles: [tools]")))).toBeUndefined();
+  for (const options of [{ skip: true }, { ignoreKeys: ["environment"] }, { environment: { A: "a" } }])
+    expect(refused(web("", other()), "", { services: { other: options } })).toBeUndefined();
+});

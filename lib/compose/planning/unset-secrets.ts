@@ -1,0 +1,31 @@
+/** Finds the passwords that services would get empty, or not at all. */
+import { entriesOf, find, membersOf, own, type Tree, withMember } from "../reading/tree";
+import type { UsedVariables } from "../reading/used-variables";
+import { isSecretName } from "./passwords";
+import type { PlannedService } from "./plan";
+
+/**
+ * The variables of these services that are not set, have no default, and are named like secrets. One also counts if it leaves a variable
+ * with such a name empty, as in `DB_PASSWORD: $DB`.
+ */
+export function unsetSecrets(
+  services: readonly PlannedService[],
+  project: Tree,
+  { unsetInFiles }: UsedVariables,
+): string[] {
+  const inFiles = [...unsetInFiles].flatMap(([shown, name]) => (isSecretName(name) ? shown : []));
+  const inServices = services.flatMap(({ service: { tree, keys, options } }) => {
+    const variables = [...membersOf(find(tree, "environment"))].filter(
+      ([name]) => (own(options.environment, name) ?? own(options.secrets, name)) === undefined,
+    );
+    const configs = (keys.configs ?? []).flatMap(({ source }) => find(project, "configs", source) ?? []);
+    const used = [withMember(tree, "environment", undefined), ...variables.map(([, one]) => one), ...configs];
+    const emptied = variables.filter(([name, { value }]) => !value && isSecretName(name));
+    return [...used.flatMap(unsetIn).filter(isSecretName), ...emptied.flatMap(([, one]) => unsetIn(one))];
+  });
+  return [...new Set([...inFiles, ...inServices])];
+}
+
+function unsetIn(tree: Tree): string[] {
+  return [...(tree.unset ?? []), ...[...membersOf(tree).values(), ...entriesOf(tree)].flatMap(unsetIn)];
+}

@@ -1,0 +1,27 @@
+/** Adds to a `.gitignore`, for the synth and for commands. */
+import { spawnSync } from "child_process";
+import * as fs from "fs";
+import { join } from "path";
+
+/**
+ * Adds patterns to the `.gitignore` of a folder, also of one that is no repository yet. It leaves out those that Git ignores anyway, and
+ * those that the file has with `!`.
+ *
+ * @throws Error if the file cannot be written
+ */
+export function ignoreInGit(folder: string, patterns: readonly string[]): void {
+  const file = join(folder, ".gitignore");
+  const text = fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "";
+  const lines = text.split(/\r?\n/).map((line) => line.replace(/^!/, ""));
+  const missing = patterns.filter((pattern) => !lines.includes(pattern));
+  if (missing.length === 0) return;
+  const args = ["check-ignore", "--no-index", ...missing.map(exampleOf)];
+  const ignored = String(spawnSync("git", args, { cwd: folder }).stdout).split("\n");
+  const added = missing.filter((pattern) => !ignored.includes(exampleOf(pattern)));
+  if (added.length > 0) fs.appendFileSync(file, `${/[^\n]$/.test(text) ? "\n" : ""}${added.join("\n")}\n`);
+}
+
+/** A path that a pattern matches. */
+function exampleOf(pattern: string): string {
+  return pattern.replace(/^\//, "").replace(/\/$/, "/*").replace(/\*/g, "terraform.stack");
+}
