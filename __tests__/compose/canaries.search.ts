@@ -87,6 +87,10 @@ it.each<[string, string]>([
   ["$A", "canary"],
   ["./$A:/$A", "canary"],
   ["x${A:?}y", "canary\ncanary"],
+  ["$A", "zq"],
+  ["$A", "z:q"],
+  ["./$A:/$A", "q"],
+  ["$A", "q-z/zq.q7"],
   ...TEMPLATES.map((text, index): [string, string] => [text, VALUES[index] as string]),
 ])("no finding quotes .env, with %j at each key and the value %j", (text, secret) => {
   const lines = filesWith(text).flatMap((file) => {
@@ -98,5 +102,7 @@ it.each<[string, string]>([
   });
 
   expect(lines.length).toBeGreaterThan(200);
-  expect(lines.filter((line) => /canar|zzzz/i.test(line))).toEqual([]);
+  expect(
+    lines.filter((line) => /canar|zzzz|(?<![\w:])(?:zq|[qz]|q7)\b/i.test(line)),
+  ).toEqual([]);
 });

@@ -39,11 +39,11 @@ it.each([
 });
 
 it("warns only of the rights that a service does not get", () => {
-  const keys = "cap_add: [SETFCAP, MKNOD], security_opt: [seccomp=unconfined, seccomp=chrome.json]";
+  const keys = "cap_add: [SETFCAP, MKNOD], security_opt: [seccomp=unconfined, apparmor=unconfined]";
 
   expect(inspect(web(keys)).findings.warning).toEqual([
     expect.stringContaining("does not get MKNOD"),
-    expect.stringContaining("runs without a filter"),
+    expect.stringContaining("no profiles for AppArmor"),
   ]);
 });
 

@@ -15,7 +15,12 @@ it.each([
   ["./data", "./data is data, so it is kept", "${A} is data, so it is kept"],
   ["mail.example.com", "to send mail, add its port", undefined],
   ["1", "must be at least 1, got 0", undefined],
-  ["db", "it waits for db", undefined],
+  ["db", "it waits for db", "it waits for ${A}"],
+  ["q7", "a task cannot get Q7; remove it", "a task cannot get ${A}; remove it"],
+  ["q:z", "must give q an address", "must give ${A} an address"],
+  ["7", "must be at least 8, got 7", "must be at least 8, got ${A}"],
+  ["a b", 'must be a user, got "a b/x"', 'must be a user, got "${A}/x"'],
+  ["./a", 'there is a file "/app/a"', 'there is a file "/app/${A}"'],
   ["1000", 'must be a user like "app", "1000" or "app:web"', undefined],
 ])("with the value %j, %j is shown as %j", (value, message, expected) => {
   const [hidden, path] = [new HiddenValues(), ["services", "web", "user"]];
@@ -47,6 +52,18 @@ it("a value is hidden although the match before it has ended inside it", () => {
   hidden.add(path, ["B"], "secret");
 
   expect(hidden.hide('got "first-secret"', path)).toBe('got "${A}${B}"');
+});
+
+it("a short value is hidden in a message about another key, and although the file has the same word", () => {
+  const hidden = new HiddenValues();
+  hidden.allow("web");
+  hidden.add(["services", "web", "image"], ["A"], "q");
+  hidden.add(["services", "web", "user"], ["B"], "web");
+  hidden.add(["include"], ["C"], "73");
+
+  expect(hidden.hide('there is no "/app/q/x" in q/x')).toBe('there is no "/app/${A}/x" in ${A}/x');
+  expect(hidden.hide("/app/73")).toBe("/app/${C}");
+  expect(hidden.hide('web: got "web"', ["services", "web", "user"])).toBe('web: got "${B}"');
 });
 
 it("values that are only passed on change no message about another key", () => {

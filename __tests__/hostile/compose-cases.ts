@@ -77,6 +77,16 @@ export const COMPOSE_TEXTS: Record<string, Case<string>> = {
         portCidrs: [cidr],
       }),
   },
+  "ComposeApplicationProps.routeCidrs": {
+    like: ["198.18.7.0/24"],
+    put: (stack, cidr) =>
+      void new ComposeApplication(stack, "Blog", {
+        cluster: testCluster(stack, { router: { cidrs: [] } }),
+        files: [FILE],
+        routeCidrs: [cidr],
+        services: { web7: { routes: [{ port: 80 }] } },
+      }),
+  },
   "ComposeApplicationProps.profiles": {
     like: ["other7"],
     put: (stack, name) => void application(stack, { profiles: [name] }),

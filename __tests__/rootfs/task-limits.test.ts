@@ -106,6 +106,19 @@ describe("the limits of a task on its agent", () => {
     expect(stdout.trim().split("\n")).toEqual(["750", "750", "1000", "750"]);
   });
 
+  it.each([
+    ["[CPU_LIMIT]=0.5 [PROCESS_LIMIT]=100", ["50000 100000\n", "50000 100000\n", "126\n"]],
+    ["[PROCESS_LIMIT]=9000", ["max\n", "max\n", "4000\n"]],
+  ])("limits CPUs and processes where the task cannot raise them: %s", async (settings, expected) => {
+    const files = ["cpu.max", "leaf/cpu.max", "pids.max"].map((name) => `mesos/task/${name}`);
+    for (const file of files) sandbox.write(file, file.includes("pids") ? "4000\n" : "max\n");
+    sandbox.write("mesos/task/pids.current", "10\n");
+
+    await run(`settings=(${settings}); limit_cpus; limit_processes`);
+
+    expect(files.map((file) => sandbox.read(file))).toEqual(expected);
+  });
+
   it("only ever takes capabilities away", async () => {
     const info = {
       bounding_capabilities: { capabilities: ["CHOWN", "KILL", "NET_BIND_SERVICE"] },

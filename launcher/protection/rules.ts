@@ -48,6 +48,13 @@ const NOT_NEW = [
   "icmp type != echo-request accept",
 ];
 
+/** As in Docker, a connection fails at once. */
+const NO_WAY_OUT = [
+  "ip daddr != $weave meta l4proto tcp reject with tcp reset",
+  "ip daddr != $weave drop",
+  "meta nfproto ipv6 drop",
+];
+
 /** The rules of a container, or an empty text if it needs none. */
 export function rulesOf(member: Member, permissions: Permissions, addresses: Addresses): string {
   const onHost = isOnHost(member);
@@ -231,13 +238,13 @@ function closedHostPorts(member: Member, { protectedPorts, enforcedPorts }: Addr
   ];
 }
 
-/** All other connections that it opens. Those that leave the cluster pass. */
+/** All other connections that it opens. Those that leave the cluster pass, unless it is offline. */
 function elsewhere(permissions: Permissions, { open, reporting, enforcing }: Addresses): string[] {
   const isEnforced = permissions.policy.mode === "enforce";
   return [
     `ip daddr $machines ${record("to_machine", "daddr")}`,
     `ip daddr $machines ${isEnforced ? "drop" : "accept"}`,
-    "ip daddr != $weave accept",
+    ...(permissions.policy.isOffline ? NO_WAY_OUT : ["ip daddr != $weave accept"]),
     ...among("ip daddr", open, "accept"),
     record("to_task", "daddr"),
     ...(isEnforced

@@ -28,6 +28,7 @@ const PROPS: PropertyKinds<ComposeApplicationProps> = {
   applicationName: "text",
   services: "object",
   portCidrs: "texts",
+  routeCidrs: "texts",
   volume: "object",
   volumeHost: "text",
   dataFolders: "object",
@@ -121,6 +122,7 @@ export function validateProps(scope: Construct, props: ComposeApplicationProps):
   if (props.protection !== undefined) validateProtection(scope, "protection", props.protection);
   if (props.defaultsVersion !== undefined) validateDefaultsVersion(scope, props.defaultsVersion);
   validatePortCidrs(scope, props);
+  validateRouteCidrs(scope, props);
   validateKnown(scope, "applicationName", props.applicationName);
   for (const property of ["files", "envFiles", "profiles", "abandonedData"] as const) {
     validateKnownList(scope, property, props[property]);
@@ -149,6 +151,12 @@ export function validateProps(scope: Construct, props: ComposeApplicationProps):
       `'${name}.mounts' must have ComposeMount.VOLUME, .UPLOAD, .FILES or .NONE, got ${got}`,
     );
   }
+}
+
+function validateRouteCidrs(scope: Construct, { routeCidrs }: ComposeApplicationProps): void {
+  validateNetworks(scope, "routeCidrs", routeCidrs, { allowsIpv6: true });
+  if (routeCidrs?.length === 0)
+    throw new ValidationError(scope, "'routeCidrs' must hold a network, got []; leave it out to accept all");
 }
 
 function validatePortCidrs(scope: Construct, { cluster, portCidrs }: ComposeApplicationProps): void {

@@ -21,9 +21,10 @@ import { unsetSecrets } from "./planning/unset-secrets";
 import { refuseHostNetwork } from "./ports/host-network";
 import { type ServiceWithPorts, withPorts } from "./ports/planned-ports";
 import { reportPorts } from "./ports/port-findings";
+import { withDefaultNetworks, withinNetworks } from "./proxies/route-networks";
 import type { ReadProject } from "./reading/project";
 import { type Finding, Findings } from "./reading/findings";
-import { find, membersOf } from "./reading/tree";
+import { find, membersOf, type Path } from "./reading/tree";
 import type { VariableUse } from "./reading/used-variables";
 import { type OutlinedService, outlineOf } from "./service-outline";
 
@@ -45,8 +46,8 @@ export interface ApplicationPlan {
   readonly unsetSecrets: readonly string[];
   /** All findings so far, except those about skipped services and ignored keys. */
   findings(): Finding[];
-  /** Takes the values of `.env` and the shell out of a text that is no finding. */
-  hide(text: string): string;
+  /** Takes the values of `.env` and the shell out of a text that is no finding. The path is that of the key that it is about. */
+  hide(text: string, path?: Path): string;
 }
 
 /**
@@ -66,7 +67,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   const catalog = ImageCatalog.ofProject(scope);
   const found = new Findings();
   found.hidden.allow(applicationName);
-  const hide = (text: string) => found.hidden.hide(text);
+  const hide = (text: string, path?: Path) => found.hidden.hide(text, path);
   const read = readApplication(
     { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, added },
     found,
@@ -74,7 +75,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   if (read !== undefined && !found.hasRefusals) validateNames(scope, options, read, hide);
   const settings = {
     applicationName,
-    services: withJobs(options, added),
+    services: withJobs(withDefaultNetworks(options, props.routeCidrs), added),
     project: folder,
     catalog,
     ...fromCluster(props),
@@ -106,10 +107,11 @@ function planWithPorts(
   read: ReadProject,
   settings: PlanOptions,
   found: Findings,
-  { cluster, portCidrs: cidrs = [] }: ComposeApplicationProps,
+  { cluster, portCidrs: cidrs = [], routeCidrs }: ComposeApplicationProps,
 ): ServiceWithPorts[] {
   const context = { cidrs, isOnAws: cluster instanceof MesosCluster, routers: Launcher.of(cluster).routers };
-  const services = withPorts(planServices(read, settings, found), read.tree, context);
+  const planned = withinNetworks(planServices(read, settings, found), routeCidrs);
+  const services = withPorts(planned, read.tree, context);
   refuseHostNetwork(
     services.map(({ service }) => service),
     read.tree,

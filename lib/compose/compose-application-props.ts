@@ -47,6 +47,13 @@ export interface ComposeApplicationProps {
    */
   readonly portCidrs?: string[];
   /**
+   * Networks that may use its routes, like `203.0.113.0/24`; other visitors get 403. They narrow the routes from the labels of a proxy, and
+   * are the default `cidrs` of those in `services`. Let's Encrypt still reaches the router.
+   *
+   * @default - all that reach the routers
+   */
+  readonly routeCidrs?: string[];
+  /**
    * The volume that keeps all its data, with a folder for each volume of the file.
    *
    * @default - `APPLICATION-data` on `volumeHost`, if a service keeps data or the file declares a volume; on AWS a disk of 20 GiB

@@ -72,6 +72,7 @@ export function declareApplication(
   const services = plan.services.flatMap((planned) => {
     const { service, isJob } = planned;
     Launcher.of(cluster).policies.setOrigin(service.taskName, originOf(planned));
+    if (planned.isOffline) Launcher.of(cluster).policies.setOffline(service.taskName);
     const { entrypoint } = service.keys;
     if (entrypoint && service.options.command === undefined)
       Launcher.of(cluster).amendments.setEntrypoint(service.taskName, entrypoint.length);

@@ -192,12 +192,17 @@ function startsFirst(planned: PlannedService, web: WebPort | undefined): boolean
 
 /** The images and paths of a file that can run are in Terraform's configuration anyway. In a refused one, they may be misplaced secrets. */
 function withoutValues(service: InspectedService, plan: ApplicationPlan): InspectedService {
+  const hide = (key: string, text: string) => plan.hide(text, ["services", service.name, key]);
   return {
     ...service,
-    image: plan.hide(service.image),
+    image: hide("image", service.image),
     routes: service.routes.map((one) => ({ ...one, url: plan.hide(one.url), effect: plan.hide(one.effect) })),
     secrets: service.secrets.map((name) => plan.hide(name)),
-    data: service.data.map((one) => ({ ...one, path: plan.hide(one.path), folder: plan.hide(one.folder) })),
+    data: service.data.map((one) => ({
+      ...one,
+      path: hide("volumes", one.path),
+      folder: hide("volumes", one.folder),
+    })),
   };
 }
 

@@ -25,7 +25,9 @@ export function remediesFor(refusals: readonly Finding[], plan: ApplicationPlan)
       return services.filter(isProxied).map(({ name }) => [{ kind: "skipRoutes", service: name }]);
     if (service === undefined) return [];
     // A part with the value of a variable must not be printed.
-    const milder = withinService(refusal, service).filter(({ part = "" }) => plan.hide(part) === part);
+    const milder = withinService(refusal, service).filter(
+      ({ part = "" }) => plan.hide(part, refusal.path) === part,
+    );
     return [services.length > 1 ? [...milder, { kind: "skip", service: service.name }] : milder];
   });
   return [...new Map(all.filter((one) => one.length > 0).map((one) => [JSON.stringify(one), one])).values()];

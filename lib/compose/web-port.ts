@@ -29,7 +29,9 @@ export function webPortsOf(services: readonly ServiceWithPorts[]): WebPort[] {
   if (services.some(({ routes }) => routes.length > 0) || ownProxyOf(services)) return [];
   const isNeeded = (name: string) =>
     services.some(({ service }) => own(service.keys.depends_on, name) !== undefined);
-  const servers = services.filter(({ service, isJob }) => !isJob && service.options.routes?.length !== 0);
+  const servers = services.filter(
+    ({ service, isJob, isOffline }) => !isJob && !isOffline && service.options.routes?.length !== 0,
+  );
   const candidates = servers.flatMap(({ service, service: { name, keys } }) =>
     (keys.ports ?? [])
       .filter((port) => mayBePage(service, port))

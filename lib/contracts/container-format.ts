@@ -16,3 +16,9 @@ export const REPLICAS_PREFIX = "_replicas.";
 export function containerNameIn(aliases: readonly string[]): string | undefined {
   return aliases.find((alias) => alias.startsWith(REPLICAS_PREFIX))?.slice(REPLICAS_PREFIX.length);
 }
+
+/** Variable with the most CPUs that a task may use, like `0.5`. `task-limits.sh` reads this and the next. */
+export const CPU_LIMIT_VARIABLE = "CDKTF_MESOS_CPU_LIMIT";
+
+/** Variable with the most processes and threads that a task may have. */
+export const PROCESS_LIMIT_VARIABLE = "CDKTF_MESOS_PROCESS_LIMIT";

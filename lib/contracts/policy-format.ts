@@ -14,6 +14,8 @@ export interface Policy {
   readonly access?: readonly Access[];
   /** Its `hostPorts`, if it is protected. Other tasks get rules for them before it starts. */
   readonly hostPorts?: readonly number[];
+  /** Whether it may connect to nothing outside the cluster. Only a task with the mode `enforce` has this. */
+  readonly isOffline?: true;
   /** Whether it belongs to the cluster, as the monitoring does. Protected tasks then need a link to it, even if it is not protected. */
   readonly isInternal?: true;
   /** Whether its deploy ends with `drop-former-links`. Until then, replicas of the former version keep the links that they had. */

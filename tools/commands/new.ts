@@ -19,8 +19,8 @@ const require = createRequire(__filename);
 
 const HELP = `
 With --compose, the project runs the services of that file. The port that looks like the web page gets a route, which only your
-own address may use. A file for Traefik or nginx-proxy gets the routes of that proxy instead; if they need certificates from
-Let's Encrypt, everyone reaches them. A proxy such as Caddy that publishes port 443 gets its ports itself, and no route.
+own address may use. A file for Traefik or nginx-proxy gets the routes of that proxy instead, likewise only for your
+address, and with their certificates. A proxy such as Caddy that publishes port 443 gets its ports itself, and no route.
 
 The file's other ports open to your address too, or with --public to everyone. Those of databases and of 127.0.0.1 stay closed,
 and with --public also those of well-known admin tools, such as Adminer and Mailpit.

@@ -1,5 +1,6 @@
 /** Compares the tasks of an old cluster with those of the new program. */
 import { SECCOMP_VARIABLE } from "../../lib/contracts/container-format";
+import { CPU_LIMIT_VARIABLE, PROCESS_LIMIT_VARIABLE } from "../../lib/contracts/container-format";
 import {
   ARGS_VARIABLE,
   COMPLETE_VARIABLE,
@@ -43,6 +44,12 @@ const RULES: readonly ((pair: Pair) => string | false)[] = [
     now.amendment.policy?.mode === "enforce" &&
     "protection, which blocks connections that no link or Compose network declares. The migration looks for others, but cannot see " +
       "rare ones. To be sure, first set the cluster's 'protection' to REPORT",
+  ({ now }) =>
+    now.amendment.policy?.isOffline === true &&
+    "no connections out of the cluster and no open ports, because all Compose networks of the service are 'internal'",
+  ({ now }) =>
+    [CPU_LIMIT_VARIABLE, PROCESS_LIMIT_VARIABLE].some((name) => variableIn(now.definition, name)) &&
+    "the Compose file's limits on CPUs and processes",
   ({ old, now }) => !old.hasFixedAddress && now.amendment.address !== undefined && "a fixed address",
   ({ old, now }) =>
     memoryIn(old.definition) !== memoryIn(now.definition) &&

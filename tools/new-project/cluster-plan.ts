@@ -22,8 +22,10 @@ interface CommonPlan {
   readonly isPublic: boolean;
   /** Absent if no port opens. */
   readonly ports?: PortAudience;
-  /** The page's host name. With it, the router is open to everyone, and the route limits the visitors. */
+  /** The page's host name. */
   readonly domain?: string;
+  /** Whether the routes of a proxy need certificates. As with a domain, the router is then open to everyone, and the routes limit the visitors. */
+  readonly needsCertificates?: boolean;
   readonly backup?: BackupPlan;
   /** Facts that the user should know. */
   readonly notes: readonly string[];

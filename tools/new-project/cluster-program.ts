@@ -23,6 +23,12 @@ export function portsLine({ ports }: ClusterPlan): string | undefined {
     : `portCidrs: myAddresses, // only these reach the file's ports; for everyone, write ["0.0.0.0/0"]`;
 }
 
+/** The property of a Compose application that keeps the routes of its proxy private, although the router is open. */
+export function routesLine(plan: ClusterPlan): string | undefined {
+  if (!plan.needsCertificates || plan.isPublic || plan.domain !== undefined) return undefined;
+  return `routeCidrs: ${ownNetworks(plan)}, // only these may use its routes; to let everyone in, remove this line`;
+}
+
 /** The source text that a domain adds to the page's route. */
 export interface DomainRoute {
   readonly properties: string;
@@ -43,8 +49,8 @@ function ownNetworks({ kind, ports, addresses = PLACEHOLDER }: ClusterPlan): str
 
 function routerLine(plan: ClusterPlan, acmeEmail?: string): string {
   const email = acmeEmail === undefined ? "" : `, acmeEmail: ${JSON.stringify(acmeEmail)}`;
-  if (plan.domain !== undefined)
-    return `router: { cidrs: ["0.0.0.0/0"]${email} }, // open for Let's Encrypt; only a route with its own cidrs is private`;
+  if (plan.domain !== undefined || (plan.needsCertificates && !plan.isPublic))
+    return `router: { cidrs: ["0.0.0.0/0"]${email} }, // open for Let's Encrypt; only a route with ${plan.domain ? "its own cidrs" : "cidrs or routeCidrs"} is private`;
   if (plan.isPublic)
     return `router: { cidrs: ["0.0.0.0/0"]${email} }, // everyone reaches the routes, which Let's Encrypt needs`;
   return `router: { cidrs: ${ownNetworks(plan)}${email} }, // only these reach the routes; for everyone, write ["0.0.0.0/0"]`;

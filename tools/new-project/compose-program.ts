@@ -2,7 +2,7 @@
 import type { Inspection } from "../../lib/compose/inspection";
 import type { Remedy } from "../../lib/compose/remedies";
 import type { ClusterPlan } from "./cluster-plan";
-import { domainRoute, type DomainRoute, portsLine } from "./cluster-program";
+import { domainRoute, type DomainRoute, portsLine, routesLine } from "./cluster-program";
 import { choicesFor } from "./service-flags";
 
 /** A Compose file for a new project. */
@@ -30,8 +30,8 @@ export function routeLines({ services }: Inspection): string[] {
   );
 }
 
-/** Whether the router of a new project is open to everyone, as the file's proxy was. Let's Encrypt needs that. */
-export function isPublic({ services }: Inspection): boolean {
+/** Whether a route from a proxy's settings gets a certificate from Let's Encrypt. */
+export function needsCertificates({ services }: Inspection): boolean {
   return services.some(({ routes }) => routes.some(({ needsCertificate }) => needsCertificate));
 }
 
@@ -43,14 +43,14 @@ function applicationLines(source: ComposeSource, plan?: ClusterPlan): string[] {
   const additions = [...names].flatMap((name) =>
     member(name, optionLines(name, source, plan && domainRoute(plan))).map((line) => `    ${line}`),
   );
-  const ports = plan && portsLine(plan);
+  const audiences = plan ? [routesLine(plan), portsLine(plan)] : [];
   return [
     'new ComposeApplication(stack, "Application", {',
     "  cluster,",
     `  applicationName: "${applicationName}",`,
     `  files: [${files.map((file) => JSON.stringify(file)).join(", ")}],`,
     ...(volumeGiB === undefined ? [] : [`  volume: ${volume},`]),
-    ...(ports === undefined ? [] : [`  ${ports}`]),
+    ...audiences.flatMap((line) => (line === undefined ? [] : `  ${line}`)),
     ...(additions.length === 0 ? [] : ["  services: {", ...additions, "  },"]),
     "});",
   ];

@@ -2,7 +2,7 @@ import { printable } from "../terminal/printable";
 import { planBackup } from "./backup";
 import type { ClusterOptions } from "./cluster-options";
 import type { ClusterPlan, Workload } from "./cluster-plan";
-import { isPublic, routeLines } from "./compose-program";
+import { needsCertificates, routeLines } from "./compose-program";
 import { checkDomain, domainAdvice } from "./domain";
 import { EXAMPLE } from "./example-program";
 import type { Inspection } from "./inspect-compose";
@@ -38,7 +38,13 @@ export async function planCluster(
     ? workloadOf(compose, options)
     : { ...EXAMPLE, isPublic: options.public ?? (options.address ?? domain) === undefined };
   const planMachines = isOnAws ? planAws : planHosts;
-  const plan = { ...(await planMachines(options, workload, around)), domain, backup, ports: workload.ports };
+  const plan = {
+    ...(await planMachines(options, workload, around)),
+    domain,
+    backup,
+    ports: workload.ports,
+    needsCertificates: compose ? needsCertificates(compose) : undefined,
+  };
   const ports = compose && portAdvice(plan, compose.ports, options.domain);
   const { notes, todos } = domainAdvice(plan);
   const unused =
@@ -60,14 +66,13 @@ export async function planCluster(
   };
 }
 
-/** Routes may be public because they need certificates. That is no reason to open the other ports to everyone. */
 function workloadOf(compose: Inspection, options: ClusterOptions): Workload {
   const { services, volumeGiB, ports } = compose;
   const visitors = options.public ? "public" : "private";
   return {
     needs: needsOf(services, options.backup !== undefined),
     volumeGiB,
-    isPublic: options.public ?? isPublic(compose),
+    isPublic: options.public ?? false,
     ports: ports.open.length > 0 ? visitors : undefined,
     unknown: services.flatMap(({ name, image, isMemoryKnown }) =>
       isMemoryKnown ? [] : printable(`${name} (${image})`),
@@ -78,9 +83,9 @@ function workloadOf(compose: Inspection, options: ClusterOptions): Workload {
 function audience(plan: ClusterPlan, compose?: Inspection): string {
   if (compose && !compose.web && !compose.ports.ownProxy && routeLines(compose).length === 0)
     return "No port of the file looks like a web page, so there is no URL. To get one, give a service routes in main.ts, or create the project with --page SERVICE:PORT.";
+  const property = plan.domain ? "the route's cidrs" : plan.needsCertificates ? "routeCidrs" : "router.cidrs";
   if (!plan.isPublic && !plan.addresses?.includes("0.0.0.0/0"))
-    return `Only ${plan.addresses?.join(", ") ?? "your address"} may open the page. To change that, edit ${plan.domain ? "the route's cidrs" : "router.cidrs"} in main.ts.`;
+    return `Only ${plan.addresses?.join(", ") ?? "your address"} may open the page. To change that, edit ${property} in main.ts.`;
   if (!compose) return "Everyone may open the page.";
-  const why = isPublic(compose) ? ", because Let's Encrypt must reach it" : "";
-  return `warning: everyone may open the page${why}. If it has an installer, finish that right after the deploy.`;
+  return "warning: everyone may open the page. If it has an installer, finish that right after the deploy.";
 }

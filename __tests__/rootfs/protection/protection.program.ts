@@ -87,6 +87,13 @@ describe("an agent with protected tasks", () => {
     expect(await agent.reached(place, [...MACHINES, OUTSIDE])).toEqual([...expected, OUTSIDE]);
   });
 
+  it.each(["web", "edge"] as const)("keeps %s inside the cluster if it is offline", async (name) => {
+    const inside = [`${WEB}:8080`, `${AGENT}:53`];
+    await agent.publish({ ...POLICIES, [name]: { ...POLICIES[name], isOffline: true } });
+
+    expect(await agent.reached(name, [...inside, OUTSIDE, `udp:${OUTSIDE}`])).toEqual(inside);
+  });
+
   it("lets a task on its network reach only itself at 127.0.0.1", async () => {
     const targets = ["127.0.0.1:8081", "127.0.0.1:6784", "127.0.0.1:31001", "::1:6784"];
 

@@ -33,9 +33,33 @@ async function create(folder: string, flags = "", ask?: Surroundings["ask"]) {
   return {
     output: [...lines, ...plan.notes, ...plan.todos].join("\n"),
     routes: specs.flatMap(({ taskName, routes }) => routes.map(({ port }) => `${taskName}:${port}`)),
+    router: /router: { cidrs: (.*?)[,\s]/.exec(program)?.[1],
+    visitors: specs.flatMap(({ routes }) => routes.map(({ cidrs }) => cidrs?.join())),
     ports: specs.flatMap(forwardings).map(({ port, protocol, cidrs }) => `${port}/${protocol} ${cidrs}`),
   };
 }
+
+describe("the routes of a proxy's labels", () => {
+  const site = (name: string, ...labels: string[]) =>
+    `${name}: {image: a, expose: [80], labels: ${JSON.stringify(
+      [`routers.${name}.rule=Host(\`${name}.example.com\`)`, `routers.${name}.tls=true`, ...labels].map(
+        (label) => `traefik.http.${label}`,
+      ),
+    )}}`;
+  const only = (name: string, range: string) =>
+    site(name, `routers.${name}.middlewares=${name}`, `middlewares.${name}.ipallowlist.sourcerange=${range}`);
+  const SITES = [site("blog"), only("wide", "198.51.0.0/16"), only("other", "203.0.113.0/24")].join();
+
+  it.each([
+    ["", [ME, ME, "0.0.0.0/32"], `Only ${ME} may open the page. To change that, edit routeCidrs`],
+    ["--public", [undefined, "198.51.0.0/16", "203.0.113.0/24"], "everyone may open the page"],
+  ])("get certificates, and with %j admit %j", async (flags, visitors, text) => {
+    const result = await create(written(SITES), flags);
+
+    expect(result).toMatchObject({ router: `["${ALL}"]`, visitors });
+    expect(result.output).toContain(text);
+  });
+});
 
 describe("ports", () => {
   it.each([
@@ -122,14 +146,14 @@ describe("ports", () => {
     expect([routes.length, output]).toEqual([count, expect.stringMatching(text)]);
   });
 
-  it("stay private if only Let's Encrypt makes the routes public", async () => {
+  it("stay private, like the routes, if Let's Encrypt must reach the router", async () => {
     const folder =
       written(`proxy: {image: nginxproxy/nginx-proxy, ports: [80:80, 443:443], volumes: [/var/run/docker.sock:/tmp/docker.sock]},
       git: {image: a, ports: [2222:22], environment: [VIRTUAL_HOST=a.example.com, VIRTUAL_PORT=80, LETSENCRYPT_HOST=a.example.com]}`);
 
     expect(await create(folder)).toMatchObject({
       ports: [`2222/tcp ${ME}`],
-      output: expect.stringContaining("everyone may open the page"),
+      visitors: [ME],
     });
   });
 });

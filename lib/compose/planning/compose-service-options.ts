@@ -40,6 +40,7 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
   readonly skip?: boolean;
   /**
    * Keys of the service that are left out, like `privileged` or `deploy.placement`. They are then neither refused nor reported.
+   * `networks.internal` and `networks.driver_opts` stand for those keys of its networks.
    *
    * @default - none
    */

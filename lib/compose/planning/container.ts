@@ -4,6 +4,7 @@ import { capabilityName, DEFAULT_CAPABILITIES } from "../../mesos/workloads/task
 import { MOST_ALIASES } from "../../mesos/workloads/task-properties/name-checks";
 import type { ReadProject } from "../reading/project";
 import { NAME_VARIABLE } from "../reading/project-name";
+import { limitVariablesOf } from "./restrictions";
 import { type ComposeService, defined, type Properties } from "./service";
 
 /** Docker's default capabilities that services have beyond those of a task. `NET_RAW` would bypass protection, and `MKNOD` would reach the disks. */
@@ -17,6 +18,10 @@ const DISPENSABLE = [
 
 /** An option that replaces Docker's own filter. */
 const OTHER_SECCOMP = /^seccomp[:=](?!builtin$)/;
+
+/** The options of `security_opt` that name a profile or a label of the user's. */
+const PROFILE =
+  /^(?:(?:seccomp|apparmor)[:=](?!(?:unconfined|builtin|docker-default)$)|label[:=](?!disable$))/;
 
 /** The start of the names of containers. The folder's name counts only if the file uses it, so that another checkout restarts nothing. */
 export function containerPrefixOf(
@@ -51,6 +56,7 @@ export function withContainer(service: ComposeService, project: string, given: P
   const added = ADDED.filter((name) => keeps(service, name));
   const environment = {
     ...given.environment,
+    ...limitVariablesOf(service),
     [INIT_VARIABLE]: initOf(service),
     ...(added.length > 0 && { CDKTF_MESOS_ADDED_CAPABILITIES: added.join(" ") }),
   };
@@ -92,11 +98,16 @@ function reportCapabilities(service: ComposeService): void {
 
 function reportSecurityOptions(service: ComposeService): void {
   service.keys.security_opt?.forEach((option, index) => {
-    const warn = (text: string): void => service.report("warning", ["security_opt", index], text);
-    if (/^no-new-privileges(?:[:=]true)?$/.test(option)) return;
-    if (!option.startsWith("seccomp"))
-      warn("has no effect: tasks have no profiles for AppArmor or SELinux, and never gain privileges");
-    else if (!/^seccomp[:=](?:unconfined|builtin)$/.test(option))
-      warn("the profile is not read, so the service runs without a filter; remove it to get the default one");
+    const path = ["security_opt", index];
+    const isSeccomp = /^seccomp[:=]/.test(option);
+    const fix = isSeccomp ? "get the default filter, or write seccomp=unconfined for none" : "run without it";
+    if (PROFILE.test(option))
+      service.report("refused", path, `a profile or label cannot be enforced here; remove it to ${fix}`);
+    else if (!isSeccomp && !/^no-new-privileges(?:[:=]true)?$/.test(option))
+      service.report(
+        "warning",
+        path,
+        "has no effect: tasks have no profiles for AppArmor or SELinux, and never gain privileges",
+      );
   });
 }

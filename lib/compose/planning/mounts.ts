@@ -2,7 +2,7 @@
 import { homedir } from "node:os";
 import { posix, relative } from "node:path";
 import { OWNER } from "../../mesos/workloads/task-properties/mount-checks";
-import type { TaskTmpfs } from "../../mesos/workloads/task-properties/mount-options";
+import { TMPFS_FLAGS, type TmpfsWithFlags } from "../../mesos/workloads/task-definitions/mount-info";
 import { statsOf } from "../../private/file-stats";
 import { ComposeMount } from "./compose-service-options";
 import { pathFrom } from "../reading/findings";
@@ -214,22 +214,23 @@ function anonymous(service: ComposeService, path: string, follows: boolean, repo
 }
 
 /** Folders in memory, from `tmpfs` and from mounts of that type. */
-export function tmpfsOf(service: ComposeService): TaskTmpfs[] {
+export function tmpfsOf(service: ComposeService): TmpfsWithFlags[] {
   const { tmpfs = [], volumes = [] } = service.keys;
-  const short = tmpfs.map((entry, index): TaskTmpfs => {
+  const short = tmpfs.map((entry, index): TmpfsWithFlags => {
     const [path = "", text = ""] = entry.split(":");
     const { size, mode, ...others } = Object.fromEntries(
       text.split(",").map((option) => `${option}=`.split("=")),
     );
     const owner = `${others.uid ?? 0}:${others.gid ?? 0}`;
     const hasOwner = OWNER.test(owner);
-    const known = ["", "rw", "exec", "nosuid", "nodev", ...(hasOwner ? ["uid", "gid"] : [])];
+    const flags = (["noexec", "ro"] as const).filter((name) => name in others);
+    const known = ["", "rw", "exec", "nosuid", "nodev", ...flags, ...(hasOwner ? ["uid", "gid"] : [])];
     const unused = Object.keys(others).filter((name) => !known.includes(name));
     if (unused.length > 0)
       service.report(
         "no effect",
         ["tmpfs", index],
-        `of its options only size, mode and numbers for uid and gid count, not ${unused.join(", ")}`,
+        `of its options only size, mode, noexec, ro and numbers for uid and gid count, not ${unused.join(", ")}`,
       );
     // Without an owner, only these permissions let that user in.
     return {
@@ -237,15 +238,17 @@ export function tmpfsOf(service: ComposeService): TaskTmpfs[] {
       sizeMiB: mebibytes(parseBytes(size ?? "")),
       mode: unused.includes("uid") ? undefined : mode,
       ...(hasOwner && owner !== "0:0" && { owner }),
+      ...(flags.length > 0 && { [TMPFS_FLAGS]: flags }),
     };
   });
   const long = volumes.filter(({ type }) => type === "tmpfs");
   return [
     ...short,
-    ...long.map(({ target, tmpfs: options }) => ({
+    ...long.map(({ target, tmpfs: options, read_only }) => ({
       path: target,
       sizeMiB: mebibytes(options?.size),
       mode: options?.mode?.toString(8),
+      ...(read_only && { [TMPFS_FLAGS]: ["ro" as const] }),
     })),
   ];
 }

@@ -29,6 +29,7 @@ import { restartsOf, ServiceOrder } from "./order";
 import { healthOf, processOf } from "./process";
 import { withoutUnusedBuilds } from "./pull-policy";
 import { replicasOf, scalingOf, sizeOf } from "./resources";
+import { withRestrictions } from "./restrictions";
 import { secretsOf } from "./secrets";
 import { ComposeService, type Properties } from "./service";
 
@@ -36,6 +37,8 @@ import { ComposeService, type Properties } from "./service";
 export interface PlannedService extends ServiceRoutes {
   readonly service: ComposeService;
   readonly isJob: boolean;
+  /** Whether all its networks are `internal`. */
+  readonly isOffline: boolean;
   /** The properties that the file sets. */
   readonly properties: Properties;
   /** The values of its secret variables. */
@@ -117,7 +120,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
     const hidden = { secrets: secrets.values, literals: secrets.literals };
     return { service, isJob, properties, mounts: mounts.of(service), files, ...hidden, ...routesOf(service) };
   });
-  return withImageVolumes(planned, uses, options.volume);
+  return withRestrictions(withImageVolumes(planned, uses, options.volume), project, options.isProtected);
 }
 
 /** The services that run, and the names of those that the user leaves out, or whose place the routers take. */

@@ -38,6 +38,7 @@ export function hostPortOf({ published = "0" }: Port): number {
 /** Why a port stays closed; undefined if it opens. */
 export function closureOf(planned: PlannedService, port: Port, context: PortContext): Closure | undefined {
   const { target, protocol, host_ip: address = "" } = port;
+  if (planned.isOffline) return { reason: "all networks of the service are internal" };
   if (isLoopback(address)) return { reason: ONLY_LOCALHOST };
   const danger = dangerOf(planned.service, port);
   if (danger !== undefined) return { reason: danger };

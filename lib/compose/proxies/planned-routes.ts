@@ -20,7 +20,7 @@ export interface PlannedRoute {
 }
 
 /** No client has this address. */
-const NOBODY = ["0.0.0.0/32"];
+export const NOBODY = ["0.0.0.0/32"];
 
 type Reporter = Pick<Surroundings, "report" | "attempt">;
 

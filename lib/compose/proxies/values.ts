@@ -58,20 +58,27 @@ export function networksFrom(
     `must allow 1 to ${MOST_NETWORKS} addresses or networks like 203.0.113.0/24; correct it`,
   );
   if (texts.length > MOST_NETWORKS) throw refusal;
-  const outer = within.flatMap((one) => parseCidr(one) ?? []);
-  const ipv4 = [...new Set(texts)].flatMap((text) => {
+  const own = texts.map((text) => {
     const [, address = "", bits = "32"] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(text) ?? [];
-    if (isIPv6(address)) return [];
+    if (isIPv6(address)) return text;
     const [base, prefix] = [parseCidr(`${address}/32`)?.base, Number(bits)];
     if (base === undefined || prefix > 32) throw refusal;
-    const own = { base: base - (base % cidrSize({ base, prefix })), prefix };
-    return outer.some((one) => cidrContains(one, own))
-      ? [own]
-      : outer.filter((one) => cidrContains(own, one));
+    return formatCidr({ base: base - (base % cidrSize({ base, prefix })), prefix });
   });
-  const networks = new Set([...ipv4.map(formatCidr), ...commonIpv6(texts, within)]);
-  if (networks.size === 0) throw refusal;
-  return [...networks];
+  const networks = commonNetworks(own, within);
+  if (networks.length === 0) throw refusal;
+  return networks;
+}
+
+/** The networks that both lists cover. */
+export function commonNetworks(networks: readonly string[], within: readonly string[]): string[] {
+  const [inner = [], outer = []] = [networks, within].map((list) =>
+    list.flatMap((one) => parseCidr(one) ?? []),
+  );
+  const ipv4 = inner.flatMap((own) =>
+    outer.some((one) => cidrContains(one, own)) ? [own] : outer.filter((one) => cidrContains(own, one)),
+  );
+  return [...new Set([...ipv4.map(formatCidr), ...commonIpv6(networks, within)])];
 }
 
 /** The IPv6 networks that both lists cover, without the loopback address, which no visitor has. */

@@ -1,7 +1,7 @@
 /** Every key at the top of a Compose file, with its shape and what becomes of it. */
 import { carried, idle, missed, refused } from "./key-fates";
 import { SERVICE } from "./service-keys";
-import { listOf, mappingOf, object, oneOrMore, orText, path, type Shape, text } from "./shapes";
+import { flag, listOf, mappingOf, object, oneOrMore, orText, path, type Shape, text } from "./shapes";
 
 const LABELS = idle("labels", "no tool reads them");
 
@@ -22,7 +22,7 @@ const network = object({
     "all tasks are on the cluster's network",
   ),
   ...missed("external", "a network belongs to one application; reach others with the property links"),
-  ...missed("internal", "its services still reach the internet"),
+  internal: carried(flag, "[no connections out of the cluster](compose.md#restrictions)"),
   ...LABELS,
 });
 

@@ -2,10 +2,10 @@
 import { OWN_VARIABLES, type Path } from "./tree";
 
 /** The unit in which values are found, because messages split and join them. An escape may add letters to a word: see `wordsOf`. */
-const WORD = /[\p{L}\p{N}]+/gu;
+const WORD = /\d+(?:\.\d+)+(?![\p{L}\p{N}])|[\p{L}\p{N}]+/gu;
 
 /** In a message, also the examples of a rule, which come from no file. */
-const WORD_OR_EXAMPLES = /like "[^"]*"(?:(?:,| or) "[^"]*")*|[\p{L}\p{N}]+/gu;
+const WORD_OR_EXAMPLES = new RegExp(`like "[^"]*"(?:(?:,| or) "[^"]*")*|${WORD.source}`, "gu");
 
 /** A JSON escape without its backslash, such as `n` or `u001b`. */
 const ESCAPE = /^(?:[bfnrt]|u[0-9a-f]{4})/;
@@ -23,6 +23,13 @@ const SETTING = /^(?:COMPOSE|VIRTUAL|LETSENCRYPT)_/;
 const ORDINARY =
   /^(?:always|application|bind|bridge|build|cluster|compose|data|database|default|deploy|development|docker|false|files?|folder|host|https?|image|latest|local|mail|name|network|none|port|proxy|root|router|server|services?|task|traefik|true|user|volumes?)$/i;
 
+/** Short words of our sentences. To replace one would garble the sentence, and so give the value away. */
+const SHORT =
+  /^(?:an?|add|all|and|any|are|as|at|be|but|by|can|do|for|get|got|has|if|in|IP|is|its?|may|no|not|of|on|one|or|out|own|run|set|so|the|to|up|use|you)$/;
+
+/** Precedes a number that belongs to a rule. */
+const BOUND = /\b(?:least|most|from|to|than) $/;
+
 /** A text from a variable, and the position of a word in it. */
 interface Origin {
   /** How the Compose file writes it, like `${TAG}`. */
@@ -38,6 +45,8 @@ interface Quote {
   readonly end: number;
   /** Whether it is only a part of a host name or a path in the value, as `mail` is in `mail.example.com`. */
   readonly isFragment: boolean;
+  /** Whether it is all of the value, apart from signs at its ends. */
+  readonly isWhole: boolean;
 }
 
 /** Scopes beside those of single keys: the values that we interpret, and those that we only pass on to tasks. */
@@ -46,8 +55,8 @@ const [INTERPRETED, PASSED_ON] = ["*", "-"];
 /**
  * The values that variables have brought into an application. In a message, `${NAME}` takes the place of each, and of each part of one.
  *
- * A message may have a word like `db` or `80` by chance. So words that the Compose file has itself stay, and the less a value has to do
- * with the key of the message, the longer a match must be.
+ * A message may have a word like `db` or `80` by chance. A message about the key that gets a value shows no word of it, however
+ * short, except our own words and those that the Compose file has itself. In other messages, a match must be long, or the whole value.
  */
 export class HiddenValues {
   private readonly written = new Set<string>();
@@ -92,23 +101,31 @@ export class HiddenValues {
     let [result, done] = ["", 0];
     for (const { word, index } of wordsOf(message)) {
       // A match may have ended inside this word.
-      if (index + word.length <= done || this.written.has(word)) continue;
-      const isPassword = /\d/.test(word) && /\D/.test(word);
-      const isAlone = message[index - 1] === '"' && message[index + word.length] === '"';
-      const find = (scope: string, shortest: number) =>
-        this.originsOf(scope, word)
-          .map((origin) => quoteAround(message, index, index + word.length, origin))
-          .filter((quote) => lengthOf(quote) >= shortest && !isProse(message, quote))
-          .sort((one, other) => lengthOf(other) - lengthOf(one))[0];
-      const quote =
-        find(scopeOf(path), isAlone ? 1 : 4) ??
-        find(INTERPRETED, 6) ??
-        (isPassword || isAlone ? find(PASSED_ON, 8) : undefined);
+      const quote = index + word.length > done ? this.quoteAt(message, index, word, path) : undefined;
       if (quote === undefined) continue;
       result += message.slice(done, Math.max(done, quote.start)) + quote.reference;
       done = quote.end;
     }
     return result + message.slice(done);
+  }
+
+  /** The part of a value that a word of a message belongs to, if any. */
+  private quoteAt(message: string, index: number, word: string, path: Path): Quote | undefined {
+    const find = (scope: string, isValue: (quote: Quote) => boolean) =>
+      this.originsOf(scope, word)
+        .map((origin) => quoteAround(message, index, index + word.length, origin))
+        .filter(isValue)
+        .sort((one, other) => lengthOf(other) - lengthOf(one))[0];
+    const isAlone = ({ start, end }: Quote) => message[start - 1] === '"' && message[end] === '"';
+    if (this.written.has(word)) return find(scopeOf(path), (quote) => quote.isWhole && isAlone(quote));
+    const isLong = (quote: Quote, length: number) =>
+      lengthOf(quote) >= length && !isOurs(message, quote);
+    const isPassword = /\d/.test(word) && /\D/.test(word);
+    return (
+      find(scopeOf(path), (quote) => !isOurs(message, quote)) ??
+      find(INTERPRETED, (quote) => isLong(quote, 6) || (quote.isWhole && isName(message, quote))) ??
+      find(PASSED_ON, (quote) => (isPassword || isAlone(quote)) && isLong(quote, 8))
+    );
   }
 
   private index(scope: string, reference: string, text: string): void {
@@ -169,14 +186,29 @@ function quoteAround(message: string, from: number, to: number, { reference, tex
     while (/[\s/":]/.test(message.charAt(end - 1))) end--;
   }
   const isFragment = /[\w./-]/.test(`${inValue(start - 1) ?? ""}${inValue(end) ?? ""}`);
-  return { reference, start, end, isFragment };
+  const rest = text.slice(0, start - from + offset) + text.slice(end - from + offset);
+  return { reference, start, end, isFragment, isWhole: rest.match(WORD) === null };
 }
 
-/** Whether a match is just a word of the sentence. */
-function isProse(message: string, { start, end, isFragment }: Quote): boolean {
-  const word = message.slice(start, end);
-  const around = `${message[start - 1] ?? " "}${word}${message[end] ?? " "}`;
-  return (
-    /^[ '][A-Z]?[a-z]+[ ',;:]$|^ (?:HTTPS?|VOLUME)\W$/.test(around) && (isFragment || ORDINARY.test(word))
-  );
+/** Whether a match stands in a sentence as a word or a number does. */
+function isPlainWord(message: string, { start, end }: Quote): boolean {
+  const around = `${message[start - 1] ?? " "}${message.slice(start, end)}${message[end] ?? " "}`;
+  return message.includes(" ") && /^[ '](?:[A-Z]?[a-z]+|\d+)[ ',;:]$|^ (?:HTTPS?|VOLUME|IP)\W$/.test(around);
+}
+
+/** Whether a match is a word or a number of our own sentence. No message quotes a single name of a path or a host. */
+function isOurs(message: string, quote: Quote): boolean {
+  const word = message.slice(quote.start, quote.end);
+  if (!isPlainWord(message, quote)) return false;
+  return /^\d/.test(word)
+    ? BOUND.test(message.slice(0, quote.start))
+    : quote.isFragment || ORDINARY.test(word) || SHORT.test(word);
+}
+
+/** Whether a match is a name in quotes or in a path, or all of the text. */
+function isName(message: string, quote: Quote): boolean {
+  const [before = '"', after = '"'] = [message[quote.start - 1], message[quote.end]];
+  const isNumber = /^\d+$/.test(message.slice(quote.start, quote.end));
+  if (isNumber) return /(?:^|"|\D\/)$/.test(message.slice(0, quote.start)) && after === '"';
+  return !isPlainWord(message, quote) && !/[\w.-]/.test(before + after);
 }

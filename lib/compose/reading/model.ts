@@ -4,7 +4,9 @@ export interface Project {
   readonly name?: string;
   readonly services?: Readonly<Record<string, Service>>;
   readonly volumes?: Readonly<Record<string, { readonly name?: string; readonly driver?: string }>>;
-  readonly networks?: Readonly<Record<string, object>>;
+  readonly networks?: Readonly<
+    Record<string, { readonly internal?: boolean; readonly driver_opts?: unknown }>
+  >;
   readonly secrets?: Readonly<Record<string, Content>>;
   readonly configs?: Readonly<Record<string, Content>>;
 }
@@ -57,6 +59,16 @@ export interface Service {
   readonly cap_drop?: readonly string[];
   readonly init?: boolean;
   readonly security_opt?: readonly string[];
+  readonly cpus?: number;
+  /** This and `cpu_period` are in microseconds. */
+  readonly cpu_quota?: number;
+  readonly cpu_period?: number;
+  readonly pids_limit?: number;
+  /** The shapes of these four are not checked. */
+  readonly sysctls?: unknown;
+  readonly blkio_config?: unknown;
+  readonly ipc?: unknown;
+  readonly userns_mode?: unknown;
   readonly mem_limit?: number;
   readonly mem_reservation?: number;
   readonly scale?: number;
@@ -71,6 +83,7 @@ export interface Build {
   readonly dockerfile?: string;
   readonly dockerfile_inline?: string;
   readonly target?: string;
+  readonly network?: unknown;
   readonly args?: Readonly<Record<string, string | null>>;
 }
 
@@ -130,7 +143,7 @@ export interface Deploy {
   readonly restart_policy?: Readonly<Record<string, unknown>>;
   readonly update_config?: { readonly order?: "start-first" | "stop-first" };
   readonly resources?: {
-    readonly limits?: { readonly memory?: number };
+    readonly limits?: { readonly memory?: number; readonly cpus?: number; readonly pids?: number };
     readonly reservations?: { readonly memory?: number; readonly cpus?: number };
   };
 }

@@ -188,14 +188,15 @@ const healthcheck = object({
   ...idle("start_interval", "checks are at most 10 seconds apart anyway", duration),
 });
 
-const PROCESSES = "the agent gives every task the same limit on processes";
+const CPUS = "[a limit on its CPUs](compose.md#restrictions)";
+const PROCESSES = "[a limit on its processes and threads](compose.md#restrictions)";
 
 const resources = object({
   limits: carried(
     object({
       memory: carried(bytes, "`memoryLimitMiB`"),
-      ...idle("cpus", "a task may use all that is idle", number),
-      ...idle("pids", PROCESSES, number),
+      cpus: carried(number, CPUS),
+      pids: carried(number, PROCESSES),
     }),
   ),
   reservations: carried(
@@ -306,11 +307,15 @@ export const SERVICE: Shape = object({
   cap_drop: carried(texts, "`capabilities`; those that reach the agent are refused"),
   security_opt: carried(
     texts,
-    "`no-new-privileges` always holds; `seccomp` turns [the filter](containers.md#system-calls) off",
+    "`no-new-privileges` always holds; `seccomp=unconfined` turns [the filter](containers.md#system-calls) off; profiles are refused",
   ),
   init: carried(flag, "chooses [process 1](containers.md#process-1)"),
   mem_limit: carried(bytes, "`memoryLimitMiB`"),
   mem_reservation: carried(bytes, "`memoryMiB`"),
+  cpus: carried(number, CPUS),
+  cpu_quota: carried(number, CPUS),
+  cpu_period: carried(number, CPUS),
+  pids_limit: carried(number, PROCESSES),
   scale: carried(integer, "`replicas`"),
   deploy: carried(deploy),
   platform: carried(text, "only `linux/amd64`"),
@@ -328,21 +333,25 @@ export const SERVICE: Shape = object({
   ...idle("tty stdin_open", "a task has no terminal, so a shell that waits for input ends at once", flag),
   ...idle("develop", "it is for development"),
   ...idle("pull_refresh_after", "a tag stays at its digest until you run cdktf-mesos deploy --pull"),
+  ...idle("cpu_shares blkio_config", "tasks share CPUs by their reservations, and disks equally"),
   ...idle(
-    "cpus cpu_count cpu_percent cpu_shares cpu_quota cpu_period cpu_rt_period cpu_rt_runtime cpuset blkio_config storage_opt",
-    "a task may use all that is idle",
+    "cpu_count cpu_percent cpu_rt_period cpu_rt_runtime",
+    "it is for Windows, or for real-time scheduling",
   ),
-  ...idle("pids_limit", PROCESSES),
   ...idle(
     "mem_swappiness memswap_limit oom_kill_disable oom_score_adj",
     "tasks do not swap, and the agent decides about those that use too much memory",
   ),
-  ...idle("mac_address domainname isolation cgroup_parent", "Mesos sets it"),
+  ...idle("mac_address domainname isolation", "Mesos sets it"),
   ...missed("dns dns_opt dns_search", "tasks ask the cluster's DNS"),
   ...missed("sysctls", "a task has the kernel's defaults"),
   ...missed("group_add", "a task has only the groups of its user; write user: NAME:GROUP"),
   ...missed("external_links", "reach another task by its hostName"),
   ...missed("ipc userns_mode cgroup uts", "each task has namespaces of its own"),
+  ...refused(
+    "cpuset storage_opt cgroup_parent",
+    "such a limit cannot be enforced here; remove it, and use cpus and mem_limit",
+  ),
   ...refused("privileged use_api_socket", HOST, flag),
   ...refused("pid devices device_cgroup_rules gpus runtime credential_spec", HOST),
   ...refused(

@@ -85,10 +85,11 @@ function difference(verb: string, policy: Policy, other: Policy): string[] {
   return rest.length === 0 ? [] : [`${verb} ${rest.join(", ")}`];
 }
 
-function permissionsOf({ links = [], networks = [], access = [] }: Policy): string[] {
+function permissionsOf({ links = [], networks = [], access = [], isOffline }: Policy): string[] {
   return [
     ...links.map(({ to, port, protocol }) => `link ${to}:${port}${protocol === "udp" ? "/udp" : ""}`),
     ...networks.map((name) => `network ${name}`),
     ...access.map((name) => `ClusterAccess.${name.toUpperCase()}`),
+    ...(isOffline ? [] : ["access to the internet"]),
   ];
 }

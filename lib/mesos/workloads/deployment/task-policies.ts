@@ -30,6 +30,7 @@ export class TaskPolicies {
   private readonly specs = new Map<string, TaskSpec>();
   private readonly scopes = new Map<string, Construct>();
   private readonly origins = new Map<string, Origin>();
+  private readonly offline = new Set<string>();
   private readonly internalLinks = new Map<string, readonly TaskLink[]>();
   /** The resources of tasks for which the last step does not wait yet, because there is none. */
   private readonly installs: ITerraformDependable[] = [];
@@ -73,6 +74,11 @@ export class TaskPolicies {
     this.origins.set(taskName, origin);
   }
 
+  /** Keeps a task with `Protection.ENFORCE` from connecting to anything outside the cluster. */
+  public setOffline(taskName: string): void {
+    this.offline.add(taskName);
+  }
+
   /** The policy of a task or a job, unless it is empty. The order of its lists does not change it. */
   public of(taskName: string): Policy | undefined {
     const [spec, internal] = [this.specs.get(taskName), this.internalLinks.get(taskName)];
@@ -88,6 +94,7 @@ export class TaskPolicies {
       networks,
       access: mode && listed((spec.clusterAccess ?? []).map((one) => ACCESS[one])),
       hostPorts: mode && listed(spec.hostPorts),
+      isOffline: this.offline.has(taskName) || undefined,
       isInternal: internal && true,
       keepsFormer: this.lastStep && true,
       stack: this.lastStep && TerraformStack.of(this.launcher).node.id,
@@ -112,8 +119,8 @@ export class TaskPolicies {
   private createLastStep(): NullResource {
     const { launcher } = this;
     const recorded = (name: string) => {
-      const { mode, links, networks, access } = this.of(name) ?? {};
-      return [name, { mode, links, networks, access }];
+      const { mode, links, networks, access, isOffline } = this.of(name) ?? {};
+      return [name, { mode, links, networks, access, isOffline }];
     };
     const policies = () => JSON.stringify([...this.specs.keys()].sort().map(recorded));
     const run = withLaunchers(launcher, launcher, "drop-former-links", "");

@@ -14,6 +14,14 @@ import type { TaskTmpfs } from "../task-properties/mount-options";
 import type { TaskFile } from "../task-properties/task-file";
 import type { CompleteTask } from "../task-properties/task-rules";
 
+/** Key for more options of a tmpfs, which only a Compose file sets. */
+export const TMPFS_FLAGS = Symbol("flags");
+
+/** A tmpfs with such options. */
+export interface TmpfsWithFlags extends TaskTmpfs {
+  readonly [TMPFS_FLAGS]?: readonly ("noexec" | "ro")[];
+}
+
 /** A line of `MOUNTS_VARIABLE`. */
 interface MountStep {
   readonly kind: "tmpfs" | "file" | "folder" | "volume";
@@ -66,11 +74,17 @@ function fileSteps(files: Files, archive: FilesArchive | undefined): MountStep[]
   }));
 }
 
-function tmpfsStep({ path, sizeMiB, mode = "1777", owner }: TaskTmpfs): MountStep {
+function tmpfsStep({
+  path,
+  sizeMiB,
+  mode = "1777",
+  owner,
+  [TMPFS_FLAGS]: flags = [],
+}: TmpfsWithFlags): MountStep {
   const [uid, gid] = owner?.split(":").map(Number) ?? [];
   const options = Object.entries({ mode, size: sizeMiB && `${sizeMiB}m`, uid, gid });
-  const detail = options.flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`)).join();
-  return { kind: "tmpfs", detail, path };
+  const detail = options.flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`));
+  return { kind: "tmpfs", detail: [...detail, ...flags].join(), path };
 }
 
 /** Outer paths come first, as in Docker. Mesos has mounted the volumes before, so an agent mounts those again that it has hidden. */

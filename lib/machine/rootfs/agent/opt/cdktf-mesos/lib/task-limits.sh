@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2016,SC2154 # jq expands its own variables; those of bash are shared with the other steps
-# Gives a task its limits on memory, swap and processes, its ulimits and capabilities. Sourced by mesos-containerizer and prepare-agent;
-# holds functions.
+# Gives a task its limits on memory, swap, CPUs and processes, its ulimits and capabilities. Sourced by mesos-containerizer and
+# prepare-agent; holds functions.
 
 # Forbids a container to swap, and limits its processes and threads: limit_container /sys/fs/cgroup/mesos/CONTAINER
 #
@@ -20,6 +20,24 @@ limit_threads() {
   [[ -w $1/pids.max ]] || return 0
   threads=$(</proc/sys/kernel/threads-max) ids=$(</proc/sys/kernel/pid_max)
   echo "$(((threads < ids ? threads : ids) * $2 / 100))" >"$1/pids.max"
+}
+
+# Limits the container's share of each 100 ms. The inner copy is for programs that size themselves by it.
+limit_cpus() {
+  [[ -n ${settings[CPU_LIMIT]:-} && -e $memory/../cpu.max ]] || return 0
+  local quota
+  LC_ALL=C printf -v quota '%.0f 100000' "${settings[CPU_LIMIT]}e5"
+  echo "$quota" >"$memory/../cpu.max"
+  if [[ -e $memory/cpu.max ]]; then echo "$quota" >"$memory/cpu.max"; fi
+}
+
+# Lowers the container's limit on processes. It also counts the executor's threads, and up to 16 for our init and for health checks.
+limit_processes() {
+  [[ -n ${settings[PROCESS_LIMIT]:-} && -e $memory/../pids.max ]] || return 0
+  local most limit
+  most=$(<"$memory/../pids.max")
+  limit=$(($(<"$memory/../pids.current") + 16 + 10#${settings[PROCESS_LIMIT]//[^0-9]/}))
+  if [[ $most == max ]] || ((limit < most)); then echo "$limit" >"$memory/../pids.max"; fi
 }
 
 # Shows a task its memory limit, by which Java and Node size themselves. With control groups version 2, Mesos sets the limit and the

@@ -1,0 +1,103 @@
+/** Each key that tightens a service is enforced or refused. */
+import { type ComposeApplicationProps, type MesosCluster, Protection } from "../../lib";
+import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
+import { declare, inspect, web } from "./application";
+
+const INTERNAL = `
+services:
+  web: { image: app:1, networks: [front, back], ports: ["8080:8080"] }
+  db: { image: app:1, networks: [back], ports: ["81:81", "80:80"] }
+  worker: { image: app:1 }
+  bridged: { image: app:1, network_mode: bridge }
+networks: { front: {}, back: { internal: true }, default: { internal: true } }`;
+
+function offline(props: Partial<ComposeApplicationProps> = {}): string[] {
+  const { specs, policies } = Launcher.of(
+    declare(INTERNAL, {}, props).stack.node.findChild("Cluster") as MesosCluster,
+  );
+  return specs.map(({ taskName }) => taskName).filter((name) => policies.of(name)?.isOffline);
+}
+
+describe("internal networks", () => {
+  it("keep the services that have no other network inside the cluster", () => {
+    expect(offline()).toEqual(["blog-db", "blog-worker"]);
+    expect(offline({ services: { db: { ignoreKeys: ["networks.internal"] } } })).toEqual(["blog-worker"]);
+  });
+
+  it("publish no port, and have no page", () => {
+    const { ports, web: page } = inspect(INTERNAL);
+
+    expect(page).toEqual({ service: "web", port: 8080 });
+    expect(ports.closed).toContainEqual(
+      expect.objectContaining({ port: 81, reason: "all networks of the service are internal" }),
+    );
+  });
+
+  it.each([Protection.OFF, Protection.REPORT])("are refused with the protection %s", (protection) => {
+    const ignoring = { protection, ignoreKeys: ["networks.internal"] };
+
+    expect(() => offline({ protection })).toThrow(/db: networks.internal: .*Protection.ENFORCE/);
+    expect(() => offline({ services: { db: { protection } } })).toThrow("for 1 reason");
+    expect(offline({ services: { db: ignoring } })).toEqual(["blog-worker"]);
+  });
+});
+
+it.each([
+  ["cpus: 0.5", "CPU_LIMIT", "0.5"],
+  ["deploy: { resources: { limits: { cpus: '2' } } }", "CPU_LIMIT", "2"],
+  ["cpu_quota: 25000", "CPU_LIMIT", "0.25"],
+  ["cpu_quota: 25000\ncpu_period: 50000\ncpus: 3", "CPU_LIMIT", "0.5"],
+  ["cpus: 0.0001", "CPU_LIMIT", "0.01"],
+  ["cpus: 0\ncpu_quota: -1", "CPU_LIMIT", undefined],
+  ["pids_limit: 100", "PROCESS_LIMIT", "100"],
+  ["deploy: { resources: { limits: { pids: 50 } } }", "PROCESS_LIMIT", "50"],
+  ["pids_limit: -1", "PROCESS_LIMIT", undefined],
+  ["tmpfs: '/tmp:noexec,ro'", "MOUNTS", "tmpfs\t-\tmode=1777,noexec,ro\t/tmp"],
+  ["volumes: [{ type: tmpfs, target: /tmp, read_only: true }]", "MOUNTS", "tmpfs\t-\tmode=1777,ro\t/tmp"],
+])("%j sets %s to %j", (keys, name, value) => {
+  expect(declare(web(keys)).spec("web").environment[`CDKTF_MESOS_${name}`]).toBe(value);
+});
+
+const networkWith = (option: string) =>
+  `networks: { default: { driver_opts: { com.docker.network.bridge.${option} } } }`;
+
+it.each([
+  ["security_opt", "security_opt: [seccomp=strict.json]"],
+  ["security_opt", "security_opt: ['apparmor:strict']"],
+  ["security_opt", "security_opt: ['label:type:strict_t']"],
+  ["cpuset", "cpuset: '0'"],
+  ["cgroup_parent", "cgroup_parent: limited.slice"],
+  ["storage_opt", "storage_opt: { size: 1G }"],
+  ["blkio_config", "blkio_config: { device_write_bps: [{ path: /dev/sda, rate: 1mb }] }"],
+  ["ipc", "ipc: none"],
+  ["userns_mode", "userns_mode: auto"],
+  ["sysctls", "sysctls: [net.ipv4.ip_unprivileged_port_start=1024]"],
+  ["sysctls", "sysctls: { net.ipv4.conf.all.rp_filter: 1 }"],
+  ["build.network", "build: { dockerfile_inline: FROM scratch, network: none }\npull_policy: build"],
+  ["networks.driver_opts", "", networkWith("enable_icc: 'false'")],
+  ["networks.driver_opts", "", networkWith("enable_ip_masquerade: false")],
+  ["networks.driver_opts", "", networkWith("host_binding_ipv4: 127.0.0.1")],
+])("%s is refused unless ignoreKeys names it: %j %s", (key, keys, rest = "") => {
+  const refused = (ignoreKeys: string[]) =>
+    inspect(web(keys, rest), {}, { services: { web: { ignoreKeys } } }).findings.refused;
+
+  expect(refused([])).toEqual([expect.stringContaining(`web: ${key}: `)]);
+  expect(refused([key])).toEqual([]);
+});
+
+it.each([
+  ["security_opt: [apparmor=unconfined, apparmor=docker-default, 'label:disable', no-new-privileges]"],
+  ["sysctls: [net.core.somaxconn=1024, net.ipv4.ip_unprivileged_port_start=0]"],
+  ["blkio_config: { weight: 300 }\ncpu_shares: 512\nipc: private\nuserns_mode: host\ncpuset: ''"],
+  ["", networkWith("enable_icc: 'true'")],
+])("%j %s tightens nothing, and is accepted", (keys, rest = "") => {
+  expect(inspect(web(keys, rest)).findings.refused).toEqual([]);
+});
+
+it("a service whose seccomp profile is ignored gets the default filter", () => {
+  const services = { web: { ignoreKeys: ["security_opt"] } };
+
+  const { environment } = declare(web("security_opt: [seccomp=strict.json]"), {}, { services }).spec("web");
+
+  expect(environment).toEqual(declare(web("")).spec("web").environment);
+});

@@ -1,0 +1,94 @@
+/** The keys that tighten a service beyond its rights and its memory. Each is enforced or refused. */
+import { CPU_LIMIT_VARIABLE, PROCESS_LIMIT_VARIABLE } from "../../contracts/container-format";
+import { Protection } from "../../mesos/workloads/task-properties/protection-options";
+import type { Project } from "../reading/model";
+import { own } from "../reading/tree";
+import { networksOf } from "./network";
+import type { ComposeService } from "./service";
+
+/** The kernel's least quota is 1 ms in each period of 100 ms. */
+const LEAST_CPUS = 0.01;
+const DEFAULT_PERIOD_MICROSECONDS = 100_000;
+
+/** Settings of the kernel, as `NAME=VALUE`, that refuse packets or take a right away. */
+const STRICT_SYSCTL =
+  /\.(?:(?:ip_unprivileged_port_start|rp_filter|icmp_echo_ignore_\w+|arp_ignore)=(?!0$)|(?:accept|send|secure)_(?:redirects|source_route)=0$|ping_group_range=(?!0 ))/;
+
+/** Options of Docker's bridges, as `NAME=VALUE`, that drop connections or keep ports private. */
+const STRICT_BRIDGE =
+  /\.(?:enable_(?:icc|ip_masquerade)=(?:f|0)|host_binding_ipv4=(?!0\.0\.0\.0$)|gateway_mode_ipv4=(?:isolated|routed)|inhibit_ipv4=(?:t|1))/i;
+
+/** The variables by which an agent limits the CPUs and the processes of a service. Of several keys, the lowest counts. */
+export function limitVariablesOf({ keys }: ComposeService): Record<string, string> {
+  const { limits } = keys.deploy?.resources ?? {};
+  const quota = (keys.cpu_quota ?? 0) / (keys.cpu_period || DEFAULT_PERIOD_MICROSECONDS);
+  const [cpus, processes] = [lowest(keys.cpus, limits?.cpus, quota), lowest(keys.pids_limit, limits?.pids)];
+  return {
+    ...(cpus && { [CPU_LIMIT_VARIABLE]: `${Number(Math.max(cpus, LEAST_CPUS).toFixed(3))}` }),
+    ...(processes && { [PROCESS_LIMIT_VARIABLE]: `${Math.ceil(processes)}` }),
+  };
+}
+
+/** For Compose, 0 and -1 mean that there is no limit. No machine reaches one of ten million. */
+function lowest(...limits: (number | undefined)[]): number | undefined {
+  const least = Math.min(...limits.map((limit = 0) => (limit > 0 ? limit : Infinity)));
+  return least < 1e7 ? least : undefined;
+}
+
+/**
+ * Marks the services that must stay inside the cluster, and refuses what cannot be enforced.
+ *
+ * @param isProtected whether the application has `Protection.ENFORCE`
+ */
+export function withRestrictions<Planned extends { readonly service: ComposeService }>(
+  services: readonly Planned[],
+  project: Project,
+  isProtected: boolean,
+): (Planned & { isOffline: boolean })[] {
+  for (const { service } of services) refuseRestrictions(service, project);
+  return services.map((one) => ({ ...one, isOffline: isOffline(one.service, project, isProtected) }));
+}
+
+/** Whether all networks of a service are `internal`. It refuses one that would not get the rules for that. */
+function isOffline(service: ComposeService, project: Project, isProtected: boolean): boolean {
+  const { ignoreKeys = [], protection } = service.options;
+  const isInternal = (name: string) => own(project.networks, name)?.internal;
+  if (service.keys.network_mode || ignoreKeys.includes("networks.internal")) return false;
+  if (!networksOf(service).every(isInternal)) return false;
+  if (protection === undefined ? isProtected : protection === Protection.ENFORCE) return true;
+  service.report(
+    "refused",
+    ["networks", "internal"],
+    "only a protected service can be kept from the internet; give it protection: Protection.ENFORCE",
+  );
+  return false;
+}
+
+/** Refuses the values that would tighten a service under Docker, and cannot here. Other values of these keys are harmless. */
+function refuseRestrictions(service: ComposeService, project: Project): void {
+  const { sysctls, blkio_config, ipc, userns_mode, build } = service.keys;
+  const bridgeOptions = networksOf(service).flatMap((name) =>
+    linesOf(own(project.networks, name)?.driver_opts),
+  );
+  const isStrict = {
+    sysctls: linesOf(sysctls).some((line) => STRICT_SYSCTL.test(line)),
+    blkio_config: linesOf(blkio_config).some((line) => line.startsWith("device_")),
+    ipc: ipc === "none",
+    userns_mode: /^(?:auto|nomap|private)/.test(String(userns_mode)),
+    "build.network": build?.network === "none",
+    "networks.driver_opts": bridgeOptions.some((line) => STRICT_BRIDGE.test(line)),
+  };
+  for (const [key, strict] of Object.entries(isStrict))
+    if (strict)
+      service.report(
+        "refused",
+        key.split("."),
+        "it has a restriction that cannot be enforced here; remove that to run without it",
+      );
+}
+
+/** A list or a mapping as texts like `NAME=VALUE`. */
+function linesOf(settings: unknown): string[] {
+  if (Array.isArray(settings)) return settings.map(String);
+  return Object.entries(settings ?? {}).map(([name, value]) => `${name}=${String(value)}`);
+}
