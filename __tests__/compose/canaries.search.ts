@@ -102,7 +102,5 @@ it.each<[string, string]>([
   });
 
   expect(lines.length).toBeGreaterThan(200);
-  expect(
-    lines.filter((line) => /canar|zzzz|(?<![\w:])(?:zq|[qz]|q7)\b/i.test(line)),
-  ).toEqual([]);
+  expect(lines.filter((line) => /canar|zzzz|(?<![\w:])(?:zq|[qz]|q7)\b/i.test(line))).toEqual([]);
 });

@@ -1,7 +1,7 @@
 /** Finds the passwords that services would get empty, or not at all. */
+import { isSecretName } from "../../private/passwords";
 import { entriesOf, find, membersOf, own, type Tree, withMember } from "../reading/tree";
 import type { UsedVariables } from "../reading/used-variables";
-import { isSecretName } from "./passwords";
 import type { PlannedService } from "./plan";
 
 /**

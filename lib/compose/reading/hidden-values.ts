@@ -118,8 +118,7 @@ export class HiddenValues {
         .sort((one, other) => lengthOf(other) - lengthOf(one))[0];
     const isAlone = ({ start, end }: Quote) => message[start - 1] === '"' && message[end] === '"';
     if (this.written.has(word)) return find(scopeOf(path), (quote) => quote.isWhole && isAlone(quote));
-    const isLong = (quote: Quote, length: number) =>
-      lengthOf(quote) >= length && !isOurs(message, quote);
+    const isLong = (quote: Quote, length: number) => lengthOf(quote) >= length && !isOurs(message, quote);
     const isPassword = /\d/.test(word) && /\D/.test(word);
     return (
       find(scopeOf(path), (quote) => !isOurs(message, quote)) ??
