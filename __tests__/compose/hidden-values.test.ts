@@ -89,13 +89,17 @@ it.each(["ab$canary", '"ab${canary}"', "ab${canary", "ab${canary:?canary}", "ab$
 );
 
 it("the manifest has the warnings of tasks without values", () => {
-  const files = { ".env": "FOLDER=canary", "canary/Dockerfile": "FROM scratch", "canary/.env": "" };
+  const files = {
+    ".env": "FOLDER=canary",
+    "canary/Dockerfile": "FROM scratch",
+    "canary/run": "#!/bin/sh\r\n",
+  };
   const app = App.of(declare("services: { web: { build: $FOLDER } }", files).stack);
 
   app.synth();
 
   const manifest = fs.readFileSync(join(app.outdir, "manifest.json"), "utf8");
-  expect(manifest).toContain("${FOLDER}/.env");
+  expect(manifest).toContain("${FOLDER}/run");
   expect(manifest).not.toContain("canary");
 });
 

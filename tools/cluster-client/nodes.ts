@@ -68,9 +68,14 @@ export function shownNames(cluster: DeployedCluster): ReadonlyMap<string, string
 /** Those names by the addresses that Mesos knows. Agents that AWS scales have none. */
 export function namesByAddress(cluster: DeployedCluster): ReadonlyMap<string, string> {
   const names = shownNames(cluster);
+  return new Map([...hostsByAddress(cluster)].map(([address, host]) => [address, names.get(host) ?? host]));
+}
+
+/** The hosts by the addresses that Mesos knows. */
+export function hostsByAddress(cluster: DeployedCluster): ReadonlyMap<string, string> {
   const hosts = [...cluster.masters, ...cluster.agents];
   const addresses = cluster.nodeAddresses?.length === hosts.length ? cluster.nodeAddresses : hosts;
-  return new Map(hosts.map((host, index) => [addresses[index] ?? host, names.get(host) ?? host]));
+  return new Map(hosts.map((host, index) => [addresses[index] ?? host, host]));
 }
 
 /** The replicas with the names of their agents in place of the addresses. */

@@ -15,7 +15,8 @@ export async function deployedClusters(
   return ownOutputs(Object.fromEntries(before));
 }
 
-async function outputsIn(folder: string, signal: AbortSignal): Promise<StackOutputs> {
+/** All outputs that the last deploy of a stack has left. */
+export async function outputsIn(folder: string, signal: AbortSignal): Promise<StackOutputs> {
   const local = outputsInLocalState(folder) as StackOutputs | undefined;
   if (local !== undefined) return local;
   const { code, output } = await runTerraform(["output", "-no-color", "-json"], { folder, signal });

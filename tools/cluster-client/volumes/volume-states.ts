@@ -27,6 +27,9 @@ export type SeenVolume = DeployedVolume & { readonly seen: VolumeState };
 /** Percentage from which a file system is reported as nearly full. */
 export const FULL = 90;
 
+/** On a large cluster, a login to every agent would take too long. */
+export const ASKED_AGENTS = 20;
+
 /** Asks the agents of volumes for their states. */
 export async function askVolumes(
   cluster: DeployedCluster,

@@ -17,6 +17,7 @@ import {
 } from "../../cluster-client/routes";
 import { scaleRemarks } from "../../cluster-client/scales";
 import { onMaster } from "../../cluster-client/ssh/run";
+import { storageFaults } from "../../cluster-client/volumes/storage-faults";
 import {
   askVolumes,
   type SeenVolume,
@@ -103,12 +104,12 @@ export const command: Command = new Command("status")
     "after",
     clusterHelp(
       "all replicas are healthy, and no job has failed or is late",
-      "one is unhealthy or outdated, a job has failed or is late, or nothing runs",
+      "one is unhealthy or outdated, a job has failed or is late, a volume has lost its data, a disk is full, or nothing runs",
     ),
   )
   .action(async (options: StatusOptions) => status(await cluster(), options));
 
-/** Prints the status of all replicas and jobs. The exit code is 0 if all replicas are healthy and no job has failed or is late, otherwise 1. */
+/** Prints the status of all replicas and jobs. The exit code is 1 if anything cannot work or has lost its data. */
 async function status(cluster: DeployedCluster, options: StatusOptions): Promise<void> {
   const { json, watch, jobs, usage } = options;
   const report = jobs === true ? jobReport : usage === true ? usageReport : fullReport;
@@ -132,15 +133,20 @@ async function status(cluster: DeployedCluster, options: StatusOptions): Promise
 
 async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
   const replicas = askReplicas(cluster);
-  const [volumes, routers, { jobs }, machines, reboots] = await Promise.all([
+  const [volumes, faults, routers, { jobs }, machines, reboots] = await Promise.all([
     askVolumes(cluster),
+    storageFaults(cluster, replicas),
     askRouters(cluster, replicas),
     askJobs(cluster),
     json ? [] : machineRemarks(cluster),
     json ? [] : rebootRemarks(cluster),
   ]);
+  if (json) faults.forEach((fault) => warn(fault));
   const [routes, ports] = [routeStates(routers), portStates(routers)];
+  const isAllHealthy =
+    replicas.length + jobs.length > 0 && replicas.every(isHealthy) && jobs.every(isJobHealthy);
   const remarks = [
+    ...faults,
     ...machines,
     ...launcherRemarks(replicas, machines),
     ...leftRemarks([...replicas, ...jobs]),
@@ -164,7 +170,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
           portTable(ports),
           jobTable(jobs),
         ),
-    ok: replicas.length + jobs.length > 0 && replicas.every(isHealthy) && jobs.every(isJobHealthy),
+    ok: isAllHealthy && faults.length === 0,
   };
 }
 

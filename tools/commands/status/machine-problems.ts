@@ -4,11 +4,8 @@ import { nodeNames } from "../../cluster-client/nodes";
 import type { ReplicaStatus } from "../../cluster-client/replicas";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../../cluster-client/ssh/ssh-args";
-import { FULL, percentUsed } from "../../cluster-client/volumes/volume-states";
+import { ASKED_AGENTS, FULL, percentUsed } from "../../cluster-client/volumes/volume-states";
 import { COMMAND } from "../../terminal/command-name";
-
-/** On a large cluster, a login to every agent would take too long. */
-const ASKED_AGENTS = 20;
 
 /** Prints `damaged PATH` for each such file of a master's launcher. It cannot report its own program. */
 const ASK_DAMAGE =

@@ -1,7 +1,10 @@
-/** Checks the services and jobs that a deploy has left alone. Terraform's state knows only that they were installed once. */
+/** Checks what Terraform's state cannot know: whether unchanged services and jobs still run, and whether all have their data. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { VOLUMES_OUTPUT } from "../../../lib/contracts/terraform-names";
 import { clusterOf } from "../../cluster-client/deployed-cluster";
+import { ownOutputs } from "../../cluster-client/outputs/cluster-outputs";
 import { withKeyAgents } from "../../cluster-client/ssh/key-agent";
+import { storageFaults } from "../../cluster-client/volumes/storage-faults";
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import { hasStack, readStack, stackFolder } from "../../stacks/stack-files";
 import { COMMAND } from "../../terminal/command-name";
@@ -9,7 +12,7 @@ import { progress } from "../../terminal/print";
 import { printable } from "../../terminal/printable";
 import { shellWord } from "../../terminal/shell-word";
 import type { PlannedStack } from "../../terraform/stack-runner";
-import { deployedClusters } from "../deployed-clusters";
+import { outputsIn } from "../deployed-clusters";
 import { commandLine, type Invocation } from "../failure";
 import type { Session } from "../session";
 import { changesOf, scriptCall } from "../summary/changes";
@@ -18,7 +21,7 @@ import { isInstalled, type Task, tasksOf } from "../summary/tasks";
 import { resourcesOf } from "../unfinished-moves";
 import { askWhatRuns } from "./ask-masters";
 import type { Expected } from "./findings";
-import { settle } from "./settle";
+import { isWorking, settle } from "./settle";
 import { type Advice, type Verdict, verdictOf } from "./verdict";
 
 /** A stack with the plan that was applied. */
@@ -32,7 +35,7 @@ type Context = Pick<Session, "project" | "all" | "stop"> & Invocation;
 /**
  * Names the services and jobs that the user has stopped or rolled back.
  *
- * @throws Error with the commands to run next, if another one does not run as declared, or no master manages it
+ * @throws Error with the commands to run next, if another one does not run as declared, no master manages it, a volume has lost its data, or a disk is full
  */
 export async function checkServices(context: Context, stacks: readonly DeployedStack[]): Promise<void> {
   const verdicts: Verdict[] = [];
@@ -55,24 +58,43 @@ export async function checkServices(context: Context, stacks: readonly DeployedS
 
 async function checkStack(context: Context, stack: DeployedStack): Promise<Verdict[]> {
   const { signal } = context.stop;
-  const unchanged = unchangedIn(stack);
-  if (unchanged.length === 0) return [];
-  const outputs = await deployedClusters({ folder: stack.folder }, signal);
+  const [unchanged, declared] = [unchangedIn(stack), unchangedIn({ ...stack, plan: undefined })];
+  const hasVolumes = Object.keys(stack.template.output ?? {}).some((key) => key.startsWith(VOLUMES_OUTPUT));
+  if (declared.length === 0 && !hasVolumes) return [];
+  const all = await outputsIn(stack.folder, signal);
+  const outputs = ownOutputs(all);
   const verdicts: Verdict[] = [];
   for (const output of outputs) {
-    const expected = unchanged.filter(({ cluster }) => cluster === output.name);
     // Resources know their cluster only by its name.
-    if (expected.length === 0 || outputs.filter(({ name }) => name === output.name).length > 1) continue;
-    const cluster = await withKeyAgents(clusterOf(output, stack.folder));
-    const outcome = await settle(expected, {
-      ask: () => askWhatRuns(cluster),
-      now: () => performance.now() / 1000,
-      sleep: (seconds) => sleep(seconds * 1000, undefined, { signal }),
-      report: (awaited) => progress(`${stack.name}: waiting for ${awaited}`),
-    });
+    if (outputs.filter(({ name }) => name === output.name).length > 1) continue;
+    const [expected = [], own = []] = [unchanged, declared].map((some) =>
+      some.filter(({ cluster }) => cluster === output.name),
+    );
+    const found = clusterOf(output, stack.folder, stack.only ? {} : all);
+    if (own.length === 0 && !found.volumes) continue;
+    const cluster = await withKeyAgents(found);
+    const advice = adviceFor(context, stack.name, output.name);
+    const outcome =
+      expected.length === 0
+        ? undefined
+        : await settle(expected, {
+            ask: () => askWhatRuns(cluster),
+            now: () => performance.now() / 1000,
+            sleep: (seconds) => sleep(seconds * 1000, undefined, { signal }),
+            report: (awaited) => progress(`${stack.name}: waiting for ${awaited}`),
+          });
+    const { replicas } = (outcome?.answers ?? (await askWhatRuns(cluster))).find(isWorking) ?? {};
+    const problems = replicas
+      ? await storageFaults(
+          cluster,
+          replicas,
+          own.map(({ name }) => name),
+        )
+      : [];
     // Ctrl-C also ends ssh
     signal.throwIfAborted();
-    verdicts.push(verdictOf(outcome, adviceFor(context, stack.name, output.name)));
+    if (problems.length > 0) verdicts.push({ notes: [], problems, next: [advice.command("status")] });
+    if (outcome) verdicts.push(verdictOf(outcome, advice));
   }
   return verdicts;
 }

@@ -97,3 +97,23 @@ describe("status", () => {
     expect(lines).toEqual([JSON.stringify(REPLICAS)]);
   }, 60_000);
 });
+
+describe("status of a healthy service", () => {
+  const mesos = [{ ...RUNNING, agent: "192.0.2.7", well: true }];
+  const healthy = [{ ...REPLICAS[0], mesos, volumes: [{ name: "rows" }] }];
+
+  it.each([
+    ["rows ok 1 1 none 0", [], 0],
+    ["rows no-data 0 0 none 0", [], 1],
+    [":disk 4096 1000000 0 9000 9000 /var/lib/mesos", ["--json"], 1],
+  ])(
+    "with %j and %j exits with %d",
+    (answer, flags, code) => {
+      const ssh = `case $* in */bin/status*) echo '${JSON.stringify(healthy)}' ;; */bin/volumes*) echo ${answer} ;; esac`;
+      writeFileSync(join(directory, "ssh"), `#!/bin/bash\n${BEGINS}; ${ssh}\n`);
+
+      expect(run(process.execPath, [...STATUS, ...flags]).status).toBe(code);
+    },
+    60_000,
+  );
+});
