@@ -10,7 +10,10 @@ describeTerraform("the README's blog", () => {
     const kept = await KeptProject.start("rehearse", project);
     try {
       expect(await (await fetch(kept.url)).text()).toContain("This is the task blog-web");
-      if (heading === "Start on one server") await checkFromOutside(kept);
+      if (heading === "Start on one server") {
+        await checkFromOutside(kept);
+        await checkLostVolume(kept);
+      }
     } finally {
       await kept.end();
     }
@@ -39,4 +42,24 @@ async function checkFromOutside(kept: KeptProject): Promise<void> {
   expect(stopped.output).toContain("blog-web is stopped; to start it");
   expect(await run(`${again} --skip-url-check`)).toMatchObject(quiet);
   expect(await run("open --check")).toMatchObject({ code: 1, output: warning });
+}
+
+async function checkLostVolume(kept: KeptProject): Promise<void> {
+  const run = (line: string) => kept.shell(`node_modules/.bin/cdktf-mesos ${line}`);
+  const deploy = "deploy --auto-approve --skip-synth";
+  const lost = {
+    code: 1,
+    output: expect.stringMatching(/cannot work, because the volume \S+ has lost its data/),
+  };
+  const inVolume = (command: string) =>
+    run(`ssh master-1 -- "sudo sh -c 'cd /var/lib/cdktf-mesos-volumes/*/*-data && ${command}'"`);
+  expect(await run("start web")).toMatchObject({ code: 0 });
+  expect(await run("status")).toMatchObject({ code: 0 });
+
+  expect(await inVolume("mv data away")).toMatchObject({ code: 0 });
+
+  expect([await run("status"), await run(deploy)]).toMatchObject([lost, lost]);
+  expect(await run("stop web db")).toMatchObject({ code: 0 });
+  expect(await run(deploy)).toMatchObject({ code: 0 });
+  await inVolume("mv away data");
 }

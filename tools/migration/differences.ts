@@ -1,6 +1,9 @@
 /** Compares the tasks of an old cluster with those of the new program. */
-import { SECCOMP_VARIABLE } from "../../lib/contracts/container-format";
-import { CPU_LIMIT_VARIABLE, PROCESS_LIMIT_VARIABLE } from "../../lib/contracts/container-format";
+import {
+  CPU_LIMIT_VARIABLE,
+  PROCESS_LIMIT_VARIABLE,
+  SECCOMP_VARIABLE,
+} from "../../lib/contracts/container-format";
 import {
   ARGS_VARIABLE,
   COMPLETE_VARIABLE,

@@ -16,12 +16,11 @@ const DISPENSABLE = [
   ...["SYS_NICE", "SYS_RESOURCE", "SYS_PTRACE", "DAC_READ_SEARCH"],
 ];
 
-/** An option that replaces Docker's own filter. */
-const OTHER_SECCOMP = /^seccomp[:=](?!builtin$)/;
+const NO_FILTER = /^seccomp[:=]unconfined$/;
 
 /** The options of `security_opt` that name a profile or a label of the user's. */
 const PROFILE =
-  /^(?:(?:seccomp|apparmor)[:=](?!(?:unconfined|builtin|docker-default)$)|label[:=](?!disable$))/;
+  /^(?:seccomp[:=](?!unconfined$|builtin$)|apparmor[:=](?!unconfined$|docker-default$)|label[:=](?!disable$))/;
 
 /** The start of the names of containers. The folder's name counts only if the file uses it, so that another checkout restarts nothing. */
 export function containerPrefixOf(
@@ -51,7 +50,7 @@ export function withContainer(service: ComposeService, project: string, given: P
   // Under Docker, ports below 1024 need no capability.
   const kept = DEFAULT_CAPABILITIES.filter((name) => name === "NET_BIND_SERVICE" || keeps(service, name));
   const capabilities = kept.length < DEFAULT_CAPABILITIES.length ? kept : undefined;
-  const seccomp = security_opt.some((option) => OTHER_SECCOMP.test(option)) ? false : undefined;
+  const seccomp = security_opt.some((option) => NO_FILTER.test(option)) ? false : undefined;
   const properties = defined({ ...given, readOnlyRoot: read_only || undefined, capabilities, seccomp });
   const added = ADDED.filter((name) => keeps(service, name));
   const environment = {
