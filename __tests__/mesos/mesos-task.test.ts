@@ -1,6 +1,7 @@
 import { TerraformVariable, Token } from "cdktf";
 
 import type { IMesosCluster } from "../../lib";
+import { exactSecret } from "../../lib/contracts/terraform-names";
 import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
 import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
@@ -553,7 +554,7 @@ describe("MesosTask with secrets", () => {
       files.map(({ connection, content, destination }: Block) => [connection.host, destination, content]),
     ).toEqual(
       ["198.51.100.1", "198.51.100.2"].flatMap((host) => [
-        [host, uploadOf("secrets"), '{"PASSWORD":"${sensitive(base64encode(var.password))}"}'],
+        [host, uploadOf("secrets"), `{"PASSWORD":"\${sensitive(${exactSecret("var.password")})}"}`],
       ]),
     );
     expect(definitionsOf(secret())).toContain('{"name":"PASSWORD","type":"SECRET"}');

@@ -161,7 +161,9 @@ describe("the files of a task", () => {
 
     const { text } = synthesized();
 
-    expect(text).toContain('{\\"file 1\\":\\"${sensitive(base64encode(var.password))}\\"}');
+    expect(text).toContain(
+      '{\\"file 1\\":\\"${sensitive(lookup(var.mesos_exact_secrets, base64encode(var.password), ',
+    );
     expect(text).toContain(":parameter/shop/key");
     expect(text).toContain('"value_1": "${var.url}"');
   });

@@ -28,5 +28,13 @@ export const SECRETS = "mesos_cluster_secrets";
 /** Variable with words `CLUSTER:CHECKSUM`. A record takes the last one of its cluster when it is created. */
 export const CHECKSUMS = "mesos_cluster_checksums";
 
+/** Variable with the original of each value that Terraform has normalized, by the normalized one. Both are in base64. */
+export const EXACT_SECRETS = "mesos_exact_secrets";
+
+/** Expression for the original bytes of a secret, in base64. */
+export function exactSecret(expression: string): string {
+  return `lookup(var.${EXACT_SECRETS}, base64encode(${expression}), base64encode(${expression}))`;
+}
+
 /** Begins each error about a missing or wrong secret. Terraform gives a failed condition no code, so `recover` looks for this text. */
 export const SECRET_ERROR = "The passwords of the cluster";

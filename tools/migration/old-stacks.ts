@@ -57,6 +57,12 @@ async function plan(
   earlier: readonly FoundStack[],
 ): Promise<PlannedStack | undefined> {
   const runner = throughGates(closed, "running");
+  const [secret] = runner.decomposedSecrets;
+  if (secret !== undefined)
+    throw new Error(
+      `the variable ${secret} has decomposed letters, which tasks now get unchanged. Your databases and backups know it in ` +
+        "Unicode's composed form (NFC), so write it in that form",
+    );
   progress(`${runner.name}: planning its migration`);
   try {
     return await runner.plan(false, stop.signal, [], dataRecords(runner.template));

@@ -5,6 +5,7 @@ import * as path from "node:path";
 import { createInterface } from "node:readline";
 import { dataEnvironment } from "../stacks/data-folder";
 import { useFolderFor } from "../stacks/folder-lock";
+import { exactSecrets } from "./exact-secrets";
 import { interruptOnAbort, survivingOurEnd } from "./interrupted-terraform";
 import { terraformToStart } from "./provide-terraform";
 
@@ -70,7 +71,7 @@ export async function runTerraform(
   const [command, words] = args[0] === "apply" ? survivingOurEnd(program, args) : [program, args];
   const child = spawn(command, isForced ? [...words, "-force-copy=false"] : words, {
     cwd: folder,
-    env,
+    env: { ...env, ...exactSecrets(args, env) },
     detached: true,
   });
   // Terraform may exit before it has read its input

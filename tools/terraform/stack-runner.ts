@@ -12,6 +12,7 @@ import { inVariantFolder } from "../stacks/variant-folder";
 import { progress } from "../terminal/print";
 import { CHANGED_BACKEND, UNSAVED_PLAN } from "./backend-errors";
 import { terraformIn } from "./command-text";
+import { decomposedSecrets, refuseChangedSecrets } from "./exact-secrets";
 import { hasChanges, type Plan } from "./plan";
 import { jsonIn, type RunOptions, runTerraform, TerraformFailure, type TerraformRun } from "./run-terraform";
 import { untilStopped } from "./safe-stop";
@@ -124,6 +125,11 @@ export class StackRunner {
     return JSON.stringify(this.template).includes("/bin/start-service");
   }
 
+  /** The names of its sensitive variables whose values have decomposed letters. */
+  public get decomposedSecrets(): string[] {
+    return decomposedSecrets(this.template, this.settings(0), process.env);
+  }
+
   /**
    * Runs a command that changes nothing, after `init` if that is needed.
    *
@@ -232,6 +238,7 @@ export class StackRunner {
     args.push(...targets.map((address) => `-target=${address}`));
     args.push(...replaced.map((address) => `-replace=${address}`));
     if (destroys) args.push("-destroy");
+    else refuseChangedSecrets(template, args, process.env);
     let run = await this.runAfterInit(args, signal);
     // The stacks that it reads drop the outputs for it when it leaves the program. Its own state still has their values.
     if (run.code === 1 && destroys && /remote[_ ]state/.test(run.errors.join(" ")) && this.options.isRemoved)

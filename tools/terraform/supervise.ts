@@ -6,11 +6,13 @@ import { isatty } from "node:tty";
 import type { Prompt } from "../ssh-keys/hold-key";
 import { stacksInManifest } from "../stacks/manifest";
 import { readStackOrNothing } from "../stacks/stack-files";
+import type { Template } from "../stacks/template";
 import { ignoreClosedOutput } from "../terminal/closed-output";
 import { print, progress } from "../terminal/print";
+import { exactSecrets, refuseChangedSecrets } from "./exact-secrets";
 import { awaitStopped, interruptOnAbort } from "./interrupted-terraform";
 import { SafeStop } from "./safe-stop";
-import { agentEnvironment } from "./stack-agent";
+import { agentEnvironment, type AgentOptions } from "./stack-agent";
 import { interruptedDestroy, recordDestroy } from "./unfinished-destroy";
 
 /**
@@ -36,7 +38,7 @@ export async function supervise(program: string, args: readonly string[]): Promi
   await awaitStopped(folder, stop.signal);
   const changes = args[0] !== "plan";
   const prompt = isForeground ? promptOn(device, stop.signal) : undefined;
-  const agent = await agentEnvironment(changes ? readStackOrNothing(folder) : {}, {
+  const agent = await addedEnvironment(changes ? readStackOrNothing(folder) : {}, {
     args,
     destroys,
     prompt,
@@ -64,6 +66,12 @@ export async function supervise(program: string, args: readonly string[]): Promi
       ? `${stack}: Terraform could not save its state; run the same command again, which prints how to save it`
       : `${stack}: Terraform has stopped; to continue, run the same command again`,
   );
+}
+
+/** @throws Error if a key cannot be unlocked, or Terraform would change a secret */
+async function addedEnvironment(template: Template, options: AgentOptions): Promise<Record<string, string>> {
+  if (!options.destroys) refuseChangedSecrets(template, options.args, process.env);
+  return { ...(await agentEnvironment(template, options)), ...exactSecrets(options.args, process.env) };
 }
 
 /**

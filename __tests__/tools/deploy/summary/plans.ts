@@ -135,7 +135,9 @@ export function evaluated<T>(
     text
       .replace(/\$\{var\.(\w+)\}/g, (all, name) => variable(name) ?? all)
       .replace(/\$\{jsonencode\(var\.(\w+)\)\}/g, (all, name) => JSON.stringify(variable(name)) ?? all)
-      .replace(/\$\{sensitive\(base64encode\(var\.(\w+)\)\)\}/g, (_, name) => btoa(variable(name) ?? name))
+      .replace(/\$\{sensitive\(lookup\(var\.\w+, base64encode\(var\.(\w+)\), [^}]*\}/g, (_, name) =>
+        btoa(variable(name) ?? name),
+      )
       .replace(/\$\{(?!self\.)(\w+)\.([\w-]+)\.([\w.]+)\}/g, (_, type, id, name) =>
         unknown.has(`${type}.${id}`) ? UNKNOWN : `${name}-of-${id}`,
       ),

@@ -11,6 +11,7 @@ import { FilesAsset } from "../task-definitions/files-asset";
 import { SecretRights } from "../task-definitions/secret-rights";
 import { definitionHash, definitionText } from "../task-definitions/task-definition";
 import type { FilesArchive } from "../task-properties/files-archive";
+import { exactBase64 } from "../task-properties/secret-variable";
 import type { TaskSecret } from "../task-properties/task-secret";
 import type { CompleteTask } from "../task-properties/task-rules";
 import { withLaunchers } from "./launcher-access";
@@ -94,7 +95,7 @@ export function installOnLaunchers(
   const scriptRoutes = definitions && forScript(routes);
   const secretFiles = definitions && forScript(secretFileList(secrets));
   const files = {
-    secrets: secretFiles ? undefined : secretsText(secrets),
+    secrets: secretFiles ? undefined : secretsText(scope, secrets),
     routes: scriptRoutes ? undefined : routes,
     files: asset,
     json: definitions ? undefined : json,
@@ -149,11 +150,11 @@ function secretFileList(secrets: Record<string, TaskSecret>): string | undefined
 }
 
 /** JSON object with the secrets whose values Terraform knows, by name. The values are in base64, as Mesos expects them. */
-export function secretsText(secrets: Record<string, TaskSecret>): string | undefined {
+function secretsText(scope: Construct, secrets: Record<string, TaskSecret>): string | undefined {
   const members = Object.entries(secrets).flatMap(([name, { _value, _file }]) => {
     // An application may have thousands of files, and each call of `Fn` records a stack trace.
     if (_file !== undefined) return `${definitionText(name)}:"\${sensitive(filebase64("${_file}"))}"`;
-    return _value === undefined ? [] : `"${name}":"${Fn.sensitive(Fn.base64encode(_value))}"`;
+    return _value === undefined ? [] : `"${name}":"${Fn.sensitive(exactBase64(scope, _value))}"`;
   });
   return members.length === 0 ? undefined : `{${members.join(",")}}`;
 }

@@ -1,5 +1,6 @@
-import { TerraformStack, TerraformVariable } from "cdktf";
+import { Fn, TerraformStack, TerraformVariable, Token } from "cdktf";
 import type { Construct } from "constructs";
+import { EXACT_SECRETS } from "../../../contracts/terraform-names";
 import { ValidationError } from "../../../errors";
 import { validateKind } from "../../../private/property-kinds";
 
@@ -52,4 +53,21 @@ export function secretVariable(scope: Construct, name: string): TerraformVariabl
     "not be the id of another construct in the stack",
     "choose another one, or use TaskSecret.fromTerraform for a variable that you declare yourself",
   );
+}
+
+/** The bytes of a secret as the user has given them, in base64. Its expression is that of `exactSecret`. */
+export function exactBase64(scope: Construct, value: string): string {
+  const stack = TerraformStack.of(scope);
+  let originals = stack.node.tryFindChild(EXACT_SECRETS) as TerraformVariable | undefined;
+  if (originals === undefined) {
+    originals = new TerraformVariable(stack, EXACT_SECRETS, {
+      type: "map(string)",
+      default: {},
+      sensitive: true,
+      description: "Set by cdktf-mesos: the originals of secrets whose Unicode Terraform normalizes",
+    });
+    originals.overrideLogicalId(EXACT_SECRETS);
+    originals.addOverride("ephemeral", true);
+  }
+  return Token.asString(Fn.lookup(originals.value, Fn.base64encode(value), Fn.base64encode(value)));
 }
