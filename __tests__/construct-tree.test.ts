@@ -291,6 +291,7 @@ describe("the construct tree", () => {
                   ├── Files (TerraformAsset)
                   ├── Format (TerraformData)
                   ├── Master1 (Resource)
+                  ├── ComposeData (DataRecord)
                   ├── AgentCheck (Resource)
                   └── Links (Resource)
               ├── PrivateKey (TerraformData)

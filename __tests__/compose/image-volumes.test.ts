@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { Testing } from "cdktf";
 import { withOwnImageVolumes } from "../../launcher/services/image-volumes";
 import { ComposeApplication, ComposeMount, type ComposeServiceOptions, UpdateStrategy } from "../../lib";
-import { GUARD_VARIABLE, UNKEPT_VARIABLE } from "../../lib/contracts/definition-format";
+import { GUARD_VARIABLE, KEPT_VARIABLE, UNKEPT_VARIABLE } from "../../lib/contracts/definition-format";
 import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { importedCluster, testStack } from "../support/stacks";
 import { declare, inspect } from "./application";
@@ -180,24 +180,35 @@ describe("the VOLUME of an image", () => {
       );
     });
 
-    it("only gets a warning in a job, which its agent does not refuse", () => {
-      const stack = testStack();
-      const files = [writeProject({ "compose.yaml": `services: { web: { ${IMAGE} } }` })];
-      const props = { cluster: importedCluster(stack), files, services: { web: { job: true } } };
+    it("stops the synth in a job too, unless that is a database's client", () => {
+      const job = (image: string) => {
+        const stack = testStack();
+        const files = [writeProject({ "compose.yaml": `services: { web: { ${image} } }` })];
+        const props = { cluster: importedCluster(stack), files, services: { web: { job: true } } };
+        withKnownImages(() => new ComposeApplication(stack, "Blog", props));
+        return Testing.synth(stack);
+      };
 
-      const application = withKnownImages(() => new ComposeApplication(stack, "Blog", props));
-
-      expect(warningsOf(application)).toEqual([expect.stringContaining("loses its data after each run")]);
-      expect(Testing.synth(stack)).not.toContain(GUARD_VARIABLE);
+      expect(() => job(IMAGE)).toThrow("would lose its data after each run");
+      expect(job("image: postgis/postgis:17-3.5")).toContain(UNKEPT_VARIABLE);
+      expect(job(UNREAD)).toContain(GUARD_VARIABLE);
     });
   });
 
-  it("is reported as missing if a well-known database has no mount either", () => {
-    const image = "image: mcr.microsoft.com/mssql/server:2022-latest";
+  it.each([
+    ["image: elasticsearch:9.1.0", "/usr/share/elasticsearch/data"],
+    ["image: mcr.microsoft.com/mssql/server:2022-latest", "/var/opt/mssql"],
+    ['image: caddy:2, ports: ["443:443"]', "/data"],
+  ])("includes the data of %s, which declares none", (keys, path) => {
+    expect(planned(keys)).toMatchObject({
+      mounts: [FOLDER],
+      spec: { environment: { [KEPT_VARIABLE]: path } },
+    });
+    expect(planned(`${keys}, volumes: [${path}]`).mounts).toEqual([[path, `services/web${path}`]]);
+    expect(planned(keys, { keepImageVolumes: false }).mounts).toEqual([]);
+  });
 
-    expect(planned(image).warnings).toEqual([
-      expect.stringContaining("mount a volume at /var/opt/mssql/data"),
-    ]);
-    expect(planned(`${image}, volumes: [/var/opt/mssql]`).warnings).toEqual([]);
+  it("includes nothing of a Caddy without HTTPS", () => {
+    expect(planned("image: caddy:2").mounts).toEqual([]);
   });
 });

@@ -105,7 +105,7 @@ describe("a file's own proxy", () => {
       { port: 443, cidrs: MINE, keepClientAddress: true, hosts: ["app.example.com"] },
     ]);
     expect(messages).toContain("Let's Encrypt cannot reach the proxy");
-    expect(messages).toContain("mount one at /data");
+    expect(messages).not.toContain("mount one at /data");
     expect(onHosts(ofCase("own-https"), { portCidrs: ["0.0.0.0/0"] }).messages).not.toContain("cannot reach");
   });
 

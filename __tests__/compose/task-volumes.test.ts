@@ -6,13 +6,14 @@ import {
   type IMesosCluster,
   type MesosCluster,
   MesosJob,
+  type MesosJobProps,
   MesosTask,
   type MesosTaskProps,
   TaskImage,
   UpdateStrategy,
 } from "../../lib";
 import { dataLosses, lossText, type ServiceData } from "../../lib/contracts/data-losses";
-import { GUARD_VARIABLE, UNKEPT_VARIABLE } from "../../lib/contracts/definition-format";
+import { GUARD_VARIABLE, KEPT_VARIABLE, UNKEPT_VARIABLE } from "../../lib/contracts/definition-format";
 import type { OneOffRequest } from "../../lib/contracts/one-off-format";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
@@ -30,6 +31,8 @@ type Stack = ReturnType<typeof testStack>;
 const { START_FIRST, STOP_FIRST } = UpdateStrategy;
 const [IMAGE, UNREAD, REDIS] = ["with-volume:1", "unreadable:1", "unreadable/redis:7"];
 const STORE = "image-volumes/services/db at /.image-volumes";
+
+const DISPOSABLE = { keepImageVolumes: false };
 
 const plainMesos = (stack: Stack) => importedCluster(stack, { plainMesos: true });
 
@@ -51,6 +54,19 @@ const mountAt =
   (cluster: MesosCluster) => ({
     volumes: [{ volume: cluster.addVolume("own", { sizeGiB: 1, ...more }), path }],
   });
+
+/** A task whose image has no `VOLUME`, with a volume at `/data`. */
+const withVolume =
+  (name: string, mount = {}, props: Props = {}) =>
+  (cluster: MesosCluster) => ({
+    image: "app:1",
+    volumes: [{ volume: cluster.addVolume(name, { sizeGiB: 1 }), path: "/data", ...mount }],
+    ...props,
+  });
+
+function recordOf(cluster: IMesosCluster): ServiceData[] {
+  return [...DataRecord.of(Launcher.of(cluster)).services.values()];
+}
 
 describe("a task whose image has a VOLUME", () => {
   it("gets a folder on a disk that a destroy keeps, and that takes over the data of an earlier one", () => {
@@ -154,6 +170,64 @@ describe("a task whose image has a VOLUME", () => {
   });
 });
 
+describe("a database whose image has no VOLUME", () => {
+  it.each([
+    ["docker.elastic.co/elasticsearch/elasticsearch:9.1.0", "/usr/share/elasticsearch/data"],
+    ["unreadable/opensearch:2", "/usr/share/opensearch/data"],
+    ["mcr.microsoft.com/mssql/server:2022-latest", "/var/opt/mssql"],
+  ])("keeps its data too: %s", (image, path) => {
+    const { spec, mounts } = declared({ image });
+
+    expect([mounts, spec.environment[KEPT_VARIABLE]]).toEqual([[STORE], path]);
+    expect(() => declared({ image }, importedCluster)).toThrow(path);
+  });
+
+  it.each(["/var/opt", "/var/opt/mssql", "/var/opt/mssql/data"])(
+    "needs no folder with a volume at %s",
+    (path) => {
+      const { mounts } = declared((cluster) => ({ image: "azure-sql-edge:1", ...mountAt(path)(cluster) }));
+
+      expect(mounts).toEqual([`own/ at ${path}`]);
+    },
+  );
+});
+
+describe("a job", () => {
+  function job(given: Given = {}, clusterOf: (stack: Stack) => IMesosCluster = testCluster) {
+    const stack = testStack();
+    const cluster = clusterOf(stack);
+    const props = typeof given === "function" ? given(cluster as MesosCluster) : given;
+    withKnownImages(
+      () => new MesosJob(stack, "Job", { cluster, jobName: "job", image: IMAGE, ...props } as MesosJobProps),
+    );
+    return { record: recordOf(cluster), text: Testing.synth(stack) };
+  }
+
+  it("keeps the VOLUME of its image, or is refused", () => {
+    expect(job().record).toMatchObject([{ store: { volume: "image-volumes", folder: "services/job" } }]);
+    expect(() => job({}, importedCluster)).toThrow("VOLUME /srv/data, got no mount there; each run would");
+    expect(() => job({ keepImageVolumes: false }, importedCluster)).not.toThrow();
+  });
+
+  it("leaves an unread image to the agent's check", () => {
+    expect(job({ image: UNREAD }).text).toContain(GUARD_VARIABLE);
+  });
+
+  it.each(["postgis/postgis:17-3.5", "unreadable/postgres:alpine"])("is only a client with %s", (image) => {
+    const { record, text } = job({ image }, importedCluster);
+
+    expect(record).toMatchObject([{ imagePaths: [] }]);
+    expect(text).toContain("/var/lib/postgresql/data");
+  });
+
+  it("does not start empty in a renamed volume", () => {
+    const text = lossText(dataLosses(job(withVolume("data")).record, job(withVolume("other")).record));
+
+    expect(text).toContain('add this to the job job:\n  abandonedData: ["data"]');
+    expect(text).not.toContain("move-data");
+  });
+});
+
 describe("a Redis that cannot keep its data", () => {
   it.each<Props>([
     {},
@@ -187,9 +261,8 @@ describe("the agent's check", () => {
     ]);
   });
 
-  it("is not for disposable data, jobs or the command run", () => {
-    const { stack, cluster, spec } = declared({ keepImageVolumes: false });
-    new MesosJob(stack, "Job", { cluster, jobName: "job", image: "postgres:17" });
+  it("is not for disposable data or the command run", () => {
+    const { stack, spec } = declared({ keepImageVolumes: false });
     const plan = { id: "run", entrypointWords: 0, readOnly: [], place: [] };
     const oneOff = oneOffDefinition(
       taskInfo(declared().spec, "db-1"),
@@ -202,16 +275,26 @@ describe("the agent's check", () => {
     ).not.toContain(GUARD_VARIABLE);
   });
 
-  it("is missing on a plain Mesos, so the synth warns", () => {
-    expect(warningsOf(declared({ image: UNREAD }, plainMesos).stack)).toEqual([
-      expect.stringContaining("the image cannot be read"),
-    ]);
+  describe("is missing on a plain Mesos", () => {
+    afterEach(() => jest.restoreAllMocks());
+
+    it("so the synth refuses an unread image without consent", () => {
+      jest.replaceProperty(process, "env", { ...process.env, CDKTF_OUTDIR: "out" });
+
+      expect(() => declared({ image: UNREAD }, plainMesos)).toThrow("'image' must be readable");
+      expect(() => declared({ image: UNREAD, ...DISPOSABLE }, plainMesos)).not.toThrow();
+      expect(() => declared({ image: REDIS }, plainMesos)).not.toThrow();
+    });
+
+    it("except in a unit test, which looks nothing up", () => {
+      expect(warningsOf(declared({ image: UNREAD }, plainMesos).stack)).toEqual([]);
+    });
   });
 });
 
 describe("an edit of a live task", () => {
   function recorded(given?: Given): ServiceData[] {
-    return [...DataRecord.of(Launcher.of(declared(given).cluster)).services.values()];
+    return recordOf(declared(given).cluster);
   }
 
   function refusal(before: Given, after: Given): string {
@@ -226,6 +309,21 @@ describe("an edit of a live task", () => {
     ["a volume at that path", {}, mountAt("/srv/data")],
     ["a Redis that becomes a cache", { image: REDIS }, { image: REDIS, updateStrategy: START_FIRST }],
     ["a removed volume at that path", mountAt("/srv/data"), {}],
+    ["a removed volume at another path", mountAt("/other"), {}],
+    ["a renamed volume", withVolume("data"), withVolume("other")],
+    ["another subPath", withVolume("data", { subPath: "old" }), withVolume("data", { subPath: "new" })],
+    [
+      "a renamed task with a renamed volume",
+      withVolume("data", {}, { taskName: "old" }),
+      withVolume("other"),
+    ],
+    [
+      "a renamed volume beside a disposable VOLUME",
+      withVolume("data", {}, DISPOSABLE),
+      withVolume("other", {}, DISPOSABLE),
+    ],
+    ["a removed volume beside a disposable VOLUME", withVolume("data", {}, DISPOSABLE), DISPOSABLE],
+    ["a volume for data that was disposable", DISPOSABLE, mountAt("/srv/data")],
   ])("is refused until its data is named: %s", (_, before, after) => {
     const [, list = ""] =
       /add this to the task db:\n {2}abandonedData: (.*)/.exec(refusal(before, after)) ?? [];
@@ -237,6 +335,10 @@ describe("an edit of a live task", () => {
         abandonedData,
       })),
     ).toBe("");
+  });
+
+  it("advises move-data for a renamed volume", () => {
+    expect(refusal(withVolume("data"), withVolume("other"))).toContain("move-data --with-edits");
   });
 
   it("keeps the folder under a new name with dataFolders", () => {
@@ -268,7 +370,8 @@ describe("an edit of a live task", () => {
       { image: "unreadable/postgres:18" },
     ],
     ["a volume at another path", {}, mountAt("/other")],
-    ["a removed volume at another path", mountAt("/other"), {}],
+    ["another path for a volume", withVolume("data"), withVolume("data", { path: "/other" })],
+    ["a renamed task with the same volume", withVolume("data", {}, { taskName: "old" }), withVolume("data")],
     ["a first VOLUME", { image: UNREAD }, {}],
   ])("needs no consent for %s", (_, before, after) => {
     expect(refusal(before, after)).toBe("");

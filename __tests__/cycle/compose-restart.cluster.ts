@@ -9,7 +9,7 @@ import { BOX } from "./containers/tasks";
 
 const PROGRAM = `import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
-import { ComposeApplication, HostCluster, MesosTask } from "cdktf-mesos";
+import { ComposeApplication, HostCluster, MesosJob, MesosTask } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "my-app");
@@ -21,6 +21,9 @@ const cluster = new HostCluster(stack, "Mesos", {
 });
 new MesosTask(stack, "Once", { cluster, taskName: "once", image: "${BOX}", args: ["echo", "only once"], ports: [80], mayComplete: true, keepImageVolumes: false });
 new MesosTask(stack, "Notes", { cluster, taskName: "notes", image: "${BOX}", args: ["serve", "first"], tmpfs: [{ path: "/scratch" }] });
+const rows = cluster.addVolume("rows");
+new MesosTask(stack, "Rows", { cluster, taskName: "rows", image: "${BOX}", args: ["sleep", "100000"], volumes: [{ volume: rows, path: "/shared" }] });
+new MesosJob(stack, "Tally", { cluster, jobName: "tally", image: "${BOX}", args: ["sh", "-c", "echo run >>/shared/runs; echo runs: $(wc -l </shared/runs)"] });
 new ComposeApplication(stack, "App", {
   cluster, applicationName: "app", services: { web: { routes: [{ port: 8080 }], keepImageVolumes: false } },
 });
@@ -135,6 +138,32 @@ describeTerraform("a rehearsal of services that complete, follow others, or have
     expect(await command("exec memos cat /shared/row")).toBe("kept");
   });
 
+  it("keeps the VOLUME of a job from one run to the next", async () => {
+    expect(await command("run tally")).toContain("runs: 2");
+  });
+
+  it("refuses another volume for a task, until move-data has copied its data", async () => {
+    await command("exec rows sh -c 'echo kept >/shared/row'");
+
+    expect(await deploy("main.ts", "volume: rows", 'volume: cluster.addVolume("lines")', 1)).toContain(
+      "rows would no longer find its data at /shared",
+    );
+    await command("move-data --with-edits");
+    expect(await command("exec rows cat /shared/row")).toBe("kept");
+  });
+
+  it("starts a service with an external volume only once its data is there", async () => {
+    const service = `  old: {image: "${BOX}", command: sleep 100000, volumes: ["old:/shared"]}\n`;
+    const edit = `volumes: {old: {external: true}}\nservices:\n${service}`;
+    const copy = "cp --archive --volume FOLDER app-data:/volumes/old";
+
+    expect(await deploy("compose.yaml", "services:\n", edit, 1)).toContain(copy);
+    await kept.shell("mkdir FOLDER && echo copied >FOLDER/row");
+    await command(copy);
+    await command("deploy --auto-approve");
+    expect(await command("exec app-old cat /shared/row")).toBe("copied");
+  });
+
   it("fails a deploy with a VOLUME that only the agent finds, until it is declared disposable", async () => {
     const record = JSON.stringify({ images: { [BOX]: { unread: "the registry does not answer" } } });
     await kept.shell(`echo '${record}' >compose-images.json`);
@@ -142,6 +171,7 @@ describeTerraform("a rehearsal of services that complete, follow others, or have
 
     // The task with data must not lose its folder because of that record.
     expect(await command("diff", 1)).toContain("or set keepImageVolumes to true");
+    await kept.shell(`sed -i 's/jobName: "tally"/&, keepImageVolumes: true/' main.ts`);
     await deploy("main.ts", 'taskName: "memos"', 'taskName: "memos", keepImageVolumes: true');
     expect(await deploy("main.ts", "app.synth();", `${task}\napp.synth();`, 1)).toContain(
       "the image's VOLUME '/shared' would lose its data at each restart; set keepImageVolumes to true",

@@ -124,6 +124,7 @@ const monitoring = (stack: TerraformStack, props: Partial<MonitoringProps>) =>
   void new Monitoring(stack, "Monitoring", {
     cluster: importedCluster(stack, { agentCount: 1 }),
     tasks: [],
+    keepHistory: false,
     ...props,
   });
 const mail = (stack: TerraformStack, options: Partial<MailOptions>) =>
@@ -766,11 +767,11 @@ export const TEXTS: Places<string> = {
     like: ["/srv/app7"],
     put: (stack, workingDirectory) => task(stack, { workingDirectory }),
   },
-  "MesosTaskProps.dataFolders": {
+  "ContainerOptions.dataFolders": {
     like: ["services/old7"],
     put: (stack, folder) => task(stack, { dataFolders: { "services/web": folder } }),
   },
-  "MesosTaskProps.abandonedData": {
+  "ContainerOptions.abandonedData": {
     like: ["image-volumes/services/old7"],
     put: (stack, name) => task(stack, { abandonedData: [name] }),
   },
@@ -794,6 +795,10 @@ export const TEXTS: Places<string> = {
     like: ["a-login"],
     put: (stack, user) => mail(stack, { user }),
     named: "alerts.mail.user",
+  },
+  "MonitoringOptions.abandonedData": {
+    like: ["monitoring-history7"],
+    put: (stack, name) => monitoring(stack, { abandonedData: [name] }),
   },
   "MonitoringOptions.secretsVersion": {
     like: ["a version"],
@@ -1030,6 +1035,10 @@ export const TEXTS: Places<string> = {
     like: ["A_SECRET"],
     put: (stack, name) =>
       shop(stack, { services: { ...FEW, carts: { secrets: { [name]: someSecret(stack) } } } }),
+  },
+  "SockShopServiceOptions.abandonedData": {
+    like: ["carts-db7"],
+    put: (stack, name) => shop(stack, { services: { ...FEW, carts: { abandonedData: [name] } } }),
   },
   "SockShopServiceOptions.user": {
     like: ["app:web"],

@@ -76,7 +76,7 @@ test.each([autoscaling, undefined])("with %j, the alerts follow the number on th
   let launcher: Launcher | undefined;
   const text = textOf((stack) => {
     const cluster = web(stack, { autoscaling: given });
-    new Monitoring(stack, "Monitoring", { cluster });
+    new Monitoring(stack, "Monitoring", { cluster, keepHistory: false });
     launcher = Launcher.of(cluster);
   });
 

@@ -73,7 +73,11 @@ const CASES: [string, RegExp, Declare][] = [
     "the shop",
     /^null_resource\.Shop_/,
     (stack, dependsOn) =>
-      new SockShop(stack, "Shop", { ...shopOn(importedCluster(stack)), monitoring: true, dependsOn }),
+      new SockShop(stack, "Shop", {
+        ...shopOn(importedCluster(stack)),
+        monitoringOptions: { keepHistory: false },
+        dependsOn,
+      }),
   ],
 ];
 

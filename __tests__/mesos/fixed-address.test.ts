@@ -58,7 +58,7 @@ describe("a fixed address", () => {
   ])("has Prometheus look up the replicas, with fixedAddresses %s", (fixedAddresses, names) => {
     const { stack, cluster, synth } = declare({ fixedAddress: true }, { fixedAddresses, agentCount: 3 });
     const tasks = [{ taskName: "web" }, { taskName: "marked", fixedAddress: true }, { taskName: "foreign" }];
-    new Monitoring(stack, "Monitoring", { cluster, tasks });
+    new Monitoring(stack, "Monitoring", { cluster, tasks, keepHistory: false });
 
     expect(synth().match(/(?<=tasks\.)[\w-]+(?=\.mesos)/g)).toEqual(names);
   });

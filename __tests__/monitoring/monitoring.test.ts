@@ -15,7 +15,6 @@ import { watchedTasks } from "../../lib/monitoring/watched-tasks";
 import { reachability, reachText } from "../../tools/inspect/reach";
 import { Sandbox } from "../rootfs/sandbox";
 import { definitionsOf } from "../support/connecting";
-import { shopOn } from "../support/shop-volumes";
 import { importedCluster, testApp, testCluster, testStack } from "../support/stacks";
 import { allResources, type Block, configurationOf, resourcesById } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
@@ -38,7 +37,7 @@ function tasksOf(
   const cluster = importedCluster(stack, agents);
   new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx:1.27", ports: [81] });
   const tasks = [{ taskName: "web", copies: 1, metricsPort: 81 }];
-  new Monitoring(stack, "Monitoring", { cluster, tasks, ...props });
+  new Monitoring(stack, "Monitoring", { cluster, tasks, keepHistory: props.volume !== undefined, ...props });
   const files = Object.values(resourcesById(stack, NullResource))
     .map(definitionsOf)
     .filter((text) => text !== "");
@@ -175,6 +174,21 @@ describe("Monitoring", () => {
     );
   });
 
+  it("keeps its history when it is removed, and goes on with it when it returns", () => {
+    const stack = testStack();
+    new Monitoring(stack, "Monitoring", { cluster: testCluster(stack) });
+
+    expect(allResources(stack).filter(({ type }) => type === "aws_ebs_volume")).toMatchObject([
+      { block: { final_snapshot: true, snapshot_id: expect.stringContaining(".ids[0], null") } },
+    ]);
+  });
+
+  it("needs a volume or consent on an imported cluster", () => {
+    expect(() => tasksOf({ keepHistory: undefined })).toThrow(
+      "'volume' must be given for an imported cluster",
+    );
+  });
+
   it.each([
     ["587", {}, undefined, ["internet: tcp 587 over the internet"]],
     [
@@ -296,10 +310,8 @@ describe("SockShop", () => {
   it("has no monitoring unless you ask for it", () => {
     const ids = (monitoring?: boolean) => {
       const stack = testStack();
-      const cluster = importedCluster(stack, { agentCount: 3 });
-      return new SockShop(stack, "Shop", { ...shopOn(cluster), monitoring }).node.children.map(
-        ({ node }) => node.id,
-      );
+      const cluster = testCluster(stack);
+      return new SockShop(stack, "Shop", { cluster, monitoring }).node.children.map(({ node }) => node.id);
     };
 
     expect(ids(true).filter((id) => !ids().includes(id))).toEqual(["Monitoring"]);
@@ -308,8 +320,8 @@ describe("SockShop", () => {
 
   it("has it too with clusterMetrics", () => {
     const stack = testStack();
-    const cluster = importedCluster(stack, { agentCount: 3 });
-    const shop = new SockShop(stack, "Shop", { ...shopOn(cluster), clusterMetrics: true });
+    const cluster = testCluster(stack);
+    const shop = new SockShop(stack, "Shop", { cluster, clusterMetrics: true });
 
     expect(shop.node.tryFindChild("Monitoring")).toBeInstanceOf(Monitoring);
   });

@@ -47,7 +47,7 @@ function installed(
   const stack = testStack();
   const cluster = create(stack);
   if (place === "last") declare(stack, cluster);
-  new Monitoring(stack, "Monitoring", { cluster, ...props });
+  new Monitoring(stack, "Monitoring", { cluster, keepHistory: false, ...props });
   if (place === "first") declare(stack, cluster);
   return Object.entries(resourcesById(stack, NullResource))
     .filter(([id]) => id.startsWith("Monitoring_"))
@@ -85,7 +85,7 @@ it("a monitoring without room for later tasks is refused", () => {
     const stack = testStack();
     const cluster = importedCluster(stack);
     const charts = Array.from({ length: count }, () => ({ title: "Orders", query: "1".repeat(1000) }));
-    new Monitoring(stack, "Monitoring", { cluster, charts });
+    new Monitoring(stack, "Monitoring", { cluster, charts, keepHistory: false });
     return { stack, cluster };
   };
   const fits = (count: number) => {
@@ -109,7 +109,7 @@ describe("tasks of another stack", () => {
     props: Partial<MonitoringProps> = {},
   ): string[] {
     const stack = testStack();
-    new Monitoring(stack, "Monitoring", { cluster: importedCluster(stack), ...props });
+    new Monitoring(stack, "Monitoring", { cluster: importedCluster(stack), keepHistory: false, ...props });
     const services = new TerraformStack(App.of(stack), "services");
     new NullProvider(services, "Null");
     notes(services, importedCluster(services, other));

@@ -48,6 +48,13 @@ function run(script: string): string {
   return stdout.trim().replace(/\s+/g, " ");
 }
 
+it("an external volume is refused until its folder exists, and may then be empty", () => {
+  const start = "fill /app volumes/db existing:own || echo $?";
+
+  expect(run(`put image/app/a; ${start}; ${start}; ls -A $data/volumes`)).toBe("33 33");
+  expect(run(`put image/app/a; mkdir -p $data/volumes/db; ${start}; ls $data/volumes/db`)).toBe("a");
+});
+
 describe("a bind", () => {
   it("hides the files of the image", () => {
     expect(run("put image/app/a; fill /app d never; find $D")).toBe("volume-1/data/d");

@@ -99,6 +99,13 @@ describe("the VOLUME of an image on its agent", () => {
     expect(run()).toEqual(printed("live image"));
   });
 
+  it("is kept at a path that only the task's definition names", () => {
+    const run = (command: string) => start([], command, {}, { CDKTF_MESOS_KEPT_VOLUME: "/db" });
+
+    expect(run("echo kept >db/index")).toEqual(printed(""));
+    expect(fs.readFileSync(path(`${OWN}/db/index`), "utf8")).toBe("kept\n");
+  });
+
   it("yields to a mount at its path, also behind a link, and is kept within a tmpfs", () => {
     fs.symlinkSync("/run", path("image/linked"));
     const env = { CDKTF_MESOS_MOUNTS: "tmpfs\t-\tmode=1777\t/run", CDKTF_MESOS_UNKEPT_VOLUMES: "/code" };

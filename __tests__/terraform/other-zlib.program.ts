@@ -37,7 +37,7 @@ it("a monitoring with compressed settings has the same definition with another z
   const definitions = () => {
     const stack = testStack();
     const tasks = Array.from({ length: 400 }, (_, index) => ({ taskName: `service-${index}` }));
-    new Monitoring(stack, "Monitoring", { cluster: importedCluster(stack), tasks });
+    new Monitoring(stack, "Monitoring", { cluster: importedCluster(stack), tasks, keepHistory: false });
     return Object.values<Block>(configurationOf(stack).resource.null_resource).map(definitionsOf).join("");
   };
 

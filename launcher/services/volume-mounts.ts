@@ -48,7 +48,11 @@ export function fillDefinition(task: TaskId, definition: TaskInfo, script: strin
     fill === "follow"
       ? [fill, container.mesos?.image?.docker.name, ...except].join("\n")
       : (fill ?? (own.some((resource) => isOfVolume(folder, resource)) ? "own" : "shared"));
-  const mounts = volumes.flatMap((mount) => [mount.container_path, mount.sub_path ?? "", use(mount)]);
+  const mounts = volumes.flatMap((mount) => [
+    mount.container_path,
+    mount.sub_path ?? "",
+    `${mount.must_exist ? "existing:" : ""}${use(mount)}`,
+  ]);
   return {
     name: "cdktf-mesos-fill",
     task_id: { value: fillId(task) },
@@ -88,7 +92,10 @@ export function volumeRefusal(definition: TaskInfo, message = ""): string | unde
   const volume = code > 32 && code <= 128 ? inFillOrder(definition)[(code - 33) % 32] : undefined;
   if (volume === undefined) return undefined;
   const problem = [
-    `has a file or a symbolic link where its 'subPath' ${JSON.stringify(volume.sub_path)} needs a folder; remove that, or name another folder`,
+    volume.must_exist
+      ? `is external, and has no folder on the cluster yet; to start empty, remove 'external' from the file. Otherwise copy its data, and deploy again: ` +
+        `npx cdktf-mesos cp --archive --volume FOLDER ${volume.host_path?.split("/").at(-2)}:/${volume.sub_path}`
+      : `has a file or a symbolic link where its 'subPath' ${JSON.stringify(volume.sub_path)} needs a folder; remove that, or name another folder`,
     volume.fill === "never" && volume.is_bind
       ? "is a file in the image and a folder in the volume, or the reverse; a missing source becomes a folder, so create the file and deploy again"
       : "is a file or a symbolic link in the image, or lies behind one; name the real folder",

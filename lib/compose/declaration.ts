@@ -17,7 +17,6 @@ import { volumeOf } from "./default-volume";
 import { startedBefore } from "./planning/order";
 import type { PlannedService } from "./planning/plan";
 import type { ComposeService, Properties } from "./planning/service";
-import { knownDataFolder } from "./planning/undeclared-data";
 import { find } from "./reading/tree";
 import { SecretFiles } from "./secret-files";
 import { serviceProps } from "./service-props";
@@ -110,8 +109,7 @@ function originOf({ service, mounts }: PlannedService): Origin {
 /** Leaves out the services that may have data in their containers. */
 function allowMoves({ amendments }: Launcher, { services }: ApplicationPlan): void {
   for (const { service, image } of services)
-    if (image?.paths.length === 0 && !image.isUnread && knownDataFolder(service) === undefined)
-      amendments.allowMoves(service.taskName);
+    if (image?.paths.length === 0 && !image.isUnread) amendments.allowMoves(service.taskName);
 }
 
 function updateAsWhole(scope: Construct, launcher: Launcher, plan: ApplicationPlan): void {

@@ -50,7 +50,7 @@ export function serviceProps(
     ...properties,
     routes,
     // The application has planned that.
-    keepImageVolumes: planned.isJob ? undefined : false,
+    keepImageVolumes: false,
     ...Object.fromEntries(given),
     environment: { ...properties.environment, ...options.environment, ...imageVariables(planned) },
     secrets: { ...Object.fromEntries(secrets), ...options.secrets },
@@ -98,12 +98,15 @@ function imageVolume({ service, imageVolumes }: PlannedService, volume: IVolume)
 
 function imageVariables({
   service,
-  isJob,
   properties,
   imageVolumes,
   disposable = [],
 }: PlannedService): Record<string, string> {
   const { keepImageVolumes, readOnlyRoot = properties.readOnlyRoot } = service.options;
-  const isGuarded = !isJob && keepImageVolumes !== false && !readOnlyRoot;
-  return storeVariables(imageVolumes?.unkept ?? (isGuarded ? disposable : []), isGuarded);
+  const isGuarded = keepImageVolumes !== false && !readOnlyRoot;
+  return storeVariables(
+    imageVolumes?.unkept ?? (isGuarded ? disposable : []),
+    isGuarded,
+    imageVolumes?.undeclared,
+  );
 }

@@ -21,7 +21,7 @@ export interface DataMount extends DataFolder {
 export interface ServiceData {
   readonly task: string;
   readonly isJob?: boolean;
-  /** Whether it is a `MesosTask`, and no Compose service. Its program may change its other mounts at will, so only `store` is protected. */
+  /** Whether it is a `MesosTask` or a `MesosJob`, and no Compose service. */
   readonly isTask?: boolean;
   readonly mounts: readonly DataMount[];
   /** The folder that keeps each `VOLUME` of its image. Its path is empty. */
@@ -45,14 +45,17 @@ export interface DataLoss {
   /** The service after the deploy, and before it. */
   readonly task: string;
   readonly formerTask: string;
-  /** Whether it is a `MesosTask` after the deploy. */
+  /** Its kind after the deploy, as in `ServiceData`. */
   readonly isTask?: boolean;
+  readonly isJob?: boolean;
   /** Empty for the unknown paths of an image's `VOLUME`. */
   readonly path: string;
   /** Absent if the data is in the container. */
   readonly from?: DataFolder;
   /** The folder that the service would get instead. */
   readonly to?: DataFolder;
+  /** Whether the data is that of an image's `VOLUME`, and of no mount. */
+  readonly isOfImage?: boolean;
   /** Whether there is data only if the image, which could not be read, has a `VOLUME`. */
   readonly isUncertain: boolean;
   /** The entry of `dataFolders` that keeps it, if there is one. */
@@ -84,7 +87,7 @@ export function dataLosses(
   const added = after.filter(({ task }) => !before.some((old) => old.task === task));
   const losses = before.flatMap((old) => {
     const same = after.find(({ task }) => task === old.task);
-    if (same !== undefined) return lossesOf(old, same, before, after);
+    if (same !== undefined) return lossesOf(withImageOf(old, same), same, before, after);
     const isContinued = ({ path, from }: DataLoss) =>
       added.some((one) => isSame(from, folderAt(mountAt(one, path), path)));
     return added
@@ -100,6 +103,11 @@ export function dataLosses(
   const isAmbiguous = ({ entry }: DataLoss) =>
     losses.some(({ entry: other }) => other && (other[0] === entry?.[0]) !== (other[1] === entry?.[1]));
   return losses.map((loss) => (isAmbiguous(loss) ? { ...loss, entry: undefined } : loss));
+}
+
+/** The image of a task that has declared its `VOLUME` disposable was not looked up, so it counts as the same as the new one. */
+function withImageOf(old: ServiceData, { imagePaths, isUnread }: ServiceData): ServiceData {
+  return old.isTask && old.declined?.includes("") ? { ...old, imagePaths, isUnread } : old;
 }
 
 /** Whether a removed service's data still exists, and no other service has taken it over. */
@@ -121,14 +129,15 @@ function lossesOf(
     const [was, is] = [mountAt(old, path), mountAt(now, path)];
     const [from, to] = [folderAt(was, path), folderAt(is, path)];
     if (was?.isReadOnly || isSame(from, to)) return [];
-    if (now.isTask && was !== undefined && was.kind !== "image" && is?.kind !== "image") return [];
     if (now.declined?.some((one) => one === path || (one === "" && was?.kind === "image" && !is))) return [];
     if (was === undefined ? !mayMoveOut(old, path, is) : isHarmless(was, path, now, after)) return [];
-    const isUncertain = (was?.kind ?? "image") === "image" && !old.imagePaths.includes(path);
+    const isOfImage = (was?.kind ?? "image") === "image";
+    const isUncertain = isOfImage && !old.imagePaths.includes(path);
     // The user returns to a folder that was given up, so the newer one is hardly wanted.
     const isReturn = to !== undefined && old.abandoned?.includes(nameOf(to));
     const entry = was && is && !isReturn ? entryFor(was, is, path, before, after) : undefined;
-    return [{ task: now.task, formerTask: old.task, isTask: now.isTask, path, from, to, isUncertain, entry }];
+    const { task, isTask, isJob } = now;
+    return [{ task, formerTask: old.task, isTask, isJob, path, from, to, isOfImage, isUncertain, entry }];
   });
   // With a mount, the user has said where the container has its data.
   return losses
@@ -225,11 +234,10 @@ export function isMovable({ from, path }: DataLoss): boolean {
   return from === undefined && path !== "";
 }
 
-/** Whether a `MesosTask` gets a volume of its own for a `VOLUME` that was kept in the shared one. `move-data` copies that too. */
-export function getsOwnVolume({ isTask, path, from, to }: DataLoss): boolean {
-  return (
-    isTask === true && path !== "" && from !== undefined && to !== undefined && from.volume !== to.volume
-  );
+/** Whether a `MesosTask` gets another volume at a path. `move-data` copies that data too, through the running container. */
+export function getsOtherVolume({ isTask, isJob, path, from, to }: DataLoss): boolean {
+  if (!isTask || isJob || path === "") return false;
+  return from !== undefined && to !== undefined && from.volume !== to.volume;
 }
 
 function consentFor({ from, formerTask, path }: DataLoss): string {
@@ -248,9 +256,13 @@ export function lossText(all: readonly DataLoss[]): string {
     .filter(({ task, formerTask, entry }) => entry !== undefined && task !== formerTask)
     .map(({ task, formerTask }) => `${task} is the new name of ${formerTask}`);
   const purpose = renamings.length > 0 ? `If ${list(renamings)}` : "To keep the data";
-  const stays = losses.every(({ from }) => from !== undefined) ? ", which stays in the volume" : "";
+  // A volume of the program's own may be deleted with its mount.
+  const isKept = ({ from, isTask, isOfImage }: DataLoss) => from !== undefined && (!isTask || isOfImage);
+  const stays = losses.every(isKept) ? ", which stays in the volume" : "";
   const owners = new Set(
-    losses.map(({ task, isTask }) => (isTask ? `the task ${task}` : "the ComposeApplication")),
+    losses.map(({ task, isTask, isJob }) =>
+      isTask ? `the ${isJob ? "job" : "task"} ${task}` : "the ComposeApplication",
+    ),
   );
   const owner = [...owners].join(" and ");
   const keep = `${purpose}, add this to ${owner}:\n  dataFolders: { ${list(entries)} }`;
@@ -265,7 +277,7 @@ export function lossText(all: readonly DataLoss[]): string {
 }
 
 function lossLine(loss: DataLoss): string {
-  const { task, formerTask, isTask, path, from, to, isUncertain, entry } = loss;
+  const { task, formerTask, isTask, path, from, to, isOfImage, isUncertain, entry } = loss;
   const data = task === formerTask ? "its data" : `the data of ${formerTask}`;
   const doubt = isUncertain ? `, if its image, which could not be read, has a VOLUME${path && " there"}` : "";
   const line = `${task} would no longer find ${data}${path && ` at ${path}`}${doubt}.`;
@@ -274,9 +286,9 @@ function lossLine(loss: DataLoss): string {
       ? line
       : `${line} 'dataFolders' gives it ${to.folder} instead.`;
   if (isMovable(loss)) return `${line} That data is only in its container, and would be deleted.`;
-  if (getsOwnVolume(loss))
+  if (getsOtherVolume(loss))
     return `${line} To copy the data into the new volume, run: npx cdktf-mesos move-data --with-edits`;
-  if (isTask && to === undefined)
+  if (isTask && isOfImage && to === undefined)
     return `${line} To keep the data, undo that change, or set keepImageVolumes to true.`;
   if (from === undefined) return `${line} To keep the data, give the path of each VOLUME a named volume.`;
   if (to !== undefined && to.volume !== from.volume)

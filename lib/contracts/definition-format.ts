@@ -97,6 +97,8 @@ export interface MountTraits {
   readonly except?: readonly string[];
   /** Whether the agent gives the task's user access to it at each start. */
   readonly is_bind?: true;
+  /** Whether the task starts only if the folder exists, as for an external volume of Docker. */
+  readonly must_exist?: true;
 }
 
 /** A folder of the agent, or an image, at a path in the container. */
@@ -202,6 +204,9 @@ export const VOLUMES_VARIABLE = "CDKTF_MESOS_VOLUMES";
  * the image that no other mount has.
  */
 export const IMAGE_VOLUMES_PATH = "/.image-volumes";
+
+/** Variable with a path that gets such a folder, although the image does not declare it. */
+export const KEPT_VARIABLE = "CDKTF_MESOS_KEPT_VOLUME";
 
 /** Variable with the paths that get no such folder, one on each line. */
 export const UNKEPT_VARIABLE = "CDKTF_MESOS_UNKEPT_VOLUMES";

@@ -1,7 +1,12 @@
-import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
-import type { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
-import type { IVolume } from "../mesos/workloads/volumes/volume";
+import type { Construct } from "constructs";
 import { HISTORY_VOLUME } from "../contracts/monitoring-names";
+import { ValidationError } from "../errors";
+import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
+import { Launcher } from "../mesos/workloads/deployment/launcher";
+import { validateFlag } from "../mesos/workloads/task-properties/flag-check";
+import type { IVolume } from "../mesos/workloads/volumes/volume";
+import { Volumes } from "../mesos/workloads/volumes/volumes";
+import type { MonitoringProps } from "./monitoring-props";
 
 /** Size of the volume of Prometheus, in GiB. It cannot follow the number of tasks, as a disk never shrinks. */
 export const DEFAULT_HISTORY_GIB = 10;
@@ -10,17 +15,44 @@ export const DEFAULT_HISTORY_GIB = 10;
 export const HISTORY_PATH = "/prometheus";
 
 /**
- * Adds the volume for the data of Prometheus, which goes with the monitoring. On AWS it is a disk, so that it survives its agent.
+ * Adds the volume for the data of Prometheus, which takes over the history of an earlier monitoring. On AWS it is a disk, so that it
+ * survives its agent.
  *
  * @param host the host of your own that holds it; by default the first agent does
+ * @returns undefined for an imported cluster
  */
 export function addHistoryVolume(
-  cluster: MesosCluster | HostCluster,
+  cluster: IMesosCluster,
   sizeGiB: number,
   host?: string,
-): IVolume {
-  const options = { deleteOnRemoval: true, startEmpty: true };
-  return cluster instanceof HostCluster
-    ? cluster.addVolume(HISTORY_VOLUME, { ...options, host })
-    : cluster.addVolume(HISTORY_VOLUME, { ...options, sizeGiB });
+): IVolume | undefined {
+  const options = { useAnyData: true, sizeGiB, ...(host !== undefined && { host }) };
+  const volume = Volumes.of(cluster)?.add(HISTORY_VOLUME, options);
+  Launcher.of(cluster).requireGate();
+  return volume;
+}
+
+/**
+ * The volume of a monitoring: the given one, or else a new one. It has none if its history is disposable.
+ *
+ * @throws ValidationError if the history cannot be kept, or the properties contradict each other
+ */
+export function historyVolume(scope: Construct, props: MonitoringProps): IVolume | undefined {
+  const { cluster, volume, keepHistory = true, historyGiB = DEFAULT_HISTORY_GIB } = props;
+  validateFlag(scope, "keepHistory", keepHistory);
+  if (!keepHistory && volume !== undefined)
+    throw new ValidationError(
+      scope,
+      "'keepHistory' must be true with 'volume', got false; remove one of them",
+    );
+  if (!keepHistory) return undefined;
+  const kept = volume ?? addHistoryVolume(cluster, historyGiB);
+  if (kept !== undefined) return kept;
+  const fix = Launcher.of(cluster).isPlainMesos
+    ? "a plain Mesos has no volumes, so set"
+    : "add a volume in the cluster's stack and pass Volume.fromId(…), or set";
+  throw new ValidationError(
+    scope,
+    `'volume' must be given for an imported cluster, got nothing; ${fix} 'keepHistory' to false to let each restart delete the history`,
+  );
 }

@@ -30,10 +30,22 @@ export interface MonitoringOptions {
   /**
    * Volume for the data of Prometheus.
    *
-   * @default - a new one on the first agent, which is deleted with the monitoring: a disk on AWS, else a folder. On an imported cluster
-   * there is none, and the data is gone when the task ends
+   * @default - a new one on the first agent: a disk on AWS, else a folder. If you remove the monitoring, its data is kept, and the next
+   * one goes on with it. An imported cluster needs this property, or `keepHistory: false`
    */
   readonly volume?: IVolume;
+  /**
+   * Whether the data of Prometheus outlives its task. With `false`, it gets no volume, and each restart deletes the history.
+   *
+   * @default true
+   */
+  readonly keepHistory?: boolean;
+  /**
+   * History without which Prometheus may start, as a refused deploy names it. Remove the entries after the deploy.
+   *
+   * @default - a deploy stops if Prometheus would no longer find its history
+   */
+  readonly abandonedData?: string[];
   /**
    * Size of that volume in GiB, from 1 to 16384. Prometheus keeps 31 days, or as many as fit into three quarters of it.
    *

@@ -8,7 +8,6 @@ import {
   TerraformStack,
 } from "cdktf";
 import { Construct } from "constructs";
-import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
 import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { MesosTask } from "../mesos/workloads/mesos-task";
@@ -18,7 +17,7 @@ import { validateRegistry } from "../private/docker-registry";
 import { validateWholeNumber } from "../private/whole-number";
 import { ownProps, refuseUnknownProperties } from "../private/unknown-properties";
 import type { AlertOptions } from "./alert-options";
-import { addHistoryVolume, DEFAULT_HISTORY_GIB, HISTORY_PATH } from "./history";
+import { DEFAULT_HISTORY_GIB, HISTORY_PATH, historyVolume } from "./history";
 import { openMailPort } from "./mail-port";
 import type { MonitoredTask } from "./monitored-task";
 import type { MonitoringProps } from "./monitoring-props";
@@ -71,7 +70,7 @@ export class Monitoring extends Construct {
     const watched = watchedTasks(withAddresses(cluster, tasks), specs);
     const prometheus = this.#prometheus(watched);
 
-    this.#runPrometheus(prometheus, historyGiB);
+    this.#runPrometheus(prometheus);
     for (const { taskName, copies: replicas = 1 } of own) {
       policies.setInternal(taskName, ownLinks(taskName, tasks));
       if (taskName === AGENT_TASK) this.#run("AgentMetrics", exporterTask(replicas));
@@ -107,12 +106,12 @@ export class Monitoring extends Construct {
     }
   }
 
-  #runPrometheus(task: OwnTask, historyGiB: number): void {
-    const { cluster, route, secretsVersion } = this.#props;
-    const holdsVolumes = cluster instanceof MesosCluster || cluster instanceof HostCluster;
-    const volume = this.#props.volume ?? (holdsVolumes ? addHistoryVolume(cluster, historyGiB) : undefined);
+  #runPrometheus(task: OwnTask): void {
+    const { route, secretsVersion, abandonedData } = this.#props;
+    const volume = historyVolume(this, this.#props);
     this.#run("Prometheus", {
       ...task,
+      abandonedData,
       ...(volume && { volumes: [{ volume, path: HISTORY_PATH }] }),
       ...(route && { routes: [route], secretsVersion }),
     });

@@ -35,6 +35,12 @@ export interface SockShopServiceOptions {
    */
   readonly keepImageVolumes?: boolean;
   /**
+   * Data without which the service may start, as a refused deploy names it. Remove the entries after the deploy.
+   *
+   * @default - a deploy stops if the service would no longer find its data
+   */
+  readonly abandonedData?: string[];
+  /**
    * CPUs of each replica.
    *
    * @default - `cpus` of the shop; 0.1 for the edge router

@@ -30,8 +30,8 @@ export function dataRecords(template: Template): string[] {
 }
 
 /**
- * Compares the records before and after a plan. It asks the masters about deployed services without a record, such as those that
- * have declared their data disposable so far.
+ * Compares the records before and after a plan. It asks the masters about deployed services without a record, such as those of
+ * another stack.
  *
  * @throws Error if such a service would lose the values of its secrets
  */

@@ -3,6 +3,7 @@ import { contains, type DataFolder, type DataMount } from "../../lib/contracts/d
 import {
   IMAGE_VOLUMES_PATH,
   imageVolumesFolder,
+  KEPT_VARIABLE,
   UNKEPT_VARIABLE,
 } from "../../lib/contracts/definition-format";
 import { isWithin, mountedPaths, variableIn } from "./definitions";
@@ -85,6 +86,9 @@ export function containerData(facts: Facts, declared: readonly DeclaredTask[]): 
 function ownVolumes({ volumes = [] }: Container, { definition }: StoredTask, now?: DeclaredTask): string[] {
   const mounted = mountedPaths(definition);
   const unkept = variableIn(definition, UNKEPT_VARIABLE)?.split("\n") ?? [];
+  // No release has kept a folder that the image does not declare.
+  const undeclared = now && variableIn(now.definition, KEPT_VARIABLE);
+  if (undeclared !== undefined && !volumes.includes(undeclared)) unkept.push(undeclared);
   return [...new Set([...volumes, ...(now?.data?.imagePaths ?? [])])]
     .filter((path) => ![...PASSING, ...mounted].some((folder) => isWithin(path, folder)) && path !== "/")
     .filter((path) => !mounted.includes(IMAGE_VOLUMES_PATH) || unkept.includes(path))

@@ -78,12 +78,17 @@ export function addSite(cluster: HostCluster): void {
     name: "./site",
     isWritable: true,
   });
-  const common = { cluster, image: BOX, user: "root", volumes: [{ ...place, path: "/site" }] };
+  const common = {
+    cluster,
+    image: BOX,
+    user: "root",
+    keepImageVolumes: false,
+    volumes: [{ ...place, path: "/site" }],
+  };
   new MesosJob(stack, "Prepare", { ...common, jobName: "prepare", command: ["sh", "/site/prepare"] });
   new MesosTask(stack, "Site", {
     ...common,
     taskName: "site",
-    keepImageVolumes: false,
     command: ["sh", "/site/start"],
     startAfterJobs: ["prepare"],
     startTimeoutSec: 30,

@@ -68,18 +68,19 @@ export async function writtenLines(agent: LabMachine, earlier: readonly string[]
 }
 
 /**
- * Deletes the kept volume by the command that a destroy has printed.
+ * Deletes the kept volumes by the commands that a destroy has printed.
  *
- * @throws Error when it has printed none, or anything else is left of the volumes
+ * @throws Error when it has printed none for one of them, or anything else is left of the volumes
  */
 export async function deleteKept(agent: LabMachine, destroyOutput: string): Promise<void> {
-  const command =
-    /local-exec.*volume lines is kept on \S+ To delete it, run there: sudo (rm -r [\w/-]+)/.exec(
-      destroyOutput,
-    );
-  if (command === null) throw new Error("the destroy must name the volume that it keeps");
-  const { code, stderr } = await bash(agent, `${command[1]} && rmdir "$1" "\${1%/*}"`, VOLUMES);
-  if (code !== 0) throw new Error(`only the volume "lines" may be left: ${stderr}`);
+  const commands = ["lines", "monitoring-history"].map((volume) => {
+    const line = `local-exec.*volume ${volume} is kept on \\S+ To delete it, run there: sudo (rm -r [\\w/-]+)`;
+    const [, command] = new RegExp(line).exec(destroyOutput) ?? [];
+    if (command === undefined) throw new Error(`the destroy must name the volume ${volume}, which it keeps`);
+    return command;
+  });
+  const { code, stderr } = await bash(agent, `${commands.join(" && ")} && rmdir "$1" "\${1%/*}"`, VOLUMES);
+  if (code !== 0) throw new Error(`only the kept volumes may be left: ${stderr}`);
 }
 
 /** Causes a fault on the writer's agent, and waits until another replica writes. */

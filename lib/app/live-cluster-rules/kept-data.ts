@@ -48,8 +48,8 @@ function monitoringKey(settings: Settings): DataKey {
     name: "monitoring",
     text: isOn ? "true" : undefined,
     isSet: isOn || settings.given?.includes("monitoring") === true,
-    loss: "remove the monitoring, and delete its history",
-    onPurpose: 'To delete it, set "monitoring": false.',
+    loss: "remove the monitoring",
+    onPurpose: 'To do that, set "monitoring": false.',
   };
 }
 

@@ -14,7 +14,10 @@ import type { UpdateStrategy } from "../../mesos/workloads/task-properties/updat
 
 /** How a mount of a Compose file is provided. */
 export enum ComposeMount {
-  /** A folder in the application's volume. It starts with the image's files, not with those on your computer. */
+  /**
+   * A folder in the application's volume. It starts with the image's files, not with those on your computer, even if the
+   * volume is `external`.
+   */
   VOLUME = "volume",
   /** A read-only copy of the file or folder on your computer. */
   FILES = "files",

@@ -10,6 +10,7 @@ import {
   replicaObstacle,
   storeFolder,
 } from "../../mesos/workloads/image-volumes/store";
+import { withUndeclaredData } from "../../mesos/workloads/image-volumes/undeclared-data";
 import {
   type ImageUse,
   isCache,
@@ -22,7 +23,6 @@ import { ComposeMount } from "./compose-service-options";
 import type { ImageUses } from "./image-uses";
 import type { PlannedMount } from "./mounts";
 import type { ComposeService, Properties } from "./service";
-import { reportUndeclaredData } from "./undeclared-data";
 
 /** Where a service keeps the volumes of its image. */
 export interface PlannedImageVolumes {
@@ -34,6 +34,8 @@ export interface PlannedImageVolumes {
   readonly paths: readonly string[];
   /** Paths at which the agent must add no volume. */
   readonly unkept: readonly string[];
+  /** The one of `paths` that the image does not declare. */
+  readonly undeclared?: string;
 }
 
 /** The parts of a service's plan that matter here. */
@@ -77,7 +79,7 @@ export function withImageVolumes<Planned extends MountedService>(
       ({ path }) => !taken.has(path),
     );
     const mounted = { ...planned, mounts: [...planned.mounts, ...borrowed] };
-    const use = uses(planned.service);
+    const use = useOf(mounted, uses);
     const imageVolumes = planOwn(mounted, use, source, lenders.has(planned.service.name));
     const { volumes, unread } = use.configuration;
     const image = { paths: volumes.filter(isKeepable), isUnread: unread !== undefined };
@@ -97,6 +99,12 @@ export function knownMounts(volumes: PlannedImageVolumes | undefined): PlannedMo
   return paths.map((path) => ({ kind: ComposeMount.VOLUME, path, source: folder + path, isReadOnly: false }));
 }
 
+function useOf(planned: MountedService, uses: ImageUses): ImageUse {
+  const { service, isJob } = planned;
+  const servesHttps = service.keys.ports?.some(({ published }) => published === "443");
+  return withUndeclaredData({ ...uses(service), isJob }, [...takenPaths(planned)], servesHttps);
+}
+
 function lendersOf({ service }: MountedService): string[][] {
   return (service.keys.volumes_from ?? []).map((entry) => entry.split(":"));
 }
@@ -110,7 +118,6 @@ function planOwn(
   const { service } = planned;
   const { keepImageVolumes: wish } = service.options;
   const [{ volumes, unread }, taken] = [use.configuration, takenPaths(planned)];
-  if (!planned.isJob) reportUndeclaredData(service, [...taken, ...volumes]);
   const open = volumes.filter((path) => !taken.has(path) && isKeepable(path));
   if (!(wish ?? (open.length > 0 || unread !== undefined))) return undefined;
   const outside = open.filter((path) => !isInVolume(planned, path));
@@ -142,7 +149,7 @@ function planOwn(
       `the image's VOLUME ${paths.join(", ")} is kept under the name of the service`,
     );
   const unkept = [...leftOut(planned), ...(shares ? open.filter((path) => isInVolume(planned, path)) : [])];
-  return { folder: storeFolder(service.name), paths, unkept };
+  return { folder: storeFolder(service.name), paths, unkept, undeclared: use.undeclared };
 }
 
 function notRead(cause: string): string {
@@ -156,7 +163,6 @@ function disposablePaths(planned: MountedService, use: ImageUse): string[] {
   return [...new Set([...leftOut(planned), ...known])].filter((path) => !made.includes(path));
 }
 
-/** A job has ended when its data goes, and may only be a client of the database whose image it has. So it only gets a warning. */
 function reportLoss(planned: MountedService, use: ImageUse, obstacle: Obstacle): void {
   const { service, isJob } = planned;
   const reason = becauseOf(obstacle);
@@ -170,9 +176,9 @@ function reportLoss(planned: MountedService, use: ImageUse, obstacle: Obstacle):
   const subject = `the image's VOLUME ${open.join(", ")}`;
   if (open.some((path) => !isCache(use, path)))
     service.report(
-      isJob ? "warning" : "refused",
+      "refused",
       [],
-      `${subject} ${isJob ? "loses its data after each run" : "would lose its data at each restart"}, ${reason}`,
+      `${subject} would lose its data ${isJob ? "after each run" : "at each restart"}, ${reason}`,
     );
   else if (open.length > 0)
     service.report("decided", [], `Redis counts as a cache that starts empty, because ${obstacle.cause}`);
@@ -180,7 +186,7 @@ function reportLoss(planned: MountedService, use: ImageUse, obstacle: Obstacle):
     service.report(
       "warning",
       [],
-      `${notRead(unread)}. One that the file does not mount ${isJob ? "loses its data after each run" : "fails the deploy"}, ${reason}`,
+      `${notRead(unread)}. One that the file does not mount fails ${isJob ? "each run" : "the deploy"}, ${reason}`,
     );
 }
 

@@ -37,9 +37,9 @@ function contains(outer: Bind, inner: Bind): boolean {
   return outer.isOwn === inner.isOwn && isWithin(inner.source, outer.source);
 }
 
-/** The property of the application that makes a choice for a bind. */
+/** The property of the application that makes a choice for a mount. */
 export function choiceLine(
-  { service: { name }, target }: ServiceBind,
+  { service: { name }, target }: Pick<ServiceBind, "service" | "target">,
   choice: keyof typeof ComposeMount,
 ): string {
   const key = /^[a-z]\w*$/i.test(name) ? name : JSON.stringify(name);

@@ -1,6 +1,7 @@
 /** The volumes, files and folders in memory of services. */
 import { homedir } from "node:os";
 import { posix, relative } from "node:path";
+import type { MountTraits } from "../../contracts/definition-format";
 import { OWNER } from "../../mesos/workloads/task-properties/mount-checks";
 import { TMPFS_FLAGS, type TmpfsWithFlags } from "../../mesos/workloads/task-definitions/mount-info";
 import { statsOf } from "../../private/file-stats";
@@ -11,6 +12,7 @@ import { parseBytes } from "../reading/shapes";
 import { isWithin, type ServiceBind, type Verdict } from "./bind-mounts";
 import { judgeBinds, type Surroundings } from "./bind-verdicts";
 import { BuiltFiles } from "./built-files";
+import { choiceLine } from "./kept-binds";
 import { mebibytes } from "./resources";
 import type { ComposeService } from "./service";
 import { own } from "../reading/tree";
@@ -135,8 +137,25 @@ export class ServiceMounts {
     const source = name ? this.named(name, mount, report) : anonymous(service, path, follows, report);
     if (source === undefined) return undefined;
     const planned = { kind: ComposeMount.VOLUME, path, source, isReadOnly };
-    if (!volume?.nocopy) return follows ? { ...planned, traits: { fill: "follow" } } : planned;
-    return { ...planned, traits: { fill: "never" } };
+    const traits: MountTraits = {
+      ...(volume?.nocopy ? { fill: "never" } : follows && { fill: "follow" }),
+      ...(name && this.mustExist(name) && { must_exist: true }),
+    };
+    if (traits.must_exist)
+      report({
+        level: "warning",
+        text: `the volume ${name} is external, so the service starts only if the cluster has its data; to let it start empty, write ${choiceLine({ service, target: path }, "VOLUME")}`,
+      });
+    return Object.keys(traits).length === 0 ? planned : { ...planned, traits };
+  }
+
+  /** Whether a volume is external, and the user has let none of its mounts start empty. */
+  private mustExist(name: string): boolean {
+    const isDeclined = (service: ComposeService) =>
+      service.keys.volumes?.some(
+        ({ source, target }) => source === name && choiceOf(service, target) === ComposeMount.VOLUME,
+      );
+    return Boolean(own(this.project.volumes, name)?.external) && !this.services.some(isDeclined);
   }
 
   /** Developers put an anonymous volume there so that their mounted code does not hide the image's packages. */

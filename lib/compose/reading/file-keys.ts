@@ -2,13 +2,22 @@
 import { carried, idle, missed, refused } from "./key-fates";
 import { SERVICE } from "./service-keys";
 import { flag, listOf, mappingOf, object, oneOrMore, orText, path, type Shape, text } from "./shapes";
+import { membersOf } from "./tree";
 
 const LABELS = idle("labels", "no tool reads them");
+
+const flagOrObject: Shape = {
+  read: (tree, ...rest) => (membersOf(tree).size > 0 ? tree : flag.read(tree, ...rest)),
+  replaces: true,
+};
 
 const volume = object({
   name: carried(text, "the name of its folder"),
   driver: carried(text, "only `local`"),
-  ...missed("external", "the volume starts empty; restore a backup into it"),
+  external: carried(
+    flagOrObject,
+    "its services start only [once it has data](../compose.md#external-volumes)",
+  ),
   ...refused(
     "driver_opts",
     "a volume is a folder on an agent; remove it to start empty, or mount the folder itself, as in ./data:/data, to upload its files",

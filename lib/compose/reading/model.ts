@@ -3,12 +3,20 @@
 export interface Project {
   readonly name?: string;
   readonly services?: Readonly<Record<string, Service>>;
-  readonly volumes?: Readonly<Record<string, { readonly name?: string; readonly driver?: string }>>;
+  readonly volumes?: Readonly<Record<string, NamedVolume>>;
   readonly networks?: Readonly<
     Record<string, { readonly internal?: boolean; readonly driver_opts?: unknown }>
   >;
   readonly secrets?: Readonly<Record<string, Content>>;
   readonly configs?: Readonly<Record<string, Content>>;
+}
+
+/** A volume at the top of a file. */
+export interface NamedVolume {
+  readonly name?: string;
+  readonly driver?: string;
+  /** Older files have an object with the volume's name. */
+  readonly external?: boolean | object;
 }
 
 /** A secret or a config. */

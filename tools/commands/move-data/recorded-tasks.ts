@@ -2,7 +2,7 @@ import type { DeployedProject } from "../../cluster-client/deployed-cluster";
 import { removedVolumes } from "../../cluster-client/volumes/deployed-volumes";
 import {
   type DataLoss,
-  getsOwnVolume,
+  getsOtherVolume,
   isMovable,
   lossText,
   recordedServices,
@@ -36,7 +36,7 @@ export async function recordedTasks(
       async (planned) => [await lostData(planned), removedVolumes(planned.plan ?? {})] as const,
     );
     const others = losses.filter(
-      (loss) => !(isMovable(loss) || getsOwnVolume(loss)) || loss.cluster !== name,
+      (loss) => !(isMovable(loss) || getsOtherVolume(loss)) || loss.cluster !== name,
     );
     if (others.length > 0) throw new Error(lossText(others));
     refuseRemovedSource(losses, removed);
@@ -70,7 +70,7 @@ function tasksFor(stack: string, losses: readonly DataLoss[]): DeclaredTask[] {
     name,
     stack,
     isRecorded: true,
-    isInVolume: losses.some((loss) => loss.formerTask === name && getsOwnVolume(loss)),
+    isInVolume: losses.some((loss) => loss.formerTask === name && getsOtherVolume(loss)),
     volumes: losses
       .filter(({ formerTask }) => formerTask === name)
       .flatMap(({ path, to }) => (to ? { name: to.volume, path, subPath: to.folder || undefined } : []))

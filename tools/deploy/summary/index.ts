@@ -10,7 +10,6 @@ import type { Answers } from "./declarations";
 import { imageItems } from "./images";
 import { jobItems } from "./jobs";
 import { machinesOf, majorityWarnings } from "./machines";
-import { movedMountWarnings } from "./moved-mounts";
 import { openingLines } from "./openings";
 import { roleItems } from "./role-rights";
 import { routeItems } from "./routes";
@@ -80,11 +79,7 @@ export function summarize(
     }),
     outputsChange: Object.values(plan.output_changes ?? {}).some(({ actions }) => actions[0] !== "no-op"),
     // The files of services whose changes are pending are meant to be out of date.
-    warnings: [
-      ...majorityWarnings(machines),
-      ...(pending?.length ? [] : warnings),
-      ...movedMountWarnings(tasks),
-    ],
+    warnings: [...majorityWarnings(machines), ...(pending?.length ? [] : warnings)],
     notes: [...answers]
       .flatMap(([cluster, answer]) => (answer === undefined ? unanswered(cluster) : []))
       .concat(notes, known),

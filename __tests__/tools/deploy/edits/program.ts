@@ -116,6 +116,8 @@ function declare(
       environment: { LEVEL: level, ...(hasSecrets && { PLACE: covert }) },
       secrets: hasSecrets ? { PASSWORD: password } : undefined,
       volumes: mount && [{ volume: volumeOf(mount.volume), path: mount.path }],
+      // The edits take volumes away on purpose.
+      abandonedData: Array.from({ length: program.count }, (_, index) => `disk-${index + 1}x`),
     };
     if (isJob) {
       new MesosJob(stack, id, { ...container, jobName: name, runOnDeploy: stopsFirst });

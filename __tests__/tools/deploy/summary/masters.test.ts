@@ -373,19 +373,6 @@ test("masters are asked only if tasks change, and never with forget", () => {
   expect(asked(undefined, WEB, { ...first, after_unknown: { masters: [{ host: true }] } })).toBe(0);
 });
 
-test("a plan warns if a service gets another folder at a path where it has data", async () => {
-  const keeping = (subPath: string, cpus = 1) =>
-    web((_, cluster) => ({
-      cpus,
-      volumes: [{ volume: Volume.fromId(cluster, "data@agent-1"), path: "/db", subPath }],
-    }));
-
-  expect(summaryOf(await planned(keeping("old"), keeping("new"))).warnings).toEqual([
-    "web will no longer find its data at /db: that stays in data/old, and it gets data/new",
-  ]);
-  expect(summaryOf(await planned(keeping("old"), keeping("old", 0.5))).warnings).toEqual([]);
-});
-
 test("a plan asks other masters than those in the state only if they have their launchers", () => {
   const outputOf = (id: string) => ({ name: "demo", masters: [{ host: "198.51.100.1", instance_id: id }] });
   const stackOf = (instanceId: string, cpus: number) =>

@@ -1,8 +1,9 @@
-/** Keeps the data in the `VOLUME` of a `MesosTask`'s image. A Compose application plans that itself, by the same rules. */
-import { Annotations } from "cdktf";
+/** Keeps the data in the `VOLUME` of the image of a `MesosTask` or a `MesosJob`. A Compose application plans that itself, by the same rules. */
+import { Annotations, Token } from "cdktf";
 import type { Construct } from "constructs";
 import type { ServiceData } from "../../../contracts/data-losses";
 import { ValidationError } from "../../../errors";
+import { isUnitTest } from "../../../private/unit-test";
 import { Launcher } from "../deployment/launcher";
 import { readDockerfile } from "../images/dockerfile";
 import { lookUpImages, type ImageSource } from "../images/lookup/image-sources";
@@ -23,6 +24,7 @@ import {
   storeMount,
   storeVariables,
 } from "./store";
+import { withUndeclaredData } from "./undeclared-data";
 import { type ImageUse, isCache, isIdle, knownVolumes } from "./volume-contents";
 
 /**
@@ -32,22 +34,30 @@ import { type ImageUse, isCache, isIdle, knownVolumes } from "./volume-contents"
  * @param given its properties without their defaults
  * @throws ValidationError if it would lose such data, or `dataFolders` does not fit
  */
-export function withImageVolumes(scope: Construct, task: CompleteTask, given: MesosTaskProps): CompleteTask {
-  if (task.keepImageVolumes === false) return task;
-  const use = imageUse(scope, given);
+export function withImageVolumes(
+  scope: Construct,
+  task: CompleteTask,
+  given: MesosTaskProps,
+  isJob?: true,
+): CompleteTask {
+  if (task.keepImageVolumes === false) {
+    if (!task.isPlainMesos) record(scope, task, undefined, { isJob, imagePaths: [], declined: [""] });
+    return task;
+  }
+  const use = withUndeclaredData({ ...imageUse(scope, given), isJob }, mountedPaths(task));
   const known = knownVolumes(use).filter((path) => !isWrongGuess(task, use, path));
   const unmounted = known.filter((path) => !isMounted(task, path));
   const idle = unmounted.filter((path) => isIdle(use, path));
   const open = unmounted.filter((path) => !idle.includes(path));
   const isOnlyCache = !task.keepImageVolumes && open.every((path) => isCache(use, path));
   const obstacle = obstacleOf(task, given, isOnlyCache);
-  if (obstacle !== undefined && !isOnlyCache) throw refusal(scope, task, open, obstacle);
+  if (obstacle !== undefined && !isOnlyCache) throw refusal(scope, task, use, open, obstacle);
   if (obstacle !== undefined && open.length > 0)
     Annotations.of(scope).addInfo(
       `Redis counts as a cache that starts empty, because ${obstacle.cause}; to confirm that, set keepImageVolumes to false`,
     );
   if (task.isPlainMesos) {
-    if (isUnknown(use)) warnOfUnknownImage(scope, use);
+    if (isUnknown(use)) refuseUnknownImage(scope, task, use);
     return task;
   }
   const store =
@@ -55,11 +65,11 @@ export function withImageVolumes(scope: Construct, task: CompleteTask, given: Me
   const unkept =
     store === undefined ? unmounted : [...idle, ...known.filter((path) => isInVolume(task, path))];
   const imagePaths = known.filter((path) => !unkept.includes(path));
-  record(scope, task, store, { imagePaths, isUnread: store && isUnknown(use) });
+  record(scope, task, store, { isJob, imagePaths, isUnread: store && isUnknown(use) });
   return {
     ...task,
     // With a read-only root, it can write to no other folder.
-    environment: { ...task.environment, ...storeVariables(unkept, !task.readOnlyRoot) },
+    environment: { ...task.environment, ...storeVariables(unkept, !task.readOnlyRoot, use.undeclared) },
     ...(store && {
       volumes: [...task.volumes, store],
       updateStrategy: given.updateStrategy ?? UpdateStrategy.STOP_FIRST,
@@ -98,9 +108,11 @@ function isInVolume({ volumes }: CompleteTask, path: string): boolean {
 
 /** A mount is the user's choice for all that lies in it. */
 function isMounted(task: CompleteTask, path: string): boolean {
-  return [...task.volumes.map((one) => one.path), ...otherPathsOf(task)].some((outer) =>
-    `${path}/`.startsWith(`${outer}/`),
-  );
+  return mountedPaths(task).some((outer) => `${path}/`.startsWith(`${outer}/`));
+}
+
+function mountedPaths(task: CompleteTask): string[] {
+  return [...task.volumes.map((one) => one.path), ...otherPathsOf(task)];
 }
 
 function otherPathsOf({ tmpfs = [], files = {} }: CompleteTask): string[] {
@@ -134,6 +146,7 @@ function obstacleOf(
 function refusal(
   scope: Construct,
   task: CompleteTask,
+  { isJob }: ImageUse,
   paths: readonly string[],
   obstacle: Obstacle,
 ): ValidationError {
@@ -141,15 +154,19 @@ function refusal(
     scope,
     task.keepImageVolumes
       ? `'keepImageVolumes' must be possible, got true; it is not, ${becauseOf(obstacle)}`
-      : `'volumes' must keep the image's VOLUME ${paths.join(", ")}, got no mount there; each restart would lose its data, ${becauseOf(obstacle)}`,
+      : `'volumes' must keep the image's VOLUME ${paths.join(", ")}, got no mount there; each ${isJob ? "run" : "restart"} would lose its data, ${becauseOf(obstacle)}`,
   );
 }
 
-/** The agents of a plain Mesos check nothing. */
-function warnOfUnknownImage(scope: Construct, { configuration }: ImageUse): void {
-  Annotations.of(scope).addWarning(
-    `the image cannot be read (${configuration.unread}). If it has a VOLUME, each restart loses its data, because a plain Mesos has ` +
-      "no volumes; to confirm that, set keepImageVolumes to false",
+/** The agents of a plain Mesos check nothing. A unit test looks nothing up, and deploys nothing. */
+function refuseUnknownImage(scope: Construct, { image }: CompleteTask, { configuration }: ImageUse): void {
+  // eslint-disable-next-line no-restricted-properties -- test runners name themselves there
+  if (isUnitTest(scope, process.env)) return;
+  const got = Token.isUnresolved(image) ? "a token" : JSON.stringify(image);
+  throw new ValidationError(
+    scope,
+    `'image' must be readable on a plain Mesos, which loses the data of any VOLUME, got ${got} (${configuration.unread}); ` +
+      "log in to its registry, or set keepImageVolumes to false if it has no data to keep",
   );
 }
 
@@ -167,12 +184,12 @@ function storeOf(
   return storeMount((Volumes.of(cluster) as Volumes).imageVolumes(), dataFolders[key] ?? key, replicas);
 }
 
-/** Also a task without the folder has an entry, by which a deploy sees that it has lost one. */
+/** Also a task without the folder has an entry, by which a deploy sees that it has lost that or another mount. */
 function record(
   scope: Construct,
   task: CompleteTask,
   mount: TaskVolume | undefined,
-  image: Pick<ServiceData, "imagePaths" | "isUnread">,
+  image: Pick<ServiceData, "isJob" | "imagePaths" | "isUnread" | "declined">,
 ): void {
   const { services } = DataRecord.of(Launcher.of(task.cluster));
   const key = storeFolder(task.taskName);

@@ -5,12 +5,17 @@ import type { FoundImage } from "../images/lookup/image-sources";
 export interface ImageUse extends FoundImage {
   /** Its entrypoint and its arguments, if it replaces those of the image. */
   readonly words: readonly string[];
+  readonly isJob?: boolean;
+  /** A folder with data that counts as a `VOLUME`, although the image does not declare it. */
+  readonly undeclared?: string;
 }
+
+const POSTGRES = "/var/lib/postgresql";
 
 /** The `VOLUME` lines of the official images. A wrong path loses nothing, because the agent keeps or refuses the true ones. */
 const WELL_KNOWN: readonly (readonly [name: RegExp, paths: readonly string[]])[] = [
-  [/^post(?:gres|gis):(?:9|1[0-7])(?!\d)/, ["/var/lib/postgresql/data"]],
-  [/^post(?:gres|gis):/, ["/var/lib/postgresql"]],
+  [/^post(?:gres|gis):(?:9|1[0-7])(?!\d)/, [`${POSTGRES}/data`]],
+  [/^post(?:gres|gis):/, [POSTGRES]],
   [/^(?:mysql|mariadb):/, ["/var/lib/mysql"]],
   [/^mongo:/, ["/data/configdb", "/data/db"]],
   [/^rabbitmq:/, ["/var/lib/rabbitmq"]],
@@ -33,13 +38,20 @@ export function isKeepable(path: string): boolean {
 /** The paths of the image's `VOLUME` that were read, and those of a well-known image that could not be. */
 export function knownVolumes(use: ImageUse): string[] {
   const { volumes, unread } = use.configuration;
-  const usual = unread === undefined ? [] : WELL_KNOWN.find(([name]) => name.test(programOf(use)))?.[1];
-  return [...new Set([...volumes, ...(usual ?? [])])].filter(isKeepable);
+  return [...new Set([...volumes, ...(unread === undefined ? [] : usualVolumes(use))])].filter(isKeepable);
+}
+
+/** A tag may not show the version of PostgreSQL, and a job needs neither of its paths. */
+function usualVolumes(use: ImageUse): readonly string[] {
+  const paths = WELL_KNOWN.find(([name]) => name.test(programOf(use)))?.[1] ?? [];
+  return use.isJob && paths.includes(POSTGRES) ? [POSTGRES, `${POSTGRES}/data`] : paths;
 }
 
 /** Whether the container leaves nothing at this `VOLUME` that its next start could need. */
 export function isIdle(use: ImageUse, path: string): boolean {
   if (TEMPORARY.test(path)) return true;
+  // A database never ends, so a job with its image runs a client.
+  if (use.isJob && usualVolumes(use).includes(path)) return true;
   const command = commandOf(use);
   if (isPlain(use, /^mongo:/)) return path === "/data/configdb" && !/--config|\s-f\s/.test(command);
   return isCache(use, path) && NO_SNAPSHOTS.test(command);

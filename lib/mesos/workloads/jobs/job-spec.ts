@@ -36,9 +36,14 @@ const OWN: PropertyKinds<MesosJobProps> = {
 /**
  * Checks the props of a job and applies their defaults.
  *
+ * @param amend as for `taskSpec`
  * @throws ValidationError naming the property, the value and the rule
  */
-export function jobSpec(scope: Construct, props: MesosJobProps): JobSpec {
+export function jobSpec(
+  scope: Construct,
+  props: MesosJobProps,
+  amend?: (task: CompleteTask) => CompleteTask,
+): JobSpec {
   validateKinds(scope, props, { required: { jobName: "text" }, optional: OWN });
   const { jobName, timeZone, timeLimitSec = 3600, tries = 1 } = props;
   const { runOnDeploy = props.schedule === undefined, startTimeoutSec = DEFAULT_START_TIMEOUT_SEC } = props;
@@ -47,7 +52,10 @@ export function jobSpec(scope: Construct, props: MesosJobProps): JobSpec {
   wholeNumber(1, 7 * 86400)(scope, "timeLimitSec", timeLimitSec);
   wholeNumber(1, 100)(scope, "tries", tries);
   wholeNumber(1, 86400)(scope, "startTimeoutSec", startTimeoutSec);
-  const task = withMounts(scope, taskSpec(scope, { ...props, taskName: jobName, fixedAddress: false }));
+  const task = withMounts(
+    scope,
+    taskSpec(scope, { ...props, taskName: jobName, fixedAddress: false }, amend),
+  );
   if (task.links.some(({ restartAfter }) => restartAfter)) {
     throw new ValidationError(
       scope,

@@ -1,6 +1,7 @@
 import { Construct } from "constructs";
 import { refuseUnknownProperties } from "../../../private/unknown-properties";
 import { Launcher } from "../deployment/launcher";
+import { withImageVolumes } from "../image-volumes/task-store";
 import { warnOfLittleMemory } from "../task-properties/image-memory";
 import { installJob } from "./install-job";
 import { jobInfo, jobSpec } from "./job-spec";
@@ -14,7 +15,9 @@ export class MesosJob extends Construct {
   constructor(scope: Construct, id: string, props: MesosJobProps) {
     super(scope, id);
     refuseUnknownProperties(this, "MesosJobProps", props);
-    const job = jobSpec(this, props);
+    const job = jobSpec(this, props, (task) =>
+      withImageVolumes(this, task, { ...props, taskName: task.taskName }, true),
+    );
     warnOfLittleMemory(this, job.task);
     const task = Launcher.of(props.cluster).followed.withLabels(this, job.task);
     installJob(this, job, jobInfo({ ...job, task }));

@@ -171,4 +171,29 @@ export interface ContainerOptions
    * @default - none
    */
   readonly restartWith?: string[];
+  /**
+   * Whether the data in its image's `VOLUME` outlives each replica or run, where no other mount has it. `false` declares that data
+   * disposable.
+   *
+   * It is kept below `services/NAME` in the volume `image-volumes`, so the task runs on that volume's agent, and each replica stops
+   * before its update. The cluster adds the volume, unless you have added it before the task.
+   *
+   * @default - true if the image is known to have such a `VOLUME`; the synth stops if it cannot be kept. If only the agent finds one, the
+   * task does not start
+   */
+  readonly keepImageVolumes?: boolean;
+  /**
+   * Lets a renamed task or job keep the data of its image's `VOLUME`, as in `{ "services/new": "services/old" }`. A deploy that needs an
+   * entry stops, and prints it. Nothing is copied, so the entry must stay.
+   *
+   * @default - the folder is named after the task or job
+   */
+  readonly dataFolders?: Record<string, string>;
+  /**
+   * Data of its volumes or its image's `VOLUME` without which it may start, as a refused deploy names it. Remove the entries after the
+   * deploy.
+   *
+   * @default - a deploy stops if it would no longer find that data
+   */
+  readonly abandonedData?: string[];
 }

@@ -104,29 +104,6 @@ export interface MesosTaskProps extends ContainerOptions {
    */
   readonly updateStrategy?: UpdateStrategy;
   /**
-   * Whether the data in its image's `VOLUME` outlives each replica, where no other mount has it. `false` declares that data disposable.
-   *
-   * It is kept below `services/<taskName>` in the volume `image-volumes`, so the task runs on that volume's agent, and each replica stops
-   * before its update. The cluster adds the volume, unless you have added it before the task.
-   *
-   * @default - true if the image is known to have such a `VOLUME`; the synth stops if it cannot be kept. If only the agent finds one, the
-   * deploy fails
-   */
-  readonly keepImageVolumes?: boolean;
-  /**
-   * Lets a renamed task keep the data of its image's `VOLUME`, as in `{ "services/new": "services/old" }`. A deploy that needs an entry
-   * stops, and prints it. Nothing is copied, so the entry must stay.
-   *
-   * @default - the folder is named after `taskName`
-   */
-  readonly dataFolders?: Record<string, string>;
-  /**
-   * Data of its image's `VOLUME` without which the task may start, as a refused deploy names it. Remove the entries after the deploy.
-   *
-   * @default - a deploy stops if the task would no longer find that data
-   */
-  readonly abandonedData?: string[];
-  /**
    * Time limit for the start of each replica, in seconds, including the pull of its image. A deploy fails if the replica does
    * not run by then, and an update goes back to the old version.
    *

@@ -4,15 +4,17 @@
 # The mount at this path names the folder that keeps them; see definition-format.ts.
 readonly IMAGE_VOLUMES=/.image-volumes
 
-# Replaces that mount with one for each of PATHS, in CDKTF_MESOS_VOLUMES and CDKTF_MESOS_MOUNTS. Call it before anything hides the image.
+# Replaces that mount with one for each of PATHS and for CDKTF_MESOS_KEPT_VOLUME, in CDKTF_MESOS_VOLUMES and CDKTF_MESOS_MOUNTS. Call it
+# before anything hides the image.
 add_image_volumes() { # ROOT PATHS
   local root=$1 mode data sub_path path target outer store='' folder filled count=0
+  local paths=$2${CDKTF_MESOS_KEPT_VOLUME:+$'\n'$CDKTF_MESOS_KEPT_VOLUME}
   # The other mounts by their targets. A writable volume has its folder as the value.
   local -A others=()
   while IFS=$'\t' read -r mode data sub_path path _; do
     if [[ -z $path || $mode == volume ]]; then continue; fi
     if [[ $path == "$IMAGE_VOLUMES" ]]; then store=$(realpath "$data") folder=${sub_path%/}; fi
-    [[ -n $2 ]] || continue
+    [[ -n $paths ]] || continue
     target=$(path_in_root "$root" "$path") || continue
     if [[ $mode == RW ]]; then others[$target]=$data$sub_path; else others[$target]=-; fi
   done <<<"${CDKTF_MESOS_VOLUMES:-}"$'\n'"${CDKTF_MESOS_MOUNTS:-}"
@@ -36,7 +38,7 @@ add_image_volumes() { # ROOT PATHS
     others[$target]=-
     CDKTF_MESOS_VOLUMES+=$'\nRW\t'$store$'\t'$folder$path$'\t'$path
     CDKTF_MESOS_MOUNTS+=${CDKTF_MESOS_MOUNTS:+$'\nvolume\t'i$count$'\t-\t'$path}
-  done <<<"$2"
+  done <<<"$paths"
 
   [[ -n $store ]] || return 0
   CDKTF_MESOS_VOLUMES=$(outer_first "$root" <<<"$CDKTF_MESOS_VOLUMES")

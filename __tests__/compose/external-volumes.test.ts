@@ -1,0 +1,37 @@
+import { fillDefinition, volumeRefusal } from "../../launcher/services/volume-mounts";
+import type { TaskId } from "../../launcher/model/ids";
+import { type ComposeApplicationProps, ComposeMount } from "../../lib";
+import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
+import { declare } from "./application";
+
+/** The definition of the service `db`, which shares the volume `rows` with another one. */
+function definition(external: string, props: Partial<ComposeApplicationProps> = {}) {
+  const service = '{ image: app:1, volumes: ["rows:/data"] }';
+  const yaml = `services: { db: ${service}, other: ${service} }\nvolumes: { rows: { external: ${external} } }`;
+  return taskInfo(declare(yaml, {}, props).spec("db"), "db-1");
+}
+
+const fillWords = (info: ReturnType<typeof definition>) =>
+  fillDefinition({ id: "db-1-1", replica: "db-1" } as TaskId, info, "").command?.arguments?.slice(-2);
+
+describe("an external volume", () => {
+  it.each(["true", '"true"', "{ name: old }"])("must exist on the agent with external: %s", (external) => {
+    expect(fillWords(definition(external))).toEqual(["volumes/rows", "existing:own"]);
+  });
+
+  it.each(["false", '"false"'])("is an ordinary one with external: %s", (external) => {
+    expect(fillWords(definition(external))).toEqual(["volumes/rows", "own"]);
+  });
+
+  it("may start empty for all services if one has consent", () => {
+    const services = { other: { mounts: { "/data": ComposeMount.VOLUME } } };
+
+    expect(fillWords(definition("true", { services }))).toEqual(["volumes/rows", "own"]);
+  });
+
+  it("fails the deploy with the command that copies its data", () => {
+    expect(volumeRefusal(definition("true"), "Command exited with status 33")).toContain(
+      "npx cdktf-mesos cp --archive --volume FOLDER blog-data:/volumes/rows",
+    );
+  });
+});
