@@ -4,6 +4,7 @@ import * as fs from "node:fs";
 import { dirname, join } from "node:path";
 
 import { macosPath } from "../../development/macos/macos-path";
+import { METADATA_KEY } from "../../lib/contracts/resource-metadata";
 import type { DeployedCluster } from "../../tools/cluster-client/deployed-cluster";
 import { withKeyAgents } from "../../tools/cluster-client/ssh/key-agent";
 import { sshArgs } from "../../tools/cluster-client/ssh/ssh-args";
@@ -24,6 +25,7 @@ const PROGRAM = `
 const { App, TerraformStack, TerraformVariable } = require("cdktf");
 const { onNode } = require("cdktf-mesos/lib/mesos/ssh/connection");
 const { TerraformData } = require("cdktf-mesos/lib/private/terraform-data");
+const { withMetadata } = require("cdktf-mesos/lib/private/with-metadata");
 
 const app = new App();
 const stack = new TerraformStack(app, "demo");
@@ -32,9 +34,10 @@ const ssh = {
   privateKeyFile, user: "machine", port: PORT, connectTimeoutSec: 20,
   bastionPrivateKeyFile, bastionUser: "bastion", bastionPort: PORT, bastionHost: "127.0.0.1",
 };
-new TerraformData(stack, "Login", {
+const login = new TerraformData(stack, "Login", {
   provisioners: onNode(stack, ssh, { host: "127.0.0.1" }, [{ type: "remote-exec", inline: ["ssh-add -l >forwarded || true"] }]),
 });
+withMetadata(login, () => ({ keyFiles: [privateKeyFile, bastionPrivateKeyFile] }));
 app.synth();
 `;
 
@@ -193,8 +196,8 @@ describeTerraform(
       "scripts log in with a key that only the state names, if the stack has the %s one",
       async (key) => {
         nameAgent();
-        const provisioner = [{ "local-exec": { environment: { SSH_KEY_FILE: at(key) } } }];
-        const template = { resource: { terraform_data: { Login: { provisioner } } } };
+        const login = { "//": { [METADATA_KEY]: { keyFiles: [at(key)] } } };
+        const template = { resource: { terraform_data: { Login: login } } };
         const env: Record<string, string> = {
           ...(await agentEnvironment(template, { args: [], destroys: false })),
           SSH_HOSTS: `127.0.0.1/removed/removed///${at("held.pub")}`,
