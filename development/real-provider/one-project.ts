@@ -20,7 +20,10 @@ export function writeOneProject(
   const modules = Object.entries(stacks).map(([name, stack]) => {
     const template = readStack(stack);
     mkdirSync(join(folder, name), { recursive: true });
-    const asModule = { ...withoutLogins(template), provider: undefined };
+    // AWS's provider comes from the root, but the format's gate needs its own
+    const { terraform } = template.provider ?? {};
+    const provider = terraform === undefined ? undefined : { terraform };
+    const asModule = { ...withoutLogins(template), provider };
     writeFileSync(join(folder, name, "cdk.tf.json"), replaceAll(asModule, replacements));
     // a stack names its files relative to the folder in which Terraform runs
     if (existsSync(join(stack, "assets"))) {

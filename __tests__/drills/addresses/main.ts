@@ -25,7 +25,8 @@ function main(): void {
     services: {
       proxy: { keepImageVolumes: false, routes: [{ port: 80 }] },
       pool: { keepImageVolumes: false },
-      db: { keepImageVolumes: false },
+      // A replica that stops first may get its old address back, which would prove nothing.
+      db: { keepImageVolumes: false, updateStrategy: UpdateStrategy.START_FIRST },
       app: {
         keepImageVolumes: false,
         updateStrategy: UpdateStrategy.START_FIRST,
