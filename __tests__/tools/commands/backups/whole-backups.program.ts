@@ -3,6 +3,7 @@ import { outputOf, Site } from "./site";
 
 /** Cuts an archive between two files, where tar sees no error. */
 const AT_HEADER = `head -c ${512 * 2 + 7 * (512 + 8704)}`;
+const IN_FILE = "head -c 51200";
 
 let site: Site;
 beforeEach(() => {
@@ -52,9 +53,9 @@ it("proves that a backup is whole although the sizes of all cannot be listed", a
 describe("a backup of an earlier release that is cut off", () => {
   it.each([
     ["restore db", AT_HEADER, "restore db "],
-    ["restore db --from repository", "head -c 102400", "restore db "],
+    ["restore db --from repository", IN_FILE, "restore db "],
     ["recover --from repository", AT_HEADER, "--backup db="],
-    ["recover", "head -c 102400", "--backup db="],
+    ["recover", IN_FILE, "--backup db="],
   ])("is refused by %s after %s, which names the newest whole one", async (line, cut, advice) => {
     const good = site.storeUnsealed();
     site.fill("present");
