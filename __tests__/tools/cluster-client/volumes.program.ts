@@ -288,6 +288,18 @@ describe("the script volume-data", () => {
     });
   });
 
+  it("resumes a task at the end of the lock, if its copy was killed", async () => {
+    const pid = await startTask();
+    const isPaused = () => /^State:\tT/m.test(fs.readFileSync(`/proc/${pid}/status`, "utf8"));
+    box.command("tar", "kill -9 $PPID");
+    await run("copy", folder, "volume-a");
+    expect(isPaused()).toBe(true);
+
+    await run("keep-turn", folder, "backup-1");
+
+    expect(isPaused()).toBe(false);
+  });
+
   it("prints no copy if its task is resumed meanwhile", async () => {
     box.command("tar", `kill -CONT ${await startTask()}; echo archive`);
 
