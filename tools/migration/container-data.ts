@@ -60,10 +60,13 @@ export function containerData(facts: Facts, declared: readonly DeclaredTask[]): 
     for (const copy of wanted) {
       const { path, to } = copy;
       const others = copies.flatMap((one) => (one.container === container ? [] : (one.to ?? [])));
+      // The folder that keeps a task's VOLUME has nothing at a path that its image does not declare.
+      const isUndeclared = path === variableIn(now.definition, KEPT_VARIABLE);
+      const taken = used.filter(({ folder }) => !isUndeclared || folder !== copy.store?.folder);
       if (now.data?.abandoned?.includes(`${container.name}:${path}`))
         disposed.push(`${container.name}:${path}`);
       else if (container.host === undefined) refusals.push(...outOfReach(now, path, volumes));
-      else if ([...used, ...others].some((other) => contains(to, other) || contains(other, to)))
+      else if ([...taken, ...others].some((other) => contains(to, other) || contains(other, to)))
         lose(
           path,
           `the volume ${to.volume} has other data there`,

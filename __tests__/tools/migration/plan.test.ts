@@ -62,6 +62,22 @@ describe("the data in the VOLUME of a task", () => {
     ]);
   });
 
+  it("includes the index of Elasticsearch, also if its service had a folder for an unread image", async () => {
+    const path = "/usr/share/elasticsearch/data";
+    const cluster = upgraded(SERVER, edit("compose.yaml", /box:1(?=\s+user)/, "elasticsearch:9"));
+    const store = {
+      container_path: "/.image-volumes",
+      host_path: "/v/app-data/data",
+      sub_path: "services/db",
+    };
+    const withStore = withDefinition(cluster, "app-db", (text) =>
+      text.replace('"volumes":[', `$&${JSON.stringify(store)},`),
+    );
+
+    for (const { copies } of [await planOf(cluster), await planOf(withStore)])
+      expect(copies).toMatchObject([{ path, to: { folder: `services/db${path}` } }]);
+  });
+
   describe("that mounts one volume twice", () => {
     const plan = (subPath: string) => {
       const mounts = `[{ volume, path: "/shared"${subPath} }, { volume, path: "/var/backups" }]`;

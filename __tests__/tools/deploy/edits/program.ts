@@ -72,7 +72,11 @@ export function synthesize(program: Program): Record<StackName, Template> {
     masters: Array.from({ length: program.masters }, (_, index) => ({ host: `192.0.2.${index + 1}` })),
   };
   const own = new HostCluster(base, "Mesos", { ...common, agents: [{ host: AGENT }] });
-  const imported = MesosCluster.fromAttributes(apps, "Imported", { ...common, masterUrl: "192.0.2.1:5050" });
+  const imported = MesosCluster.fromAttributes(apps, "Imported", {
+    ...common,
+    masterUrl: "192.0.2.1:5050",
+    plainMesos: false,
+  });
   const volumes = new Map(
     [...program.volumes].map(([name, deleteOnRemoval]) => [name, own.addVolume(name, { deleteOnRemoval })]),
   );
