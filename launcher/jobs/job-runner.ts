@@ -4,6 +4,7 @@
  * Every master follows all runs. Only the leading one starts them, and only once the agents have reported what they run: see census.ts.
  */
 import type { PollIntervals, Launcher, Part, Update } from "../daemon/part";
+import { areJobsHeld } from "../hand-over/files";
 import type { Leader, View } from "../model/view";
 import type { Host } from "../system/ports";
 import { NO_LEADER } from "./census";
@@ -152,7 +153,8 @@ export class JobRunner implements Part {
     const due = dueNow(plan, this.planner.now());
     if (due === undefined || live.length > 0 || follower.census.lacks !== undefined) return;
     if (!this.shared.isCurrent || !this.starter.isReady(job, follower, leadsSince)) return;
-    const mayStart = (): boolean => launcher.leads && this.currentFollower() === follower;
+    const mayStart = (): boolean =>
+      launcher.leads && this.currentFollower() === follower && !areJobsHeld(this.host);
     this.inBackground(this.starter.start(job, due.task, follower, mayStart));
   }
 

@@ -1,4 +1,5 @@
 import type { Launcher, LaunchRequest, LaunchResult } from "../daemon/part";
+import { areJobsHeld } from "../hand-over/files";
 import { damageText, isDamaged } from "../model/damage";
 import { labelOf, parseJson, type TaskInfo } from "../model/definition";
 import { fillId, type TaskId } from "../model/ids";
@@ -38,6 +39,7 @@ export async function startRun(launcher: Launcher, start: Start): Promise<Outcom
   );
   if (damaged !== undefined) return refused(damageText(damaged));
   if (isPaused(host, service)) return refused(PAUSED);
+  if (areJobsHeld(host)) return refused("the master is about to be replaced");
   const definition = { ...pinned(host, service, installed, launcher.view), task_id: { value: id } };
   if ((definition.container?.volumes ?? []).length === 0)
     return (await checkRoom(launcher, definition)) ?? launchRun(launcher, start, definition);

@@ -1,20 +1,9 @@
 /** The file `TASK.completion` beside a definition with `mayComplete`. It exists once a task of that definition has exited with 0, or has failed for good. */
+import type { Completion } from "../../lib/contracts/hand-over-format";
 import type { Host } from "../system/ports";
 import { parseJson } from "./definition";
 
-/** The last run of a definition that has exited with 0 by itself, or after whose failure the restart policy allows no more. */
-export interface Completion {
-  /** The ids of the task, its framework and its agent. */
-  readonly task: string;
-  readonly framework: string;
-  readonly agent: string;
-  /** Whether the replica has completed. False if it must run all the same, as after `restart`. */
-  readonly holds: boolean;
-  /** Why the replica stays down, if that run has failed. `holds` is false then. */
-  readonly failure?: string;
-  /** Grows with each change. Masters take the highest from each other, so no clock decides. */
-  readonly serial: number;
-}
+export type { Completion };
 
 type Store = Pick<Host, "files" | "paths">;
 

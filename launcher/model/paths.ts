@@ -1,3 +1,5 @@
+import { HAND_OVER_FOLDER } from "../../lib/contracts/hand-over-format";
+
 /** The paths of the launcher's files, and of the machine's files that it reads. */
 export interface Paths {
   /** The launcher's own folder, which outlasts a reboot. */
@@ -20,6 +22,8 @@ export interface Paths {
   readonly certificates: string;
   /** On the first master, the file that names the machine whose turn it is to reboot for updates. */
   readonly rebootTurn: string;
+  /** The records from before a master was replaced. */
+  readonly handOver: string;
   /** The units of systemd. */
   readonly units: string;
 }
@@ -38,6 +42,7 @@ export function pathsOf(root: string, system = ""): Paths {
     routerSettings: `${system}/etc/cdktf-mesos/router`,
     certificates: `${system}/var/lib/cdktf-mesos/router/certificates`,
     rebootTurn: `${system}/var/lib/cdktf-mesos/reboots/turn`,
+    handOver: `${system}${HAND_OVER_FOLDER}`,
     units: `${system}/etc/systemd/system`,
   };
 }

@@ -1,4 +1,4 @@
-import type { Pin } from "../../lib/contracts/pin-format";
+import { type Pin, pinWord } from "../../lib/contracts/pin-format";
 import { declaredJob } from "../commands/images/versions";
 import { readDefinition, readService, type Service } from "../model/declared";
 import type { TaskInfo } from "../model/definition";
@@ -22,6 +22,12 @@ export function currentOf(
     if (definition !== undefined) return { definition, generation: String(declaredAt) };
   }
   return declaredJob(host, name);
+}
+
+/** The pin of the version that this master wants, as a word; undefined if its image is no tag. */
+export function currentPinWord(host: Host, name: string): string | undefined {
+  const pin = pinOf(host, name, currentOf(host, name)?.definition);
+  return pin && pinWord(pin);
 }
 
 /** Undefined if the image is no tag. */

@@ -2,6 +2,7 @@
 import { parsePin, type Pin } from "../../lib/contracts/pin-format";
 import type { DeployOptions } from "../commands/deploy-options";
 import { readPrevious } from "../commands/services/previous";
+import { readHandOver } from "../hand-over/files";
 import type { TaskInfo } from "../model/definition";
 import type { Host } from "../system/ports";
 import { currentOf, pinOf } from "./current";
@@ -17,11 +18,12 @@ export function chosenPin(
 ): Pin | undefined {
   const tag = tagOf(uploaded);
   if (tag === undefined) return undefined;
-  const current =
-    pin === undefined ? pinOf(host, name, currentOf(host, name)?.definition) : parsePin(pin, tag);
-  const known = [...pulls.map((word) => parsePin(word, tag)), current].find((one) => one?.tag === tag);
+  const own = currentOf(host, name);
+  const word = pin ?? (own === undefined ? readHandOver(host, name)?.pin : undefined);
+  const current = word === undefined ? pinOf(host, name, own?.definition) : parsePin(word, tag);
+  const known = [...pulls.map((one) => parsePin(one, tag)), current].find((one) => one?.tag === tag);
   // Without a current one, the definitions may be damaged, and the stored pin holds.
-  if (known !== undefined || currentOf(host, name) === undefined) return known ?? { tag };
+  if (known !== undefined || own === undefined) return known ?? { tag };
   // If the program returns to a tag, the agents' own copies may be older than the image that ran.
   return { tag, digest: readHistory(host, name, tag)[0]?.image.split("@")[1] };
 }

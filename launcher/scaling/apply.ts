@@ -36,7 +36,7 @@ function addReplicas(host: Host, { name, wanted }: Service, count: number): void
 }
 
 /** Routers have a fixed number of places for the replicas of a service. */
-async function widenRoutes(host: Host, name: string, count: number): Promise<void> {
+export async function widenRoutes(host: Host, name: string, count: number): Promise<void> {
   const line = host.files.read(routesFile(host, name));
   if (line?.endsWith("\n"))
     await installRoutes(host, name, line.trimEnd().replace(/"copies":\d+/, `"copies":${count}`));

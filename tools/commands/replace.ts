@@ -20,14 +20,16 @@ import { tagOf } from "../terraform/plan";
 
 const HELP = `
 Folder volumes are copied through ~/.cdktf-mesos/volumes/. Their services run
-afterwards, even if you had stopped them.
+afterwards, even if you had stopped them, unless the only master was replaced.
 
-A master keeps its address. While the only master is replaced, all services are
-down. If that fails or you interrupt it, run the command again.
+A master keeps its address, and its records of jobs and services. While the only
+master is replaced, all services are down. If that fails or you interrupt it,
+run the command again.
 
 For machines without folder volumes, terraform apply -replace=aws_instance.NAME
-works too; deploy all stacks afterwards. To check such a plan first, use the
-command plan-guard, which refuses one that stops too many masters.
+works too, but loses the only master's records; deploy all stacks afterwards. To
+check such a plan first, use the command plan-guard, which refuses one that
+stops too many masters.
 ${CLUSTER_HELP}`;
 
 export const command: Command = new Command("replace")

@@ -114,7 +114,7 @@ describe("install-job", () => {
       ["slow", -86400],
       ["right", 0],
     ])("if the computer's clock is %s", async (_, ahead) => {
-      expect(await declaredAt(START + ahead - 300, START + ahead)).toBe(START - 300);
+      expect(await declaredAt(START + ahead - 30, START + ahead)).toBe(START - 30);
     });
 
     it("but never from the future, as when a right clock gives a new master the job of a fast one", async () => {
@@ -122,9 +122,9 @@ describe("install-job", () => {
     });
 
     it("and keeps that time when another computer repairs the job", async () => {
-      await declaredAt(START - 300, START);
+      await declaredAt(START - 30, START);
 
-      expect(await declaredAt(START - 300, START + 86400)).toBe(START - 300);
+      expect(await declaredAt(START - 30, START + 86400)).toBe(START - 30);
     });
   });
 

@@ -2,6 +2,7 @@ import { readService } from "../../../launcher/model/declared";
 import { currentOf } from "../../../launcher/pins/current";
 import { readHistory } from "../../../launcher/pins/history";
 import { digestOf, writePin } from "../../../launcher/pins/pins";
+import { handOver } from "../../../launcher/hand-over/command";
 import { pinWord } from "../../../lib/contracts/pin-format";
 import { Master, uploaded, UPLOADS } from "../services/master";
 
@@ -105,4 +106,13 @@ it("a rollback takes no image of another tag", async () => {
   const { code, stderr } = await master.command("set-image", ["web", `mysql:8@${digest(2)}`, day(2)]);
 
   expect([code, stderr]).toEqual([1, expect.stringContaining("is no version of its image")]);
+});
+
+it("a new master gets the pulled digest of the old one, and so the same version", async () => {
+  const [old, next] = [new PinningMaster(), new PinningMaster()];
+  await old.declare(1, { option: pull(7) });
+  next.files.put(`${next.paths.handOver}/web`, (await old.run("hand-over", handOver, [])).stdout);
+  await next.declare(2);
+
+  expect([next.digest(), next.wanted()[0]?.hash]).toEqual([digest(7), old.wanted()[0]?.hash]);
 });

@@ -45,9 +45,7 @@ it("a completion outlasts the replacement of one master after another", () =>
     await story.operator.deploy(ONCE, false);
     for (const master of story.masters) {
       await story.world.sleep(10);
-      for (const file of master.disk.list(PATHS.tasks)) master.disk.remove(`${PATHS.tasks}/${file}`);
-      master.disk.sync(PATHS.tasks);
-      await story.reboot(master);
+      await story.replace(master);
       await story.operator.deploy(ONCE, false);
     }
 

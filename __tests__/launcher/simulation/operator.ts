@@ -94,9 +94,9 @@ export class Operator {
     return outcomes;
   }
 
-  public installJob(spec: JobSpec): Promise<Outcome[]> {
+  public installJob(spec: JobSpec, generation = this.nextGeneration()): Promise<Outcome[]> {
     this.judge.jobs.set(spec.name, spec);
-    return this.upload("install-job", spec.name, jobUpload(spec), this.nextGeneration());
+    return this.upload("install-job", spec.name, jobUpload(spec), generation);
   }
 
   public async askRun(job: string): Promise<void> {

@@ -1,3 +1,4 @@
+import { PATHS } from "./host-process";
 import { Judge } from "./judge";
 import { LauncherMachine } from "./launcher-machine";
 import type { Agent } from "./mesos/agent";
@@ -50,6 +51,16 @@ export class Story {
     await this.world.sleep(30);
     for (const master of masters) master.boot();
     await this.world.sleep(30);
+  }
+
+  /** Puts a machine without services and jobs in the place of a master. */
+  public replace(master: LauncherMachine): Promise<void> {
+    const { disk } = master;
+    for (const folder of [PATHS.tasks, PATHS.jobs]) {
+      for (const file of disk.list(folder)) disk.remove(`${folder}/${file}`);
+      disk.sync(folder);
+    }
+    return this.reboot(master);
   }
 
   public agentOf(replica: string): Agent {

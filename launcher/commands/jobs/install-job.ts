@@ -1,5 +1,8 @@
+import { handOverFile } from "../../hand-over/files";
+import { takeOverJob } from "../../hand-over/jobs";
 import { checkSchedule, localText, nextTime } from "../../jobs/calendar";
-import { jobFile, parseSettings, readJob, type Settings, statusFiles } from "../../jobs/job-files";
+import { type Job, jobFile, parseSettings, readJob, type Settings, statusFiles } from "../../jobs/job-files";
+import { askForJobs } from "../../jobs/shared-runs";
 import { isDamaged } from "../../model/damage";
 import { labelOf, LABELS, parseJson, type TaskInfo, volumeResources } from "../../model/definition";
 import { asksForLatest, withUser } from "../../model/docker-rules";
@@ -68,12 +71,16 @@ async function install(
   await noteJobVersion(context, job);
   installPin(context, job, pin);
   const installed = isDamaged(context, jobFile(context, job, "job")) ? undefined : readJob(context, job);
+  const kept = takeOverJob(context, { name: job, hash }, installed);
   const declaredAt =
-    installed?.hash === hash ? installed.declaredAt : timeOfDeploy(context, generation, options);
-  if (options.staysStopped) files.write(jobFile(context, job, "paused"), `${context.clock.now()}\n`);
+    (installed?.hash === hash ? installed : kept?.job)?.declaredAt ??
+    (await startOfSchedule(context, { name: job, hash }, timeOfDeploy(context, generation, options)));
+  const pausedAt = options.staysStopped ? context.clock.now() : kept?.pausedAt;
+  if (pausedAt !== undefined) files.write(jobFile(context, job, "paused"), `${pausedAt}\n`);
   files.write(jobFile(context, job, "json"), `${JSON.stringify(definition)}\n`);
   files.write(jobFile(context, job, "job"), `${hash} ${declaredAt} ${label}\n`);
-  if (!options.staysStopped) files.remove(jobFile(context, job, "paused"));
+  if (pausedAt === undefined) files.remove(jobFile(context, job, "paused"));
+  files.remove(handOverFile(context, job));
   for (const file of [jobFile(context, job, "asked"), jobFile(context, job, "runs")])
     if (isDamaged(context, file)) files.remove(file);
   files.remove(statusFiles(context).refusal(job));
@@ -81,7 +88,21 @@ async function install(
 }
 
 /**
- * The time from which a schedule counts, by this master's clock. The generation is that time by the clock of the computer that deploys: a
+ * The time from which a schedule counts. A master that gets a job late and without a record, as after the loss of the only master,
+ * cannot know whether a past run has happened. Unless another master has the job, it waits for the next one.
+ */
+async function startOfSchedule(
+  host: Host,
+  { name, hash }: Pick<Job, "name" | "hash">,
+  deployedAt: number,
+): Promise<number> {
+  const now = Math.floor(host.clock.now());
+  if (now - deployedAt < SAME_CLOCK_SEC || host.files.exists(jobFile(host, name, "runs"))) return deployedAt;
+  return (await askForJobs(host)).find((one) => one.name === name && one.hash === hash)?.declaredAt ?? now;
+}
+
+/**
+ * The time of the deploy, by this master's clock. The generation is that time by the clock of the computer that deploys: a
  * fast one would hold runs back, and a slow one would make a run seem missed.
  */
 function timeOfDeploy({ clock }: Host, generation: string, options: DeployOptions): number {

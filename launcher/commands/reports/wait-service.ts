@@ -1,5 +1,6 @@
 import { NOT_RUNNING, QUEUED } from "../../../lib/contracts/script-lines";
 import { runsElsewhere } from "../../completions/rules";
+import { leftDownFile } from "../../hand-over/files";
 import { readCompletion } from "../../model/completion";
 import { readDefinition, readService, type Wanted } from "../../model/declared";
 import { firstOvertaken } from "../../model/missed-update";
@@ -48,6 +49,8 @@ export const waitService: Command = {
     const { wanted: all, scale } = service;
     const wanted = all.slice(0, scale?.replicas);
     if (all.length === 0) throw new Failure(`${name}: this master has no definition of it; deploy again`);
+    if (context.files.read(leftDownFile(context, name)) === `${all[0]?.declaredAt}`)
+      return context.log(`${name} stays down, as it was before the master was replaced`);
     const update = new AwaitedUpdate(context, service, args.includes("--started"));
     await new Wait(
       context,

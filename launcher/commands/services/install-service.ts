@@ -1,5 +1,7 @@
 import type { Amendment } from "../../../lib/contracts/amendment-format";
-import { inUse, readService, type Service } from "../../model/declared";
+import { handOverFile, leftDownFile } from "../../hand-over/files";
+import { keepState, keptState, staysDown } from "../../hand-over/services";
+import { inUse, readDefinition, readService, type Service } from "../../model/declared";
 import { parseJson, LABELS, type TaskInfo, volumeResources } from "../../model/definition";
 import { asksForLatest, withUser } from "../../model/docker-rules";
 import { parseTaskId } from "../../model/ids";
@@ -8,6 +10,7 @@ import { dropFormerSharers } from "../../model/sharers";
 import { chosenPin, installPin, pulledImage } from "../../pins/installation";
 import { hashWithImage, withImage } from "../../pins/other-image";
 import { installRoutes, prepareRoutes } from "../../routes/service-routes";
+import { widenRoutes } from "../../scaling/apply";
 import { installPolicy, versionsInUse } from "../../scaling/installation";
 import { noteUpdate, requireNoFailure } from "../../updates/service";
 import { giveUpJob } from "../change-of-kind";
@@ -36,15 +39,19 @@ export const installService: Command = {
   accepts: (args) => withoutOptions(args).length === 3 && /^\d{14}$/.test(args[2] ?? ""),
   // The launcher's process cannot read the user's home, or change the links for jobs and scales in Mesos' own folder.
   isHosted: (host, [name = "", path, ...options]) =>
-    path === "-" && kindOf(host, name) === "service" && !deployOptions(options).autoscaling,
+    path === "-" &&
+    kindOf(host, name) === "service" &&
+    !deployOptions(options).autoscaling &&
+    !host.files.exists(handOverFile(host, name)),
   async run(context, [given, path = "", generation, ...options]) {
     const name = requireName(given);
     const isGone = path !== "-" && !context.files.exists(path);
     if (isGone && (await hasInstalled(context, name, Number(generation)))) return;
     const upload = path === "-" ? pipedUpload(name, await context.input()) : claimUpload(context, name, path);
-    await changing(context, name, () =>
-      install(context, name, upload, Number(generation), deployOptions(options)),
-    );
+    await changing(context, name, async () => {
+      await install(context, name, upload, Number(generation), deployOptions(options));
+      context.files.remove(handOverFile(context, name));
+    });
   },
 };
 
@@ -68,7 +75,9 @@ async function install(
   const first = parseJson<TaskInfo>(upload.definition.split("\n", 1)[0]);
   const pin = chosenPin(context, name, first && amended(first, amendment), options);
   const additions = { amendment, image: pulledImage(pin) };
-  const desired = await desiredTasksOf(context, service, upload, additions, generation);
+  const declared = await desiredTasksOf(context, service, upload, additions, generation);
+  const kept = await keptState(context, service, declared, options);
+  const desired = withCopies(context, service, declared, kept?.scale?.replicas ?? 0, generation);
   if (isOutranked(service, desired, generation))
     throw new Failure(
       `${name}: another deploy has changed it meanwhile, and its version stays; to replace that, deploy again`,
@@ -84,22 +93,17 @@ async function install(
       volumeResources(one.resources ?? []),
     ),
   );
-  if (isUpdate(service, desired)) {
-    const current = options.autoscaling ? service : inUse(service);
-    const hashes = new Set(desired.map(({ hash }) => hash));
-    keepPrevious(context, current, await context.launcher.view(0, name), first, hashes);
-    const [served] = readPrevious(context, name);
-    await noteOutcome(context, service, served, first);
-    if (served !== undefined) await noteVersion(context, served, served.task_id.value.slice(-14));
-  }
+  if (isUpdate(service, desired)) await keepOldVersion(context, service, desired, first, options);
   noteUpdate(context, service, generation, desired[0]?.hash, options);
   installPin(context, name, pin);
   if (options.staysStopped && !service.isPaused)
     context.files.write(pausedFile(context, name), `${context.clock.now()}\n`);
   // In this order, no spare replica starts in between.
-  if (options.autoscaling) await installPolicy(context, service, options.autoscaling, desired.length);
+  if (kept !== undefined) await keepState(context, name, kept, desired);
+  if (options.autoscaling && !kept?.scale)
+    await installPolicy(context, service, options.autoscaling, desired.length);
   logStopped(context, await installWanted(context, service, desired, generation));
-  if (!options.autoscaling) writeScale(context, name, undefined);
+  if (!options.autoscaling && !kept?.scale) writeScale(context, name, undefined);
   if (options.staysStopped) {
     // Its routes could take requests away from a service that runs.
     context.files.write(unstartedFile(context, name), routes ?? "");
@@ -107,11 +111,38 @@ async function install(
   }
   context.files.remove(unstartedFile(context, name));
   await installRoutes(context, name, routes);
+  if (desired.length > declared.length) await widenRoutes(context, name, desired.length);
+  if (kept !== undefined && staysDown(kept)) {
+    context.files.write(leftDownFile(context, name), `${generation}`);
+    return context.launcher.reload(name);
+  }
   await startTasks(
     context,
     name,
     desired.map(({ task }) => task),
   );
+}
+
+/** Keeps the version that an update replaces, for a rollback and for the history of images. */
+async function keepOldVersion(
+  context: Context,
+  service: Service,
+  desired: readonly DesiredTask[],
+  next: TaskInfo | undefined,
+  { autoscaling }: DeployOptions,
+): Promise<void> {
+  const { name } = service;
+  const hashes = new Set(desired.map(({ hash }) => hash));
+  keepPrevious(
+    context,
+    autoscaling ? service : inUse(service),
+    await context.launcher.view(0, name),
+    next,
+    hashes,
+  );
+  const [served] = readPrevious(context, name);
+  await noteOutcome(context, service, served, next);
+  if (served !== undefined) await noteVersion(context, served, served.task_id.value.slice(-14));
 }
 
 async function desiredTasksOf(
@@ -142,6 +173,28 @@ async function desiredTasksOf(
     desired.push({ replica, task, hash, definition: JSON.stringify(definition) });
   }
   return desired;
+}
+
+/** Adds the replicas that `scale` had added. As there, they are copies of the first. */
+function withCopies(
+  context: Context,
+  service: Service,
+  declared: readonly DesiredTask[],
+  count: number,
+  generation: number,
+): readonly DesiredTask[] {
+  const [first] = declared;
+  if (first === undefined || count <= declared.length) return declared;
+  const original = parseJson<TaskInfo>(first.definition) ?? readDefinition(context, first.task);
+  const installedTask = taskFinder(service);
+  const copies = Array.from({ length: count - declared.length }, (_, index): DesiredTask => {
+    const [replica, { hash }] = [`${service.name}-${declared.length + index + 1}`, first];
+    const found = installedTask(replica, hash);
+    if (found !== undefined) return { replica, task: found, hash };
+    const task = `${replica}-${generation}`;
+    return { replica, task, hash, definition: JSON.stringify({ ...original, task_id: { value: task } }) };
+  });
+  return [...declared, ...copies];
 }
 
 function parseLine(name: string, line: string, generation: number): { replica: string; uploaded: TaskInfo } {

@@ -1,3 +1,4 @@
+import { handOverFile } from "../../hand-over/files";
 import { jobFile } from "../../jobs/job-files";
 import { readService, servedFile, type Service } from "../../model/declared";
 import { noteRemoval, versionOf } from "../../model/removals";
@@ -106,6 +107,7 @@ async function forget(context: Context, name: string): Promise<void> {
   for (const fileOf of [
     amendmentFile,
     formerSharersFile,
+    handOverFile,
     previousFile,
     pausedFile,
     unstartedFile,

@@ -7,6 +7,7 @@ import {
   readService,
   type Service,
 } from "../../model/declared";
+import { leftDownFile } from "../../hand-over/files";
 import { readCompletion, revokeCompletion } from "../../model/completion";
 import { pruneArchives } from "../../model/task-files";
 import { isSettled, type Task, type View } from "../../model/view";
@@ -130,7 +131,7 @@ function servingIn({ agents }: View): (task: Task) => boolean {
 export async function startTasks(context: Context, name: string, tasks: readonly string[]): Promise<void> {
   await releaseRoutes(context, name);
   for (const task of tasks) if (readCompletion(context, task)?.failure) revokeCompletion(context, task);
-  context.files.remove(pausedFile(context, name));
+  for (const fileOf of [pausedFile, leftDownFile]) context.files.remove(fileOf(context, name));
   await context.launcher.reload(name, tasks);
 }
 

@@ -3,6 +3,7 @@ import { Command } from "commander";
 import { owningMachines, synthesizedProject } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
 import { skipSynthOption, withEditsOption } from "../../command-line/synth-option";
+import { passSavedRecords } from "../../deploy/machines/hand-over";
 import { MachineStack } from "../../deploy/machines/machine-stack";
 import type { EditOptions } from "../../deploy/machines/other-edits";
 import { holdReboots } from "../../cluster-client/machines/night-reboots";
@@ -73,6 +74,7 @@ async function renew(project: DeployedProject, options: RenewOptions): Promise<v
   if (options.dryRun !== true) {
     await holdReboots(deployed, print);
     await finishCarrying(deployed);
+    await passSavedRecords(deployed);
   }
   const stack = await MachineStack.plan(StackRunner.open(project.folder, project.stack), deployed, options);
   const todo = toReplace(stack, options.accept === true);

@@ -85,8 +85,8 @@ export class MachineStack {
   }
 
   /**
-   * Replaces machines. A deploy to a new master waits for its services, which cannot start before their folder volumes are back. In that
-   * case the tasks are left out, and `deployTasks` must follow.
+   * Replaces machines. The tasks of a new master must not start before it has their records and folder volumes. So they are left out, and
+   * `deployTasks` must follow.
    *
    * @param folders the folder volumes that go with them
    * @param before runs once the plan is accepted
@@ -100,7 +100,7 @@ export class MachineStack {
     const addresses = machines.map(({ address }) => address);
     const runner = this.runner.withEnvironment(allowingLoss(folders));
     let targets = this.targetsFor(machines);
-    if (folders.length > 0 && machines.some(isMaster)) {
+    if (machines.some(isMaster)) {
       const first = await runner.withPlan({ targets, replaced: addresses }, async (planned) => {
         await checkPlan(planned, this.edits, addresses);
         return targetsBeside(taskResources(runner.template), planned.plan ?? {}, runner.template);
@@ -115,9 +115,10 @@ export class MachineStack {
     );
   }
 
-  /** Deploys the tasks that `replace` has left out, if any. */
-  public async deployTasks(): Promise<void> {
-    if (this.lacksTasks) await applyKeepingMachines(this.runner, { targets: this.targets }, ALREADY_CHECKED);
+  /** Deploys the tasks that `replace` has left out, if any. For `kept`, see `ApplyOptions`. */
+  public async deployTasks(kept: readonly string[]): Promise<void> {
+    if (this.lacksTasks)
+      await applyKeepingMachines(this.runner, { targets: this.targets }, { ...ALREADY_CHECKED, kept });
     this.lacksTasks = false;
   }
 
@@ -139,6 +140,8 @@ export interface ApplyOptions {
   readonly before?: () => Promise<void>;
   /** If set, other edits are checked against it, and printed. */
   readonly edits?: EditOptions;
+  /** As for `effectLines`. */
+  readonly kept?: readonly string[];
 }
 
 /** Options for a stack that has passed `checkPlan` before services were stopped. To refuse its edits now would leave those down. */
@@ -167,7 +170,7 @@ export async function checkPlan(
 export async function applyKeepingMachines(
   runner: StackRunner,
   scope: PlanScope,
-  { except = [], keepsServices, before, edits }: ApplyOptions = {},
+  { except = [], keepsServices, before, edits, kept }: ApplyOptions = {},
 ): Promise<void> {
   await runner.withPlan(scope, async (planned) => {
     refuseOtherChanges(planned.plan ?? {}, except);
@@ -180,7 +183,7 @@ export async function applyKeepingMachines(
     if (edits !== undefined && planned.plan !== undefined) {
       const answers = await askMasters(planned);
       refuseEdits(planned, answers, edits);
-      effectLines(planned.name, summarize(planned, answers, await askAgents(planned))).forEach(print);
+      effectLines(planned.name, summarize(planned, answers, await askAgents(planned)), kept).forEach(print);
     }
     await before?.();
     await applyShown(runner, planned);

@@ -86,9 +86,14 @@ function hasOtherDefinition(old: Change, declared: Change): boolean {
     .some(([key]) => after[key] !== undefined && after[key] !== before[key]);
 }
 
-/** The lines of a summary without the command's own work on machines and volumes; none if nothing is left. */
-export function effectLines(stack: string, summary: Summary): string[] {
-  const changes = ({ action }: { readonly action: string }) => action !== "check";
+/**
+ * The lines of a summary without the command's own work on machines and volumes; none if nothing is left.
+ *
+ * @param kept the services and jobs whose records a new master has got. A plan only seems to start or add them
+ */
+export function effectLines(stack: string, summary: Summary, kept: readonly string[] = []): string[] {
+  const changes = ({ name, action }: { readonly name: string; readonly action: string }) =>
+    action !== "check" && !(kept.includes(name) && (action === "start" || action === "add"));
   const lines = summaryLines(stack, {
     ...summary,
     machines: summary.machines.filter(

@@ -3,17 +3,14 @@ import { print } from "../../terminal/print";
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
 import { StackRunner } from "../../terraform/stack-runner";
-import { askPins, withPins } from "../../cluster-client/pins";
 import { carryFolders } from "../../cluster-client/volumes/carry-folders";
 import { refuseLostBackups } from "../../cluster-client/volumes/local-repositories";
+import { copyRecords, passSavedRecords, saveRecords } from "./hand-over";
 import { ALREADY_CHECKED, applyKeepingMachines, checkPlan, type MachineStack } from "./machine-stack";
 import { isMaster, type NamedMachine } from "../../cluster-client/machines/outdated";
 
-const LOST_PINS =
-  "the old master does not answer, so tags lose their digests; if you have pulled any, run deploy --pull afterwards";
-
 /**
- * Replaces machines with the data of their folder volumes, and gives new masters the services.
+ * Replaces machines with the data of their folder volumes, and gives new masters the services with their records.
  *
  * @param acceptLoss whether a folder that cannot be copied may start empty
  */
@@ -31,20 +28,18 @@ export async function replaceMachines(
   if (!stack.edits.withEdits)
     for (const other of services) await other.withPlan({}, (planned) => checkPlan(planned, stack.edits));
   if (mastersRunTasks(cluster) && machines.some(isMaster)) print(outageOfMaster(cluster));
-  // No other master could pass them on.
-  const isOnlyMaster = cluster.masters.length === 1 && machines.some(isMaster);
-  const pins = isOnlyMaster ? await askPins(cluster).catch(() => void print(LOST_PINS)) : [];
-  await withPins(pins ?? [], async () => {
-    await carryFolders({
-      cluster: project.cluster,
-      machines: names,
-      acceptLoss,
-      replace: (folders, before) => stack.replace(machines, folders, before),
-    });
-    if (!machines.some(isMaster)) return;
-    await stack.deployTasks();
-    for (const other of services) await applyKeepingMachines(other, {}, ALREADY_CHECKED);
+  const losesAllMasters = machines.filter(isMaster).length >= cluster.masters.length;
+  await carryFolders({
+    cluster: project.cluster,
+    machines: names,
+    acceptLoss,
+    replace: (folders, before) =>
+      stack.replace(machines, folders, losesAllMasters ? () => saveRecords(cluster, before) : before),
   });
+  if (!machines.some(isMaster)) return;
+  const kept = await (losesAllMasters ? passSavedRecords : copyRecords)(await project.cluster());
+  await stack.deployTasks(kept);
+  for (const other of services) await applyKeepingMachines(other, {}, { ...ALREADY_CHECKED, kept });
 }
 
 /** Whether the masters of a cluster are agents too. */

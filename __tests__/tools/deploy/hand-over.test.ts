@@ -1,0 +1,80 @@
+/** The records of the only master must reach the new one, also if the replacement is interrupted. */
+import { mkdtempSync, rmSync } from "node:fs";
+import os from "node:os";
+import { join } from "node:path";
+import type { HandOver } from "../../../lib/contracts/hand-over-format";
+import type { DeployedCluster } from "../../../tools/cluster-client/deployed-cluster";
+import { onEach, onHost } from "../../../tools/cluster-client/ssh/run";
+import { passSavedRecords, saveRecords } from "../../../tools/deploy/machines/hand-over";
+import { print } from "../../../tools/terminal/print";
+
+jest.mock("../../../tools/cluster-client/ssh/run");
+jest.mock("../../../tools/terminal/print");
+
+const WEB: HandOver = { name: "web", hash: "h", service: { completions: {} } };
+
+/** The records of the master; undefined if it does not answer. */
+let records: HandOver[] | undefined;
+let received: unknown[];
+let home: string;
+
+beforeEach(() => {
+  [records, received, home] = [[WEB], [], mkdtempSync(join(os.tmpdir(), "hand-over-"))];
+  jest.spyOn(os, "homedir").mockReturnValue(home);
+  const run = { host: "a", status: 0, stdout: "", stderr: "" };
+  jest.mocked(print).mockClear();
+  jest
+    .mocked(onEach)
+    .mockImplementation(async () => [
+      records === undefined
+        ? { ...run, status: 255 }
+        : { ...run, stdout: records.map((one) => `${JSON.stringify(one)}\n`).join("") },
+    ]);
+  jest.mocked(onHost).mockImplementation(async (_cluster, _host, _command, { input = "" } = {}) => {
+    received.push(
+      ...input
+        .trimEnd()
+        .split("\n")
+        .map((line) => JSON.parse(line.replace(/^\S+/, "")) as unknown),
+    );
+    return run;
+  });
+});
+afterEach(() => {
+  jest.restoreAllMocks();
+  rmSync(home, { recursive: true });
+});
+
+const clusterOn = (instance: string) =>
+  ({ name: "one", masters: ["a"], instanceIds: new Map([["a", instance]]) }) as unknown as DeployedCluster;
+
+it("gives them to the new master once, without the stops of the replacement itself", async () => {
+  await saveRecords(clusterOn("old"), async () => void (records = [{ ...WEB, hash: "later", pausedAt: 5 }]));
+
+  expect(await passSavedRecords(clusterOn("old"))).toEqual([]);
+  expect(await passSavedRecords(clusterOn("new"))).toEqual(["web"]);
+  expect(await passSavedRecords(clusterOn("new"))).toEqual([]);
+  expect(received).toEqual([{ ...WEB, hash: "later" }]);
+});
+
+it.each([
+  ["is gone", "old", undefined],
+  ["is a new one without records", "second", []],
+])("keeps them if the command is run again, and the master %s", async (_, instance, answer) => {
+  await saveRecords(clusterOn("old"));
+  records = answer;
+  await saveRecords(clusterOn(instance));
+  await passSavedRecords(clusterOn("new"));
+
+  expect([received, jest.mocked(print).mock.calls]).toEqual([[WEB], []]);
+});
+
+it("does not trust those of a failed run after a day, and says that they are lost", async () => {
+  await saveRecords(clusterOn("old"));
+  jest.spyOn(Date, "now").mockReturnValue(Date.now() + 25 * 3600 * 1000);
+  records = undefined;
+  await saveRecords(clusterOn("old"));
+
+  expect(await passSavedRecords(clusterOn("new"))).toEqual([]);
+  expect(print).toHaveBeenCalledWith(expect.stringContaining("its records are lost"));
+});

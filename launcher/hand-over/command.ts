@@ -1,0 +1,38 @@
+import type { Command, Context } from "../commands/command";
+import { type Job, jobNames, readJob } from "../jobs/job-files";
+import { readServices } from "../model/declared";
+import type { Host } from "../system/ports";
+import { holdJobs } from "./files";
+import { jobHandOver } from "./jobs";
+import { serviceHandOver } from "./services";
+
+/** How long the runs of jobs may take to end, in seconds. The replacement ends those that run on its machines. */
+const WAIT_SEC = 300;
+
+/** Prints the records for a new master, each as a line of JSON. With `--last`, this one starts no more runs, and waits for those that have begun. */
+export const handOver: Command = {
+  usage: "[--last]",
+  accepts: (args) => args.length === 0 || args.join() === "--last",
+  async run(context, [isLast]) {
+    if (isLast) await finishJobs(context);
+    const records = [
+      ...[...readServices(context).values()].map((service) => serviceHandOver(context, service)),
+      ...jobsOf(context).map((job) => jobHandOver(context, job)),
+    ];
+    context.print(records.map((one) => `${JSON.stringify(one)}\n`).join(""));
+  },
+};
+
+function jobsOf(host: Host): Job[] {
+  return jobNames(host).flatMap((name) => readJob(host, name) ?? []);
+}
+
+async function finishJobs(context: Context): Promise<void> {
+  const { clock, periods } = context;
+  if (jobNames(context).length === 0) return;
+  holdJobs(context);
+  const deadline = clock.elapsed() + WAIT_SEC;
+  // A run that was just being started needs a moment to reach the record.
+  do await clock.sleep(periods.GAP_SEC);
+  while (clock.elapsed() < deadline && jobsOf(context).some(({ runs }) => runs[0]?.ended === 0));
+}

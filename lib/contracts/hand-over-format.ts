@@ -1,0 +1,44 @@
+/** The records that only masters hold, as `replace` and `renew` pass them to a new master. They have no secrets. */
+import type { Scale } from "./scale-format";
+
+/** On a master, it has a file with a `HandOver` for each service and job, until a deploy installs that. */
+export const HAND_OVER_FOLDER = "/var/lib/cdktf-mesos/hand-over";
+
+/** The records of one service or job. Apart from the pin and the runs, they hold only while its definition stays the same. */
+export interface HandOver {
+  readonly name: string;
+  /** The hash of the job, or of the service's first replica. */
+  readonly hash: string;
+  /** The digest of its tag, as from `pinWord`. */
+  readonly pin?: string;
+  /** Only present if it is stopped: since when, in seconds since 1970. */
+  readonly pausedAt?: number;
+  readonly service?: {
+    /** By the names of their replicas. */
+    readonly completions: Readonly<Record<string, Completion | undefined>>;
+    readonly scale?: Scale;
+    readonly hasServed?: boolean;
+  };
+  readonly job?: {
+    /** The time from which its schedule counts, in seconds since 1970. */
+    readonly declaredAt: number;
+    /** The time of the last run that was asked for, as in the id of a task, or 0. */
+    readonly asked: number;
+    /** The lines of its record. */
+    readonly runs: string;
+  };
+}
+
+/** The last run of a definition that has exited with 0 by itself, or after whose failure the restart policy allows no more. */
+export interface Completion {
+  /** The ids of the task, its framework and its agent. */
+  readonly task: string;
+  readonly framework: string;
+  readonly agent: string;
+  /** Whether the replica has completed. False if it must run all the same, as after `restart`. */
+  readonly holds: boolean;
+  /** Why the replica stays down, if that run has failed. `holds` is false then. */
+  readonly failure?: string;
+  /** Grows with each change. Masters take the highest from each other, so no clock decides. */
+  readonly serial: number;
+}
