@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { Testing } from "cdktf";
 import { type ComposeServiceOptions, HealthCheck, MesosJob, MesosTask, UpdateStrategy } from "../../lib";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
+import { HEALTH_CHECK_VARIABLE } from "../../lib/contracts/definition-format";
 import { LISTENS_LABEL, RESTART_LABEL, RETRIES_LABEL } from "../../lib/contracts/lifecycle-format";
 import type { CompleteTask, TaskSpec } from "../../lib/mesos/workloads/task-properties/task-rules";
 import { testCluster, testStack } from "../support/stacks";
@@ -40,6 +41,18 @@ describe("a check", () => {
     expect(Launcher.of(cluster).specs[0]?.healthCheck?._info()).toMatchObject({
       consecutive_failures: NEVER,
     });
+  });
+
+  it.each([
+    ["", {}, "watch"],
+    ["", ROUTED, "watch"],
+    ["healthcheck: {disable: true}", {}, undefined],
+    ["healthcheck: {test: [NONE]}", {}, undefined],
+    ["healthcheck: {test: ok}", {}, undefined],
+    ["", { healthCheck: HealthCheck.tcp(8000) }, undefined],
+    ["", { routes: [{ port: 8000, healthPath: "/" }] }, undefined],
+  ])("of the image judges updates unless the user has another, or none: %j, %j", (keys, options, value) => {
+    expect(specOf(web(keys), options).environment[HEALTH_CHECK_VARIABLE]).toBe(value);
   });
 
   it("is not added for the published port of a single replica", () => {

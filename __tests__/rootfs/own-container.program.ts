@@ -99,6 +99,7 @@ function start(script: string, settings: object = {}, own: object = {}, isQuick 
   const executor = () => firstProcessBelow(child.pid ?? 0) as number;
   return {
     framework,
+    sandbox,
     lines,
     executor,
     ended: once(child, "close"),
@@ -119,6 +120,45 @@ function enter(...args: string[]) {
 }
 
 const describeAsRoot = process.getuid?.() === 0 ? describe : describe.skip;
+
+describeAsRoot("the HEALTHCHECK of an image", () => {
+  const resultOf = ({ sandbox }: { sandbox: string }) => fs.readFileSync(`${sandbox}/image-health`, "utf8");
+  const SCRIPT = "trap 'exit 7' TERM; echo ready; while :; do sleep 100 & wait; done";
+  const watching = (check: string) => ({
+    HEALTH_CHECK: "watch",
+    IMAGE_CHECK: JSON.stringify(["sh", "-c", check]),
+    IMAGE_CHECK_SEC: "1 2",
+  });
+
+  it("runs in the container, has its last result in the sandbox, and neither ends the task nor keeps it", async () => {
+    const task = start(SCRIPT, watching("cat /healthy"));
+    await task.prints("ready");
+    await eventually(() => /^failed\n.*No such file/.test(resultOf(task)), 60_000);
+    task.check("check-task", "touch", "/healthy");
+    await eventually(() => resultOf(task) === "passed\n", 60_000);
+    expect([resultOf(task), task.lines()]).toEqual(["passed\n", ["ready"]]);
+    process.kill(task.executor(), "SIGTERM");
+
+    expect(await task.ended).toEqual([7, null]);
+  });
+
+  it("fails at its time limit, and writes through no link of the task", async () => {
+    const [own, target] = ["/mnt/mesos/sandbox/image-health", join(directory, "of-the-agent")];
+    const task = start(`mv ${own} ${own}.moved; ln -s ${target} ${own}; ${SCRIPT}`, watching("sleep 100"));
+    await task.prints("ready");
+    const moved = () => fs.readFileSync(`${task.sandbox}/image-health.moved`, "utf8");
+    await eventually(() => moved().startsWith("failed"), 60_000);
+
+    expect([moved().trim(), fs.existsSync(target)]).toEqual(["failed", false]);
+  });
+
+  it("may be missing", async () => {
+    const task = start(SCRIPT, { HEALTH_CHECK: "watch" });
+    await task.prints("ready");
+
+    expect(resultOf(task)).toBe("none\n");
+  });
+});
 
 describeAsRoot("a container of V11", () => {
   let task: ReturnType<typeof start>;

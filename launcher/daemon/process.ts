@@ -87,6 +87,8 @@ export class LauncherProcess implements Launcher {
       if (service.installed.length > 0) this.services.set(name, service);
       else this.services.delete(name);
     }
+    for (const one of name === undefined ? this.services.keys() : [name])
+      this.watcher.imageChecks.reload(one, this.services.get(one));
     if (name === undefined || !this.services.has(name)) this.removals = readRemovals(this.host);
     this.tell((part) => part.reload?.(name));
     this.launches.step();

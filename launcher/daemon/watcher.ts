@@ -1,6 +1,7 @@
 import type { MasterState } from "../model/mesos-json";
 import { type View, viewOf } from "../model/view";
 import type { Host } from "../system/ports";
+import { ImageChecks } from "../updates/image-checks";
 import { Shutdowns } from "./shutdowns";
 
 /** The pause after each answer, as a multiple of the time it took, and its limits in seconds. It leaves the leader time for other work. */
@@ -12,6 +13,7 @@ export class Watcher {
   public state?: MasterState;
   /** When the leader was asked for that view, by `Clock.elapsed`. */
   public askedAt = -Infinity;
+  public readonly imageChecks: ImageChecks;
   private readonly shutdowns: Shutdowns;
   private waiting: ((view: View) => void)[] = [];
   private isAsking = false;
@@ -24,6 +26,7 @@ export class Watcher {
   ) {
     this.view = viewOf(undefined, host.clock.now());
     this.shutdowns = new Shutdowns(host, () => void this.refresh());
+    this.imageChecks = new ImageChecks(host, () => void this.refresh());
   }
 
   /** Seconds since the leader was asked for the view. */
@@ -54,7 +57,7 @@ export class Watcher {
     this.next = undefined;
     this.isAsking = true;
     this.state = await mesos.state();
-    this.view = this.shutdowns.addTo(viewOf(this.state, now));
+    this.view = this.shutdowns.addTo(this.imageChecks.addTo(viewOf(this.state, now)));
     this.askedAt = began;
     this.isAsking = false;
     const rest = Math.min(Math.max(REST.factor * (clock.elapsed() - began), REST.least), REST.most);

@@ -89,6 +89,8 @@ export interface Task extends TaskId {
   readonly checkPassed?: boolean;
   /** Only present while it does not listen on this port, and has no check that the user wrote. */
   readonly closedPort?: string;
+  /** Only present while it is the new version in an update, and has not passed the `HEALTHCHECK` of its image. It is not healthy then. */
+  readonly imageCheck?: { readonly output: string; readonly mayHaveWritten: boolean };
   /** Whether it is to end once another task runs its replica. */
   readonly isMoving: boolean;
   /** Only present if it is the run of a job. */

@@ -15,6 +15,8 @@ export interface ServiceUpdate {
   readonly limitSec: number;
   /** Whether a version that keeps crashing fails early, even while the old one serves. */
   readonly givesUp?: boolean;
+  /** Whether the new version must pass the `HEALTHCHECK` of its image: the old one has passed its own, or had none. */
+  readonly needsImageCheck?: boolean;
   /** Whether a deploy has seen it succeed. The masters then never undo it by themselves. */
   readonly isConfirmed?: boolean;
   /** Why it was undone, unless its own deploy did that. */

@@ -28,7 +28,7 @@ export function noteUpdate(
   service: Service,
   generation: number,
   hash: string | undefined,
-  { limitSec, givesUp, application }: DeployOptions,
+  { limitSec, givesUp, application, needsImageCheck }: DeployOptions & Pick<ServiceUpdate, "needsImageCheck">,
 ): void {
   const { name } = service;
   const whole = application === undefined ? undefined : readApplication(host, application);
@@ -43,6 +43,7 @@ export function noteUpdate(
     generation,
     limitSec,
     givesUp,
+    needsImageCheck,
     ...(whole && { application, deploy: whole.deploy, version: whole.versions[name] }),
   });
 }
@@ -112,8 +113,17 @@ export async function repeatUpdate(
   const replaced = versionBefore(context, service, hashes[0]);
   await noteOutcome(context, service, undefined, undone[0]);
   await switchTo(context, service, undone, generation, { keepsPrevious: true });
-  const { limitSec, givesUp, application } = update;
-  const repeated = { generation, limitSec, givesUp, application, deploy, version, isRepeated: true };
+  const { limitSec, givesUp, needsImageCheck, application } = update;
+  const repeated = {
+    generation,
+    limitSec,
+    givesUp,
+    needsImageCheck,
+    application,
+    deploy,
+    version,
+    isRepeated: true,
+  };
   writeUpdate(context, name, { ...replaced, ...repeated });
   await context.launcher.reload(name);
 }

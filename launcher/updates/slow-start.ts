@@ -15,6 +15,22 @@ export function hasRunFor(task: Task, wanted: readonly Wanted[], now: number, se
   );
 }
 
+/** Such a task that has not passed its image's check, and has a writable volume. It may have got requests, so the old version must not return. */
+export function sickWriter(
+  tasks: readonly Task[],
+  wanted: readonly Wanted[],
+  now: number,
+  seconds = 0,
+): Task | undefined {
+  return tasks.find((task) => task.imageCheck?.mayHaveWritten && hasRunFor(task, wanted, now, seconds));
+}
+
+/** What the user must know of a task that has not passed its image's check. */
+export function imageCheckText({ replica, imageCheck }: Task): string {
+  const output = imageCheck?.output ? `: ${imageCheck.output}` : "";
+  return `${replica} has not passed its image's HEALTHCHECK${output}; if that check is wrong, write a 'healthcheck', or one with 'disable: true'`;
+}
+
 /** Such a task that fails only our own check of its port. */
 export function slowStarter(
   tasks: readonly Task[],

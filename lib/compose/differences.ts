@@ -77,8 +77,8 @@ export const DIFFERENCES = {
     instead: "Raise the property `startTimeoutSec`, or disable the check.",
   },
   "image-healthcheck": {
-    here: "An image's `HEALTHCHECK` runs only if another service waits for it.",
-    reason: "Mesos needs the check before it pulls the image.",
+    here: "An image's `HEALTHCHECK` only decides whether an update has succeeded, unless another service waits for it.",
+    reason: "Many such checks never pass with another command or port.",
     instead: "Write `healthcheck.test`.",
   },
   "copied-mounts": {

@@ -1,4 +1,5 @@
 /** A service starts, is checked, restarts and is updated as under Docker. */
+import { HEALTH_CHECK_VARIABLE, WATCHES_IMAGE } from "../contracts/definition-format";
 import { IF_SERVED, RESTART_LABEL, RETRIES_LABEL } from "../contracts/lifecycle-format";
 import { UpdateStrategy } from "../mesos/workloads/task-properties/update-strategy";
 import { restartLimitOf } from "./planning/order";
@@ -16,8 +17,15 @@ export function withDockerLifecycle({ service, isJob }: PlannedService, properti
   const isServer =
     healthCheck !== undefined || [ports, expose, routes, publishedPorts].some(({ length }) => length > 0);
   const counted = service.options.healthCheck === undefined ? healthCheck?._withRetries() : undefined;
+  const { disable, test: [kind] = [] } = service.keys.healthcheck ?? {};
+  const hasOwnCheck = healthCheck !== undefined || routes.some(({ healthPath }) => healthPath !== undefined);
+  const watchesImage = !hasOwnCheck && !disable && kind !== "NONE";
   return defined({
     ...sized,
+    environment: {
+      ...properties.environment,
+      ...(watchesImage && { [HEALTH_CHECK_VARIABLE]: WATCHES_IMAGE }),
+    },
     healthCheck: counted?.check ?? healthCheck,
     // Two schedulers would do each job twice. Only requests gain from an overlap.
     updateStrategy: updateStrategy ?? (routes.length === 0 ? UpdateStrategy.STOP_FIRST : undefined),

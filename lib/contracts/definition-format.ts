@@ -174,6 +174,9 @@ export const ARGS_VARIABLE = "CDKTF_MESOS_ARGS";
 /** Variable with the source of a health check that the agent runs itself. */
 export const HEALTH_CHECK_VARIABLE = "CDKTF_MESOS_HEALTH_CHECK";
 
+/** Its value for a task that runs the `HEALTHCHECK` of its image, if that has one, only to judge updates. */
+export const WATCHES_IMAGE = "watch";
+
 /** Variable with the user of a task, by which agents start it as Docker does. The launcher adds it to definitions without a user. */
 export const USER_VARIABLE = "CDKTF_MESOS_USER";
 

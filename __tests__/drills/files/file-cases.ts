@@ -458,6 +458,7 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
         "lib/task-process.sh",
         "images/bin/supervise-task",
         "images/bin/check-task",
+        "images/bin/watch-health",
         "images/bin/task-command",
         ...["images/bin/check-port", "images/bin/task-init", "images/bin/run-attached"],
         ...["lib/task-identity.sh", "lib/task-namespaces.pl", "lib/task-rights.pl", "lib/seccomp.pl"],

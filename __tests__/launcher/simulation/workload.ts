@@ -1,11 +1,13 @@
 /** The services and jobs that a simulation deploys. */
 import {
   COMPLETE_VARIABLE,
+  HEALTH_CHECK_VARIABLE,
   LABELS,
   type Ranges,
   type Scalar,
   type TaskInfo,
   sharedResource,
+  WATCHES_IMAGE,
 } from "../../../launcher/model/definition";
 import { definitionOf } from "../support/mesos-state";
 import type { Random } from "./world/random";
@@ -26,6 +28,8 @@ export interface ServiceSpec {
   readonly labels?: Readonly<Record<string, string>>;
   readonly isSpread?: boolean;
   readonly mayComplete?: boolean;
+  /** Whether its agent runs the `HEALTHCHECK` of its image. */
+  readonly watchesImage?: boolean;
   readonly volume?: string;
   /** The folders of that volume that it mounts, instead of all of it. */
   readonly subPaths?: readonly string[];
@@ -136,13 +140,15 @@ export function serviceUpload(spec: ServiceSpec): string {
     (mount) =>
       spec.subPaths?.map((path) => ({ ...mount, container_path: `/${path}`, sub_path: path })) ?? [mount],
   );
+  const variables = [
+    ...(spec.mayComplete ? [{ name: COMPLETE_VARIABLE, value: "true" }] : []),
+    ...(spec.watchesImage ? [{ name: HEALTH_CHECK_VARIABLE, value: WATCHES_IMAGE }] : []),
+  ];
   const lines = Array.from({ length: spec.replicas }, (_, index) => ({
     ...info,
     container: { ...info.container, volumes },
     task_id: { value: `${name}-${index + 1}` },
-    ...(spec.mayComplete && {
-      command: { ...info.command, environment: { variables: [{ name: COMPLETE_VARIABLE, value: "true" }] } },
-    }),
+    ...(variables.length > 0 && { command: { ...info.command, environment: { variables } } }),
     resources: isSpread ? [...info.resources, spread] : info.resources,
     health_check: isChecked ? { type: "TCP", delay_seconds: 0 } : undefined,
   }));

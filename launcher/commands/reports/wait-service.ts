@@ -11,6 +11,7 @@ import { droppedOf, targetOf } from "../../protection/refusals";
 import { routesFile } from "../../routes/service-routes";
 import { eagerSecOf } from "../../services/check-retries";
 import { AwaitedUpdate } from "../../updates/awaited";
+import { imageCheckText } from "../../updates/slow-start";
 import { type Command, type Context, Failure, requireName } from "../command";
 import { withoutOptions } from "../deploy-options";
 import { endFrameworks } from "../ending";
@@ -259,10 +260,11 @@ class Wait {
       .map((words) => words.join(" "))
       .join(", ");
     const goal = `wanted TASK_RUNNING and healthy for ${this.stableSec}s`;
+    const sick = view.tasks.find(({ imageCheck }) => imageCheck !== undefined);
     return this.fail(
       view,
       shown ?? this.wanted[0],
-      `${what || "it does not stay healthy"} after ${this.timeoutSec}s, ${goal}${this.droppedText()}`,
+      `${what || "it does not stay healthy"} after ${this.timeoutSec}s, ${goal}${this.droppedText()}${sick ? `; ${imageCheckText(sick)}` : ""}`,
     );
   }
 

@@ -12,6 +12,7 @@ import { hashWithImage, withImage } from "../../pins/other-image";
 import { installRoutes, prepareRoutes } from "../../routes/service-routes";
 import { widenRoutes } from "../../scaling/apply";
 import { installPolicy, versionsInUse } from "../../scaling/installation";
+import { passesImageCheck } from "../../updates/image-checks";
 import { noteUpdate, requireNoFailure } from "../../updates/service";
 import { giveUpJob } from "../change-of-kind";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
@@ -94,7 +95,8 @@ async function install(
     ),
   );
   if (isUpdate(service, desired)) await keepOldVersion(context, service, desired, first, options);
-  noteUpdate(context, service, generation, desired[0]?.hash, options);
+  const needsImageCheck = (await passesImageCheck(context, service, desired[0]?.hash)) || undefined;
+  noteUpdate(context, service, generation, desired[0]?.hash, { ...options, needsImageCheck });
   installPin(context, name, pin);
   if (options.staysStopped && !service.isPaused)
     context.files.write(pausedFile(context, name), `${context.clock.now()}\n`);

@@ -89,6 +89,7 @@ export function mesosClient(cluster: Cluster, process: Process): Mesos {
     agentTasks: (endpoint) => askAgent(endpoint, agentTasks),
     read(endpoint, path) {
       if (path === "/monitor/statistics") return askAgent(endpoint, (agent) => statistics(cluster, agent));
+      if (path.includes("/image-health&")) return askAgent(endpoint, (agent) => imageHealth(agent, path));
       if (!path.endsWith(COMPLETIONS_ASSET)) return askAgent(endpoint, () => undefined);
       const machine = cluster.machineAt(endpoint);
       return request(process, machine, () => cluster.completions.get(machine)?.());
@@ -107,6 +108,15 @@ export function mesosClient(cluster: Cluster, process: Process): Mesos {
     },
     subscribe: (endpoint, call, to) => subscribe(cluster, process, endpoint, call, to),
   };
+}
+
+/** The file in which an agent has the result of an image's `HEALTHCHECK`. */
+function imageHealth({ executors, completed }: Agent, path: string): string | undefined {
+  const { task } =
+    [...executors.values(), ...completed].find((one) => path.includes(`/${one.task.framework}/`)) ?? {};
+  if (!task?.hasBegun) return undefined;
+  const results: Record<string, string> = { plain: "none", sick: "failed\nhealth check: no database" };
+  return JSON.stringify({ data: `${results[task.version.split("-")[0] ?? ""] ?? "passed"}\n` });
 }
 
 function statistics({ agents, load, world: { time } }: Cluster, agent: Agent): string {

@@ -14,7 +14,7 @@ export class Task {
   public readonly id: TaskId;
   public readonly info: TaskInfo;
   public readonly framework: string;
-  /** The tag of its image. It is `good`, `slow`, `ending`, `missing`, `crashing` or `unhealthy`, and a number. */
+  /** The tag of its image. It is `good`, `slow`, `ending`, `missing`, `crashing`, `unhealthy`, `sick` or `plain`, and a number. */
   public readonly version: string;
   public readonly volumes: readonly string[];
   public readonly isRun: boolean;

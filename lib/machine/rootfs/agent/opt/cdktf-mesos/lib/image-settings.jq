@@ -9,6 +9,9 @@ def check:
     elif $test[0] == "CMD-SHELL" then (.Shell // ["/bin/sh", "-c"]) + $test[1:]
     else [] end;
 
+# From nanoseconds, with Docker's default.
+def seconds: if type == "number" and . > 0 then [(. / 1e9 | ceil), 86400] | min else 30 end;
+
 # Absolute paths without "." and "..", outer ones first.
 def volumes:
   [.Volumes | objects | keys[] | select(explode | all(. >= 32))
@@ -22,6 +25,7 @@ def volumes:
     "CDKTF_MESOS_IMAGE_ENTRYPOINT=\($entrypoint)",
     "CDKTF_MESOS_IMAGE_STOP_SIGNAL=\(.StopSignal // "")",
     "CDKTF_MESOS_IMAGE_CHECK=\(check | tojson)",
+    (select(check != []) | .Healthcheck | "CDKTF_MESOS_IMAGE_CHECK_SEC=\(.Interval | seconds) \(.Timeout | seconds)"),
     "CDKTF_MESOS_IMAGE_VOLUMES=\(volumes | select(. != []) | join("\n"))"
   ]
   # Mesos refuses an image without any command, also if the task has arguments that replace it.

@@ -97,12 +97,24 @@ save_settings() {
   } >"$TASK_STATE/settings"
 }
 
+# Runs the image's HEALTHCHECK in the background. The launcher reads its result in this file of the sandbox.
+watch_health() {
+  if [[ ${settings[IMAGE_CHECK]:-[]} == '[]' ]]; then
+    echo none >image-health
+    return
+  fi
+  echo starting >image-health
+  # shellcheck disable=SC2086 # two numbers
+  env -i PATH="$PATH" "$OWN/watch-health" ${settings[IMAGE_CHECK_SEC]:-30 30} 3>>image-health </dev/null &>/dev/null &
+}
+
 # Starts a task that sees only its own processes: start_isolated COMMAND…
 start_isolated() {
   # These reap zombies themselves, and fail or warn unless they are process 1.
   if [[ $program == /init || ${program##*/} =~ ^(tini|tini-static|dumb-init|catatonit|s6-svscan|my_init)$ ]]; then settings[INIT]=none; fi
   save_settings
   if [[ -n ${CDKTF_MESOS_HELD:-} ]]; then exec perl -e sleep held "$OWN/run-attached" "$@"; fi
+  if [[ ${settings[HEALTH_CHECK]:-} == watch ]]; then watch_health || true; fi
   exec "$OWN/supervise-task" "$(stop_signal)" own "$TASK_STATE/pid" "$@"
 }
 

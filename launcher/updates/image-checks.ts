@@ -1,0 +1,132 @@
+/**
+ * Lets the `HEALTHCHECK` of an image decide whether an update has succeeded.
+ *
+ * Mesos needs a check before it pulls the image, so the agent runs this one itself: see `watch-health`. Outside an update, the result
+ * counts for nothing, because many images have a check that never passes with another command or port.
+ */
+import type { Context } from "../commands/command";
+import { oneLine } from "../jobs/runs";
+import { attemptsIn } from "../model/attempts";
+import { readDefinition, type Service } from "../model/declared";
+import { HEALTH_CHECK_VARIABLE, parseJson, type TaskInfo, WATCHES_IMAGE } from "../model/definition";
+import { nextLookSec } from "../model/periods";
+import type { Task, View } from "../model/view";
+import type { Start } from "../pins/reported-digest";
+import type { Host } from "../system/ports";
+import { currentUpdate, writesToVolume } from "./service";
+
+/** The file in a task's sandbox. Its first line is `none`, `starting`, `passed` or `failed`, and the output of a failed check follows. */
+const RESULT_FILE = "image-health";
+
+/** The longest pause between two questions to an agent, in seconds. */
+const ASK_SEC = 2;
+
+interface Result {
+  /** Whether the last check has passed, or the image has none. */
+  readonly isGood: boolean;
+  readonly output: string;
+}
+
+/** The result is no good if the agent does not answer, or has not written one. */
+async function resultOf({ mesos }: Host, { agents }: View, { id, framework, agent }: Start): Promise<Result> {
+  const endpoint = agents.find((known) => known.id === agent)?.endpoint;
+  const file = `/frameworks/${framework}/executors/${id}/runs/latest/${RESULT_FILE}`;
+  const answer = endpoint && (await mesos.read(endpoint, `/files/read?path=${file}&offset=0&length=2000`));
+  const [word, ...lines] = parseJson<{ data?: string }>(answer)?.data?.trim().split("\n") ?? [];
+  const output = lines.map((line) => line.replace(/^health check: /, "")).join(" ");
+  return { isGood: word === "none" || word === "passed", output: oneLine(output) };
+}
+
+function isWatched(definition: TaskInfo | undefined): boolean {
+  const variables = definition?.command?.environment?.variables ?? [];
+  return variables.some(({ name, value }) => name === HEALTH_CHECK_VARIABLE && value === WATCHES_IMAGE);
+}
+
+/**
+ * Whether the version that a deploy replaces is known not to fail its image's check. Call it before the new definitions are written.
+ *
+ * @param next the hash of the first new one
+ */
+export async function passesImageCheck(
+  host: Context,
+  service: Service,
+  next: string | undefined,
+): Promise<boolean> {
+  // An earlier update is not complete, and this one replaces the same version.
+  const begun = service.hasPrevious ? currentUpdate(host, service) : undefined;
+  if (begun !== undefined) return begun.needsImageCheck === true;
+  const [old] = service.wanted;
+  if (old === undefined || old.hash === next || !isWatched(readDefinition(host, old.id))) return false;
+  const view = await host.launcher.view(host.periods.VIEW_SEC, service.name);
+  // It may be stopped, or the leader may have got this deploy first.
+  const task =
+    view.tasks.find(({ hash, isFill, startedAt }) => hash === old.hash && !isFill && startedAt > 0) ??
+    attemptsIn(await host.mesos.tasks())
+      .filter(({ hash }) => hash === old.hash)
+      .map((attempt) => ({ ...attempt, id: attempt.task }))
+      .pop();
+  return task !== undefined && (await resultOf(host, view, task)).isGood;
+}
+
+/** The new version of a service, while its image's check decides. */
+interface Trial {
+  readonly hashes: ReadonlySet<string>;
+  readonly mayHaveWritten: boolean;
+}
+
+/** Shows the new tasks of an update as unhealthy until they have passed their image's check. All rules then follow from that. */
+export class ImageChecks {
+  private readonly trials = new Map<string, Trial>();
+  /** The last result of each task on trial, by its framework. */
+  private readonly results = new Map<string, Result>();
+
+  /** @param passed called when `addTo` would show another healthy task */
+  constructor(
+    private readonly host: Host,
+    private readonly passed: () => void,
+  ) {}
+
+  /** Call it whenever the files of a service have been read. */
+  public reload(name: string, service: Service | undefined): void {
+    this.trials.delete(name);
+    if (!service?.hasPrevious || !currentUpdate(this.host, service)?.needsImageCheck) return;
+    const definition = readDefinition(this.host, service.wanted[0]?.id ?? "");
+    const hashes = new Set(service.wanted.map(({ hash }) => hash));
+    if (isWatched(definition)) this.trials.set(name, { hashes, mayHaveWritten: writesToVolume(definition) });
+  }
+
+  /** Call it with each new view. */
+  public addTo(view: View): View {
+    if (view.leader === undefined || this.trials.size + this.results.size === 0) return view;
+    const gone = new Set(this.results.keys());
+    const tasks = view.tasks.map((task) => {
+      const trial = this.trials.get(task.service);
+      if (!trial?.hashes.has(task.hash) || task.state !== "TASK_RUNNING" || task.isFill) return task;
+      if (!gone.delete(task.framework)) void this.follow(view, task);
+      const { isGood = false, output = "" } = this.results.get(task.framework) ?? {};
+      return isGood ? task : failing(task, { output, mayHaveWritten: trial.mayHaveWritten });
+    });
+    for (const framework of gone) this.results.delete(framework);
+    return { ...view, tasks };
+  }
+
+  private async follow(view: View, task: Task): Promise<void> {
+    const { host, results } = this;
+    const began = host.clock.elapsed();
+    let last: Result = { isGood: false, output: "" };
+    results.set(task.framework, last);
+    for (;;) {
+      const result = await resultOf(host, view, task);
+      if (results.get(task.framework) !== last) return;
+      results.set(task.framework, (last = result));
+      if (result.isGood) return this.passed();
+      await host.clock.sleep(nextLookSec(host.clock.elapsed() - began, ASK_SEC));
+    }
+  }
+}
+
+/** It still gets requests if no other replica is healthy. */
+function failing(task: Task, imageCheck: Task["imageCheck"]): Task {
+  const { route } = task;
+  return { ...task, isHealthy: false, imageCheck, route: route?.rank === 2 ? { ...route, rank: 1 } : route };
+}
