@@ -8,15 +8,18 @@ import type { Context } from "../commands/command";
 import { oneLine } from "../jobs/runs";
 import { attemptsIn } from "../model/attempts";
 import { readDefinition, type Service } from "../model/declared";
-import { HEALTH_CHECK_VARIABLE, parseJson, type TaskInfo, WATCHES_IMAGE } from "../model/definition";
+import {
+  HEALTH_CHECK_VARIABLE,
+  IMAGE_HEALTH_FILE,
+  parseJson,
+  type TaskInfo,
+  WATCHES_IMAGE,
+} from "../model/definition";
 import { nextLookSec } from "../model/periods";
 import type { Task, View } from "../model/view";
 import type { Start } from "../pins/reported-digest";
 import type { Host } from "../system/ports";
 import { currentUpdate, writesToVolume } from "./service";
-
-/** The file in a task's sandbox. Its first line is `none`, `starting`, `passed` or `failed`, and the output of a failed check follows. */
-const RESULT_FILE = "image-health";
 
 /** The longest pause between two questions to an agent, in seconds. */
 const ASK_SEC = 2;
@@ -30,7 +33,7 @@ interface Result {
 /** The result is no good if the agent does not answer, or has not written one. */
 async function resultOf({ mesos }: Host, { agents }: View, { id, framework, agent }: Start): Promise<Result> {
   const endpoint = agents.find((known) => known.id === agent)?.endpoint;
-  const file = `/frameworks/${framework}/executors/${id}/runs/latest/${RESULT_FILE}`;
+  const file = `/frameworks/${framework}/executors/${id}/runs/latest/${IMAGE_HEALTH_FILE}`;
   const answer = endpoint && (await mesos.read(endpoint, `/files/read?path=${file}&offset=0&length=2000`));
   const [word, ...lines] = parseJson<{ data?: string }>(answer)?.data?.trim().split("\n") ?? [];
   const output = lines.map((line) => line.replace(/^health check: /, "")).join(" ");

@@ -177,6 +177,9 @@ export const HEALTH_CHECK_VARIABLE = "CDKTF_MESOS_HEALTH_CHECK";
 /** Its value for a task that runs the `HEALTHCHECK` of its image, if that has one, only to judge updates. */
 export const WATCHES_IMAGE = "watch";
 
+/** The file with that check's result, in the task's sandbox. Its first line is `none`, `starting`, `passed` or `failed`. Any output follows. */
+export const IMAGE_HEALTH_FILE = "image-health";
+
 /** Variable with the user of a task, by which agents start it as Docker does. The launcher adds it to definitions without a user. */
 export const USER_VARIABLE = "CDKTF_MESOS_USER";
 
