@@ -98,7 +98,7 @@ describeTerraform("one machine on AWS that is master and agent", () => {
     await run(`${DEPLOY} && npx cdktf-mesos stop idle`);
     // It exits with 2, because the image is simulated.
     await kept.shell("npx cdktf-mesos run nightly");
-    const cat = `sudo sh -c 'cd /opt/cdktf-mesos/launcher; cat jobs/*.runs tasks/*.paused'`;
+    const cat = `sudo sh -c 'cd /opt/cdktf-mesos/launcher; cat jobs/nightly.runs tasks/idle.paused'`;
     const records = () => run(`npx cdktf-mesos ssh master-1 -- "${cat}"`);
     const before = await records();
 

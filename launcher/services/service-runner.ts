@@ -73,6 +73,7 @@ export class ServiceRunner implements Part {
   /** Lets tasks start without the delay for their last failures. */
   public forgetFailures(tasks: readonly string[]): void {
     for (const slot of tasks.map((task) => this.slots.get(task))) {
+      if (slot?.definition.completion?.failure !== undefined) continue;
       slot?.recorder.set(withoutFailures(slot.recorder.record));
       slot?.recorder.save();
       slot?.pause(0);

@@ -154,6 +154,12 @@ export class Machines implements MachineWork {
     await onAll((await this.props.current()).masters, (host) => runAsRoot(this.cluster, host, line));
   }
 
+  public async markServers({ facts }: ClusterPlan, names: readonly string[]): Promise<void> {
+    const [folder, marks] = [`${shellWord(facts.root)}/tasks`, names.map((name) => `${name}.served`)];
+    const line = `mkdir -p -m 700 ${folder}; cd ${folder}; touch ${marks.join(" ")}; sync --file-system .`;
+    await onAll((await this.props.current()).masters, (host) => runAsRoot(this.cluster, host, line));
+  }
+
   public async scale({ old: { name, scale } }: Pair): Promise<void> {
     const cluster = await this.props.current();
     progress(`${this.name}: scaling ${name} to ${plural(scale ?? 0, "replica")}, as it was`);

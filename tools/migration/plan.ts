@@ -1,8 +1,9 @@
 /** The plan for one cluster: a pure function of what it has stored, and of the new program. */
 import { dataLosses, lossText, recordedServices, type ServiceData } from "../../lib/contracts/data-losses";
+import { IF_SERVED, RESTART_LABEL } from "../../lib/contracts/lifecycle-format";
 import { liveData, refuseUnset } from "../deploy/kept-data";
 import { type Copy, containerData } from "./container-data";
-import { graceIn, imageIn, memoryIn } from "./definitions";
+import { graceIn, imageIn, labelIn, memoryIn } from "./definitions";
 import {
   type Difference,
   differences,
@@ -63,6 +64,8 @@ export interface ClusterPlan extends OldCluster {
   readonly finished: readonly Pair[];
   /** Those that do. */
   readonly repeated: readonly DeclaredTask[];
+  /** The services that could be one-time steps, but have not completed. They go on restarting after a failure. */
+  readonly servers: readonly DeclaredTask[];
   /** The tasks that have left the program, and those of other projects. */
   readonly removed: readonly StoredTask[];
   readonly foreign: readonly StoredTask[];
@@ -114,6 +117,14 @@ export function planCluster(cluster: OldCluster): ClusterPlan {
     scaled: pairs.filter(({ old, now }) => !now.isJob && old.scale !== undefined && !old.isStopped),
     finished,
     repeated: once.filter((pair) => hasRun(pair, stacks) && !finished.includes(pair)).map(({ now }) => now),
+    servers: once
+      .filter(
+        (pair) =>
+          labelIn(pair.now.definition, RESTART_LABEL) === IF_SERVED &&
+          !pair.old.isJob &&
+          !hasRun(pair, stacks),
+      )
+      .map(({ now }) => now),
     removed,
     foreign: left.filter((task) => !removed.includes(task)),
     differences: differences(pairs),

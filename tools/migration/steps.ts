@@ -25,6 +25,8 @@ export interface MachineWork {
   fill(copy: Copy): Promise<void>;
   /** Records that an installed service has run to its end. */
   complete(plan: ClusterPlan, service: Pair): Promise<void>;
+  /** Records that these services are no one-time steps. */
+  markServers(plan: ClusterPlan, names: readonly string[]): Promise<void>;
   /** Gives a deployed service its former number of replicas. */
   scale(service: Pair): Promise<void>;
   /**
@@ -131,6 +133,8 @@ async function restore(cluster: Progress, { stack, work }: MigratedStack): Promi
     await machines.fill(copy);
     await cluster.add(filledEntry(copy));
   }
+  const servers = plan.servers.map(({ name }) => name).filter((name) => names.includes(name));
+  if (servers.length > 0) await machines.markServers(plan, servers);
   const steps = plan.finished.filter(({ now }) => names.includes(now.name) && !now.isJob);
   const completed = stackEntry("completed", stack.state.lineage);
   if (steps.length === 0 || journal.includes(completed)) return;

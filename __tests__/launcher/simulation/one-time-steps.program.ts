@@ -39,6 +39,8 @@ it.each([
       expect(await runs(story)).toBe(count);
       await story.reboot(story.master);
       await story.reboot(...story.masters);
+      for (const command of ["pause-service", "resume-service"])
+        await Promise.all(story.masters.map((master) => master.run(command, ["step"])));
       expect(await runs(story)).toBe(count);
       for (const master of story.masters) {
         expect(JSON.parse((await master.run("status", [])).stdout)).toMatchObject([{ unit: "failed" }]);

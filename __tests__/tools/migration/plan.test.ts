@@ -230,6 +230,12 @@ it("data that does not fit on its new disk is refused", async () => {
   ]);
 });
 
+it("a running service without ports, a check or a restart policy goes on restarting", async () => {
+  const { servers } = await planOf(upgraded(SERVER, edit("compose.yaml", /^ +healthcheck:.*rows.*\n/m, "")));
+
+  expect(servers.map(({ name }) => name)).toEqual([expect.stringMatching(/-db$/)]);
+});
+
 describe("a Compose file from before version 10", () => {
   const withPassword = (value: string) =>
     edit("compose.yaml", "    user: root\n", `$&    environment: { DB_PASSWORD: "${value}" }\n`);

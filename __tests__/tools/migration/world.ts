@@ -107,6 +107,7 @@ export class World {
         this.phase = "retired";
         this.forgotten.clear();
       },
+      markServers: async () => expect(this.phase).not.toBe("running"),
       fill: async ({ container, path, to }) => {
         expect([this.phase, this.started.has(container.name)]).toEqual(["set-up", false]);
         this.volumes.set(

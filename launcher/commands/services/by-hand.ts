@@ -69,7 +69,8 @@ export const resumeService: Command = {
           ...scale,
           ...choiceOf(service, scale.declared, context.clock.now(), "it was started by hand"),
         });
-      await startTasks(context, name, tasks);
+      // Commands such as `restore` stop a service and start it again. That must not repeat a step that has failed.
+      await startTasks(context, name, tasks, !service.isPaused);
     });
   },
 };

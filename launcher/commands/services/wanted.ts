@@ -127,10 +127,20 @@ function servingIn({ agents }: View): (task: Task) => boolean {
   return ({ isHealthy, agent, isFill }) => (isHealthy || silent.has(agent)) && !isFill;
 }
 
-/** Makes the launcher start these tasks, even if the service was stopped by hand. Their last failures do not hold them back. */
-export async function startTasks(context: Context, name: string, tasks: readonly string[]): Promise<void> {
+/**
+ * Makes the launcher start these tasks, even if the service was stopped by hand. Their last failures do not hold them back.
+ *
+ * @param retries whether that includes those that have failed for good
+ */
+export async function startTasks(
+  context: Context,
+  name: string,
+  tasks: readonly string[],
+  retries = true,
+): Promise<void> {
   await releaseRoutes(context, name);
-  for (const task of tasks) if (readCompletion(context, task)?.failure) revokeCompletion(context, task);
+  for (const task of tasks)
+    if (retries && readCompletion(context, task)?.failure) revokeCompletion(context, task);
   for (const fileOf of [pausedFile, leftDownFile]) context.files.remove(fileOf(context, name));
   await context.launcher.reload(name, tasks);
 }
