@@ -41,7 +41,7 @@ const KINDS: ReadonlyMap<unknown, Kind> = new Map(
     download: {
       needs: ["url"],
       mayHave: ["sha256", "allowUnverified"],
-      source: (fields) => ArtifactSource.download(text(fields, "url"), fields),
+      source: ({ url, ...options }) => ArtifactSource.download(url as string, options),
     },
     image: { needs: ["image"], mayHave: [], source: (fields) => ArtifactSource.image(text(fields, "image")) },
     onImage: { needs: [], mayHave: [], source: () => ArtifactSource.onImage() },
