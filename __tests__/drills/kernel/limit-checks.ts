@@ -36,8 +36,12 @@ export async function checkVisibleLimit({ project }: KernelStack): Promise<void>
 const LIMITS = `group=/sys/fs/cgroup$(cut -d : -f 3 /proc/self/cgroup)
 cat "$group"/../pids.{current,max} "$group/../../pids.max" /proc/sys/kernel/threads-max`;
 
+const OWN_LIMITS = 'cat "/sys/fs/cgroup$(cut -d : -f 3 /proc/self/cgroup)"/../{cpu,pids}.max';
+
 /** The kernel counts the processes of a task, and has limits that leave room for the others. To reach one would take minutes here. */
 export async function checkProcesses({ cluster, agent }: KernelStack): Promise<void> {
+  const own = await inGroupOf(agent, (await cluster.taskOf("host")).id, "bash", "-c", OWN_LIMITS);
+  requireText("the task's own limits", own.stdout, /^150000 100000\n3\d\d$/m);
   const { id } = await cluster.taskOf("small");
   const { stdout } = await inGroupOf(agent, id, "bash", "-c", LIMITS);
   const [current = NaN, limit = NaN, ofTasks = NaN, all = NaN] = stdout.split("\n").map(Number);

@@ -6,6 +6,7 @@ import { HealthCheck, MesosTask, RouteCertificate } from "../../../lib";
 import { addHostCluster, type HostAddresses } from "../hosts/host-stack";
 import { pullName } from "../images/image-layout";
 import { databaseTask, NODE_IMAGE, notesTask } from "../routes/notes-tasks";
+import { CPU_LIMIT_VARIABLE, PROCESS_LIMIT_VARIABLE } from "../../../lib/contracts/container-format";
 import { HOST_LIMIT_MIB, HOST_PORT, LATEST_POSTGRES, ROUTE, SMALL_MIB, WEB_PORT } from "./declared";
 
 /** Each check starts a process, which takes an emulated processor seconds. */
@@ -40,10 +41,13 @@ function main(): void {
     routes: [{ host: ROUTE, port: WEB_PORT, certificate: RouteCertificate.none() }],
     healthCheck: HealthCheck.http(WEB_PORT, "/health", CHECKS),
   });
+  const host = server("host", HOST_PORT);
   new MesosTask(cluster, "Host", {
-    ...server("host", HOST_PORT),
+    ...host,
     hostPorts: [HOST_PORT],
     memoryLimitMiB: HOST_LIMIT_MIB,
+    // As for a Compose service with `cpus` and `pids_limit`.
+    environment: { ...host.environment, [CPU_LIMIT_VARIABLE]: "1.5", [PROCESS_LIMIT_VARIABLE]: "300" },
   });
   new MesosTask(cluster, "Small", {
     cluster,

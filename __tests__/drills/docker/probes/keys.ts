@@ -1,6 +1,6 @@
 import type { Scene } from "../scene";
 import { compose, SERVER, type Side } from "../sides/side";
-import { statusOf } from "../sides/visitors";
+import { statusOf, VISITORS } from "../sides/visitors";
 import { events, inside, requestAt, running, WEB, whoAnswers, works } from "./probe";
 
 const PUBLISHED = `http://${SERVER}:7100`;
@@ -78,6 +78,22 @@ const PROCESSES: Scene = [
     ],
     look: async (side) =>
       [await side.sizes("tuned"), await side.sizes("web")].map((one) => [one.limitBytes, one.reservedBytes]),
+  },
+  {
+    what: "the limits on CPUs and processes that the engine has",
+    keys: [
+      "cpus",
+      "cpu_quota",
+      "cpu_period",
+      "pids_limit",
+      "deploy.resources.limits.cpus",
+      "deploy.resources.limits.pids",
+    ],
+    look: async (side) =>
+      [await side.sizes("tuned"), await side.sizes("store"), await side.sizes("web")].map((one) => [
+        one.limitCpus,
+        one.limitProcesses,
+      ]),
   },
   {
     what: "reserved CPUs",
@@ -167,6 +183,12 @@ const NETWORK: Scene = [
       const address = await inside("store", "hostname -i")(side);
       return (await inside("plain", whoAnswers("store", address))(side)).replace(address, "its address");
     },
+  },
+  {
+    what: "a packet to a visitor, from an internal network and from two networks",
+    keys: ["/networks.internal"],
+    look: (side) =>
+      Promise.all(["store", "tuned"].map((one) => works(one, `echo >/dev/udp/${VISITORS.guest}/9`)(side))),
   },
   {
     what: "the interfaces in the default bridge",

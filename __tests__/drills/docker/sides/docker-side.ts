@@ -2,6 +2,13 @@ import type { DockerEngine } from "../../../../development/docker/docker-engine"
 import { shellWord } from "../../../../tools/terminal/shell-word";
 import { type Side, succeeded } from "./side";
 
+type HostConfig = Record<
+  "Memory" | "MemoryReservation" | "CpuShares" | "NanoCpus" | "CpuQuota" | "CpuPeriod",
+  number
+> & {
+  PidsLimit: number | null;
+};
+
 /** Loads the images into an engine, which then runs the project in this folder. */
 export async function dockerSide(
   engine: DockerEngine,
@@ -27,11 +34,13 @@ export async function dockerSide(
       const json = await type(
         `docker inspect --format '{{json .HostConfig}}' "$(docker compose ps --quiet ${service} | head -n 1)"`,
       );
-      const sizes = JSON.parse(json) as Record<"Memory" | "MemoryReservation" | "CpuShares", number>;
+      const sizes = JSON.parse(json) as HostConfig;
       return {
         limitBytes: sizes.Memory,
         reservedBytes: sizes.MemoryReservation,
         reservedCpus: sizes.CpuShares / 1024,
+        limitCpus: sizes.NanoCpus / 1e9 || sizes.CpuQuota / sizes.CpuPeriod || 0,
+        limitProcesses: sizes.PidsLimit ?? 0,
       };
     },
   };

@@ -1,15 +1,17 @@
 import * as path from "node:path";
+import { CPU_LIMIT_VARIABLE, PROCESS_LIMIT_VARIABLE } from "../../../../lib/contracts/container-format";
+import { LAUNCHER_DIRECTORY } from "../../../../tools/cluster-client/launcher-directory";
 import type { ReplicaStatus } from "../../../../tools/cluster-client/replicas";
 import { cacheDirectory } from "../../../../tools/simulation/lab/cache";
 import { bootPlainMachine } from "../../../../tools/simulation/lab/plain-machine";
 import type { LabPlace } from "../../../../tools/simulation/lab/run-lab";
 import { shellWord } from "../../../../tools/terminal/shell-word";
 import { takeAddresses } from "../../hosts/footprint";
-import { LabCluster } from "../../lab-cluster";
+import { LabCluster, runScript } from "../../lab-cluster";
 import { newProject } from "../../new-project";
 import { shellOf } from "../../rented/shell";
 import { builderSettings } from "../images/build-images";
-import { SERVER, type Side, succeeded } from "./side";
+import { SERVER, type Side, type Sizes, succeeded } from "./side";
 import { VISITORS } from "./visitors";
 
 const MIB = 2 ** 20;
@@ -70,8 +72,31 @@ export async function ourSide(place: LabPlace, folder: string, print: (line: str
       await takeAddresses([{ machine }]);
       const { limits, resources } = await new LabCluster(lab).taskOf(`${application}-${service}`);
       const { mem = 0, cpus = 0 } = resources ?? {};
-      return { limitBytes: (limits?.mem ?? mem) * MIB, reservedBytes: mem * MIB, reservedCpus: cpus };
+      const memory = { limitBytes: (limits?.mem ?? mem) * MIB, reservedBytes: mem * MIB };
+      return {
+        ...memory,
+        reservedCpus: cpus,
+        ...(await declaredLimits(machine, `${application}-${service}`)),
+      };
     },
+  };
+}
+
+/** Not every lab has the control groups that show these. The stage `kernel` checks that they take effect. */
+async function declaredLimits(
+  machine: Parameters<typeof runScript>[0],
+  task: string,
+): Promise<Pick<Sizes, "limitCpus" | "limitProcesses">> {
+  const filter =
+    'last | .command.environment.variables | map(select(.name | endswith("_LIMIT"))) | from_entries';
+  const json = await runScript(
+    machine,
+    `jq --slurp '${filter}' ${LAUNCHER_DIRECTORY}/tasks/${task}-1-*[0-9].json`,
+  );
+  const variables = JSON.parse(json) as Partial<Record<string, string>>;
+  return {
+    limitCpus: Number(variables[CPU_LIMIT_VARIABLE] ?? 0),
+    limitProcesses: Number(variables[PROCESS_LIMIT_VARIABLE] ?? 0),
   };
 }
 

@@ -17,6 +17,8 @@ export interface Sizes {
   readonly limitBytes: number;
   readonly reservedBytes: number;
   readonly reservedCpus: number;
+  readonly limitCpus: number;
+  readonly limitProcesses: number;
 }
 
 /** A copy of a Compose project, under Docker or under us. */

@@ -64,6 +64,8 @@ services:
     shm_size: 16m
     ulimits: { nofile: { soft: 1000, hard: 2000 }, core: 0 }
     security_opt: ["no-new-privileges:true"]
+    cpus: 1.5
+    pids_limit: 500
     mem_limit: 200m
     mem_reservation: 100m
     stop_signal: SIGQUIT
@@ -75,6 +77,8 @@ services:
     init: true
     environment: { PROBE: store, VERSION: $VERSION, LINGER: 2 }
     networks: { back: { aliases: [database] } }
+    cpu_quota: 75000
+    cpu_period: 50000
     cap_drop: [ALL]
     cap_add: [CHOWN, DAC_OVERRIDE, NET_BIND_SERVICE]
     secrets: [{ source: from-variable, target: token, uid: "1000", gid: "1000", mode: 0440 }]
@@ -113,7 +117,7 @@ services:
       labels:
         traefik.http.routers.swarm.rule: Host(`swarm.example.com`)
       resources:
-        limits: { memory: 150m }
+        limits: { memory: 150m, cpus: "1.25", pids: 400 }
         reservations: { memory: 80m, cpus: "0.125" }
 
   built:
@@ -131,7 +135,7 @@ services:
     command: cat /same/schema
     volumes: [same-data:/same]
 
-networks: { back: {} }
+networks: { back: { internal: true } }
 
 volumes:
   data: { name: shared-data }
