@@ -169,6 +169,8 @@ describe("the construct tree", () => {
                   ├── KeyLayout (TerraformData)
                       ├── Secret (TerraformLocal)
                       ├── IsGiven (TerraformLocal)
+                      ├── Checksum (TerraformLocal)
+                      ├── KeySecret (TerraformData)
                       └── Generated (TerraformLocal)
                   ├── KeyText (TerraformLocal)
                   ├── MasterFiles (FilesAsset)

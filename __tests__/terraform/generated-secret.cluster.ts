@@ -101,32 +101,76 @@ describeTerraform("the secret of a cluster", () => {
     lock();
 
     for (const name of ["id", "id.pub"])
-      expect(await stack().apply(key(name))).toEqual(refusal("are derived from its private key file"));
+      expect(await stack().apply(key(name))).toEqual(refusal("are derived from the private key file"));
     expect(await stack().stateJson()).toMatchObject({
       values: { root_module: { resources: [{ name: "Reachable" }] } },
     });
     for (const way of ["-destroy", "-var=own=my own secret"])
       expect(await stack().plan(way)).toMatchObject({ code: 0 });
     expect(await sent(key("original"))).toBe(sha256(`${read(at("original"))}demo`));
-    expect(fs.existsSync(at(".cluster-secrets"))).toBe(false);
   });
 
-  it("stops the plan if it is derived from a key that can no longer be read, until it is given or changed", async () => {
-    const derived = sha256(`${read(at("id"))}demo`);
-    const stopped = refusal("are derived from its private key file");
-    expect(await sent()).toBe(derived);
-    expect(await stack().plan(key("written-by-this-deploy"))).toMatchObject({ code: 0 });
+  describe("that is derived from the key", () => {
+    const STOPPED = refusal("are derived from the private key file of its first deploy");
+    const newKey = (name: string, type = "ed25519") => {
+      fs.rmSync(at(name), { force: true });
+      execFileSync("ssh-keygen", ["-q", "-t", type, "-N", "", "-f", at(name)]);
+    };
+    let derived: string;
 
-    expect(await stack().plan(key("id.pub"))).toEqual(stopped);
-    lock();
-    expect(await stack().plan()).toEqual(stopped);
-    fs.rmSync(at("id"));
-    expect(await stack().plan()).toEqual(stopped);
-    expect(await stack().plan("-destroy")).toMatchObject({ code: 0 });
+    beforeEach(() => void (derived = sha256(`${read(at("id"))}demo`)));
 
-    expect(await sent(`-var=own=${derived}`)).toBe(derived);
-    const checksum = saveNewSecret(stack().directory, "demo");
-    expect(sha256(await sent("-replace=terraform_data.KeyLayout")).slice(0, 8)).toBe(checksum);
-    expect(fs.existsSync(at(".cluster-secrets"))).toBe(false);
+    it("stays with any other key, and is not in the state", async () => {
+      expect(await stack().plan("-out=saved")).toMatchObject({ code: 0 });
+      expect(await stack().apply("saved")).toMatchObject({ code: 0 });
+      expect(read(at("sent"))).toBe(derived);
+
+      newKey("other", "ecdsa");
+      expect(await sent(key("other"))).toBe(derived);
+      newKey("id");
+      expect(await sent()).toBe(derived);
+      lock();
+      expect(await sent()).toBe(derived);
+      expect(await stack().plan("-detailed-exitcode")).toMatchObject({ code: 0 });
+      expect(fs.statSync(secretFile()).mode & 0o777).toBe(0o600);
+      expect(read(at("terraform.demo.tfstate"))).not.toContain(derived);
+    });
+
+    it("stays in a cluster that an earlier release has deployed", async () => {
+      project.synth((app) => {
+        const scope = new TerraformStack(app, "demo");
+        keyText(scope, new TerraformData(scope, "PrivateKey", { input: at("id") }));
+        new TerraformData(scope, "Reachable", {});
+      });
+      expect(await stack().apply()).toMatchObject({ code: 0 });
+      synth();
+
+      expect(await stack().plan(key("id.pub"))).toEqual(STOPPED);
+      expect(await stack().plan("-out=saved")).toMatchObject({ code: 0 });
+      expect(await stack().apply("saved")).toMatchObject({ code: 0 });
+      newKey("id");
+      expect(await sent()).toBe(derived);
+    });
+
+    it("stops the plan of a clone that has another key, until it is given or changed", async () => {
+      expect(await sent()).toBe(derived);
+      fs.rmSync(at(".cluster-secrets"), { recursive: true });
+      expect(await sent()).toBe(derived);
+      expect(await stack().plan(key("written-by-this-deploy"))).toMatchObject({ code: 0 });
+
+      newKey("other");
+      for (const name of ["other", "id.pub"]) expect(await stack().plan(key(name))).toEqual(STOPPED);
+      newKey("id");
+      expect(await stack().plan(`-var=mesos_cluster_secrets=${sha256("another")}`)).toEqual(STOPPED);
+      fs.rmSync(at("id"));
+      expect(await stack().plan()).toEqual(STOPPED);
+      expect(await stack().plan("-destroy")).toMatchObject({ code: 0 });
+
+      for (const name of ["own", "mesos_cluster_secrets"])
+        expect(await sent(`-var=${name}=${derived}`)).toBe(derived);
+      const checksum = saveNewSecret(stack().directory, "demo");
+      expect(sha256(await sent("-replace=terraform_data.KeyLayout")).slice(0, 8)).toBe(checksum);
+      expect(fs.existsSync(at(".cluster-secrets"))).toBe(false);
+    });
   });
 });

@@ -17,7 +17,7 @@ const KINDS = ["RSA, PEM", "Ed25519, OpenSSH"];
 /** The command of docs/operations.md, for a key on standard input and the cluster "demo". */
 function documentedCommand(): string {
   const page = readFileSync(join(__dirname, "../../docs/operations.md"), "utf8");
-  const [, command = ""] = /TF_VAR_cluster_secret=\$\((\{ cat OLD_KEY_FILE; .+)\)$/m.exec(page) ?? [];
+  const [, command = ""] = /TF_VAR_mesos_cluster_secrets=\$\((\{ cat OLD_KEY_FILE; .+)\)$/m.exec(page) ?? [];
   return command.replace(" OLD_KEY_FILE", "").replace("sock-shop", "demo");
 }
 

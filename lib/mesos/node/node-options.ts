@@ -55,7 +55,7 @@ export interface NodeOptions {
    * It must be a Terraform value, preferably a sensitive and ephemeral variable, so that neither plan nor state
    * contains it. If the value is null or empty, the default applies. Machines that join later need the same secret.
    *
-   * @default - derived from the private key and the cluster's name; generated if the key has a passphrase or is only in an ssh-agent
+   * @default - derived from the first deploy's private key and the cluster's name; generated if the key has a passphrase or is only in an ssh-agent
    */
   readonly clusterSecret?: string;
   /**

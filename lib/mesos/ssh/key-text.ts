@@ -34,10 +34,19 @@ export function keyText(scope: Construct, check: TerraformData): string {
     input: `\${try(${layoutOf(path)}, ${NO_KEY})}`,
     lifecycle: { ignoreChanges: ["input"] },
   });
-  const kept = `${dependable(layout)}.output`;
-  const whole = `[for text in [${fileText(path)}] : text if can(${keyIn("text")})][0]`;
-  const text = `try(${kept} == null ? ${whole} : ${composed(fileText(path), kept)}, uuid())`;
+  const text = `try(${inLayout(fileText(path), dependable(layout))}, uuid())`;
   return new TerraformLocal(scope, "KeyText", `\${sensitive(${text})}`).asString;
+}
+
+/**
+ * Expression for a key file's text in the layout of the first deploy. It fails if the file has no readable key.
+ *
+ * @param record address of the resource `KeyLayout`
+ */
+export function inLayout(text: string, record: string): string {
+  const kept = `${record}.output`;
+  const whole = `[for text in [${text}] : text if can(${keyIn("text")})][0]`;
+  return `(${kept} == null ? ${whole} : ${composed(text, kept)})`;
 }
 
 /** Expression for the layout of a file; null if its whole text counts. */

@@ -121,7 +121,7 @@ export class Join extends Construct {
     const generated = generatedSecret(
       record,
       privateKey,
-      { ...options, clusterName },
+      { ...options, clusterName, keyText: ofKey },
       props.oldest,
       fetchedFor,
     );

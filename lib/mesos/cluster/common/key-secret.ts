@@ -1,0 +1,68 @@
+/**
+ * Keeps the secret that is derived from a cluster's first SSH key, so that another key changes no password.
+ *
+ * The first apply saves it in the project, and the state gets 32 bits of its hash. A clone without the file needs only the first key.
+ */
+import { dependable, TerraformLocal } from "cdktf";
+import { SECRET_ERROR } from "../../../contracts/terraform-names";
+import { TerraformData } from "../../../private/terraform-data";
+import { clusterSecret } from "../../node/node-secrets";
+import { inLayout } from "../../ssh/key-text";
+import { localScript } from "../../ssh/local-scripts";
+import { keyIn } from "../../ssh/private-key";
+import { COPY_ADVICE, givenSecret, NEW_PASSWORDS, secretFile } from "./secret-files";
+
+/** The SSH key of a deploy. */
+export interface DeployKey {
+  /** Expression for the text of its file, which a plan knows. */
+  readonly file: string;
+  /** From `keyText`. */
+  readonly text: string;
+  /** Condition: the cluster's passwords have another source. */
+  readonly isUnused: string;
+}
+
+/**
+ * Expression, in Terraform's language, for the saved secret; empty if this clone lacks it. Its plans are then refused with any key but
+ * the first.
+ *
+ * @param record resource of `keyText`
+ */
+export function savedKeySecret(record: TerraformData, clusterName: string, key: DeployKey): string {
+  const derived = `sha256(join("", [${inLayout("key", dependable(record))}, "${clusterName}"]))`;
+  // Without a key, a plan that creates the record knows the result too.
+  const ofKey = `[for key in [try(${key.file}, "")] : can(${keyIn("key")}) ? try(${checksum(derived)}, "") : ""][0]`;
+  const current = `local.${new TerraformLocal(record, "Checksum", `\${${ofKey}}`).friendlyUniqueId}`;
+  const saved = (owner: string) => {
+    const fits = `${checksum("secret")} == ${owner}.triggers_replace`;
+    return givenSecret(secretFile(record, clusterName, owner), fits);
+  };
+  const hasSource = `self.triggers_replace == "" ? false : (${current} == self.triggers_replace || ${saved("self")} != "")`;
+  const errorMessage =
+    `${SECRET_ERROR} ${clusterName} are derived from the private key file of its first deploy, and this deploy has another key, or one ` +
+    `that it cannot read. Use the original key file, or copy ${COPY_ADVICE}. "Change the SSH key" in docs/operations.md ` +
+    `shows how to compute that from the original key. If both are lost, ${NEW_PASSWORDS}.`;
+  const resource = new TerraformData(record, "KeySecret", {
+    lifecycle: {
+      ignoreChanges: ["triggers_replace"],
+      postcondition: [{ condition: `\${${key.isUnused} || (${hasSource})}`, errorMessage }],
+    },
+    provisioners: [
+      {
+        type: "local-exec",
+        command: `${localScript(record, "cluster-secret")} save`,
+        environment: {
+          SECRET_FILE: secretFile(record, clusterName, "self"),
+          IS_NEEDED: `\${!(${key.isUnused}) && self.triggers_replace != ""}`,
+          SECRET: clusterSecret({ clusterName, keyText: key.text }),
+        },
+      },
+    ],
+  });
+  resource.addOverride("triggers_replace", `\${${current}}`);
+  return saved(dependable(resource));
+}
+
+function checksum(secret: string): string {
+  return `substr(sha256(join(":", ["checksum", ${secret}])), 0, 8)`;
+}
