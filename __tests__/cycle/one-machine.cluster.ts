@@ -1,6 +1,7 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
+import { sha256 } from "../../lib/private/hash";
 import { describeTerraform } from "../support/terraform";
 import { KeptProject } from "../tools/simulation/kept-project";
 import { linkModules } from "../tools/simulation/rehearsal/small-project";
@@ -82,6 +83,15 @@ describeTerraform("one machine on AWS that is master and agent", () => {
     expect(await (await fetch(kept.url)).text()).toContain("This is the task web-");
     return output;
   }
+
+  it("has saved the secret that is derived from its key, in no other file", async () => {
+    const secret = await run("cat .cluster-secrets/one-*");
+
+    expect(await run("npx cdktf-mesos ssh master-1 -- sudo cat /etc/cdktf-mesos/secrets/curl")).toContain(
+      sha256(`mesos-operator:${secret}`),
+    );
+    expect(await run(`grep -rl ${secret} .`)).toMatch(/^\.\/\.cluster-secrets\/one-\w{8}$/);
+  });
 
   it("keeps its disk and its address when Terraform replaces it", async () => {
     await write("disk");

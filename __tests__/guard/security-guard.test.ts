@@ -15,7 +15,7 @@ import {
 } from "cdktf";
 import { Construct } from "constructs";
 
-import { ArtifactSource, MesosTask, SecurityCheck, SecurityGuard } from "../../lib";
+import { ArtifactSource, HostCluster, MesosJob, MesosTask, SecurityCheck, SecurityGuard } from "../../lib";
 import { configurationOf as checkedParts } from "../../lib/guard/configuration";
 import { LOCAL_PORTS, RESERVED_RULES } from "../../lib/contracts/ports";
 import { appStacks } from "../support/app";
@@ -341,6 +341,25 @@ describe("SecurityGuard", () => {
             `test/Web${index}: 'image' must have a digest, or a tag that is not "latest", got ${JSON.stringify(image)}${HOW(SecurityCheck.UNPINNED_ARTIFACT)}`,
         ),
     );
+  });
+
+  it("checks the artifacts of your own hosts, and the images of jobs", () => {
+    const stack = stackWith((it) => {
+      const hosts = [{ host: "192.0.2.11" }];
+      const cluster = new HostCluster(it, "Hosts", {
+        clusterName: "home",
+        masters: hosts,
+        agents: hosts,
+        ssh: { privateKeyFile: "/key", user: "me" },
+        artifacts: { weaveImages: [ArtifactSource.image("weave")] },
+      });
+      new MesosJob(it, "Job", { cluster, jobName: "job", image: "busybox" });
+    });
+
+    expect(refusals(stack)).toEqual([
+      expect.stringContaining("test/Hosts: 'artifacts.weaveImages[0]' must have a digest"),
+      expect.stringContaining("test/Job: 'image' must have a digest"),
+    ]);
   });
 
   it("checks changes that a later aspect makes", () => {

@@ -12,7 +12,7 @@ export enum SecurityCheck {
   /** The metadata service of instances must require a token (IMDSv2). */
   METADATA_SERVICE = "metadata-service",
   /**
-   * Software of machines and images of tasks must have a fixed version.
+   * Software of machines and images of tasks and jobs must have a fixed version.
    *
    * It refuses images with `latest` or no version, and `artifacts` without a version, a checksum or `allowUnverified`.
    */

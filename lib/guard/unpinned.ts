@@ -3,6 +3,8 @@ import type { IConstruct } from "constructs";
 import type { ArtifactRoute } from "../machine/artifact-route";
 import type { NodeArtifacts } from "../mesos/node/node-artifacts";
 import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
+import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
+import { MesosJob } from "../mesos/workloads/jobs/mesos-job";
 import { MesosTask } from "../mesos/workloads/mesos-task";
 import { type Finding, SecurityCheck } from "./finding";
 
@@ -14,9 +16,9 @@ import { type Finding, SecurityCheck } from "./finding";
  */
 export function unpinned(construct: IConstruct): Finding[] {
   const problems =
-    construct instanceof MesosCluster
+    construct instanceof MesosCluster || construct instanceof HostCluster
       ? unpinnedArtifacts(construct._givenArtifacts)
-      : construct instanceof MesosTask
+      : construct instanceof MesosTask || construct instanceof MesosJob
         ? unpinnedImage("image", construct._image)
         : [];
   return problems.map((problem) => ({

@@ -15,7 +15,7 @@ import { Launcher } from "../../workloads/deployment/launcher";
 import { zooKeeperUrl } from "../common/master-addresses";
 import { MasterCount } from "../live-cluster-rules/master-count";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
-import { artifactsFile } from "../../node/node-artifacts";
+import { artifactsFile, type NodeArtifacts } from "../../node/node-artifacts";
 import { nodesOf, rolesOf } from "../../node/node-roles";
 import { type OpenPort, ROUTER_PORTS, ZOOKEEPER_PORT } from "../../../contracts/ports";
 import { usableRegistryAuth } from "../common/registry-auth";
@@ -50,6 +50,8 @@ export class HostCluster extends Construct implements IMesosCluster {
   public readonly masters: MesosHost[];
   /** @internal */
   public readonly _launcher: Launcher;
+  /** @internal */
+  public readonly _givenArtifacts: NodeArtifacts;
   /** The agents. */
   public readonly agents: MesosHost[];
   /** User that logs in to the hosts. */
@@ -72,6 +74,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     this.#isAlone = nodesOf(plan).length === 1;
     this.clusterName = props.clusterName;
     this.sshUser = plan.ssh.user;
+    this._givenArtifacts = props.artifacts ?? {};
     this.masters = plan.masters.map(({ machine }) => machine);
     this.agents = plan.agents.map(({ machine }) => machine);
     const addresses = plan.masters.map(({ nodeAddress }) => nodeAddress);

@@ -11,6 +11,8 @@ import type { MesosJobProps } from "./mesos-job-props";
 export class MesosJob extends Construct {
   /** Name of the job. */
   public readonly jobName: string;
+  /** @internal */
+  public readonly _image: string;
 
   constructor(scope: Construct, id: string, props: MesosJobProps) {
     super(scope, id);
@@ -22,5 +24,6 @@ export class MesosJob extends Construct {
     const task = Launcher.of(props.cluster).followed.withLabels(this, job.task);
     installJob(this, job, jobInfo({ ...job, task }));
     this.jobName = props.jobName;
+    this._image = job.task.image;
   }
 }
