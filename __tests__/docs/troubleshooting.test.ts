@@ -23,6 +23,7 @@ const OF_OTHERS = [
   "No user exists for uid …",
   "Permission denied",
   "Permission denied (publickey)",
+  "Provider configuration not present",
   "Resource temporarily unavailable",
   "UnauthorizedOperation",
   "VcpuLimitExceeded",
