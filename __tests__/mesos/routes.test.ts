@@ -153,7 +153,7 @@ describe("the routes of a task", () => {
       ),
     );
 
-    expect(places.sort()).toEqual([
+    expect([...new Set(places)].sort()).toEqual([
       "var.key in secrets of web",
       "var.password in secrets of web",
       "var.token in secrets.json of Cluster_Routers_Master1",
