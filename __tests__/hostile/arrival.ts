@@ -53,7 +53,8 @@ function said(value: unknown, read = saidByText): unknown {
 /** The settings of the monitoring page, which its script reads. */
 const PAGE_SETTINGS = /^\{"cluster":"[\w-]+","charts":[^]*/;
 
-const HASH = /^[0-9a-f]{64}$/;
+/** A SHA-256, or the short hash of a task's files, also in their path. */
+const HASH = /^[0-9a-f]{64}$|^(?:assets\/\w+\/)?[0-9a-f]{6}$/;
 
 /** What a text of JSON says: no template any more. */
 const asItIs = (text: string): unknown => {
