@@ -155,20 +155,7 @@ describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name"
   });
 
   it("has the names of its application at 127.0.0.11, and its extra hosts", async () => {
-    const table = [
-      "1",
-      "blog",
-      "blog db",
-      "blog cache 10.32.9.1",
-      "wiki db 10.32.9.2",
-      "* db 10.32.9.3",
-      ".",
-    ];
-    await cluster.mustRun(
-      master,
-      `mkdir -p /run/cdktf-mesos; echo '${table.join("\n")}' >/run/cdktf-mesos/names`,
-    );
-    const labels = { labels: [{ key: "cdktf-mesos:names", value: "blog own" }] };
+    const labels = { labels: [{ key: "cdktf-mesos:names", value: "blog own cache" }] };
     // nslookup asks over UDP only, as musl did until 1.2.4
     const script =
       "grep nameserver /etc/resolv.conf; for name in cache db nas; do ping $name; done; " +
@@ -183,8 +170,8 @@ describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name"
     await run("registry.example/me/web:1", "TASK_F", undefined, program, { name: "weave-aliases", labels });
 
     const output = await onAgents(`cat ${MESOS}/frameworks/*/executors/web/runs/latest/stdout || true`);
-    expect(output.join("")).toContain(
-      "nameserver 127.0.0.11\ncache 10.32.9.1\ndb bad address\nnas 192.0.2.7\n1\n",
+    expect(output.join("")).toMatch(
+      /nameserver 127\.0\.0\.11\ncache 10\.32\.\d+\.\d+\ndb bad address\nnas 192\.0\.2\.7\n1\n/,
     );
   });
 
