@@ -116,7 +116,7 @@ describeTerraform("one machine on AWS that is master and agent", () => {
 
     expect(before).toContain("TASK_FINISHED");
     expect(await records()).toBe(before);
-    expect(output).not.toContain("this step also changes");
+    expect(output).not.toMatch(/(?:start|add) +(?:idle|web|nightly)|idle: running/);
     await edit(added, "");
     await run(DEPLOY);
   });

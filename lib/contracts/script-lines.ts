@@ -9,6 +9,9 @@ export const NOT_RUNNING = "is not running";
 /** The state that `wait-service` prints for a replica that is updated after others. */
 export const QUEUED = "waits for its turn";
 
+/** The state that `wait-service` prints for a service that a deploy has left stopped, or failed for good. */
+export const LEFT_DOWN = "stays down, as it was before the master was replaced";
+
 /** Prefix of a line with the name of a service. A step prints it if it fails while it waits for that service, before its own work. */
 export const FAILED_DEPENDENCY = "failed-dependency=";
 

@@ -64,7 +64,8 @@ class Deploy {
       await this.fail(name);
       if (generation) await this.story.operator.rollBack(name, generation);
     }
-    await this.story.world.sleep(30);
+    // A pull takes up to 40 seconds, and a shutdown up to 25.
+    await this.story.world.sleep(80);
     return this;
   }
 }

@@ -18,7 +18,7 @@ async function deployCrashing(story: Story, spec: ServiceSpec, limitSec: number)
 }
 
 it.each([
-  ["within two minutes if the old version is stopped", "STOP_FIRST", 600, 60, 120],
+  ["within two minutes and a slow pull if the old version is stopped", "STOP_FIRST", 600, 60, 160],
   ["later if a longer time limit announces a slow start", "STOP_FIRST", 900, 360, 420],
   ["at the time limit if the old version still serves", "START_FIRST", 600, 600, 660],
 ] as const)("a crashing update is undone %s", (_, update, limitSec, least, most) =>

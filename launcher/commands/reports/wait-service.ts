@@ -1,4 +1,4 @@
-import { NOT_RUNNING, QUEUED } from "../../../lib/contracts/script-lines";
+import { LEFT_DOWN, NOT_RUNNING, QUEUED } from "../../../lib/contracts/script-lines";
 import { runsElsewhere } from "../../completions/rules";
 import { leftDownFile } from "../../hand-over/files";
 import { readCompletion } from "../../model/completion";
@@ -51,7 +51,7 @@ export const waitService: Command = {
     const wanted = all.slice(0, scale?.replicas);
     if (all.length === 0) throw new Failure(`${name}: this master has no definition of it; deploy again`);
     if (context.files.read(leftDownFile(context, name)) === `${all[0]?.declaredAt}`)
-      return context.log(`${name} stays down, as it was before the master was replaced`);
+      return context.log(`${name} ${LEFT_DOWN}`);
     const update = new AwaitedUpdate(context, service, args.includes("--started"));
     await new Wait(
       context,

@@ -100,6 +100,7 @@ export function effectLines(stack: string, summary: Summary, kept: readonly stri
       ({ addresses }) => !addresses.some((at) => /\baws_instance\./.test(at)),
     ),
     services: summary.services.filter(changes),
+    routes: summary.routes.filter(changes),
     jobs: summary.jobs.filter(changes),
     images: summary.images.filter(changes),
     uploads: summary.uploads.filter(changes),

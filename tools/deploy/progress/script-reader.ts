@@ -1,4 +1,4 @@
-import { FAILED_DEPENDENCY, NOT_RUNNING, QUEUED } from "../../../lib/contracts/script-lines";
+import { FAILED_DEPENDENCY, LEFT_DOWN, NOT_RUNNING, QUEUED } from "../../../lib/contracts/script-lines";
 import { REPLICA_STATES } from "../../cluster-client/wait-lines";
 import type { Task } from "../../stacks/cluster-summary";
 import type { Role } from "./roles";
@@ -89,6 +89,7 @@ export class ScriptReader {
     if (line.startsWith(`${name}: the previous version does not`))
       return { message, step: "failed; the previous version does not run either" };
     const [, replica = "", state = ""] = /^wait-service: (\S+) (.*)$/.exec(line) ?? [];
+    if (state === LEFT_DOWN) return { message, result: "installed" };
     if (state.startsWith("has been TASK_RUNNING"))
       return (this.task?.routes ?? this.task?.publishedPorts) ? { step: "waiting for the routers" } : {};
     if (state.startsWith("has completed: "))
