@@ -26,8 +26,8 @@ The file's other ports open to your address too, or with --public to everyone. T
 and with --public also those of well-known admin tools, such as Adminer and Mailpit.
 If a part of the file is refused, the error names the options that leave it out.
 
-Without --compose, the project has a small web application in web/, PostgreSQL with backups, and a nightly job. Everyone reaches
-that application, unless you give --address or --domain. The cluster gets the name of the folder.
+Without --compose, the project has a small web application in web/, PostgreSQL with backups, and a nightly job. Only your address
+reaches it, unless you give --public. The cluster gets the name of the folder.
 
 With --domain, the page gets a certificate from Let's Encrypt once that name points to the server. Only your own address may open
 the page, unless you give --public.

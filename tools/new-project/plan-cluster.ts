@@ -16,7 +16,7 @@ import type { Surroundings } from "./surroundings";
 /**
  * Decides on the cluster for a Compose file, or else for the example.
  *
- * A Compose file may have an installer that makes its first visitor the administrator, so only the user reaches it by default.
+ * By default, only the user reaches the application. It may have an installer that makes its first visitor the administrator.
  *
  * @throws Error if an option can never work
  */
@@ -36,7 +36,7 @@ export async function planCluster(
     );
   const workload: Workload = compose
     ? workloadOf(compose, options)
-    : { ...EXAMPLE, isPublic: options.public ?? (options.address ?? domain) === undefined };
+    : { ...EXAMPLE, isPublic: options.public ?? false };
   const planMachines = isOnAws ? planAws : planHosts;
   const plan = {
     ...(await planMachines(options, workload, around)),

@@ -7,7 +7,13 @@ import { isObservation } from "./scene";
 const read = (file: string): string => fs.readFileSync(path.join(__dirname, file), "utf8");
 
 const [table = ""] = /## Carried out.*?\n## /s.exec(read("../../../docs/reference/compose-keys.md")) ?? [];
-const CARRIED_OUT = (table.match(/^\| `[^|]+/gm) ?? []).flatMap((cell) => cell.match(/[\w./]+/g) ?? []);
+
+/** Both sides refuse to start with this until the volume exists, and each creates it in its own way. */
+const NOT_COMPARED = ["/volumes.external"];
+
+const CARRIED_OUT = (table.match(/^\| `[^|]+/gm) ?? [])
+  .flatMap((cell) => cell.match(/[\w./]+/g) ?? [])
+  .filter((key) => !NOT_COMPARED.includes(key));
 
 /** Mappings whose keys are the user's own names, which the manual leaves out. */
 const BY_NAME = /^(\/(volumes|networks|secrets|configs)|networks|depends_on)$/;

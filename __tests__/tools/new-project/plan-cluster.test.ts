@@ -80,6 +80,16 @@ describe("new --host", () => {
     expect(around.contacts).toEqual([]);
   });
 
+  it.each([[["--hosts"]], [[]]])(
+    "opens the example with %j to everyone only with --public",
+    async (options) => {
+      const open = 'router: { cidrs: ["0.0.0.0/0"]';
+
+      expect(await programFor(options)).not.toContain(open);
+      expect(await programFor([...options, "--public"])).toContain(open);
+    },
+  );
+
   it("warns if an unreachable host leaves the choice of the key open", async () => {
     for (const name of ["id_rsa", "id_ed25519"]) createKey(name);
 
