@@ -1,3 +1,4 @@
+import { SECCOMP_VARIABLE } from "../../../lib/contracts/container-format";
 import { USER_VARIABLE, type Variable, WORKDIR_VARIABLE } from "../../../lib/contracts/definition-format";
 import { ONE_OFF_NAME } from "../../../lib/contracts/one-off-format";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
@@ -33,6 +34,7 @@ function imageTask(id: string, run: ImageRun): object {
   // with this variable, agents start a task as Docker does: see launcher/model/docker-rules.ts
   const own = Object.entries({
     [USER_VARIABLE]: user,
+    [SECCOMP_VARIABLE]: "true",
     ...(workdir !== undefined && { [WORKDIR_VARIABLE]: workdir }),
   });
   const isLatest = /(^|\/)[^/:@]+(:latest)?$/.test(image);

@@ -4,14 +4,18 @@ import { runImage } from "../../../../tools/commands/run/run-image";
 
 jest.mock("../../../../tools/commands/run/one-run");
 
-it("passes the variables of an image as secrets, which Mesos does not show", async () => {
-  const variables = { PGPASSWORD: "canary", EMPTY: "" };
-
+async function variablesOfRun(variables: Record<string, string>) {
   await runImage({} as never, { image: "postgres:17", command: ["psql"], cpus: 1, memory: 64, variables });
+  return (jest.mocked(OneRun).mock.lastCall?.[3] as TaskInfo).command?.environment?.variables;
+}
 
-  const task = jest.mocked(OneRun).mock.calls[0]?.[3] as TaskInfo;
-  expect(task.command?.environment?.variables?.slice(0, 2)).toEqual([
+it("passes the variables of an image as secrets, which Mesos does not show", async () => {
+  expect((await variablesOfRun({ PGPASSWORD: "canary", EMPTY: "" }))?.slice(0, 2)).toEqual([
     { name: "PGPASSWORD", type: "SECRET", secret: { type: "VALUE", value: { data: btoa("canary") } } },
     { name: "EMPTY", value: "" },
   ]);
+});
+
+it("gives an image the seccomp filter", async () => {
+  expect(await variablesOfRun({})).toContainEqual({ name: "CDKTF_MESOS_SECCOMP", value: "true" });
 });
