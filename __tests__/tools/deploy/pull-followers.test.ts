@@ -35,6 +35,17 @@ test.each([
   expect(jest.mocked(restartReplicas).mock.calls.map(([, service]) => service)).toEqual(restarted);
 });
 
+it("skips a service that the deploy has removed", async () => {
+  const followers = followersOf(cluster, ["db"]);
+  const left = declaredReplicas(cluster).filter(({ service }) => service !== "web");
+  jest.mocked(declaredReplicas).mockReturnValue(left);
+  jest.mocked(restartReplicas).mockReset().mockResolvedValue([]);
+
+  await restartFollowers(followers);
+
+  expect(jest.mocked(restartReplicas).mock.calls.map(([, service]) => service)).toEqual(["proxy"]);
+});
+
 it("fails at a service that stays unhealthy, and names those that are left", async () => {
   jest.mocked(restartReplicas).mockResolvedValue(undefined);
 

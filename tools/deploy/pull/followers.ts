@@ -1,6 +1,6 @@
 /** `restartWith` for a pull. Terraform does not know of digests, so it leaves these services alone. */
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { declaredReplicas, replicasAmong } from "../../cluster-client/replicas";
+import { declaredReplicas } from "../../cluster-client/replicas";
 import { restartOrder } from "../../cluster-client/restart-order";
 import { restartReplicas } from "../../cluster-client/restart-replicas";
 import { COMMAND } from "../../terminal/command-name";
@@ -23,7 +23,9 @@ export async function restartFollowers({ cluster, services }: Followers): Promis
   for (const [index, service] of services.entries()) {
     try {
       const all = declaredReplicas(cluster);
-      if (!(await restartReplicas(cluster, service, replicasAmong(all, service), all)))
+      const own = all.filter((one) => one.service === service);
+      // The same deploy may have removed it.
+      if (own.length > 0 && !(await restartReplicas(cluster, service, own, all)))
         throw new Error(`${service} did not become healthy after its restart`);
     } catch (error) {
       progress(`to restart the rest, run: npx ${COMMAND} restart ${services.slice(index).join(" ")}`);
