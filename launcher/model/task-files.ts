@@ -39,13 +39,13 @@ export function storeArchive(
   return true;
 }
 
-/** Whether an archive of a service or a job is whole, and has this hash: its SHA-256, or the `shortHash` of that. */
+/** Whether an archive of a service or a job is whole, and has this hash: the `shortHash` of its SHA-256. */
 export function hasHash(archive: string, name: string, hash: string): boolean {
   try {
     const sum = createHash("sha256")
       .update(gunzipSync(Buffer.from(archive, "base64")))
       .digest("hex");
-    return hash === sum || hash === shortHash(sum, name);
+    return hash === shortHash(sum, name);
   } catch {
     return false;
   }

@@ -32,6 +32,19 @@ describe.each(MACHINES)("the %s", (_, recorded) => {
       expect(tasks).toEqual(readTasks([all], new Set()));
     });
 
+  if (isMaster)
+    it("loses the archives of its tasks' files, which the next launcher would call damaged", () => {
+      const archive = `${root}/files/web/${"0".repeat(64)}`;
+      const lines = [
+        `mkdir -p ${root}/files/web`,
+        `: >${archive}`,
+        `retire-launcher ${root} remove ${FORMAT}`,
+      ];
+
+      expect(machine.run(lines.join("\n"))).toMatchObject(FINE);
+      expect(machine.has(archive)).toBe(false);
+    });
+
   it("loses its definitions and units, and keeps its data and records, also if each step is repeated", () => {
     const ofLauncher = ["halt-master", "stop", `remove ${FORMAT}`].map(
       (step) => `retire-launcher ${root} ${step}`,
