@@ -178,6 +178,16 @@ describe("a middleware", () => {
     expect(Testing.synth(stack)).not.toContain("canary");
   });
 
+  it("is refused for a private name with TLS, and accepted over HTTP without it", () => {
+    const synth = (...labels: string[]) => {
+      const web = app("routers.web.rule=Host(`a.lan`)", ...through(LOGIN), ...labels);
+      return Testing.synth(declare(file({ proxy: traefik(), web })).stack, true);
+    };
+
+    expect(() => synth(TLS)).toThrow(/clear text.*by removing TLS from a proxy's labels/);
+    expect(synth()).toContain("a.lan");
+  });
+
   it("still guards a service if its router is on another one with routes of its own", () => {
     const other = app(
       "routers.web.rule=Host(`a.example.com`) && Path(`/x`)",

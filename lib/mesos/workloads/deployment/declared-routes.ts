@@ -140,7 +140,7 @@ export class DeclaredRoutes {
         : "it a public host name or a certificate of your own";
       return (
         `${path}: 'routes' must have a certificate if they have a password, got none for ${title}, so browsers would send it in ` +
-        `clear text; give ${fix}, or accept that with certificate: RouteCertificate.none()`
+        `clear text; give ${fix}, or accept that with certificate: RouteCertificate.none(), or by removing TLS from a proxy's labels`
       );
     });
   }
