@@ -8,7 +8,7 @@ import type { View } from "../model/view";
 import type { Host } from "../system/ports";
 import { readUpdate, type ServiceUpdate, writeUpdate } from "./records";
 import { currentUpdate, wantedDefinitions } from "./service";
-import { hasRunFor, imageCheckText, sickWriter, SLOW_SEC, slowStarter } from "./slow-start";
+import { hasRunFor, imageCheckText, unhealthyWriter, SLOW_SEC, slowStarter } from "./slow-start";
 
 /** Exit code if another deploy with the same generation has won. With 1, this deploy would roll back the winner's version. */
 const REPLACED = 3;
@@ -75,10 +75,10 @@ export class AwaitedUpdate {
     if (!isLate) return;
     const hasCrashed = wanted.some(({ id }) => readRecord(host, id).failures > 0);
     const seconds = hasCrashed ? SLOW_SEC : 0;
-    const [slow, sick] = [slowStarter, sickWriter].map((find) => find(tasks, wanted, now, seconds));
-    if (slow === undefined && sick !== undefined)
+    const [slow, unhealthy] = [slowStarter, unhealthyWriter].map((find) => find(tasks, wanted, now, seconds));
+    if (slow === undefined && unhealthy !== undefined)
       throw new Failure(
-        `${name}: ${imageCheckText(sick)}. It may have written to its volume, so it keeps running, and there is no rollback`,
+        `${name}: ${imageCheckText(unhealthy)}. It may have written to its volume, so it keeps running, and there is no rollback`,
         STILL_STARTING,
       );
     if (slow === undefined) return;

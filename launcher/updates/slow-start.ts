@@ -16,7 +16,7 @@ export function hasRunFor(task: Task, wanted: readonly Wanted[], now: number, se
 }
 
 /** Such a task that has not passed its image's check, and has a writable volume. It may have got requests, so the old version must not return. */
-export function sickWriter(
+export function unhealthyWriter(
   tasks: readonly Task[],
   wanted: readonly Wanted[],
   now: number,

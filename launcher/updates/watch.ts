@@ -9,7 +9,7 @@ import { groupBy, isSettled, isSteady, type Task } from "../model/view";
 import { undoDeploy } from "./application";
 import { type ServiceUpdate, updateFile, writeUpdate } from "./records";
 import { currentUpdate, undoUpdate, writesToVolume } from "./service";
-import { sickWriter, slowStarter } from "./slow-start";
+import { unhealthyWriter, slowStarter } from "./slow-start";
 
 /** Seconds for which a failure is left to the deploy, which also reports it and undoes its uploads. */
 const GRACE_SEC = 45;
@@ -98,7 +98,7 @@ export class UpdateWatch implements Part {
     if (watched.progress === undefined || healthy > watched.progress.healthy)
       watched.progress = { healthy, since: host.clock.elapsed() };
     const isFailed = this.hasFailed(used, watched, watched.progress, tasks);
-    if (!isFailed || slowStarter(tasks, used.wanted, now) || sickWriter(tasks, used.wanted, now))
+    if (!isFailed || slowStarter(tasks, used.wanted, now) || unhealthyWriter(tasks, used.wanted, now))
       return undefined;
     return updated.length === healthy ? this.giveUp(service) : undefined;
   }

@@ -260,11 +260,11 @@ class Wait {
       .map((words) => words.join(" "))
       .join(", ");
     const goal = `wanted TASK_RUNNING and healthy for ${this.stableSec}s`;
-    const sick = view.tasks.find(({ imageCheck }) => imageCheck !== undefined);
+    const unhealthy = view.tasks.find(({ imageCheck }) => imageCheck !== undefined);
     return this.fail(
       view,
       shown ?? this.wanted[0],
-      `${what || "it does not stay healthy"} after ${this.timeoutSec}s, ${goal}${this.droppedText()}${sick ? `; ${imageCheckText(sick)}` : ""}`,
+      `${what || "it does not stay healthy"} after ${this.timeoutSec}s, ${goal}${this.droppedText()}${unhealthy ? `; ${imageCheckText(unhealthy)}` : ""}`,
     );
   }
 
