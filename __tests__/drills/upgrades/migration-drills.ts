@@ -44,7 +44,9 @@ export function migrationDrills<Subject extends OldCluster>({
       play: async (subject) => {
         await changingNothing(subject, async () => {
           await subject.command(["status"]);
-          expect(await subject.command(["ssh", "master-1", "--", "echo", "logged in"])).toContain("logged in");
+          expect(await subject.command(["ssh", "master-1", "--", "echo", "logged in"])).toContain(
+            "logged in",
+          );
           await beforehand?.(subject);
         });
         await requireRows(subject);
