@@ -47,6 +47,8 @@ export interface JobRun {
 export interface KnownJobs {
   readonly jobs: readonly JobState[];
   readonly master?: string;
+  /** No master has answered, so there may be jobs. */
+  readonly isUnknown?: true;
 }
 
 const TIMED_OUT = "REASON_MAX_COMPLETION_TIME_REACHED";
@@ -63,14 +65,15 @@ const ASK =
 
 /** Asks the masters in turn. The leading one knows best; if none leads, any that answers will do. */
 export async function askJobs(cluster: DeployedCluster): Promise<KnownJobs> {
-  let known: KnownJobs = { jobs: [] };
+  let known: KnownJobs | undefined;
   for (const master of cluster.masters) {
     const [run] = await onEach(cluster, [master], ASK);
     if (run?.status !== 0 && run?.status !== FOLLOWS) continue;
     if (run.stdout !== "") known = { jobs: JSON.parse(run.stdout) as JobState[], master };
+    known ??= { jobs: [] };
     if (run.status === 0) break;
   }
-  return known;
+  return known ?? { jobs: [], isUnknown: true };
 }
 
 /** Names of all jobs. */

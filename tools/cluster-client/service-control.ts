@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { LABELS } from "../../lib/contracts/definition-format";
+import { COMMAND } from "../terminal/command-name";
 import { print, warn } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
 import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
@@ -39,6 +40,8 @@ export async function resume(cluster: DeployedCluster, service: string): Promise
 /**
  * Waits until all replicas of a service are healthy, and shows their steps. The exit code is 1 if they are not healthy
  * in time.
+ *
+ * @throws Error if that cannot be found out
  */
 export async function becomesHealthy(
   cluster: DeployedCluster,
@@ -53,6 +56,10 @@ export async function becomesHealthy(
     endingErrors(ssh);
     const [[status]] = await Promise.all([once(ssh, "close"), showSteps(ssh.stderr)]);
     if (status === SSH_COULD_NOT_CONNECT) continue;
+    if (status === null || status > 128)
+      throw new Error(
+        `the wait for ${service} was killed; to see whether it is healthy, run: npx ${COMMAND} status`,
+      );
     if (status !== 0) process.exitCode = 1;
     return status === 0;
   }

@@ -25,9 +25,13 @@ export function usersOf(cluster: DeployedCluster, volumes: readonly DeployedVolu
   return [...new Set(replicas.map(({ service }) => service))];
 }
 
-/** The deployed jobs that use one of these volumes. */
+/** The deployed jobs that use one of these volumes. @throws Error if no master answers, because a job would stay stopped, or not stop */
 async function jobsOf(cluster: DeployedCluster, volumes: readonly DeployedVolume[]): Promise<string[]> {
-  const { jobs } = await askJobs(cluster);
+  const { jobs, isUnknown } = await askJobs(cluster);
+  if (isUnknown && volumes.length > 0)
+    throw new Error(
+      `no master has listed the jobs that use ${volumes.map(({ name }) => name).join(", ")}; run this command again`,
+    );
   const isOne = (mount: { readonly name: string }) => volumes.some(({ name }) => name === mount.name);
   return jobs.filter((job) => job.volumes?.some(isOne)).map(({ job }) => job);
 }
@@ -64,12 +68,15 @@ export async function startUsers(
   volumes: readonly DeployedVolume[],
 ): Promise<void> {
   for (const volume of volumes) await repeatUploads(cluster, volume);
-  for (const service of [...services, ...(await jobsOf(cluster, volumes))]) {
-    progress(`starting ${service}`);
-    const resume = launcherScript("resume-service", service);
-    const isNew = `case $said in *'no definition'* | *'not found'* | *'No such file'*) ;; *) echo "$said" >&2; exit 1 ;; esac`;
-    await onLaunchers(cluster, `said=$(${resume} 2>&1) || ${isNew}`);
-  }
+  for (const service of services) await start(cluster, service);
+  for (const job of await jobsOf(cluster, volumes)) await start(cluster, job);
+}
+
+async function start(cluster: DeployedCluster, service: string): Promise<void> {
+  progress(`starting ${service}`);
+  const resume = launcherScript("resume-service", service);
+  const isNew = `case $said in *'no definition'* | *'not found'* | *'No such file'*) ;; *) echo "$said" >&2; exit 1 ;; esac`;
+  await onLaunchers(cluster, `said=$(${resume} 2>&1) || ${isNew}`);
 }
 
 /** Changes volumes while their services and jobs are stopped. These start again also after an error or Ctrl-C. */

@@ -1,19 +1,29 @@
-/** A host with the volume `db` and its service. The commands, restic and the script `volume-data` are real; ssh and the launcher are not. */
-import { execFileSync } from "node:child_process";
+/** A host with the volume `db`, its service and a job. The commands, restic and the script `volume-data` are real; ssh and the launcher are not. */
+import { execFileSync, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { SEAL, tagsOfNext } from "../../../../lib/contracts/backup-format";
 import { eventually, type Run, type Running, Sandbox, shipped } from "../../../rootfs/sandbox";
 import { createQuickRepository, PASSWORD } from "../../../support/quick-repository";
+import { Moments } from "./moments";
 
 const PROGRAM = join(__dirname, "../../../../tools/bin/cdktf-mesos.js");
 const LAUNCHER = "opt/cdktf-mesos/launcher";
 
-/** As with sshd, the command has a session and a pipe of its own, and outlives its client. */
-const SSH = `set -o pipefail; echo >>~/steps; line=\${*: -1}
+/**
+ * One process, like the real client, which notes the step of each call. As with sshd, the command has a session and a pipe of its own, and
+ * outlives its client.
+ */
+const SSH = `line=\${*: -1}
+[[ $line =~ volume-data[^a-z]+([a-z-]+) || $line =~ ([a-z]+-service|job-status) ]]; echo "\${BASH_REMATCH[1]:-other}" >>~/steps
 for place in /etc /opt /var/lib; do line=\${line//$place\\/cdktf-mesos/$HOME$place/cdktf-mesos}; done
-env -u RESTIC_PASSWORD setsid sh -c "$line" | cat`;
+exec perl -e '$| = 1; open REMOTE, "-|", @ARGV;
+  while ($size = sysread REMOTE, $_, 1 << 16) {
+    print;
+    if (($sent += $size) >= 256_000) { $sent -= 256_000; system "moment", "send" }
+  }
+  close REMOTE; exit($? & 127 ? 255 : $? >> 8)' env -u RESTIC_PASSWORD setsid sh -c "$line"`;
 
 const SUDO =
   '[[ $1 != -n ]] || shift; [[ $4 != volume-data ]] || exec bash ~/volume-data "${@:5}"; exec "$@"';
@@ -24,6 +34,12 @@ export type Content = string;
 export class Site extends Sandbox {
   public readonly folder = this.path("home/db");
   public readonly repository = this.path("repository");
+  public readonly moments = new Moments(this);
+  /** A process of the service, which a backup pauses. */
+  private readonly task = spawn("sleep", ["600"], {
+    env: { PATH: process.env.PATH, MESOS_EXECUTOR_ID: this.directory },
+    stdio: "ignore",
+  });
   private readonly digests = new Map<string, Content>();
   private readonly variables = { RESTIC_PASSWORD: PASSWORD, RESTIC_CACHE_DIR: this.path("cache") };
 
@@ -33,20 +49,30 @@ export class Site extends Sandbox {
     this.program("bin/ssh", SSH);
     this.program("bin/sudo", SUDO);
     const script = fs.readFileSync(shipped("mesos/workloads/volumes/backups/bin/volume-data"), "utf8");
-    this.write("volume-data", script.replace(/=(?=\/(?:opt|run|var)\/)/g, `=${this.directory}`));
+    this.write(
+      "volume-data",
+      Moments.addTo(script.replace(/=(?=\/(?:opt|run|var)\/)/g, `=${this.directory}`)),
+    );
     this.program(
       "opt/cdktf-mesos/bin/volumes",
       "[[ -d ~/home/db/data ]] && echo db ok 0 0 ok 1000 || echo db no-data",
     );
     this.write("opt/cdktf-mesos/lib/node.sh", "node_settings() { NODE_ADDRESS=agent; }");
-    this.write("opt/cdktf-mesos/lib/services.sh", "mesos_get() { echo '{}'; }");
+    const executors = [{ id: this.directory, tasks: [{ resources: { "volume-db": 1 } }] }];
+    this.write(
+      "opt/cdktf-mesos/lib/services.sh",
+      `mesos_get() { [[ -e ~/stopped-postgres ]] || echo '${JSON.stringify({ frameworks: [{ executors }] })}'; }`,
+    );
     this.write("etc/cdktf-mesos/node.env", 'CLUSTER_NAME="home"\n');
     this.launcherScript(
       "status",
       `echo '[{"service": "postgres", "task": "p", "volumes": [{"name": "db"}]}]'`,
     );
-    this.launcherScript("pause-service", ": >~/stopped");
-    this.launcherScript("resume-service", "rm -f ~/stopped");
+    this.launcherScript("pause-service", ": >~/stopped-$1");
+    this.launcherScript("resume-service", "rm -f ~/stopped-$1");
+    this.launcherScript("job-status", `echo '[{"job": "import", "volumes": [{"name": "db"}]}]'`);
+    this.launcherScript("is-leading", "true");
+    this.write(`${LAUNCHER}/jobs/import.job`, "");
     this.launcherScript("wait-service", "true");
     const variables = Object.entries({ RESTIC_REPOSITORY: this.repository, RESTIC_PASSWORD: PASSWORD });
     const command = {
@@ -89,6 +115,19 @@ export class Site extends Sandbox {
 
   public has(name: string): boolean {
     return fs.existsSync(this.path(name));
+  }
+
+  /** Those of the service, the job and the service's process that do not run. */
+  public stopped(): string[] {
+    const isPaused = /^State:\tT/m.test(fs.readFileSync(`/proc/${this.task.pid}/status`, "utf8"));
+    return ["postgres", "import"]
+      .filter((name) => this.has(`stopped-${name}`))
+      .concat(isPaused ? "process" : []);
+  }
+
+  /** The step of each call of ssh so far. */
+  public steps(): string[] {
+    return this.read("steps").split("\n").slice(0, -1);
   }
 
   /** Starts a command of `cdktf-mesos` in a process group of its own, as a shell does. */
@@ -154,6 +193,7 @@ export class Site extends Sandbox {
 
   public override remove(): void {
     for (const pid of this.processes()) signal(pid, "SIGKILL");
+    this.task.kill("SIGKILL");
     super.remove();
   }
 }

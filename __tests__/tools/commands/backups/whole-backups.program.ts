@@ -1,5 +1,5 @@
 import { eventually } from "../../../rootfs/sandbox";
-import { outputOf, Site } from "./site";
+import { outputOf, signal, Site } from "./site";
 
 /** Cuts an archive between two files, where tar sees no error. */
 const AT_HEADER = `head -c ${512 * 2 + 7 * (512 + 8704)}`;
@@ -76,17 +76,35 @@ describe("a backup of an earlier release that is cut off", () => {
 it("refuses a second restore while the first waits for the service", async () => {
   site.storeUnsealed();
   site.fill("present");
-  site.launcherScript("pause-service", "mkdir ~/waits && until [[ -e ~/go ]]; do sleep 0.05; done");
+  site.launcherScript("pause-service", ": >~/stopped-$1; until [[ -e ~/go ]]; do sleep 0.05; done");
   const first = site.type("restore db");
-  await eventually(() => site.has("waits"));
+  await eventually(() => site.has("stopped-import"));
 
-  const second = await site.type("restore db").ended;
+  // If the second is not refused, it is interrupted while it unpacks.
+  site.moments.holdAfter("unpack", 1);
+  const second = site.type("restore db --from repository");
+  let hasEnded = false;
+  void second.ended.then(() => (hasEnded = true));
+  await eventually(() => hasEnded || site.moments.held !== undefined);
+  signal(-second.pid, "SIGINT");
+  site.moments.release();
+  const { stderr } = await second.ended;
   const backup = site.type("backup --to repository");
   site.write("go", "");
 
-  expect(second.stderr).toContain("a restore of db is running; wait until it has ended");
   expect([(await first.ended).code, (await backup.ended).code, site.content()]).toEqual([0, 0, "good"]);
+  expect(stderr).toContain("a restore of db is running; wait until it has ended");
   expect(site.shell("restic dump latest /db.tar | tar -xO ./rows | uniq")).toBe("good\n");
+});
+
+it("fails if it cannot find out which jobs to start again", async () => {
+  site.storeUnsealed();
+  site.launcherScript("is-leading", "[[ ! -e ~/stopped-import ]] || kill -9 $PPID");
+
+  const { code, stderr } = await site.type("restore db").ended;
+
+  expect([code, site.stopped()]).toEqual([2, ["import"]]);
+  expect(stderr).toContain("no master has listed the jobs that use db; run this command again");
 });
 
 describe("--undo", () => {
@@ -125,6 +143,17 @@ describe("--undo", () => {
 
     expect(site.content()).toBe("original");
   });
+
+  it("does not swap back if its wait for the service is killed, and it is repeated", async () => {
+    await site.succeed("restore db");
+    site.launcherScript("wait-service", "exit 137");
+    const killed = await site.type("restore db --undo").ended;
+    site.launcherScript("wait-service", "true");
+
+    await site.succeed("restore db --undo");
+
+    expect([killed.code, site.content()]).toEqual([2, "original"]);
+  });
 });
 
 it("prefers later backups to one that is dated a year ahead", async () => {
@@ -134,9 +163,10 @@ it("prefers later backups to one that is dated a year ahead", async () => {
   site.storeUnsealed();
   site.fill("present");
 
-  expect(await site.succeed("restore db")).toContain("is dated in the future");
+  const printed = await site.succeed("restore db");
 
   expect(site.content()).toBe("later");
+  expect(printed).toContain("is dated in the future");
   expect(await site.succeed("restore --list")).toMatch(/-01-01 00:00 +unknown /);
 });
 
@@ -156,7 +186,7 @@ it.each([
 ])("starts the services that a killed %s has left stopped", async (line, content) => {
   site.storeUnsealed();
   site.lose();
-  site.launcherScript("resume-service", "if mkdir ~/tried; then sleep 1; else rm ~/stopped; fi");
+  site.launcherScript("resume-service", "if mkdir ~/tried; then sleep 1; else rm ~/stopped-$1; fi");
   const { pid, ended } = site.type(line);
   await eventually(() => site.has("tried"));
   process.kill(pid, "SIGKILL");
@@ -164,5 +194,5 @@ it.each([
 
   await site.succeed("recover");
 
-  expect([site.content(), site.has("stopped")]).toEqual([content, false]);
+  expect([site.content(), site.stopped()]).toEqual([content, []]);
 });
