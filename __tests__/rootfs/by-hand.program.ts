@@ -30,7 +30,7 @@ sandbox_url() { echo "./$2"; }
 mesos_read() {
   local file offset length
   echo >>requests
-  (($(wc -l <requests) > $(jq -r '.command.environment.variables | from_entries | .MISSED // 0' task.json))) || return 28
+  (($(wc -l <requests) > $(jq -r '[.command.environment.variables[] | select(.name == "MISSED").secret.value.data | @base64d][0] // 0' task.json))) || return 28
   IFS='&' read -r file offset length <<<"$1"
   if [[ $2 == .offset ]]; then wc -c <"$file"; else tail -c "+$((\${offset#*=} + 1))" "$file" | head -c "\${length#*=}"; fi
 }`;
@@ -125,14 +125,15 @@ describe("sock-shop run IMAGE", () => {
       stdout: "out\nno end",
       stderr: "sock-shop: no service is named alpine, so this runs the image alpine:latest\nerr\n",
     });
-    expect(run.read("calls")).not.toContain("s3cret");
+    for (const text of ["s3cret", btoa("s3cret")]) expect(run.read("calls")).not.toContain(text);
     expect(JSON.parse(run.read("task.json"))).toMatchObject({
       command: {
         arguments: ["echo", "-n", "$(id) '"],
         environment: {
           variables: [
-            { name: "TOKEN", value: "s3cret" },
+            { name: "TOKEN", secret: { value: { data: btoa("s3cret") } } },
             { name: "CDKTF_MESOS_USER", value: "" },
+            { name: "CDKTF_MESOS_SECCOMP", value: "true" },
           ],
         },
       },
