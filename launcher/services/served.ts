@@ -16,7 +16,12 @@ export function markServed(host: Host, service: Service, tasks: readonly Task[])
     state === "TASK_RUNNING" && !isFill && startedAt > 0 && clock.now() - startedAt >= periods.STEADY_SEC;
   const isServer = !installed.every(hasCompleted) && (hasServed || tasks.some(serves));
   if (isServer === hasServed) return false;
-  if (isServer) files.write(servedFile(host, name), "");
-  else files.remove(servedFile(host, name));
-  return true;
+  try {
+    if (isServer) files.write(servedFile(host, name), "");
+    else files.remove(servedFile(host, name));
+    return true;
+  } catch {
+    // A full disk must not stop the step that restarts tasks. The next one tries again.
+    return false;
+  }
 }

@@ -90,6 +90,23 @@ it("a service that has served restarts after quick failures too, under another l
     expect([await runs(story), story.running]).toEqual([4, ["step-1:good-1"]]);
   }, 3));
 
+it("a master whose disk cannot take the mark of a server goes on restarting other services", () =>
+  Story.play(async (story) => {
+    const { disk } = story.master;
+    const write = disk.write.bind(disk);
+    disk.write = (path, ...rest) => {
+      if (path.includes(".served")) throw new Error("ENOSPC");
+      write(path, ...rest);
+    };
+    await story.operator.deploy(stepWith(IF_SERVED, "good-0"), false);
+    await story.operator.deploy({ ...stepWith("unlimited", "good-0"), name: "web" }, false);
+    await story.world.sleep(90);
+    const web = [...story.agentOf("web-1").executors.values()].find(({ task }) => task.id.service === "web");
+    web?.crash();
+
+    expect([await runs(story), story.running]).toEqual([3, ["step-1:good-0", "web-1:good-0"]]);
+  }));
+
 it("a long step that has completed does not count as a server", () =>
   Story.play(async (story) => {
     await story.operator.deploy(stepWith(IF_SERVED, "good-0"), false);
