@@ -300,6 +300,12 @@ describe("the script volume-data", () => {
     expect(isPaused()).toBe(false);
   });
 
+  it("gives the lock to a restore although the volume's disk fails", async () => {
+    box.command("rm", `[[ $* != *'${folder}'* ]] || { echo 'Input/output error' >&2; exit 1; }`);
+
+    expect(await run("keep-turn", folder, "restore-1")).toEqual({ code: 0, stdout: "held\n", stderr: "" });
+  });
+
   it("prints no copy if its task is resumed meanwhile", async () => {
     box.command("tar", `kill -CONT ${await startTask()}; echo archive`);
 
