@@ -1,6 +1,7 @@
 import {
   isCutOff,
   newestFirst,
+  newestOfAll,
   SEAL,
   type StoredBackup,
   tagsOfNext,
@@ -29,5 +30,8 @@ it("orders backups as they were made, whatever the clocks said, also a year late
   for (const clock of [0, 200, -4000, 1].map((days) => NOW + days * DAY))
     made.unshift({ time: new Date(clock).toISOString(), tags: tagsOfNext(made, clock) });
 
-  for (const now of [NOW, NOW + 366 * DAY]) expect(newestFirst([...made].reverse(), now)).toEqual(made);
+  for (const now of [NOW, NOW + 366 * DAY]) {
+    expect(newestFirst([...made].reverse(), now)).toEqual(made);
+    expect(newestOfAll([[...made].reverse()], now)).toEqual(made);
+  }
 });

@@ -59,6 +59,24 @@ export function newestFirst<T extends StoredBackup>(backups: readonly T[], now: 
   return [...backups].sort((one, other) => doubt(one) - doubt(other) || rank(other) - rank(one));
 }
 
+/**
+ * The same for the backups of several repositories. An `order` in the future only places a backup within its own, so its date counts then.
+ *
+ * @param now in milliseconds since 1970
+ */
+export function newestOfAll<T extends StoredBackup>(repositories: readonly T[][], now: number): T[] {
+  const dated = repositories.flatMap((backups) => {
+    let made = Infinity;
+    return newestFirst(backups, now).map((backup) => {
+      const order = orderOf(backup) ?? Infinity;
+      const own = order > now + SKEW_MS ? Date.parse(backup.time) : order;
+      made = hasUnknownOrder(backup, now) ? 0 : Math.min(made, own);
+      return { backup, made };
+    });
+  });
+  return dated.sort((one, other) => other.made - one.made).map(({ backup }) => backup);
+}
+
 function orderOf({ tags }: StoredBackup): number | undefined {
   const digits = tags?.map((tag) => /^order:(\d{1,15})$/.exec(tag)?.[1]).find(Boolean);
   return digits === undefined ? undefined : Number(digits);

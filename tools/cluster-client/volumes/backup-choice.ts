@@ -17,7 +17,7 @@ interface Tagged {
   readonly tags?: readonly string[];
 }
 
-/** The same tags as in the script `back-up-volume`. */
+/** The same tags as those of a scheduled backup. */
 export function tagsOf({ id, origin }: Identity): string[] {
   return [`volume:${id}`, `origin:${origin}`];
 }

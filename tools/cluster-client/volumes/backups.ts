@@ -1,6 +1,6 @@
 /** Finds the backups of a volume, and unpacks one on its agent. */
 import { randomBytes } from "node:crypto";
-import { hasUnknownOrder, isCutOff, newestFirst, SEALED } from "../../../lib/contracts/backup-format";
+import { hasUnknownOrder, isCutOff, newestOfAll, SEALED } from "../../../lib/contracts/backup-format";
 import { progress, warn } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
 import { Interrupted } from "../ssh/stream";
@@ -175,20 +175,22 @@ async function refusalOf(cluster: DeployedCluster, volume: HeldVolume, cut: Foun
 
 /** Searches with a filter of restic. One lost repository must not block a restore from another. */
 async function search(repositories: readonly Repository[], ...filter: string[]): Promise<Found> {
-  const found = new Map<string, FoundBackup>();
+  const found: FoundBackup[][] = [];
   const [unread, problems]: [string[], string[]] = [[], []];
   for (const repository of repositories) {
     try {
-      for (const backup of await backupsIn(repository, filter)) found.set(backup.short_id, backup);
+      found.push(await backupsIn(repository, filter));
     } catch (error) {
       rethrowInterrupt(error);
       unread.push(repository.title);
       problems.push(`cannot read ${repository.title}: ${(error as Error).message}`);
     }
   }
-  if (found.size === 0 && problems.length > 0) throw new Error(problems.join("\n"));
+  // Two jobs may share a repository.
+  const backups = new Map(newestOfAll(found, Date.now()).map((one) => [one.short_id, one]));
+  if (backups.size === 0 && problems.length > 0) throw new Error(problems.join("\n"));
   for (const problem of problems) warn(problem);
-  return { backups: newestFirst([...found.values()], Date.now()), unread };
+  return { backups: [...backups.values()], unread };
 }
 
 async function backupsIn(repository: Repository, filter: readonly string[]): Promise<FoundBackup[]> {

@@ -1,4 +1,5 @@
 import { eventually } from "../../../rootfs/sandbox";
+import { createQuickRepository } from "../../../support/quick-repository";
 import { outputOf, signal, Site } from "./site";
 
 /** Cuts an archive between two files, where tar sees no error. */
@@ -168,6 +169,20 @@ it("prefers later backups to one that is dated a year ahead", async () => {
   expect(site.content()).toBe("later");
   expect(printed).toContain("is dated in the future");
   expect(await site.succeed("restore --list")).toMatch(/-01-01 00:00 +unknown /);
+});
+
+it("prefers a later backup in a second repository, although the first has one that is dated ahead", async () => {
+  site.storeUnsealed("cat", `--time '${new Date().getFullYear() + 2}-01-01 00:00:00'`);
+  await site.succeed("backup --to repository");
+  site.fill("later");
+  createQuickRepository(site.path("second"));
+  await site.succeed("backup --to second");
+  site.shell(`cd opt/cdktf-mesos/launcher/jobs; sed 's|/repository|/second|' nightly.json >other.json`);
+  site.fill("present");
+
+  await site.succeed("restore db");
+
+  expect(site.content()).toBe("later");
 });
 
 it("needs an id if one of two repositories cannot be read", async () => {
