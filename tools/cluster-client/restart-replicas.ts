@@ -3,14 +3,14 @@ import { print, progress } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
 import { launcherScript } from "./launcher-directory";
 import { declaredReplicas, hasCompleted, replicasOf, replicaName, type ReplicaStatus } from "./replicas";
-import { becomesHealthy, onLaunchers } from "./service-control";
+import { becomesHealthy, onLaunchers, resume } from "./service-control";
 
 /** How long the old task of a replica may take to end, in seconds. Normally it ends within its grace period. */
 const END_SEC = 60;
 const POLL_MS = 200;
 
 /**
- * Restarts replicas one by one, each when the one before is healthy.
+ * Restarts replicas one by one, each when the one before is healthy. Those that were stopped, or have failed for good, only start.
  *
  * @param latest the last status of all services
  * @returns that status afterwards; undefined if a replica is late
@@ -22,10 +22,15 @@ export async function restartReplicas(
   latest: readonly ReplicaStatus[],
 ): Promise<readonly ReplicaStatus[] | undefined> {
   const wasStopped = tasks.every((one) => one.unit === "inactive" && one.mesos.length === 0);
+  await resume(cluster, service);
   for (const replica of new Set(tasks.map(replicaName))) {
+    const own = tasks.filter((one) => replicaName(one) === replica);
+    // It has just started. To end it now would run a one-time step twice.
+    const hadFailed = own.every((one) => one.unit === "failed" && one.mesos.length === 0);
     const isComplete = (all: readonly ReplicaStatus[]) =>
       all.some((one) => replicaName(one) === replica && hasCompleted(one));
-    if (!wasStopped || isComplete(tasks)) await end(cluster, service, replica, frameworksOf(latest, replica));
+    if (!(wasStopped || hadFailed) || isComplete(tasks))
+      await end(cluster, service, replica, frameworksOf(latest, replica));
     if (!(await becomesHealthy(cluster, service))) return undefined;
     latest = declaredReplicas(cluster);
     print(`${replica} was restarted and ${isComplete(latest) ? "has completed" : "is healthy"}`);

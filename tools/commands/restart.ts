@@ -11,7 +11,7 @@ import {
 } from "../cluster-client/replicas";
 import { restartOrder } from "../cluster-client/restart-order";
 import { restartReplicas } from "../cluster-client/restart-replicas";
-import { resume, printDependents } from "../cluster-client/service-control";
+import { printDependents } from "../cluster-client/service-control";
 import { membersOf, serviceName, serviceNames } from "../cluster-client/service-names";
 import { clusterHelp } from "../command-line/help";
 import type { Declarations } from "../deploy/summary/declarations";
@@ -49,22 +49,21 @@ async function restart(
   if (chosen.length === 0)
     print(typed.length === 0 ? "no service runs" : `no service of ${typed.join(" or ")} runs`);
   const order = restartOrder(all, ...chosen).filter((name) => withFollowers || chosen.includes(name));
-  const declarations = declarationsOn(cluster).catch(() => undefined);
-  const mentioned = declarations.then((found) => mentionFiles(found, order));
+  const declarations = await declarationsOn(cluster).catch(() => undefined);
+  mentionFiles(declarations, order);
   let latest: readonly ReplicaStatus[] | undefined = all;
   for (const [index, next] of order.entries()) {
     if (!chosen.includes(next))
       print(
         `${next} restarts with ${chosen.filter((name) => restartOrder(all, name).includes(next)).join(", ")}`,
       );
-    await Promise.all([resume(cluster, next), mentioned]);
     const tasks = replicasAmong(all, next);
     latest = await restartReplicas(cluster, next, tasks, latest);
     if (latest === undefined) {
       if (index + 1 < order.length) warn(`not restarted: ${order.slice(index + 1).join(", ")}`);
       return;
     }
-    const definition = (await declarations)?.get(next)?.definition;
+    const definition = declarations?.get(next)?.definition;
     if (definition === undefined || labelOf(definition, "restarts") !== undefined)
       printDependents(cluster, tasks);
   }

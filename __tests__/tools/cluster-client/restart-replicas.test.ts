@@ -1,0 +1,28 @@
+import { declaredReplicas, replicasOf } from "../../../tools/cluster-client/replicas";
+import { restartReplicas } from "../../../tools/cluster-client/restart-replicas";
+import { becomesHealthy, onLaunchers, resume } from "../../../tools/cluster-client/service-control";
+
+jest.mock("../../../tools/cluster-client/replicas", () => ({
+  ...jest.requireActual<object>("../../../tools/cluster-client/replicas"),
+  declaredReplicas: jest.fn(),
+  replicasOf: jest.fn(),
+}));
+jest.mock("../../../tools/cluster-client/service-control");
+jest.mock("../../../tools/terminal/print");
+
+it.each([
+  ["runs", { unit: "active", mesos: [{ framework: "F" }] }, 1],
+  ["has completed", { unit: "inactive", completed: "F" }, 1],
+  ["was stopped", { unit: "inactive" }, 0],
+  ["has failed for good", { unit: "failed" }, 0],
+])("a replica that %s starts once", async (_, state, ends) => {
+  jest.resetAllMocks();
+  for (const status of [declaredReplicas, replicasOf]) jest.mocked(status).mockReturnValue([]);
+  jest.mocked(becomesHealthy).mockResolvedValue(true);
+  const tasks = [{ task: "step-1-20260101000000", service: "step", mesos: [], ...state }] as never;
+
+  await restartReplicas({} as never, "step", tasks, tasks);
+
+  expect(resume).toHaveBeenCalledTimes(1);
+  expect(onLaunchers).toHaveBeenCalledTimes(ends);
+});
