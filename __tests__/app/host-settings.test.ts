@@ -34,6 +34,19 @@ describe("context.hosts", () => {
     expect(mesos.node.metadata.map(({ data }) => String(data).split(" ")[0])).toEqual(["context.sshPort"]);
   });
 
+  it.each([
+    [{}, false],
+    [{ tls: false }, false],
+    [{ tls: true }, true],
+  ])("gives Mesos TLS only on request, because it uses Weave's network: %j", (context, hasTls) => {
+    const { resource, variable } = configurationOf(stacks(HOSTS, context).mesos);
+
+    expect([JSON.stringify(resource).includes("TLS_AUTHORITY_KEY"), variable.tls.default]).toEqual([
+      hasTls,
+      hasTls,
+    ]);
+  });
+
   it("makes the cluster on these hosts, without AWS", () => {
     const { mesos, shop } = stacks(HOSTS);
     const { provider, output, variable } = configurationOf(mesos);

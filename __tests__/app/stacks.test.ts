@@ -59,7 +59,7 @@ const VARIABLES = {
   cluster_metrics: false,
   machine_image: "",
   machine_system: "ubuntu-24.04",
-  tls: false,
+  tls: true,
   load_balancer: false,
   domain_name: "",
   hosted_zone_id: "",

@@ -175,14 +175,15 @@ describe("Join", () => {
     expect([first?.[1].registry_auth, second?.[1].registry_auth]).toEqual(["1", "2"]);
   });
 
-  it("sends each machine the key of the cluster's authority if Mesos is to speak TLS", () => {
+  it("sends each machine the key of the cluster's authority, unless TLS is off, so that no secret crosses the VPC in clear text", () => {
     const keys = (tls?: boolean) =>
       Object.values(joining({ tls })).filter(({ provisioner }) =>
         provisioner[1]?.file.content.includes("TLS_AUTHORITY_KEY="),
       );
 
+    expect(keys()).toHaveLength(4);
     expect(keys(true)).toHaveLength(4);
-    expect(keys()).toHaveLength(0);
+    expect(keys(false)).toHaveLength(0);
   });
 
   it("keeps secrets out of everything that is printed or stored", () => {

@@ -30,6 +30,7 @@ describe("join-node", () => {
     sandbox.settings();
     sandbox.command("node", "echo v18.19.0");
     sandbox.command("dnsmasq", "true");
+    sandbox.command("mesos-agent", "echo '  --jwt_secret_key=VALUE'");
   }
 
   function handOver(values: Record<string, string>): string {
@@ -135,6 +136,21 @@ describe("join-node", () => {
       expect([own.verify(authority.publicKey), authority.verify(authority.publicKey)]).toEqual([true, true]);
       expect(Date.parse(own.validTo) - Date.now()).toBeGreaterThan(3649 * 86_400_000);
     });
+
+    it.each(["master", "agent"] as const)(
+      "starts nothing on the %s if its Mesos was built without TLS",
+      async (role) => {
+        machine(role);
+        sandbox.command("mesos-agent", "echo '  --work_dir=VALUE'");
+
+        expect(await join(withTls())).toMatchObject({
+          code: 1,
+          stderr: expect.stringContaining("'artifacts.mesos' must be built with TLS"),
+        });
+        expect(sandbox.calls("systemctl")).toEqual([]);
+        expect(await join()).toMatchObject({ code: 0 });
+      },
+    );
 
     it("keeps nothing of that key, and puts it into no argument", async () => {
       machine("master");

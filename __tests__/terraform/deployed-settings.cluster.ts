@@ -19,7 +19,7 @@ const SHAPE: Readonly<Record<string, string | number | boolean>> = {
   masterType: "m5.large",
   agentCount: 5,
   agentType: "m5.xlarge",
-  tls: true,
+  tls: false,
   loadBalancer: true,
   domainName: "shop.example.com",
   hostedZoneId: "Z0123456789ABC",

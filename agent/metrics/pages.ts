@@ -1,13 +1,11 @@
 /** Metrics of Mesos, its tasks, Weave, volumes, routes and jobs, in the format of Prometheus. */
-import { MESOS_MASTER_PORT } from "../../lib/contracts/ports";
+import { MESOS_AGENT_PORT, MESOS_MASTER_PORT } from "../../lib/contracts/ports";
 import type { Machine } from "../machine";
 import { cached } from "../../launcher/model/cached";
 import { parseJson } from "../../launcher/model/definition";
 import type { Web } from "../../launcher/system/ports";
 import { memorySamples, mesosSamples, type WeaveReport, weaveSamples } from "./samples";
 import { taskSamples } from "./task-samples";
-
-const MESOS_AGENT_PORT = 5051;
 
 /** Tasks may ask without a password. So that they cannot keep Mesos busy, an answer is used for this long. */
 const FRESH_SEC = 5;

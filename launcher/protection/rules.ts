@@ -15,7 +15,13 @@
  * @see https://www.netfilter.org/projects/nftables/manpage.html
  */
 import { createHash } from "crypto";
-import { METRICS_PORT, RECORD_SERVERS, ROUTER_PORTS, WEAVE_INTERFACES } from "../../lib/contracts/ports";
+import {
+  MESOS_AGENT_PORT,
+  METRICS_PORT,
+  RECORD_SERVERS,
+  ROUTER_PORTS,
+  WEAVE_INTERFACES,
+} from "../../lib/contracts/ports";
 import { isOnHost, type Member } from "./members";
 import type { Addresses, HostPorts, Peers, Permissions } from "./permissions";
 
@@ -23,7 +29,6 @@ import type { Addresses, HostPorts, Peers, Permissions } from "./permissions";
 export const RECORDS = ["to_task", "to_machine", "from_task"] as const;
 const RECORD = "type ipv4_addr . inet_proto . inet_service; flags dynamic, timeout; timeout 2m; size 16";
 
-const AGENT_PORT = 5051;
 /** The first port that Linux gives to a program that asks for any, as Mesos' executor does. */
 const FIRST_FREE_PORT = 32768;
 /** Mesos gives executors 2 seconds to answer an agent that has restarted. */
@@ -190,7 +195,7 @@ function noteReconnect(fromAgent: string, { routed }: Member, { linked }: Permis
 /** The connections that a task may open in the cluster. */
 function declared(member: Member, { policy, to }: Permissions, addresses: Addresses): string[] {
   const { mode, access } = policy;
-  const executor = `ip daddr $agent tcp dport ${AGENT_PORT} meta skuid 0`;
+  const executor = `ip daddr $agent tcp dport ${MESOS_AGENT_PORT} meta skuid 0`;
   const opened = {
     routes: `ip daddr $machines tcp dport { ${ROUTER_PORTS.map(({ port }) => port).join(", ")} } accept`,
     metrics: `ip daddr $agent tcp dport ${METRICS_PORT} accept`,

@@ -1,12 +1,11 @@
 /** Questions to the other machines. */
-import { MESOS_MASTER_PORT } from "../../lib/contracts/ports";
+import { MESOS_AGENT_PORT, MESOS_MASTER_PORT } from "../../lib/contracts/ports";
 import { parseJson } from "../model/definition";
 import type { MasterState } from "../model/mesos-json";
 import type { FirstMaster } from "./first-master";
 import { readMasters } from "./records";
 import type { Boot } from "./turn-rules";
 
-const AGENT_PORT = 5051;
 /** So many machines are asked at once, which keeps a large cluster below the limit of open files. */
 const AT_ONCE = 50;
 
@@ -30,7 +29,9 @@ export async function askLeader(host: FirstMaster): Promise<MasterState | undefi
 export async function askMachines(host: FirstMaster, addresses: readonly string[]): Promise<Report[]> {
   const masters = readMasters(host);
   const ask = async (address: string): Promise<Report[]> => {
-    const [port, role] = masters.includes(address) ? [MESOS_MASTER_PORT, "master"] : [AGENT_PORT, "slave"];
+    const [port, role] = masters.includes(address)
+      ? [MESOS_MASTER_PORT, "master"]
+      : [MESOS_AGENT_PORT, "slave"];
     const text = await host.mesos.read(`${address}:${port}`, `/files/download?path=/${role}/log`);
     const [, need, sender, boot = "", name = ""] = REPORT.exec(text ?? "") ?? [];
     return sender === address ? [{ address, boot, name, needsReboot: need === "needs" }] : [];

@@ -18,6 +18,9 @@ export interface PortRule {
 /** Port of a Mesos master. */
 export const MESOS_MASTER_PORT = 5050;
 
+/** Port of a Mesos agent. */
+export const MESOS_AGENT_PORT = 5051;
+
 /** Port where the launcher of a master serves the feed that agents follow. On loopback it stays free for `ServiceCheck`'s tunnel. */
 export const FEED_PORT = 5052;
 
@@ -136,7 +139,7 @@ export const PORT_RULES: readonly PortRule[] = [
   {
     id: "MesosAgent",
     protocol: "tcp",
-    ports: [5051, 5051],
+    ports: [MESOS_AGENT_PORT, MESOS_AGENT_PORT],
     from: ["masters"],
     to: "agents",
     why: "Mesos masters talk back to agents, launchers read what a failed task printed",

@@ -21,6 +21,10 @@ export interface Facts {
   /** Those from tasks to ports of the cluster's machines. */
   readonly machinePorts: readonly Omit<Connection, "to">[];
   readonly agents: readonly Agent[];
+  /** Whether Mesos uses TLS. */
+  readonly hasTls: boolean;
+  /** The hosts whose Mesos cannot use it. */
+  readonly builtWithoutTls: readonly string[];
 }
 
 /** A service or a job that the masters have. */

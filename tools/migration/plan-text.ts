@@ -3,6 +3,7 @@ import { printable } from "../terminal/printable";
 import type { Copy } from "./container-data";
 import { type ClusterPlan, hasScaledAgents } from "./plan";
 import { sizeOf } from "./saved-data";
+import { getsTls } from "./tls";
 
 const DOWNTIME = {
   machines:
@@ -36,6 +37,8 @@ export function planLines(plan: ClusterPlan, newRebootHours?: string): string[] 
             "are renewed in place, and keep their addresses, host keys, passwords and volumes",
             hasScaledAgents(plan) && "those that AWS scales are replaced",
             facts.agents.some(({ hasOldImages }) => hasOldImages) && "pull their images again",
+            getsTls(plan) &&
+              "encrypt the traffic of Mesos from now on, so your own clients of Mesos need a certificate; to keep clear text, set 'tls' to false",
             newRebootHours &&
               `reboot for updates from now on, at ${newRebootHours}; to change that, set 'rebootHours'`,
           ]

@@ -19,6 +19,7 @@ import { missingAccess, missingLinks } from "./links";
 import { type DeclaredTask, declaredTasks, type ProgramStack } from "./program";
 import { savedData } from "./saved-data";
 import { instancesIn, valueIn } from "./state";
+import { tlsRefusals } from "./tls";
 
 /**
  * What is renewed besides the tasks: the `machines` of a cluster that the program creates, the `launcher` on a Mesos that we did not set up,
@@ -137,6 +138,7 @@ export function planCluster(cluster: OldCluster): ClusterPlan {
       ...missingLinks(facts, declared, cluster.migrated),
       ...missingAccess(facts, declared),
       ...lackOfMemory(cluster, pairs),
+      ...tlsRefusals(cluster),
     ],
   };
 }

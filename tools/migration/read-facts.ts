@@ -92,6 +92,10 @@ export function readFacts(survey: Survey): Facts {
     isComplete: masters.some((files) => "mesos/state" in files),
     ...connectionsOf(containers, survey),
     agents: [...survey.agents].map(([host, files]) => agentOf(host, files)),
+    hasTls: masters.some((files) => Boolean(files["/etc/cdktf-mesos/secrets/tls.env"])),
+    builtWithoutTls: [...new Map([...survey.masters, ...survey.agents])].flatMap(([host, files]) =>
+      "mesos/without-tls" in files ? host : [],
+    ),
   };
 }
 

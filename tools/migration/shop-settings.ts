@@ -73,7 +73,7 @@ function hasMonitoring(state: StoredState): boolean {
   );
 }
 
-/** Format 1 recorded no settings, but its resources show all except `tls`. */
+/** Format 1 recorded no settings, but its resources show all except `tls`, which the plan names if it changes. */
 function derivedSettings(state: StoredState): Block {
   const all = (type: string) => instancesOfType(state, type).map(({ attributes = {} }) => attributes);
   const outputs = (state.outputs ?? {}) as StackOutputs;

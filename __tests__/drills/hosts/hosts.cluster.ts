@@ -7,8 +7,8 @@ import { BOTH_STACKS, cdktf } from "../cdktf-command";
 import { changeContext } from "../edit-project";
 import { describeCluster, lab, type RunOptions } from "../harness";
 import { LabCluster, runScript } from "../lab-cluster";
-import { DRILLS } from "../recovery";
-import { AWS_CHECKS, CHECKS } from "../recovery/checks";
+import { DRILLS, ONLY_ON_AWS } from "../recovery";
+import { CHECKS } from "../recovery/checks";
 import { onItsCluster } from "../recovery/drill";
 import { bootHosts, hostsContext, type PlainHost } from "./boot-hosts";
 import { changedSince, type Footprints, footprints, takeAddresses } from "./footprint";
@@ -65,7 +65,7 @@ describeCluster(
       ({ project, cluster, options }) => checkMonitoringPage(project, cluster, options),
     );
     drill("volume-written", "a task writes to its volume", rememberLines);
-    const shared = DRILLS.filter((one) => !AWS_CHECKS.includes(one)).map((one) => ({
+    const shared = DRILLS.filter((one) => !ONLY_ON_AWS.includes(one)).map((one) => ({
       ...one,
       playedElsewhere: !IN_GATE.includes(one.name),
     }));

@@ -14,14 +14,13 @@ account() {
 
 # Asks a master to change something, and prints the HTTP status.
 change() {
-  local name=$1 url=$2 body=$3 given config=/dev/null
+  local name=$1 url=$2 body=$3 given config
   given=$(account "$name")
-  if [[ -n $given ]]; then
-    config=$(mktemp)
-    printf 'user = "%s"\n' "$given" >"$config"
-  fi
+  config=$(mktemp)
+  sed /^user/d "$SECRETS/curl" >"$config"
+  if [[ -n $given ]]; then printf 'user = "%s"\n' "$given" >>"$config"; fi
   curl --silent --output /dev/null --max-time 10 --write-out '%{http_code}' --config "$config" \
-    --header 'Content-Type: application/json' --data "$body" "http://$url" || true
+    --header 'Content-Type: application/json' --data "$body" "$url" || true
 }
 
 # Tries to run a task that would end at once.
@@ -44,5 +43,11 @@ stranger() {
     --no-systemd_enable_support "--resources=cpus:1;mem:64" 2>&1 || true
   rm -rf "$directory"
 }
+
+# The intruder has the agent's certificate.
+set -a
+# shellcheck source=/dev/null # of the node
+source <(grep ^LIBPROCESS_ "$SECRETS/tls.env")
+set +a
 
 "$@"

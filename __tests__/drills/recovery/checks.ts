@@ -17,6 +17,8 @@ import { listensAsDocumented } from "./listeners";
 import { refusesOthers } from "./access-rules";
 import { acceptsOnlyKeys, installsUpdates, hidesMetadata } from "./hardening";
 
+const CURL_SETTINGS = "/etc/cdktf-mesos/secrets/curl";
+
 /** Ports and paths of masters that must not answer without a password. */
 const CLOSED = ["5050/state", "5050/api/v1", "5050/teardown", "5050/master/flags"];
 
@@ -52,8 +54,8 @@ export const CHECKS: readonly Drill<LabCluster>[] = [
   check("no-password", "no master answers without a password", async ({ masters }) => {
     for (const { address } of masters)
       for (const where of CLOSED) {
-        const ask = 'curl -s -o /dev/null -w "%{http_code}" -X POST -d x "$1"';
-        const { stdout } = await bash(masters[0] as LabMachine, ask, `http://${address}:${where}`);
+        const ask = 'curl -s -o /dev/null -w "%{http_code}" -X POST -d x --config <(grep -v ^user "$2") "$1"';
+        const { stdout } = await bash(masters[0] as LabMachine, ask, `${address}:${where}`, CURL_SETTINGS);
         if (stdout !== "401") throw new Error(`${address}:${where} must answer 401, got ${stdout}`);
       }
   }),

@@ -502,6 +502,47 @@ describe("a stack that only uses its cluster", () => {
   });
 });
 
+describe("TLS", () => {
+  const ON_AWS = "62b1d828/shop";
+  const OFF = {
+    env: { CDKTF_MESOS_AGENT_COUNT: "1", CDKTF_MESOS_AGENT_TYPE: "t3.2xlarge", CDKTF_MESOS_TLS: "false" },
+  };
+  const having = (cluster: Upgraded, role: keyof Survey, path: string, text = "") =>
+    withFiles(cluster, role, (files) => ({ ...files, [path]: text }));
+  const isNamed = async (cluster: Upgraded) =>
+    planLines(await planOf(cluster)).some((line) => line.includes("encrypt the traffic of Mesos"));
+
+  it("is named in the plan of a cluster on AWS that gets it, and in no other", async () => {
+    const cluster = upgraded(ON_AWS);
+    const withTls = having(
+      cluster,
+      "masters",
+      "/etc/cdktf-mesos/secrets/tls.env",
+      "LIBPROCESS_SSL_ENABLED=true",
+    );
+
+    expect(await isNamed(cluster)).toBe(true);
+    for (const other of [withTls, upgraded(ON_AWS, OFF), upgraded(SERVER)])
+      expect(await isNamed(other)).toBe(false);
+  });
+
+  it("is refused for a Mesos that was built without it", async () => {
+    const refusalsOf = async (cluster: Upgraded) =>
+      (await planOf(having(cluster, "agents", "mesos/without-tls"))).refusals;
+
+    expect(await refusalsOf(upgraded(ON_AWS))).toEqual([
+      expect.stringMatching(/was built without TLS.*set 'tls' to false$/),
+    ]);
+    expect(await refusalsOf(upgraded(ON_AWS, OFF))).toEqual([]);
+  });
+
+  it("is not compared with the old default in the shop's record, which would refuse every plan", () => {
+    const { template } = firstOf(upgraded(ON_AWS).stacks);
+
+    expect(JSON.stringify(template.resource?.terraform_data?.Settings)).not.toMatch(/input\.tls\b/);
+  });
+});
+
 describe("the shop's settings that an old state has not recorded", () => {
   it("are derived from the resources of the first release", () => {
     expect(forgottenSettings(upgraded("561a810/shop", { env: {} }).stacks)).toEqual([

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import type { SettingValues } from "../settings/schema";
 
 /** Settings of a deployed stack, as far as they are known. */
-export type DeployedSettings = Partial<SettingValues>;
+export type DeployedSettings = Partial<SettingValues> & { readonly tlsOnAws?: boolean };
 
 /** The parts of a resource in a state file that we read. */
 interface StateResource {

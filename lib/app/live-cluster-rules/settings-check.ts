@@ -22,6 +22,11 @@ function isCompared(name: SettingName): boolean {
   return !UNCOMPARED.includes(name);
 }
 
+/** The key of a setting in the record. `tls` has one for each of its two defaults, so that a value is only compared with its own. */
+function keyOf(name: SettingName, { onOwnHosts }: Settings): keyof DeployedSettings {
+  return name === "tls" && !onOwnHosts ? "tlsOnAws" : name;
+}
+
 /**
  * Records the settings of the stack `mesos` in its state, and stops a plan in which a default would replace a deployed
  * value. Terraform checks this before it changes anything, but not when it destroys the stack.
@@ -41,12 +46,16 @@ export function recordSettings(
   const recorded = (Object.keys(SETTING_VARIABLES) as SettingName[]).filter(isCompared);
   const defaults = defaultSettings(settings).filter(isCompared);
   return new TerraformData(stack, SETTINGS_RECORD, {
-    input: Object.fromEntries(recorded.map((name) => [name, settings[name]])),
+    input: Object.fromEntries(recorded.map((name) => [keyOf(name, settings), settings[name]])),
     lifecycle: {
-      ignoreChanges: defaults.map((name) => `input.${name}`),
+      ignoreChanges: defaults.map((name) => `input.${keyOf(name, settings)}`),
       // A record may lack a setting.
       postcondition: defaults.map((name) =>
-        defaultCheck(settings, name, `try(self.input.${name}, var.${SETTING_VARIABLES[name].name})`),
+        defaultCheck(
+          settings,
+          name,
+          `try(self.input.${keyOf(name, settings)}, var.${SETTING_VARIABLES[name].name})`,
+        ),
       ),
     },
   });
@@ -59,7 +68,7 @@ export function recordSettings(
  */
 function warnOfDefaults(stack: TerraformStack, settings: Settings, deployed: DeployedSettings): void {
   for (const name of defaultSettings(settings).filter(isCompared)) {
-    const value = deployed[name];
+    const value = deployed[keyOf(name, settings)];
     if (value === undefined || value === settings[name]) continue;
     Annotations.of(stack).addWarning(
       `${name} is not set, and its default ${JSON.stringify(settings[name])} differs from the deployed value ` +

@@ -20,7 +20,7 @@ export function readHosts(
   return hosts;
 }
 
-/** The settings with the numbers of masters and agents that the hosts give. */
+/** The settings with the numbers of masters and agents that the hosts give, and with the defaults for hosts. */
 export function settingsWithHosts(settings: Settings, hosts: HostSettings | undefined): Settings {
   if (hosts === undefined) return settings;
   // A host with both roles may have its name only in `masters`.
@@ -30,6 +30,7 @@ export function settingsWithHosts(settings: Settings, hosts: HostSettings | unde
   return {
     ...settings,
     onOwnHosts: true,
+    tls: settings.tls && settings.given?.includes("tls") === true,
     volumeHost: hosts.volumeHost ?? agents.map(nameOf)[0],
     ...(agents.some((agent) => hosts.masters.includes(agent)) && { hasCombinedHost: true }),
     ownMasters: { masters: hosts.masters, bastion: hosts.bastion },

@@ -153,8 +153,8 @@ const SETTINGS = {
   tls: {
     name: "tls",
     kind: TRUE_OR_FALSE,
-    default: false,
-    description: "true for TLS between the parts of Mesos; a live cluster also needs new passwords for it",
+    default: true,
+    description: "TLS between the parts of Mesos, by default only on AWS; a change needs change-passwords",
   },
   loadBalancer: {
     name: "load_balancer",
@@ -254,8 +254,9 @@ export const SETTING_NAMES = Object.keys(SETTINGS) as SettingName[];
 /** The value of a setting that is set nowhere, beside these others. */
 export function defaultOf(
   name: SettingName,
-  { mastersRunTasks }: Partial<SettingValues>,
+  { mastersRunTasks, onOwnHosts }: Partial<SettingValues> & { readonly onOwnHosts?: boolean },
 ): SettingValues[SettingName] {
+  if (name === "tls" && onOwnHosts) return false;
   return name === "agentCount" && mastersRunTasks ? 0 : SETTING_VARIABLES[name].default;
 }
 

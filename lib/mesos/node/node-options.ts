@@ -60,11 +60,11 @@ export interface NodeOptions {
   readonly clusterSecret?: string;
   /**
    * Whether masters, agents and launchers use TLS with each other, and refuse clients without a certificate
-   * of the cluster's own authority. ZooKeeper has no TLS. We have not run this on AWS.
+   * of the cluster's own authority. ZooKeeper has no TLS. On AWS, only TLS encrypts the secrets of tasks between machines.
    *
    * On a live cluster, a change takes effect only when all machines get new secrets.
    *
-   * @default false
+   * @default - true on AWS; false on hosts of your own, where Weave encrypts the traffic of Mesos
    */
   readonly tls?: boolean;
   /**

@@ -423,7 +423,8 @@ export class MesosCluster extends Construct implements IMesosCluster {
       agentAddresses: this.agentAddresses,
       ssh,
       privateKey,
-      options,
+      // Unlike on hosts of your own, Mesos does not use Weave's encrypted network.
+      options: { ...options, tls: options.tls ?? true },
       startTimeoutSec,
       rebootHours,
       oldest: reachable,

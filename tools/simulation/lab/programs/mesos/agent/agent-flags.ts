@@ -58,6 +58,7 @@ const AGENT_FLAGS: FlagTable = {
   image_provisioner_backend: TEXT,
   ip: TEXT,
   isolation: { read: (value) => value.trim().split(",") },
+  jwt_secret_key: PATH,
   launcher: TEXT,
   launcher_dir: { ...PATH, default: PROGRAMS },
   log_dir: PATH,

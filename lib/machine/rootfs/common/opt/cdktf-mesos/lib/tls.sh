@@ -4,6 +4,13 @@
 # One file for all who ask: this node's key, its certificate, and the authority's.
 TLS_PEM=$NODE_SECRETS/tls.pem
 
+# A Mesos that was built without TLS would ignore tls.env. It also lacks this flag.
+require_tls() {
+  [[ -n ${TLS_AUTHORITY_KEY:-} ]] && command -v mesos-agent >/dev/null || return 0
+  [[ $(mesos-agent --help 2>&1) == *--jwt_secret_key* ]] \
+    || node_die "'artifacts.mesos' must be built with TLS, got a Mesos without it; use another one, or set 'tls' to false"
+}
+
 # As openssl reads it: one of P-256, which browsers know too, and is always valid if it begins with zeros. It goes through pipes alone.
 authority_key() {
   local key=00${TLS_AUTHORITY_KEY:2}
