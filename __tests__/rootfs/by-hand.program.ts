@@ -55,7 +55,7 @@ function sockShop(log: string, ...args: string[]) {
     terraform: `echo '${JSON.stringify(OUTPUTS)}'`,
     sudo: 'exec "$@"',
     ssh: `echo "$*" >>calls; [[ $1 == -N ]] || eval "$(sed "s#/opt/cdktf-mesos/launcher#$HOME#g" <<<"\${*: -1}")"`,
-    "mesos-execute": `cp "\${2#*file://}" task.json; cat log; grep -q Submitted log || exec sleep 30`,
+    "mesos-execute": `cp "\${2#*file://}" task.json; env >variables; cat log; grep -q Submitted log || exec sleep 30`,
     "bin/status": `echo '${JSON.stringify(COPIES)}'`,
     "bin/is-leading": "",
     "bin/job-status": `echo '[{"job": "backup"}, {"job": "code"}]'`,
@@ -68,6 +68,7 @@ function sockShop(log: string, ...args: string[]) {
     stderr: `Marked '/' as rslave\n${LOG} Forked command at 9\n${LOG} Killed the following process trees:\n[ \n--- 9 sh\n]\nerr\n`,
     "lib/launcher.sh": LAUNCHER,
     "jobs/backup.job": "",
+    "tls.env": '# TLS\nLIBPROCESS_SSL_ENABLED=true\n LIBPROCESS_SSL_CA_FILE = "/my ca.pem"\r\n',
     "lib/mesos.sh": "",
     "lib/sandbox.sh": "",
     "tasks/web-1-20261224030000.json": ports(80),
@@ -101,6 +102,14 @@ describe("sock-shop run IMAGE", () => {
     const run = sockShop(ended("TASK_FINISHED", ""), "run", "node", "env");
 
     expect(run).toMatchObject({ status: 0, stderr: expect.stringContaining("runs the image node:latest") });
+  });
+
+  it("gives mesos-execute the master's settings for TLS", () => {
+    const run = sockShop(ended("TASK_FINISHED", ""), "run", "alpine:3");
+
+    expect(run.read("variables").split("\n")).toEqual(
+      expect.arrayContaining(["LIBPROCESS_SSL_ENABLED=true", "LIBPROCESS_SSL_CA_FILE=/my ca.pem"]),
+    );
   });
 
   it("prints both outputs, exits as the command does, and keeps values out of arguments", () => {
