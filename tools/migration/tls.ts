@@ -1,7 +1,16 @@
 /** Finds the old clusters whose Mesos gets TLS, which is now the default on AWS. */
 import { uploadOf } from "../deploy/summary/changes";
 import { resourcesOf } from "../deploy/unfinished-moves";
-import type { OldCluster } from "./plan";
+import type { Facts } from "./facts";
+import type { ProgramStack } from "./program";
+
+/** The parts of an old cluster that decide this. */
+interface OldCluster {
+  readonly name: string;
+  readonly renewal: string;
+  readonly facts: Facts;
+  readonly stacks: readonly ProgramStack[];
+}
 
 /** Whether the migration turns TLS on. */
 export function getsTls({ name, renewal, facts, stacks }: OldCluster): boolean {
