@@ -161,13 +161,22 @@ describeTerraform("one machine on AWS that is master and agent", () => {
     expect(code).not.toBe(0);
   });
 
-  it("moves both volumes to the other agent, with the time of the last backup", async () => {
+  it("moves its volumes to the other agent, with the time of the last backup, and repeats no job", async () => {
+    const job =
+      '{ ...small, jobName: "seed", volumes: mount("seeds", { agent: undefined, deleteOnRemoval: true }) }';
+    await edit("app.synth();", `new MesosJob(stack, "Seed", ${job});\napp.synth();`);
+    await run(DEPLOY);
+    const runs = () =>
+      run("npx cdktf-mesos ssh master-1 -- sudo cat /opt/cdktf-mesos/launcher/jobs/seed.runs");
+    const before = await runs();
+    await edit("agent: undefined", "agent: 1");
     for (const option of ["sizeGiB: 1", "deleteOnRemoval: true"]) await edit(option, `${option}, agent: 1`);
     await run("npx cdktf-mesos ssh master-1 -- sudo /opt/cdktf-mesos/bin/volumes note-backup folder ok");
 
     expect(await run("npx cdktf-mesos move-volume --auto-approve")).toContain(
-      "follows its volume to agent-1",
+      "follows its volume to agent-1; runs only if it has not succeeded yet",
     );
+    expect([before, await runs()]).toEqual([expect.stringContaining("TASK_FINISHED"), before]);
     expect(await run(`npx cdktf-mesos ssh agent-1 -- sudo cat ${note("disk")} ${note("folder")}`)).toContain(
       "on disk\non folder",
     );

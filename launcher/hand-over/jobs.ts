@@ -1,6 +1,6 @@
 /** Passes the records of a job on, and takes them over. */
 import type { HandOver } from "../../lib/contracts/hand-over-format";
-import { type Job, jobFile } from "../jobs/job-files";
+import { formerHashes, type Job, jobFile } from "../jobs/job-files";
 import { lineOf } from "../jobs/runs";
 import { currentPinWord } from "../pins/current";
 import type { Host } from "../system/ports";
@@ -13,7 +13,7 @@ export function jobHandOver(host: Host, { name, hash, declaredAt, asked, runs }:
     hash,
     pin: currentPinWord(host, name),
     pausedAt: paused === undefined ? undefined : Number(paused) || 0,
-    job: { declaredAt, asked, runs: runs.map(lineOf).join("") },
+    job: { declaredAt, asked, former: formerHashes(host, name), runs: runs.map(lineOf).join("") },
   };
 }
 

@@ -4,6 +4,7 @@
  * - `JOB.json`: its definition, with secrets.
  * - `JOB.job`: `HASH DECLARED TRIES LIMIT_SEC START_SEC ZONE [SCHEDULE]`.
  * - `JOB.asked`: the time of the last run that a deploy or a person has asked for.
+ * - `JOB.former`: the hashes that its definition had before it moved, one a line.
  * - `JOB.paused`: no run may start, while its volumes are restored or moved.
  * - `JOB.runs`: the record of its runs, which only the launcher's process writes.
  *
@@ -46,13 +47,23 @@ type Reader = Pick<Host, "files" | "paths">;
 export function jobFile(
   { paths }: Reader,
   job: string,
-  kind: "json" | "job" | "asked" | "paused" | "runs",
+  kind: "json" | "job" | "asked" | "former" | "paused" | "runs",
 ): string {
   return `${paths.jobs}/${job}.${kind}`;
 }
 
 export function isPaused(host: Reader, job: string): boolean {
   return host.files.exists(jobFile(host, job, "paused"));
+}
+
+/** A deploy accepts a run with one of these hashes like a run of the installed definition. */
+export function formerHashes(host: Reader, job: string): string[] {
+  return host.files.read(jobFile(host, job, "former"))?.match(/\S+/g) ?? [];
+}
+
+export function writeFormerHashes(host: Reader, job: string, hashes: readonly string[]): void {
+  if (hashes.length === 0) host.files.remove(jobFile(host, job, "former"));
+  else host.files.write(jobFile(host, job, "former"), `${hashes.join("\n")}\n`);
 }
 
 /** The files about jobs that a reboot removes. */

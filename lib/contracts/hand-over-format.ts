@@ -24,6 +24,8 @@ export interface HandOver {
     readonly declaredAt: number;
     /** The time of the last run that was asked for, as in the id of a task, or 0. */
     readonly asked: number;
+    /** The hashes that its definition had before it moved. */
+    readonly former?: readonly string[];
     /** The lines of its record. */
     readonly runs: string;
   };

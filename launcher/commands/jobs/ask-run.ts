@@ -1,4 +1,4 @@
-import { type Job, jobFile, statusFiles } from "../../jobs/job-files";
+import { formerHashes, type Job, jobFile, statusFiles } from "../../jobs/job-files";
 import { Planner } from "../../jobs/planner";
 import { generationAt } from "../../model/ids";
 import type { Host } from "../../system/ports";
@@ -36,9 +36,10 @@ export const ASK_RUN: Command = {
 /** The time of an unfinished or successful run of the installed definition, regardless of the schedule. */
 function earlierRun(host: Host, job: Job): number | undefined {
   const { running, due } = new Planner(host).plan(job);
+  const hashes = [job.hash, ...formerHashes(host, job.name)];
   const earlier = job.runs.find(
     (run) =>
-      run.hash === job.hash &&
+      hashes.includes(run.hash) &&
       (run.state === "TASK_FINISHED" || run === running || run.task.generation === due?.task.generation),
   );
   if (earlier !== undefined) return earlier.task.generation;

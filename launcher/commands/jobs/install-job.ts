@@ -1,12 +1,22 @@
 import { handOverFile } from "../../hand-over/files";
 import { takeOverJob } from "../../hand-over/jobs";
 import { checkSchedule, localText, nextTime } from "../../jobs/calendar";
-import { type Job, jobFile, parseSettings, readJob, type Settings, statusFiles } from "../../jobs/job-files";
+import {
+  formerHashes,
+  type Job,
+  jobFile,
+  parseSettings,
+  readJob,
+  type Settings,
+  statusFiles,
+  writeFormerHashes,
+} from "../../jobs/job-files";
 import { askForJobs } from "../../jobs/shared-runs";
 import { isDamaged } from "../../model/damage";
 import { labelOf, LABELS, parseJson, type TaskInfo, volumeResources } from "../../model/definition";
 import { asksForLatest, withUser } from "../../model/docker-rules";
 import { secondsOf } from "../../model/ids";
+import { followsVolume, isSameWork } from "../../model/moves";
 import { dropFormerSharers } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
 import { chosenPin, installPin, pulledImage } from "../../pins/installation";
@@ -16,7 +26,7 @@ import { giveUpService } from "../change-of-kind";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { type DeployOptions, deployOptions, withoutOptions } from "../deploy-options";
 import { noteJobVersion } from "../images/versions";
-import { takeOver } from "../owners";
+import { isOwn, readClaims, takeOver } from "../owners";
 import { claimUpload, installFiles, sha256, type Upload, withSecrets } from "../upload";
 import { warnOfNoRoom } from "./job-room";
 import { serveMetrics } from "./metrics-asset";
@@ -62,29 +72,44 @@ async function install(
 
   await giveUpService(context, job, options.owner);
   installFiles(context, job, definition, upload);
-  takeOver(context, job, "job", options.owner);
-  // A run of the old definition may be about to start.
   const old = parseJson<TaskInfo>(files.read(jobFile(context, job, "json")));
+  const installed = isDamaged(context, jobFile(context, job, "job")) ? undefined : readJob(context, job);
+  const hasMoved =
+    followsVolume(old, definition) || (changesStack(context, job, options) && isSameWork(old, definition));
+  // A run of the old definition may be about to start.
   pruneArchives(context, job, () => [definition, old]);
   dropFormerSharers(context, job, () => volumeResources(old?.resources ?? []));
   files.makeFolder(paths.jobs, 0o700);
   await noteJobVersion(context, job);
   installPin(context, job, pin);
-  const installed = isDamaged(context, jobFile(context, job, "job")) ? undefined : readJob(context, job);
   const kept = takeOverJob(context, { name: job, hash }, installed);
+  const continued = hasMoved || installed?.hash === hash ? installed : undefined;
+  const former = continued ? [...formerHashes(context, job), continued.hash] : (kept?.job?.former ?? []);
+  writeFormerHashes(
+    context,
+    job,
+    former.filter((one) => one !== hash),
+  );
   const declaredAt =
-    (installed?.hash === hash ? installed : kept?.job)?.declaredAt ??
+    (continued ?? kept?.job)?.declaredAt ??
     (await startOfSchedule(context, { name: job, hash }, timeOfDeploy(context, generation, options)));
   const pausedAt = options.staysStopped ? context.clock.now() : kept?.pausedAt;
   if (pausedAt !== undefined) files.write(jobFile(context, job, "paused"), `${pausedAt}\n`);
   files.write(jobFile(context, job, "json"), `${JSON.stringify(definition)}\n`);
   files.write(jobFile(context, job, "job"), `${hash} ${declaredAt} ${label}\n`);
+  // The old claim shows the move to a deploy that repeats this.
+  takeOver(context, job, "job", options.owner);
   if (pausedAt === undefined) files.remove(jobFile(context, job, "paused"));
   files.remove(handOverFile(context, job));
   for (const file of [jobFile(context, job, "asked"), jobFile(context, job, "runs")])
     if (isDamaged(context, file)) files.remove(file);
   files.remove(statusFiles(context).refusal(job));
   await serveMetrics(context).finally(() => context.launcher.reload(job));
+}
+
+/** Whether another stack has had the job so far. */
+function changesStack(host: Host, job: string, { owner }: DeployOptions): boolean {
+  return owner !== undefined && readClaims(host, job).some((claim) => !isOwn(owner, claim));
 }
 
 /**

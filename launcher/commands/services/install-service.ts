@@ -1,10 +1,12 @@
 import type { Amendment } from "../../../lib/contracts/amendment-format";
 import { handOverFile, leftDownFile } from "../../hand-over/files";
 import { keepState, keptState, staysDown } from "../../hand-over/services";
+import { readCompletion, writeCompletion } from "../../model/completion";
 import { inUse, readDefinition, readService, type Service } from "../../model/declared";
 import { parseJson, LABELS, type TaskInfo, volumeResources } from "../../model/definition";
 import { asksForLatest, withUser } from "../../model/docker-rules";
 import { parseTaskId } from "../../model/ids";
+import { followsVolume } from "../../model/moves";
 import { writeScale } from "../../model/scale";
 import { dropFormerSharers } from "../../model/sharers";
 import { chosenPin, installPin, pulledImage } from "../../pins/installation";
@@ -102,6 +104,7 @@ async function install(
     context.files.write(pausedFile(context, name), `${context.clock.now()}\n`);
   // In this order, no spare replica starts in between.
   if (kept !== undefined) await keepState(context, name, kept, desired);
+  keepCompletions(context, service, desired);
   if (options.autoscaling && !kept?.scale)
     await installPolicy(context, service, options.autoscaling, desired.length);
   logStopped(context, await installWanted(context, service, desired, generation));
@@ -118,11 +121,18 @@ async function install(
     context.files.write(leftDownFile(context, name), `${generation}`);
     return context.launcher.reload(name);
   }
-  await startTasks(
-    context,
-    name,
-    desired.map(({ task }) => task),
-  );
+  const tasks = desired.map(({ task }) => task);
+  await startTasks(context, name, tasks);
+}
+
+/** A replica that only follows its volume to another agent stays completed. */
+function keepCompletions(context: Context, { wanted }: Service, desired: readonly DesiredTask[]): void {
+  const definitions = new Map(desired.map((one) => [one.replica, one]));
+  for (const { id, replica } of wanted) {
+    const [completion, next] = [readCompletion(context, id), definitions.get(replica)];
+    if (completion?.holds && next && followsVolume(readDefinition(context, id), parseJson(next.definition)))
+      writeCompletion(context, next.task, completion);
+  }
 }
 
 /** Keeps the version that an update replaces, for a rollback and for the history of images. */

@@ -1,5 +1,5 @@
 import { byName, isTainted, triggersOf } from "./changes";
-import { withMasters } from "./comparison";
+import { newVolumeHost, withMasters } from "./comparison";
 import { arrival } from "./moves";
 import type { Summary } from "./summary";
 import { addressesOf, changedTriggers, isInstalled, type Job, type Tasks, whyChecked } from "./tasks";
@@ -34,7 +34,11 @@ function effectOf(job: Job, tasks: Tasks): Pick<JobItem, "action" | "detail"> {
   const declarations = tasks.declaredOn(resource.cluster);
   const declaration = isInstalled(job) ? declarations?.get(name) : undefined;
   const comparison = declaration && withMasters(job, declaration, tasks);
-  const moves = arrival(declaration, tasks.teardownOf(name, resource.cluster));
+  const host = newVolumeHost(declaration?.definition, job.definition.info);
+  const moves = [
+    ...arrival(declaration, tasks.teardownOf(name, resource.cluster)),
+    ...(host === undefined ? [] : [`follows its volume to ${host}`]),
+  ];
   const [before, after] = triggersOf(resource);
   const resumption = before.unstarted
     ? "starts its schedule"
@@ -45,8 +49,11 @@ function effectOf(job: Job, tasks: Tasks): Pick<JobItem, "action" | "detail"> {
     ...(declaration?.isPaused && !after.unstarted ? [resumption] : []),
   ];
   const detail = (outcome: string) => [reasons.join(", "), outcome].filter(Boolean).join("; ");
+  const onlyMoves = comparison?.differs === "no" && moves.length > 0;
   if (run !== undefined && isInstalled({ resource: run }))
-    return { action: "run", detail: detail("in this deploy") };
+    return onlyMoves
+      ? { action: "check", detail: detail("runs only if it has not succeeded yet") }
+      : { action: "run", detail: detail("in this deploy") };
   const isNew = declarations
     ? !declarations.has(name)
     : tasks.teardownOf(name, resource.cluster)?.before === undefined;
