@@ -183,11 +183,13 @@ describeTerraform("one machine on AWS that is master and agent", () => {
     expect(await run("npx cdktf-mesos status")).toMatch(/^folder +agent-1 .* \d+ min ago$/m);
   });
 
-  it("gets two more masters without a restart of its task", async () => {
+  it("gets two more masters without a restart of its task, or the start of a stopped one", async () => {
     const before = [await machine(), await tasks()];
     await edit("agentCount: 1", "agentCount: 1, masterCount: 3");
-    await run("npx cdktf-mesos add-masters --auto-approve");
+    await run("npx cdktf-mesos stop files && npx cdktf-mesos add-masters --auto-approve");
 
+    expect((await kept.shell("npx cdktf-mesos status")).output).toMatch(/^files-1 +stopped/m);
+    await run("npx cdktf-mesos start files");
     expect([await machine(), await tasks()]).toEqual(before);
     expect(await run(`${TERRAFORM} plan`)).toContain("No changes");
   });

@@ -7,8 +7,9 @@ import { type EditOptions, effectLines, refuseEdits } from "../../../tools/deplo
 import { ScriptReader } from "../../../tools/deploy/progress/script-reader";
 import type { Template } from "../../../tools/stacks/template";
 import type { StackRunner } from "../../../tools/terraform/stack-runner";
-import { testCluster } from "../../support/stacks";
+import { importedCluster, testCluster } from "../../support/stacks";
 import { planOf, summaryOf, synthesized, type TestPlan } from "./summary/plans";
+import { TestMaster } from "./summary/test-master";
 
 /** A cluster with tasks of these names and images. `migrate` is a job, and the image `variable` comes from one. */
 function program(images: Record<string, string>): Template {
@@ -49,6 +50,30 @@ test("not even --with-edits deletes a bucket", () => {
 
 test("new machines are no edit", () => {
   expect(check(planOf(LIVE, LIVE, { replace: /^aws_instance\./ }))).not.toThrow();
+});
+
+test.each([
+  ["an image from a folder", `site:${"a".repeat(16)}`, `site:${"b".repeat(16)}`, true],
+  ["a tag", "site:1", `site:1@sha256:${"b".repeat(64)}`, false],
+])("a new master and the rollback of %s", async (_, image, earlier, isRefused) => {
+  const live = synthesized(
+    (stack) => new MesosTask(stack, "Web", { cluster: importedCluster(stack), taskName: "web", image }),
+  );
+  const master = await TestMaster.with(live);
+  expect(await master.command("set-image", "web", earlier, "20260201000000")).toMatchObject({ code: 0 });
+  const [plan, answers] = [
+    { name: "blog", ...planOf(live, live, { replace: /\.Web_/ }) },
+    await master.answers(),
+  ];
+  const refusal = (options: EditOptions) =>
+    Promise.resolve()
+      .then(() => refuseEdits(plan, answers, options))
+      .catch(String);
+
+  expect(await refusal({})).toEqual(
+    isRefused ? expect.stringContaining("would end the rollback of web") : undefined,
+  );
+  expect(await refusal({ withEdits: true })).toBeUndefined();
 });
 
 test("a new service is allowed, and announced", () => {

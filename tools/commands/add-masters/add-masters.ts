@@ -5,12 +5,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { GROWING_CLUSTER } from "../../../lib/contracts/terraform-names";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { holdReboots } from "../../cluster-client/machines/night-reboots";
+import { copyRecords } from "../../deploy/machines/hand-over";
+import { refuseEndedRollbacks } from "../../deploy/machines/rollbacks";
 import { mastersRunTasks } from "../../deploy/machines/replace-machines";
 import { agentsFirst, nodeNames } from "../../cluster-client/nodes";
 import { onEach } from "../../cluster-client/ssh/run";
 import { feed, outputOf, startScript } from "../../cluster-client/ssh/stream";
 import type { ApplyOptions } from "../../deploy/apply";
 import { inSteps, type Steps } from "../../deploy/steps";
+import { askMasters } from "../../deploy/summary";
 import { resourcesOf } from "../../stacks/template";
 import { COMMAND } from "../../terminal/command-name";
 import { print, progress } from "../../terminal/print";
@@ -24,6 +27,7 @@ const [BOOT_MS, POLL_MS] = [300_000, 5_000];
 
 const OUTAGE = [
   "Tasks keep running, with their routes and names, unless the plan above changes them.",
+  "Unchanged services stay stopped or scaled, even if that plan starts or scales them.",
   "While master-2 joins, usually for a minute, no master leads. No task or job can start then.",
   "A cluster cannot go back to one master.",
 ];
@@ -54,6 +58,7 @@ async function review(steps: Steps): Promise<void> {
   requireNewHosts(cluster, await steps.clusterAfter(planned));
   // The address of a new host may have been wrong in an earlier run.
   refuseRemovedMachines(planned.plan, /Master[23]/);
+  refuseEndedRollbacks(planned, await askMasters(planned));
   for (const host of earlierNodes(cluster)) await run(cluster, host, "check");
   await steps.ask(planned, OUTAGE, "Add two masters?");
 }
@@ -88,6 +93,7 @@ async function grow(steps: Steps, growth: Growth): Promise<void> {
   await steps.apply(await steps.plan([growth.record], [growth.record]));
   const rest = await steps.plan();
   refuseRemovedMachines(rest.plan);
+  await copyRecords(cluster);
   await steps.apply(rest);
 }
 

@@ -11,6 +11,7 @@ import { isWiped, machinesOf } from "../summary/machines";
 import { nameList } from "../summary/name-list";
 import { isInstalled, type Job, type Tasks, tasksOf } from "../summary/tasks";
 import { volumesOf } from "../summary/volumes";
+import { refuseEndedRollbacks } from "./rollbacks";
 
 /** The edits that a command may deploy. */
 export interface EditOptions {
@@ -32,7 +33,7 @@ const INFRASTRUCTURE =
  * Refuses the edits in a plan that can lose data.
  *
  * @param answers from `askMasters`
- * @throws Error if it deletes a store of data; without `withEdits`, also if it restarts or removes something, or runs another job
+ * @throws Error if it deletes a store of data; without `withEdits`, also if it restarts or removes something, runs another job, or ends a rollback
  */
 export function refuseEdits(
   { name, plan = {}, template }: Pick<PlannedStack, "name" | "plan" | "template">,
@@ -49,6 +50,7 @@ export function refuseEdits(
       `the stack ${name} would also delete ${nameList(stores)}, which only deploy may do; take that edit back for now`,
     );
   if (withEdits) return;
+  refuseEndedRollbacks({ plan, template }, answers, "--with-edits");
   const clusters = clusterSummaries(template).map(([, cluster]) => cluster);
   const tasks = tasksOf(changes, clusters, answers);
   const edited = [

@@ -1,0 +1,34 @@
+/** A new master gets the image that the folder has now, so it would end a rollback. A rollback of a tag is a pin, which it takes over. */
+import { isFolderImage } from "../../../lib/contracts/pin-format";
+import { clusterSummaries } from "../../stacks/cluster-summary";
+import { COMMAND } from "../../terminal/command-name";
+import type { PlannedStack } from "../../terraform/stack-runner";
+import { changesOf } from "../summary/changes";
+import type { Answers } from "../summary/declarations";
+import { nameList } from "../summary/name-list";
+import { labelOf } from "../summary/settings";
+import { isInstalled, tasksOf } from "../summary/tasks";
+
+/**
+ * @param answers from `askMasters`
+ * @param consent the option with which the command may end a rollback, if it has one
+ * @throws Error if a plan installs a service or a job whose image from a folder is rolled back
+ */
+export function refuseEndedRollbacks(
+  { plan = {}, template }: Pick<PlannedStack, "plan" | "template">,
+  answers: Answers,
+  consent?: string,
+): void {
+  const clusters = clusterSummaries(template).map(([, cluster]) => cluster);
+  const { services, jobs } = tasksOf(changesOf(plan, template), clusters, answers);
+  const ended = [...services, ...jobs].filter(isInstalled).filter(({ name, resource }) => {
+    const live = answers.get(resource.cluster)?.get(name);
+    return isFolderImage(labelOf(live?.definition, "declared")?.split(" ")[0]);
+  });
+  if (ended.length === 0) return;
+  throw new Error(
+    `this command would end the rollback of ${nameList(ended.map(({ name }) => name))}, and run the version in your folder. Correct ` +
+      `your code and deploy it first, or end the rollback with: npx ${COMMAND} rollback --to VERSION` +
+      (consent === undefined ? "" : `. To go on with the version in your folder, add ${consent}`),
+  );
+}
