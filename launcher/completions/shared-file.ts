@@ -24,9 +24,11 @@ export function fetchShared({ mesos }: Host, masters: readonly string[]): Promis
 
 /** @param master the address of this one */
 export function sharedText(services: readonly Service[], master: string): string {
-  const all = services.map((service) => ({ name: service.name, shared: sharedOf(service) }));
-  const metrics = all.map(({ name, shared }) => {
-    const count = shared.filter(({ completion }) => completion.holds).length;
+  const all = services.map((service) => ({ ...service, shared: sharedOf(service) }));
+  const metrics = all.map(({ name, installed, shared }) => {
+    // The alerts excuse these replicas, so one that should serve requests does not count.
+    const routed = new Set(installed.flatMap(({ id, isRouted }) => (isRouted ? id : [])));
+    const count = shared.filter(({ id, completion }) => completion.holds && !routed.has(id)).length;
     return `mesos_service_completed_replicas{master="${master}",name="${name}"} ${count}\n`;
   });
   return `${JSON.stringify(all.flatMap(({ shared }) => shared))}\n${metrics.join("")}`;

@@ -1,5 +1,5 @@
 /** Passes the records of a service on, and takes them over. */
-import type { HandOver } from "../../lib/contracts/hand-over-format";
+import type { Completion, HandOver } from "../../lib/contracts/hand-over-format";
 import type { Scale } from "../../lib/contracts/scale-format";
 import type { Context } from "../commands/command";
 import type { DeployOptions } from "../commands/deploy-options";
@@ -78,7 +78,9 @@ export async function keepState(
   writeScale(context, name, scale);
 }
 
-/** Whether the service was stopped by hand, or has failed for good. */
-export function staysDown({ pausedAt, completions }: Kept): boolean {
-  return pausedAt !== undefined || Object.values(completions).some((one) => one?.failure !== undefined);
+/** Whether the service was stopped by hand, has failed for good, or has completed although it should serve requests. */
+export function staysDown({ pausedAt, completions }: Kept, isRouted: boolean): boolean {
+  const isDown = (one?: Completion): boolean =>
+    one?.failure !== undefined || (isRouted && one?.holds === true);
+  return pausedAt !== undefined || Object.values(completions).some(isDown);
 }

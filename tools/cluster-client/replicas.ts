@@ -69,10 +69,11 @@ export interface ReplicaStatus {
 /** Status of a task in Mesos. */
 export type TaskStatus = ReplicaStatus["mesos"][number];
 
-/** Whether a replica is as declared: it has exactly one task, which is healthy, or it has completed or is scaled to 0. */
+/** Whether a replica is as declared: it has exactly one task, which is healthy, or is scaled to 0, or has completed and has no routes. */
 export function isHealthy(replica: ReplicaStatus): boolean {
   if (replica.scale?.replicas === 0) return replica.mesos.length === 0;
-  return hasCompleted(replica) || (replica.mesos.length === 1 && replica.mesos.every(({ well }) => well));
+  if (hasCompleted(replica)) return !replica.routed;
+  return replica.mesos.length === 1 && replica.mesos.every(({ well }) => well);
 }
 
 /** Whether a replica has exited with 0, and does not start again. */

@@ -79,4 +79,10 @@ describe("the completion of another master", () => {
     expect(text).toContain('\nmesos_service_completed_replicas{master="10.0.0.1",name="web"} 1\n');
     expect([undefined, "<html>", "{}"].flatMap(parseShared)).toEqual([]);
   });
+
+  it("does not count in that metric if its replica has routes, so that an alert fires", () => {
+    const text = sharedText([{ ...SERVICE, installed: [{ ...DEFINITION, isRouted: true }] }], "10.0.0.1");
+
+    expect([parseShared(text).length, text]).toEqual([1, expect.stringContaining('name="web"} 0\n')]);
+  });
 });

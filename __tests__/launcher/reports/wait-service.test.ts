@@ -1,7 +1,9 @@
 import { waitService } from "../../../launcher/commands/reports/wait-service";
 import { restartReplica } from "../../../launcher/commands/services/by-hand";
+import { writeCompletion } from "../../../launcher/model/completion";
 import type { TaskInfo } from "../../../launcher/model/definition";
 import type { AgentJson, TaskJson } from "../../../launcher/model/mesos-json";
+import { routesFile } from "../../../launcher/routes/service-routes";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 import { attempt, record, serveFiles, TASK } from "./support";
@@ -30,6 +32,18 @@ describe("wait-service", () => {
 
     expect(await wait(60)).toEqual({ code: 0, stdout: "", stderr: logged("web-1 runs as declared") });
     expect(host.clock.elapsed()).toBe(0);
+  });
+
+  it("fails if a service has completed, but only if it has routes", async () => {
+    runs();
+    writeCompletion(host, TASK, { task: TASK, framework: "F-1", agent: "A-1", holds: true, serial: 1 });
+    expect((await wait(60)).code).toBe(0);
+    host.files.put(routesFile(host, "web"), "web {}\n");
+
+    expect(await wait(60)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("nothing serves its routes"),
+    });
   });
 
   it("takes no earlier view at first, which may show tasks that have been stopped since", async () => {

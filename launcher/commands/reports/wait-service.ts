@@ -25,6 +25,10 @@ import { lastEnd, missingImage, refusalOfImage, reportOn } from "./report";
 
 const COMPLETED = "has completed: it exited with 0, and does not start again";
 
+const servesNothing = (name: string): string =>
+  "it has exited with 0, so nothing serves its routes or published ports; keep it in the foreground, or remove those. " +
+  `To run it again: npx cdktf-mesos restart ${name}`;
+
 /**
  * The polling interval, and the maximum age of a view. A deploy waits for many services at once. Until all replicas are healthy, a late
  * view costs no time, because they must then stay so for longer than this.
@@ -61,11 +65,12 @@ export const waitService: Command = {
       update,
       takeRestartMark(context, service),
     ).untilStarted();
+    const isRouted = wanted.length > 0 && context.files.exists(routesFile(context, name));
+    if (isRouted && completedAmong(context, wanted).size === wanted.length)
+      throw new Failure(`${name}: ${servesNothing(name)}`);
     await update.confirm();
     await warnOfNoRoom(context, { beside: name });
-    if (wanted.length === 0 || !context.files.exists(routesFile(context, name))) return;
-    if (completedAmong(context, wanted).size < wanted.length) await awaitRoutes(context, name);
-    else context.log(`warning: ${name} has completed, so nothing serves its routes or published ports`);
+    if (isRouted) await awaitRoutes(context, name);
   },
 };
 

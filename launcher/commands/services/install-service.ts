@@ -117,7 +117,7 @@ async function install(
   context.files.remove(unstartedFile(context, name));
   await installRoutes(context, name, routes);
   if (desired.length > declared.length) await widenRoutes(context, name, desired.length);
-  if (kept !== undefined && staysDown(kept)) {
+  if (kept !== undefined && staysDown(kept, routes !== undefined)) {
     context.files.write(leftDownFile(context, name), `${generation}`);
     return context.launcher.reload(name);
   }

@@ -1,7 +1,13 @@
 /** Compares the answers of the masters with the services and jobs of a program. */
 import { isTag } from "../../../lib/contracts/pin-format";
 import { shortDigest } from "../../cluster-client/pins";
-import { isHealthy, isStopped, replicaName, type ReplicaStatus } from "../../cluster-client/replicas";
+import {
+  hasCompleted,
+  isHealthy,
+  isStopped,
+  replicaName,
+  type ReplicaStatus,
+} from "../../cluster-client/replicas";
 import { imageOf, labelOf } from "../summary/settings";
 import type { MasterAnswer } from "./ask-masters";
 
@@ -74,6 +80,7 @@ function problemOf(replica: ReplicaStatus): Problem {
   const { mesos, why } = replica;
   const down = (text: string): Problem => ({ kind: "down", text: `${replicaName(replica)} ${text}` });
   const task = mesos.find(({ declared }) => declared !== false);
+  if (hasCompleted(replica)) return down("has exited with 0, and serves no requests");
   if (mesos.length === 0) return down(why ? `is not running: ${why}` : "is not running");
   if (task === undefined) return down("still runs another version");
   if (task.reachable === false) return down(`is on ${task.agent}, which does not answer`);

@@ -20,6 +20,12 @@ describe("a replica is healthy", () => {
   ])("%s", (_when, expected, mesos) => {
     expect(isHealthy(replica(...mesos))).toBe(expected);
   });
+
+  it("if it has completed, unless it has routes", () => {
+    const completed = { ...replica(), completed: "F-1" };
+
+    expect([isHealthy(completed), isHealthy({ ...completed, routed: true })]).toEqual([true, false]);
+  });
 });
 
 it("shows a replica once, with its newest definition, and that it has not been healthy yet", () => {
