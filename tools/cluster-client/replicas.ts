@@ -49,7 +49,10 @@ export interface ReplicaStatus {
   readonly refused?: readonly string[];
   /** Its tasks in Mesos: exactly one when all is in order. */
   readonly mesos: readonly {
+    readonly task?: string;
     readonly framework: string;
+    /** When it started, in seconds since 1970. Absent until it has. */
+    readonly started?: number;
     readonly state: string;
     /** False if it runs another definition than that of the last deploy. */
     readonly declared?: boolean;

@@ -96,7 +96,7 @@ export async function deployStacks(
   const early = planEarly(planner, known, signal);
   const { moves } = planner;
   const deployPlan = async (runner: StackRunner, planned: DeployPlan): Promise<void> => {
-    if (planned.plan === undefined) return showPlan(planned, options);
+    if (planned.plan === undefined) return deployUnchanged(planned, options, signal);
     const steps: PlanSteps = {
       approve: async (part) => {
         await showPlan(part, options, moves.askOnce);
@@ -136,6 +136,18 @@ export async function deployStacks(
   if (!options.skipUrlCheck) await results.check([...choice.services.values()].flat());
   moves.warn();
   await room.warn(deployed, signal);
+}
+
+/** A stack without changes may still have followers that an interrupted pull has not restarted. */
+async function deployUnchanged(
+  planned: DeployPlan,
+  options: DeployOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  await showPlan(planned, options);
+  const missed = planned.followers?.filter(({ services }) => services.length > 0) ?? [];
+  if (missed.length > 0) await confirm("Restart these services?", options, signal);
+  for (const followers of missed) await restartFollowers(followers);
 }
 
 /** Plans that are made before their turn. They hold as long as no other stack is changed. */

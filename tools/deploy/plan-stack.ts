@@ -65,11 +65,12 @@ export class StackPlanner {
     );
     const names = this.choice.services.get(runner.name);
     const named = [...tasks.services, ...tasks.jobs].filter(({ name }) => names?.includes(name) ?? true);
-    const included = withAwaited(tasks, named);
+    let included = withAwaited(tasks, named);
     if (this.options.start === false)
       return planUnstarted(runner, { planned, changes, tasks, included }, session.stop.signal);
     const awaited = included.slice(named.length).filter(({ run }) => run !== undefined);
-    const pulled = this.options.pull ? await findPulls(session, planned, named, awaited) : [];
+    const pulled = this.options.pull ? await findPulls(session, planned, tasks, named, awaited) : [];
+    included = withAwaited(tasks, [...included, ...pulled.flatMap((one) => one.jobs)]);
     const added = [...(await this.moves.toReplace(planned)), ...pulled.flatMap((one) => one.replaced)];
     if (changes.some(isTainted)) added.push(...(await undoneAmong(named, planned, names !== undefined)));
     const replaced = [...new Set([...this.repaired(runner), ...added])];

@@ -123,6 +123,7 @@ describe("status", () => {
         ...seen,
         task: TASK,
         framework: "F-1",
+        started: 1,
         connected: true,
         declared: true,
         healthy: true,

@@ -1,7 +1,12 @@
+import { MesosJob, MesosTask } from "../../../lib";
 import { declaredReplicas } from "../../../tools/cluster-client/replicas";
 import { restartReplicas } from "../../../tools/cluster-client/restart-replicas";
-import { followersOf, restartFollowers } from "../../../tools/deploy/pull/followers";
+import { followersOf, followingJobs, restartFollowers } from "../../../tools/deploy/pull/followers";
+import { tasksOf } from "../../../tools/deploy/summary/tasks";
+import { resourcesOf } from "../../../tools/deploy/unfinished-moves";
 import { progress } from "../../../tools/terminal/print";
+import { importedCluster } from "../../support/stacks";
+import { synthesized } from "./summary/plans";
 
 jest.mock("../../../tools/cluster-client/replicas", () => ({
   ...jest.requireActual<object>("../../../tools/cluster-client/replicas"),
@@ -51,4 +56,39 @@ it("fails at a service that stays unhealthy, and names those that are left", asy
 
   await expect(restartFollowers(followersOf(cluster, ["db"]))).rejects.toThrow("web did not become healthy");
   expect(progress).toHaveBeenCalledWith(expect.stringContaining("restart web proxy"));
+});
+
+test.each([
+  ["before any restart", -5, -5, ["web", "proxy"]],
+  ["between the restarts", 5, -5, ["proxy"]],
+  ["at its end", 5, 9, []],
+])("the pull after one that was interrupted %s restarts the rest", (_, web, proxy, rest) => {
+  const pulledAt = Date.UTC(2026, 11, 24, 3) / 1000;
+  const replica = (service: string, after: number, ...names: string[]) => ({
+    service,
+    restarts_with: names,
+    mesos: [{ task: `${service}-1-20261224030000`, declared: true, started: pulledAt + after }],
+  });
+  const replicas = [replica("db", 60), replica("web", web, "db"), replica("proxy", proxy, "web")];
+  jest.mocked(declaredReplicas).mockReturnValue(replicas as never);
+  const repaired = { name: "db", generation: 20261225000000 };
+
+  expect(followersOf(cluster, [], [repaired as never]).services).toEqual(rest);
+});
+
+test("a pull repeats the jobs that run on deploy and follow it, also through a service", () => {
+  const template = synthesized((stack) => {
+    const common = { cluster: importedCluster(stack), image: "app:1" };
+    const after = (name: string) => ({ ...common, startAfterTasks: [name], restartWith: [name] });
+    new MesosTask(stack, "Db", { ...common, taskName: "db" });
+    new MesosTask(stack, "Web", { ...after("db"), taskName: "web" });
+    new MesosJob(stack, "Warm", { ...after("web"), jobName: "warm" });
+    new MesosJob(stack, "Manual", { ...after("db"), jobName: "manual", runOnDeploy: false });
+    new MesosJob(stack, "Other", { ...common, jobName: "other" });
+  });
+  const { services, jobs } = tasksOf(resourcesOf(template), [], new Map());
+  const repeated = (...pulled: string[]) =>
+    followingJobs([...services, ...jobs], pulled).map(({ name }) => name);
+
+  expect([repeated("db"), repeated("db", "warm"), repeated("other")]).toEqual([["warm"], [], []]);
 });

@@ -64,6 +64,8 @@ export interface ReplicaStatus extends Partial<Absence> {
 export interface TaskStatus {
   readonly task: string;
   readonly framework: string;
+  /** In seconds since 1970. Absent until it has started. */
+  readonly started?: number;
   readonly connected: boolean;
   readonly state: string;
   /** Whether it has the definition that this host wants of the replica. */
@@ -198,6 +200,7 @@ function tasksByReplica(
     const seen = {
       task: task.id,
       framework: task.framework,
+      started: Math.floor(task.startedAt) || undefined,
       connected: framework.connected,
       state: task.state,
       declared,

@@ -66,7 +66,8 @@ and it shows agents by their addresses instead of their names.
   damaged          the damaged files that its service needs on that master
   left_by          the stack that it has left, if no other has taken it over
   mesos            its tasks, each with framework, state, declared, healthy,
-                   agent, reachable, address, and well (true if all is in order)
+                   started, agent, reachable, address, and well (true if all is
+                   in order)
   last_state, why  if it runs nowhere: how it ended, and the reason
   protection       enforce or report; absent if its service is not protected
   refused          of a service's first replica: the undeclared connections that

@@ -1,10 +1,13 @@
-/** `restartWith` for a pull. Terraform does not know of digests, so it leaves these services alone. */
+/** `restartWith` for a pull. Terraform does not know of digests, so it leaves the followers alone. */
+import type { ListedPin } from "../../../lib/contracts/pin-format";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { declaredReplicas } from "../../cluster-client/replicas";
+import { declaredReplicas, type ReplicaStatus } from "../../cluster-client/replicas";
 import { restartOrder } from "../../cluster-client/restart-order";
 import { restartReplicas } from "../../cluster-client/restart-replicas";
 import { COMMAND } from "../../terminal/command-name";
 import { progress } from "../../terminal/print";
+import { labelOf } from "../summary/settings";
+import type { Job } from "../summary/tasks";
 
 /** The services of a cluster that restart after a pull, in that order. */
 export interface Followers {
@@ -12,13 +15,51 @@ export interface Followers {
   readonly services: readonly string[];
 }
 
-/** The services that restart with pulled ones, and are not pulled themselves. */
-export function followersOf(cluster: DeployedCluster, pulled: readonly string[]): Followers {
-  const order = pulled.length === 0 ? [] : restartOrder(declaredReplicas(cluster), ...pulled);
-  return { cluster, services: order.filter((name) => !pulled.includes(name)) };
+/** The jobs with `runOnDeploy` that restart with pulled tasks, directly or through others, and are not pulled themselves. */
+export function followingJobs(tasks: readonly Job[], pulled: readonly string[]): Job[] {
+  const names = new Set(pulled);
+  // The loop also visits what it adds.
+  for (const followed of names)
+    for (const { name, definition } of tasks)
+      if (labelOf(definition.info, `follows:${followed}`) !== undefined) names.add(name);
+  return tasks.filter(({ name, run }) => run !== undefined && names.has(name) && !pulled.includes(name));
 }
 
-/** @throws Error if one does not become healthy. A later deploy would not restart the rest, so the command for that is printed. */
+/**
+ * The services that restart with updated ones, and are not updated themselves.
+ *
+ * @param earlier the pins of earlier pulls. If one was interrupted, its followers have not restarted yet
+ */
+export function followersOf(
+  cluster: DeployedCluster,
+  updated: readonly string[],
+  earlier: readonly ListedPin[] = [],
+): Followers {
+  const replicas = updated.length + earlier.length === 0 ? [] : declaredReplicas(cluster);
+  const missed = earlier.flatMap((pin) => missedFollowers(replicas, pin));
+  const order = restartOrder(replicas, ...updated, ...missed);
+  return { cluster, services: order.filter((name) => !updated.includes(name)) };
+}
+
+/** Seconds since 1970 in the form of a generation, like `20261226120000`. */
+function generationAt(seconds: number): number {
+  return Number(new Date(seconds * 1000).toISOString().replace(/\D/g, "").slice(0, 14));
+}
+
+/** The followers of a service or a job that have a task from before its version. */
+function missedFollowers(replicas: readonly ReplicaStatus[], { name, generation }: ListedPin): string[] {
+  // A repair or a new master declares the version again, but its tasks keep their ids.
+  const ids = replicas
+    .filter(({ service }) => service === name)
+    .flatMap(({ mesos }) => mesos.flatMap(({ task, declared }) => (declared && task) || []));
+  const since = Math.min(generation, ...ids.map((id) => Number(id.slice(-14))));
+  const followers = restartOrder(replicas, name).filter((one) => one !== name);
+  const isOlder = ({ mesos }: ReplicaStatus) =>
+    mesos.some(({ started }) => started && generationAt(started) < since);
+  return replicas.flatMap((one) => (followers.includes(one.service) && isOlder(one) ? one.service : []));
+}
+
+/** @throws Error if one does not become healthy. Only another pull would restart the rest, so the command for that is printed. */
 export async function restartFollowers({ cluster, services }: Followers): Promise<void> {
   for (const [index, service] of services.entries()) {
     try {

@@ -9,8 +9,8 @@ import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
 import type { PlannedStack } from "../../terraform/stack-runner";
 import { deployedClusters } from "../deployed-clusters";
 import type { Session } from "../session";
-import type { Job } from "../summary/tasks";
-import { type Followers, followersOf } from "./followers";
+import type { Job, Tasks } from "../summary/tasks";
+import { type Followers, followersOf, followingJobs } from "./followers";
 import { newDigests, type Pulled, taggedTasks } from "./new-digests";
 import { askRegistries } from "./registries";
 
@@ -19,14 +19,16 @@ import { askRegistries } from "./registries";
  *
  * @param named the services and jobs to pull
  * @param awaited jobs that are pulled with them if they have the same tag, such as a migration
+ * @returns also the services and the jobs that follow the pulled ones
  * @throws Error if the masters or a registry cannot be asked
  */
 export async function findPulls(
   session: Session,
   planned: PlannedStack,
+  tasks: Tasks,
   named: readonly Job[],
   awaited: readonly Job[],
-): Promise<(Pulled & { followers: Followers })[]> {
+): Promise<(Pulled & { followers: Followers; jobs: Job[] })[]> {
   const { signal } = session.stop;
   const all = [];
   for (const output of named.length === 0 ? [] : await deployedClusters(planned, signal)) {
@@ -40,16 +42,17 @@ export async function findPulls(
     const tagged = [...own, ...taggedTasks(awaited.filter(isHere), pins).filter(({ tag }) => tags.has(tag))];
     const found = await askRegistries(cluster, [...tags], signal);
     const pulled = newDigests(tagged, found, Boolean(process.env[SIMULATED_VARIABLE]));
-    const followers = followersOf(
-      cluster,
-      pulled.pulls.map(({ name }) => name),
-    );
+    const names = pulled.pulls.map(({ name }) => name);
+    const jobs = followingJobs([...tasks.services, ...tasks.jobs].filter(isHere), names);
+    pulled.replaced.push(...jobs.flatMap(({ version }) => version?.address ?? []));
+    const earlier = tagged.flatMap(({ listed }) => (listed?.isPulled ? listed : []));
+    const followers = followersOf(cluster, [...names, ...jobs.map(({ name }) => name)], earlier);
     pulled.notes.push(
       ...followers.services.map(
         (name) => `${name} restarts afterwards, because it restarts with a pulled one`,
       ),
     );
-    all.push({ ...pulled, followers });
+    all.push({ ...pulled, followers, jobs });
   }
   return all;
 }
