@@ -50,6 +50,16 @@ export function describeClones(run: (...commands: string[]) => Promise<string>):
       expect(output).toContain("has other passwords");
     });
 
+    it("needs the masters' copy of the secret, which a deploy from the first clone repairs", async () => {
+      const ssh = (command: string) =>
+        `npx cdktf-mesos ssh master-1 -- sudo ${command} /etc/cdktf-mesos/secrets/cluster`;
+      const whole = await run(ssh("sha256sum"));
+
+      await run(ssh("truncate --size=20"), DEPLOY);
+
+      expect(await run(ssh("sha256sum"))).toBe(whole);
+    });
+
     it("fetches both, and deploys without a restart or new passwords", async () => {
       const output = await run(
         IN_CLONE,

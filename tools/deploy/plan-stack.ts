@@ -1,4 +1,5 @@
 /** The plan of one stack for `deploy` and `diff`, with all that the state alone does not show. */
+import { clustersWithoutSecret } from "../cluster-client/state-copy";
 import { clusterSummaries } from "../stacks/cluster-summary";
 import type { Block, Template } from "../stacks/template";
 import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
@@ -10,7 +11,7 @@ import { findPulls } from "./pull";
 import type { Session } from "./session";
 import { askMasters, type DeployPlan } from "./summary";
 import { uploadsAmendments } from "./summary/amendments";
-import { changesOf, isTainted, scriptCall } from "./summary/changes";
+import { type Change, changesOf, isTainted, scriptCall } from "./summary/changes";
 import { isInstalled, type Task, tasksOf } from "./summary/tasks";
 import { resourcesOf, UnfinishedMoves } from "./unfinished-moves";
 
@@ -71,7 +72,11 @@ export class StackPlanner {
     const awaited = included.slice(named.length).filter(({ run }) => run !== undefined);
     const pulled = this.options.pull ? await findPulls(session, planned, tasks, named, awaited) : [];
     included = withAwaited(tasks, [...included, ...pulled.flatMap((one) => one.jobs)]);
-    const added = [...(await this.moves.toReplace(planned)), ...pulled.flatMap((one) => one.replaced)];
+    const added = [
+      ...(await this.moves.toReplace(planned)),
+      ...pulled.flatMap((one) => one.replaced),
+      ...lostSecretCopies(changes),
+    ];
     if (changes.some(isTainted)) added.push(...(await undoneAmong(named, planned, names !== undefined)));
     const replaced = [...new Set([...this.repaired(runner), ...added])];
     let last: DeployPlan = planned;
@@ -107,6 +112,17 @@ async function undoneAmong(
   return resting.flatMap(({ name, resource }) =>
     answers.get(resource.cluster)?.get(name)?.isUndone ? resource.address : [],
   );
+}
+
+/** The resources that give the masters of a cluster its secret, if none of them has it any more. */
+function lostSecretCopies(changes: readonly Change[]): string[] {
+  const clusters = clustersWithoutSecret();
+  return (clusters.length === 0 ? [] : changes).flatMap((change) => {
+    const { args: [action] = [], environment } = scriptCall(change, "guard-masters") ?? {};
+    return action === "keep-secret" && clusters.includes(environment?.CLUSTER_NAME ?? "")
+      ? change.address
+      : [];
+  });
 }
 
 /** The resources that a new value of `repair` would replace. To replace them by name leaves nothing for the next deploy to undo. */

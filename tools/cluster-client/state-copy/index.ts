@@ -9,7 +9,7 @@ import { ownToken } from "./holder";
 import { LocalCopy } from "./local-copy";
 import { Master } from "./master";
 import { refuseOtherProject } from "./other-project";
-import { shareSecret } from "./secret";
+import { lacksSecret, shareSecret } from "./secret";
 import { problemsOf, StackCopy } from "./stack-copy";
 
 /** A command changes the states, plans with them, or only finds the machines in them. */
@@ -41,6 +41,11 @@ export class StateCopies {
   /** Whether an apply in this folder has outdated a copy. */
   public get isPending(): boolean {
     return this.stacks.some(({ local }) => local.isPending && !local.isBusy);
+  }
+
+  /** The names of the clusters whose masters have all lost their copy of the secret. */
+  public get withoutSecret(): string[] {
+    return [...this.masters].flatMap(([{ name }, masters]) => (lacksSecret(masters) ? name : []));
   }
 
   /** Whether a stack has neither a local state nor another backend. */
@@ -207,6 +212,11 @@ export class StateCopies {
 /** Runs an apply under the lock that this command holds. Without one, the library's scripts mark the copy as outdated. */
 export function keepingCopy(stack: string, apply: () => Promise<void>): Promise<void> {
   return held?.during(stack, apply) ?? apply();
+}
+
+/** The same as `withoutSecret`, for the lock that this command holds. */
+export function clustersWithoutSecret(): string[] {
+  return held?.withoutSecret ?? [];
 }
 
 function isForced(): boolean {

@@ -8,6 +8,13 @@ import { progress } from "../../terminal/print";
 import { writePrivately } from "./local-copy";
 import type { Master } from "./master";
 
+const SECRET_LINE = /^([0-9a-f]{8}) (\S+)$/;
+
+/** Whether no master of a live cluster has a whole copy. Only Terraform can then give them one, as it knows where the secret comes from. */
+export function lacksSecret(masters: readonly Master[]): boolean {
+  return masters.length > 0 && masters.every((one) => one.hasJoined && !SECRET_LINE.test(one.secret ?? ""));
+}
+
 /** Saves the secret that most masters of a cluster have, unless this folder has it anyway. Locked masters that lack it get it too. */
 export async function shareSecret(project: string, masters: readonly Master[]): Promise<void> {
   // New servers may get any passwords.
@@ -15,7 +22,7 @@ export async function shareSecret(project: string, masters: readonly Master[]): 
     forgetPasswordHash(project, masters[0].cluster.name);
   const votes = ({ secret }: Master) => masters.filter((one) => one.secret === secret).length;
   const [source] = masters.filter(({ secret }) => secret !== undefined).sort((a, b) => votes(b) - votes(a));
-  const [line, id, encoded = ""] = /^([0-9a-f]{8}) (\S+)$/.exec(source?.secret ?? "") ?? [];
+  const [line, id, encoded = ""] = SECRET_LINE.exec(source?.secret ?? "") ?? [];
   if (source === undefined || line === undefined) return;
   const lacking = masters.filter((one) => one.isHeld && one.hasJoined && one.secret === undefined);
   // one with other passwords refuses it
