@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { Token } from "cdktf";
+import { RouteCertificate } from "../../../lib/mesos/workloads/task-properties/route-certificate";
 import { PathMatch, type TaskRoute } from "../../../lib/mesos/workloads/task-properties/task-route";
 import { isLoggedIn, redirectOf, taskUrl } from "../../../tools/simulation/rehearsal/router/changes";
 import { findRoute, parseRoutes, type Route } from "../../../tools/simulation/rehearsal/router/routes";
@@ -32,9 +33,18 @@ const ROUTES: TaskRoute[] = [
   { host: "added.lan", taskPath: "/site" },
   { host: "office.lan" },
   { host: "office.lan", path: "/admin", pathMatch: PREFIX, cidrs: ["127.0.5.0/24"] },
-  { host: "users.lan", htpasswd, requestHeaders: { Authorization: "" } },
+  {
+    host: "users.lan",
+    htpasswd,
+    certificate: RouteCertificate.none(),
+    requestHeaders: { Authorization: "" },
+  },
   { host: "users.lan", path: "/public" },
-  { host: "others.lan", htpasswd: `apr1:${output("openssl", "passwd", "-apr1", "another")}` },
+  {
+    host: "others.lan",
+    certificate: RouteCertificate.none(),
+    htpasswd: `apr1:${output("openssl", "passwd", "-apr1", "another")}`,
+  },
   {
     host: "headers.lan",
     requestHeaders: { "X-Odd": ODD, "X-Key": TOKEN, "X-Forwarded-Proto": "https", user: "ann" },

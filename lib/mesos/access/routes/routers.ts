@@ -258,7 +258,14 @@ export class Routers extends Construct {
     const networkBalancer = this.hasNetworkBalancer || undefined;
     const common = { acmeServer, keyVersion, behindHttps: proxies !== undefined, networkBalancer };
     if (isMaster)
-      return { ...common, acmeEmail, dnsProvider, dnsVersion, scaledGroups: this.props.scaledGroups?.() };
+      return {
+        ...common,
+        acmeEmail,
+        dnsProvider,
+        dnsVersion,
+        scaledGroups: this.props.scaledGroups?.(),
+        plainBalancer: this.balancer?.isPlain || undefined,
+      };
     const trustedProxies = [
       ...(options.trustedProxies ?? []),
       ...(options.behindCloudflare ? CLOUDFLARE_NETWORKS : []),
