@@ -85,6 +85,24 @@ describe("nginx-proxy", () => {
     expect(withFile(path, text)).toMatchObject(refusal(reason));
   });
 
+  it.each<[string, string, object, string[], object]>([
+    ["an external volume", "rules", { external: true }, [], refusal("may limit access")],
+    ["a volume that another service writes", "rules", {}, ["rules:/out"], refusal("may limit access")],
+    ["a folder of another computer", "/srv/absent/vhost.d", {}, [], refusal("may limit access")],
+    [
+      "a volume that only it writes",
+      "rules",
+      {},
+      ["rules:/in:ro"],
+      { refused: "", warning: expect.stringContaining("no settings") },
+    ],
+  ])("never drops the guards in vhost.d from %s", (_, source, rules, volumes, expected) => {
+    const nginx = { ...proxy(), volumes: [...proxy().volumes, `${source}:/etc/nginx/vhost.d`] };
+    const services = { proxy: nginx, web: { ...web(), volumes } };
+
+    expect(outcome(JSON.stringify({ services, volumes: { rules } }))).toMatchObject(expected);
+  });
+
   const guarded = { routes: [`http://${HOST}: web, port 3000, with a login`] };
 
   it.each([

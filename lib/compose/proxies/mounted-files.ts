@@ -24,6 +24,8 @@ interface Source {
   readonly origin: Setting;
   readonly source?: string;
   readonly isOfHost?: boolean;
+  /** Whether it is a volume that others fill: an external one, or one that a service beside the proxy and its companions may write. */
+  readonly isOfOthers?: boolean;
   readonly text?: Tree;
 }
 
@@ -39,6 +41,14 @@ export class MountedFiles {
   private readonly sources: readonly Source[];
 
   constructor(services: readonly ComposeService[], project: Tree, declared: Project) {
+    const others = Object.entries(declared.services ?? {}).filter(
+      ([name]) => !services.some((one) => one.name === name),
+    );
+    const isOfOthers = (volume: string): boolean =>
+      Boolean(own(declared.volumes, volume)?.external) ||
+      others.some(([, { volumes = [] }]) =>
+        volumes.some(({ source, read_only }) => source === volume && !read_only),
+      );
     this.sources = services
       .flatMap(({ keys, tree, name }): Source[] => {
         const origin = (key: string, index: number) =>
@@ -54,6 +64,7 @@ export class MountedFiles {
           target: posix.resolve("/", target),
           origin: origin("volumes", index),
           ...(type === "bind" && { source, isOfHost: !isRelative }),
+          isOfOthers: type === "volume" && source !== undefined && isOfOthers(source),
         }));
         const copies = ((keys.build && imageWithFiles(keys.build))?.copies ?? []).map((one) => ({
           ...one,
@@ -79,6 +90,15 @@ export class MountedFiles {
       (source === undefined || (isOfHost && !statsOf(source)))
     )
       throw new Refusal(origin, `${UNSEEN}; ${FIX}`);
+  }
+
+  /** The mount at or below a folder that may have files which are not on this computer. A volume of the proxy's own starts empty. */
+  public filledElsewhere(folder: string): Setting | undefined {
+    return this.sources.find(
+      ({ target, source, isOfHost, isOfOthers }) =>
+        (isBelow(folder, target) || isBelow(target, folder)) &&
+        (isOfOthers || (isOfHost && !statsOf(source ?? ""))),
+    )?.origin;
   }
 
   /**

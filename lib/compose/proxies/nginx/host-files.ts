@@ -30,12 +30,7 @@ export class HostFiles {
         mount,
         `the logins in ${ROOT}/htpasswd are not on this computer; put them beside the Compose file, remove the mount, or ${OWN_LOGIN}`,
       );
-    const replaced = files.originOf(`${ROOT}/nginx.conf`) ?? files.originOf("/app/nginx.tmpl");
-    if (replaced !== undefined)
-      throw new Refusal(
-        replaced,
-        "it replaces the proxy's configuration, and may have a login; remove it, or give the services the property routes",
-      );
+    refuseUnseenRules(around);
     const hosts = files.below(`${ROOT}/vhost.d`);
     // acme-companion needs this folder, and docker-gen the usual template, so most files have them without any guard.
     for (const unread of [
@@ -101,4 +96,20 @@ export class HostFiles {
 function isLogin({ path, text }: MountedFile, hosts: ReadonlySet<string>): boolean {
   const name = path.replace(/^.*\/|_[0-9a-f]{40}$/g, "").toLowerCase();
   return hosts.has(name) || (!PLACEHOLDER.test(name) && /^[^#:\s]+:(?!\/\/)\S/m.test(text));
+}
+
+/** @throws Refusal if access rules may be in files that are not read */
+function refuseUnseenRules({ files }: Surroundings): void {
+  const replaced = files.originOf(`${ROOT}/nginx.conf`) ?? files.originOf("/app/nginx.tmpl");
+  if (replaced !== undefined)
+    throw new Refusal(
+      replaced,
+      "it replaces the proxy's configuration, and may have a login; remove it, or give the services the property routes",
+    );
+  const unseen = files.filledElsewhere(`${ROOT}/vhost.d`);
+  if (unseen !== undefined)
+    throw new Refusal(
+      unseen,
+      `the files in ${ROOT}/vhost.d may limit access, and are not on this computer; put them beside the Compose file, remove the mount, or ${OWN_LOGIN}`,
+    );
 }
