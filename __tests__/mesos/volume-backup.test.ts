@@ -46,6 +46,20 @@ function declared() {
 }
 
 describe("VolumeBackup", () => {
+  it.each(["0 3 31 4 *", "Mon 2027-01-01", "2021-*-* 03:00"])(
+    "refuses the schedule %s, which is never due",
+    (schedule) => {
+      expect(() => declared().backUp("a", "one", { schedule })).toThrow("'schedule' must be due some day");
+    },
+  );
+
+  it.each(["0 0 30 2 *", "0 3 31 feb *", "*-02-30 03:00", "02-30"])(
+    "can be switched off with %s",
+    (schedule) => {
+      expect(() => declared().backUp("a", "one", { schedule })).not.toThrow();
+    },
+  );
+
   it("is a job without an image on the volume's agent, which offers its resource once it has restic", () => {
     const { backUp, resources } = declared();
     backUp("a", "one");

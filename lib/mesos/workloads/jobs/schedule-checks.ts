@@ -57,7 +57,22 @@ export function validateSchedule(scope: Construct, schedule?: string, timeZone?:
   return event;
 }
 
-/** Neither reason is an error: people switch a job off with 30 February, and a program must keep working as time passes. */
+/**
+ * Nothing reports a backup that is never due as late. 30 February is the usual way to say that this is meant.
+ *
+ * @param event the result of `validateSchedule`
+ * @throws ValidationError if any other schedule is never due
+ */
+export function requireDueBackup(scope: Construct, schedule: string, event = ""): void {
+  const reason = whyNeverDue(event);
+  if (reason === undefined || /(?:^|[ -])0?2-3[01](?: |$)/.test(event)) return;
+  throw new ValidationError(
+    scope,
+    `'schedule' must be due some day, got ${JSON.stringify(schedule)}, ${reason}. To back up only by hand, write "0 0 30 2 *"`,
+  );
+}
+
+/** Neither reason is an error for a job: people switch a job off with 30 February, and a program must keep working as time passes. */
 function whyNeverDue(event: string): string | undefined {
   const lastDay = lastDayOf(event);
   if (lastDay === undefined)

@@ -8,7 +8,7 @@ import type { IVolume } from "../volumes/volume";
 export interface VolumeBackupProps {
   /** The volume, from `addVolume` of a cluster in the same stack. */
   readonly volume: IVolume;
-  /** When it is backed up, as for a `MesosJob`: `03:00` for every night, or `hourly`. */
+  /** When it is backed up, as for a `MesosJob`: `03:00` for every night, or `hourly`. One that is never due is refused, except 30 February. */
   readonly schedule: string;
   /** Time zone of the schedule, like `Europe/Berlin` or `UTC`. */
   readonly timeZone: string;

@@ -14,6 +14,7 @@ import type { IVolume } from "../volumes/volume";
 import { VolumeHost } from "../volumes/volume-host";
 import { installJob } from "./install-job";
 import { jobInfo, jobSpec } from "./job-spec";
+import { requireDueBackup } from "./schedule-checks";
 import type { VolumeBackupProps } from "./volume-backup-props";
 
 const REQUIRED: PropertyKinds<VolumeBackupProps> = {
@@ -104,6 +105,7 @@ export class VolumeBackup extends Construct {
         ...(heartbeatUrl && { BACKUP_HEARTBEAT_URL: heartbeatUrl }),
       },
     });
+    requireDueBackup(this, props.schedule, job.schedule);
     installJob(this, job, onAgent(jobInfo(job), backups.resource), agent);
     Launcher.of(cluster as IMesosCluster).policies.setOrigin(this.jobName, { place: "the VolumeBackup" });
   }
