@@ -173,6 +173,15 @@ describe("SockShop", () => {
     });
   });
 
+  it("lets one service run without the seccomp filter", () => {
+    const filters = each(
+      services({ services: { carts: { seccomp: false } } }),
+      (info) => variables(info).CDKTF_MESOS_SECCOMP,
+    );
+
+    expect(NAMES.filter((name) => name in filters && filters[name] === undefined)).toEqual(["carts"]);
+  });
+
   it("has the edge router on every agent, as far as their number is known", () => {
     const ids = (agents?: Partial<MesosClusterAttributes>) =>
       definitions(services({}, agents)["edge-router"]).map(({ task_id }) => task_id.value);

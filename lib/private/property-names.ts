@@ -52,7 +52,7 @@ export const PROPERTY_NAMES = {
   ScalingGroupProps: "agentType minCount maxCount agentResources:MachineSize spot subnetIds rootDiskGiB",
   ServiceCheckProps: "cluster address",
   SockShopProps: "cluster dependsOn registry pinDigests cpus copies environment startTimeoutSec monitoring monitoringOptions:MonitoringOptions clusterMetrics services:SockShopServiceOptions* volumes routes:TaskRoute*",
-  SockShopServiceOptions: "enabled image user keepImageVolumes abandonedData cpus memoryMiB autoscaling:TaskAutoscaling environment secrets secretsVersion role links:TaskLink* clusterAccess",
+  SockShopServiceOptions: "enabled image user seccomp keepImageVolumes abandonedData cpus memoryMiB autoscaling:TaskAutoscaling environment secrets secretsVersion role links:TaskLink* clusterAccess",
   SshAccess: "privateKeyFile user port bastionHost bastionPort bastionUser bastionPrivateKeyFile connectTimeoutSec",
   StoredSecretOptions: "field keyArn",
   TaskAutoscaling: "minReplicas maxReplicas targetCpuPercent targetRequestsPerSec scaleUpAfterSec scaleDownAfterSec",

@@ -28,6 +28,12 @@ export interface SockShopServiceOptions {
    */
   readonly user?: string;
   /**
+   * Whether a seccomp filter refuses risky system calls. Turn it off for an image of your own that needs them.
+   *
+   * @default - as for a `MesosTask`
+   */
+  readonly seccomp?: boolean;
+  /**
    * Whether each `VOLUME` of an image of your own is kept, as for a `MesosTask`. `false` declares its data disposable, and lets
    * a database run without a volume.
    *
