@@ -19,6 +19,7 @@ import {
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { taskSpec } from "../../lib/mesos/workloads/task-properties/task-spec";
+import { DISPOSABLE } from "../support/shop-volumes";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 
 const WEB = { taskName: "web", image: "nginx:1.27" };
@@ -79,7 +80,7 @@ describe("plainMesos", () => {
       keepImageVolumes: false,
     });
     new MesosJob(stack, "Job", { cluster, jobName: "job", image: WEB.image });
-    new SockShop(stack, "Shop", { cluster, services: { "edge-router": { enabled: true } } });
+    new SockShop(stack, "Shop", { cluster, services: { ...DISPOSABLE, "edge-router": { enabled: true } } });
 
     expect(Launcher.of(cluster).services).toContain("edge-router");
     expect(Testing.synth(stack, true)).not.toMatch(/format-7|AgentCheck|drop-former-links/);

@@ -4,7 +4,7 @@ import { TerraformStack } from "cdktf";
 import { type IMesosCluster, MesosCluster, Protection, SockShop, type SockShopProps } from "../../lib";
 import { ImportedCluster } from "../../lib/mesos/cluster/imported/imported-cluster";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import { shopOn } from "../support/shop-volumes";
+import { DISPOSABLE, shopOn } from "../support/shop-volumes";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { type Block, resourcesOf } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
@@ -70,7 +70,9 @@ describe("the entrance of the shop", () => {
   it.each([{ plainMesos: true }, { protection: Protection.OFF }])(
     "is the edge router on a Mesos with %j",
     (attributes) => {
-      expect(entrance({}, importedCluster(testStack(), attributes))).toEqual(["edge-router"]);
+      expect(entrance({ services: DISPOSABLE }, importedCluster(testStack(), attributes))).toEqual([
+        "edge-router",
+      ]);
     },
   );
 });

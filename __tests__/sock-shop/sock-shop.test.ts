@@ -11,11 +11,10 @@ import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/im
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { TaskSecret } from "../../lib/mesos/workloads/task-properties/task-secret";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
-import { SHOP_VOLUMES } from "../../lib/sock-shop/shop-volumes";
 import { SockShop, type SockShopProps } from "../../lib/sock-shop/sock-shop";
 import { definitionsOf } from "../support/connecting";
 import { expectGolden } from "../support/golden";
-import { shopOn } from "../support/shop-volumes";
+import { DISPOSABLE, shopOn } from "../support/shop-volumes";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { type Block, configurationOf, resourcesById } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
@@ -427,14 +426,18 @@ describe("the data of SockShop", () => {
     );
   });
 
-  it("is refused on an imported cluster without volumes, unless it is disposable or that can have none", () => {
-    const services = Object.fromEntries(SHOP_VOLUMES.map((name) => [name, { keepImageVolumes: false }]));
+  it("is refused on an imported cluster without volumes, unless its data is disposable", () => {
+    const services = DISPOSABLE;
 
     expect(() => sockShop({ volumes: {} })).toThrow(
       "'volumes' must have carts-db, orders-db, user-db, session-db, or each restart deletes their data",
     );
     expect(warningsOf(sockShop({ volumes: {}, services }).stack)).toEqual([]);
-    expect(warningsOf(sockShop({ volumes: {} }, { ...AGENTS, plainMesos: true }).stack)).toEqual([]);
+    const plain = { ...AGENTS, plainMesos: true };
+    expect(() => sockShop({ volumes: {} }, plain)).toThrow(
+      "each restart deletes the data of carts-db, orders-db, user-db, session-db",
+    );
+    expect(warningsOf(sockShop({ volumes: {}, services }, plain).stack)).toEqual([]);
   });
 
   it("needs a volume for the sessions too, if user-db has a volume of the user's", () => {

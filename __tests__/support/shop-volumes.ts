@@ -6,3 +6,6 @@ export function shopOn(cluster: IMesosCluster): { cluster: IMesosCluster; volume
   const volumes = SHOP_VOLUMES.map((name) => [name, Volume.fromId(cluster, `${name}@agent-1`)] as const);
   return { cluster, volumes: Object.fromEntries(volumes) };
 }
+
+/** The `services` of a shop that may lose its data, as on a plain Mesos. */
+export const DISPOSABLE = Object.fromEntries(SHOP_VOLUMES.map((name) => [name, { keepImageVolumes: false }]));

@@ -59,7 +59,14 @@ export function shopVolumes(
   // A default folder could tie logins to a second agent, or be lost where the given volume is not.
   const added = missing.filter((name) => isOwn && (name !== SESSION_DB || given["user-db"] === undefined));
   const lost = missing.filter((name) => !added.includes(name) && services[name]?.keepImageVolumes !== false);
-  if (lost.length > 0 && !Launcher.of(cluster).isPlainMesos) {
+  if (lost.length > 0 && Launcher.of(cluster).isPlainMesos) {
+    throw new ValidationError(
+      scope,
+      `'cluster' must have volumes, got a plain Mesos, where each restart deletes the data of ${lost.join(", ")}; ` +
+        "to accept that, set 'keepImageVolumes' of these entries in 'services' to false",
+    );
+  }
+  if (lost.length > 0) {
     const fix = isOwn
       ? 'add a volume on the agent of "user-db"'
       : "add volumes in the stack that creates the cluster, and pass them with Volume.fromId";
