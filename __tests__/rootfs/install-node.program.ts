@@ -411,7 +411,7 @@ describe("install-node", () => {
       routes({ mesos: [APT, { kind: "distribution", package: "mesos" }] });
       sandbox.command(
         "apt-get",
-        `[[ $* != *cdktf-mesos.list* ]] || { echo 'E: Failed to fetch'; exit 100; }`,
+        `[[ $* != *cdktf-mesos.list* ]] || { echo 'E: Failed to fetch X  Could not resolve X'; exit 100; }`,
       );
 
       expect((await sandbox.node("install-node")).code).toBe(0);
@@ -421,12 +421,12 @@ describe("install-node", () => {
     it("that is down fails the installation with apt's error if it is the only source", async () => {
       sandbox.command(
         "apt-get",
-        `[[ $* != *cdktf-mesos.list* ]] || { printf '%s\\n' 'E: Failed to fetch X' 'E: Some index files failed to download.'; exit 100; }`,
+        `[[ $* != *cdktf-mesos.list* ]] || { printf '%s\\n' 'E: Failed to fetch X  503 Busy' 'E: Some index files failed to download.'; exit 100; }`,
       );
 
       expect(await refusal()).toBe(
         "install-node: 'artifacts.mesos' must name a way that works, " +
-          "got apt https://repo.example.com/Ubuntu aventer-mesos (E: Failed to fetch X)",
+          "got apt https://repo.example.com/Ubuntu aventer-mesos (E: Failed to fetch X  503 Busy)",
       );
     });
 
@@ -441,7 +441,7 @@ describe("install-node", () => {
           `[[ $* == *cdktf-mesos.list* ]] || exit 0
           read -r _ _ _ url codename _ <'${list}'
           echo "\${url##*/} $codename" >>'${log}'
-          [[ $codename == ${published} ]] || { echo "E: no $codename"; exit 100; }`,
+          [[ $codename == ${published} ]] || { echo "E: $codename does not have a Release file."; exit 100; }`,
         );
         expect((await sandbox.node("install-node")).code).toBe(0);
         return sandbox.read("tried").trimEnd().split("\n");

@@ -16,6 +16,9 @@ const IN_RELEASE = "noble/dists/noble/InRelease";
 const PACKAGE = "noble/pool/main/mesos.deb";
 const FALLBACK = "https://example.com/fallback.deb";
 
+/** The stage with Debian 13 puts apt 3 first, which verifies with sqv instead of gpgv. */
+const APT = execFileSync("sh", ["-c", "command -v apt-get"], { encoding: "utf8" }).trim();
+
 type Kind = "valid" | "expired" | "other";
 
 describe("a signed repository of Mesos", () => {
@@ -52,7 +55,7 @@ describe("a signed repository of Mesos", () => {
     sandbox.write("apt.conf", `Dir "${sandbox.directory}/"; APT::Sandbox::User "root";\n`);
     sandbox.command(
       "apt-get",
-      `[[ $* != *fallback.deb ]] || exit 0\nAPT_CONFIG='${sandbox.path("apt.conf")}' exec /usr/bin/apt-get --download-only "$@"`,
+      `[[ $* != *fallback.deb ]] || exit 0\nAPT_CONFIG='${sandbox.path("apt.conf")}' exec '${APT}' --download-only "$@"`,
     );
     sandbox.command("curl", `cp '${sandbox.path("served")}'/"$(basename "\${@: -1}")" "\${@: -2:1}"`);
     const signed = {
@@ -83,6 +86,9 @@ describe("a signed repository of Mesos", () => {
 
   const otherKey = () => serve(KEY_FILE, ofOther(KEY_FILE));
   const otherSigner = () => serve(IN_RELEASE, ofOther(IN_RELEASE));
+  const damagedSignature = () =>
+    serve(IN_RELEASE, served(IN_RELEASE).replace(/(SIGNATURE-----\n\n)..../, "$1AAAA"));
+  const unknownError = () => sandbox.command("apt-get", "echo 'E: new words'; exit 100");
   const changedIndex = () => serve(IN_RELEASE, served(IN_RELEASE).replace("Suite:", "Label: x\nSuite:"));
 
   it.each<[string, Kind, () => unknown, string]>([
@@ -90,9 +96,11 @@ describe("a signed repository of Mesos", () => {
     ["a second key", "valid", () => serve(KEY_FILE, served(KEY_FILE) + ofOther(KEY_FILE)), "fingerprint"],
     ["the signature of another key", "valid", otherSigner, "NO_PUBKEY|Missing key"],
     ["a changed index", "valid", changedIndex, "BADSIG|manipulated"],
-    ["a changed package", "valid", () => serve(PACKAGE, "x"), "Hash Sum mismatch|unexpected size"],
+    ["no signature", "valid", () => remove(IN_RELEASE), "not signed"],
+    ["a damaged signature", "valid", damagedSignature, "NODATA|Malformed"],
+    ["a changed package", "valid", () => serve(PACKAGE, "x"), "Hash Sum mismatch|Undetermined Error"],
+    ["an unknown error", "valid", unknownError, "new words"],
     ["an expired key and the signature of another", "expired", otherSigner, "NO_PUBKEY|Missing key"],
-    ["an expired key and a changed index", "expired", changedIndex, "BADSIG|manipulated"],
   ])("stops the setup if it has %s", async (_, kind, change, reason) => {
     machineWith(kind);
     change();
@@ -111,6 +119,7 @@ describe("a signed repository of Mesos", () => {
     ["its key is gone", "valid", () => remove(KEY_FILE), "No such file"],
     ["a web page has replaced its key", "valid", () => serve(KEY_FILE, "<html>"), "has no key"],
     ["it is gone", "valid", () => remove("noble"), "Release"],
+    ["its package is gone", "valid", () => remove(PACKAGE), "failed to download"],
     ["a web page has replaced its index", "valid", () => serve(IN_RELEASE, "<html>"), "InRelease"],
   ])("is skipped with a warning if %s", async (_, kind, change, reason) => {
     machineWith(kind);

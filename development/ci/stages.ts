@@ -209,7 +209,7 @@ export const STAGES: readonly Stage[] = [
   {
     name: "simulators",
     tier: "clusters",
-    proves: "the simulators and the lab behave as recorded, and Debian 13's HAProxy and restic work",
+    proves: "the simulators and the lab behave as recorded, and Debian 13's HAProxy, restic and apt work",
     steps: [
       clusters("simulated-clusters", 3, ["tools/simulation/**/*.cluster.ts", "!tools/simulation/lab/**/*"]),
       { name: "stand-ins", weight: 1, files: ["tools/simulation/lab/programs/**/*.cluster.ts"] },
@@ -222,6 +222,7 @@ export const STAGES: readonly Stage[] = [
         files: [
           "rootfs/router/*.program.ts",
           "rootfs/back-up-volume.program.ts",
+          "rootfs/signatures.program.ts",
           "tools/commands/backups/*.program.ts",
         ],
         prefix: DEBIAN_13,

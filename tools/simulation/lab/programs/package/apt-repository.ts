@@ -36,17 +36,17 @@ export async function buildRepository(
 }
 
 /**
- * Times on a day in the past at which an expired key is created and used, in gpg's format. gpg's clock runs on from there, so the
- * second is much later than the first.
+ * Times in the past at which an expired key is created, limited to a day, and used, in gpg's format. sqv would accept a signature from
+ * before the key's end.
  */
-const LONG_AGO = { made: "20240101T000000", used: "20240101T120000" };
+const LONG_AGO = { made: "20240101T000000", limited: "20240101T120000", used: "20240103T000000" };
 
 /**
  * Signs a repository with a new key.
  *
  * @param release its file `Release`
  * @param keyFile where the key is written to
- * @param expired whether the key and its signature were valid only for a day in the past
+ * @param expired whether the key was valid only for a day in the past
  */
 export async function signRepository(
   release: string,
@@ -60,11 +60,11 @@ export async function signRepository(
     return run("gpg", ["--homedir", home, "--batch", "--quiet", "--yes", ...clock, ...args]);
   };
   try {
-    const until = expired ? "1d" : "never";
-    await gpg("made", "--passphrase", "", "--quick-generate-key", OWNER, "ed25519", "sign", until);
+    await gpg("made", "--passphrase", "", "--quick-generate-key", OWNER, "ed25519", "sign", "never");
     const listed = await gpg("used", "--with-colons", "--list-keys");
     const fingerprint = /^fpr:+([0-9A-F]{40}):/m.exec(listed)?.[1] ?? "";
     await gpg("used", "--output", path.join(path.dirname(release), "InRelease"), "--clearsign", release);
+    if (expired) await gpg("limited", "--quick-set-expire", fingerprint, "1d");
     await gpg("used", "--output", keyFile, "--armor", "--export", fingerprint);
     return { fingerprint };
   } finally {

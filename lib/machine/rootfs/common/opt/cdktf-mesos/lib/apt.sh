@@ -68,22 +68,25 @@ apt_install_from() {
 
 # The repository is not left behind: a key that expires, or a host that goes away, must not spoil the machine's own updates.
 apt_install_for() {
-  local codename=$1 url=$2 trust=$3 package=$4 wanted version status=1 list=/etc/apt/sources.list.d/cdktf-mesos.list
+  local codename=$1 url=$2 trust=$3 package=$4 wanted version status=1 errors='E: |W: .*(GPG|PGP)' list=/etc/apt/sources.list.d/cdktf-mesos.list
   [[ $url == */ ]] || url+=/$codename
   echo "deb [arch=amd64 $trust] $url $codename main" >"$list"
   read -r -a wanted <<<"$5"
   # The next source may work. If none does, the error has all reasons.
   if apt_run --error-on=any --option "Dir::Etc::sourcelist=$list" --option Dir::Etc::sourceparts=- \
     --option APT::Get::List-Cleanup=0 update 2>/dev/null; then
+    errors='E: Failed to fetch'
     for version in "${wanted[@]:-}"; do
       apt_run install --yes --no-install-recommends "$package${version:+=$version}" && status=0
       [[ $status != 0 && $apt_reason == *Version*'not found' ]] || break
     done
   fi
   rm "$list"
-  # The words of gpgv, of sqv, which apt 3 uses, and of apt itself.
+  # Each error counts as a failed verification, unless it is known to mean a missing source or an outdated key, or only sums others up.
+  # EXPKEYSIG is from gpgv. "Expired" and "Policy" are from sqv, which apt 3 uses.
   if [[ $status != 0 && $trust == signed-by=* ]]; then
-    apt_wrong=$(grep -m 1 -E "BADSIG|NO_PUBKEY|Missing key|manipulated|${url%/}.*(Sum mismatch|unexpected size)" <<<"$apt_output") || true
+    apt_wrong=$(grep -E "^($errors)" <<<"$apt_output" | grep -m 1 -ivE "EXPKEYSIG|Expired on|Policy rejected|NOSPLIT|Release file|InRelease' is not|Some index|\
+fetch \S+  ([45][0-9]{2} |.*(resolv|connect|certificate|handshake|proxy|from server|No such file))") || true
   fi
   return "$status"
 }

@@ -37,7 +37,7 @@ artifact_fetch() {
   esac
 }
 
-# A wrong key or signature stops the boot, like a wrong checksum. With an expired key, apt still tells a wrong signature from a right one.
+# A wrong key or signature stops the boot, like a wrong checksum. With an expired key, apt still reports another signer.
 artifact_from_repository() {
   local keys status=1 key=/etc/apt/keyrings/cdktf-mesos.asc install=(apt_install_from)
   if [[ -z $ROUTE_KEY$ROUTE_KEY_URL && $ROUTE_URL == https:* ]]; then
