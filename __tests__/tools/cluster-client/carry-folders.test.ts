@@ -1,13 +1,20 @@
+import { existsSync } from "node:fs";
 import type { DeployedCluster } from "../../../tools/cluster-client/deployed-cluster";
+import { declaredReplicas, type ReplicaStatus } from "../../../tools/cluster-client/replicas";
 import { onEach } from "../../../tools/cluster-client/ssh/run";
 import { carryFolders } from "../../../tools/cluster-client/volumes/carry-folders";
 import { askVolumes, type SeenVolume } from "../../../tools/cluster-client/volumes/volume-states";
-import { stopUsers } from "../../../tools/cluster-client/volumes/volume-users";
+import { startUsers, stopUsers, usersOf } from "../../../tools/cluster-client/volumes/volume-users";
 
 jest.mock("node:fs", () => ({
   ...jest.requireActual<object>("node:fs"),
+  existsSync: jest.fn(),
   mkdirSync: jest.fn(),
   writeFileSync: jest.fn(),
+}));
+jest.mock("../../../tools/cluster-client/replicas", () => ({
+  ...jest.requireActual<object>("../../../tools/cluster-client/replicas"),
+  declaredReplicas: jest.fn(),
 }));
 jest.mock("../../../tools/cluster-client/ssh/run");
 jest.mock("../../../tools/cluster-client/volumes/volume-states");
@@ -17,9 +24,37 @@ jest.mock("../../../tools/cluster-client/volumes/volume-lock", () =>
 jest.mock("../../../tools/cluster-client/volumes/volume-users");
 jest.mock("../../../tools/terminal/print");
 
+const cluster = { masters: ["192.0.2.1"] } as unknown as DeployedCluster;
+const volumes = ["users", "orders"].map((name) => ({ name, host: "192.0.2.7", seen: { state: "ok" } }));
+
+beforeEach(() => {
+  const replicas = [
+    { service: "db", unit: "active" },
+    { service: "mailer", unit: "inactive" },
+  ];
+  jest.mocked(existsSync).mockReturnValue(false);
+  jest.mocked(usersOf).mockReturnValue(["db", "mailer"]);
+  jest.mocked(declaredReplicas).mockReturnValue(replicas as ReplicaStatus[]);
+});
+
+test.each([
+  ["stays stopped", false, ["db"]],
+  ["starts if an interrupted run may have stopped it", true, ["db", "mailer"]],
+])("a stopped service %s", async (_, hasFiles, started) => {
+  jest.mocked(askVolumes).mockResolvedValueOnce(volumes as SeenVolume[]);
+  jest.mocked(existsSync).mockReturnValue(hasFiles);
+
+  await carryFolders({
+    cluster: async () => cluster,
+    machines: [],
+    acceptLoss: false,
+    replace: async () => {},
+  });
+
+  expect(startUsers).toHaveBeenLastCalledWith(cluster, started, []);
+});
+
 test("an agent's tasks move before its databases stop, as their successors may need them", async () => {
-  const cluster = { masters: ["192.0.2.1"] } as unknown as DeployedCluster;
-  const volumes = ["users", "orders"].map((name) => ({ name, host: "192.0.2.7", seen: { state: "ok" } }));
   jest
     .mocked(askVolumes)
     .mockResolvedValueOnce(volumes as SeenVolume[])

@@ -6,7 +6,7 @@ import { COMMAND } from "../../terminal/command-name";
 import { progress } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
 import { relieve, reuse } from "../machines/relieve";
-import { askReplicas, isStopped } from "../replicas";
+import { askReplicas, declaredReplicas, isStopped } from "../replicas";
 import { outputOf } from "../ssh/stream";
 import { type DeployedVolume, foldersOnAws } from "./deployed-volumes";
 import { startEmpty, startVolumeData, switchData, unpack } from "./volume-data";
@@ -42,13 +42,13 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
   if (folders.length === 0) return replace([]);
   const unlisted = folders.filter((one) => !isListed(one));
   if (!acceptLoss) refuseLoss(unlisted.filter((one) => !hasCurrentCopy(old, one)));
-  const services = usersIfKnown(old, folders, acceptLoss);
+  const { services, stopped } = usersIfKnown(old, folders, acceptLoss);
   try {
     const intact = folders.filter(({ seen }) => seen.state === "ok");
     await replace(folders, () => holdingVolumes(old, intact, MOVE, () => save(old, intact)));
   } catch (error) {
     await cluster()
-      .then((now) => finishCarrying(now, true))
+      .then((now) => finishCarrying(now, true, stopped))
       .catch((other: Error) => progress(other.message));
     for (const one of folders.filter(copyOf))
       progress(
@@ -71,8 +71,13 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
  * Finishes an interrupted run on the agents that answer: restores the saved data, and starts the services.
  *
  * @param justFailed whether Terraform has only just failed. A machine that AWS is ending still answers for a moment, so copies are kept
+ * @param stopped the services that stay stopped
  */
-export async function finishCarrying(cluster: DeployedCluster, justFailed = false): Promise<void> {
+export async function finishCarrying(
+  cluster: DeployedCluster,
+  justFailed = false,
+  stopped: readonly string[] = [],
+): Promise<void> {
   const begun = foldersOnAws(cluster).filter((one) => filesOf(one).some(fs.existsSync));
   const left = (await askVolumes(cluster, begun)).filter(isListed);
   if (left.length === 0) return;
@@ -80,23 +85,34 @@ export async function finishCarrying(cluster: DeployedCluster, justFailed = fals
     if (volume.seen.state === "no-data") await putBack(cluster, volume);
     if (fs.existsSync(savedFile(volume))) fs.renameSync(savedFile(volume), olderFile(volume));
   }
-  await startUsers(cluster, usersOf(cluster, left), left);
+  const services = usersOf(cluster, left).filter((name) => !stopped.includes(name));
+  await startUsers(cluster, services, left);
   for (const volume of left) {
     if (justFailed) fs.rmSync(partFile(volume), { force: true });
     else forget(volume);
   }
 }
 
-/** The only master may be lost together with the agent. Its successor starts all services. */
+/**
+ * The services to start afterwards, and those that the user has stopped. The only master may be lost together with the agent. Its
+ * successor starts all services.
+ */
 function usersIfKnown(
   cluster: DeployedCluster,
   volumes: readonly DeployedVolume[],
   acceptLoss: boolean,
-): string[] {
+): { services: string[]; stopped: string[] } {
   try {
-    return usersOf(cluster, volumes);
+    // An interrupted run has stopped them itself.
+    const isRepeated = volumes.some((one) => filesOf(one).some(fs.existsSync));
+    const stopped = isRepeated
+      ? []
+      : declaredReplicas(cluster)
+          .filter(isStopped)
+          .map(({ service }) => service);
+    return { services: usersOf(cluster, volumes).filter((name) => !stopped.includes(name)), stopped };
   } catch (error) {
-    if (acceptLoss) return [];
+    if (acceptLoss) return { services: [], stopped: [] };
     throw error;
   }
 }
