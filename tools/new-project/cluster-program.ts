@@ -23,19 +23,14 @@ export function portsLine({ ports }: ClusterPlan): string | undefined {
     : `portCidrs: myAddresses, // only these reach the file's ports; for everyone, write ["0.0.0.0/0"]`;
 }
 
-/** The property of a Compose application that keeps the routes of its proxy private, although the router is open. */
+/** The property of a Compose application that keeps its routes private, although the router is open. */
 export function routesLine(plan: ClusterPlan): string | undefined {
-  if (!plan.needsCertificates || plan.isPublic || plan.domain !== undefined) return undefined;
+  if (plan.isPublic || (!plan.needsCertificates && plan.domain === undefined)) return undefined;
   return `routeCidrs: ${ownNetworks(plan)}, // only these may use its routes; to let everyone in, remove this line`;
 }
 
-/** The source text that a domain adds to the page's route. */
-export interface DomainRoute {
-  readonly properties: string;
-  readonly comment: string;
-}
-
-export function domainRoute(plan: ClusterPlan): DomainRoute | undefined {
+/** The source text that a domain adds to the route of the example. */
+export function domainRoute(plan: ClusterPlan): { properties: string; comment: string } | undefined {
   if (plan.domain === undefined) return undefined;
   const host = `host: "${plan.domain}"`;
   return plan.isPublic
@@ -50,7 +45,7 @@ function ownNetworks({ kind, ports, addresses = PLACEHOLDER }: ClusterPlan): str
 function routerLine(plan: ClusterPlan, acmeEmail?: string): string {
   const email = acmeEmail === undefined ? "" : `, acmeEmail: ${JSON.stringify(acmeEmail)}`;
   if (plan.domain !== undefined || (plan.needsCertificates && !plan.isPublic))
-    return `router: { cidrs: ["0.0.0.0/0"]${email} }, // open for Let's Encrypt; only a route with ${plan.domain ? "its own cidrs" : "cidrs or routeCidrs"} is private`;
+    return `router: { cidrs: ["0.0.0.0/0"]${email} }, // open for Let's Encrypt; only a route with cidrs, or its application's routeCidrs, is private`;
   if (plan.isPublic)
     return `router: { cidrs: ["0.0.0.0/0"]${email} }, // everyone reaches the routes, which Let's Encrypt needs`;
   return `router: { cidrs: ${ownNetworks(plan)}${email} }, // only these reach the routes; for everyone, write ["0.0.0.0/0"]`;

@@ -2,7 +2,7 @@
 import type { Inspection } from "../../lib/compose/inspection";
 import type { Remedy } from "../../lib/compose/remedies";
 import type { ClusterPlan } from "./cluster-plan";
-import { domainRoute, type DomainRoute, portsLine, routesLine } from "./cluster-program";
+import { portsLine, routesLine } from "./cluster-program";
 import { choicesFor } from "./service-flags";
 
 /** A Compose file for a new project. */
@@ -41,7 +41,7 @@ function applicationLines(source: ComposeSource, plan?: ClusterPlan): string[] {
   const volume = `cluster.addVolume("${applicationName}-data"${plan?.kind === "aws" ? `, { sizeGiB: ${volumeGiB} }` : ""})`;
   const names = new Set([...services.map(({ name }) => name), ...remedies.map(({ service }) => service)]);
   const additions = [...names].flatMap((name) =>
-    member(name, optionLines(name, source, plan && domainRoute(plan))).map((line) => `    ${line}`),
+    member(name, optionLines(name, source, plan?.domain)).map((line) => `    ${line}`),
   );
   const audiences = plan ? [routesLine(plan), portsLine(plan)] : [];
   return [
@@ -63,11 +63,7 @@ function member(name: string, lines: readonly string[]): string[] {
   return lines.map((line) => `${key}: { ${line.replace(/,(?= \/\/|$)/, " },")}`);
 }
 
-function optionLines(
-  name: string,
-  { inspection, remedies = [] }: ComposeSource,
-  domain?: DomainRoute,
-): string[] {
+function optionLines(name: string, { inspection, remedies = [] }: ComposeSource, domain?: string): string[] {
   const { web, services } = inspection;
   const { skip, skipRoutes, ignoreKeys, mounts } = choicesFor(name, remedies);
   if (skip) return ["skip: true,"];
@@ -85,14 +81,14 @@ function optionLines(
   ];
 }
 
-function pageLines(port: number, domain?: DomainRoute): string[] {
+function pageLines(port: number, domain?: string): string[] {
   if (domain === undefined)
     return [
       `routes: [{ port: ${port} }], // for HTTPS, add host: "www.example.com" to the route, and open router.cidrs`,
     ];
   return [
-    `routes: [{ ${domain.properties}, port: ${port} }], ${domain.comment}`,
-    "clusterAccess: [ClusterAccess.ROUTES], // once the route has no cidrs, lets an application such as WordPress call its own URL",
+    `routes: [{ host: "${domain}", port: ${port} }],`,
+    "clusterAccess: [ClusterAccess.ROUTES], // once the route is public, lets an application such as WordPress call its own URL",
   ];
 }
 

@@ -61,6 +61,13 @@ describe("the routes of a proxy's labels", () => {
   });
 });
 
+test("a page with a domain admits only the user", async () => {
+  const result = await create(known("public-url-with-port"), "--domain a.example.com");
+
+  expect(result).toMatchObject({ router: `["${ALL}"]`, visitors: [ME] });
+  expect(result.output).toContain("edit routeCidrs");
+});
+
 describe("ports", () => {
   it.each([
     ["other-ports", "", [`8080/tcp ${ME}`, `8081/tcp ${ME}`, `7777/udp ${ME}`], 1, "\n  voice 7777/udp"],

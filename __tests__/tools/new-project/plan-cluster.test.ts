@@ -224,13 +224,16 @@ describe("new --domain", () => {
     [["--hosts"], 'cidrs: ["203.0.113.7/32"], ', "the address of an agent"],
     [["--key-pair", "mine"], "cidrs: myAddresses, ", "After the deploy, add an A record"],
     [[...HOST, "--public"], "", "open TCP ports 80 and 443"],
-  ])("with %j opens the router, and gives the route '%s'", async (options, cidrs, advice) => {
+  ])("with %j opens the router, and limits the visitors with '%s'", async (options, cidrs, advice) => {
     for (const application of [BLOG, undefined]) {
       const program = await programFor([...DOMAIN, ...options], application);
       const { notes, todos } = await planFor([...DOMAIN, ...options], application);
 
       expect(program).toContain('router: { cidrs: ["0.0.0.0/0"] }');
-      expect(program).toContain(`routes: [{ host: "blog.example.com", ${cidrs}port: `);
+      expect(program).toContain(`routes: [{ host: "blog.example.com", ${application ? "" : cidrs}port: `);
+      expect(/routeCidrs: (.*?, )/.exec(program)?.[1] ?? "").toBe(
+        application ? cidrs.replace("cidrs: ", "") : "",
+      );
       expect([...notes, ...todos].join()).toContain(advice);
     }
   });
