@@ -25,7 +25,7 @@ export function unhealthyWriter(
   return tasks.find((task) => task.imageCheck?.mayHaveWritten && hasRunFor(task, wanted, now, seconds));
 }
 
-/** What the user must know of a task that has not passed its image's check. */
+/** The message for a task that has not passed its image's check, with the fix. */
 export function imageCheckText({ replica, imageCheck }: Task): string {
   const output = imageCheck?.output ? `: ${imageCheck.output}` : "";
   return `${replica} has not passed its image's HEALTHCHECK${output}; if that check is wrong, write a 'healthcheck', or one with 'disable: true'`;

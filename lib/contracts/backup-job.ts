@@ -1,4 +1,4 @@
-/** What the library, the machines and the commands know of the job of a `VolumeBackup`. */
+/** The names that the library, the machines and the commands share for the job of a `VolumeBackup`. */
 
 /** Exit code of the launcher's command `job-room` if such a job has no room. */
 export const BACKUP_LACKS_ROOM = 4;

@@ -1,5 +1,5 @@
 /**
- * Lets a browser reach a Mesos with TLS, without a certificate of its own. The proxy stands before the SOCKS proxy of ssh, and wraps
+ * Lets a browser reach a Mesos with TLS, without a certificate of its own. It is in front of the SOCKS proxy of ssh, and wraps
  * plain connections to the ports of Mesos in TLS. The links and redirects of the web UI name no scheme, so they keep working.
  *
  * @see https://www.rfc-editor.org/rfc/rfc1928

@@ -15,7 +15,7 @@ import { instancesIn } from "./state";
 export interface OldRecovery {
   /** More lines for its plan. */
   readonly lines: readonly string[];
-  /** Says why a volume cannot have a backup, if the old cluster did not have it. */
+  /** The reason why a volume cannot have a backup, if the old cluster did not have it. */
   readonly whyNoBackup: (volume: DeployedVolume) => string | undefined;
 }
 

@@ -1,10 +1,10 @@
 /** One run of a scheduled backup. It stores the same archive as the command `backup`, and deletes the oldest that its job has made. */
-import { existsSync, openSync } from "fs";
+import { openSync } from "fs";
 import { parseJson } from "../../../launcher/model/definition";
 import { isCutOff, SEALED, type StoredBackup, tagsOfNext } from "../../../lib/contracts/backup-format";
 import { repositoryFolder } from "../../../lib/contracts/backup-job";
 import { sendHeartbeat } from "./heartbeat";
-import { type Job, ROOT, RUN, useRole } from "./job";
+import { type Job, requireCopies, ROOT, RUN, useRole } from "./job";
 import { noteFailedStream, refuseAnotherStream } from "./long-pause";
 import { type Ended, run, sleep } from "./programs";
 import { Locked, outputOf, Restic } from "./restic";
@@ -43,8 +43,7 @@ export class BackupRun {
 
   /** @throws Error if no whole backup was stored, or old ones were not deleted */
   public async run(): Promise<void> {
-    if (!existsSync(RUN))
-      throw new Error("the agent does not copy volumes; see there: systemctl status mesos-backups");
+    requireCopies();
     this.turn = openSync(`${RUN}/lock`, "w");
     if (!(await this.flock("--nonblock"))) console.log("waiting for another backup on this agent");
     await this.flock();

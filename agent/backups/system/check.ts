@@ -1,7 +1,6 @@
 /** Finds out for a deploy whether a job can store backups. It pauses no task, and runs outside of Mesos. */
-import { existsSync } from "fs";
 import { parseJson, type TaskInfo } from "../../../launcher/model/definition";
-import { jobOf, RUN, useRole } from "./job";
+import { jobOf, requireCopies, useRole } from "./job";
 import { forgetFailedStream } from "./long-pause";
 import { Restic } from "./restic";
 
@@ -22,8 +21,7 @@ export async function check(definition: string): Promise<void> {
     if (hidden !== "") secrets.push([name, hidden]);
   }
   try {
-    if (!existsSync(`${RUN}/socket`))
-      throw new Error("the agent does not copy volumes; see there: systemctl status mesos-backups");
+    requireCopies();
     forgetFailedStream(job);
     await useRole(`${job.name}.${process.pid}`);
     const restic = new Restic();

@@ -1,6 +1,6 @@
 import { run } from "./programs";
 
-/** Tells the service in `heartbeatUrl` of a success. The URL is a secret, so it is no argument, and curl's messages are not shown. */
+/** Reports a success to `heartbeatUrl`. The URL is a secret, so it is no argument, and curl's messages are not shown. */
 export async function sendHeartbeat(): Promise<void> {
   const url = process.env.BACKUP_HEARTBEAT_URL?.replace(/\s/g, "");
   if (!url) return;

@@ -1,4 +1,5 @@
 /** The settings of a scheduled backup, and its places on the agent. */
+import { existsSync } from "fs";
 import { basename, dirname } from "path";
 import { ROLE_VARIABLE } from "../../../lib/contracts/role-format";
 import { run } from "./programs";
@@ -7,6 +8,12 @@ export const ROOT = "/opt/cdktf-mesos";
 
 /** The folder of the unit `mesos-backups`. */
 export const RUN = "/run/mesos-backups";
+
+/** @throws Error if that unit does not run */
+export function requireCopies(): void {
+  if (!existsSync(`${RUN}/socket`))
+    throw new Error("the agent does not copy volumes; see there: systemctl status mesos-backups");
+}
 
 export interface Job {
   readonly name: string;
