@@ -37,6 +37,8 @@ export interface Inspection {
   readonly differences: readonly FoundDifference[];
   /** For each refusal, the options of which one would lift it. */
   readonly remedies: readonly (readonly Remedy[])[];
+  /** The variables that look like secrets and are not set. Every plan stops until they are. */
+  readonly unsetSecrets: readonly string[];
   /** Size of its volume on AWS, if it has one. */
   readonly volumeGiB?: number;
   /** Lines with file and line, by their level. */
@@ -137,6 +139,7 @@ function inspectionOf(plan: ApplicationPlan): Inspection {
       })),
     ),
     remedies: remediesFor(refusals, plan),
+    unsetSecrets: plan.unsetSecrets,
     findings: {
       refused: lines("refused"),
       warning: lines("warning"),

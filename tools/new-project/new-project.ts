@@ -6,8 +6,10 @@ import { timedLine } from "../terminal/timed-line";
 import type { ClusterPlan } from "./cluster-plan";
 import { composeSource, isBeside, type SourceOptions } from "./compose-source";
 import { copyInstalled, install } from "./install";
+import type { Inspection } from "./inspect-compose";
 import { findOrigin, type Origin, packOrigin, VENDOR } from "./packages";
 import { planCluster } from "./plan-cluster";
+import { unsetSecretLines } from "./secret-advice";
 import { SECRETS_FILE } from "./secrets";
 import { flagFor, remediesIn } from "./service-flags";
 import { inSteps } from "./steps";
@@ -54,7 +56,7 @@ export async function newProject(options: NewProjectOptions): Promise<void> {
     throw new Error(`${reason}\nno project was created, and its files are removed`, { cause: error });
   }
   step("done");
-  printAdvice(plan, options);
+  printAdvice(plan, options, source?.inspection);
 }
 
 function addPackages(project: string, origin: Origin, { print, signal }: NewProjectOptions): Promise<void> {
@@ -72,9 +74,11 @@ function addPackages(project: string, origin: Origin, { print, signal }: NewProj
   });
 }
 
-function printAdvice(
+/** Prints the notes on a new project, and the next steps. */
+export function printAdvice(
   { kind, notes, todos, backup }: ClusterPlan,
-  { folder, compose, print }: NewProjectOptions,
+  { folder, compose, print }: Pick<NewProjectOptions, "folder" | "compose" | "print">,
+  inspection?: Inspection,
 ): void {
   print(["", ...notes].join("\n"));
   if (todos.length > 0)
@@ -85,6 +89,8 @@ function printAdvice(
         ...todos.map((todo) => todo.replace(/^/gm, "  ")),
       ].join("\n"),
     );
+  const unset = inspection ? unsetSecretLines(inspection) : [];
+  if (unset.length > 0) print(["", ...unset].join("\n"));
   if (compose?.some((file) => isBeside(file, folder)))
     print(
       `\nDeploys keep the project out of images and uploads. If you also run docker build, list its folder in .dockerignore.`,

@@ -2,6 +2,7 @@ import type { Remedy } from "../../../lib/compose/remedies";
 import { propertyName, routeLines } from "../../new-project/compose-program";
 import type { Inspection } from "../../new-project/inspect-compose";
 import { portLines } from "../../new-project/port-advice";
+import { unsetSecretLines } from "../../new-project/secret-advice";
 import { flagFor, remedyLines } from "../../new-project/service-flags";
 import { COMMAND } from "../../terminal/command-name";
 import { plural } from "../../terminal/plural";
@@ -49,7 +50,9 @@ export function reportLines(
       lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`), ""],
     ),
     verdict,
-    ...(findings.refused.length > 0 ? remedyLines(inspection.remedies) : choiceLines(choices)),
+    ...(findings.refused.length > 0
+      ? remedyLines(inspection.remedies)
+      : [...choiceLines(choices), ...unsetSecretLines(inspection)]),
   ].map(printable);
 }
 
