@@ -16,6 +16,7 @@
  */
 import { createHash } from "crypto";
 import {
+  APPLICATION_DNS,
   MESOS_AGENT_PORT,
   METRICS_PORT,
   RECORD_SERVERS,
@@ -55,6 +56,8 @@ const NOT_NEW = [
 
 /** As in Docker, a connection fails at once. */
 const NO_WAY_OUT = [
+  // In a rehearsal, the task's own name server is not on `lo`.
+  `ip daddr ${APPLICATION_DNS} meta l4proto { tcp, udp } th dport 53 accept`,
   "ip daddr != $weave meta l4proto tcp reject with tcp reset",
   "ip daddr != $weave drop",
   "meta nfproto ipv6 drop",

@@ -36,6 +36,9 @@ export const SSH_PORT = 22;
 /** Port of DNS servers, such as the one on each agent. */
 export const DNS_PORT = 53;
 
+/** Address of the name server of a task in an application, as in Docker. */
+export const APPLICATION_DNS = "127.0.0.11";
+
 /** Addresses of the two name servers on each agent that have the records of the cluster. */
 export const RECORD_SERVERS: readonly string[] = ["127.53.0.1", "127.53.0.2"];
 

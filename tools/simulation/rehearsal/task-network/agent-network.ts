@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type * as policy from "../../../../lib/contracts/policy-format";
+import { APPLICATION_DNS } from "../../../../lib/contracts/ports";
 import { eventually } from "../../aws/account/eventually";
 import { DNS_DEFAULTS } from "../../mesos/dns/config";
 import { answerOverTcp, respond } from "../../mesos/dns/dns-server";
@@ -12,7 +13,7 @@ import { answerFromFiles, TTL_SEC } from "./dnsmasq";
 import { addNetwork, type Bridge } from "./links";
 import type { MesosDns } from "./mesos-dns";
 import type { Relay } from "./relay";
-import { APPLICATION_DNS, namesOf } from "./resolv-conf";
+import { namesOf } from "./resolv-conf";
 
 /** Port on which an agent answers DNS queries. */
 export const DNS_PORT = 53;

@@ -1,7 +1,7 @@
 /** The network devices of agents and of their containers. */
+import { APPLICATION_DNS } from "../../../../lib/contracts/ports";
 import type { Machine } from "../machine";
 import { macOf } from "./agent-program";
-import { APPLICATION_DNS } from "./resolv-conf";
 
 /** The range of the fixed addresses of services. */
 const FIXED_RANGE = "240.0.0.0/4";

@@ -1,9 +1,7 @@
 import { LABELS } from "../../../../lib/contracts/definition-format";
+import { APPLICATION_DNS } from "../../../../lib/contracts/ports";
 import { TASK_DOMAIN } from "../../../../lib/contracts/task-domain";
 import type { TaskInfo } from "../../mesos/task-info";
-
-/** The name server of a task in an application. */
-export const APPLICATION_DNS = "127.0.0.11";
 
 /** The application of a task and then its aliases, or nothing. */
 export function namesOf({ container }: TaskInfo): readonly string[] {

@@ -13,7 +13,10 @@ const LINKS = ["tcp", "udp"].map((protocol) => ({ to: "db", protocol, port: 80 }
 /** Prints the answer to a datagram. */
 const ASK_BY_UDP = `bash -c 'exec 3<>/dev/udp/${DB}/80; echo >&3; read -r -t 2 -N 1 first <&3; echo $first'`;
 
-/** Each of the services `web` and `db` fills an agent, and `web` links to port 80 of `db`. As for a user without root or subordinate ids. */
+/**
+ * Each of the services `web` and `db` fills an agent, and `web` links to port 80 of `db`. Both are offline, as on an internal network, which
+ * must not cut them off from their name servers. As for a user without root or subordinate ids.
+ */
 function protectedServices(options: Partial<NodeClusterOptions>) {
   const resources = "cpus:1;mem:1024;format-7:1";
   const mode = modesFor(1000).at(-1);
@@ -36,7 +39,7 @@ function protectedServices(options: Partial<NodeClusterOptions>) {
   }
 
   async function install(name: string, links: readonly object[]): Promise<void> {
-    const amendment = { address: {}, policy: { mode: "enforce", links } };
+    const amendment = { address: {}, policy: { mode: "enforce", links, isOffline: true } };
     nodes.write(master, `${UPLOADS}/amendment`, `${name} ${JSON.stringify(amendment)}\n`);
     nodes.write(master, `${UPLOADS}/${name}-1.json`, JSON.stringify(definitionOf(name)));
     await nodes.mustRun(
