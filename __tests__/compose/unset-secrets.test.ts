@@ -14,6 +14,7 @@ it.each([
   ["environment: [A=$API_KEY, B=$API_KEY, C=$OTHER_TOKEN]", "API_KEY, OTHER_TOKEN"],
   ["environment: [DB_PASSWORD]", "DB_PASSWORD"],
   ["environment: { DB_PASSWORD: $DB }", "DB"],
+  ["environment: [USER_PASSWORD, ID_TOKEN, VAULT_SECRET_ID]", "USER_PASSWORD, ID_TOKEN, VAULT_SECRET_ID"],
   ["environment: { A: '${B:-${DB_PASSWORD}}' }", "DB_PASSWORD"],
   ["command: redis-server --requirepass $REDIS_PASSWORD", "REDIS_PASSWORD"],
   ["healthcheck: { test: 'check ${TOKEN}' }", "TOKEN"],
@@ -37,6 +38,8 @@ it("a deploy refuses one in .env without its name, which may be a part of a pass
 it.each([
   "environment: { A: '${DB_PASSWORD:-}', B: '${TOKEN-none}', C: '${KEY:+on}' }",
   "environment: [LEVEL, TITLE=$TITLE, PASSWORD_FILE]",
+  "environment: [ENABLE_AUTH, APP_ENABLE_AUTH, AUTH_DOMAIN, AUTH_USER, TOKEN_AUTH_URL, SIGNING_KEY_ID, LOBBY_BYPASS]",
+  "environment: { TOKEN_LIFETIME: $HOURS }",
   "environment: { DB_PASSWORD: 'x${SUFFIX}' }",
 ])("a deploy accepts %s", (keys) => expect(refused(web(keys))).toBeUndefined());
 

@@ -4,6 +4,13 @@ import { entriesOf, find, membersOf, own, type Tree, withMember } from "../readi
 import type { UsedVariables } from "../reading/used-variables";
 import type { PlannedService } from "./plan";
 
+/** Settings of a login, such as `ENABLE_AUTH` and `XMPP_AUTH_DOMAIN`. Files pass on many of these, and leave most unset. */
+const SETTING =
+  /(?:^|_)(?:enable|disable)_|_(?:domain|user|username|key_id|auth_url|module|provider|lifetime|timeout|expiry|expiration|bypass)$/i;
+
+/** Narrower than `isSecretName`, which decides what to hide: a mistake here stops a deploy. */
+const isNeeded = (name: string): boolean => isSecretName(name) && !SETTING.test(name);
+
 /**
  * The variables of these services that are not set, have no default, and are named like secrets. One also counts if it leaves a variable
  * with such a name empty, as in `DB_PASSWORD: $DB`.
@@ -13,15 +20,15 @@ export function unsetSecrets(
   project: Tree,
   { unsetInFiles }: UsedVariables,
 ): string[] {
-  const inFiles = [...unsetInFiles].flatMap(([shown, name]) => (isSecretName(name) ? shown : []));
+  const inFiles = [...unsetInFiles].flatMap(([shown, name]) => (isNeeded(name) ? shown : []));
   const inServices = services.flatMap(({ service: { tree, keys, options } }) => {
     const variables = [...membersOf(find(tree, "environment"))].filter(
       ([name]) => (own(options.environment, name) ?? own(options.secrets, name)) === undefined,
     );
     const configs = (keys.configs ?? []).flatMap(({ source }) => find(project, "configs", source) ?? []);
     const used = [withMember(tree, "environment", undefined), ...variables.map(([, one]) => one), ...configs];
-    const emptied = variables.filter(([name, { value }]) => !value && isSecretName(name));
-    return [...used.flatMap(unsetIn).filter(isSecretName), ...emptied.flatMap(([, one]) => unsetIn(one))];
+    const emptied = variables.filter(([name, { value }]) => !value && isNeeded(name));
+    return [...used.flatMap(unsetIn).filter(isNeeded), ...emptied.flatMap(([, one]) => unsetIn(one))];
   });
   return [...new Set([...inFiles, ...inServices])];
 }
