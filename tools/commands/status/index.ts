@@ -33,7 +33,7 @@ import { explained, launcherRemarks, machineRemarks } from "./machine-problems";
 import { protectionRemarks } from "./protection";
 import { statusLines } from "./status-table";
 import { askUsage, usageLines } from "./usage";
-import { SCRIPT_WORDS, TERMINAL_WORDS } from "./words";
+import { FAULT_WORDS, SCRIPT_WORDS, TERMINAL_WORDS } from "./words";
 
 /** Options of the `status` command. */
 interface StatusOptions {
@@ -163,7 +163,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
     lines: json
       ? [JSON.stringify(replicas.map((replica) => withStates(replica, volumes, routes, ports)))]
       : statusLines(
-          WORDS,
+          WORDS === TERMINAL_WORDS && faults.length > 0 ? FAULT_WORDS : WORDS,
           WORDS === SCRIPT_WORDS ? replicas : withAgentNames(cluster, replicas),
           remarks,
           volumeTable(WORDS === SCRIPT_WORDS ? volumes : onNamedAgents(cluster, volumes)),

@@ -26,6 +26,13 @@ export const TERMINAL_WORDS: StatusWords = {
   lastLine: (healthy, all) => `${healthy} of ${plural(all, "replica is", "replicas are")} healthy`,
 };
 
+/** For people, if a volume or a disk has a fault. Health checks may miss that, and the last line must not read as a success. */
+export const FAULT_WORDS: StatusWords = {
+  ...TERMINAL_WORDS,
+  lastLine: (healthy, all) =>
+    `${TERMINAL_WORDS.lastLine(healthy, all)}; a volume or a disk has a fault, see above`,
+};
+
 /** For a pipe or a file. Scripts of users read these words, so they must never change. */
 export const SCRIPT_WORDS: StatusWords = {
   replica: "copy",

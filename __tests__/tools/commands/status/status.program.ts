@@ -102,6 +102,20 @@ describe("status of a healthy service", () => {
   const mesos = [{ ...RUNNING, agent: "192.0.2.7", well: true }];
   const healthy = [{ ...REPLICAS[0], mesos, volumes: [{ name: "rows" }] }];
 
+  function answerForVolumes(answer: string): void {
+    const ssh = `case $* in */bin/status*) echo '${JSON.stringify(healthy)}' ;; */bin/volumes*) echo ${answer} ;; esac`;
+    writeFileSync(join(directory, "ssh"), `#!/bin/bash\n${BEGINS}; ${ssh}\n`);
+  }
+
+  it("names lost data in the last line on a terminal, and keeps that line in a pipe", () => {
+    answerForVolumes("rows no-data 0 0 none 0");
+
+    expect(run(...onTerminal(process.execPath, ...STATUS)).lines.at(-1)).toBe(
+      "1 of 1 replica is healthy; a volume or a disk has a fault, see above",
+    );
+    expect(run(process.execPath, STATUS).lines.at(-1)).toBe("1 of 1 are well");
+  }, 60_000);
+
   it.each([
     ["rows ok 1 1 none 0", [], 0],
     ["rows no-data 0 0 none 0", [], 1],
@@ -109,8 +123,7 @@ describe("status of a healthy service", () => {
   ])(
     "with %j and %j exits with %d",
     (answer, flags, code) => {
-      const ssh = `case $* in */bin/status*) echo '${JSON.stringify(healthy)}' ;; */bin/volumes*) echo ${answer} ;; esac`;
-      writeFileSync(join(directory, "ssh"), `#!/bin/bash\n${BEGINS}; ${ssh}\n`);
+      answerForVolumes(answer);
 
       expect(run(process.execPath, [...STATUS, ...flags]).status).toBe(code);
     },
