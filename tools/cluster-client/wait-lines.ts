@@ -18,7 +18,7 @@ const SUCCESS = /^(?:wait-service: \S+ has been TASK_RUNNING |await-routes: the 
 
 /** The meaning of these states for a replica that has begun to start. */
 const LATER_STEPS = new Map([
-  [NOT_RUNNING, "ended, starting again"],
+  [NOT_RUNNING, "has ended"],
   ["is TASK_RUNNING", "checking that it stays up"],
 ]);
 

@@ -44,7 +44,7 @@ it("shows a crash, its cause, and every line that it does not know", async () =>
 
   expect(await shown([...lines, "Connection closed"])).toEqual([
     "  web-1: starting",
-    "  web-1: ended, starting again",
+    "  web-1: has ended",
     "web-1 stderr | no such file",
     "Connection closed",
   ]);

@@ -162,10 +162,10 @@ export async function undoRestore(
   if (old === undefined)
     progress(`an interrupted undo has already swapped the data of ${volume.name}; completing it`);
   else {
-    progress(`${volume.name} keeps the data that it had until ${describeTime(old.time)}`);
+    progress(`the undo gives ${volume.name} the data that it had until ${describeTime(old.time)}`);
     for (const { name, time } of oldDataIn(listing).filter(({ name }) => name !== old.name))
       progress(
-        `  for its data until ${describeTime(time)}, run instead: npx ${COMMAND} restore ${volume.name} ${name} --undo`,
+        `  for its other data, kept since ${describeTime(time)}, run instead: npx ${COMMAND} restore ${volume.name} ${name} --undo`,
       );
     await confirmChange(target, "that data", options);
   }

@@ -103,7 +103,7 @@ export class ScriptReader {
     const hasEnded =
       state === NOT_RUNNING && (this.running.has(replica) || this.steps.get(replica) !== undefined);
     this.running.delete(replica);
-    if (step !== undefined) this.steps.set(replica, hasEnded ? "ended, starting again" : step);
+    if (step !== undefined) this.steps.set(replica, hasEnded ? "has ended" : step);
     else this.steps.delete(replica);
     if (step === undefined && state !== QUEUED) this.running.add(replica);
     const [size, replicas] = [this.running.size, this.task?.copies ?? 1];

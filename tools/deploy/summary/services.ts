@@ -137,7 +137,7 @@ function effectOf(service: Task, tasks: Tasks, images: ReadonlyMap<string, strin
   const effect = update(service, comparison, arrival(declaration, teardown), declaration);
   if (!declaration?.isPaused) return effect;
   const reasons = changesIn(effect);
-  return { action: "start", reasons, outcome: "it was stopped by hand, and this deploy starts it again" };
+  return { action: "start", reasons, outcome: "it is stopped, and this deploy starts it again" };
 }
 
 /** `--no-start` installs new services, and changes stopped ones. */

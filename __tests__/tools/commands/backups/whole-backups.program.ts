@@ -131,6 +131,7 @@ describe("--undo", () => {
 
     const printed = await site.succeed("restore db --undo");
 
+    expect(printed).toMatch(/the undo gives db the data that it had until .*\n {2}for its other data, /);
     expect(site.content()).toBe("original");
     await site.succeed(/restore db data\.before-\S+ --undo/.exec(printed)?.[0] ?? "");
     expect(site.content()).toBe("after the first try");

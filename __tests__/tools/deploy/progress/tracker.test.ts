@@ -115,7 +115,7 @@ describe("the progress of an apply", () => {
       "web: pulling the image",
       "web: starting (1 of 2 replicas run)",
       "web: waiting for the health check (1 of 2 replicas run)",
-      "web: ended, starting again (1 of 2 replicas run)",
+      "web: has ended (1 of 2 replicas run)",
       "web: web-2 is not running after 15s",
       "web: the update has failed; going back to the previous version",
     ]);

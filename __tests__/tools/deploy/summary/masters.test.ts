@@ -207,7 +207,7 @@ test("a plan says that it starts a service that was stopped by hand, or that the
   const [master, repair] = [await TestMaster.with(WEB), web({}, { repair: "1" })];
   await master.command("pause-service", "web");
   expect(await services(WEB, repair, {}, master)).toEqual([
-    "start web: it was stopped by hand, and this deploy starts it again",
+    "start web: it is stopped, and this deploy starts it again",
   ]);
   expect(await services(WEB, repair, {}, new TestMaster())).toEqual([
     "start web: 1 replica; it is missing on the cluster",
