@@ -20,8 +20,11 @@ export const DISCONNECTED = /^I.* scheduler\.cpp:\d+\] Re-detecting master$/;
 const NOISE =
   /^(W.* scheduler\.cpp:\d+\] ?|\*{50}|Scheduler driver bound to loopback interface!.*|)$|:ZOO_WARN@zookeeper_interest@|ERROR event: Framework failed over/;
 
+/** With TLS, libprocess reports its settings at each start. Its warnings and errors have another letter. */
+const TLS_SETTINGS = /^I\d.* openssl\.cpp:\d+\] |^LIBPROCESS_SSL_\w+ set to true$/;
+
 export function isNoise(line: string): boolean {
-  return NOISE.test(line);
+  return NOISE.test(line) || TLS_SETTINGS.test(line);
 }
 
 /** Whether a line belongs to the update that these lines begin. A message can have several lines. */

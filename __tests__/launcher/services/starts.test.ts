@@ -49,6 +49,10 @@ describe("a start", () => {
   it("is recorded without the noise of mesos-execute, and with each update once", async () => {
     host.onExecute = (execute) => {
       execute.print("*".repeat(50), "Scheduler driver bound to loopback interface! Cannot communicate");
+      execute.print(
+        "I20270105 08:31:46.575059  3146 openssl.cpp:636] LIBPROCESS_SSL_REQUIRE_CERT implies server certificate verification.",
+        "LIBPROCESS_SSL_VERIFY_CERT set to true",
+      );
       host.submit(execute);
     };
     await host.start();
