@@ -12,7 +12,7 @@ import { stackFolder, stackNames } from "../../stacks/stack-files";
 import { synthesize } from "../../stacks/synthesize";
 import { privateProgramsFolder } from "../../system/programs";
 import { shellWord } from "../../terminal/shell-word";
-import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
+import { SIMULATED_SHELL, SIMULATED_VARIABLE } from "../../terraform/aws-environment";
 import { WITHOUT_AWS } from "../terraform/real-provider/loopback-aws";
 import { CALLS_FILE, RealProvider } from "../terraform/real-provider/real-provider";
 import { builderFolder, TerraformSandbox } from "../terraform/terraform-sandbox";
@@ -289,6 +289,7 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
       PATH: `${this.sandbox.programs}:${process.env.PATH}`,
       TERRAFORM_BINARY_NAME: "terraform",
       [SIMULATED_VARIABLE]: "true",
+      [`TF_VAR_${SIMULATED_SHELL}`]: "true",
       CHECKPOINT_DISABLE: "1",
       DISABLE_VERSION_CHECK: "1",
       FORCE_COLOR: "0",

@@ -5,7 +5,6 @@ import { AMENDMENTS_FILE } from "../../../contracts/amendment-format";
 import type { ClusterSummary } from "../../../contracts/summary-format";
 import { ValidationError } from "../../../errors";
 import { dropCircularWaits } from "../../../private/circular-waits";
-import { requireSimulatedShell } from "../../../private/simulated-shell";
 import { provideNullProvider } from "../../../private/null-provider";
 import { followRenamedProject } from "../../../private/renamed-project";
 import { scriptDirectory } from "../../../machine/script-directory";
@@ -41,6 +40,7 @@ import { validateFlag } from "../task-properties/flag-check";
 import { validateProtection } from "../task-properties/protection-checks";
 import { Protection } from "../task-properties/protection-options";
 import type { SharedCluster } from "./shared-cluster";
+import { guardSimulatedCopy } from "./simulated-copy";
 import { TaskPolicies } from "./task-policies";
 import { validatePlainText } from "../task-properties/text-checks";
 import { Teardown } from "./teardown";
@@ -185,7 +185,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     private readonly props: LauncherProps,
   ) {
     super(scope, id);
-    requireSimulatedShell(process.cwd());
+    guardSimulatedCopy(this);
     const { directory = "/opt/cdktf-mesos", repair = "", forget = false } = props.options;
     const { isPlainMesos = false } = props;
     const protection = props.options.protection ?? (isPlainMesos ? Protection.OFF : Protection.ENFORCE);
