@@ -5,7 +5,11 @@ import { join } from "node:path";
 import type { HandOver } from "../../../lib/contracts/hand-over-format";
 import type { DeployedCluster } from "../../../tools/cluster-client/deployed-cluster";
 import { onEach, onHost } from "../../../tools/cluster-client/ssh/run";
-import { passSavedRecords, saveRecords } from "../../../tools/deploy/machines/hand-over";
+import {
+  passSavedRecords,
+  refuseInterruptedReplacement,
+  saveRecords,
+} from "../../../tools/deploy/machines/hand-over";
 import { print } from "../../../tools/terminal/print";
 
 jest.mock("../../../tools/cluster-client/ssh/run");
@@ -49,7 +53,11 @@ const clusterOn = (instance: string) =>
   ({ name: "one", masters: ["a"], instanceIds: new Map([["a", instance]]) }) as unknown as DeployedCluster;
 
 it("gives them to the new master once, without the stops of the replacement itself", async () => {
-  await saveRecords(clusterOn("old"), async () => void (records = [{ ...WEB, hash: "later", pausedAt: 5 }]));
+  await saveRecords(
+    home,
+    clusterOn("old"),
+    async () => void (records = [{ ...WEB, hash: "later", pausedAt: 5 }]),
+  );
 
   expect(await passSavedRecords(clusterOn("old"))).toEqual([]);
   expect(await passSavedRecords(clusterOn("new"))).toEqual(["web"]);
@@ -61,20 +69,30 @@ it.each([
   ["is gone", "old", undefined],
   ["is a new one without records", "second", []],
 ])("keeps them if the command is run again, and the master %s", async (_, instance, answer) => {
-  await saveRecords(clusterOn("old"));
+  await saveRecords(home, clusterOn("old"));
   records = answer;
-  await saveRecords(clusterOn(instance));
+  await saveRecords(home, clusterOn(instance));
   await passSavedRecords(clusterOn("new"));
 
   expect([received, jest.mocked(print).mock.calls]).toEqual([[WEB], []]);
 });
 
 it("does not trust those of a failed run after a day, and says that they are lost", async () => {
-  await saveRecords(clusterOn("old"));
+  await saveRecords(home, clusterOn("old"));
   jest.spyOn(Date, "now").mockReturnValue(Date.now() + 25 * 3600 * 1000);
   records = undefined;
-  await saveRecords(clusterOn("old"));
+  await saveRecords(home, clusterOn("old"));
 
   expect(await passSavedRecords(clusterOn("new"))).toEqual([]);
   expect(print).toHaveBeenCalledWith(expect.stringContaining("its records are lost"));
+});
+
+it("stops the deploys of that project until the new master has them", async () => {
+  expect(() => refuseInterruptedReplacement(home)).not.toThrow();
+  await saveRecords(home, clusterOn("old"));
+
+  expect(() => refuseInterruptedReplacement(home)).toThrow(/First repeat .* delete .*one-a\.json/);
+  expect(() => refuseInterruptedReplacement(os.tmpdir())).not.toThrow();
+  await passSavedRecords(clusterOn("new"));
+  expect(() => refuseInterruptedReplacement(home)).not.toThrow();
 });

@@ -12,6 +12,8 @@ import { shellWord } from "../../terminal/shell-word";
 
 /** Records on this computer, while no master has them. */
 interface Saved {
+  /** The real path of the project whose command has saved them. */
+  readonly project: string;
   /** The instance ids of the masters that had them. */
   readonly masters: readonly string[];
   /** In milliseconds since 1970. */
@@ -34,15 +36,20 @@ const RECEIVE =
 /**
  * Saves the records of a cluster that is about to lose all its masters. They start no more runs of jobs afterwards.
  *
+ * @param project its folder
  * @param stop stops services for the replacement; those do not count as stopped by hand
  */
-export async function saveRecords(cluster: DeployedCluster, stop?: () => Promise<void>): Promise<void> {
+export async function saveRecords(
+  project: string,
+  cluster: DeployedCluster,
+  stop?: () => Promise<void>,
+): Promise<void> {
   const before = await askRecords(cluster);
   await stop?.();
   if (before?.some(({ job }) => job !== undefined))
     progress("waiting for the jobs that are running, for up to 5 minutes");
   const last = before && ((await askRecords(cluster, "--last")) ?? before);
-  const earlier = readSaved(cluster);
+  const earlier = readSaved(savedFile(cluster));
   if (last === undefined) return earlier === undefined ? print(LOST) : undefined;
   const stops = new Map(before?.map(({ name, pausedAt }) => [name, pausedAt]));
   // The master may be the new one of an interrupted run, which has not got them yet.
@@ -50,7 +57,12 @@ export async function saveRecords(cluster: DeployedCluster, stop?: () => Promise
     ...(earlier !== undefined && hasNewMasters(cluster, earlier) ? earlier.records : []),
     ...last.map((one) => ({ ...one, pausedAt: stops.get(one.name) })),
   ];
-  const saved: Saved = { masters: idsOf(cluster), savedAt: Date.now(), records };
+  const saved: Saved = {
+    project: fs.realpathSync(project),
+    masters: idsOf(cluster),
+    savedAt: Date.now(),
+    records,
+  };
   const file = savedFile(cluster);
   fs.mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
   fs.writeFileSync(`${file}.new`, JSON.stringify(saved), { mode: 0o600, flush: true });
@@ -64,11 +76,27 @@ export async function saveRecords(cluster: DeployedCluster, stop?: () => Promise
  * @throws Error if a master does not take them
  */
 export async function passSavedRecords(cluster: DeployedCluster): Promise<string[]> {
-  const saved = readSaved(cluster);
+  const saved = readSaved(savedFile(cluster));
   if (saved === undefined || !hasNewMasters(cluster, saved)) return [];
   const names = await sendRecords(cluster, saved.records);
   fs.rmSync(savedFile(cluster));
   return names;
+}
+
+/**
+ * A deploy would give a new master its tasks without the records, so finished work would run again.
+ *
+ * @throws Error if a project has saved records that no new master has taken
+ */
+export function refuseInterruptedReplacement(project: string): void {
+  const names = fs.existsSync(savedFolder()) ? fs.readdirSync(savedFolder()) : [];
+  const files = names.filter((name) => name.endsWith(".json")).map((name) => path.join(savedFolder(), name));
+  const file = files.find((one) => readSaved(one)?.project === fs.realpathSync(project));
+  if (file === undefined) return;
+  throw new Error(
+    "the replacement of a master was interrupted, so a deploy could run completed steps again and start stopped services. First repeat " +
+      `that replace or renew command. If the old master is still there, or to deploy without its records, delete ${shellWord(file)}`,
+  );
 }
 
 /**
@@ -113,13 +141,16 @@ function hasNewMasters(cluster: DeployedCluster, { masters }: Saved): boolean {
   return idsOf(cluster).some((id) => !masters.includes(id));
 }
 
-function readSaved(cluster: DeployedCluster): Saved | undefined {
-  const file = savedFile(cluster);
+function readSaved(file: string): Saved | undefined {
   const saved = fs.existsSync(file) ? (JSON.parse(fs.readFileSync(file, "utf8")) as Saved) : undefined;
   return saved !== undefined && Date.now() - saved.savedAt < VALID_MS ? saved : undefined;
 }
 
 /** A new master keeps its address, and another cluster with the same name has another one. */
 function savedFile({ name, masters }: DeployedCluster): string {
-  return path.join(os.homedir(), ".cdktf-mesos/hand-over", `${name}-${masters[0]}.json`);
+  return path.join(savedFolder(), `${name}-${masters[0]}.json`);
+}
+
+function savedFolder(): string {
+  return path.join(os.homedir(), ".cdktf-mesos/hand-over");
 }

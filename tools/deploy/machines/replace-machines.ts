@@ -34,7 +34,11 @@ export async function replaceMachines(
     machines: names,
     acceptLoss,
     replace: (folders, before) =>
-      stack.replace(machines, folders, losesAllMasters ? () => saveRecords(cluster, before) : before),
+      stack.replace(
+        machines,
+        folders,
+        losesAllMasters ? () => saveRecords(project.folder, cluster, before) : before,
+      ),
   });
   if (!machines.some(isMaster)) return;
   const kept = await (losesAllMasters ? passSavedRecords : copyRecords)(await project.cluster());
