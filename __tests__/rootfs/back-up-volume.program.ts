@@ -197,7 +197,7 @@ describe("a scheduled backup", () => {
       "tar: broken",
     ],
     ["the volume is empty", () => rmSync(box.path("home/db/data/rows")), "the volume db is empty"],
-    ["the service is down", () => rmSync(box.path("run/mesos-backups/socket")), "has made no copy: connect"],
+    ["the service is down", () => rmSync(box.path("run/mesos-backups/socket")), "status mesos-backups"],
   ])("stores nothing if %s", async (_, cause, words) => {
     beforeRestic("");
     cause();
