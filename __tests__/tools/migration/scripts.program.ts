@@ -70,6 +70,29 @@ describe.each(MACHINES)("the %s", (_, recorded) => {
   });
 });
 
+it("takes the network of an old container off Weave's bridge, also if it has outlived the task", () => {
+  machine = new OldMachine();
+  const lines = `
+    mkdir /sys && mount -t sysfs sysfs /sys
+    touch /tmp/kept && unshare --net=/tmp/kept true
+    ip link add weave type bridge
+    ip link add vethwe-bridge master weave type veth peer name vethwe-pcap
+    ip link add vethwepl1 master weave type veth peer name eth0 netns /tmp/kept
+    ip link add other type veth peer name eth1 netns /tmp/kept
+    retire-node
+    ls /sys/class/net`;
+
+  const { stdout, ...run } = machine.run(lines);
+
+  expect(run).toEqual(FINE);
+  expect(stdout.match(/^(?:other|veth|weave).*/gm)).toEqual([
+    "other",
+    "vethwe-bridge",
+    "vethwe-pcap",
+    "weave",
+  ]);
+});
+
 describe("the data in a container", () => {
   const [TASK, FOLDER] = ["db-1-20260101000000", `/my "db's" $files`];
   const ARCHIVE = `${MIGRATION_FOLDER}/copy.tar`;
