@@ -2,6 +2,7 @@ import { Fn, Token } from "cdktf";
 import { AGENT_PORTS } from "../../workloads/placement/host-ports";
 import {
   FAST_PATH_PORT,
+  MESOS_AGENT_PORT,
   METRICS_PORT,
   type OpenPort,
   PORT_RULES,
@@ -38,7 +39,12 @@ const FROM_WEAVE = `iifname ${WEAVE_INTERFACES}`;
 const HOST_PORTS = `tcp dport { ${AGENT_PORTS.map(([first, last]) => (first === last ? first : `${first}-${last}`)).join(", ")} }`;
 
 /** Ports at which tasks reach agents: Mesos, to register their executors, DNS, and metrics. */
-const FOR_TASKS = ["tcp dport 5051", "tcp dport 53", "udp dport 53", `tcp dport ${METRICS_PORT}`];
+const FOR_TASKS = [
+  `tcp dport ${MESOS_AGENT_PORT}`,
+  "tcp dport 53",
+  "udp dport 53",
+  `tcp dport ${METRICS_PORT}`,
+];
 
 /**
  * Rules of nftables for hosts with these roles, made from the table of ports.

@@ -1,6 +1,7 @@
 import { Fn, Token } from "cdktf";
 import { addressAt, type Cidr, parseCidr } from "../../../network/cidr";
 import {
+  MESOS_AGENT_PORT,
   MESOS_MASTER_PORT,
   METRICS_PORT,
   type OpenPort,
@@ -87,7 +88,7 @@ function masterTraffic(host: PlannedHost, { masters, agents, taskRange }: HostPl
     ...PORT_RULES.filter(served).map(({ from, ports: [port] = [0] }) =>
       onWeave("in-weave", port, (from.includes("agents") ? agent : (others[0] as PlannedHost)).nodeAddress),
     ),
-    onWeave("out-weave", 5051, agent.nodeAddress),
+    onWeave("out-weave", MESOS_AGENT_PORT, agent.nodeAddress),
     toTasks,
   ];
 }
@@ -100,7 +101,7 @@ function trafficWithMasters(masters: readonly PlannedHost[]): Traffic[] {
     ...weave("out", addresses(masters), "to the masters", true),
     ...weave("in", addresses(masters), "from other hosts", false),
     onWeave("out-weave", MESOS_MASTER_PORT, master),
-    onWeave("in-weave", 5051, master),
+    onWeave("in-weave", MESOS_AGENT_PORT, master),
   ];
 }
 
@@ -108,7 +109,7 @@ function taskTraffic({ taskRange }: HostPlan): Traffic[] {
   const task = taskIn(taskRange);
   const onward = { need: "needed", protocol: "tcp", port: 443 } as const;
   return [
-    onWeave("in-weave", 5051, task, "tasks"),
+    onWeave("in-weave", MESOS_AGENT_PORT, task, "tasks"),
     { ...onWeave("in-weave", 53, task, "tasks"), protocol: "udp" },
     { ...onWeave("in-weave", METRICS_PORT, task, "tasks"), need: "wanted" },
     { ...onward, way: "across-weave", ends: [task], purpose: "between tasks on the interface weave" },
