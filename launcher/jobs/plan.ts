@@ -1,5 +1,6 @@
 /** Decides which run of a job is next. All times are whole seconds since 1970. */
-import { generationAt, secondsOf, type TaskId } from "../model/ids";
+import { generationAt } from "../../lib/contracts/generation";
+import { secondsOf, type TaskId } from "../model/ids";
 import type { Periods } from "../model/periods";
 import type { Job } from "./job-files";
 import { hasSucceeded, type Run, runId } from "./runs";

@@ -40,11 +40,6 @@ export function isName(text: string): boolean {
   return /^[a-z]([a-z0-9-]*[a-z0-9])?$/.test(text);
 }
 
-/** Seconds since 1970 as a generation. */
-export function generationAt(seconds: number): number {
-  return Number(new Date(seconds * 1000).toISOString().replace(/\D/g, "").slice(0, 14));
-}
-
 /** A generation as seconds since 1970. */
 export function secondsOf(generation: number): number {
   const part = (from: number, to: number): number => Number(String(generation).slice(from, to));

@@ -7,10 +7,10 @@
  *
  * @see https://github.com/apache/mesos/blob/1.11.0/src/master/master.cpp `Master::__reregisterSlave`
  */
+import { generationAt } from "../../lib/contracts/generation";
 import type { Host } from "../system/ports";
 import type { Service } from "./declared";
 import { parseJson } from "./definition";
-import { generationAt } from "./ids";
 
 const REMEMBERED = 1000;
 

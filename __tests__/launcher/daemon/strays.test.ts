@@ -1,7 +1,7 @@
+import { generationAt } from "../../../lib/contracts/generation";
 import { isStray, type StrayFacts } from "../../../launcher/daemon/strays";
 import { LABELS } from "../../../launcher/model/definition";
 import { readService } from "../../../launcher/model/declared";
-import { generationAt } from "../../../launcher/model/ids";
 import { DEFAULT_PERIODS } from "../../../launcher/model/periods";
 import { noteRemoval, readRemovals, readRemoved, versionOf } from "../../../launcher/model/removals";
 import { viewOf } from "../../../launcher/model/view";

@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
+import { generationAt } from "../../../lib/contracts/generation";
 import type { Command } from "../../../launcher/commands/command";
 import { JOB_COMMANDS } from "../../../launcher/commands/jobs";
 import { labelOf, LABELS, type TaskInfo } from "../../../launcher/model/definition";
-import { generationAt } from "../../../launcher/model/ids";
 import { refusalsFile } from "../../../launcher/protection/refusals";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { simpleCalendar } from "../support/simple-calendar";

@@ -1,4 +1,4 @@
-import { generationAt } from "../../../launcher/model/ids";
+import { generationAt } from "../../../lib/contracts/generation";
 import type { Judge } from "./judge";
 import { type LauncherMachine, type Outcome, UNREACHED } from "./launcher-machine";
 import type { Agent } from "./mesos/agent";

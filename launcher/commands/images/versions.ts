@@ -4,9 +4,9 @@
  * `etc/versions` has a line `GENERATION IMAGE` for each, the newest first. A version gets there when another one replaces it, and only
  * if it has served and no service has failed with it: a bad one never pushes a good one out.
  */
+import { generationAt } from "../../../lib/contracts/generation";
 import { isFolderImage } from "../../../lib/contracts/pin-format";
 import { imageOf, labelOf, parseJson, type TaskInfo } from "../../model/definition";
-import { generationAt } from "../../model/ids";
 import type { Host } from "../../system/ports";
 import { holding } from "../command";
 import { hasFailed, isUnproven } from "./failed-versions";

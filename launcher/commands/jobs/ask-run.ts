@@ -1,6 +1,6 @@
+import { generationAt } from "../../../lib/contracts/generation";
 import { formerHashes, type Job, jobFile, statusFiles } from "../../jobs/job-files";
 import { Planner } from "../../jobs/planner";
-import { generationAt } from "../../model/ids";
 import type { Host } from "../../system/ports";
 import { changing, type Command } from "../command";
 import { isTime, requireJob } from "./planned";

@@ -1,7 +1,8 @@
+import { generationAt } from "../../../lib/contracts/generation";
 import { jobFile } from "../../jobs/job-files";
 import { hasCompleted, readDefinition, readService, type Wanted } from "../../model/declared";
 import { parseJson, type TaskInfo } from "../../model/definition";
-import { generationAt, parseTaskId, type TaskId } from "../../model/ids";
+import { parseTaskId, type TaskId } from "../../model/ids";
 import type { Host } from "../../system/ports";
 import { Failure } from "../command";
 import { isJob, unstartedFile } from "../services/service-files";

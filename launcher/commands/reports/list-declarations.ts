@@ -1,9 +1,9 @@
+import { generationAt } from "../../../lib/contracts/generation";
 import type { Declaration, Routes } from "../../../lib/contracts/declaration-format";
 import { readFixedAddress } from "../../addresses/address-files";
 import { isPaused, jobFile, jobNames, readJob } from "../../jobs/job-files";
 import { readDefinition, readServices, type Service } from "../../model/declared";
 import { parseJson, type TaskInfo } from "../../model/definition";
-import { generationAt } from "../../model/ids";
 import { readPolicy } from "../../protection/policies";
 import { routesFile } from "../../routes/service-routes";
 import type { Host } from "../../system/ports";

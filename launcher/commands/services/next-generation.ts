@@ -1,5 +1,6 @@
+import { generationAt } from "../../../lib/contracts/generation";
 import { readService, type Service } from "../../model/declared";
-import { generationAt, secondsOf } from "../../model/ids";
+import { secondsOf } from "../../model/ids";
 import { readRemovals } from "../../model/removals";
 import { isSettled, type View } from "../../model/view";
 import { type Command, type Context, requireName } from "../command";

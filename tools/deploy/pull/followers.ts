@@ -1,4 +1,5 @@
 /** `restartWith` for a pull. Terraform does not know of digests, so it leaves the followers alone. */
+import { generationAt } from "../../../lib/contracts/generation";
 import type { ListedPin } from "../../../lib/contracts/pin-format";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { declaredReplicas, type ReplicaStatus } from "../../cluster-client/replicas";
@@ -39,11 +40,6 @@ export function followersOf(
   const missed = earlier.flatMap((pin) => missedFollowers(replicas, pin));
   const order = restartOrder(replicas, ...updated, ...missed);
   return { cluster, services: order.filter((name) => !updated.includes(name)) };
-}
-
-/** Seconds since 1970 in the form of a generation, like `20261226120000`. */
-function generationAt(seconds: number): number {
-  return Number(new Date(seconds * 1000).toISOString().replace(/\D/g, "").slice(0, 14));
 }
 
 /** The followers of a service or a job that have a task from before its version. */

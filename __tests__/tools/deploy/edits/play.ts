@@ -1,5 +1,5 @@
 /** Edits a program again and again, and deploys it with the real launcher to a simulated Mesos. */
-import { generationAt } from "../../../../launcher/model/ids";
+import { generationAt } from "../../../../lib/contracts/generation";
 import type { Summary } from "../../../../tools/deploy/summary";
 import { agreed } from "../../../../tools/deploy/summary/declarations";
 import { clustersToAsk } from "../../../../tools/deploy/summary/masters";
