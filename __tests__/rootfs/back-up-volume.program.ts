@@ -52,9 +52,11 @@ beforeEach(async () => {
   box.write("home/db/data/rows", "first");
   const socket = box.path("run/mesos-backups/socket");
   mkdirSync(box.path("run/mesos-backups"), { recursive: true });
-  const service = 'exec systemd-socket-activate --accept --inetd "$@"';
+  const log = box.write("service.log", "");
+  const service = `exec systemd-socket-activate --accept --inetd "$@" 2>${log}`;
   box.start(box.write("service", service), [`--listen=${socket}`, box.path(BIN, "serve-copy")]);
-  await eventually(() => existsSync(socket));
+  // The socket exists before it listens, and systemd then touches it, which would undo a test's removal.
+  await eventually(() => box.read("service.log").includes("Listening on"));
 });
 afterEach(() => box.remove());
 
