@@ -3,7 +3,7 @@ import type { TerraformStack } from "cdktf";
 import { ComposeApplication, type ComposeApplicationProps } from "../../lib";
 import { inspectCompose, type Inspection } from "../../lib/compose/inspection";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import type { TaskSpec } from "../../lib/mesos/workloads/task-properties/task-rules";
+import type { TaskSettings } from "../../lib/mesos/workloads/task-properties/task-rules";
 import { testCluster, testStack } from "../support/stacks";
 import { withKnownImages } from "./known-images";
 import { type Files, writeProject } from "./projects";
@@ -15,7 +15,7 @@ export interface Declared {
   readonly stack: TerraformStack;
   readonly application: ComposeApplication;
   /** The properties of a service's task. */
-  spec(service: string): TaskSpec;
+  spec(service: string): TaskSettings;
 }
 
 /** @param yaml the content of `compose.yaml` */
@@ -30,7 +30,7 @@ export function declare(yaml: string, files: Files = {}, props: Props = {}): Dec
   return {
     stack,
     application,
-    spec: (service) => specs.find(({ taskName }) => taskName === `blog-${service}`) as TaskSpec,
+    spec: (service) => specs.find(({ taskName }) => taskName === `blog-${service}`) as TaskSettings,
   };
 }
 

@@ -6,7 +6,7 @@ import { type ComposeServiceOptions, HealthCheck, MesosJob, MesosTask, UpdateStr
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { HEALTH_CHECK_VARIABLE } from "../../lib/contracts/definition-format";
 import { LISTENS_LABEL, RESTART_LABEL, RETRIES_LABEL } from "../../lib/contracts/lifecycle-format";
-import type { CompleteTask, TaskSpec } from "../../lib/mesos/workloads/task-properties/task-rules";
+import type { CompleteTask, TaskSettings } from "../../lib/mesos/workloads/task-properties/task-rules";
 import { testCluster, testStack } from "../support/stacks";
 import { declare, type Declared, web } from "./application";
 
@@ -17,7 +17,7 @@ const PUBLISHED = { publishedPorts: [{ port: 1883, cidrs: ["192.0.2.0/24"] }] };
 
 const caseOf = (name: string): string => readFileSync(join(__dirname, "cases", name, "compose.yaml"), "utf8");
 
-const specOf = (yaml: string, options: ComposeServiceOptions = {}): TaskSpec =>
+const specOf = (yaml: string, options: ComposeServiceOptions = {}): TaskSettings =>
   declare(yaml, {}, { services: { web: options } }).spec("web");
 
 describe("a check", () => {

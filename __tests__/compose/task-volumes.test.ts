@@ -17,7 +17,7 @@ import { GUARD_VARIABLE, KEPT_VARIABLE, UNKEPT_VARIABLE } from "../../lib/contra
 import type { OneOffRequest } from "../../lib/contracts/one-off-format";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
-import type { TaskSpec } from "../../lib/mesos/workloads/task-properties/task-rules";
+import type { TaskSettings } from "../../lib/mesos/workloads/task-properties/task-rules";
 import { DataRecord } from "../../lib/mesos/workloads/image-volumes/data-record";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { allResources } from "../support/template";
@@ -42,7 +42,7 @@ function declared(given: Given = {}, clusterOf: (stack: Stack) => IMesosCluster 
   const cluster = clusterOf(stack);
   const props = typeof given === "function" ? given(cluster as MesosCluster) : given;
   withKnownImages(() => new MesosTask(stack, "Db", { cluster, taskName: "db", image: IMAGE, ...props }));
-  const spec = Launcher.of(cluster).specs[0] as TaskSpec;
+  const spec = Launcher.of(cluster).specs[0] as TaskSettings;
   const mounts = spec.volumes.map(
     ({ volume, subPath = "", path }) => `${volume.volumeName}/${subPath} at ${path}`,
   );

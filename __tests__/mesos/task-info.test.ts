@@ -1,6 +1,6 @@
 import { HealthCheck, UpdateStrategy } from "../../lib";
 import { replicaNames, taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
-import type { TaskSpec } from "../../lib/mesos/workloads/task-properties/task-rules";
+import type { TaskSettings } from "../../lib/mesos/workloads/task-properties/task-rules";
 import { testTask } from "../support/task-spec";
 
 const SPEC = testTask({ image: "nginx:1.27", cpus: 0.5, memoryMiB: 64, seccomp: false });
@@ -58,7 +58,7 @@ describe("taskInfo", () => {
     expect(info.kill_policy).toEqual({ grace_period: { nanoseconds: 15_000_000_000 } });
   });
 
-  test.each<[string, Partial<TaskSpec>, object]>([
+  test.each<[string, Partial<TaskSettings>, object]>([
     ["a shell's command line", { shellCommand: "exec sh" }, { shell: true, value: "exec sh" }],
     [
       "a program, which is also its own first argument",
@@ -82,7 +82,7 @@ describe("taskInfo", () => {
   });
 
   it("passes its user to agents in a variable, and otherwise leaves the image's user to the launchers", () => {
-    const variables = (spec: TaskSpec) => taskInfo(spec, "web").command.environment;
+    const variables = (spec: TaskSettings) => taskInfo(spec, "web").command.environment;
 
     expect(variables({ ...SPEC, user: "app:web" })).toEqual({
       variables: [{ name: "CDKTF_MESOS_USER", value: "app:web" }],
@@ -115,7 +115,7 @@ describe("taskInfo", () => {
   });
 
   it("needs a resource that no two replicas can have on one agent, unless they differ in more than their ids", () => {
-    const needed = (spec: Partial<TaskSpec>, copy: string) =>
+    const needed = (spec: Partial<TaskSettings>, copy: string) =>
       taskInfo({ ...SPEC, spread: true, ...spec }, copy).resources.at(-1);
     const web = needed({}, "web-1");
 

@@ -1,5 +1,5 @@
 import { leastReplicas } from "../mesos/workloads/task-properties/task-autoscaling";
-import type { TaskSpec } from "../mesos/workloads/task-properties/task-rules";
+import type { TaskSettings } from "../mesos/workloads/task-properties/task-rules";
 import type { MonitoredTask } from "./monitored-task";
 
 /** A task with all that the rules need to know about it. */
@@ -20,7 +20,7 @@ export interface WatchedTask extends MonitoredTask {
  */
 export function watchedTasks(
   tasks: readonly MonitoredTask[],
-  specs: readonly Pick<TaskSpec, "taskName" | "replicas" | "autoscaling" | "links" | "mayComplete">[],
+  specs: readonly Pick<TaskSettings, "taskName" | "replicas" | "autoscaling" | "links" | "mayComplete">[],
 ): WatchedTask[] {
   const names = tasks.map(({ taskName }) => taskName);
   const specOf = new Map(specs.map((spec) => [spec.taskName, spec]));

@@ -11,7 +11,7 @@ import {
   PortProtocol,
   type PublishedPort,
 } from "../../../lib/mesos/workloads/task-properties/published-port";
-import type { TaskSpec } from "../../../lib/mesos/workloads/task-properties/task-rules";
+import type { TaskSettings } from "../../../lib/mesos/workloads/task-properties/task-rules";
 import { PrivateNetwork } from "./private-network";
 import { becomes, RouterMachine } from "./router-machine";
 
@@ -32,7 +32,7 @@ const sockets: net.Socket[] = [];
 
 /** The line that a master makes of the upload of a task. */
 function accept(task: string, publishedPorts: PublishedPort[], routes: object[] = []) {
-  const upload = JSON.stringify(routeUpload({ routes, publishedPorts, replicas: 2 } as TaskSpec));
+  const upload = JSON.stringify(routeUpload({ routes, publishedPorts, replicas: 2 } as TaskSettings));
   return machine.begin(`accept-routes ${task} '${machine.write("upload", upload)}' /dev/null`).ended;
 }
 

@@ -1,7 +1,7 @@
 import { chmodSync, cpSync, mkdirSync, readdirSync, renameSync } from "node:fs";
 import { routeSecrets, routeUpload } from "../../../lib/mesos/workloads/task-definitions/route-upload";
 import type { TaskRoute } from "../../../lib/mesos/workloads/task-properties/task-route";
-import type { TaskSpec } from "../../../lib/mesos/workloads/task-properties/task-rules";
+import type { TaskSettings } from "../../../lib/mesos/workloads/task-properties/task-rules";
 import { type Run, type Running, Sandbox, shipped } from "../sandbox";
 import type { PrivateNetwork } from "./private-network";
 
@@ -75,7 +75,7 @@ export class RouterMachine extends Sandbox {
    * @param tokens the values that Terraform would put in
    */
   accept(task: string, routes: TaskRoute[], others = "", tokens: Record<string, string> = {}): Promise<Run> {
-    const spec = { routes, replicas: 2 } as TaskSpec;
+    const spec = { routes, replicas: 2 } as TaskSettings;
     const secrets = Object.entries(routeSecrets(spec)).map(([name, { _value = "" }]) => [
       name,
       Buffer.from(tokens[_value] ?? _value).toString("base64"),

@@ -4,7 +4,7 @@ import { ValidationError } from "../../../errors";
 import { FEED_PORT } from "../../../contracts/ports";
 import { forwardings } from "../../workloads/task-properties/published-port";
 import { machinePortError } from "../../workloads/task-properties/published-port-checks";
-import type { TaskSpec } from "../../workloads/task-properties/task-rules";
+import type { TaskSettings } from "../../workloads/task-properties/task-rules";
 
 /** A published port of a cluster. */
 export interface ClusterPort extends Forwarding {
@@ -47,7 +47,7 @@ export class PublishedPorts {
    *
    * @throws ValidationError when one is taken
    */
-  public add(scope: IConstruct, spec: TaskSpec): void {
+  public add(scope: IConstruct, spec: TaskSettings): void {
     const { taskName } = spec;
     for (const port of spec.hostPorts) this.takeHostPort(scope, port, taskName);
     for (const forwarding of forwardings(spec)) {

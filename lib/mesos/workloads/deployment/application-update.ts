@@ -3,7 +3,7 @@ import { Lazy, TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
 import { DEPLOY_ID } from "../../../contracts/deploy-id";
 import { awaitedBy } from "../task-properties/task-link";
-import type { TaskSpec } from "../task-properties/task-rules";
+import type { TaskSettings } from "../task-properties/task-rules";
 import { type LauncherAccess, withLaunchers } from "./launcher-access";
 import type { TaskPolicies } from "./task-policies";
 
@@ -54,7 +54,7 @@ export class ApplicationUpdate extends Construct {
   }
 
   /** The variables for the script that starts a service or runs a job. */
-  public environmentOf(spec: TaskSpec): Record<string, string> {
+  public environmentOf(spec: TaskSettings): Record<string, string> {
     const started = (): string[] => [
       ...(this.afterStart.get(spec.taskName) ?? []),
       ...(this.defersHealth(spec) ? [spec.taskName] : []),
@@ -85,7 +85,7 @@ export class ApplicationUpdate extends Construct {
   }
 
   /** Whether its resource may end once it has started. Only the steps of this application can wait for its health by themselves. */
-  private defersHealth({ taskName, healthCheck }: TaskSpec): boolean {
+  private defersHealth({ taskName, healthCheck }: TaskSettings): boolean {
     if (healthCheck === undefined) return false;
     const others = this.launcher.waitingFor(taskName).map((name) => this.afterStart.get(name));
     return !others.includes(undefined) && others.some((names) => names?.includes(taskName));

@@ -5,7 +5,7 @@ import { sha256 } from "../../../private/hash";
 import { withMetadata } from "../../../private/with-metadata";
 import { type LauncherAccess, launcherTriggers, withLaunchers } from "./launcher-access";
 import { aliasesOf } from "../task-definitions/name-info";
-import type { TaskSpec } from "../task-properties/task-rules";
+import type { TaskSettings } from "../task-properties/task-rules";
 
 /** Linux allows 128 KiB in a variable of the environment, which takes the aliases to the script. */
 const LARGEST_TEXT = 100_000;
@@ -15,7 +15,7 @@ const LARGEST_TEXT = 100_000;
  * that name. Tasks only wait for this resource: a change restarts none.
  */
 export class Applications extends Construct {
-  private readonly tasks: { readonly path: string; readonly spec: TaskSpec }[] = [];
+  private readonly tasks: { readonly path: string; readonly spec: TaskSettings }[] = [];
   private readonly resource: NullResource;
 
   /** @param uploads the resources that install the launcher */
@@ -44,7 +44,7 @@ export class Applications extends Construct {
    *
    * @returns the dependency of its resource
    */
-  public add(scope: Construct, spec: TaskSpec): ITerraformDependable {
+  public add(scope: Construct, spec: TaskSettings): ITerraformDependable {
     this.tasks.push({ path: scope.node.path, spec });
     return this.resource;
   }

@@ -1,6 +1,6 @@
 import { Annotations, Aspects } from "cdktf";
 import type { IConstruct } from "constructs";
-import type { TaskSpec } from "../task-properties/task-rules";
+import type { TaskSettings } from "../task-properties/task-rules";
 import { type AwsCluster, closedDatabase, databasesOf } from "./closed-databases";
 import { otherRegion, wrongAttribute } from "./unreadable-secrets";
 
@@ -11,7 +11,7 @@ interface Launcher extends IConstruct {
 }
 
 /** Warns of databases that a task cannot reach on AWS, and of secrets that the masters cannot read, once the program is complete. */
-export function warnOfAwsMistakes(scope: IConstruct, launcher: Launcher, spec: TaskSpec): void {
+export function warnOfAwsMistakes(scope: IConstruct, launcher: Launcher, spec: TaskSettings): void {
   const visit = (node: IConstruct): void => {
     if (node !== scope) return;
     for (const warning of new Set(warningsFor(launcher, spec)))
@@ -20,7 +20,7 @@ export function warnOfAwsMistakes(scope: IConstruct, launcher: Launcher, spec: T
   Aspects.of(scope).add({ visit });
 }
 
-function warningsFor(launcher: Launcher, spec: TaskSpec): (string | undefined)[] {
+function warningsFor(launcher: Launcher, spec: TaskSettings): (string | undefined)[] {
   const databases = databasesOf(spec);
   const secrets = Object.values(spec.secrets ?? {}).flatMap(({ _stored }) => _stored ?? []);
   if (databases.length + secrets.length === 0) return [];

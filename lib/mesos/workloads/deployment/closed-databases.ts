@@ -1,7 +1,7 @@
 import { Token } from "cdktf";
 import type { IConstruct } from "constructs";
 import { elementOf, type Reference, referencesIn, soleReference } from "../../../private/references";
-import type { TaskSpec } from "../task-properties/task-rules";
+import type { TaskSettings } from "../task-properties/task-rules";
 import { plainTexts } from "./unlinked-names";
 
 /** A cluster whose machines this program creates on AWS. */
@@ -47,7 +47,7 @@ const PORTS = {
 };
 
 /** The databases of a task, one for each port. */
-export function databasesOf(spec: TaskSpec): Database[] {
+export function databasesOf(spec: TaskSettings): Database[] {
   const secrets = Object.values(spec.secrets ?? {}).map(({ _value = "" }) => ["secrets", _value] as const);
   const all = [...plainTexts(spec), ...secrets].flatMap(([property, text]) =>
     portsIn(text).map((port) => ({ property, port })),

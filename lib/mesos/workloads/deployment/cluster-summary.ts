@@ -5,7 +5,7 @@ import type { ClusterSummary } from "../../../contracts/summary-format";
 import type { AgentPool } from "../placement/agent-pool";
 import { forwardings } from "../task-properties/published-port";
 import { leastReplicas } from "../task-properties/task-autoscaling";
-import type { TaskSpec } from "../task-properties/task-rules";
+import type { TaskSettings } from "../task-properties/task-rules";
 import { titleOf } from "../task-properties/task-route";
 
 /** Summarizes a cluster. */
@@ -13,7 +13,7 @@ export function clusterSummary(
   name: string,
   masters: number,
   pool: AgentPool,
-  tasks: readonly TaskSpec[],
+  tasks: readonly TaskSettings[],
 ): ClusterSummary {
   const both = pool.masters?.count ?? 0;
   const ungrouped = both > 0 && both < masters ? { ...pool, count: both + (pool.count ?? 0) } : pool;

@@ -5,7 +5,7 @@ import { ROUTER_PORTS } from "../../../contracts/ports";
 import type { RouterOptions } from "../../node/router-options";
 import { isRouted } from "../task-definitions/route-upload";
 import { hasPublicName, hostOf, type TaskRoute, titleOf } from "../task-properties/task-route";
-import type { TaskSpec } from "../task-properties/task-rules";
+import type { TaskSettings } from "../task-properties/task-rules";
 import { redirectLoop } from "./redirect-loop";
 import { directPortWarnings, webPortProblems } from "./direct-ports";
 import type { Routers } from "../../access/routes/routers";
@@ -55,7 +55,7 @@ export class DeclaredRoutes {
    * @returns the dependencies of its resource
    * @throws ValidationError when a route or a port is taken, or the cluster has no routers
    */
-  public add(scope: IConstruct, spec: TaskSpec): ITerraformDependable[] {
+  public add(scope: IConstruct, spec: TaskSettings): ITerraformDependable[] {
     const { taskName, routes, hostPorts } = spec;
     if (ROUTER_PORTS.some(({ port }) => hostPorts.includes(port))) this.rival ??= taskName;
     for (const route of routes) this.take(scope, { route, taskName, path: scope.node.path });
@@ -78,7 +78,7 @@ export class DeclaredRoutes {
     );
   }
 
-  private publish(scope: IConstruct, spec: TaskSpec): void {
+  private publish(scope: IConstruct, spec: TaskSettings): void {
     const { routers, rival } = this;
     if (spec.publishedPorts.length > 0 && routers?.options === undefined) {
       throw new ValidationError(

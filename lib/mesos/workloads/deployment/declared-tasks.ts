@@ -7,7 +7,7 @@ import type { Demand } from "../placement/demand";
 import { masterLoadWarning } from "../placement/master-load";
 import { listenedPorts } from "../task-properties/published-port";
 import { awaitedBy, linkProblems } from "../task-properties/task-link";
-import type { TaskSpec } from "../task-properties/task-rules";
+import type { TaskSettings } from "../task-properties/task-rules";
 import { UpdateStrategy } from "../task-properties/update-strategy";
 import { unplacedWarning } from "../placement/first-fit";
 import { requireGroup } from "../placement/groups";
@@ -17,10 +17,10 @@ import { VolumeUsers } from "../task-definitions/volume-users";
 export class DeclaredTasks {
   /** The tasks and jobs that mount each volume. */
   public readonly volumeUsers = new VolumeUsers();
-  private readonly tasks: { readonly path: string; readonly spec: TaskSpec }[] = [];
+  private readonly tasks: { readonly path: string; readonly spec: TaskSettings }[] = [];
   private readonly jobs: {
     readonly path: string;
-    readonly spec: TaskSpec;
+    readonly spec: TaskSettings;
     readonly runsOnDeploy: boolean;
   }[] = [];
   private readonly names = new Set<string>();
@@ -35,18 +35,18 @@ export class DeclaredTasks {
   }
 
   /** @throws ValidationError when the name is taken */
-  public add(scope: IConstruct, spec: TaskSpec): void {
+  public add(scope: IConstruct, spec: TaskSettings): void {
     this.claim(scope, spec, "taskName");
     this.tasks.push({ path: scope.node.path, spec });
   }
 
   /** @throws ValidationError when the name is taken */
-  public addJob(scope: IConstruct, spec: TaskSpec, runsOnDeploy: boolean): void {
+  public addJob(scope: IConstruct, spec: TaskSettings, runsOnDeploy: boolean): void {
     this.claim(scope, spec, "jobName");
     this.jobs.push({ path: scope.node.path, spec, runsOnDeploy });
   }
 
-  private claim(scope: IConstruct, spec: TaskSpec, property: string): void {
+  private claim(scope: IConstruct, spec: TaskSettings, property: string): void {
     if (this.names.has(spec.taskName)) {
       throw new ValidationError(
         scope,
@@ -59,7 +59,7 @@ export class DeclaredTasks {
   }
 
   /** The services declared so far. */
-  public get specs(): readonly TaskSpec[] {
+  public get specs(): readonly TaskSettings[] {
     return this.tasks.map(({ spec }) => spec);
   }
 

@@ -34,7 +34,7 @@ import { instanceIdOf, type MesosHost } from "../../ssh/mesos-host";
 import { FollowedTasks } from "../task-definitions/followed-tasks";
 import { ImageRights, mayBeInEcr } from "../task-definitions/image-rights";
 import { StartOrder } from "../task-definitions/start-order";
-import type { CompleteTask, TaskSpec } from "../task-properties/task-rules";
+import type { CompleteTask, TaskSettings } from "../task-properties/task-rules";
 import { type DefaultsVersion, validateDefaultsVersion } from "../task-properties/defaults-version";
 import { validateFlag } from "../task-properties/flag-check";
 import { validateProtection } from "../task-properties/protection-checks";
@@ -251,7 +251,7 @@ export class Launcher extends Construct implements ClusterLauncher {
    * @returns the dependencies of the service's resource
    * @throws ValidationError when its name or a route is taken
    */
-  public addService(scope: Construct, spec: TaskSpec): ITerraformDependable[] {
+  public addService(scope: Construct, spec: TaskSettings): ITerraformDependable[] {
     this.tasks.add(scope, spec);
     warnOfAwsMistakes(scope, this, spec);
     const routers = this.routes.add(scope, spec);
@@ -266,7 +266,7 @@ export class Launcher extends Construct implements ClusterLauncher {
    *
    * @throws ValidationError when its name is taken
    */
-  public addJob(scope: Construct, spec: TaskSpec, runsOnDeploy: boolean): ITerraformDependable[] {
+  public addJob(scope: Construct, spec: TaskSettings, runsOnDeploy: boolean): ITerraformDependable[] {
     this.tasks.addJob(scope, spec, runsOnDeploy);
     warnOfAwsMistakes(scope, this, spec);
     this.teardown.addJob(spec.taskName);
@@ -298,7 +298,7 @@ export class Launcher extends Construct implements ClusterLauncher {
    * application. The tasks without an application count as one.
    */
   public prepareFor(
-    { application, image, dependsOn = [] }: Pick<TaskSpec, "application" | "image" | "dependsOn">,
+    { application, image, dependsOn = [] }: Pick<TaskSettings, "application" | "image" | "dependsOn">,
     resource: NullResource,
   ): void {
     const builds = this.builds.get(application) ?? new Preparations();
@@ -314,7 +314,7 @@ export class Launcher extends Construct implements ClusterLauncher {
    *
    * @returns the dependencies of the task's resource
    */
-  public declareAliases(scope: Construct, spec: TaskSpec): ITerraformDependable[] {
+  public declareAliases(scope: Construct, spec: TaskSettings): ITerraformDependable[] {
     if (spec.application === undefined) return [];
     this.applications ??= new Applications(this, "Applications", this, this.upload());
     return [this.applications.add(scope, spec)];
@@ -372,7 +372,7 @@ export class Launcher extends Construct implements ClusterLauncher {
    *
    * @returns the dependencies of the service's resource
    */
-  public allowImage({ image, agentGroup }: TaskSpec): ITerraformDependable[] {
+  public allowImage({ image, agentGroup }: TaskSettings): ITerraformDependable[] {
     const roleArns = this.props.agentRoleArns?.(agentGroup) ?? [];
     if (!mayBeInEcr(image) || roleArns.length === 0) return [];
     this.imageRights ??= new ImageRights(this, "ImageRights");
@@ -410,7 +410,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   }
 
   /** The services declared so far. */
-  public get specs(): readonly TaskSpec[] {
+  public get specs(): readonly TaskSettings[] {
     return this.tasks.specs;
   }
 

@@ -7,7 +7,7 @@ import type { Access, Origin, Policy, PolicyLink } from "../../../contracts/poli
 import { ClusterAccess, Protection } from "../task-properties/protection-options";
 import { PortProtocol } from "../task-properties/published-port";
 import type { TaskLink } from "../task-properties/task-link";
-import type { TaskSpec } from "../task-properties/task-rules";
+import type { TaskSettings } from "../task-properties/task-rules";
 import { type PolicyHolder, unlinkedNames } from "./unlinked-names";
 
 const MODES = {
@@ -27,7 +27,7 @@ const ACCESS: Readonly<Record<ClusterAccess, Access>> = {
  * neither protects a task nor links to another stack declares nothing.
  */
 export class TaskPolicies {
-  private readonly specs = new Map<string, TaskSpec>();
+  private readonly specs = new Map<string, TaskSettings>();
   private readonly scopes = new Map<string, Construct>();
   private readonly origins = new Map<string, Origin>();
   private readonly offline = new Set<string>();
@@ -41,7 +41,7 @@ export class TaskPolicies {
   }
 
   /** @param resource the one that installs the task */
-  public add(scope: Construct, spec: TaskSpec, resource: ITerraformDependable): void {
+  public add(scope: Construct, spec: TaskSettings, resource: ITerraformDependable): void {
     const { taskName, protection, links, networks = [] } = spec;
     this.specs.set(taskName, spec);
     this.scopes.set(taskName, scope);

@@ -3,7 +3,7 @@ import { linkAdvice, outcomeOf } from "../../../contracts/policy-advice";
 import type { Policy } from "../../../contracts/policy-format";
 import { TASK_DOMAIN } from "../../../contracts/task-domain";
 import { listenedPorts } from "../task-properties/published-port";
-import type { TaskSpec } from "../task-properties/task-rules";
+import type { TaskSettings } from "../task-properties/task-rules";
 
 /** A task's host name, maybe with a port. One that follows a variable or an escape may be only the end of a name, so it is left out. */
 const HOST_NAME = new RegExp(
@@ -13,7 +13,7 @@ const HOST_NAME = new RegExp(
 
 /** A task or a job of the stack. */
 export interface PolicyHolder {
-  readonly spec: TaskSpec;
+  readonly spec: TaskSettings;
   readonly policy: Policy;
 }
 
@@ -45,7 +45,7 @@ export function plainTexts({
   command = [],
   args = [],
   shellCommand = "",
-}: TaskSpec): (readonly [string, string])[] {
+}: TaskSettings): (readonly [string, string])[] {
   const literals = Object.entries(secrets)
     .filter(([name]) => !name.startsWith(FILE_PREFIX))
     .map(([name, { _literal = "" }]) => [name, _literal] as const);

@@ -1,7 +1,7 @@
 import type { Amendment } from "../../../contracts/amendment-format";
 import type { RelatedTasks } from "../../../contracts/resource-metadata";
 import { sha256 } from "../../../private/hash";
-import type { TaskSpec } from "../task-properties/task-rules";
+import type { TaskSettings } from "../task-properties/task-rules";
 import { UpdateStrategy } from "../task-properties/update-strategy";
 import type { FixedAddress } from "../../../contracts/address-format";
 import { definitionText } from "./task-definition";
@@ -10,7 +10,7 @@ import type { Policy } from "../../../contracts/policy-format";
 
 /** The tasks and jobs of a stack. */
 interface Declared {
-  readonly specs: readonly TaskSpec[];
+  readonly specs: readonly TaskSettings[];
   readonly jobNames: readonly string[];
   readonly volumeUsers: { sharersOf(taskName: string): Sharers | undefined };
 }
@@ -81,7 +81,7 @@ export class Amendments {
     } satisfies Amendment);
   }
 
-  private specOf(taskName: string): TaskSpec | undefined {
+  private specOf(taskName: string): TaskSettings | undefined {
     return this.declared().specs.find((one) => one.taskName === taskName);
   }
 
@@ -97,7 +97,7 @@ export class Amendments {
   }
 
   private restartedAfter(taskName: string, among = this.declared().specs): string[] {
-    const follows = ({ links }: TaskSpec) =>
+    const follows = ({ links }: TaskSettings) =>
       links.some((link) => link.taskName === taskName && link.restartAfter === true);
     return among.filter(follows).map((spec) => spec.taskName);
   }

@@ -1,5 +1,5 @@
 /** The parts of a definition that only a task with `INIT_VARIABLE` has. `task-identity.sh` on the agents reads the variables. */
-import type { TaskSpec } from "../task-properties/task-rules";
+import type { TaskSettings } from "../task-properties/task-rules";
 import { containerNameIn, INIT_VARIABLE } from "../../../contracts/container-format";
 
 const CHECK_PORT = ["/run/cdktf-mesos-programs/mesos-containerizer", "check-port"] as const;
@@ -9,11 +9,11 @@ interface PortCheck {
   readonly http?: { readonly port: number; readonly path: string };
 }
 
-const applies = ({ environment, hostPorts }: TaskSpec): boolean =>
+const applies = ({ environment, hostPorts }: TaskSettings): boolean =>
   INIT_VARIABLE in environment && hostPorts.length === 0;
 
 /** The variables by which an agent names each replica. */
-export function identityVariables(spec: TaskSpec): Record<string, string> {
+export function identityVariables(spec: TaskSettings): Record<string, string> {
   if (!applies(spec)) return {};
   const { aliases = [], localHostName, volumes } = spec;
   const name = containerNameIn(aliases);
@@ -29,7 +29,7 @@ export function identityVariables(spec: TaskSpec): Record<string, string> {
  * Uses the agent's `check-port` for a check of TCP or HTTP, because Mesos tries only loopback. Mesos goes by the type, so the other fields
  * can stay for our commands.
  */
-export function atAnyAddress(spec: TaskSpec, check: PortCheck | undefined): object | undefined {
+export function atAnyAddress(spec: TaskSettings, check: PortCheck | undefined): object | undefined {
   const port = (check?.http ?? check?.tcp)?.port;
   if (port === undefined || !applies(spec)) return check;
   const words = [...CHECK_PORT, `${port}`, ...(check?.http ? [check.http.path] : [])];

@@ -1,6 +1,6 @@
 /** The parts of a definition that carry `LimitOptions`. `task-limits.sh` on the agents reads the variables. */
 import { capabilityName, DEFAULT_CAPABILITIES, UNLIMITED } from "../task-properties/limit-checks";
-import type { TaskSpec } from "../task-properties/task-rules";
+import type { TaskSettings } from "../task-properties/task-rules";
 import { SECCOMP_VARIABLE } from "../../../contracts/container-format";
 import type { TaskInfo } from "../../../contracts/definition-format";
 
@@ -8,12 +8,12 @@ import type { TaskInfo } from "../../../contracts/definition-format";
 export function memoryLimit({
   memoryMiB,
   memoryLimitMiB = memoryMiB,
-}: Pick<TaskSpec, "memoryMiB" | "memoryLimitMiB">): TaskInfo["limits"] {
+}: Pick<TaskSettings, "memoryMiB" | "memoryLimitMiB">): TaskInfo["limits"] {
   return memoryLimitMiB > memoryMiB ? { mem: { value: memoryLimitMiB } } : undefined;
 }
 
 /** Variables for `ulimits`, `capabilities` and `seccomp`. Neither their order nor their spelling changes the definition. */
-export function limitVariables(spec: TaskSpec): Record<string, string> {
+export function limitVariables(spec: TaskSettings): Record<string, string> {
   const { ulimits = {}, capabilities, seccomp = !spec.isPlainMesos } = spec;
   const text = (value: number): string => (value === UNLIMITED ? "unlimited" : `${value}`);
   const limits = Object.entries(ulimits).map(

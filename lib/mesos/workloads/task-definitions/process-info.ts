@@ -1,5 +1,5 @@
 /** How a task's program is started, stopped and checked: the settings for `task-process.sh` on the agents. */
-import type { TaskSpec } from "../task-properties/task-rules";
+import type { TaskSettings } from "../task-properties/task-rules";
 import {
   ARGS_VARIABLE,
   COMPLETE_VARIABLE,
@@ -8,7 +8,7 @@ import {
 } from "../../../contracts/definition-format";
 
 /** The variables of a task that tell its agent about its process. */
-export function processVariables(spec: TaskSpec): Record<string, string> {
+export function processVariables(spec: TaskSettings): Record<string, string> {
   const { isPlainMesos, args, workingDirectory, stopSignal, healthCheck } = spec;
   const source = healthCheck?._source(isPlainMesos);
   return {

@@ -2,15 +2,15 @@ import { Token } from "cdktf";
 import { forwardings, publishedTaskPorts } from "../task-properties/published-port";
 import { hasPublicName, hostOf, pathOf, routedPorts, type TaskRoute } from "../task-properties/task-route";
 import { TaskSecret } from "../task-properties/task-secret";
-import type { TaskSpec } from "../task-properties/task-rules";
+import type { TaskSettings } from "../task-properties/task-rules";
 
 /** Whether the routers serve a task. */
-export function isRouted(spec: TaskSpec): boolean {
+export function isRouted(spec: TaskSettings): boolean {
   return spec.routes.length + forwardings(spec).length > 0;
 }
 
 /** The label of such a task, like `5 3000,tcp/22`. The masters pass its ports on to the routers as they are. */
-export function routeLabel(spec: TaskSpec): string {
+export function routeLabel(spec: TaskSettings): string {
   const published = ["tcp", "udp"].flatMap((protocol) =>
     publishedTaskPorts(spec, protocol).map((port) => `${protocol}/${port}`),
   );
@@ -18,7 +18,7 @@ export function routeLabel(spec: TaskSpec): string {
 }
 
 /** The routes and published ports of a task as `accept-routes` on the masters reads them, without secrets; undefined if it has none. */
-export function routeUpload(spec: TaskSpec): object | undefined {
+export function routeUpload(spec: TaskSettings): object | undefined {
   if (!isRouted(spec)) return undefined;
   const { routes, replicas } = spec;
   const ports = forwardings(spec);
@@ -61,7 +61,7 @@ function extensions(route: TaskRoute): object {
 }
 
 /** The secrets of a task's routes. They are uploaded with its other secrets, under names that no variable can have. */
-export function routeSecrets({ routes }: TaskSpec): Record<string, TaskSecret> {
+export function routeSecrets({ routes }: TaskSettings): Record<string, TaskSecret> {
   const entries = routes.flatMap((route, index) => {
     const headers = (["requestHeaders", "responseHeaders"] as const).flatMap((kind) =>
       Object.entries(route[kind] ?? {})

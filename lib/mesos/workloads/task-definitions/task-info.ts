@@ -14,7 +14,7 @@ import { ROLE_VARIABLE } from "../../../contracts/role-format";
 import { spreadResource } from "../placement/spread";
 import { secretReference } from "../task-properties/stored-secret";
 import { publishedTaskPorts } from "../task-properties/published-port";
-import type { TaskSpec } from "../task-properties/task-rules";
+import type { TaskSettings } from "../task-properties/task-rules";
 import { UpdateStrategy } from "../task-properties/update-strategy";
 import { hostVariables, nameLabels, networkInfo } from "./name-info";
 import { processVariables } from "./process-info";
@@ -29,7 +29,7 @@ export const SECRETS_LABEL = LABELS.secrets;
 const FORMAT_NEEDED = 0.001;
 
 /** Names of a task's replicas. The launchers append a generation to get the id of each replica in Mesos. */
-export function replicaNames({ taskName, replicas }: Pick<TaskSpec, "taskName" | "replicas">): string[] {
+export function replicaNames({ taskName, replicas }: Pick<TaskSettings, "taskName" | "replicas">): string[] {
   return Array.from({ length: replicas }, (_, index) => `${taskName}-${index + 1}`);
 }
 
@@ -39,7 +39,7 @@ export function replicaNames({ taskName, replicas }: Pick<TaskSpec, "taskName" |
  *
  * @param replica name of the replica
  */
-export function taskInfo(spec: TaskSpec, replica: string): TaskInfo {
+export function taskInfo(spec: TaskSettings, replica: string): TaskInfo {
   const info = infoAnywhere(spec);
   const resources = spec.spread ? [...info.resources, spreadNeeded(info)] : info.resources;
   return { ...info, task_id: { value: replica }, resources };
@@ -51,7 +51,7 @@ export function spreadNeeded(definition: object): Ranges {
 }
 
 /** The TaskInfo that all replicas share, still without an id. */
-function infoAnywhere(spec: TaskSpec): TaskInfo {
+function infoAnywhere(spec: TaskSettings): TaskInfo {
   const own = {
     [LABELS.update]: UpdateStrategy[spec.updateStrategy],
     ...(spec.secretsVersion !== undefined && { [SECRETS_LABEL]: spec.secretsVersion }),
@@ -114,7 +114,7 @@ function scalar(name: string, value: number): Scalar {
  *
  * @see https://github.com/apache/mesos/blob/1.11.0/src/slave/containerizer/mesos/isolators/docker/runtime.cpp
  */
-function commandInfo(spec: TaskSpec): CommandInfo {
+function commandInfo(spec: TaskSettings): CommandInfo {
   const { shellCommand, command, args, user, environment, secrets } = spec;
   const given = user === undefined ? environment : { ...environment, [USER_VARIABLE]: user };
   const settings = {

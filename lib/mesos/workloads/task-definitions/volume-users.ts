@@ -1,4 +1,4 @@
-import type { TaskSpec } from "../task-properties/task-rules";
+import type { TaskSettings } from "../task-properties/task-rules";
 import type { IVolume } from "../volumes/volume";
 import type { Sharers } from "../../../contracts/definition-format";
 
@@ -7,7 +7,7 @@ export class VolumeUsers {
   private readonly names = new Map<IVolume, Set<string>>();
 
   /** Registers the mounts of a task. */
-  public add({ taskName, volumes }: TaskSpec): void {
+  public add({ taskName, volumes }: TaskSettings): void {
     for (const { volume } of volumes)
       this.names.set(volume, (this.names.get(volume) ?? new Set()).add(taskName));
   }

@@ -1,6 +1,6 @@
 import { Annotations } from "cdktf";
 import type { Construct } from "constructs";
-import type { TaskSpec } from "./task-rules";
+import type { TaskSettings } from "./task-rules";
 
 /**
  * Memory, in MiB, that well-known images need at least: all that do not run with the default of each version. Sources are beside them.
@@ -45,7 +45,10 @@ const NEEDED_MIB: Readonly<Record<string, number>> = {
 const SMALL = /(?:^|\/)mysql:5/;
 
 /** Warns of a well-known image that needs more memory than its task may use. */
-export function warnOfLittleMemory(scope: Construct, { image, memoryMiB, memoryLimitMiB }: TaskSpec): void {
+export function warnOfLittleMemory(
+  scope: Construct,
+  { image, memoryMiB, memoryLimitMiB }: TaskSettings,
+): void {
   const needed = neededMiB(image);
   const [property, most] =
     memoryLimitMiB === undefined ? ["memoryMiB", memoryMiB] : ["memoryLimitMiB", memoryLimitMiB];

@@ -182,4 +182,4 @@ export type CompleteTask = MesosTaskProps &
   };
 
 /** The properties of a complete task that describe its containers: all but the cluster and the time limit for the start. */
-export type TaskSpec = Omit<CompleteTask, "cluster" | "startTimeoutSec">;
+export type TaskSettings = Omit<CompleteTask, "cluster" | "startTimeoutSec">;
