@@ -31,6 +31,14 @@ describe("restore-rules", () => {
     expect(sandbox.calls("sleep")).toHaveLength(3);
   });
 
+  it("looks without a pause when a table is deleted", async () => {
+    sandbox.command("nft", '[[ $1 != monitor ]] || echo "delete table ip raw"');
+    sandbox.command("iptables-nft-save", "cat ~/rules.0; : >~/rules.0");
+
+    expect(await follow([WALL])).toEqual(["prepare-agent --rules"]);
+    expect(sandbox.calls("sleep")).toHaveLength(1);
+  });
+
   it("restarts Weave once when its rules are gone", async () => {
     expect(await follow([WEAVE, WALL], [WALL], [WALL], [WEAVE, WALL])).toEqual(["weave.service"]);
   });

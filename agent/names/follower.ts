@@ -2,6 +2,7 @@
 import { ADDRESSES } from "../../launcher/addresses/table";
 import type { Tables } from "../../launcher/feed/table";
 import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "../../launcher/names/tables";
+import { MEMBERS, POLICIES } from "../../launcher/protection/tables";
 import type { StartFollower } from "../follower";
 import type { Machine } from "../machine";
 import { AgentServers } from "./agent-servers";
@@ -26,7 +27,8 @@ export const followNames: StartFollower = (machine, wake) => {
     const [tasks, processes] = [tables.get(NAMED_TASKS), tables.get(NAMED_PROCESSES)];
     const [applications, fixed, { resolved }] = [tables.get(APPLICATIONS), fixedIn(tables), frameworks];
     if (tasks === undefined || processes === undefined) return;
-    const inputs = [tasks, processes, applications, fixed, resolved];
+    const offline = offlineContainers(address, tables);
+    const inputs = [tasks, processes, applications, fixed, resolved, offline.join()];
     const cluster = withLacking({ tasks, processes }, written);
     // The files of an earlier process have the tasks that a new leader does not know yet.
     const knowsLess = written === undefined && lacksAgents(cluster) && agentServers.haveRecords;
@@ -34,7 +36,7 @@ export const followNames: StartFollower = (machine, wake) => {
     if (isDue) [written, applied] = [cluster, []];
     if (applications !== undefined) {
       const containers = isDue ? taskServers.containers() : taskServers.waiting();
-      taskServers.write(containers, [...cluster.tasks.values()], applications, fixed);
+      taskServers.write(containers, [...cluster.tasks.values()], applications, fixed, offline);
     }
     try {
       await taskServers.signal();
@@ -49,6 +51,14 @@ export const followNames: StartFollower = (machine, wake) => {
 
   return { apply, withoutFeed: pollNames(machine) };
 };
+
+/** The containers of an agent whose Compose networks are all `internal`. */
+function offlineContainers(agent: string, tables: Tables): string[] {
+  const policies = tables.get(POLICIES);
+  return [...(tables.get(MEMBERS)?.values() ?? [])]
+    .filter((one) => one.agent === agent && policies?.get(one.service)?.isOffline)
+    .map(({ container }) => container);
+}
 
 /** Returns a function that gets the fixed addresses, as the same object until they change. Their file serves while the table is missing. */
 function keepFixed({ files, root }: Machine): (tables: Tables) => Fixed {

@@ -23,7 +23,12 @@ export function serviceHosts(tasks: readonly NamedTask[], fixed: Fixed): Hosts {
   return hosts;
 }
 
-/** The same for the aliases of an application, given its tasks, and for its replicas that have names. */
+/** The same hosts in the domain of tasks. */
+export function inTaskDomain(hosts: Hosts): Hosts {
+  return new Map([...hosts].map(([name, addresses]) => [`${name}.${TASK_DOMAIN}`, addresses]));
+}
+
+/** The names and lists for the aliases of an application, given its tasks, and for its replicas that have names. */
 export function aliasHosts(
   application: Application,
   tasks: readonly NamedTask[],

@@ -7,7 +7,7 @@ import type { Machine } from "../machine";
 import type { Fixed } from "./cluster";
 import { type Hosts, hostsFile, serverLines } from "./hosts";
 import { ALIASES_FOLDER } from "./paths";
-import { aliasHosts, ownHosts, serviceHosts } from "./short-names";
+import { aliasHosts, inTaskDomain, ownHosts, serviceHosts } from "./short-names";
 
 /** Time limit for the servers that are starting, which a signal would end. */
 const LOCK_SEC = 5;
@@ -36,16 +36,23 @@ export class TaskServers {
     return this.containers().filter((id) => !this.machine.files.exists(this.fileOf(id, "hosts")));
   }
 
-  /** Skips the containers whose application is unknown. */
+  /**
+   * Skips the containers whose application is unknown.
+   *
+   * @param offline containers that cannot reach the agent's name server, so that their own needs the full names too
+   */
   public write(
     containers: readonly string[],
     tasks: readonly NamedTask[],
     applications: Rows<Application>,
     fixed: Fixed,
+    offline: readonly string[],
   ): void {
     if (containers.length === 0) return;
     // Made once, as they are nearly all the lines of each container.
-    const common = linesOf(serviceHosts(tasks, fixed));
+    const services = serviceHosts(tasks, fixed);
+    const short = linesOf(services);
+    const all = offline.length === 0 ? short : short.concat(linesOf(inTaskDomain(services)));
     const byApplication = groupBy(tasks, ({ names }) => names?.[0] ?? "");
     const replicasOf = groupBy(namedReplicas(applications, tasks, fixed), ({ service }) => service);
     for (const id of containers) {
@@ -58,6 +65,7 @@ export class TaskServers {
       const replicas = replicasOf.get(service ?? "");
       // Aliases come first, as dnsmasq gives an address the first of its names. They also win over services.
       const own = new Map([...shared, ...ownHosts({ address, aliases, service }, shared, fixed, replicas)]);
+      const common = offline.includes(id) ? all : short;
       const lines = linesOf(own).concat(common.filter((one) => !own.has(one.name)));
       for (const file of ["servers", "hosts"] as const)
         this.replace(id, file, lines.map((one) => one[file]).join(""));

@@ -63,6 +63,11 @@ const NO_WAY_OUT = [
   "meta nfproto ipv6 drop",
 ];
 
+const TO_NAME_SERVERS = "ip daddr $machines meta l4proto { tcp, udp } th dport 53";
+
+/** A name can carry data to the internet. The task's own name server has the names of services, and refuses all others at once. */
+const NO_LOOKUPS = ["ip daddr $machines tcp dport 53 reject with tcp reset", `${TO_NAME_SERVERS} drop`];
+
 /** The rules of a container, or an empty text if it needs none. */
 export function rulesOf(member: Member, permissions: Permissions, addresses: Addresses): string {
   const onHost = isOnHost(member);
@@ -206,7 +211,7 @@ function declared(member: Member, { policy, to }: Permissions, addresses: Addres
   };
   return [
     ...allow("daddr", to),
-    "ip daddr $machines meta l4proto { tcp, udp } th dport 53 accept",
+    ...(policy.isOffline && !isOnHost(member) ? NO_LOOKUPS : [`${TO_NAME_SERVERS} accept`]),
     ...closedHostPorts(member, addresses),
     ...(access?.flatMap((name) => opened[name] ?? []) ?? []),
     `${executor} meta l4proto @reconnecting accept`,

@@ -5,6 +5,7 @@ import type { Machine } from "../../../agent/machine";
 import { followNames } from "../../../agent/names/follower";
 import { ALIASES_FOLDER, NAMES_FOLDER } from "../../../agent/names/paths";
 import { Tables } from "../../../launcher/feed/table";
+import { MEMBERS, POLICIES } from "../../../launcher/protection/tables";
 import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
 import { TestHost } from "../../launcher/support/test-host";
 import { MASTERS, RECORDED_STATE, replica, stateOf, tablesOf } from "./states";
@@ -159,6 +160,18 @@ describe("the name servers", () => {
 });
 
 describe("a task in an application", () => {
+  it("has the full names of services only while it is offline, and cannot ask its agent", async () => {
+    const [own, other] = [container("c1", "blog 10.32.0.2 www"), container("c2", "blog 10.32.0.7 sql")];
+    const member = { container: "c1", service: "web", agent: "10.0.1.1", address: "10.32.0.2", startedAt: 0 };
+    const tables = BOTH.with(MEMBERS, new Map([["c1", member]]));
+
+    await follower.apply(tables.with(POLICIES, new Map([["web", { isOffline: true }]])));
+    expect([own(WEB), own(`tasks.${WEB}`), other(WEB)]).toEqual([onAgent(WEB), onAgent(WEB), ""]);
+
+    await follower.apply(tables.with(POLICIES, new Map()));
+    expect(own(WEB)).toBe("");
+  });
+
   it("has its own aliases before the masters know it, and no names until they know its application", async () => {
     await follower.apply(ONE);
     const [known, unknown] = [container("c1", "blog 10.32.0.9 www early"), container("c2", "shop 10.32.0.8")];

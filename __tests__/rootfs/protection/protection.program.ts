@@ -87,11 +87,15 @@ describe("an agent with protected tasks", () => {
     expect(await agent.reached(place, [...MACHINES, OUTSIDE])).toEqual([...expected, OUTSIDE]);
   });
 
-  it.each(["web", "edge"] as const)("keeps %s inside the cluster if it is offline", async (name) => {
-    const inside = [`${WEB}:8080`, `${AGENT}:53`];
+  it.each([
+    ["web", []],
+    // It has no name server of its own.
+    ["edge", [`${AGENT}:53`, `udp:${AGENT}:53`]],
+  ] as const)("keeps %s inside the cluster if it is offline", async (name, nameServers) => {
+    const targets = [`${WEB}:8080`, `${AGENT}:53`, `udp:${AGENT}:53`, OUTSIDE, `udp:${OUTSIDE}`];
     await agent.publish({ ...POLICIES, [name]: { ...POLICIES[name], isOffline: true } });
 
-    expect(await agent.reached(name, [...inside, OUTSIDE, `udp:${OUTSIDE}`])).toEqual(inside);
+    expect(await agent.reached(name, targets)).toEqual([`${WEB}:8080`, ...nameServers]);
   });
 
   it("lets a task on its network reach only itself at 127.0.0.1", async () => {

@@ -15,7 +15,7 @@ const ASK_BY_UDP = `bash -c 'exec 3<>/dev/udp/${DB}/80; echo >&3; read -r -t 2 -
 
 /**
  * Each of the services `web` and `db` fills an agent, and `web` links to port 80 of `db`. Both are offline, as on an internal network, which
- * must not cut them off from their name servers. As for a user without root or subordinate ids.
+ * must not cut them off from their own name servers. As for a user without root or subordinate ids.
  */
 function protectedServices(options: Partial<NodeClusterOptions>) {
   const resources = "cpus:1;mem:1024;format-7:1";
@@ -70,10 +70,7 @@ function protectedServices(options: Partial<NodeClusterOptions>) {
   const untilDbAnswers = (target: string) =>
     within(60, "db", async () => expect(await ask(target)).toContain("This is the task db-1"));
 
-  async function resolve(
-    name: string,
-    server = replicaOf("web").agent,
-  ): Promise<{ address: string; ttl: number }[]> {
+  async function resolve(name: string, server = "127.0.0.11"): Promise<{ address: string; ttl: number }[]> {
     const script = `dns.setServers(["${server}"]); dns.resolve4("${name}", { ttl: true }, (_, all) => console.log(JSON.stringify(all ?? [])))`;
     return JSON.parse(await asWeb(`node -e '${script}'`));
   }
@@ -121,12 +118,13 @@ describe("the tasks' network of a rehearsal", () => {
     expect(nodes.cluster.network?.advice).toEqual([]);
   });
 
-  it("has the names of the agent and of the application, each with its time to live", async () => {
+  it("has the names of services and their aliases in the task's own name server, and closes that of the agent", async () => {
     const address = expect.stringMatching(/^24\d\./);
 
-    expect(await resolve(DB)).toEqual([{ address, ttl: 5 }]);
-    expect(await resolve("db-alias", "127.0.0.11")).toEqual([{ address, ttl: 2 }]);
-    expect(await resolve("tasks.db")).toEqual([{ address: replicaOf("db").address, ttl: 5 }]);
+    expect(await resolve(DB)).toEqual([{ address, ttl: 2 }]);
+    expect(await resolve("db-alias")).toEqual([{ address, ttl: 2 }]);
+    expect(await resolve("tasks.db")).toEqual([{ address: replicaOf("db").address, ttl: 2 }]);
+    expect(await resolve(DB, replicaOf("web").agent)).toEqual([]);
   });
 
   it("keeps the address of a service when its agent and the master lose their power", async () => {
@@ -146,7 +144,7 @@ describe("the same on a computer without nftables", () => {
   const { nodes, replicaOf, ask, resolve } = protectedServices({ filterFolders: [] });
 
   it("resolves names to replicas, drops nothing, and says so", async () => {
-    expect(await resolve("db-alias", "127.0.0.11")).toEqual([{ address: replicaOf("db").address, ttl: 2 }]);
+    expect(await resolve("db-alias")).toEqual([{ address: replicaOf("db").address, ttl: 2 }]);
     expect(await ask(`${DB}:81`)).toContain("db-1");
     expect(nodes.cluster.network?.advice).toContainEqual(
       expect.stringMatching(/^Protection is not enforced.* install nftables\.$/),
