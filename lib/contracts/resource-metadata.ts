@@ -1,10 +1,25 @@
 /** The library describes some resources for the commands, in their comment `//`. Terraform ignores comments, so no plan depends on them. */
+import type { Amendment } from "./amendment-format";
 
 /** Key of the `ResourceMetadata` in that comment. */
 export const METADATA_KEY = "mesos_resource";
 
 /** The purpose of a resource. It must never contain a secret. */
 export interface ResourceMetadata {
+  /** It installs this service or job. */
+  readonly installs?: InstalledTask;
+  /** It runs the job of this name during a deploy. */
+  readonly runs?: string;
+  /** It checks whether the backup of this name can work. */
+  readonly checks?: string;
+  /** It repeats the uploads in these folders, if a failure has undone them. */
+  readonly repeatsUploads?: readonly string[];
+  /** It ends the update of an application. */
+  readonly endsUpdate?: true;
+  /** Its destroy contacts machines. With `forget`, no resource has this. */
+  readonly removes?: Removal;
+  /** It gives the masters of this cluster a copy of its secret. */
+  readonly keepsSecretOf?: string;
   /** It checks these private keys. A path may contain Terraform expressions. Every cluster has such a resource. */
   readonly keyFiles?: readonly string[];
   /** It uploads files into a volume. This folder has the manifest and the program, and is relative to the stack's folder. */
@@ -17,6 +32,32 @@ export interface ResourceMetadata {
   readonly declaresAliases?: true;
   /** It records the format of this cluster. `oldest` names the `terraform_data` whose trigger shows whether the cluster is new. */
   readonly formatOf?: { readonly cluster: string; readonly oldest: string };
+}
+
+/** A service or a job. */
+export interface InstalledTask {
+  readonly name: string;
+  readonly isJob: boolean;
+  readonly amendment: Amendment;
+  /** Of a service, unless only Terraform knows it. */
+  readonly startTimeoutSec?: number;
+  /** Whether it is updated together with the rest of its application. */
+  readonly isOfWholeUpdate?: boolean;
+}
+
+/** What the destroy of a resource removes from machines. */
+export type Removal =
+  | { readonly kind: "launcher" }
+  | { readonly kind: "tasks"; readonly stack: string; readonly elsewhere: readonly TaskElsewhere[] }
+  /** It skips the hosts in `gone`, and keeps the volumes in `kept`. */
+  | { readonly kind: "host"; readonly gone: readonly string[] }
+  | { readonly kind: "volume"; readonly gone: readonly string[]; readonly kept: readonly string[] };
+
+/** A service or a job that only another stack of the program declares. */
+export interface TaskElsewhere {
+  readonly name: string;
+  readonly isJob: boolean;
+  readonly stack: string;
 }
 
 /** An image from a folder. */

@@ -10,8 +10,7 @@ import { withAwaited } from "./part/stack-part";
 import { findPulls } from "./pull";
 import type { Session } from "./session";
 import { askMasters, type DeployPlan } from "./summary";
-import { uploadsAmendments } from "./summary/amendments";
-import { type Change, changesOf, isTainted, scriptCall } from "./summary/changes";
+import { type Change, changesOf, isTainted, uploadsAmendments } from "./summary/changes";
 import { isInstalled, type Task, tasksOf } from "./summary/tasks";
 import { resourcesOf, UnfinishedMoves } from "./unfinished-moves";
 
@@ -105,7 +104,7 @@ async function undoneAmong(
   isPart: boolean,
 ): Promise<string[]> {
   const isRepeated = ({ resource }: Task): boolean =>
-    !isPart && scriptCall(resource, "start-service")?.environment.MESOS_APPLICATION !== undefined;
+    !isPart && resource.metadata.installs?.isOfWholeUpdate === true;
   const resting = tasks.filter((one) => !isInstalled(one) && !isRepeated(one));
   if (resting.length === 0) return [];
   const answers = await askMasters(planned);
@@ -117,12 +116,9 @@ async function undoneAmong(
 /** The resources that give the masters of a cluster its secret, if none of them has it any more. */
 function lostSecretCopies(changes: readonly Change[]): string[] {
   const clusters = clustersWithoutSecret();
-  return (clusters.length === 0 ? [] : changes).flatMap((change) => {
-    const { args: [action] = [], environment } = scriptCall(change, "guard-masters") ?? {};
-    return action === "keep-secret" && clusters.includes(environment?.CLUSTER_NAME ?? "")
-      ? change.address
-      : [];
-  });
+  return changes.flatMap(({ address, metadata }) =>
+    clusters.includes(metadata.keepsSecretOf ?? "") ? address : [],
+  );
 }
 
 /** The resources that a new value of `repair` would replace. To replace them by name leaves nothing for the next deploy to undo. */

@@ -7,15 +7,14 @@ import { leftRemark } from "../cluster-client/left-tasks";
 import { ownOutputs, type StackOutputs } from "../cluster-client/outputs/cluster-outputs";
 import { outputsInLocalState } from "../stacks/local-state";
 import { hasStack, readStack, stackFolder } from "../stacks/stack-files";
-import { allResourcesOf, type Template } from "../stacks/template";
+import { allResourcesOf, type Block, type Template } from "../stacks/template";
 import { progress } from "../terminal/print";
 import { shellWord } from "../terminal/shell-word";
 import { deployedClusters } from "./deployed-clusters";
 import { canLogInEarly } from "./early-login";
 import type { Session } from "./session";
 import type { PlannedStack } from "../terraform/stack-runner";
-import { uploadsAmendments } from "./summary/amendments";
-import { type Change, changesOf, scriptCall } from "./summary/changes";
+import { type Change, changesOf, uploadsAmendments, stopsTasks } from "./summary/changes";
 import type { Answers, Declarations } from "./summary/declarations";
 import { askCluster } from "./summary/masters";
 import { leftBy } from "./summary/moves";
@@ -103,10 +102,7 @@ export class UnfinishedMoves {
   }
 
   private clustersOf(stack: string): (string | undefined)[] {
-    // With `forget`, no resource contacts the masters at its end.
-    return (this.program.get(stack) ?? [])
-      .filter((one) => scriptCall(one, "on-masters") !== undefined)
-      .map(({ cluster }) => cluster);
+    return (this.program.get(stack) ?? []).filter(stopsTasks).map(({ cluster }) => cluster);
   }
 }
 
@@ -134,7 +130,7 @@ export function toTakeBack(
   const planned = new Set(changes.flatMap((resource) => (isInstalled({ resource }) ? resource.address : [])));
   const resources = (program.get(stack) ?? []).filter(({ address }) => !planned.has(address));
   const tasks = resources.filter((resource) => {
-    const [name, { cluster }] = [installedBy(resource), resource];
+    const [name, { cluster }] = [resource.metadata.installs?.name, resource];
     if (name === undefined) return false;
     const others = (answers.get(cluster)?.get(name)?.owners ?? []).filter((one) => one.stack !== stack);
     const hasGivenUp = (claim: (typeof others)[number]) =>
@@ -145,7 +141,7 @@ export function toTakeBack(
   const amendments = resources.filter(
     (one) =>
       tasks.some(({ cluster }) => cluster === one.cluster) &&
-      (uploadsAmendments(one) || scriptCall(one, "drop-former-links") !== undefined),
+      (uploadsAmendments(one) || "policies" in ((one.block?.triggers ?? {}) as Block)),
   );
   return [...tasks, ...amendments].map(({ address }) => address);
 }
@@ -169,11 +165,5 @@ function declares(
   cluster: string | undefined,
   name: string,
 ): boolean {
-  return (resources ?? []).some((one) => one.cluster === cluster && installedBy(one) === name);
-}
-
-/** Name of the service or job that a resource installs. */
-function installedBy(resource: Change): string | undefined {
-  const [verb, job] = scriptCall(resource, "deploy-job")?.args ?? [];
-  return verb === "install" ? job : scriptCall(resource, "start-service")?.args[0];
+  return (resources ?? []).some((one) => one.cluster === cluster && one.metadata.installs?.name === name);
 }

@@ -115,7 +115,7 @@ export function withoutRepeats(
     for (const resource of resources) {
       if (stopped.includes(resource.address)) keepStopped(resource);
       // A repository that is down must not hold up the migration.
-      if (runs.includes(resource.address) || scriptCall(resource, "check-backup") !== undefined)
+      if (runs.includes(resource.address) || resource.metadata.checks !== undefined)
         Reflect.deleteProperty(resource.block ?? {}, "provisioner");
     }
   });

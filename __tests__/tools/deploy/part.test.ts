@@ -8,8 +8,7 @@ import { blockOf, dependenciesOf, withNeeds } from "../../../tools/deploy/part/d
 import { withAwaited } from "../../../tools/deploy/part/stack-part";
 import { repairedResources } from "../../../tools/deploy/plan-stack";
 import { summarize } from "../../../tools/deploy/summary";
-import { amendmentsOf } from "../../../tools/deploy/summary/amendments";
-import { changesOf } from "../../../tools/deploy/summary/changes";
+import { changesOf, uploadOf } from "../../../tools/deploy/summary/changes";
 import { tasksOf } from "../../../tools/deploy/summary/tasks";
 import type { Template } from "../../../tools/stacks/template";
 import type { PlanScope, StackRunner } from "../../../tools/terraform/stack-runner";
@@ -127,8 +126,13 @@ it("a deploy of one service uploads only its own links, and the next one the res
   const next = changesOf(planOf(template, linked).plan, linked).filter(({ action }) => action);
 
   expect([items, pending]).toEqual([["change shop-web"], ["other"]]);
-  expect([...amendmentsOf(changes).keys()]).toEqual(["demo/shop-web", "demo/migrate"]);
-  expect([...amendmentsOf(next).keys()]).toContain("demo/other");
+  const amended = (all: typeof next) =>
+    all
+      .map((one) => uploadOf(one, "/amendments"))
+      .find(Boolean)
+      ?.match(/^\S+/gm);
+  expect(amended(changes)).toEqual(["shop-web", "migrate"]);
+  expect(amended(next)).toContain("other");
 });
 
 it("a deploy of one service writes the output by which commands find the cluster", async () => {

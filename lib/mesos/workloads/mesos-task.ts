@@ -1,7 +1,9 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
+import { Token } from "cdktf";
 import { Construct } from "constructs";
 import type { Forwarding } from "../../contracts/summary-format";
 import { refuseUnknownProperties } from "../../private/unknown-properties";
+import { withMetadata } from "../../private/with-metadata";
 import { ApplicationUpdate } from "./deployment/application-update";
 import {
   definitionTriggers,
@@ -79,6 +81,15 @@ export class MesosTask extends Construct {
       dependsOn: [...launcher.addService(this, spec), ...needsOf(this, launcher, spec)],
       provisioners: installation(this, props, spec, rendered),
     });
+    withMetadata(resource, () => ({
+      installs: {
+        name: spec.taskName,
+        isJob: false,
+        amendment: launcher.amendments.of(spec.taskName),
+        startTimeoutSec: Token.isUnresolved(spec.startTimeoutSec) ? undefined : spec.startTimeoutSec,
+        isOfWholeUpdate: ApplicationUpdate.of(this) !== undefined,
+      },
+    }));
     useUploads(spec, [resource], launcher);
     launcher.prepareFor(spec, resource);
     launcher.useRole(this, spec, resource);

@@ -11,7 +11,6 @@ import {
   inputOf,
   isDeleted,
   provisionersOf,
-  scriptCall,
   type Texts,
 } from "../../deploy/summary/changes";
 import { type Task, tasksOf } from "../../deploy/summary/tasks";
@@ -61,9 +60,9 @@ export function lostResources(
     if (ofVolumes.includes(one.address)) return true;
     if (one.type === "terraform_data") return cleansUpOnGone(one, cluster, losses);
     // The repository of a backup may be lost too, which must not keep the services of other stacks down.
-    if (one.type !== "null_resource" || scriptCall(one, "check-backup") !== undefined) return false;
+    if (one.type !== "null_resource" || one.metadata.checks !== undefined) return false;
     if (one.cluster === cluster.name && one.name.endsWith("/Join/Ready")) return blank.length > 0;
-    return logsInTo(one, blank) && (repeatsRuns || scriptCall(one, "deploy-job")?.args[0] !== "run");
+    return logsInTo(one, blank) && (repeatsRuns || one.metadata.runs === undefined);
   };
   return state.filter(isLost).map(({ address }) => address);
 }

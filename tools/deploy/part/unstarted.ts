@@ -30,10 +30,7 @@ export function uploadsUnder(live: readonly Job[], template: Template, changes: 
   const dependencies = dependenciesOf(template);
   const used = new Set(live.flatMap(({ resource }) => dependencies.get(resource.address) ?? []));
   return changes.filter(
-    (one) =>
-      used.has(one.address) &&
-      one.action === "replace" &&
-      scriptCall(one, "upload-files")?.args[0] === "upload",
+    (one) => used.has(one.address) && one.action === "replace" && one.metadata.uploadFolder !== undefined,
   );
 }
 
@@ -49,9 +46,7 @@ export function uploadNotes(held: readonly Change[]): string[] {
 
 /** A note for the running services whose update is left out, because a migration with `run` would use their old code. */
 export function oldVersionNotes(outdated: readonly Job[]): string[] {
-  const names = outdated
-    .filter(({ resource }) => scriptCall(resource, "start-service") !== undefined)
-    .map(({ name }) => name);
+  const names = outdated.filter(({ resource }) => !resource.metadata.installs?.isJob).map(({ name }) => name);
   if (names.length === 0) return [];
   return [
     `run still uses the deployed version of ${names.join(", ")}; for the new one, stop the service and repeat this deploy`,
@@ -71,6 +66,7 @@ export function withoutStarts(whole: Template, idle: readonly Job[], held: reado
     if (!isInstalled(task) || (service === undefined && !hasSchedule(task.definition.info))) continue;
     const { environment = {} } = service ?? scriptCall(copy, "deploy-job") ?? {};
     Object.assign(block.triggers, { unstarted: "yes" });
+    if (held.length > 0) Object.assign(copy.metadata, { repeatsUploads: [] });
     Object.assign(environment, {
       DEPLOY_OPTIONS: `${environment.DEPLOY_OPTIONS} --no-start`,
       ...(held.length > 0 && { MESOS_UPLOADS: "" }),

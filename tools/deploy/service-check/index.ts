@@ -15,7 +15,7 @@ import type { PlannedStack } from "../../terraform/stack-runner";
 import { outputsIn } from "../deployed-clusters";
 import { commandLine, type Invocation } from "../failure";
 import type { Session } from "../session";
-import { changesOf, scriptCall } from "../summary/changes";
+import { changesOf, stopsTasks } from "../summary/changes";
 import { imageOf } from "../summary/settings";
 import { isInstalled, type Task, tasksOf } from "../summary/tasks";
 import { resourcesOf } from "../unfinished-moves";
@@ -109,21 +109,18 @@ export function unchangedIn({
   const installed = new Set(
     changesOf(plan, template).flatMap((resource) => (isInstalled({ resource }) ? resource.address : [])),
   );
-  // With `forget`, no resource contacts the masters at its end, and they may be gone.
-  const managed = new Set(
-    resources.filter((one) => scriptCall(one, "on-masters")).map(({ cluster }) => cluster),
-  );
+  const managed = new Set(resources.filter(stopsTasks).map(({ cluster }) => cluster));
   const expected = ({ name, resource, definition }: Task) => {
     const { address, cluster, block } = resource;
     // An override of `count` may have left it out.
     if (installed.has(address) || !managed.has(cluster) || block?.count !== undefined) return [];
-    const start = scriptCall(resource, "start-service");
+    const { isJob = false, startTimeoutSec } = resource.metadata.installs ?? {};
     return {
       name,
       cluster,
-      isJob: start === undefined,
+      isJob,
       builtImage: /^cdktf-mesos\.local\/.*:[0-9a-f]{16}$/.exec(imageOf(definition.info))?.[0],
-      startTimeoutSec: Number(start?.args[2]) || undefined,
+      startTimeoutSec,
     };
   };
   const { services, jobs } = tasksOf(resources, [], new Map());

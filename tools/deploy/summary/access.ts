@@ -1,8 +1,7 @@
 /** Finds changes to the protection of tasks, and to what they may reach. */
 import type { Amendment } from "../../../lib/contracts/amendment-format";
 import type { Policy } from "../../../lib/contracts/policy-format";
-import { uploadsAmendments } from "./amendments";
-import { byName, type Change, isTainted, type Texts, triggersOf } from "./changes";
+import { byName, type Change, isTainted, type Texts, uploadsAmendments, triggersOf } from "./changes";
 import type { Declaration } from "./declarations";
 import type { Summary } from "./summary";
 import { addressesOf, changedTriggers, type Tasks } from "./tasks";

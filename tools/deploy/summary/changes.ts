@@ -1,4 +1,6 @@
+import type { ResourceMetadata } from "../../../lib/contracts/resource-metadata";
 import { clusterSummaries } from "../../stacks/cluster-summary";
+import { metadataOf } from "../../stacks/resource-metadata";
 import { allResourcesOf, type Block, listOf, provisionersIn, type Template } from "../../stacks/template";
 import { naturalOrder } from "../../terminal/natural-order";
 import { constructPaths } from "../../stacks/construct-paths";
@@ -18,6 +20,8 @@ export interface Change {
   readonly planned: ResourceChange;
   /** Its configuration; undefined if it was removed from the code. */
   readonly block?: Block;
+  /** Its purpose, if it is one of ours; empty if it was removed from the code. */
+  readonly metadata: ResourceMetadata;
   /** Path of its construct below the stack, or else its address without the type. */
   readonly name: string;
   /** Name of the cluster of which it is a part, or on which it runs. */
@@ -36,6 +40,7 @@ const ACTIONS: Readonly<Record<string, ResourceAction>> = {
 export function changesOf({ resource_changes: changes = [] }: Plan, template: Template): Change[] {
   const blocks = new Map(allResourcesOf(template).map(({ address, args }) => [address, args]));
   const paths = constructPaths(template);
+  const metadata = metadataOf(template);
   const clusters = clusterSummaries(template).map(([path, { name }]) => ({
     name,
     prefix: `${path.slice(path.indexOf("/") + 1)}/`,
@@ -52,6 +57,7 @@ export function changesOf({ resource_changes: changes = [] }: Plan, template: Te
       type,
       planned,
       block,
+      metadata: metadata.get(base) ?? {},
       action: actionOf(planned),
       before: masked(change.before ?? undefined, change.before_sensitive) as Values | undefined,
       after: masked(change.after ?? undefined, change.after_sensitive) as Values | undefined,
@@ -111,6 +117,16 @@ export function inputOf(values: Values | null | undefined): Texts {
 export function triggersOf({ type, planned: { change } }: Change): readonly [before: Texts, after: Texts] {
   const of = (values?: Values | null) => ((type === "null_resource" && values?.triggers) || {}) as Texts;
   return [of(change.before), of(change.after)];
+}
+
+/** Whether a resource stops the tasks of its cluster when it is destroyed. With `forget`, none does, and the masters may be gone. */
+export function stopsTasks({ metadata }: Change): boolean {
+  return metadata.removes?.kind === "tasks";
+}
+
+/** Whether a resource uploads the launcher and the amendments to a master. */
+export function uploadsAmendments({ metadata }: Change): boolean {
+  return metadata.amendments !== undefined;
 }
 
 /** The provisioners of one type that a resource has in its configuration. */

@@ -1,6 +1,6 @@
 /** Hosts of your own. Each has a resource that cleans it when it is destroyed, from `lib/mesos/cluster/hosts/host-removal.ts`. */
 import type { Values } from "../../terraform/plan";
-import { type Change, inputOf, scriptCall, triggersOf } from "./changes";
+import { type Change, inputOf, triggersOf } from "./changes";
 import type { Item, MachineAction } from "./summary";
 
 type Host = Omit<Item, "action"> & { readonly action?: MachineAction; readonly runsTasks?: boolean };
@@ -59,10 +59,9 @@ function effectOf(removal: Change, setUp: Change | undefined): Pick<Host, "actio
 }
 
 /** Whether the destroy of a resource logs in to its host. It does not with `forget`, or if the host is in `gone`. */
-export function isContacted(removal: Change, script = "clean-host"): boolean {
-  const call = scriptCall(removal, script);
-  const [host, , name = host] = inputOf(removal.planned.change.before).hosts?.split("/") ?? [];
-  return call !== undefined && !call.environment.GONE_HOSTS?.split(" ").includes(name ?? "");
+export function isContacted({ metadata: { removes }, planned }: Change): boolean {
+  const [host, , name = host] = inputOf(planned.change.before).hosts?.split("/") ?? [];
+  return removes !== undefined && "gone" in removes && !removes.gone.includes(name ?? "");
 }
 
 /** Id of the host in a list of the format `HOST/ID/…`. */

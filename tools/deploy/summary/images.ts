@@ -1,4 +1,4 @@
-import { type Change, isTainted, scriptCall } from "./changes";
+import { type Change, isTainted } from "./changes";
 import type { Summary } from "./summary";
 import { changedTriggers, whyChecked } from "./tasks";
 
@@ -7,16 +7,11 @@ export function imageItems(changes: readonly Change[]): Summary["images"] {
   return changes.flatMap((change) => {
     const { action, address, cluster } = change;
     if (action !== "create" && action !== "replace") return [];
-    if (!isImage(change)) return [];
+    if (change.metadata.image === undefined) return [];
     const item = { name: change.name.split("/").at(-2) ?? change.name, cluster, addresses: [address] };
     const changed = changedTriggers(change);
     if (action === "create" || changed.includes("image") || isTainted(change))
       return { ...item, action: "build", detail: "" };
     return { ...item, action: "check", detail: `${whyChecked(changed)}; built only if it is missing` };
   });
-}
-
-/** Whether a resource of the code builds an image. */
-export function isImage(change: Change): boolean {
-  return scriptCall(change, "(?:deploy|push)-image") !== undefined;
 }

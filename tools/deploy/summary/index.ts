@@ -3,7 +3,7 @@ import { clusterSummaries } from "../../stacks/cluster-summary";
 import type { PlannedStack } from "../../terraform/stack-runner";
 import type { Followers } from "../pull/followers";
 import { accessItems } from "./access";
-import { changesOf, scriptCall } from "./changes";
+import { changesOf } from "./changes";
 import { costOf } from "./cost";
 import { containerData, storedData } from "./data";
 import type { Answers } from "./declarations";
@@ -68,7 +68,7 @@ export function summarize(
   const openings = openingLines(changes, clusters);
   const listed = new Set(Object.values(items).flatMap((list) => list.flatMap(({ addresses }) => addresses)));
   // It only follows the services and jobs of its application.
-  for (const one of changes) if (scriptCall(one, "end-update")) listed.add(one.address);
+  for (const one of changes) if (one.metadata.endsUpdate) listed.add(one.address);
   return {
     ...items,
     conflicts,

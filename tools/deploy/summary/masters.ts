@@ -5,8 +5,7 @@ import { withKeyAgents } from "../../cluster-client/ssh/key-agent";
 import { onEach } from "../../cluster-client/ssh/run";
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import type { PlannedStack } from "../../terraform/stack-runner";
-import { uploadsAmendments } from "./amendments";
-import { type Change, changesOf, scriptCall, triggersOf } from "./changes";
+import { type Change, changesOf, uploadsAmendments, stopsTasks, triggersOf } from "./changes";
 import { agreed, type Answers, type Declarations } from "./declarations";
 import { changedTriggers, stoppedBy } from "./tasks";
 
@@ -49,8 +48,7 @@ export function clustersToAsk({ plan = {}, template }: PlannedStack): ClusterOut
   });
   return outputs.filter(({ name }) => {
     const own = changes.filter(({ cluster }) => cluster === name);
-    // With `forget`, no resource contacts the masters at its end.
-    return own.some((one) => scriptCall(one, "on-masters") !== undefined) && own.some(concernsTasks);
+    return own.some(stopsTasks) && own.some(concernsTasks);
   });
 }
 

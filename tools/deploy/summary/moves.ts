@@ -1,24 +1,24 @@
 /** Finds the services and jobs that move between stacks. The masters keep them running: see `release-service` of the launcher. */
-import { type Change, inputOf, scriptCall, triggersOf } from "./changes";
+import type { TaskElsewhere } from "../../../lib/contracts/resource-metadata";
+import { type Change, inputOf, triggersOf } from "./changes";
 import type { Declaration } from "./declarations";
 
 /** Another stack of the program that declares a task, from `lib/mesos/workloads/deployment/moved-tasks.ts`. */
 export function declaredElsewhere(
   name: string,
-  teardown: Change,
-): { isJob: boolean; stack: string } | undefined {
-  const words = scriptCall(teardown, "on-masters")?.environment.TASKS_ELSEWHERE?.split(" ") ?? [];
-  const [, kind, stack] = words.find((word) => word.startsWith(`${name}:`))?.split(":") ?? [];
-  return stack === undefined ? undefined : { isJob: kind === "job", stack };
+  { metadata: { removes } }: Change,
+): TaskElsewhere | undefined {
+  return removes?.kind === "tasks" ? removes.elsewhere.find((one) => one.name === name) : undefined;
 }
 
 /** The claims of other stacks on a task. */
 export function otherOwners(declaration: Declaration | undefined, teardown: Change | undefined) {
-  const owner = teardown && scriptCall(teardown, "on-masters")?.environment.LAUNCHER_OWNER;
+  const removes = teardown?.metadata.removes;
+  const stack = removes?.kind === "tasks" ? removes.stack : undefined;
   const id = inputOf(teardown?.before ?? teardown?.after).owner;
   const kind = declaration?.isJob ? "job" : "service";
   return (declaration?.owners ?? []).filter(
-    (claim) => claim.kind === kind && (id ? claim.id !== id : !owner?.endsWith(`/${claim.stack}`)),
+    (claim) => claim.kind === kind && (id ? claim.id !== id : claim.stack !== stack),
   );
 }
 
@@ -30,9 +30,7 @@ export function arrival(declaration: Declaration | undefined, teardown: Change |
 
 /** Whether a plan destroys the whole stack. It then also stops the tasks that no other stack has deployed yet. */
 export function isDestroy(changes: readonly Change[]): boolean {
-  return changes.some(
-    (one) => one.action === "destroy" && scriptCall(one, "on-masters")?.args[0] === "uninstall-launcher",
-  );
+  return changes.some((one) => one.action === "destroy" && one.metadata.removes?.kind === "launcher");
 }
 
 /** The stack that a task has left, if no other has taken it over. */

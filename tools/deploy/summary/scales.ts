@@ -2,7 +2,7 @@
 import type { LoadPolicy } from "../../../lib/contracts/definition-format";
 import { policyWords } from "../../cluster-client/scales";
 import { plural } from "../../terminal/plural";
-import { type Change, scriptCall, triggersOf } from "./changes";
+import { type Change, triggersOf } from "./changes";
 import type { Answers, Declaration } from "./declarations";
 import { parsed } from "./definitions";
 import { isInstalled, type Task } from "./tasks";
@@ -20,7 +20,7 @@ export function scaledByHand(
 ): string[] {
   const planned = new Set(changes.flatMap((resource) => (isInstalled({ resource }) ? resource.address : [])));
   return resources.flatMap((resource) => {
-    const name = scriptCall(resource, "start-service")?.args[0] ?? "";
+    const name = resource.metadata.installs?.name ?? "";
     return isByHand(answers.get(resource.cluster)?.get(name)) && !planned.has(resource.address)
       ? resource.address
       : [];

@@ -1,7 +1,7 @@
 import { IMAGE_VOLUMES_PATH, type TaskInfo } from "../../../lib/contracts/definition-format";
 import { HOLD_SEC } from "../../../lib/contracts/lifecycle-format";
 import type { ClusterSummary } from "../../stacks/cluster-summary";
-import { byName, type Change, isTainted, scriptCall, triggersOf } from "./changes";
+import { byName, type Change, isTainted, stopsTasks, triggersOf } from "./changes";
 import { type Comparison, newVolumeHost, withMasters, withPull, withState } from "./comparison";
 import type { Declaration } from "./declarations";
 import { arrival } from "./moves";
@@ -87,7 +87,7 @@ function stopped(tasks: Tasks): ServiceChange[] {
     const ofCluster = tasks.services.filter((one) => one.resource.cluster === cluster);
     const own = ofCluster.find((one) => one.name === name);
     const item = { name, cluster, addresses: addressesOf(own?.resource, ...former, teardown) };
-    if (scriptCall(teardown, "on-masters") === undefined) {
+    if (!stopsTasks(teardown)) {
       const detail = "no master is contacted, so it runs as long as its machines do";
       return [{ item: { ...item, action: "forget", detail } }];
     }

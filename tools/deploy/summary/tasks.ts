@@ -1,7 +1,7 @@
 /** Finds the resources of services and jobs in a plan. */
 import type { Amendment } from "../../../lib/contracts/amendment-format";
+import type { InstalledTask } from "../../../lib/contracts/resource-metadata";
 import type { ClusterSummary } from "../../stacks/cluster-summary";
-import { amendmentsOf } from "./amendments";
 import { type Change, inputOf, scriptCall, type Texts, triggersOf, uploadOf } from "./changes";
 import { type Definition, readDefinition, replicasByHash } from "./definitions";
 import type { Answers, Declarations } from "./declarations";
@@ -98,29 +98,29 @@ export function tasksOf(
 }
 
 function declaredIn(changes: readonly Change[]): Pick<Tasks, "services" | "jobs"> {
-  const amendments = amendmentsOf(changes);
   const named = new Map(changes.map((one) => [one.name, one]));
   const going = changes.filter((one) => one.action !== undefined && isService(one));
-  const read = (resource: Change, name: string, environment: Texts, values: Change = resource): Task => {
+  const read = (resource: Change, { name, amendment }: InstalledTask, values: Change = resource): Task => {
+    const { environment = {} } = scriptCall(resource, "(?:start-service|deploy-job)") ?? {};
     const upload = environment.DEFINITIONS || uploadOf(resource, ".json");
     const [before, after] = triggersOf(values);
     const definition = readDefinition(upload ?? "", values.after === undefined ? before : after);
-    return { name, definition, resource, amendment: amendments.get(`${resource.cluster}/${name}`) ?? {} };
+    return { name, definition, resource, amendment };
   };
   const services = changes.flatMap((resource) => {
-    const { args: [name] = [], environment = {} } = scriptCall(resource, "start-service") ?? {};
-    if (name === undefined) return [];
-    const service = read(resource, name, environment);
+    const { installs } = resource.metadata;
+    if (installs === undefined || installs.isJob) return [];
+    const service = read(resource, installs);
     return { ...service, old: oldResource(service, going) };
   });
   const jobs = changes.flatMap((resource) => {
-    const { args: [verb, name] = [], environment = {} } = scriptCall(resource, "deploy-job") ?? {};
-    if (verb !== "install" || name === undefined) return [];
+    const { installs } = resource.metadata;
+    if (!installs?.isJob) return [];
     const [version, run, check] = ["Version", "Run", "Check"].map((id) =>
       named.get(resource.name.replace(/Resource$/, id)),
     );
     return {
-      ...read(resource, name, environment, version),
+      ...read(resource, installs, version),
       version,
       run,
       check,

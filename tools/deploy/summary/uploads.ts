@@ -7,7 +7,7 @@ import { withKeyAgents } from "../../cluster-client/ssh/key-agent";
 import { type DeclaredUpload, declaredUploads, UploadSession } from "../../cluster-client/volumes/uploads";
 import { COMMAND } from "../../terminal/command-name";
 import type { PlannedStack } from "../../terraform/stack-runner";
-import { type Change, provisionersOf, type Texts, triggersOf } from "./changes";
+import { type Change, triggersOf } from "./changes";
 import type { Summary } from "./summary";
 
 /** An upload, with the answer of its agent. */
@@ -62,9 +62,7 @@ export function uploadSummary(
 ): Pick<Summary, "uploads" | "conflicts" | "warnings" | "notes"> {
   const created = changes.filter(({ action }) => action === "create" || action === "replace");
   // A task repeats an upload that its failure has undone.
-  const repeated = created
-    .flatMap((change) => provisionersOf(change, "local-exec"))
-    .flatMap(({ environment }) => (environment as Texts | undefined)?.MESOS_UPLOADS?.split(" ") ?? []);
+  const repeated = created.flatMap(({ metadata }) => metadata.repeatsUploads ?? []);
   const [uploads, conflicts, warnings, notes]: [Summary["uploads"][number][], string[], string[], string[]] =
     [[], [], [], []];
   for (const { address, asset, manifest, answer } of asked) {

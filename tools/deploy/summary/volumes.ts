@@ -1,6 +1,6 @@
 import { CLUSTER_TAG, VOLUME_TAG } from "../../../lib/contracts/aws-tags";
 import { tagOf } from "../../terraform/plan";
-import { type Change, inputOf, isDeleted, scriptCall } from "./changes";
+import { type Change, inputOf, isDeleted } from "./changes";
 import { isContacted } from "./hosts";
 import type { Machine } from "./machines";
 import { nameList } from "./name-list";
@@ -91,11 +91,9 @@ function folderEffect(
     return { action: "delete", detail: `${what}; deleted with that machine` };
   if (removal.action !== "destroy") return { detail: "" };
   const { fate, folder = "" } = inputOf(removal.before);
-  const kept = scriptCall(removal, "release-volume")?.environment.KEPT_VOLUMES?.split(" ") ?? [];
-  const isKept =
-    fate === "keep" ||
-    kept.includes(String(removal.planned.index)) ||
-    !isContacted(removal, "release-volume");
+  const { removes } = removal.metadata;
+  const kept = removes?.kind === "volume" ? removes.kept : [];
+  const isKept = fate === "keep" || kept.includes(String(removal.planned.index)) || !isContacted(removal);
   return isKept
     ? { action: "keep", detail: `${what}; stays in ${folder}` }
     : { action: "delete", detail: what };

@@ -2,6 +2,7 @@ import type { ITerraformDependable, LocalExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
 import { keepAttribute } from "../../../private/kept-value";
 import type { TerraformData } from "../../../private/terraform-data";
+import { withMetadata } from "../../../private/with-metadata";
 import { machineList } from "../../ssh/host-keys";
 import { onDestroy, type OnDestroyProps } from "../../ssh/on-destroy";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
@@ -86,6 +87,7 @@ function cleaning(
       CLUSTER_NAMES: clusterName && `${clusterName} \${try(self.output.cluster, "UNKNOWN")}`,
     },
   });
+  if (!props.forget) withMetadata(removal, () => ({ removes: { kind: "host", gone } }));
   keepAttribute(removal, "input.cluster", JSON.stringify(clusterName));
   return removal;
 }

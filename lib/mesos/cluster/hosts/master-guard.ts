@@ -2,6 +2,7 @@ import { dependable, Fn, type LocalExecProvisioner, TerraformLocal, type Terrafo
 import type { Construct } from "constructs";
 import { resolvedOnce } from "../../../private/resolved-once";
 import { TerraformData } from "../../../private/terraform-data";
+import { withMetadata } from "../../../private/with-metadata";
 import { sshEnvironment } from "../../ssh/host-keys";
 import { sharingScript } from "../../ssh/local-scripts";
 import type { MesosHost } from "../../ssh/mesos-host";
@@ -56,10 +57,11 @@ export class MasterGuard {
     // after the step that waits for the host
     for (const { provisioners } of senders) provisioners?.splice(1, 0, compare);
     const secret = `\${substr(${dependable(join.record)}.id, 0, 8)} ${Fn.base64encode(join.secret)}`;
-    new TerraformData(this.cluster, "SecretCopy", {
+    const copy = new TerraformData(this.cluster, "SecretCopy", {
       triggersReplace: { joins: join.masters.map(({ id }) => id) },
       provisioners: [this.run("keep-secret", { ...hashed, CLUSTER_SECRET: secret })],
     });
+    withMetadata(copy, () => ({ keepsSecretOf: this.props.clusterName }));
   }
 
   /**

@@ -2,6 +2,7 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Lazy, TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
 import { DEPLOY_ID } from "../../../contracts/deploy-id";
+import { withMetadata } from "../../../private/with-metadata";
 import { awaitedBy } from "../task-properties/task-link";
 import type { TaskSettings } from "../task-properties/task-rules";
 import { type LauncherAccess, withLaunchers } from "./launcher-access";
@@ -81,7 +82,7 @@ export class ApplicationUpdate extends Construct {
       triggers: { updated: Lazy.stringValue({ produce: () => this.steps.map(({ id }) => id).join(" ") }) },
       provisioners: [{ ...run, environment: { ...run.environment, ...own } }],
     });
-    this.launcher.policies.keepLinksUntil(last);
+    this.launcher.policies.keepLinksUntil(withMetadata(last, () => ({ endsUpdate: true })));
   }
 
   /** Whether its resource may end once it has started. Only the steps of this application can wait for its health by themselves. */

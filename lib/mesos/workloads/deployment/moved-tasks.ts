@@ -1,4 +1,5 @@
 import type { IConstruct } from "constructs";
+import type { TaskElsewhere } from "../../../contracts/resource-metadata";
 
 /** The tasks that one stack declares on a cluster. */
 export interface StackTasks {
@@ -17,21 +18,24 @@ const inApp = new WeakMap<IConstruct, StackTasks[]>();
 /**
  * Registers the tasks of a stack, which may still grow.
  *
- * @returns a function that lists the tasks that only other stacks of the program declare on the same cluster, as words `NAME:KIND:STACK`. If
- * one of these leaves this stack, it has moved.
+ * @returns a function that lists the tasks that only other stacks of the program declare on the same cluster. If one of these leaves
+ * this stack, it has moved.
  */
-export function registerTasks({ node: { root } }: IConstruct, own: StackTasks): () => string {
+export function registerTasks({ node: { root } }: IConstruct, own: StackTasks): () => TaskElsewhere[] {
   inApp.set(root, [...(inApp.get(root) ?? []), own]);
   return () => {
     const declared = new Set(own.names);
-    const words = (inApp.get(root) ?? [])
+    const others = (inApp.get(root) ?? [])
       .filter(({ cluster }) => cluster === own.cluster)
       .flatMap(({ stack, names, jobs }) =>
-        names
-          .filter((name) => !declared.has(name))
-          .map((name) => `${name}:${jobs.has(name) ? "job" : "service"}:${stack}`),
+        names.filter((name) => !declared.has(name)).map((name) => ({ name, isJob: jobs.has(name), stack })),
       );
     let length = 0;
-    return words.filter((word) => (length += word.length + 1) <= LARGEST_TEXT).join(" ");
+    return others.filter((one) => (length += wordOf(one).length + 1) <= LARGEST_TEXT);
   };
+}
+
+/** A task as the script that stops services gets it. */
+export function wordOf({ name, isJob, stack }: TaskElsewhere): string {
+  return `${name}:${isJob ? "job" : "service"}:${stack}`;
 }

@@ -1,11 +1,12 @@
 import { dependable, type ITerraformDependable, Lazy, TerraformStack, Token } from "cdktf";
 import { Construct } from "constructs";
 import type { TerraformData } from "../../../private/terraform-data";
+import { withMetadata } from "../../../private/with-metadata";
 import type { AgentMember } from "../placement/agent-pool";
 import type { MesosHost } from "../../ssh/mesos-host";
 import { destroyStep, onDestroy, type OnDestroyProps } from "../../ssh/on-destroy";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
-import { registerTasks } from "./moved-tasks";
+import { registerTasks, wordOf } from "./moved-tasks";
 
 /** Properties for `Teardown`. */
 export interface TeardownProps {
@@ -61,9 +62,11 @@ export class Teardown extends Construct {
       own: { service: "${each.key}" },
       environment: {
         LAUNCHER_OWNER: `\${try(self.output.owner, "")}/${stack}`,
-        TASKS_ELSEWHERE: Lazy.stringValue({ produce: elsewhere }),
+        TASKS_ELSEWHERE: Lazy.stringValue({ produce: () => elsewhere().map(wordOf).join(" ") }),
       },
     });
+    if (!props.forget)
+      withMetadata(this.services, () => ({ removes: { kind: "tasks", stack, elsewhere: elsewhere() } }));
     this.services.addOverride(
       "for_each",
       Lazy.anyValue({ produce: () => Object.fromEntries(this.names.map((name) => [name, name])) }),
@@ -114,6 +117,7 @@ export class Teardown extends Construct {
     const words = () => ["uninstall-launcher", `\${self.id}/${this.stack}`, ...this.names].join(" ");
     const launcher = this.create("Launcher", Lazy.stringValue({ produce: words }), { own: { service: "" } });
     this.launcher = launcher;
+    if (!this.props.forget) withMetadata(launcher, () => ({ removes: { kind: "launcher" } }));
     this.services.addOverride("input.owner", launcher.getStringAttribute("id"));
     this.services.dependsOn = [...(this.services.dependsOn ?? []), dependable(launcher)];
     return launcher;

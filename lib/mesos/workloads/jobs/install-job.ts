@@ -1,5 +1,6 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import type { Construct } from "constructs";
+import { withMetadata } from "../../../private/with-metadata";
 import { ApplicationUpdate } from "../deployment/application-update";
 import {
   definitionTriggers,
@@ -52,6 +53,9 @@ export function installJob(scope: Construct, job: JobSpec, info: TaskInfo, backu
       `install ${name} \${self.triggers.generation}`,
     ]),
   });
+  withMetadata(installed, () => ({
+    installs: { name, isJob: true, amendment: launcher.amendments.of(name) },
+  }));
   const run = runOnDeploy ? createRun(scope, job, version, installed) : installed;
   useUploads(task, [installed, run], launcher);
   launcher.prepareFor(task, installed);
@@ -81,7 +85,7 @@ function createCheck(
       `${name} \${self.triggers.generation}`,
     ]),
   });
-  launcher.startOrder.addLast(check);
+  launcher.startOrder.addLast(withMetadata(check, () => ({ checks: name })));
 }
 
 function createRun(
@@ -93,9 +97,10 @@ function createRun(
   const launcher = Launcher.of(task.cluster);
   const script = withLaunchers(scope, launcher, "deploy-job", `run ${task.taskName}`);
   const environment = { ...script.environment, ...ApplicationUpdate.of(scope)?.environmentOf(task) };
-  return new NullResource(scope, "Run", {
+  const run = new NullResource(scope, "Run", {
     triggers: { version: version.id },
     dependsOn: [installed],
     provisioners: [checkHostKeys(scope, launcher.ssh, launcher.hosts), { ...script, environment }],
   });
+  return withMetadata(run, () => ({ runs: task.taskName }));
 }

@@ -47,7 +47,7 @@ export class Amendments {
   public text(): string {
     const { specs, jobNames } = this.declared();
     return [...specs.map(({ taskName }) => taskName), ...jobNames]
-      .map((name) => `${name} ${this.textOf(name)}\n`)
+      .map((name) => `${name} ${definitionText(this.of(name))}\n`)
       .join("");
   }
 
@@ -67,9 +67,10 @@ export class Amendments {
     });
   }
 
-  private textOf(taskName: string): string {
+  /** The amendment of one service or job. */
+  public of(taskName: string): Amendment {
     const restarts = this.restartedAfter(taskName).join(" ");
-    return definitionText({
+    return {
       entrypointWords: this.entrypoints.get(taskName),
       restarts: restarts === "" ? undefined : restarts,
       sharers: this.declared().volumeUsers.sharersOf(taskName),
@@ -78,7 +79,7 @@ export class Amendments {
       mayMove: this.mayMove(taskName) || undefined,
       // Last, because `reach` and `draw` read the rest of the line as the policy.
       policy: this.policies.of(taskName),
-    } satisfies Amendment);
+    };
   }
 
   private specOf(taskName: string): TaskSettings | undefined {

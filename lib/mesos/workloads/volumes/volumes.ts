@@ -6,6 +6,7 @@ import { ValidationError } from "../../../errors";
 import { validateOwnerName } from "../../../private/owner-name";
 import { validateKind } from "../../../private/property-kinds";
 import { TerraformData } from "../../../private/terraform-data";
+import { withMetadata } from "../../../private/with-metadata";
 import { machineList } from "../../ssh/host-keys";
 import type { MesosHost } from "../../ssh/mesos-host";
 import { onDestroy } from "../../ssh/on-destroy";
@@ -185,6 +186,8 @@ export abstract class Volumes extends Construct {
       },
       dependsOn: ready,
     });
+    if (!forget)
+      withMetadata(removal, () => ({ removes: { kind: "volume", gone: ssh.gone ?? [], kept: kept() } }));
     this.forEachVolume(removal, ({ volume: { _place: place }, machine, fate, mount, owner }) => ({
       machine: machineList([machine]),
       resource: place.resource,

@@ -1,6 +1,7 @@
 /** Connects services and jobs to the uploads that they mount. */
 import { dependable, type TerraformResource } from "cdktf";
 import { LABELS } from "../../../../contracts/definition-format";
+import { withMetadata } from "../../../../private/with-metadata";
 import type { IVolume } from "../volume";
 import { versionOf } from "./upload-entries";
 import { liesIn } from "../../../../contracts/upload-format";
@@ -65,6 +66,7 @@ export function useUploads(
     upload.addUser({ repair: cluster.repair, taskName: task.taskName, subPaths, updated });
     installed.dependsOn = [...(installed.dependsOn ?? []), dependable(upload.uploaded)];
   }
+  withMetadata(updated, () => ({ repeatsUploads: uploads.map(({ upload }) => upload.path) }));
   // All volumes of a task are on one agent.
   const own = {
     ...uploads[0].upload.environment,
