@@ -1,13 +1,16 @@
 /** The launcher's bundle begins here: `node launcher.js COMMAND [ARGUMENT]…`. The command `serve` is the process that always runs. */
+import { HANDLERS } from "./api/handlers";
+import { ApiSession } from "./api/session";
 import { COMMANDS } from "./commands";
 import type { Context } from "./commands/command";
 import { START_SEC } from "./commands/install/install-launcher";
 import { runCommand, runHosted } from "./commands/run-command";
 import { startLauncher } from "./daemon/start";
-import { type Paths, pathsOf } from "./model/paths";
+import { type Paths, pathsOf, sessionsSocket } from "./model/paths";
 import { answersWithin, serveCommands, socketClient } from "./system/control-socket";
 import { hostCommands } from "./system/hosted-commands";
 import { nodeHost } from "./system/node-host";
+import { feedSession, hostSessions } from "./system/sessions";
 
 async function serve(paths: Paths): Promise<void> {
   const log = (line: string) => void process.stderr.write(`${line}\n`);
@@ -17,6 +20,15 @@ async function serve(paths: Paths): Promise<void> {
   const launcher = startLauncher(host);
   serveCommands(host, launcher);
   hostCommands(host, runHosted(host, launcher, COMMANDS));
+  hostSessions(sessionsSocket(paths), (peer) => new ApiSession(host, launcher, HANDLERS, peer));
+}
+
+/** Serves one session on standard input and output. */
+async function api(paths: Paths): Promise<number> {
+  const host = await nodeHost(paths, (line) => process.stderr.write(`${line}\n`));
+  const write = (text: string): void => void process.stdout.write(text);
+  await feedSession(process.stdin, new ApiSession(host, socketClient(host), HANDLERS, { write }));
+  return 0;
 }
 
 async function contextOf(name: string, paths: Paths): Promise<Context> {
@@ -53,10 +65,14 @@ async function main([name = "", ...args]: string[]): Promise<void> {
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
   if (name === "serve") return serve(paths);
   if (name === "ping") process.exit((await answersWithin(await contextOf(name, paths), START_SEC)) ? 0 : 1);
+  if (name === "api") return exit(await api(paths));
   const command = COMMANDS[name];
   if (command === undefined) throw new Error(`the launcher has no command '${name}'`);
-  const code = await runCommand(name, command, await contextOf(name, paths), args);
-  // Standard input may still be open, which would keep the process alive.
+  return exit(await runCommand(name, command, await contextOf(name, paths), args));
+}
+
+/** Standard input may still be open, which would keep the process alive. */
+async function exit(code: number): Promise<never> {
   for (const stream of [process.stdout, process.stderr]) await new Promise((done) => stream.write("", done));
   process.exit(code);
 }

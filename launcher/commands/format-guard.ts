@@ -5,7 +5,7 @@ import { type Command, type Commands, Failure } from "./command";
 import { installedRoot } from "../model/installed-root";
 
 /** It is also a file name, so it has no slash and fewer than 240 bytes. */
-const REFUSAL =
+export const FORMAT_REFUSAL =
   `this master has format ${FORMAT}, which your version of cdktf-mesos does not write, so nothing was changed; ` +
   "deploy with the version that has created or migrated the cluster";
 
@@ -33,7 +33,7 @@ function guarded(command: Command): Command {
     accepts: (args) => !args.includes(FORMAT_OPTION) || command.accepts(own(args)),
     isHosted: command.isHosted && ((host, args) => command.isHosted?.(host, own(args)) === true),
     async run(context, args) {
-      if (!args.includes(FORMAT_OPTION)) throw new Failure(REFUSAL);
+      if (!args.includes(FORMAT_OPTION)) throw new Failure(FORMAT_REFUSAL);
       await command.run(context, own(args));
     },
   };
@@ -63,7 +63,7 @@ export function requireFormat(host: Host): void {
  * to itself cannot be read, and the error quotes its name. That is no name of a service, so this launcher ignores it.
  */
 export async function barOtherInstallers({ files, processes, paths }: Host): Promise<void> {
-  const name = ` ${REFUSAL} .paused`;
+  const name = ` ${FORMAT_REFUSAL} .paused`;
   if (files.list(paths.tasks).includes(name)) return;
   const { code, stderr } = await processes.run("ln", ["--symbolic", name, `${paths.tasks}/${name}`]);
   if (code !== 0) throw new Failure(`cannot make a link in ${paths.tasks}: ${stderr.trim()}`);

@@ -52,6 +52,11 @@ export function commandsSocket({ run }: Paths): string {
   return `${run}/commands.socket`;
 }
 
+/** The socket on which the launcher's process serves sessions. */
+export function sessionsSocket({ run }: Paths): string {
+  return `${run}/sessions.socket`;
+}
+
 /** The lock that allows one change at a time of a service or a job. */
 export function serviceLock({ run }: Paths, name: string): string {
   return `${run}/${name}.service.lock`;

@@ -173,3 +173,17 @@ export interface Mesos {
   /** Sends a `SUBSCRIBE` call to this master, and follows no redirect. */
   subscribe(leader: string, call: object, to: SubscriptionListener): Subscription;
 }
+
+/** The launcher's end of a session with a client. */
+export interface Session {
+  receive(line: string): void;
+  /** The client sends no more. Settles once all requests have ended. */
+  end(): Promise<void>;
+}
+
+/** The client of a session. */
+export interface SessionPeer {
+  write(text: string): void;
+  /** Only in the launcher's process: ends the session here, so that a process with full rights takes it over. */
+  decline?(): void;
+}

@@ -6,6 +6,9 @@ import { startLauncher } from "../../../launcher/daemon/start";
 import { damagedFiles } from "../../../launcher/model/damage";
 import { withoutLauncher } from "../../../launcher/system/control-socket";
 import { durableFiles } from "../../../launcher/system/durable-files";
+import type { Ask } from "../../../tools/cluster-client/launcher/masters";
+import { LauncherError, Session } from "../../../tools/cluster-client/launcher/session";
+import { channelTo } from "../support/in-process";
 import { Disk, HostProcess, PATHS } from "./host-process";
 import type { Cluster } from "./mesos/cluster";
 import type { Machine } from "./world/machine";
@@ -92,6 +95,28 @@ export class LauncherMachine {
     });
     return new Promise((done) => process.atExit.add(() => done(outcome)));
   }
+
+  /** Sends a request as by SSH, in a session of its own. See `mastersAmong`. */
+  public readonly on: Ask = (name, request, params, listeners) => {
+    const { machine } = this;
+    if (!machine.isAwake || machine.isCutOff)
+      return Promise.reject(new LauncherError(name, "unreachable", "Connection timed out"));
+    const process = (this.command = new HostProcess(this.cluster, machine, this.disk, request));
+    const { host } = process;
+    const onLog = (line: string): void => (host.log(line), listeners?.onLog?.(line, name));
+    host.log("begins");
+    return new Promise((done, fail) => {
+      process.atExit.add(() => fail(new LauncherError(name, "lost", "Connection closed")));
+      process.after(machine.world.random.between(0.05, 0.2), async () => {
+        const session = new Session(name, (_, to) => channelTo(host, this.socketOf(process), to));
+        await session.ask(request, params, { ...listeners, onLog }).then(done, (error: Error) => {
+          host.log(`fails: ${error.message}`);
+          fail(error);
+        });
+        process.kill();
+      });
+    });
+  };
 
   /** Kills the latest command once it has changed so many files. */
   public killCommandAfter(changes: number): void {

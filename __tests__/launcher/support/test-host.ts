@@ -1,4 +1,4 @@
-import type { Command, Context } from "../../../launcher/commands/command";
+import type { Command, Context, LauncherClient } from "../../../launcher/commands/command";
 import { runCommand } from "../../../launcher/commands/run-command";
 import { labelOf, type TaskInfo } from "../../../launcher/model/definition";
 import { parseTaskId } from "../../../launcher/model/ids";
@@ -7,6 +7,10 @@ import { pathsOf } from "../../../launcher/model/paths";
 import { DEFAULT_PERIODS } from "../../../launcher/model/periods";
 import { withoutLauncher } from "../../../launcher/system/control-socket";
 import type { Host, Mesos, Processes, Web } from "../../../launcher/system/ports";
+import type { EventOf, ParamsOf, RequestName } from "../../../lib/contracts/requests";
+import type { Ask } from "../../../tools/cluster-client/launcher/masters";
+import { Session } from "../../../tools/cluster-client/launcher/session";
+import { channelTo } from "./in-process";
 import { MemoryFiles } from "./memory-files";
 import { MemoryNetwork } from "./memory-network";
 import { masterState, OWN_ADDRESS } from "./mesos-state";
@@ -77,15 +81,11 @@ export class TestHost implements Host {
    */
   public async run(name: string, command: Command, args: string[], { input = "", inputSec = 0 } = {}) {
     const output = { stdout: "", stderr: "" };
-    const client = withoutLauncher(this);
     const closesAt = this.clock.elapsed() + inputSec;
     const context: Context = {
       ...(this as Host),
       log: (line) => (output.stderr += `${name}: ${line}\n`),
-      launcher: {
-        ...client,
-        reload: (service, forget) => (this.reloaded.push(service), client.reload(service, forget)),
-      },
+      launcher: this.withoutProcess(),
       print: (text) => (output.stdout += text),
       printError: (text) => (output.stderr += text),
       input: async () => input,
@@ -93,5 +93,44 @@ export class TestHost implements Host {
     };
     const code = await this.clock.until(runCommand(name, command, context, args));
     return { code, ...output };
+  }
+
+  /** Answers a request through the real client, while the launcher's process does not run. See `mastersAmong`. */
+  public readonly on: Ask = (host, ...call) => this.clock.until(this.session(host).ask(...call));
+
+  /**
+   * Sends a request, and returns its result with its events and the lines of its log.
+   *
+   * @param options `openSec` is after how long the client leaves
+   * @throws LauncherError
+   */
+  public async request<Name extends RequestName>(
+    request: Name,
+    params: ParamsOf<Name>,
+    { openSec = Infinity } = {},
+  ) {
+    const [events, log]: [EventOf<Name>[], string[]] = [[], []];
+    const listeners = {
+      onEvent: (event: EventOf<Name>) => void events.push(event),
+      onLog: (line: string) => void log.push(line),
+    };
+    const result = await this.clock.until(this.session("master", openSec).ask(request, params, listeners));
+    return { result, events, log };
+  }
+
+  private session(name: string, openSec = Infinity): Session {
+    return new Session(name, (_, to) => {
+      const channel = channelTo(this, this.withoutProcess(), to);
+      if (openSec < Infinity) this.clock.after(openSec, channel.close);
+      return channel;
+    });
+  }
+
+  private withoutProcess(): LauncherClient {
+    const client = withoutLauncher(this);
+    return {
+      ...client,
+      reload: (service, forget) => (this.reloaded.push(service), client.reload(service, forget)),
+    };
   }
 }

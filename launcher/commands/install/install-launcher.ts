@@ -1,5 +1,5 @@
 import { FORMAT, FORMAT_FILE } from "../../../lib/contracts/format";
-import { commandsSocket } from "../../model/paths";
+import { commandsSocket, sessionsSocket } from "../../model/paths";
 import type { Host } from "../../system/ports";
 import { type Command, type Commands, type Context, Failure } from "../command";
 import { barOtherInstallers, requireFormat } from "../format-guard";
@@ -10,7 +10,7 @@ const LOCK_SEC = 300;
 /** Time for which the command `ping` waits for the process. */
 export const START_SEC = 60;
 const SCRIPTS = ["bin/fetch-secrets", "bin/fill-volumes"];
-const LIBRARIES = ["lib/count-failures", "lib/launcher.sh", "lib/mesos.sh", "lib/sandbox.sh"];
+const LIBRARIES = ["lib/count-failures", "lib/launcher.sh", "lib/mesos.sh", "lib/relay", "lib/sandbox.sh"];
 
 interface Installation {
   /** The folder that the deploy has uploaded. */
@@ -77,6 +77,7 @@ function installCommands(host: Host, installation: Installation): void {
   const { node, commands } = installation;
   const { files, paths } = host;
   const texts = new Map([...SCRIPTS, ...LIBRARIES].map((file) => [file, filledIn(host, installation, file)]));
+  texts.set("bin/api", filledIn(host, installation, "lib/api"));
   const hosted = filledIn(host, installation, "lib/hosted-command");
   for (const [name, command] of Object.entries(commands)) {
     const alone = `#!/bin/sh\nexec ${node} ${paths.root}/launcher.js ${name} "$@"\n`;
@@ -95,6 +96,7 @@ function filledIn(host: Host, { upload, node }: Installation, file: string): str
   return uploaded(host, `${upload}/${file}`)
     .replace("@NODE@", () => node)
     .replace("@LAUNCHER_ROOT@", host.paths.root)
+    .replace("@SESSIONS@", sessionsSocket(host.paths))
     .replace("@SOCKET@", commandsSocket(host.paths));
 }
 

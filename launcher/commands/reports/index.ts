@@ -1,7 +1,9 @@
+import type { ReportRequests } from "../../../lib/contracts/requests/reports";
+import type { Handlers } from "../../api/handler";
 import type { Commands } from "../command";
 import { listDamagedFiles } from "./damaged-files";
 import { events } from "./events";
-import { isLeading } from "./is-leading";
+import { isLeading, leadsNow } from "./is-leading";
 import { listDeclarations } from "./list-declarations";
 import { status } from "./status";
 import { taskLog } from "./task-log";
@@ -19,4 +21,9 @@ export const REPORT_COMMANDS: Commands = {
   "tell-status": tellStatus,
   "unit-log": unitLog,
   "wait-service": waitService,
+};
+
+export const REPORT_HANDLERS: Handlers<ReportRequests> = {
+  ping: { isHosted: () => true, run: async () => undefined },
+  "is-leading": { isHosted: () => true, run: leadsNow },
 };

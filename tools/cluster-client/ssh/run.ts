@@ -1,4 +1,4 @@
-import { spawn, spawnSync } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
 import { text } from "node:stream/consumers";
@@ -26,6 +26,8 @@ export interface RemoteRun {
 interface SessionOptions {
   readonly input?: string;
   readonly detached?: boolean;
+  /** Takes over the input and output of each ssh that is tried, and returns the output up to the start of the command. */
+  readonly talk?: (ssh: ChildProcessWithoutNullStreams) => Promise<string>;
 }
 
 const NO_SOCKET = /^(?:unix_listener|muxserver_listen)/m;
@@ -58,13 +60,18 @@ export async function onHost(
   cluster: DeployedCluster,
   host: string,
   command: string,
-  { input, detached }: SessionOptions = {},
+  { input, detached, talk }: SessionOptions = {},
 ): Promise<RemoteRun> {
   const attempt = async (login: readonly string[]): Promise<RemoteRun> => {
-    const args = [...(input === undefined ? ["-n"] : []), ...login, readableLine(command)];
+    const args = [...((input ?? talk) === undefined ? ["-n"] : []), ...login, readableLine(command)];
     const ssh = endingErrors(spawn("ssh", args, { detached }));
-    ssh.stdin.on("error", () => undefined).end(input);
-    const [stdout, stderr] = await Promise.all([text(ssh.stdout), text(ssh.stderr), once(ssh, "close")]);
+    ssh.stdin.on("error", () => undefined);
+    if (talk === undefined) ssh.stdin.end(input);
+    const [stdout, stderr] = await Promise.all([
+      talk?.(ssh) ?? text(ssh.stdout),
+      text(ssh.stderr),
+      once(ssh, "close"),
+    ]);
     const run = { status: ssh.exitCode, stdout, stderr };
     return needsOwnLogin(login, run) ? attempt(sshArgs(cluster, host, "own")) : resultOn(host, login, run);
   };

@@ -1,0 +1,88 @@
+import { FORMAT } from "../../lib/contracts/format";
+import type { RequestName, Requests } from "../../lib/contracts/requests";
+import type { LauncherMessage, RequestMessage } from "../../lib/contracts/requests/messages";
+import type { Context, LauncherClient } from "../commands/command";
+import { FORMAT_REFUSAL } from "../commands/format-guard";
+import { parseJson } from "../model/definition";
+import type { Host, Session, SessionPeer } from "../system/ports";
+import { type Handler, type Handlers, Refusal } from "./handler";
+
+/** Answers the requests of one client. They run concurrently. */
+export class ApiSession implements Session {
+  private readonly seen = new Set<number>();
+  private readonly running = new Set<Promise<void>>();
+  private isOpen = true;
+
+  constructor(
+    private readonly host: Host,
+    private readonly launcher: LauncherClient,
+    private readonly handlers: Handlers<Requests>,
+    private readonly peer: SessionPeer,
+  ) {
+    // The process that had the session before may have ended in the middle of a line.
+    peer.write("\n");
+    this.send({ ready: { format: FORMAT } });
+  }
+
+  public receive(line: string): void {
+    if (!this.isOpen || line.trim() === "") return;
+    const message = parseJson<RequestMessage | null>(line);
+    // The line may hold a secret, so it is not quoted.
+    if (typeof message?.id !== "number")
+      return this.send({ id: null, error: { code: "bad-request", message: "a line is no request" } });
+    if (this.seen.has(message.id)) return;
+    this.seen.add(message.id);
+    const answered: Promise<void> = this.answer(message).then(() => void this.running.delete(answered));
+    this.running.add(answered);
+  }
+
+  public async end(): Promise<void> {
+    this.isOpen = false;
+    await Promise.all(this.running);
+  }
+
+  private async answer(message: RequestMessage): Promise<void> {
+    const { id } = message;
+    const params = (message.params ?? {}) as never;
+    try {
+      const handler = this.handlerOf(message);
+      if (this.peer.decline !== undefined && !handler.isHosted?.(this.host, params)) {
+        this.isOpen = false;
+        return this.peer.decline();
+      }
+      const result = await handler.run(this.contextOf(id), params, (event) => this.send({ id, event }));
+      this.send({ id, result });
+    } catch (error) {
+      const code = error instanceof Refusal ? error.reason : "failed";
+      this.send({ id, error: { code, message: (error as Error).message } });
+    }
+  }
+
+  private handlerOf({ format, request }: RequestMessage): Handler<RequestName> {
+    if (format !== FORMAT) throw new Refusal("other-format", FORMAT_REFUSAL);
+    if (Object.keys(this.handlers).includes(request))
+      return this.handlers[request as RequestName] as Handler<RequestName>;
+    throw new Refusal(
+      "bad-request",
+      `this launcher does not know the request ${JSON.stringify(request)}; deploy, to update it`,
+    );
+  }
+
+  private contextOf(id: number): Context {
+    const { host, launcher } = this;
+    const log = (text: string): void => this.send({ id, log: text.trimEnd() });
+    return {
+      ...host,
+      launcher,
+      log,
+      print: log,
+      printError: log,
+      input: async () => "",
+      pause: (seconds) => host.clock.sleep(seconds).then(() => this.isOpen),
+    };
+  }
+
+  private send(message: LauncherMessage): void {
+    this.peer.write(`${JSON.stringify(message)}\n`);
+  }
+}

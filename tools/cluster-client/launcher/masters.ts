@@ -1,0 +1,105 @@
+import type { ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/requests";
+import { LauncherError, type Listeners } from "./session";
+
+/** Sends a request to the launcher of one master. @throws LauncherError */
+export type Ask = <Name extends RequestName>(
+  host: string,
+  request: Name,
+  params: ParamsOf<Name>,
+  listeners?: Listeners<Name>,
+) => Promise<ResultOf<Name>>;
+
+/** What one master has answered. */
+export type Answer<Result> =
+  | { readonly host: string; readonly result: Result; readonly error?: undefined }
+  | { readonly host: string; readonly result?: undefined; readonly error: LauncherError };
+
+type Call<Name extends RequestName> = [request: Name, params: ParamsOf<Name>, listeners?: Listeners<Name>];
+
+/** The launchers of a cluster. Each master keeps the definitions on its own, so a change goes to all, and a question to any. */
+export class Masters {
+  constructor(
+    public readonly hosts: readonly string[],
+    public readonly on: Ask,
+  ) {}
+
+  /**
+   * Asks the first master that can be reached. If the connection is lost, it asks the next one.
+   *
+   * @throws LauncherError with the last one's code, and the messages of all that were asked
+   */
+  public async any<Name extends RequestName>(...call: Call<Name>): Promise<ResultOf<Name>> {
+    const errors: LauncherError[] = [];
+    for (const host of this.hosts) {
+      const answer = await this.answerOf(host, call);
+      if (answer.error === undefined) return answer.result;
+      errors.push(answer.error);
+      if (!answer.error.isMissed) break;
+    }
+    throw joined(errors);
+  }
+
+  /** Asks all masters at once, and returns the result or the error of each. */
+  public each<Name extends RequestName>(...call: Call<Name>): Promise<Answer<ResultOf<Name>>[]> {
+    return Promise.all(this.hosts.map((host) => this.answerOf(host, call)));
+  }
+
+  /**
+   * Asks all masters at once, and returns the results, and the masters that could not be reached.
+   *
+   * @throws LauncherError if none could be reached, or the request has failed on one
+   */
+  public async all<Name extends RequestName>(
+    ...call: Call<Name>
+  ): Promise<{ results: ResultOf<Name>[]; missed: string[] }> {
+    const answers = await this.each(...call);
+    const errors = answers.flatMap(({ error }) => error ?? []);
+    const failures = errors.filter(({ isMissed }) => !isMissed);
+    if (failures.length > 0) throw joined(failures);
+    if (errors.length === answers.length) throw joined(errors);
+    const results = answers.flatMap((answer) => (answer.error === undefined ? [answer.result] : []));
+    return { results, missed: errors.map(({ host }) => host) };
+  }
+
+  /** The same masters with the leader first, if it answers, and last those that could not be reached. */
+  public async leaderFirst(): Promise<Masters> {
+    if (this.hosts.length === 1) return this;
+    const missed: string[] = [];
+    const inOrder = (...first: string[]): Masters =>
+      this.only([...new Set([...first, ...this.hosts.filter((host) => !missed.includes(host)), ...missed])]);
+    for (const host of this.hosts) {
+      const { result, error } = await this.answerOf(host, ["is-leading", {}]);
+      if (result) return inOrder(host);
+      if (error?.isMissed) missed.push(host);
+    }
+    return inOrder();
+  }
+
+  /** Some of the masters, in this order. They keep their sessions. */
+  public only(hosts: readonly string[]): Masters {
+    return new Masters(hosts, this.on);
+  }
+
+  private async answerOf<Name extends RequestName>(
+    host: string,
+    call: Call<Name>,
+  ): Promise<Answer<ResultOf<Name>>> {
+    try {
+      return { host, result: await this.on(host, ...call) };
+    } catch (error) {
+      if (error instanceof LauncherError) return { host, error };
+      throw error;
+    }
+  }
+}
+
+function joined(errors: readonly LauncherError[]): LauncherError {
+  const last = errors.at(-1);
+  if (last === undefined) return new LauncherError("", "unreachable", "the cluster has no master");
+  const text = errors.map(({ host, message }) => `${host}: ${message}`).join("; ");
+  return new LauncherError(
+    last.host,
+    last.code,
+    last.isMissed ? `no master could be reached: ${text}` : text,
+  );
+}

@@ -1,0 +1,144 @@
+import { FORMAT } from "../../../lib/contracts/format";
+import type { EventOf, ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/requests";
+import type { ErrorCode, LauncherMessage, RequestMessage } from "../../../lib/contracts/requests/messages";
+
+/** Why a request has no answer. */
+export type ConnectionFault =
+  /** The login has failed. The request was not sent. */
+  | "unreachable"
+  /** The master has no launcher with this interface. The request was not sent. */
+  | "no-launcher"
+  /** The connection has ended after the request was sent. The launcher finishes what it has received. */
+  | "lost";
+
+export class LauncherError extends Error {
+  constructor(
+    public readonly host: string,
+    public readonly code: ErrorCode | ConnectionFault,
+    message: string,
+  ) {
+    super(message);
+  }
+
+  /** Whether the connection is at fault, and not the launcher. */
+  public get isMissed(): boolean {
+    return this.code === "unreachable" || this.code === "lost";
+  }
+}
+
+export interface Listeners<Name extends RequestName> {
+  readonly onEvent?: (event: EventOf<Name>, host: string) => void;
+  /** Gets the lines that the launcher writes for people. */
+  readonly onLog?: (line: string, host: string) => void;
+}
+
+/** The lines to and from `bin/api` on a master. */
+export interface Channel {
+  write(text: string): void;
+  /** Ends the input. */
+  close(): void;
+  /** Whether the channel keeps this process alive. */
+  hold?(isHeld: boolean): void;
+}
+
+export interface ChannelListener {
+  line(text: string): void;
+  /** Called once, after the last line. `failed` means that the entry point itself has ended. */
+  ended(fault: "unreachable" | "no-launcher" | "failed", message: string): void;
+}
+
+export type OpenChannel = (host: string, to: ChannelListener) => Channel;
+
+interface Pending {
+  readonly line: string;
+  readonly listeners: Listeners<never>;
+  readonly resolve: (result: never) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** A session with the launcher of one master. Its requests run concurrently. */
+export class Session {
+  private readonly channel: Channel;
+  private readonly pending = new Map<number, Pending>();
+  private lastId = 0;
+  private isReady = false;
+  private end?: LauncherError;
+
+  constructor(
+    public readonly host: string,
+    open: OpenChannel,
+  ) {
+    this.channel = open(host, {
+      line: (text) => this.receive(text),
+      ended: (fault, message) => {
+        const code = this.isReady && fault !== "failed" ? "lost" : fault;
+        this.fail(new LauncherError(host, code, message));
+      },
+    });
+  }
+
+  public get isIdle(): boolean {
+    return this.pending.size === 0;
+  }
+
+  /** @throws LauncherError */
+  public ask<Name extends RequestName>(
+    request: Name,
+    params: ParamsOf<Name>,
+    listeners: Listeners<Name> = {},
+  ): Promise<ResultOf<Name>> {
+    if (this.end !== undefined) return Promise.reject(this.end);
+    const message: RequestMessage = { id: ++this.lastId, format: FORMAT, request, params };
+    const line = `${JSON.stringify(message)}\n`;
+    return new Promise((resolve, reject) => {
+      this.pending.set(message.id, { line, listeners, resolve, reject });
+      this.channel.hold?.(true);
+      if (this.isReady) this.channel.write(line);
+    });
+  }
+
+  /** Requests without an answer fail as `lost`. */
+  public close(): void {
+    this.channel.close();
+    this.fail(new LauncherError(this.host, "lost", "the session was closed"));
+  }
+
+  private receive(text: string): void {
+    const message = messageIn(text);
+    if (message === undefined) return;
+    if ("ready" in message) {
+      this.isReady = true;
+      // The process that had the session before may have read half a line.
+      return this.channel.write(["\n", ...[...this.pending.values()].map(({ line }) => line)].join(""));
+    }
+    const id = message.id ?? 0;
+    const pending = this.pending.get(id);
+    if (pending === undefined) return;
+    try {
+      if ("event" in message) return pending.listeners.onEvent?.(message.event as never, this.host);
+      if ("log" in message) return pending.listeners.onLog?.(message.log, this.host);
+      if ("error" in message) throw new LauncherError(this.host, message.error.code, message.error.message);
+      pending.resolve(message.result as never);
+    } catch (error) {
+      pending.reject(error);
+    }
+    this.pending.delete(id);
+    this.channel.hold?.(!this.isIdle);
+  }
+
+  private fail(error: LauncherError): void {
+    this.end ??= error;
+    for (const { reject } of this.pending.values()) reject(error);
+    this.pending.clear();
+    this.channel.hold?.(false);
+  }
+}
+
+/** Undefined for the greeting of a login shell, and for a line that was cut off. */
+function messageIn(line: string): LauncherMessage | undefined {
+  try {
+    return line.startsWith("{") ? (JSON.parse(line) as LauncherMessage) : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,44 @@
+import type { Ask } from "./masters";
+import { type OpenChannel, Session } from "./session";
+
+/** How long a session without requests stays open, in milliseconds. After a longer pause, its launcher may have been replaced. */
+const IDLE_MS = 5_000;
+
+/** Sends requests through one session with each master. It opens a new one when that has ended. Nobody needs to close them. */
+export function overSessions(open: OpenChannel): Ask {
+  const sessions = new Map<string, Session>();
+  const idle = new Map<Session, { readonly since: number; readonly timer: NodeJS.Timeout }>();
+
+  const drop = (session: Session): void => {
+    if (sessions.get(session.host) === session) sessions.delete(session.host);
+    idle.delete(session);
+    session.close();
+  };
+
+  const sessionWith = async (host: string): Promise<Session> => {
+    const known = sessions.get(host);
+    const rest = known && idle.get(known);
+    if (known !== undefined && rest !== undefined) {
+      clearTimeout(rest.timer);
+      idle.delete(known);
+      // A request cannot be repeated safely, so it must not be the one to find that Ctrl-C or a reboot has ended the connection.
+      if (performance.now() - rest.since > IDLE_MS) drop(known);
+      else await known.ask("ping", {}).catch(() => drop(known));
+    }
+    const session = sessions.get(host) ?? new Session(host, open);
+    sessions.set(host, session);
+    return session;
+  };
+
+  return async (host, request, params, listeners) => {
+    const session = await sessionWith(host);
+    try {
+      return await session.ask(request, params, listeners);
+    } finally {
+      if (session.isIdle && !idle.has(session)) {
+        const timer = setTimeout(() => (session.isIdle ? drop(session) : idle.delete(session)), IDLE_MS);
+        idle.set(session, { since: performance.now(), timer: timer.unref() });
+      }
+    }
+  };
+}
