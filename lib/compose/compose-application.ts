@@ -84,14 +84,15 @@ function warnOfUnusedKeys(scope: Construct, props: ComposeApplicationProps, plan
 function keepLiveData(
   scope: Construct,
   { cluster, abandonedData: abandoned }: ComposeApplicationProps,
-  { services, variables, unsetSecrets }: ApplicationPlan,
+  plan: ApplicationPlan,
   volume: IVolume | undefined,
 ): void {
   const launcher = Launcher.of(cluster);
-  keepVariables(launcher, scope, variables, unsetSecrets);
-  for (const planned of services)
+  keepVariables(launcher, scope, plan);
+  for (const planned of plan.services)
     DataRecord.of(launcher).services.set(planned.service.taskName, {
-      ...serviceData(planned, volume, variables),
+      ...serviceData(planned, volume, plan.variables),
+      application: plan.applicationName,
       abandoned,
     });
 }

@@ -20,6 +20,8 @@ export interface DataMount extends DataFolder {
 /** Where a service or a job keeps its data. The state has a list of these, so it is a stored format. */
 export interface ServiceData {
   readonly task: string;
+  /** The name of its Compose application. */
+  readonly application?: string;
   readonly isJob?: boolean;
   /** Whether it is a `MesosTask` or a `MesosJob`, and no Compose service. */
   readonly isTask?: boolean;
@@ -45,7 +47,8 @@ export interface DataLoss {
   /** The service after the deploy, and before it. */
   readonly task: string;
   readonly formerTask: string;
-  /** Its kind after the deploy, as in `ServiceData`. */
+  /** These three are as in `ServiceData`, after the deploy. */
+  readonly application?: string;
   readonly isTask?: boolean;
   readonly isJob?: boolean;
   /** Empty for the unknown paths of an image's `VOLUME`. */
@@ -73,6 +76,15 @@ export function recordedServices(input: unknown, list: "services" | "removed" = 
     : [];
 }
 
+/** The value for `RECORD_KEY`: JSON in which Terraform finds no template, and no character to normalize. The order does not change it. */
+export function recordText(services: Iterable<ServiceData>, removed: Iterable<ServiceData>): string {
+  const sorted = (list: Iterable<ServiceData>) => [...list].sort((a, b) => (a.task < b.task ? -1 : 1));
+  return JSON.stringify({ services: sorted(services), removed: sorted(removed) }).replace(
+    /[$%#]|[^ -~]/g,
+    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
+}
+
 /**
  * The losses to which the user has not agreed. A service that is only removed has none: its data waits for its return. But a new service
  * with a mount at the same path counts as its new name.
@@ -90,8 +102,7 @@ export function dataLosses(
     if (same !== undefined) return lossesOf(withImageOf(old, same), same, before, after);
     const isContinued = ({ path, from }: DataLoss) =>
       added.some((one) => isSame(from, folderAt(mountAt(one, path), path)));
-    return added
-      .filter((one) => dataPaths(one).some((path) => dataPaths(old).includes(path)))
+    return successorsOf(old, added)
       .flatMap((one) => lossesOf(old, one, before, after))
       .filter((loss) => loss.to !== undefined && !isContinued(loss));
   });
@@ -100,9 +111,21 @@ export function dataLosses(
     if (now) losses.push(...lossesOf(old, now, before, after).filter((loss) => isWaiting(loss, before)));
   }
   // One folder cannot take the place of two, or the reverse.
-  const isAmbiguous = ({ entry }: DataLoss) =>
-    losses.some(({ entry: other }) => other && (other[0] === entry?.[0]) !== (other[1] === entry?.[1]));
+  const isAmbiguous = ({ entry, application }: DataLoss) =>
+    losses
+      .filter((other) => other.application === application)
+      .some(({ entry: other }) => other && (other[0] === entry?.[0]) !== (other[1] === entry?.[1]));
   return losses.map((loss) => (isAmbiguous(loss) ? { ...loss, entry: undefined } : loss));
+}
+
+/** The new services that may be a removed one under another name: those of its own application, if there are any. */
+function successorsOf(old: ServiceData, added: readonly ServiceData[]): ServiceData[] {
+  const alike = added.filter((one) => dataPaths(one).some((path) => dataPaths(old).includes(path)));
+  // Records of earlier formats name no application, but it begins the name of each task.
+  const closeness = ({ application }: ServiceData) =>
+    application && old.task.startsWith(`${application}-`) ? application.length : 0;
+  const closest = Math.max(...alike.map(closeness));
+  return alike.filter((one) => closeness(one) === closest);
 }
 
 /** The image of a task that has declared its `VOLUME` disposable was not looked up, so it counts as the same as the new one. */
@@ -136,8 +159,22 @@ function lossesOf(
     // The user returns to a folder that was given up, so the newer one is hardly wanted.
     const isReturn = to !== undefined && old.abandoned?.includes(nameOf(to));
     const entry = was && is && !isReturn ? entryFor(was, is, path, before, after) : undefined;
-    const { task, isTask, isJob } = now;
-    return [{ task, formerTask: old.task, isTask, isJob, path, from, to, isOfImage, isUncertain, entry }];
+    const { task, application, isTask, isJob } = now;
+    return [
+      {
+        task,
+        formerTask: old.task,
+        application,
+        isTask,
+        isJob,
+        path,
+        from,
+        to,
+        isOfImage,
+        isUncertain,
+        entry,
+      },
+    ];
   });
   // With a mount, the user has said where the container has its data.
   return losses
@@ -249,6 +286,25 @@ export function lossText(all: readonly DataLoss[]): string {
   // `move-data` refuses all other losses, so they must be settled first.
   const isMove = all.every(isMovable);
   const losses = all.filter((loss) => isMovable(loss) === isMove);
+  const owners = [...new Set(losses.map(ownerOf))];
+  const move = "To keep the data, run this instead of the deploy:\n  npx cdktf-mesos move-data --with-edits";
+  return [
+    ...owners.flatMap((owner) =>
+      adviceFor(
+        owner,
+        losses.filter((loss) => ownerOf(loss) === owner),
+      ),
+    ),
+    ...(isMove ? [move] : []),
+  ].join("\n");
+}
+
+/** The construct whose properties settle a loss. */
+function ownerOf({ task, application, isTask, isJob }: DataLoss): string {
+  return isTask ? `the ${isJob ? "job" : "task"} ${task}` : `the ComposeApplication ${application}`;
+}
+
+function adviceFor(owner: string, losses: readonly DataLoss[]): string[] {
   const list = (items: readonly string[]) => [...new Set(items)].join(", ");
   const entries = losses.flatMap(({ entry }) => entry?.map((one) => JSON.stringify(one)).join(": ") ?? []);
   // The new service may be another program, which must not get that folder.
@@ -259,21 +315,13 @@ export function lossText(all: readonly DataLoss[]): string {
   // A volume of the program's own may be deleted with its mount.
   const isKept = ({ from, isTask, isOfImage }: DataLoss) => from !== undefined && (!isTask || isOfImage);
   const stays = losses.every(isKept) ? ", which stays in the volume" : "";
-  const owners = new Set(
-    losses.map(({ task, isTask, isJob }) =>
-      isTask ? `the ${isJob ? "job" : "task"} ${task}` : "the ComposeApplication",
-    ),
-  );
-  const owner = [...owners].join(" and ");
   const keep = `${purpose}, add this to ${owner}:\n  dataFolders: { ${list(entries)} }`;
-  const move = "To keep the data, run this instead of the deploy:\n  npx cdktf-mesos move-data --with-edits";
   return [
     ...new Set(losses.map(lossLine)),
     ...(entries.length > 0 ? [keep] : []),
     `To continue without the data${stays}, add this to ${owner}:`,
     `  abandonedData: [${list(losses.map((loss) => JSON.stringify(consentFor(loss))))}]`,
-    ...(isMove ? [move] : []),
-  ].join("\n");
+  ];
 }
 
 function lossLine(loss: DataLoss): string {

@@ -30,6 +30,8 @@ export interface ResourceMetadata {
   readonly amendments?: readonly RelatedTasks[];
   /** It declares the aliases of all applications on the masters. */
   readonly declaresAliases?: true;
+  /** It records which variables the Compose application with these tasks has. */
+  readonly variablesOf?: readonly string[];
   /** It records the format of this cluster. `oldest` names the `terraform_data` whose trigger shows whether the cluster is new. */
   readonly formatOf?: { readonly cluster: string; readonly oldest: string };
 }

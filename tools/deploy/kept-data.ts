@@ -16,9 +16,12 @@ import type { Answers } from "./summary/declarations";
 import { askMasters } from "./summary/masters";
 import { stoppedBy } from "./summary/tasks";
 
+/** Whether a deploy installs a task of a cluster. */
+type IsDeployed = (task: string, cluster: string | undefined) => boolean;
+
 /** @throws Error with the ways to go on, if the plan has a loss to which the user has not agreed */
-export async function refuseLostData(planned: PlannedStack): Promise<void> {
-  const losses = await lostData(planned);
+export async function refuseLostData(planned: PlannedStack, isDeployed?: IsDeployed): Promise<void> {
+  const losses = await lostData(planned, askMasters, isDeployed);
   if (losses.length > 0) throw new Error(lossText(losses));
 }
 
@@ -38,6 +41,7 @@ export function dataRecords(template: Template): string[] {
 export async function lostData(
   planned: PlannedStack,
   ask = askMasters,
+  isDeployed: IsDeployed = () => true,
 ): Promise<(DataLoss & { cluster?: string })[]> {
   if (planned.plan === undefined) return [];
   const changes = changesOf(planned.plan, planned.template);
@@ -54,13 +58,13 @@ export async function lostData(
       answers ??= await ask(planned);
       const { definition: live, isJob } = answers.get(cluster)?.get(name) ?? {};
       if (live === undefined) continue;
-      refuseUnset(live, now);
+      if (isDeployed(name, cluster)) refuseUnset(live, now);
       before.push({ ...liveData(name, live, now, after), isJob });
     }
     const removed = recordedServices(record.before?.input, "removed");
     losses.push(...dataLosses(before, after, removed).map((loss) => ({ ...loss, cluster })));
   }
-  return losses;
+  return losses.filter(({ task, cluster }) => isDeployed(task, cluster));
 }
 
 /** @throws Error if a live task has secrets whose values are missing now */

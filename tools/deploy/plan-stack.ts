@@ -6,6 +6,7 @@ import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 import type { Choice } from "./chosen-services";
 import { refuseLostData } from "./kept-data";
 import { planPart, planUnstarted } from "./part";
+import { withoutRefusals } from "./part/records";
 import { withAwaited } from "./part/stack-part";
 import { findPulls } from "./pull";
 import type { Session } from "./session";
@@ -44,11 +45,16 @@ export class StackPlanner {
   /**
    * The plan of the whole stack, from its state alone.
    *
-   * @throws Error if a service would lose its data
+   * @throws Error if a service would lose its data, unless only a part is deployed: `completed` checks that
    */
   public async first(runner: StackRunner, signal = this.session.stop.signal): Promise<PlannedStack> {
     if (this.options.start !== false) this.moves.askEarly(runner);
-    const planned = await runner.plan(false, signal, [], this.isPart(runner) ? [] : this.repaired(runner));
+    if (this.isPart(runner)) {
+      const lenient = withoutRefusals(runner.template);
+      if (lenient === undefined) return runner.plan(false, signal);
+      return { ...(await runner.planVariant(lenient, {}, signal)), template: runner.template };
+    }
+    const planned = await runner.plan(false, signal, [], this.repaired(runner));
     await refuseLostData(planned);
     return planned;
   }

@@ -254,16 +254,16 @@ export class StackRunner {
   }
 
   /**
-   * Makes a plan from a changed copy of the stack, after a plan of the stack itself. A saved plan contains its configuration, so `apply`
-   * needs no copy.
+   * Makes a plan from a changed copy of the stack. A saved plan contains its configuration, so `apply` needs no copy.
    *
    * @throws TerraformFailure
    */
-  public planVariant(
+  public async planVariant(
     template: Template,
     { targets, replaced }: PlanScope,
     signal: AbortSignal,
   ): Promise<PlannedStack> {
+    await this.prepare(signal);
     return inVariantFolder(this.folder, template, async (folder) => {
       this.variantFolder = folder;
       try {
@@ -317,7 +317,8 @@ export class StackRunner {
 
   private start(args: readonly string[], options: Omit<RunOptions, "folder">): Promise<TerraformRun> {
     const { folder, variantFolder } = this;
-    const chdir = variantFolder === undefined ? [] : [`-chdir=${variantFolder}`];
+    // What `init` writes must outlast the copy.
+    const chdir = variantFolder === undefined || args[0] === "init" ? [] : [`-chdir=${variantFolder}`];
     return runTerraform([...chdir, ...args], { environment: this.options.environment, ...options, folder });
   }
 

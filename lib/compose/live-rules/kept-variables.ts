@@ -2,21 +2,20 @@ import type { Construct } from "constructs";
 import { sha256 } from "../../private/hash";
 import { TerraformData } from "../../private/terraform-data";
 import { terraformLiteral } from "../../private/terraform-literal";
-import type { VariableUse } from "../reading/used-variables";
+import { withMetadata } from "../../private/with-metadata";
+import type { ApplicationPlan } from "../planning/plan";
 import { missingVariablesText } from "../../contracts/data-losses";
 
 /**
  * Records which variables of an application have values, and stops a plan that lacks one of them. Terraform keeps the old entry of each missing variable,
- * so the condition can read it. A destroy passes.
+ * so the condition can read it. Unset secrets stop even the first plan. A destroy passes.
  *
  * @param launcher the record is a part of the cluster, so that a deploy of one service writes it too
- * @param unsetSecrets variables that stop even the first plan
  */
 export function keepVariables(
   launcher: Construct,
   { node }: Construct,
-  variables: ReadonlyMap<string, VariableUse>,
-  unsetSecrets: readonly string[],
+  { services, variables, unsetSecrets }: ApplicationPlan,
 ): void {
   const missing = [...variables].filter(([, { state }]) => state === "missing").map(([name]) => name);
   const entries = missing.map((name) => `try(self.input.${keyOf(name)}, "")`);
@@ -34,7 +33,7 @@ export function keepVariables(
     ...(missing.length > 0 ? [check] : []),
     ...(unsetSecrets.length > 0 ? [secretsCheck] : []),
   ];
-  new TerraformData(launcher, `Variables-${node.addr.slice(-8)}`, {
+  const record = new TerraformData(launcher, `Variables-${node.addr.slice(-8)}`, {
     input: Object.fromEntries(
       [...variables].map(([name, { state }]) => [keyOf(name), state === "set" ? terraformLiteral(name) : ""]),
     ),
@@ -42,6 +41,7 @@ export function keepVariables(
       lifecycle: { ignoreChanges: missing.map((name) => `input.${keyOf(name)}`), postcondition },
     }),
   });
+  withMetadata(record, () => ({ variablesOf: services.map(({ service }) => service.taskName) }));
 }
 
 /** Terraform wraps all lines but the indented ones. */

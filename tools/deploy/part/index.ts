@@ -3,6 +3,7 @@ import { COMMAND } from "../../terminal/command-name";
 import { plural } from "../../terminal/plural";
 import type { Plan } from "../../terraform/plan";
 import type { PlannedStack, StackRunner } from "../../terraform/stack-runner";
+import { refuseLostData } from "../kept-data";
 import { askMasters, type DeployPlan, summarize, type Summary } from "../summary";
 import { type Change, changesOf } from "../summary/changes";
 import type { Answers } from "../summary/declarations";
@@ -59,7 +60,7 @@ export async function planUnstarted(
 
 /**
  * @param replaced resources to replace, as far as these services need them
- * @throws Error if the services cannot be deployed without a change that takes others down
+ * @throws Error if the services would lose data, or cannot be deployed without a change that takes others down
  */
 export async function planPart(
   runner: StackRunner,
@@ -68,11 +69,14 @@ export async function planPart(
   signal: AbortSignal,
 ): Promise<DeployPlan> {
   const { planned, changes, tasks, included, applications = [], starts = true } = whole;
+  const isIncluded = (task: string, cluster: string | undefined) =>
+    included.some(({ name, resource }) => name === task && resource.cluster === cluster);
+  await refuseLostData(planned, isIncluded);
   const answers = whole.answers ?? (await askMasters(planned));
   const summary = summarize(planned, answers);
   const { leaving, orphans } = removalsOf(applications, changes, tasks, answers);
   const isOwn = (item: Item) =>
-    included.some(({ name, resource }) => name === item.name && resource.cluster === item.cluster) ||
+    isIncluded(item.name, item.cluster) ||
     leaving.some(({ name, teardown }) => name === item.name && teardown.cluster === item.cluster);
   const items = [...summary.services, ...summary.jobs, ...summary.routes, ...summary.access];
   const waiting = items.filter((item) => item.addresses.length > 0 && !isOwn(item));

@@ -22,6 +22,7 @@ import { labelOf } from "../summary/settings";
 import { changedTriggers, type Job, type Leaving, stoppedBy, type Tasks } from "../summary/tasks";
 import { applicationOf } from "./applications";
 import { blockOf, dependenciesOf, withDependents, withNeeds } from "./dependencies";
+import { limitDataRecord } from "./records";
 
 /** Resources through which clients reach a service, although it does not wait for them. */
 const FRONT = /^aws_(?:lb|route53_record|acm_|(?:vpc_)?security_group)/;
@@ -101,15 +102,41 @@ export function stackPart(
     // All tasks share the resource that stops them, which would bring along the IAM roles of all.
     if (block !== undefined && stoppedBy(change) !== undefined)
       block.depends_on &&= listOf(block.depends_on).filter((one) => !String(one).startsWith("aws_iam_role"));
-    if (block === undefined || change.action === undefined) continue;
     const names = included.flatMap(({ name, resource }) => (resource.cluster === change.cluster ? name : []));
-    const { amendments, declaresAliases } = metadata.get(change.address) ?? {};
+    const { amendments, declaresAliases, variablesOf } = metadata.get(change.address) ?? {};
+    if (variablesOf?.every((name) => !names.includes(name))) blocks.delete(change.address);
+    if (block === undefined || change.action === undefined) continue;
+    const removed = leaving.flatMap(({ name, teardown }) =>
+      teardown.cluster === change.cluster ? name : [],
+    );
+    limitDataRecord(block, change, [...names, ...removed]);
     if (hasPending && amendments) limitAmendments(block, change, withRelated(names, amendments));
     if (hasPending && declaresAliases) limitAliases(block, included);
     if (leaving.some(({ teardown }) => teardown === change)) limitBuilds(block, images.filter(isUsed));
     else limitTeardown(block, change, names);
   }
 
+  const { needed, held } = scopeOf(template, changes, { own, others, hasPending, starts });
+  const launchers = [...needed].filter((address) => metadata.get(address)?.amendments !== undefined);
+  keepOutputs(template, launchers);
+  // With the unchanged resources, because Terraform only writes an output if all that it reads is a target.
+  return { template, needed, targets: [...blocks.keys()].filter((address) => !held.has(address)) };
+}
+
+/** The addresses of the included tasks and of all others, and two parameters of `stackPart`. */
+interface Division {
+  readonly own: ReadonlySet<string>;
+  readonly others: ReadonlySet<string>;
+  readonly hasPending: boolean;
+  readonly starts: boolean;
+}
+
+/** The resources that the included tasks need, and those that must wait for a later deploy. */
+function scopeOf(
+  template: Template,
+  changes: readonly Change[],
+  { own, others, hasPending, starts }: Division,
+): Record<"needed" | "held", ReadonlySet<string>> {
   const dependencies = dependenciesOf(template);
   const [needed, ofOthers] = [withNeeds(dependencies, own), withNeeds(dependencies, others)];
   const following = withDependents(dependencies, own);
@@ -123,14 +150,13 @@ export function stackPart(
   const left = changes.filter(
     (one) => one.action !== undefined && !needed.has(blockOf(one.address)) && !comesAlong(one),
   );
-  const held = withDependents(
-    dependencies,
-    left.map(({ address }) => blockOf(address)),
-  );
-  const launchers = [...needed].filter((address) => metadata.get(address)?.amendments !== undefined);
-  keepOutputs(template, launchers);
-  // With the unchanged resources, because Terraform only writes an output if all that it reads is a target.
-  return { template, needed, targets: [...blocks.keys()].filter((address) => !held.has(address)) };
+  return {
+    needed,
+    held: withDependents(
+      dependencies,
+      left.map(({ address }) => blockOf(address)),
+    ),
+  };
 }
 
 /** Terraform leaves out an output that reads no target, such as the addresses of hosts of your own. Commands need ours. */

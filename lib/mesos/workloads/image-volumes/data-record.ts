@@ -12,6 +12,7 @@ import {
   lossText,
   RECORD_KEY,
   recordedServices,
+  recordText,
   type ServiceData,
 } from "../../../contracts/data-losses";
 import type { TaskVolume } from "../task-properties/task-volume";
@@ -38,7 +39,9 @@ export class DataRecord extends TerraformData {
     private readonly removed = new Map<string, ServiceData>(),
   ) {
     super(launcher, ID, {
-      input: { [RECORD_KEY]: Lazy.stringValue({ produce: () => textOf(services, removed) }) },
+      input: {
+        [RECORD_KEY]: Lazy.stringValue({ produce: () => recordText(services.values(), removed.values()) }),
+      },
       dependsOn: launcher.upload(),
     });
     // A deploy that reaches no master, or that an agent refuses, changes no service. The next one must make the same comparison.
@@ -59,7 +62,7 @@ export class DataRecord extends TerraformData {
   private refuse(losses: readonly DataLoss[]): void {
     // `cdktf deploy` can lose the end of Terraform's output.
     Annotations.of(this).addWarning(`a deploy will be refused: ${lossText(losses)}`);
-    const condition = `\${sha256(self.input.${RECORD_KEY}) == "${sha256(textOf(this.services, this.removed))}"}`;
+    const condition = `\${sha256(self.input.${RECORD_KEY}) == "${sha256(recordText(this.services.values(), this.removed.values()))}"}`;
     this.lifecycle = {
       ignoreChanges: ["input"],
       postcondition: [{ condition, errorMessage: terraformLiteral(lossText(losses)) }],
@@ -81,16 +84,4 @@ export function programMounts(volumes: readonly TaskVolume[] = []): DataMount[] 
     folder,
     isReadOnly,
   }));
-}
-
-/** JSON in which Terraform finds no template, and no character to normalize. The order of the file does not change it. */
-function textOf(
-  services: ReadonlyMap<string, ServiceData>,
-  removed: ReadonlyMap<string, ServiceData>,
-): string {
-  const sorted = (list: Iterable<ServiceData>) => [...list].sort((a, b) => (a.task < b.task ? -1 : 1));
-  return JSON.stringify({ services: sorted(services.values()), removed: sorted(removed.values()) }).replace(
-    /[$%#]|[^ -~]/g,
-    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
 }
