@@ -1,6 +1,6 @@
 // @ts-check
 // Builds each program of machines into one file: `node launcher/bundle.js LIB/mesos/launcher` writes the launcher there, and the others
-// to LIB/machine/bundles. JavaScript, because every program that synthesizes a cluster from a clone loads it.
+// to LIB/machine/bundles. It also builds the steps of provisioners. JavaScript, because every program that synthesizes a cluster from a clone loads it.
 const { spawnSync } = require("node:child_process");
 const { createHash } = require("node:crypto");
 const fs = require("node:fs");
@@ -17,11 +17,19 @@ const PROGRAMS = {
   registry: "agent/registry/main.ts",
 };
 const SOURCES = ["launcher", "agent", SCRIPTS, "lib/contracts", "tsconfig.json"];
+const LOCAL_SCRIPTS = "lib/mesos/ssh/local-scripts";
+const STEP_SOURCES = [
+  ...["cluster-client", "ssh-keys", "system", "terminal"].map((folder) => `tools/${folder}`),
+  "lib/contracts",
+];
 const ESBUILD_MANIFEST = require.resolve("esbuild/package.json");
+/** Ubuntu 22.04 has this version. */
+const ON_MACHINES = { name: "the launcher", sources: SOURCES, target: "node12.22" };
+const STEPS = { name: "the steps", sources: STEP_SOURCES, target: "node20.9" };
 const KEEP_MS = 24 * 3600 * 1000;
 
 /**
- * A folder like `lib` with only the bundles and the launcher's scripts. It is built once for each state of the sources.
+ * A folder like `lib` with only the bundles and the scripts beside them. It is built once for each state of the sources.
  *
  * @returns {string}
  */
@@ -35,6 +43,7 @@ function builtFolder() {
   try {
     const launcher = join(draft, "mesos/launcher");
     fs.cpSync(join(REPOSITORY, SCRIPTS), launcher, { recursive: true });
+    fs.cpSync(join(REPOSITORY, LOCAL_SCRIPTS), join(draft, "mesos/ssh/local-scripts"), { recursive: true });
     // In a process of its own, because esbuild leaves a thread and a child behind.
     const { status, stderr } = spawnSync(process.execPath, [__filename, launcher], { encoding: "utf8" });
     if (status !== 0) throw new Error(`the launcher cannot be built: ${stderr.trim()}`);
@@ -77,7 +86,7 @@ function removeOld(cache) {
 
 function sourcesHash() {
   const hash = createHash("sha256").update(fs.readFileSync(ESBUILD_MANIFEST));
-  for (const file of SOURCES.flatMap(filesOf))
+  for (const file of [...new Set([...SOURCES, ...STEP_SOURCES, LOCAL_SCRIPTS])].flatMap(filesOf))
     hash.update(`\0${file}\0`).update(fs.readFileSync(join(REPOSITORY, file)));
   return hash.digest("hex").slice(0, 32);
 }
@@ -100,8 +109,9 @@ function filesOf(path) {
  * @param {Record<string, string>} entryPoints
  * @param {string} outdir
  * @param {boolean} isLean whether to leave out blanks: a group that AWS scales pays for the size of its files
+ * @param {{ name: string, sources: string[], target: string }} kind
  */
-function bundle(entryPoints, outdir, isLean) {
+function bundle(entryPoints, outdir, isLean, { name, sources, target } = ON_MACHINES) {
   const { metafile } = require("esbuild").buildSync({
     absWorkingDir: REPOSITORY,
     entryPoints,
@@ -111,15 +121,14 @@ function bundle(entryPoints, outdir, isLean) {
     lineLimit: isLean ? 200 : 0,
     bundle: true,
     platform: "node",
-    // Ubuntu 22.04 has this version.
-    target: "node12.22",
+    target,
     metafile: true,
     logLevel: "silent",
   });
-  const known = new Set(SOURCES.flatMap(filesOf));
+  const known = new Set(sources.flatMap(filesOf));
   const others = Object.keys(metafile.inputs).filter((file) => !known.has(file));
   if (others.length > 0)
-    throw new Error(`the launcher must import only from ${SOURCES.join(", ")}, got ${others.join(", ")}`);
+    throw new Error(`${name} must import only from ${sources.join(", ")}, got ${others.join(", ")}`);
 }
 
 module.exports = { builtFolder };
@@ -136,6 +145,11 @@ if (require.main === module) {
       true,
     );
     bundle({ backup: "agent/backups/main.ts" }, join(folder, "../../machine/backup-bundle"), true);
+    const local = join(folder, "../ssh/local-scripts");
+    bundle({ main: "tools/cluster-client/steps/main.ts" }, join(local, "steps"), false, STEPS);
+    // The project around the stack's folder may declare its files to be ES modules.
+    fs.writeFileSync(join(local, "steps/package.json"), '{ "type": "commonjs" }\n');
+    fs.cpSync(join(REPOSITORY, "tools/cluster-client/bin/close-logins"), join(local, "bin/close-logins"));
   } catch (error) {
     process.stderr.write(`${/** @type {Error} */ (error).message}\n`);
     process.exitCode = 1;

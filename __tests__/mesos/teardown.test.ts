@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack, TerraformVariable } from "cdktf";
 
+import { bundledLibrary } from "../../lib/machine/programs";
 import { directoryHash } from "../../lib/machine/script-directory";
 import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
 import { MesosJob } from "../../lib/mesos/workloads/jobs/mesos-job";
@@ -10,7 +11,7 @@ import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { type Block, configurationOf } from "../support/template";
 
-const SCRIPTS = directoryHash(join(__dirname, "../../lib/mesos/ssh/local-scripts"));
+const SCRIPTS = directoryHash(join(bundledLibrary(), "mesos/ssh/local-scripts"));
 
 const COMMAND = `TERRAFORM_PID=$PPID bash "\${path.module}/assets/MesosLocalScripts/${SCRIPTS}/bin/on-masters"`;
 

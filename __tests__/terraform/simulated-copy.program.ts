@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { DataResource, LocalBackend, TerraformStack } from "cdktf";
-import { SIMULATED_SHELL, SIMULATED_VARIABLE } from "../../lib/private/simulated-shell";
+import { SIMULATED_VARIABLE } from "../../lib/contracts/simulated-shell";
+import { SIMULATED_SHELL } from "../../lib/private/simulated-shell";
 import { importedCluster } from "../support/stacks";
 import { describeTerraform, type TerraformProject, terraformProject } from "../support/terraform";
 

@@ -1,7 +1,5 @@
+import { SIMULATED_VARIABLE } from "../contracts/simulated-shell";
 import { shellWord } from "./shell-word";
-
-/** Environment variable that is set in shells and commands of a rehearsal or lab. The AWS CLI asks the real AWS there too. */
-export const SIMULATED_VARIABLE = "SIMULATED_AWS_ACCOUNT";
 
 /** Terraform variable that is true in the same places. Only the stacks of a simulation's copy declare it. */
 export const SIMULATED_SHELL = "simulated_shell";

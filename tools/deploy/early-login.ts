@@ -7,11 +7,11 @@ import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { withKeyAgents } from "../cluster-client/ssh/key-agent";
 import { bastionLogin, machineLogin, otherKeyFiles } from "../cluster-client/ssh/login";
 import { socketIn } from "../cluster-client/ssh/sharing";
-import { recordsFolder, sshArgs } from "../cluster-client/ssh/ssh-args";
+import { recordsFolder } from "../cluster-client/ssh/records";
+import { sshArgs } from "../cluster-client/ssh/ssh-args";
 import { declaredClusters, type LoginOptions } from "../cluster-client/state-copy/declared-clusters";
 import { needsAgent, readKey } from "../ssh-keys/read-key";
-import { findHeld } from "../ssh-keys/user-agents";
-import { ignoresAgents } from "../terraform/stack-agent";
+import { findHeld, ignoresAgents } from "../ssh-keys/user-agents";
 
 /** How long after their start a command still waits for these logins, in milliseconds. */
 const LOGIN_MS = 3_000;

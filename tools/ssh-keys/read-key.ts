@@ -20,7 +20,7 @@ export interface Key {
   readonly path: string;
   /** The text of a readable key. */
   readonly text?: string;
-  /** Bytes that contain the public half of another key, if that is known. */
+  /** Bytes that contain the public half, if that is known. */
   readonly known?: Buffer;
 }
 
@@ -30,7 +30,7 @@ export function expandHome(file: string): string {
 }
 
 /**
- * Reads a key file, or else `FILE.pub`, as ssh does. `agent-key.sh` in the library does the same where Terraform runs.
+ * Reads a key file, or else `FILE.pub`, as ssh does.
  *
  * @returns undefined if there is no key
  */
@@ -39,13 +39,12 @@ export function readKey(file: string): Key | undefined {
   const path = fs.existsSync(named) ? named : `${named}.pub`;
   const content = textOf(path);
   const packed = content.replace(/\s/g, "");
-  if (LOCKED.test(packed)) {
-    // OpenSSH's form does not encrypt the public half
-    const known =
-      bytesIn(packed, /OPENSSHPRIVATEKEY-----([^-]+)/) ?? bytesIn(textOf(`${path}.pub`), PUBLIC_KEY);
-    return { kind: "locked", path, known };
-  }
-  if (packed.includes("PRIVATEKEY-----")) return { kind: "readable", path, text: cleaned(content) };
+  // OpenSSH's form does not encrypt the public half
+  const half = () =>
+    bytesIn(packed, /OPENSSHPRIVATEKEY-----([^-]+)/) ?? bytesIn(textOf(`${path}.pub`), PUBLIC_KEY);
+  if (LOCKED.test(packed)) return { kind: "locked", path, known: half() };
+  if (packed.includes("PRIVATEKEY-----"))
+    return { kind: "readable", path, text: cleaned(content), known: half() };
   const known = bytesIn(content, PUBLIC_KEY);
   return known && { kind: "public", path, known };
 }

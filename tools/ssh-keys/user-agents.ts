@@ -3,10 +3,22 @@ import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { SIMULATED_VARIABLE } from "../../lib/contracts/simulated-shell";
 import { expandHome, type Key, PUBLIC_KEY, textOf } from "./read-key";
 
 /** Time limit for an agent's list of keys, in milliseconds. A password manager may wait until it is unlocked. */
 const TIME_LIMIT_MS = 60_000;
+
+/** Lists the sockets of the user's agents for the steps, one a line. */
+export const USER_AGENTS_VARIABLE = "CDKTF_MESOS_USER_AGENTS";
+
+/** Tests set this variable, so that a rehearsal or the lab uses their ssh-agent. */
+const TEST_AGENT = "CDKTF_MESOS_TEST_AGENT";
+
+/** Whether this is a simulation, whose own key replaces those of the user. */
+export function ignoresAgents(): boolean {
+  return Boolean(process.env[SIMULATED_VARIABLE]) && !process.env[TEST_AGENT];
+}
 
 /** A key in an ssh-agent. */
 export interface HeldKey {
@@ -33,12 +45,16 @@ export function keysIn(socket: string | undefined): HeldKey[] {
 
 /** Whether an agent's key is that of a file. ssh-add names a key in PEM form after its file. */
 export function isSameKey({ known, path: file }: Key, { blob, comment }: HeldKey): boolean {
-  return known?.includes(blob) ?? comment === file;
+  const real = (one: string) => (fs.existsSync(one) ? fs.realpathSync(one) : one);
+  return known?.includes(blob) ?? real(comment) === real(file);
 }
 
 /** Asks one agent after another, until one has the key. */
-export function findHeld(key: Key): HeldKey | undefined {
-  for (const socket of userAgents(process.env)) {
+export function findHeld(
+  key: Key,
+  sockets: readonly (string | undefined)[] = userAgents(process.env),
+): HeldKey | undefined {
+  for (const socket of sockets) {
     const found = keysIn(socket).find((held) => isSameKey(key, held));
     if (found !== undefined) return found;
   }

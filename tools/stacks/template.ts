@@ -1,3 +1,5 @@
+import { type Step, stepIn } from "../../lib/contracts/step-format";
+
 /** A block of a synthesized stack: its arguments by their names. */
 export type Block = Readonly<Record<string, unknown>>;
 
@@ -73,6 +75,13 @@ export function blocksOf(value: unknown): Block[] {
 /** The provisioners of one type in the block of a resource. */
 export function provisionersIn(block: Block | undefined, type: "file" | "local-exec"): Block[] {
   return blocksOf(block?.provisioner).flatMap((one) => blocksOf(one[type]));
+}
+
+/** Our steps in the block of a resource. The texts in their inputs are templates. */
+export function stepsIn(block: Block | undefined): Step[] {
+  return provisionersIn(block, "local-exec").flatMap(({ environment }) =>
+    blocksOf(environment).flatMap((one) => stepIn(one, "template") ?? []),
+  );
 }
 
 /** The variables of each local script in the block of a resource. A change to them changes the block. */

@@ -1,8 +1,5 @@
-export {
-  requireSimulatedShell,
-  SIMULATED_SHELL,
-  SIMULATED_VARIABLE,
-} from "../../lib/private/simulated-shell";
+export { SIMULATED_VARIABLE } from "../../lib/contracts/simulated-shell";
+export { requireSimulatedShell, SIMULATED_SHELL } from "../../lib/private/simulated-shell";
 
 /**
  * Environment for programs of AWS: they get the keys with which the demo shop deploys. Without such keys, they find credentials as every

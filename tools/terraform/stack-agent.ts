@@ -2,13 +2,15 @@
 import { startRelay } from "../ssh-keys/agent-relay";
 import { holdKey, notHeld, type Prompt } from "../ssh-keys/hold-key";
 import { needsAgent, readKey, textOf } from "../ssh-keys/read-key";
-import { type HeldKey, keysIn, userAgents } from "../ssh-keys/user-agents";
+import {
+  type HeldKey,
+  ignoresAgents,
+  keysIn,
+  USER_AGENTS_VARIABLE,
+  userAgents,
+} from "../ssh-keys/user-agents";
 import { metadataOf } from "../stacks/resource-metadata";
 import type { Template } from "../stacks/template";
-import { SIMULATED_VARIABLE } from "./aws-environment";
-
-/** Tests set this variable, so that a rehearsal or the lab uses their ssh-agent. */
-const TEST_AGENT = "CDKTF_MESOS_TEST_AGENT";
 
 /** A run of Terraform that may log in to machines. */
 export interface AgentOptions {
@@ -19,14 +21,9 @@ export interface AgentOptions {
   readonly prompt?: Prompt;
 }
 
-/** Whether this is a simulation, whose own key replaces those of the user. */
-export function ignoresAgents(): boolean {
-  return Boolean(process.env[SIMULATED_VARIABLE]) && !process.env[TEST_AGENT];
-}
-
 /**
  * Environment with an agent that has the keys of a stack, and no others, unless Terraform can read them all. It also lists the user's own
- * agents for `agent-key.sh`, because only the state names the key of a host that is being removed.
+ * agents for the steps, because only the state names the key of a host that is being removed.
  *
  * @throws Error with the fix, if a key is in no agent and cannot be unlocked
  */
@@ -35,7 +32,7 @@ export async function agentEnvironment(
   { args, destroys, prompt }: AgentOptions,
 ): Promise<Record<string, string>> {
   if (ignoresAgents()) return {};
-  const own = { CDKTF_MESOS_USER_AGENTS: userAgents(process.env).join("\n") };
+  const own = { [USER_AGENTS_VARIABLE]: userAgents(process.env).join("\n") };
   const files = keyFilesOf(template, args);
   const keys = files.flatMap((file) => readKey(file) ?? []);
   if (!keys.some(needsAgent)) return own;

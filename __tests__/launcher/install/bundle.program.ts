@@ -16,7 +16,15 @@ describe("the launcher's bundle", () => {
 
   beforeEach(() => {
     clone = new Sandbox();
-    for (const path of ["launcher", "agent", "lib/mesos/launcher", "lib/contracts", "tsconfig.json"])
+    for (const path of [
+      "launcher",
+      "agent",
+      "lib/mesos/launcher",
+      "lib/mesos/ssh/local-scripts",
+      "lib/contracts",
+      "tools",
+      "tsconfig.json",
+    ])
       cpSync(join(REPOSITORY, path), clone.path(path), { recursive: true });
     // a copy, so that this clone has a cache of its own
     cpSync(join(REPOSITORY, "node_modules/esbuild"), clone.path("node_modules/esbuild"), { recursive: true });
@@ -40,6 +48,7 @@ describe("the launcher's bundle", () => {
   it.each([
     ["launcher/main.ts", "process.title = 'changed';"],
     ["agent/main.ts", "process.title = 'changed';"],
+    ["tools/cluster-client/steps/main.ts", "process.title = 'changed';"],
     [FORMAT, "Object.freeze(LABELS);"],
     ["lib/mesos/launcher/bin/fill-volumes", "# changed"],
   ])("is built again when %s changes", async (file, line) => {

@@ -2,7 +2,8 @@ import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import type { DeployedCluster } from "../../../tools/cluster-client/deployed-cluster";
-import { recordsFolder, sshArgs } from "../../../tools/cluster-client/ssh/ssh-args";
+import { recordsFolder } from "../../../tools/cluster-client/ssh/records";
+import { sshArgs } from "../../../tools/cluster-client/ssh/ssh-args";
 import {
   type DeclaredCluster,
   declaredClusters,
@@ -10,6 +11,7 @@ import {
 import { logInEarly } from "../../../tools/deploy/early-login";
 import { temporaryDirectory } from "../simulation/rehearsal/support";
 
+jest.mock("../../../tools/cluster-client/ssh/records");
 jest.mock("../../../tools/cluster-client/ssh/ssh-args");
 jest.mock("../../../tools/cluster-client/state-copy/declared-clusters");
 jest.mock("../../../tools/ssh-keys/user-agents");

@@ -3,11 +3,10 @@ import { join } from "node:path";
 import { type TerraformAsset, TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import { writableStackFolder, writeAtSynth } from "../../private/synth-output";
+import { bundledLibrary } from "../../machine/programs";
 import { scriptDirectory } from "../../machine/script-directory";
 
 const COPY_SETTINGS = "state-copy";
-
-const DIRECTORY = join(__dirname, "local-scripts");
 
 const stacksWithCopy = new WeakSet<TerraformStack>();
 
@@ -21,10 +20,15 @@ export function localScript(scope: Construct, name: string): string {
 
 /** Path of such a script in the folder of the stack. */
 export function localScriptFile(scope: Construct, name: string): string {
+  return localFile(scope, `bin/${name}`);
+}
+
+/** Path in the folder of the stack of the steps' bundle, or of a script. */
+export function localFile(scope: Construct, path: string): string {
   const stack = TerraformStack.of(scope);
   const id = "MesosLocalScripts";
   const files = stack.node.tryFindChild(id) ?? addScripts(stack, id);
-  return `${(files as TerraformAsset).path}/bin/${name}`;
+  return `${(files as TerraformAsset).path}/${path}`;
 }
 
 /** Command for a script that shares its logins with the other steps of this run of Terraform, which is the parent of the shell. */
@@ -43,7 +47,7 @@ export function writeCopySettings(stack: TerraformStack, lines: readonly string[
 
 /** With the settings of an earlier synth, the scripts would log in to masters that the stack no longer uses. */
 function addScripts(stack: TerraformStack, id: string): Construct {
-  const files = scriptDirectory(stack, id, DIRECTORY);
+  const files = scriptDirectory(stack, id, join(bundledLibrary(), "mesos/ssh/local-scripts"));
   writeAtSynth(files, (folder) => {
     if (!stacksWithCopy.has(stack)) rmSync(join(folder, COPY_SETTINGS), { force: true });
   });

@@ -1,11 +1,13 @@
-import type { ITerraformDependable, LocalExecProvisioner } from "cdktf";
+import { type ITerraformDependable, type LocalExecProvisioner, Token } from "cdktf";
 import type { Construct } from "constructs";
+import type { StoredAccess } from "../../contracts/step-access";
 import { TerraformData } from "../../private/terraform-data";
 import { declaredKey } from "./declared-key";
 import { bastionEntry, declaredHosts, machineList } from "./host-keys";
 import { localScript, sharingScript } from "./local-scripts";
-import type { MesosHost } from "./mesos-host";
+import { hasOwnLogin, type MesosHost } from "./mesos-host";
 import type { ResolvedSshAccess } from "./ssh-access";
+import { machineAccess } from "./step";
 
 /** Properties for `onDestroy`. */
 export interface OnDestroyProps {
@@ -15,7 +17,9 @@ export interface OnDestroyProps {
   /** Directory on the machines with the scripts to run there, in its folder `bin`. */
   readonly root: string;
   /** The local script that logs in to the machines, and its arguments. */
-  readonly command: string;
+  readonly command?: string;
+  /** Takes the place of `command`: `localStep`s with `storedAccess` and `stored` in their input. */
+  readonly steps?: readonly LocalExecProvisioner[];
   /** Whether that script shares its logins with other steps. */
   readonly sharesLogins?: boolean;
   /** More environment of that script. */
@@ -51,8 +55,43 @@ export function onDestroy(scope: Construct, id: string, props: OnDestroyProps): 
       root: props.root,
     },
     dependsOn: [...(props.dependsOn ?? [])],
-    provisioners: props.forget ? undefined : [...before, destroyStep(scope, props)],
+    provisioners: props.forget
+      ? undefined
+      : [...before, ...(props.steps?.map(atDestroy) ?? [destroyStep(scope, props)])],
   });
+}
+
+/** Makes a step run when its resource is destroyed. */
+export function atDestroy(step: LocalExecProvisioner): LocalExecProvisioner {
+  return { ...step, when: "destroy" };
+}
+
+/** A value in the input of such a resource: `root`, or one of `own`. */
+export function stored(name: string): string {
+  return `\${self.output.${name}}`;
+}
+
+/** The input with which a step of such a resource logs in. */
+export function storedAccess(scope: Construct, ssh: ResolvedSshAccess): StoredAccess {
+  const key = declaredKey(scope, ssh.privateKeyFile);
+  const hosts = ssh.hosts
+    ?.filter(hasOwnLogin)
+    .map((machine) => ({ ...machineAccess(machine), record: undefined }))
+    .filter((machine) => !Object.values(machine).some(Token.isUnresolved));
+  return {
+    stored: {
+      hosts: stored("hosts"),
+      user: stored("user"),
+      port: stored("port"),
+      key_file: stored("key_file"),
+      bastion: stored("bastion"),
+      bastion_port: stored("bastion_port"),
+    },
+    keyFile: key.SSH_KEY_DECLARED,
+    keyVariable: key.SSH_KEY_VARIABLE,
+    hosts,
+    gone: ssh.gone,
+  };
 }
 
 type StepProps = Pick<OnDestroyProps, "ssh" | "command" | "sharesLogins" | "environment">;
@@ -80,7 +119,7 @@ export function destroyStep(scope: Construct, props: StepProps): LocalExecProvis
   };
 }
 
-function localCommand(scope: Construct, { command, sharesLogins }: StepProps): string {
+function localCommand(scope: Construct, { command = "", sharesLogins }: StepProps): string {
   const [script = "", ...args] = command.split(" ");
   return [(sharesLogins ? sharingScript : localScript)(scope, script), ...args].join(" ");
 }

@@ -1,12 +1,10 @@
-import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { PUBLIC_KEYS_FOLDER } from "../../../lib/contracts/file-paths";
 import { holdKey, notHeld, ownPrompt } from "../../ssh-keys/hold-key";
 import { expandHome, needsAgent, readKey } from "../../ssh-keys/read-key";
-import type { HeldKey } from "../../ssh-keys/user-agents";
+import { type HeldKey, ignoresAgents } from "../../ssh-keys/user-agents";
 import { warn } from "../../terminal/print";
-import { ignoresAgents } from "../../terraform/stack-agent";
 import type { DeployedCluster, KeyAgent } from "../deployed-cluster";
 import { otherKeyFiles } from "./login";
 
@@ -25,15 +23,16 @@ async function agentFor(file: string): Promise<KeyAgent | undefined> {
   if (key === undefined || (needsAgent(key) && ignoresAgents())) return undefined;
   const held = await holdKey(key, ownPrompt());
   if (held !== undefined)
-    return { socket: held.socket, identity: needsAgent(key) ? publicFile(held) : undefined };
+    return { socket: held.socket, identity: needsAgent(key) ? writeIdentity(file, held) : undefined };
   // ssh may still log in, with the keychain of macOS or another key of its configuration
   if (needsAgent(key) && !warned.has(file)) warn(notHeld(key));
   warned.add(file);
   return undefined;
 }
 
-function publicFile({ blob, line }: HeldKey): string {
-  const file = expandHome(`~/${PUBLIC_KEYS_FOLDER}/${createHash("sha256").update(blob).digest("hex")}.pub`);
+/** Writes the public key by which ssh and Terraform choose among the keys of an agent, where `agentIdentity` in the library expects it. */
+export function writeIdentity(keyFile: string, { line }: HeldKey): string {
+  const file = expandHome(`~/${PUBLIC_KEYS_FOLDER}/${keyFile.replaceAll("/", "+")}.pub`);
   fs.mkdirSync(path.dirname(file), { recursive: true });
   fs.writeFileSync(`${file}.${process.pid}`, `${line}\n`);
   fs.renameSync(`${file}.${process.pid}`, file);

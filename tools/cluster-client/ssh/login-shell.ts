@@ -10,8 +10,8 @@ export interface Run {
 }
 
 /** Exit code if ssh succeeded, but the command did not run. After a syntax error, fish 3.6 exits with 0. */
-const RAN_NOTHING = 254;
-const NO_SHELL =
+export const RAN_NOTHING = 254;
+export const NO_SHELL =
   "the login succeeded, but the command did not run; give this user an ordinary login shell: chsh";
 
 /** A command line that runs a sh command in any login shell. */

@@ -11,6 +11,12 @@ export interface Login {
   readonly record: string;
 }
 
+/** The way to a machine. */
+export interface Route {
+  readonly machine: Login;
+  readonly bastion?: Login;
+}
+
 /** The login to a machine: its own values, or else those of the cluster. */
 export function machineLogin(cluster: DeployedCluster, host: string): Login {
   const own = cluster.ownLogins?.get(host);
@@ -23,10 +29,7 @@ export function machineLogin(cluster: DeployedCluster, host: string): Login {
   };
 }
 
-/**
- * The login to the bastion itself. Its host key is in the record in which the scripts of a deploy look for it, see
- * `ssh_bastion_name` in `lib/mesos/ssh/local-scripts/lib/ssh.sh`.
- */
+/** The login to the bastion itself. Its record has the port in its name, because each forwarded port may lead to another bastion. */
 export function bastionLogin(
   cluster: Pick<DeployedCluster, "user" | "privateKeyFile">,
   bastion: Bastion,

@@ -10,7 +10,7 @@ import type { DeployedCluster } from "../deployed-cluster";
 import { NotDeployed } from "../not-deployed";
 import { endingErrors } from "./end-errors";
 import { hasBegun, ownOutput, readableLine, type Run } from "./login-shell";
-import { socketIn, stopSharing } from "./sharing";
+import { NO_SOCKET, socketIn, stopSharing } from "./sharing";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "./ssh-args";
 
 /** Result of a command on a host. */
@@ -30,7 +30,6 @@ interface SessionOptions {
   readonly talk?: (ssh: ChildProcessWithoutNullStreams) => Promise<string>;
 }
 
-const NO_SOCKET = /^(?:unix_listener|muxserver_listen)/m;
 const PROXY_ENDED = /Connection closed by UNKNOWN|_exchange_identification: Connection closed/;
 
 /** The sockets that a session is opening. */

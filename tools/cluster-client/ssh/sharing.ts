@@ -17,12 +17,29 @@ import type { Login } from "./login";
 export type Sharing = "own" | "join" | "open" | "detached";
 
 /** Options with which ssh shares nothing. */
-const UNSHARED = ["ControlMaster=no", "ControlPath=none"];
+export const UNSHARED = ["ControlMaster=no", "ControlPath=none"];
 
-const CLOSE_LOGINS = path.join(__dirname, "../bin/close-logins");
+export const CLOSE_LOGINS = path.join(__dirname, "../bin/close-logins");
 
 /** How long a connection without sessions stays open, in seconds. */
 const IDLE_SEC = 60;
+
+/** Options with which ssh opens the shared connection, if that is missing. */
+export const OPENING = ["ControlMaster=auto", `ControlPersist=${IDLE_SEC}`];
+
+/** ssh could not create its socket, and has run nothing. */
+export const NO_SOCKET = /^(?:unix_listener|muxserver_listen)/m;
+
+/** Names a file in which a command lists its connections for the steps of Terraform, each as a line with tabs. */
+export const LENT_LOGINS = "CDKTF_MESOS_SSH_LOGINS";
+export type LentLogin = [
+  socket: string,
+  address: string,
+  record: string,
+  user: string,
+  port: string,
+  keyFile: string,
+];
 
 /** Paths of the sockets, by login and by the kind of ssh that opens them. */
 const sockets = new Map<string, string>();
@@ -35,8 +52,7 @@ export function sharingOptions(login: Login, sharing: Sharing): { options: strin
   const open = openSocket(login, sharing);
   const socket = open ?? (sharing === "join" ? undefined : socketFor(login, sharing));
   if (socket === undefined) return { options: UNSHARED, isOpen: false };
-  const role =
-    sharing === "join" ? ["ControlMaster=no"] : ["ControlMaster=auto", `ControlPersist=${IDLE_SEC}`];
+  const role = sharing === "join" ? ["ControlMaster=no"] : OPENING;
   return { options: [...role, `ControlPath=${socket}`], isOpen: open !== undefined };
 }
 
@@ -81,7 +97,7 @@ function lineOf({ address, record, user, port, keyFile }: Login): string {
   return [address, record, user, port, keyFile].join("\t");
 }
 
-/** Chooses the path of a socket, and lists it for `lib/mesos/ssh/local-scripts/lib/sharing.sh`. Undefined if /tmp is not writable. */
+/** Chooses the path of a socket, and lists it for the steps. Undefined if /tmp is not writable. */
 function socketFor(login: Login, opener: Sharing): string | undefined {
   const key = `${opener} ${lineOf(login)}`;
   if (sockets.has(key)) return sockets.get(key);
@@ -89,7 +105,7 @@ function socketFor(login: Login, opener: Sharing): string | undefined {
     folder ??= createFolder();
     const [socket, list] = [`${folder}/${sockets.size}.socket`, `${folder}/logins`];
     fs.appendFileSync(list, `${socket}\t${lineOf(login)}\n`);
-    process.env.CDKTF_MESOS_SSH_LOGINS = list;
+    process.env[LENT_LOGINS] = list;
     sockets.set(key, socket);
     return socket;
   } catch {

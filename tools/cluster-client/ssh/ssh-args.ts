@@ -1,11 +1,16 @@
 import * as fs from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
-import { HOST_KEYS_FOLDER } from "../../../lib/contracts/file-paths";
-import type { DeployedCluster } from "../deployed-cluster";
+import type { DeployedCluster, KeyAgent } from "../deployed-cluster";
 import { proxyOption } from "./bastion";
-import { bastionLogin, type Login, machineLogin } from "./login";
-import { type Sharing, sharingOptions } from "./sharing";
+import { bastionLogin, type Login, machineLogin, type Route } from "./login";
+import {
+  keysKnownToUser,
+  recordedKeys,
+  recordFile,
+  recordLines,
+  recordsFolder,
+  replaceFile,
+} from "./records";
+import { type Sharing, sharingOptions, UNSHARED } from "./sharing";
 import { takeTurn } from "./turns";
 
 /** Exit code of ssh itself; any other is the command's. */
@@ -15,28 +20,91 @@ export const SSH_COULD_NOT_CONNECT = 255;
  * Options that override those settings of the user's ssh configuration that would change a command. The route to a host is still
  * taken from that configuration.
  */
-const OWN_OPTIONS = [
+const COMMAND_OPTIONS = [
   "RemoteCommand=none",
   "RequestTTY=auto",
   "PermitLocalCommand=no",
   "ForwardAgent=no",
-  "GlobalKnownHostsFile=/dev/null",
+  "ConnectTimeout=10",
 ];
 
+/** sntrup761 takes a tenth of a second of the processor for each login. */
+const STEP_OPTIONS = ["KexAlgorithms=-sntrup761x25519-sha512*", "ConnectTimeout=15"];
+
 /**
- * Arguments for ssh. Use them at once, because this waits for a turn if the host limits connections. The host's key is checked
- * against the one recorded by Terraform or at our first connection.
+ * The kinds of key in the order in which Terraform asks for them.
+ *
+ * @see https://github.com/golang/crypto/blob/master/ssh/common.go
  */
+const TERRAFORM_KINDS =
+  "ecdsa-sha2-nistp256,ecdsa-sha2-nistp384,ecdsa-sha2-nistp521,rsa-sha2-512,rsa-sha2-256,ssh-ed25519";
+
+/** The file against which ssh checks a host key. If it is not strict, ssh writes the first key that it sees there. */
+export interface KnownHosts {
+  readonly file: string;
+  readonly isStrict: boolean;
+}
+
+/**
+ * The record of a machine. While there is none, the keys that `~/.ssh/known_hosts` has for it take its place. They are not recorded, so
+ * that the user can still correct that file.
+ *
+ * @param firstKey file that gets the key of an unknown machine
+ */
+export function knownHostsOf(login: Login, firstKey = recordFile(login.record)): KnownHosts {
+  fs.mkdirSync(recordsFolder(), { recursive: true });
+  const file = recordFile(login.record);
+  if (fs.statSync(file, { throwIfNoEntry: false })?.size) return { file, isStrict: true };
+  const keys = keysKnownToUser(login);
+  if (keys.length === 0) return { file: firstKey, isStrict: false };
+  replaceFile(`.known/${login.record}`, recordLines(login.record, keys));
+  return { file: recordFile(`.known/${login.record}`), isStrict: true };
+}
+
+/** Arguments for the ssh of a command. Use them at once, because this waits for a turn if the host limits connections. */
 export function sshArgs(cluster: DeployedCluster, host: string, sharing: Sharing = "join"): string[] {
+  const argsOf = (login: Login, more: readonly string[] = []) => {
+    const agent = cluster.keyAgents?.get(login.keyFile);
+    const known = knownHostsOf(login);
+    // Only a new login records a host key.
+    const shared = sharingOptions(login, known.isStrict ? sharing : "own");
+    if (!shared.isOpen) takeTurn(recordsFolder(), login.record);
+    const options = [...shared.options, ...COMMAND_OPTIONS, ...more];
+    return ["-i", agent?.identity ?? login.keyFile, ...loginArgs(login, agent, known, options)];
+  };
   const machine = machineLogin(cluster, host);
   const bastion = cluster.bastion && bastionLogin(cluster, cluster.bastion);
   const isDirect = bastion === undefined || isSameServer(bastion, machine);
-  return loginArgs(
-    cluster,
-    machine,
-    sharing,
-    isDirect ? [] : [proxyOption(loginArgs(cluster, bastion, sharing))],
-  );
+  return argsOf(machine, isDirect ? [] : [proxyOption(argsOf(bastion))]);
+}
+
+/** How the ssh of a step connects. */
+export interface StepLogin {
+  readonly agents: ReadonlyMap<string, KeyAgent>;
+  readonly knownHosts: KnownHosts;
+  /** File for the messages of ssh itself. */
+  readonly log: string;
+  /** Options for a shared connection. */
+  readonly sharing?: readonly string[];
+}
+
+/**
+ * Arguments for the ssh of a step. Like Terraform, it ignores the user's configuration. It never reads a key file: ssh is particular about
+ * line ends and permissions, and would also use the files beside it.
+ */
+export function stepArgs({ machine, bastion }: Route, step: StepLogin): string[] {
+  const { agents, knownHosts, log, sharing = UNSHARED } = step;
+  const agent = agents.get(machine.keyFile);
+  const options = [
+    ...sharing,
+    ...STEP_OPTIONS,
+    `IdentityFile=${agent?.identity === undefined ? "none" : `"${agent.identity}"`}`,
+    ...(knownHosts.isStrict ? [] : [`HostKeyAlgorithms=${TERRAFORM_KINDS}`]),
+    ...(bastion
+      ? [proxyOption(stepArgs({ machine: bastion }, { agents, log, knownHosts: knownHostsOf(bastion) }))]
+      : []),
+  ];
+  return ["-F", "none", "-E", log, ...loginArgs(machine, agent, knownHosts, options)];
 }
 
 /**
@@ -44,55 +112,34 @@ export function sshArgs(cluster: DeployedCluster, host: string, sharing: Sharing
  * machine on the bastion than here, and another user or key may be allowed only from inside.
  */
 function isSameServer(bastion: Login, machine: Login): boolean {
+  const keysOf = ({ record }: Login) => recordedKeys(record).map(({ base64 }) => base64);
   return (
     !/^(?:localhost$|127\.|::1$)/.test(machine.address) &&
     (["address", "port", "user", "keyFile"] as const).every((part) => bastion[part] === machine[part]) &&
-    hostKeysOf(machine).some((key) => hostKeysOf(bastion).includes(key))
+    keysOf(machine).some((key) => keysOf(bastion).includes(key))
   );
 }
 
-function hostKeysOf({ record }: Login): string[] {
-  const file = path.join(recordsFolder(), record);
-  return fs.existsSync(file) ? (fs.readFileSync(file, "utf8").match(/ AAAA\S+/g) ?? []) : [];
-}
-
-/** Folder of the recorded host keys. */
-export function recordsFolder(): string {
-  return path.join(os.homedir(), HOST_KEYS_FOLDER);
-}
-
 function loginArgs(
-  cluster: DeployedCluster,
-  login: Login,
-  sharing: Sharing,
-  more: readonly string[] = [],
+  { address, port, user, record }: Login,
+  agent: KeyAgent | undefined,
+  { file, isStrict }: KnownHosts,
+  more: readonly string[],
 ): string[] {
-  const { address, port, user, keyFile, record: name } = login;
-  const agent = cluster.keyAgents?.get(keyFile);
-  const records = recordsFolder();
-  const record = path.join(records, name);
-  fs.mkdirSync(records, { recursive: true });
-  const isRecorded = fs.existsSync(record);
-  // Only a new login records a host key.
-  const shared = sharingOptions(login, isRecorded ? sharing : "own");
-  if (!shared.isOpen) takeTurn(records, name);
   const options = [
     "BatchMode=yes",
-    // Without IdentitiesOnly, ssh tries the ssh-agent's key before key files.
+    // ssh must offer only this key: a server may end the connection, or ban you, after a few wrong ones.
     `IdentitiesOnly=${agent === undefined || agent.identity !== undefined ? "yes" : "no"}`,
     ...(agent === undefined ? [] : [`IdentityAgent="${agent.socket}"`]),
-    ...shared.options,
-    ...OWN_OPTIONS,
-    "ConnectTimeout=10",
     // a machine that loses power or reboots may not close its connections
     "ServerAliveInterval=15",
     "ServerAliveCountMax=4",
     "LogLevel=ERROR",
-    `StrictHostKeyChecking=${isRecorded ? "yes" : "accept-new"}`,
-    `UserKnownHostsFile="${record}"`,
-    `HostKeyAlias=${name}`,
+    "GlobalKnownHostsFile=/dev/null",
+    `StrictHostKeyChecking=${isStrict ? "yes" : "accept-new"}`,
+    `UserKnownHostsFile="${file}"`,
+    `HostKeyAlias=${record}`,
     ...more,
   ];
-  const all = options.flatMap((option) => ["-o", option]);
-  return ["-i", agent?.identity ?? keyFile, "-p", port, ...all, `${user}@${address}`];
+  return ["-p", port, ...options.flatMap((option) => ["-o", option]), `${user}@${address}`];
 }

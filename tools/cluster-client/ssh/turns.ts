@@ -1,33 +1,57 @@
+/**
+ * Turns for machines that limit connections. `ufw limit ssh` refuses the sixth connection from an address within 30 seconds, and all that
+ * follow until there is a pause. Terraform's uploads make none, so all that connects from this computer takes turns.
+ */
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { TURN_MS } from "../../../lib/contracts/ssh-sessions";
 
+/** Printed by `ASK_LIMIT`. */
+export const LIMITS = "limits connections";
+
+/** A sh command that prints `LIMITS` on such a machine. */
+export const ASK_LIMIT = `grep -qs ^ENABLED=yes /etc/ufw/ufw.conf && sudo -n grep -qs "^### tuple ### limit" /etc/ufw/user.rules && echo ${LIMITS}`;
+
+/** Notes whether a machine limits connections. */
+export function noteLimit(records: string, name: string, isLimited: boolean): void {
+  const turns = path.join(records, ".turns", name);
+  if (isLimited) fs.mkdirSync(turns, { recursive: true });
+  else fs.rmSync(turns, { recursive: true, force: true });
+}
+
 /**
- * Waits for a turn to connect, if a deploy from this computer has noted that the machine limits connections, as by `ufw limit ssh`.
+ * Reserves turns to connect, if a deploy from this computer has noted that the machine limits connections.
  *
  * @param records folder with the host keys
  * @param name name of the machine there
+ * @returns the time until the first turn, in milliseconds
  */
-export function takeTurn(records: string, name: string): void {
+export function reserveTurns(records: string, name: string, count = 1): number {
   const turns = path.join(records, ".turns", name);
-  if (!fs.existsSync(turns)) return;
+  if (!fs.existsSync(turns)) return 0;
   const now = Date.now();
-  let turn = Math.floor(now / TURN_MS);
+  const present = Math.floor(now / TURN_MS);
   for (const old of fs.readdirSync(turns)) {
-    if (Number(old) < turn) fs.rmSync(path.join(turns, old), { recursive: true, force: true });
+    if (Number(old) < present) fs.rmSync(path.join(turns, old), { recursive: true, force: true });
   }
-  while (!isFree(path.join(turns, String(turn)))) turn++;
-  const wait = turn * TURN_MS - now;
+  const taken: number[] = [];
+  for (let turn = present; taken.length < count; turn++)
+    if (isFree(path.join(turns, String(turn)))) taken.push(turn);
+  return Math.max(0, Math.min(...taken) * TURN_MS - now);
+}
+
+/** Blocks the process until its turn. */
+export function takeTurn(records: string, name: string): void {
+  const wait = reserveTurns(records, name);
   if (wait > 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, wait);
 }
 
-/** Takes a turn by creating its directory, which only one process can do. */
+/** Takes a turn by creating its directory, which only one process can do. Without the folder, the limit has just been lifted. */
 function isFree(turn: string): boolean {
   try {
     fs.mkdirSync(turn);
     return true;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "EEXIST") return false;
-    throw error;
+    return (error as NodeJS.ErrnoException).code !== "EEXIST";
   }
 }

@@ -2,11 +2,19 @@ import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { withKeyAgents } from "../../cluster-client/ssh/key-agent";
 import { machineLogin } from "../../cluster-client/ssh/login";
+import {
+  expectedKeys,
+  expireRecord,
+  type HostKey,
+  isOnAws,
+  ownersOf,
+  recordedKeys,
+  writeRecord,
+} from "../../cluster-client/ssh/records";
 import { confirm } from "../../deploy/apply";
 import { COMMAND } from "../../terminal/command-name";
 import { print, warn } from "../../terminal/print";
 import { type Machine, machineAt, machinesOf, namedMachine, refusedMachine } from "./machines";
-import { expireRecord, type HostKey, ownersOf, recordedKeys, writeRecord } from "./records";
 import { kindOf, shownKeys } from "./shown-keys";
 
 export interface AcceptOptions {
@@ -42,7 +50,7 @@ export async function acceptChangedKeys(
   const unused = new Set(fingerprints);
   const problems: string[] = [];
   for (const machine of machinesOf(declared)) {
-    const recorded = recordedKeys(machineLogin(machine.cluster, machine.host).record);
+    const recorded = expectedKeys(machineLogin(machine.cluster, machine.host));
     const keys: HostKey[] = [];
     try {
       for (const key of shownKeys(machine, recorded)) {
@@ -84,11 +92,12 @@ async function chosenMachines(
 }
 
 async function accept(machine: Machine, fingerprint: string | undefined): Promise<void> {
-  const { record } = machineLogin(machine.cluster, machine.host);
-  const recorded = recordedKeys(record);
+  const login = machineLogin(machine.cluster, machine.host);
+  const [{ record }, recorded] = [login, expectedKeys(login)];
   const key = keyOf(machine, recorded, fingerprint);
   if (isKnown(machine, recorded, key, fingerprint !== undefined)) {
-    expireRecord(record);
+    if (recordedKeys(record).length > 0) expireRecord(record);
+    else writeRecord(record, [key]);
     return print(`${machine.name} has the recorded host key, ${key.fingerprint}`);
   }
   await replaceKey(machine, recorded, key, fingerprint !== undefined);
@@ -109,7 +118,8 @@ async function replaceKey(
     howToCheck(record, key).forEach(print);
     await ask();
   }
-  writeRecord(record, key);
+  // Only the key that the user has checked. The next deploy adds the others, over a connection that this one verifies.
+  writeRecord(record, [key]);
   print(`The key of ${machine.name} is recorded on this computer.`);
 }
 
@@ -169,10 +179,6 @@ async function ask(): Promise<void> {
   await confirm("Does the machine show the new fingerprint?", {}, new AbortController().signal).catch(() => {
     throw new Error("not confirmed, so the record is unchanged");
   });
-}
-
-function isOnAws(record: string): boolean {
-  return /^i-[0-9a-f]+$/.test(record);
 }
 
 function described(key: HostKey): string {

@@ -1,10 +1,9 @@
 /** Finds the machines that the user means, without a login to them. */
-import * as fs from "node:fs";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { nodeNames } from "../../cluster-client/nodes";
 import type { Bastion } from "../../cluster-client/ssh/bastion";
 import { bastionLogin, type Login, machineLogin } from "../../cluster-client/ssh/login";
-import { refusalFile } from "./records";
+import { refusedRoute } from "../../cluster-client/ssh/records";
 
 /** A machine, and the way to it. */
 export interface Machine {
@@ -39,11 +38,11 @@ export function namedMachine(cluster: DeployedCluster, wanted: string): Machine 
 
 /** A machine that a deploy has refused. The outputs lack it if it is new, and have another address if it has moved. */
 export function refusedMachine(record: string): Machine | undefined {
-  if (!isRecordName(record) || !fs.existsSync(refusalFile(record))) return undefined;
-  const lines = fs.readFileSync(refusalFile(record), "utf8").split("\n");
-  const [address = "", port = "", user = "", host, bastionPort, bastionUser, keyFile = ""] = lines;
-  const bastion = host ? { host, port: Number(bastionPort), user: bastionUser } : undefined;
-  return loneMachine({ address, port, user, keyFile, record }, bastion);
+  const route = isRecordName(record) ? refusedRoute(record) : undefined;
+  const via = route?.bastion;
+  return (
+    route && loneMachine(route.machine, via && { host: via.address, port: Number(via.port), user: via.user })
+  );
 }
 
 /** @throws Error if the name cannot be that of a record */

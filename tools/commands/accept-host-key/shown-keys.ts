@@ -3,10 +3,10 @@ import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { explainedRefusal, WITHOUT_LOGIN } from "../../cluster-client/ssh/changed-host-key";
-import { recordsFolder, sshArgs } from "../../cluster-client/ssh/ssh-args";
+import { type HostKey, recordedKeys, recordsFolder } from "../../cluster-client/ssh/records";
+import { sshArgs } from "../../cluster-client/ssh/ssh-args";
 import { printable } from "../../terminal/printable";
 import type { Machine } from "./machines";
-import { type HostKey, recordedKeys } from "./records";
 
 /** The kinds of keys, as in the names of their files, with their algorithms. */
 const ALGORITHMS = {

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { askHostKinds, type HostAnswer } from "../../cluster-client/machines/host-kinds";
 import { runScript } from "../../cluster-client/ssh/run";
-import { recordsFolder } from "../../cluster-client/ssh/ssh-args";
+import { recordsFolder } from "../../cluster-client/ssh/records";
 import type { DeployedVolume } from "../../cluster-client/volumes/deployed-volumes";
 import type { Content, Losses, RecordedHost } from "./losses";
 

@@ -3,7 +3,8 @@ import * as os from "node:os";
 import { join } from "node:path";
 import type { DeployedCluster } from "../../../../tools/cluster-client/deployed-cluster";
 import type { Bastion } from "../../../../tools/cluster-client/ssh/bastion";
-import { recordsFolder, sshArgs } from "../../../../tools/cluster-client/ssh/ssh-args";
+import { recordsFolder } from "../../../../tools/cluster-client/ssh/records";
+import { sshArgs } from "../../../../tools/cluster-client/ssh/ssh-args";
 import { temporaryDirectory } from "../../simulation/rehearsal/support";
 
 jest.mock("node:os", () => ({ ...jest.requireActual<object>("node:os"), homedir: jest.fn() }));

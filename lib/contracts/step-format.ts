@@ -1,0 +1,45 @@
+/** How the input of a step travels in the environment of its `local-exec` provisioner. */
+import type { StepInputs, StepName } from "./step-inputs";
+
+/** A step with its input. */
+export type Step = {
+  [Name in StepName]: { readonly name: Name; readonly input: StepInputs[Name] };
+}[StepName];
+
+/** Prefix of all variables of a step. They may have secrets. */
+export const STEP_VARIABLE = "CDKTF_MESOS_STEP";
+
+/** Takes the place of a value that only Terraform knows, and that is no text. It holds a template for that value in JSON. */
+export interface JsonTemplate {
+  readonly $json: string;
+}
+
+/**
+ * The environment for a step: one variable with JSON, and one for each text that Terraform evaluates, because its result may need escapes.
+ */
+export function stepEnvironment(step: { name: StepName; input: unknown }): Record<string, string> {
+  const templates = new Map<string, string>();
+  const json = JSON.stringify(step, (_, value: unknown) => {
+    if (typeof value !== "string" || !/[$%]\{/.test(value)) return value;
+    if (!templates.has(value)) templates.set(value, `${STEP_VARIABLE}_${templates.size}`);
+    return { $text: templates.get(value) };
+  });
+  return { [STEP_VARIABLE]: json, ...Object.fromEntries([...templates].map(([text, name]) => [name, text])) };
+}
+
+/**
+ * The step in an environment, if there is one.
+ *
+ * @param source `template` for a provisioner in `cdk.tf.json`: its texts are not evaluated, and it may have a `JsonTemplate`
+ */
+export function stepIn(
+  environment: Readonly<Record<string, unknown>>,
+  source: "process" | "template",
+): Step | undefined {
+  const json = environment[STEP_VARIABLE];
+  if (typeof json !== "string") return undefined;
+  return JSON.parse(json, (_, value: { $text?: string; $json?: string } | null) => {
+    if (value?.$text !== undefined) return environment[value.$text];
+    return value?.$json !== undefined && source === "process" ? (JSON.parse(value.$json) as unknown) : value;
+  }) as Step;
+}

@@ -1,0 +1,132 @@
+/**
+ * The steps of one run of Terraform share their logins. That only saves time: if a connection is missing, full or broken, ssh logs in by
+ * itself. The sockets are in a folder for this user and this process of Terraform, so every run checks the keys again.
+ */
+import { spawn } from "node:child_process";
+import { createHash } from "node:crypto";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { expandHome, textOf } from "../../ssh-keys/read-key";
+import type { Login, Route } from "./login";
+import { recordText } from "./records";
+import { CLOSE_LOGINS, LENT_LOGINS, type LentLogin, OPENING } from "./sharing";
+
+/** sshd allows 10 sessions on a connection (MaxSessions). A step has one at a time on each machine, and the last may still be closing. */
+const STEPS_PER_CONNECTION = 8;
+const POLL_MS = 50;
+
+/** A connection that a session may use. */
+export interface SharedConnection {
+  readonly socket: string;
+  /** The options of ssh for it. */
+  readonly options: readonly string[];
+}
+
+/** A step's place among those of a run. */
+export class Seat {
+  /** @param group number of the connection that this step uses on each machine */
+  private constructor(
+    public readonly folder: string,
+    private readonly group: number,
+  ) {}
+
+  /**
+   * Takes the first free seat. Each is a file with the id of its process, and is free again when that has ended.
+   *
+   * @returns undefined if the folder cannot be used
+   */
+  public static take(terraformPid: number): Seat | undefined {
+    // Not in TMPDIR or the home directory: the path of a socket has at most 104 bytes, and network drives have no sockets.
+    const folder = `/tmp/cdktf-mesos-ssh-${process.getuid?.()}-${terraformPid}`;
+    const isNew = succeeds(() => fs.mkdirSync(folder, { mode: 0o700 }));
+    if (!ownFile(folder)?.isDirectory()) return undefined;
+    let seat = 0;
+    while (!claim(`${folder}/seat-${seat}`)) if (!fs.existsSync(`${folder}/seat-${seat++}`)) return undefined;
+    if (isNew) {
+      // Terraform waits for every process that has its output open.
+      spawn("bash", [CLOSE_LOGINS, folder, `${terraformPid}`], { cwd: "/", detached: true, stdio: "ignore" })
+        .on("error", () => undefined)
+        .unref();
+    }
+    return new Seat(folder, Math.floor(seat / STEPS_PER_CONNECTION));
+  }
+
+  /** The connection for a route. While another step opens it, this waits: many begin at once, and each would log in. */
+  public async connection(route: Route): Promise<SharedConnection | undefined> {
+    if (!fs.existsSync(this.folder)) return undefined;
+    const lent = this.group === 0 ? lentConnection(route.machine) : undefined;
+    if (lent !== undefined) return lent;
+    // The route has the name of the record, so a machine that replaces another at its address gets its own connection.
+    const hash = createHash("sha256").update(JSON.stringify(route)).digest("hex").slice(0, 12);
+    const socket = path.join(this.folder, `${hash}-${this.group}.socket`);
+    if (!fs.existsSync(socket) && !claim(`${socket}.opener`))
+      while (!fs.existsSync(socket) && isClaimed(`${socket}.opener`)) await sleep(POLL_MS);
+    return { socket, options: [...OPENING, `ControlPath=${socket}`] };
+  }
+}
+
+/** Call it when a session has ended. If it could not open the connection, those that wait try by themselves. */
+export function leaveConnection({ socket }: SharedConnection): void {
+  if (holderOf(`${socket}.opener`) === process.pid)
+    succeeds(() => fs.writeFileSync(`${socket}.opener`, "nobody\n"));
+}
+
+/** The open connection with exactly this login of the command that runs Terraform. Steps neither open nor close those. */
+export function lentConnection(login: Login): SharedConnection | undefined {
+  const list = process.env[LENT_LOGINS];
+  if (!list || !ownFile(list) || recordText(login.record) === "") return undefined;
+  const lines = fs.readFileSync(list, "utf8").split("\n");
+  const [socket] =
+    lines
+      .map((line) => line.split("\t") as LentLogin)
+      .find(
+        ([socket, address, record, user, port, keyFile]) =>
+          [address, record, user, port].join() ===
+            [login.address, login.record, login.user, login.port].join() &&
+          ownFile(socket)?.isSocket() &&
+          isSameKey(expandHome(keyFile), expandHome(login.keyFile)),
+      ) ?? [];
+  return socket === undefined
+    ? undefined
+    : { socket, options: ["ControlMaster=no", `ControlPath=${socket}`] };
+}
+
+function isSameKey(one: string, other: string): boolean {
+  return one === other || (textOf(one) !== "" && textOf(one) === textOf(other));
+}
+
+function ownFile(file: string): fs.Stats | undefined {
+  const found = fs.lstatSync(file, { throwIfNoEntry: false });
+  return found?.uid === process.getuid?.() ? found : undefined;
+}
+
+/** Writes the id of this process to a file, unless a living one has. Two may get a file at once, which costs a login at worst. */
+function claim(file: string): boolean {
+  if (isClaimed(file)) return false;
+  return succeeds(() =>
+    fs.writeFileSync(file, `${process.pid}\n`, { flag: textOf(file) === "" ? "wx" : "w" }),
+  );
+}
+
+function isClaimed(file: string): boolean {
+  return isAlive(holderOf(file));
+}
+
+function holderOf(file: string): number {
+  return Number(textOf(file));
+}
+
+/** Whether a process of this user has this id. */
+export function isAlive(pid: number): boolean {
+  return pid > 0 && succeeds(() => process.kill(pid, 0));
+}
+
+function succeeds(action: () => unknown): boolean {
+  try {
+    action();
+    return true;
+  } catch {
+    return false;
+  }
+}
