@@ -1,7 +1,7 @@
 import fc from "fast-check";
 
 import { masterPlaces, quorum, zooKeeperUrl } from "../../lib/mesos/cluster/common/master-addresses";
-import { type Cidr, cidrContains, cidrSize, formatCidr, parseCidr, subnetAt } from "../../lib/network/cidr";
+import { type Cidr, cidrContains, formatCidr, parseNetwork, subnetAt } from "../../lib/contracts/ipv4";
 import { cidrs } from "../network/arbitrary-cidr";
 
 describe("masterPlaces", () => {
@@ -39,15 +39,15 @@ describe("masterPlaces", () => {
     fc.assert(
       fc.property(subnets, fc.constantFrom(1, 3, 5), (networks, masters) => {
         const places = masterPlaces(networks.map(formatCidr), masters);
-        const kept = ({ base }: Cidr, address: number) => address - base < 4 || address - base === 15;
+        const kept = ({ first }: Cidr, address: number) => address - first < 4 || address - first === 15;
         const wrong = places.filter(({ subnet, address }) => {
-          const [network, host] = [networks[subnet] as Cidr, parseCidr(`${address}/32`) as Cidr];
-          return !cidrContains(network, host) || kept(network, host.base);
+          const [network, host] = [networks[subnet] as Cidr, parseNetwork(`${address}/32`) as Cidr];
+          return !cidrContains(network, host) || kept(network, host.first);
         });
 
         expect(new Set(places.map(({ address }) => address)).size).toBe(masters);
         expect(wrong).toEqual([]);
-        expect(networks.map(cidrSize)).toEqual(networks.map(() => 16));
+        expect(networks.map(({ size }) => size)).toEqual(networks.map(() => 16));
       }),
     );
   });

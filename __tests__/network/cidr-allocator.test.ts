@@ -1,11 +1,11 @@
 import { Construct } from "constructs";
 
-import { type Cidr, parseCidr } from "../../lib/network/cidr";
+import { type Cidr, parseNetwork } from "../../lib/contracts/ipv4";
 import { CidrAllocator } from "../../lib/network/cidr-allocator";
 import { testStack } from "../support/stacks";
 
 function allocator(range: string): CidrAllocator {
-  return new CidrAllocator(new Construct(testStack(), "Network"), parseCidr(range) as Cidr);
+  return new CidrAllocator(new Construct(testStack(), "Network"), parseNetwork(range) as Cidr);
 }
 
 describe("CidrAllocator", () => {

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 
-import { type Cidr, cidrContains, cidrSize, cidrsOverlap, parseCidr } from "../../lib/network/cidr";
+import { type Cidr, cidrContains, cidrOf, cidrsOverlap, parseNetwork } from "../../lib/contracts/ipv4";
 import { FIXED_SUBNET_PREFIX, longestPrefix, MAX_ZONES, subnetCidrs } from "../../lib/network/subnet-cidrs";
 import { cidrs } from "./arbitrary-cidr";
 
@@ -9,7 +9,7 @@ const networkAndZones = fc
   .chain((zones) => fc.tuple(cidrs(16, longestPrefix(zones)), fc.constant(zones)));
 
 function parsed(texts: string[]): Cidr[] {
-  return texts.map((text) => parseCidr(text) as Cidr);
+  return texts.map((text) => parseNetwork(text) as Cidr);
 }
 
 describe("subnetCidrs", () => {
@@ -30,7 +30,7 @@ describe("subnetCidrs", () => {
       ["192.168.9.32/27", "192.168.9.64/27"],
     ],
   ])("cuts %s for %i zones", (text, zones, reserved, publicCidrs, privateCidrs) => {
-    expect(subnetCidrs(parseCidr(text) as Cidr, zones)).toEqual({ reserved, publicCidrs, privateCidrs });
+    expect(subnetCidrs(parseNetwork(text) as Cidr, zones)).toEqual({ reserved, publicCidrs, privateCidrs });
   });
 
   it("never overlaps, and lies inside the network", () => {
@@ -76,9 +76,9 @@ describe("longestPrefix", () => {
 
   it("leaves a fixed subnet for each zone in the reserved block", () => {
     for (let zones = 1; zones <= MAX_ZONES; zones++) {
-      const { reserved } = subnetCidrs({ base: 0, prefix: longestPrefix(zones) }, zones);
+      const { reserved } = subnetCidrs(cidrOf(0, longestPrefix(zones)), zones);
 
-      expect(cidrSize(parseCidr(reserved) as Cidr) / 2 ** (32 - FIXED_SUBNET_PREFIX)).toBeGreaterThanOrEqual(
+      expect((parseNetwork(reserved) as Cidr).size / 2 ** (32 - FIXED_SUBNET_PREFIX)).toBeGreaterThanOrEqual(
         zones,
       );
     }

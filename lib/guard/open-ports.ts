@@ -1,4 +1,4 @@
-import { parseCidr } from "../network/cidr";
+import { parseNetwork } from "../contracts/ipv4";
 import { DNS_PORT, LOCAL_PORTS, RESERVED_RULES, SSH_PORT } from "../contracts/ports";
 import { PUBLISHED_RULE } from "../mesos/access/routes/published-ports";
 import { type Block, blocksOf, type Configuration, type Resource, resourcesOf } from "./configuration";
@@ -110,7 +110,7 @@ function networksOf({ networks, forEach }: Ingress, { variable = {} }: Configura
 /** Whether a network is so large that it counts as everybody. */
 export function isEverybody(network: string): boolean {
   const [address = "", prefix] = network.split("/");
-  return (address.includes(":") || parseCidr(network) !== undefined) && Number(prefix) < SHORTEST_PREFIX;
+  return (address.includes(":") || parseNetwork(network) !== undefined) && Number(prefix) < SHORTEST_PREFIX;
 }
 
 /** Inner ports that a rule opens: all of them if only Terraform knows the ports of the rule. */

@@ -1,7 +1,7 @@
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../errors";
 import { validateWholeNumber } from "../private/whole-number";
-import { Cidr, cidrSize, formatCidr, subnetAt } from "./cidr";
+import { Cidr, formatCidr, subnetAt } from "../contracts/ipv4";
 import { FIXED_SUBNET_PREFIX } from "./subnet-cidrs";
 
 /** Allocates the /28 networks of a reserved range, one after the other. */
@@ -16,7 +16,7 @@ export class CidrAllocator {
   /** @throws ValidationError if fewer than `count` networks are left, or `count` is not a valid number of networks */
   public allocate(count: number): string[] {
     validateWholeNumber(this.scope, "count", count, [0, 2 ** (FIXED_SUBNET_PREFIX - 16)]);
-    const capacity = Math.floor(cidrSize(this.reserved) / 2 ** (32 - FIXED_SUBNET_PREFIX));
+    const capacity = Math.floor(this.reserved.size / 2 ** (32 - FIXED_SUBNET_PREFIX));
     const left = capacity - this.next;
     if (count > left) {
       throw new ValidationError(

@@ -3,7 +3,7 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { validateKnownList } from "../private/known-at-synth";
 import { validateKind } from "../private/property-kinds";
-import { parseCidr } from "./cidr";
+import { parseNetwork } from "../contracts/ipv4";
 import { isIpv6Cidr } from "./ipv6";
 
 const MOST_NETWORKS = 1000;
@@ -17,7 +17,7 @@ const MOST_NETWORKS = 1000;
 export function validateCidrs(scope: Construct, property: string, cidrs: string[]): void {
   if (Token.isUnresolved(cidrs)) return;
   for (const cidr of cidrs) {
-    if (!Token.isUnresolved(cidr) && parseCidr(cidr) === undefined) {
+    if (!Token.isUnresolved(cidr) && parseNetwork(cidr) === undefined) {
       throw new ValidationError(
         scope,
         `'${property}' must hold networks like "203.0.113.7/32", got ${JSON.stringify(cidr)}`,

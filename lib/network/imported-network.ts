@@ -4,7 +4,7 @@ import { ValidationError } from "../errors";
 import { followProvider } from "../private/aws-provider";
 import { validateIdentifier } from "../private/identifier";
 import { refuseUnknownProperties } from "../private/unknown-properties";
-import { addressAt, Cidr, cidrContains, parseCidr } from "./cidr";
+import { addressAt, Cidr, cidrContains, parseNetwork } from "../contracts/ipv4";
 import { CidrAllocator } from "./cidr-allocator";
 import type { INetwork } from "./i-network";
 
@@ -184,7 +184,7 @@ function validateMasterAddresses(
 ): void {
   refuseUnknownList(scope, "masterAddresses", masterAddresses);
   for (const [index, text] of masterAddresses.entries()) {
-    const address = Token.isUnresolved(text) ? undefined : parseCidr(`${text}/32`);
+    const address = Token.isUnresolved(text) ? undefined : parseNetwork(`${text}/32`);
     const isInside = address !== undefined && ranges.some((range) => cidrContains(range, address));
     if (isInside && masterAddresses.indexOf(text) === index) continue;
     const got = Token.isUnresolved(text) ? "a token" : JSON.stringify(text);
@@ -196,7 +196,7 @@ function validateMasterAddresses(
 }
 
 function literalCidr(scope: Construct, property: string, text: string): Cidr {
-  const cidr = Token.isUnresolved(text) ? undefined : parseCidr(text);
+  const cidr = Token.isUnresolved(text) ? undefined : parseNetwork(text);
   if (cidr === undefined) {
     const got = Token.isUnresolved(text) ? "a token" : JSON.stringify(text);
     throw new ValidationError(

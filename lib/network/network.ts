@@ -14,7 +14,7 @@ import { validateKnown } from "../private/known-at-synth";
 import { validateOwnerName } from "../private/owner-name";
 import { tags } from "../private/tags";
 import { validateWholeNumber } from "../private/whole-number";
-import { Cidr, formatCidr, parseCidr } from "./cidr";
+import { Cidr, formatCidr, parseNetwork } from "../contracts/ipv4";
 import { CidrAllocator } from "./cidr-allocator";
 import type { FlowLogs } from "./flow-logs";
 import { ImportedNetwork, NetworkAttributes } from "./imported-network";
@@ -137,7 +137,7 @@ export class Network extends Construct implements INetwork {
 
     this.vpcCidr = formatCidr(cidr);
     this.availabilityZones = props.availabilityZones ?? availableZones(this, zones);
-    this.#allocator = new CidrAllocator(this, parseCidr(cidrs.reserved) as Cidr);
+    this.#allocator = new CidrAllocator(this, parseNetwork(cidrs.reserved) as Cidr);
     this.#vpc = createVpc(this, owner, this.vpcCidr);
     const vpcId = (this.vpcId = this.#vpc.id);
     props.flowLogs?._record(this, owner, vpcId);
@@ -294,7 +294,7 @@ function validateZones(scope: Construct, props: NetworkProps): number {
 
 function validateVpcCidr(scope: Construct, text: string, zones: number): Cidr {
   validateKnown(scope, "cidr", text, 'the range itself, like "10.0.0.0/16"');
-  const cidr = parseCidr(text);
+  const cidr = parseNetwork(text);
   if (cidr === undefined) {
     throw new ValidationError(
       scope,

@@ -1,4 +1,4 @@
-import { Cidr, formatCidr, subnetAt } from "./cidr";
+import { Cidr, formatCidr, subnetAt } from "../contracts/ipv4";
 
 /** CIDR ranges of the parts of a network. */
 export interface SubnetCidrs {

@@ -2,7 +2,7 @@ import { Annotations, Token } from "cdktf";
 import { Construct } from "constructs";
 import { ADDRESS_RANGE } from "../contracts/address-format";
 import { ValidationError } from "../errors";
-import { Cidr, cidrsOverlap, parseCidr } from "../network/cidr";
+import { Cidr, cidrsOverlap, parseNetwork } from "../contracts/ipv4";
 import { validateWholeNumber } from "../private/whole-number";
 import { refuseUnknownProperties } from "../private/unknown-properties";
 
@@ -72,7 +72,7 @@ export class WeaveNetwork extends Construct {
    * @internal
    */
   public _validateAgainst(vpcCidr: string): void {
-    if (cidrsOverlap(parseCidr(this.ipRange) as Cidr, parseCidr(vpcCidr) as Cidr)) {
+    if (cidrsOverlap(parseNetwork(this.ipRange) as Cidr, parseNetwork(vpcCidr) as Cidr)) {
       throw new ValidationError(
         this,
         `'ipRange' must not overlap the VPC's ${JSON.stringify(vpcCidr)}, got ${JSON.stringify(this.ipRange)}; ` +
@@ -89,9 +89,9 @@ export class WeaveNetwork extends Construct {
    */
   public _warnOfAdministrators(cidrs: string[]): void {
     if (Token.isUnresolved(cidrs)) return;
-    const range = parseCidr(this.ipRange) as Cidr;
+    const range = parseNetwork(this.ipRange) as Cidr;
     for (const text of cidrs) {
-      const cidr = Token.isUnresolved(text) ? undefined : parseCidr(text);
+      const cidr = Token.isUnresolved(text) ? undefined : parseNetwork(text);
       if (cidr === undefined || cidr.prefix === 0 || !cidrsOverlap(range, cidr)) continue;
       Annotations.of(this).addWarning(
         `'adminCidrs' holds ${JSON.stringify(text)}, but machines cannot answer anyone in the tasks' network ` +
@@ -102,7 +102,7 @@ export class WeaveNetwork extends Construct {
 }
 
 function validateRange(scope: Construct, range: string): void {
-  const cidr = Token.isUnresolved(range) ? undefined : parseCidr(range);
+  const cidr = Token.isUnresolved(range) ? undefined : parseNetwork(range);
   if (cidr === undefined || cidr.prefix > 24) {
     const got = Token.isUnresolved(range) ? "a token" : JSON.stringify(range);
     throw new ValidationError(
@@ -110,7 +110,7 @@ function validateRange(scope: Construct, range: string): void {
       `'ipRange' must be a literal network of at least a /24, like "10.32.0.0/12", got ${got}`,
     );
   }
-  if (cidrsOverlap(cidr, parseCidr(ADDRESS_RANGE) as Cidr)) {
+  if (cidrsOverlap(cidr, parseNetwork(ADDRESS_RANGE) as Cidr)) {
     Annotations.of(scope).addWarning(
       `'ipRange' ${JSON.stringify(range)} overlaps ${ADDRESS_RANGE}, so tasks cannot reach each other if any service has a fixed ` +
         "address; choose a private range, or set 'fixedAddresses' to false",

@@ -1,6 +1,7 @@
 /** The options of `new` that describe the cluster, and their parsers, which also check the answers on a terminal. */
 import { isIPv4 } from "node:net";
 import { domainToASCII } from "node:url";
+import { parseNetwork } from "../../lib/contracts/ipv4";
 import { parser, type Parser } from "../command-line/parsers";
 
 /** A host as the user wrote it. It may be an alias of `~/.ssh/config`. */
@@ -41,11 +42,7 @@ export const destination: Parser<Destination> = parser(
 /** Returns a CIDR, also for an address. */
 export const network: Parser<string> = parser(
   "an IPv4 address or network, like 198.51.100.4 or 192.168.1.0/24",
-  (text) => {
-    const [, address = "", prefix = "32"] = /^([\d.]+)(?:\/([12]?\d|3[0-2]))?$/.exec(text) ?? [];
-    const number = address.split(".").reduce((sum, byte) => sum * 256 + Number(byte), 0);
-    return isIPv4(address) && number % 2 ** (32 - Number(prefix)) === 0 ? `${address}/${prefix}` : undefined;
-  },
+  (text) => [text, `${text}/32`].find(parseNetwork),
 );
 
 const DOMAIN = /^(?=.{1,253}$)(?:(?!-)[a-z\d-]{1,63}(?<!-)\.)+[a-z][a-z\d-]{1,62}(?<!-)$/;

@@ -3,7 +3,7 @@ import { sha256 } from "../../private/hash";
 import { TerraformData } from "../../private/terraform-data";
 import { terraformLiteral } from "../../private/terraform-literal";
 import { withMetadata } from "../../private/with-metadata";
-import type { ApplicationPlan } from "../planning/plan";
+import type { ApplicationPlan } from "../application-plan";
 import { missingVariablesText } from "../../contracts/data-losses";
 
 /**

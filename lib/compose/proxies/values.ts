@@ -2,7 +2,7 @@
 import { isIPv6 } from "node:net";
 import { HTPASSWD_LINE } from "../../contracts/router";
 import { brokenRule } from "../../mesos/workloads/task-properties/route-checks";
-import { cidrContains, cidrSize, formatCidr, parseCidr } from "../../network/cidr";
+import { cidrContains, cidrOf, formatCidr, parseNetwork } from "../../contracts/ipv4";
 import { formatIpv6Prefix, ipv6Prefix } from "../../network/ipv6";
 import { OWN_ROUTES, Refusal, type Setting } from "./settings";
 
@@ -61,9 +61,9 @@ export function networksFrom(
   const own = texts.map((text) => {
     const [, address = "", bits = "32"] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(text) ?? [];
     if (isIPv6(address)) return text;
-    const [base, prefix] = [parseCidr(`${address}/32`)?.base, Number(bits)];
-    if (base === undefined || prefix > 32) throw refusal;
-    return formatCidr({ base: base - (base % cidrSize({ base, prefix })), prefix });
+    const host = parseNetwork(`${address}/32`);
+    if (host === undefined || Number(bits) > 32) throw refusal;
+    return formatCidr(cidrOf(host.first, Number(bits)));
   });
   const networks = commonNetworks(own, within);
   if (networks.length === 0) throw refusal;
@@ -73,7 +73,7 @@ export function networksFrom(
 /** The networks that both lists cover. */
 export function commonNetworks(networks: readonly string[], within: readonly string[]): string[] {
   const [inner = [], outer = []] = [networks, within].map((list) =>
-    list.flatMap((one) => parseCidr(one) ?? []),
+    list.flatMap((one) => parseNetwork(one) ?? []),
   );
   const ipv4 = inner.flatMap((own) =>
     outer.some((one) => cidrContains(one, own)) ? [own] : outer.filter((one) => cidrContains(own, one)),

@@ -1,4 +1,4 @@
-import { cidrContains, cidrsOverlap, parseCidr } from "../../stacks/ipv4";
+import { cidrContains, cidrsOverlap, parseCidr } from "../../../lib/contracts/ipv4";
 
 /** Ranges that are not routed on the internet. */
 const PRIVATE = parsed(["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10"]);

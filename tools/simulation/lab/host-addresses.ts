@@ -5,7 +5,7 @@ import {
   formatCidr,
   parseAddress,
   parseCidr,
-} from "../../stacks/ipv4";
+} from "../../../lib/contracts/ipv4";
 import type { OwnHost } from "../aws/account/own-hosts";
 
 /** Addresses that no machine can have in a lab: loopback, multicast, and those of the lab's own services. */

@@ -1,4 +1,4 @@
-import { formatAddress, parseAddress, parseCidr } from "../../stacks/ipv4";
+import { formatAddress, parseAddress, parseCidr } from "../../../lib/contracts/ipv4";
 
 /** Network settings of a machine in its VPC. */
 export interface PrivatePlace {

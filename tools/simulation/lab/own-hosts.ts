@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { parseAddress } from "../../stacks/ipv4";
+import { parseAddress } from "../../../lib/contracts/ipv4";
 import { HostPlaces, type OwnHost, setting } from "../aws/account/own-hosts";
 import { type HostAddress, HostAddresses } from "./host-addresses";
 import type { LabMachine } from "./machine";

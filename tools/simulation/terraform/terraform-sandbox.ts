@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import type { Socket } from "node:net";
 import * as path from "node:path";
 import type { SimulatedAccount } from "../aws/account/simulated-account";
-import { formatAddress, parseAddress } from "../../stacks/ipv4";
+import { formatAddress, parseAddress } from "../../../lib/contracts/ipv4";
 import { readStacksAround, writeStacksAround } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
 import { OWN_PROGRAMS } from "../../terminal/find-program";

@@ -1,7 +1,7 @@
 import { Annotations, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { type Cidr, cidrContains, parseCidr } from "../../../network/cidr";
+import { type Cidr, cidrContains, parseNetwork } from "../../../contracts/ipv4";
 import { validateCidrs } from "../../../network/cidr-checks";
 import { refuseUnknown, validateKind } from "../../../private/property-kinds";
 import { validateWholeNumber } from "../../../private/whole-number";
@@ -105,8 +105,8 @@ function validateDestination(
   validateCidrs(scope, `${name}.cidrs`, cidrs);
   if (Token.isUnresolved(cidrs)) return;
   for (const text of cidrs) {
-    const cidr = parseCidr(text);
-    if (cidr === undefined || !cidrContains(parseCidr(taskRange) as Cidr, cidr)) continue;
+    const cidr = parseNetwork(text);
+    if (cidr === undefined || !cidrContains(parseNetwork(taskRange) as Cidr, cidr)) continue;
     throw new ValidationError(
       scope,
       `'${name}.cidrs' must be outside the tasks' own network ${taskRange}, got ${JSON.stringify(text)}; ` +

@@ -1,4 +1,4 @@
-import { type Cidr, cidrsOverlap, parseCidr } from "../../../network/cidr";
+import { type Cidr, cidrsOverlap, parseNetwork } from "../../../contracts/ipv4";
 import type { RouterOptions } from "../../node/router-options";
 import { CLOUDFLARE_NETWORKS } from "./cloudflare-networks";
 
@@ -26,6 +26,8 @@ export function cloudflareWarnings(router: RouterOptions): string[] {
 
 /** A token may be any network. */
 function mayAdmitCloudflare(text: string): boolean {
-  const cidr = parseCidr(text);
-  return cidr === undefined || CLOUDFLARE_NETWORKS.some((one) => cidrsOverlap(cidr, parseCidr(one) as Cidr));
+  const cidr = parseNetwork(text);
+  return (
+    cidr === undefined || CLOUDFLARE_NETWORKS.some((one) => cidrsOverlap(cidr, parseNetwork(one) as Cidr))
+  );
 }

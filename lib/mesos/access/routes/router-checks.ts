@@ -1,7 +1,7 @@
 import { Annotations, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { parseCidr } from "../../../network/cidr";
+import { parseNetwork } from "../../../contracts/ipv4";
 import { validateCidrs, validateNetworks } from "../../../network/cidr-checks";
 import { refuseUnknown, validateKind } from "../../../private/property-kinds";
 import { validateSecret } from "../../../private/secret-check";
@@ -41,7 +41,7 @@ export function validateRouter(scope: Construct, router: RouterOptions): void {
     const text = router[name as keyof typeof TEXTS];
     validateKind(scope, `router.${name}`, text, { kind: "text" });
     if (text === undefined || Token.isUnresolved(text)) continue;
-    if (form.test(text) && (name !== "sharedAddress" || parseCidr(`${text}/32`) !== undefined)) continue;
+    if (form.test(text) && (name !== "sharedAddress" || parseNetwork(`${text}/32`) !== undefined)) continue;
     throw new ValidationError(scope, `'router.${name}' must be ${rule}, got ${JSON.stringify(text)}`);
   }
   validateDnsEnvironment(scope, router);

@@ -5,7 +5,7 @@ import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { bundledLibrary } from "../../../machine/programs";
 import { scriptDirectory } from "../../../machine/script-directory";
-import { parseCidr } from "../../../network/cidr";
+import { parseNetwork } from "../../../contracts/ipv4";
 import { resolvedOnce } from "../../../private/resolved-once";
 import { TerraformData } from "../../../private/terraform-data";
 import type { Join } from "../../cluster/common/join";
@@ -289,7 +289,7 @@ export class Routers extends Construct {
   private routeCidrs({ cidrs }: RouterOptions): string[] | undefined {
     const opened = this.published.all.filter(isWebPort).flatMap((one) => one.cidrs);
     if (opened.every((one) => cidrs.includes(one))) return undefined;
-    return cidrs.filter((one) => parseCidr(one) !== undefined);
+    return cidrs.filter((one) => parseNetwork(one) !== undefined);
   }
 
   /** JSON with the secret from which machines derive the keys, and for masters the variables of the DNS provider in base64. */

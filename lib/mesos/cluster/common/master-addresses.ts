@@ -1,4 +1,4 @@
-import { addressAt, type Cidr, parseCidr } from "../../../network/cidr";
+import { addressAt, type Cidr, parseNetwork } from "../../../contracts/ipv4";
 
 /** Index of the first free address in a subnet: AWS reserves the four before it. */
 const FIRST_HOST = 4;
@@ -17,7 +17,7 @@ export interface MasterPlace {
 export function masterPlaces(subnetCidrs: string[], masters: number): MasterPlace[] {
   return Array.from({ length: masters }, (_, index) => {
     const subnet = index % subnetCidrs.length;
-    const cidr = parseCidr(subnetCidrs[subnet] as string) as Cidr;
+    const cidr = parseNetwork(subnetCidrs[subnet] as string) as Cidr;
     return { subnet, address: addressAt(cidr, FIRST_HOST + Math.floor(index / subnetCidrs.length)) };
   });
 }

@@ -5,11 +5,10 @@ import {
   addressAt,
   type Cidr,
   cidrContains,
-  cidrSize,
   formatCidr,
-  parseCidr,
+  parseNetwork,
   subnetAt,
-} from "../../../network/cidr";
+} from "../../../contracts/ipv4";
 import { sha256 } from "../../../private/hash";
 import { validateIdentifier } from "../../../private/identifier";
 import { validateOwnerName } from "../../../private/owner-name";
@@ -83,7 +82,7 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
       "'weave.encrypted' must be true, got false; the hosts may be in networks that others can read",
     );
   }
-  const range = parseCidr(weave.ipRange) as Cidr;
+  const range = parseNetwork(weave.ipRange) as Cidr;
   validateHosts(scope, props, range);
   const ssh = resolveSshAccess(scope, withOwnKey(scope, props.ssh), "ubuntu");
   const masterOf = matchHosts(scope, props, ssh);
@@ -92,12 +91,12 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
   validateSharedAddress(scope, props);
   const [tasks, nodes] = [0, 1].map((half) => subnetAt(range, range.prefix + 1, half)) as [Cidr, Cidr];
   const masters = props.masters.map((host, index) =>
-    planned(host, `Master${index + 1}`, addressAt(nodes, cidrSize(nodes) - MASTER_PLACES + index)),
+    planned(host, `Master${index + 1}`, addressAt(nodes, nodes.size - MASTER_PLACES + index)),
   );
   const agents = props.agents.map((host, index) => {
     const id = agentId(nameOf(host), index);
     const master = masters[masterOf[index] as number];
-    return master ?? planned(host, id, addressAt(nodes, placeOf(id, cidrSize(nodes))));
+    return master ?? planned(host, id, addressAt(nodes, placeOf(id, nodes.size)));
   });
   const all = nodesOf({ masters, agents });
   refuseSamePlace(scope, all);
@@ -168,8 +167,8 @@ function planned(given: ClusterHost, id: string, nodeAddress: string): PlannedHo
  * that the list of agents may change anywhere.
  */
 function placeOf(host: string, places: number): number {
-  const address = parseCidr(`${host}/32`);
-  const number = address?.base ?? parseInt(sha256(host).slice(0, 12), 16);
+  const address = parseNetwork(`${host}/32`);
+  const number = address?.first ?? parseInt(sha256(host).slice(0, 12), 16);
   // the first address names the network
   return number % places || 1;
 }
@@ -201,7 +200,7 @@ function validateHosts(scope: Construct, { masters, agents }: HostClusterProps, 
       validateAddress(scope, `${property}.host`, host);
       if (address !== undefined) validateAddress(scope, `${property}.address`, address);
       if (instanceId !== undefined) validateIdentifier(scope, `${property}.instanceId`, instanceId);
-      const own = isKnown(host) ? parseCidr(`${host}/32`) : undefined;
+      const own = isKnown(host) ? parseNetwork(`${host}/32`) : undefined;
       if (own !== undefined && cidrContains(weave, own)) {
         throw new ValidationError(
           scope,
@@ -255,7 +254,7 @@ function validateSharedAddress(scope: Construct, { router, masters, agents }: Ho
 function validateAddress(scope: Construct, property: string, text: string): void {
   validateHost(scope, property, text);
   if (Token.isUnresolved(text)) return;
-  const isWrongAddress = /^[\d.]+$/.test(text) && parseCidr(`${text}/32`) === undefined;
+  const isWrongAddress = /^[\d.]+$/.test(text) && parseNetwork(`${text}/32`) === undefined;
   if (isWrongAddress || text.includes(":")) {
     throw new ValidationError(
       scope,

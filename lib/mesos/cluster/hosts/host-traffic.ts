@@ -1,5 +1,5 @@
 import { Fn, Token } from "cdktf";
-import { addressAt, type Cidr, parseCidr } from "../../../network/cidr";
+import { addressAt, type Cidr, parseNetwork } from "../../../contracts/ipv4";
 import {
   MESOS_AGENT_PORT,
   MESOS_MASTER_PORT,
@@ -150,5 +150,5 @@ function addresses(hosts: readonly PlannedHost[]): string[] {
 }
 
 function taskIn(range: string): string {
-  return addressAt(parseCidr(range) as Cidr, 1);
+  return addressAt(parseNetwork(range) as Cidr, 1);
 }

@@ -1,4 +1,4 @@
-import { type Cidr, cidrsOverlap, formatCidr, parseCidr } from "../../../stacks/ipv4";
+import { type Cidr, cidrsOverlap, formatCidr, parseCidr } from "../../../../lib/contracts/ipv4";
 import { resourcesOf, type Template } from "../../../stacks/template";
 
 /** An object that must exist before a stack is deployed, and the EC2 call that creates it. */

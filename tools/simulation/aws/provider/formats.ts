@@ -1,6 +1,6 @@
 import { isIPv4, isIPv6 } from "node:net";
 
-import { formatCidr, parseCidr } from "../../../stacks/ipv4";
+import { formatCidr, parseCidr } from "../../../../lib/contracts/ipv4";
 
 /** A format that the real provider wants a text to have. */
 export type Format =

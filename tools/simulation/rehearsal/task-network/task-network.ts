@@ -1,6 +1,6 @@
 import * as http from "node:http";
 import type * as net from "node:net";
-import { type Cidr, formatAddress, formatCidr, parseCidr } from "../../../stacks/ipv4";
+import { type Cidr, formatAddress, formatCidr, parseCidr } from "../../../../lib/contracts/ipv4";
 import type { Machine } from "../machine";
 import { AgentNetwork, DNS_PORT } from "./agent-network";
 import { installFilters, macOf } from "./agent-program";

@@ -1,6 +1,6 @@
 import { isReserved } from "../../../../../tools/simulation/aws/provider/aws/addresses";
 import { zoneId, zoneNames } from "../../../../../tools/simulation/aws/provider/aws/zones";
-import { type Cidr, parseCidr } from "../../../../../tools/stacks/ipv4";
+import { type Cidr, parseCidr } from "../../../../../lib/contracts/ipv4";
 
 test("AWS reserves five addresses of a subnet", () => {
   const subnet = parseCidr("10.0.1.0/28") as Cidr;

@@ -1,4 +1,10 @@
-import { type Cidr, cidrContains, formatAddress, parseAddress, parseCidr } from "../../../../stacks/ipv4";
+import {
+  type Cidr,
+  cidrContains,
+  formatAddress,
+  parseAddress,
+  parseCidr,
+} from "../../../../../lib/contracts/ipv4";
 import type { CloudObject } from "../cloud";
 import { CloudError } from "../problem";
 import type { World } from "../rules";

@@ -2,7 +2,7 @@ import { CloudError } from "../problem";
 import type { Rules, World } from "../rules";
 import type { Fields } from "../value";
 import { dependencyViolation, refuseWhileUsed, text } from "./checks";
-import { type Cidr, cidrsOverlap, cidrContains, parseCidr } from "../../../../stacks/ipv4";
+import { type Cidr, cidrsOverlap, cidrContains, parseCidr } from "../../../../../lib/contracts/ipv4";
 import { identity } from "./naming";
 import { zoneId, zoneNames } from "./zones";
 

@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { formatAddress } from "../../../../../stacks/ipv4";
+import { formatAddress } from "../../../../../../lib/contracts/ipv4";
 import { parseAddress } from "./address";
 import type { Gossip } from "./connection";
 import type { Mesh } from "./mesh";

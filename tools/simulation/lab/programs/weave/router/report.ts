@@ -1,4 +1,4 @@
-import { formatAddress } from "../../../../../stacks/ipv4";
+import { formatAddress } from "../../../../../../lib/contracts/ipv4";
 import type { Ipam } from "./ipam";
 import type { Mesh } from "./mesh";
 import { tokenOf } from "./ring";

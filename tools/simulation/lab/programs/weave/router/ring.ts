@@ -1,4 +1,4 @@
-import { formatAddress } from "../../../../../stacks/ipv4";
+import { formatAddress } from "../../../../../../lib/contracts/ipv4";
 import { parseAddress } from "./address";
 
 /** A span of addresses, and the peer that allocates them. Only that peer changes the span. */

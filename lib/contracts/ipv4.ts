@@ -26,8 +26,29 @@ export function parseCidr(text: string): Cidr | undefined {
   const number = parseAddress(address ?? "");
   if (number === undefined || bits === undefined || !/^\d{1,2}$/.test(bits) || Number(bits) > 32)
     return undefined;
-  const size = 2 ** (32 - Number(bits));
-  return { first: number - (number % size), size, prefix: Number(bits) };
+  return cidrOf(number, Number(bits));
+}
+
+/** The same, but undefined unless the text is the canonical form of the range, such as `10.0.0.0/16`. */
+export function parseNetwork(text: string): Cidr | undefined {
+  const cidr = parseCidr(text);
+  return cidr && formatCidr(cidr) === text ? cidr : undefined;
+}
+
+/** The range with a prefix of that length around an address. */
+export function cidrOf(address: number, prefix: number): Cidr {
+  const size = 2 ** (32 - prefix);
+  return { first: address - (address % size), size, prefix };
+}
+
+/** The `index`-th range with a prefix of that length in another, counted from 0. */
+export function subnetAt({ first }: Cidr, prefix: number, index: number): Cidr {
+  return cidrOf(first + index * 2 ** (32 - prefix), prefix);
+}
+
+/** The address `offset` places after the first of a range: offset 4 of `10.0.0.0/28` is `10.0.0.4`. */
+export function addressAt({ first }: Cidr, offset: number): string {
+  return formatAddress(first + offset);
 }
 
 /** A range in the form `address/bits`. */

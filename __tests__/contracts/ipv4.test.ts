@@ -3,28 +3,30 @@ import fc from "fast-check";
 import {
   addressAt,
   cidrContains,
-  cidrSize,
   cidrsOverlap,
+  formatAddress,
   formatCidr,
+  parseAddress,
   parseCidr,
+  parseNetwork,
   subnetAt,
-} from "../../lib/network/cidr";
-import { cidrs } from "./arbitrary-cidr";
+} from "../../lib/contracts/ipv4";
+import { cidrs } from "../network/arbitrary-cidr";
 
 function cidr(text: string) {
-  const parsed = parseCidr(text);
+  const parsed = parseNetwork(text);
   if (parsed === undefined) throw new Error(`${text} is no network`);
   return parsed;
 }
 
-describe("parseCidr", () => {
+describe("parseNetwork", () => {
   test.each([
-    ["10.0.0.0/16", { base: 0x0a000000, prefix: 16 }],
-    ["0.0.0.0/0", { base: 0, prefix: 0 }],
-    ["203.0.113.7/32", { base: 0xcb007107, prefix: 32 }],
-    ["255.255.255.254/31", { base: 0xfffffffe, prefix: 31 }],
+    ["10.0.0.0/16", { first: 0x0a000000, prefix: 16 }],
+    ["0.0.0.0/0", { first: 0, prefix: 0 }],
+    ["203.0.113.7/32", { first: 0xcb007107, prefix: 32 }],
+    ["255.255.255.254/31", { first: 0xfffffffe, prefix: 31 }],
   ])("reads %s", (text, expected) => {
-    expect(parseCidr(text)).toEqual(expected);
+    expect(parseNetwork(text)).toMatchObject(expected);
   });
 
   test.each([
@@ -42,11 +44,11 @@ describe("parseCidr", () => {
     "10.0.0.0/8,11.0.0.0/8",
     "fd00::/8",
   ])("rejects %j", (text) => {
-    expect(parseCidr(text)).toBeUndefined();
+    expect(parseNetwork(text)).toBeUndefined();
   });
 
   it("parses the output of formatCidr", () => {
-    fc.assert(fc.property(cidrs(), (network) => expect(parseCidr(formatCidr(network))).toEqual(network)));
+    fc.assert(fc.property(cidrs(), (network) => expect(parseNetwork(formatCidr(network))).toEqual(network)));
   });
 });
 
@@ -56,7 +58,7 @@ describe("sizes and addresses", () => {
     ["10.0.0.0/32", 1],
     ["0.0.0.0/0", 2 ** 32],
   ])("%s has %i addresses", (text, size) => {
-    expect(cidrSize(cidr(text))).toBe(size);
+    expect(cidr(text).size).toBe(size);
   });
 
   test.each([
@@ -97,5 +99,33 @@ describe("relations", () => {
         expect(cidrsOverlap(a, b)).toBe(cidrContains(a, b) || cidrContains(b, a));
       }),
     );
+  });
+});
+
+describe("addresses", () => {
+  test.each(["0.0.0.0", "10.0.1.4", "255.255.255.255"])("%s survives a round trip", (address) => {
+    expect(formatAddress(parseAddress(address) ?? -1)).toBe(address);
+  });
+
+  test.each(["", "10.0.0", "10.0.0.256", "10.0.0.0.1", "a.b.c.d", "10.0.0.1/32", " 10.0.0.1"])(
+    "rejects %p",
+    (text) => {
+      expect(parseAddress(text)).toBeUndefined();
+    },
+  );
+});
+
+describe("ranges", () => {
+  test.each([
+    ["10.0.0.0/16", "10.0.0.0/16"],
+    ["10.0.3.7/16", "10.0.0.0/16"],
+    ["255.255.255.255/32", "255.255.255.255/32"],
+    ["9.9.9.9/0", "0.0.0.0/0"],
+  ])("%s is %s", (text, expected) => {
+    expect(parseCidr(text)).toEqual(cidr(expected));
+  });
+
+  test.each(["10.0.0.0", "10.0.0.0/33", "10.0.0/24", "10.0.0.0/", "::/0"])("rejects %p", (text) => {
+    expect(parseCidr(text)).toBeUndefined();
   });
 });
