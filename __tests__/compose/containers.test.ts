@@ -1,5 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { containerSpec } from "../../lib/mesos/workloads/task-definitions/container-spec";
+import type { ContainerSpec } from "../../lib/contracts/container-spec";
 import { HealthCheck } from "../../lib";
 import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { declare, inspect } from "./application";
@@ -8,34 +10,31 @@ import { writeProject } from "./projects";
 const web = (keys: string): string => `services: {web: {image: app, ${keys}}}`;
 const caseOf = (name: string): string => readFileSync(join(__dirname, "cases", name, "compose.yaml"), "utf8");
 
-function settingsOf(yaml: string, service = "web"): Record<string, string | undefined> {
-  const { variables = [] } = taskInfo(declare(yaml).spec(service), "any-1").command.environment ?? {};
-  return Object.fromEntries(variables.map(({ name, value }) => [name.replace("CDKTF_MESOS_", ""), value]));
-}
+const containerOf = (yaml: string, service = "web") => containerSpec(declare(yaml).spec(service)) ?? {};
 
 it("gives a service Docker's container", () => {
-  expect(settingsOf(caseOf("hostname-variable"), "show")).toMatchObject({
-    INIT: "follows",
-    SECCOMP: "true",
-    ADDED_CAPABILITIES: "AUDIT_WRITE SETFCAP",
-    OWN_NETWORK: "true",
-    NUMBERED_FROM: "1",
+  expect(containerOf(caseOf("hostname-variable"), "show")).toMatchObject({
+    init: "follows",
+    seccomp: true,
+    addedCapabilities: ["AUDIT_WRITE", "SETFCAP"],
+    identity: { numberedFrom: 1 },
   });
 });
 
-it.each([
-  ["init: true", "INIT", "stays"],
-  ["init: false", "INIT", "none"],
-  ["healthcheck: {test: grep -q postgres /proc/1/comm}", "INIT", "none"],
-  ["healthcheck: {test: check >/proc/1/fd/1}", "INIT", "follows"],
-  ["cap_drop: [ALL]", "ADDED_CAPABILITIES", undefined],
-  ["cap_drop: [ALL], cap_add: [cap_audit_write]", "ADDED_CAPABILITIES", "AUDIT_WRITE"],
-  ["security_opt: ['seccomp:unconfined']", "SECCOMP", undefined],
-  ["security_opt: [seccomp=builtin]", "SECCOMP", "true"],
-  ["hostname: mail", "NUMBERED_FROM", undefined],
-  ["volumes: [/data]", "NUMBERED_FROM", "2"],
-])("%s sets %s to %s", (keys, name, value) => {
-  expect(settingsOf(web(keys))[name]).toBe(value);
+it.each<[string, keyof ContainerSpec, unknown]>([
+  ["init: true", "init", "stays"],
+  ["init: false", "init", "none"],
+  ["healthcheck: {test: grep -q postgres /proc/1/comm}", "init", "none"],
+  ["healthcheck: {test: check >/proc/1/fd/1}", "init", "follows"],
+  ["cap_drop: [ALL]", "addedCapabilities", undefined],
+  ["cap_drop: [ALL], cap_add: [cap_audit_write]", "addedCapabilities", ["AUDIT_WRITE"]],
+  ["security_opt: ['seccomp:unconfined']", "seccomp", undefined],
+  ["security_opt: [seccomp=builtin]", "seccomp", true],
+  ["hostname: mail", "identity", { containerName: "blog-web" }],
+  ["volumes: [/data]", "identity", { containerName: "blog-web", numberedFrom: 2 }],
+  ["environment: {CDKTF_MESOS_USER: root}", "user", undefined],
+])("%s sets %s to %j", (keys, name, value) => {
+  expect(containerOf(web(keys))[name]).toEqual(value);
 });
 
 it("warns only of the rights that a service does not get", () => {
@@ -80,14 +79,16 @@ it.each([
 });
 
 it.each([
-  ["mode=700,uid=999", "mode=700,uid=999,gid=0"],
-  ["mode=770,gid=33", "mode=770,uid=0,gid=33"],
-  ["mode=700,uid=app", "mode=1777"],
-  ["mode=700", "mode=700"],
-])("a tmpfs with %s is mounted with %s", (options, wanted) => {
-  const settings = settingsOf(web(`tmpfs: "/run:${options}"`));
-
-  expect(settings.MOUNTS).toContain(`\t${wanted}\t/run`);
+  ["mode=700,uid=999", { mode: "700", uid: 999, gid: 0 }],
+  ["mode=770,gid=33", { mode: "770", uid: 0, gid: 33 }],
+  ["mode=700,uid=app", { mode: "1777" }],
+  ["mode=700", { mode: "700" }],
+])("a tmpfs with %s is mounted with %j", (options, wanted) => {
+  expect(containerOf(web(`tmpfs: "/run:${options}"`)).mounts).toContainEqual({
+    kind: "tmpfs",
+    path: "/run",
+    ...wanted,
+  });
 });
 
 it.each([

@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { Testing } from "cdktf";
 import { withOwnImageVolumes } from "../../launcher/services/image-volumes";
 import { ComposeApplication, ComposeMount, type ComposeServiceOptions, UpdateStrategy } from "../../lib";
-import { GUARD_VARIABLE, KEPT_VARIABLE, UNKEPT_VARIABLE } from "../../lib/contracts/definition-format";
 import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { importedCluster, testStack } from "../support/stacks";
 import { declare, inspect } from "./application";
@@ -85,7 +84,7 @@ describe("the VOLUME of an image", () => {
   it("is not added by the agent where a mount is left out", () => {
     const { spec } = planned(`${UNREAD}, volumes: [/app]`, { mounts: { "/app": ComposeMount.NONE } });
 
-    expect(spec.environment[UNKEPT_VARIABLE]).toBe("/app");
+    expect(spec.container.imageVolumes?.unkept).toEqual(["/app"]);
   });
 
   it.each([
@@ -165,16 +164,16 @@ describe("the VOLUME of an image", () => {
       const { mounts, warnings, spec } = planned(UNREAD, OVERLAP);
 
       expect([mounts, warnings]).toEqual([[], [expect.stringContaining("fails the deploy")]]);
-      expect(spec.environment[GUARD_VARIABLE]).toBe("yes");
-      expect(planned(UNREAD, { keepImageVolumes: false }).spec.environment).not.toHaveProperty(
-        GUARD_VARIABLE,
+      expect(spec.container.imageVolumes?.isGuarded).toBe(true);
+      expect(planned(UNREAD, { keepImageVolumes: false }).spec.container.imageVolumes).not.toHaveProperty(
+        "isGuarded",
       );
     });
 
     it("is a cache in a Redis that asks for no persistence", () => {
       const redis = "image: unreadable/redis:7";
 
-      expect(planned(redis, OVERLAP).spec.environment[UNKEPT_VARIABLE]).toBe("/data");
+      expect(planned(redis, OVERLAP).spec.container.imageVolumes?.unkept).toEqual(["/data"]);
       expect(() => planned(`${redis}, command: --appendonly yes`, OVERLAP)).toThrow(
         "VOLUME /data would lose",
       );
@@ -190,8 +189,8 @@ describe("the VOLUME of an image", () => {
       };
 
       expect(() => job(IMAGE)).toThrow("would lose its data after each run");
-      expect(job("image: postgis/postgis:17-3.5")).toContain(UNKEPT_VARIABLE);
-      expect(job(UNREAD)).toContain(GUARD_VARIABLE);
+      expect(job("image: postgis/postgis:17-3.5")).toContain("unkept");
+      expect(job(UNREAD)).toContain("isGuarded");
     });
   });
 
@@ -202,7 +201,7 @@ describe("the VOLUME of an image", () => {
   ])("includes the data of %s, which declares none", (keys, path) => {
     expect(planned(keys)).toMatchObject({
       mounts: [FOLDER],
-      spec: { environment: { [KEPT_VARIABLE]: path } },
+      spec: { container: { imageVolumes: { undeclared: path } } },
     });
     expect(planned(`${keys}, volumes: [${path}]`).mounts).toEqual([[path, `services/web${path}`]]);
     expect(planned(keys, { keepImageVolumes: false }).mounts).toEqual([]);

@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { Testing } from "cdktf";
 import { type ComposeServiceOptions, HealthCheck, MesosJob, MesosTask, UpdateStrategy } from "../../lib";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import { HEALTH_CHECK_VARIABLE } from "../../lib/contracts/definition-format";
 import { LISTENS_LABEL, RESTART_LABEL, RETRIES_LABEL } from "../../lib/contracts/lifecycle-format";
 import type { CompleteTask, TaskSettings } from "../../lib/mesos/workloads/task-properties/task-rules";
 import { testCluster, testStack } from "../support/stacks";
@@ -52,7 +51,7 @@ describe("a check", () => {
     ["", { healthCheck: HealthCheck.tcp(8000) }, undefined],
     ["", { routes: [{ port: 8000, healthPath: "/" }] }, undefined],
   ])("of the image judges updates unless the user has another, or none: %j, %j", (keys, options, value) => {
-    expect(specOf(web(keys), options).environment[HEALTH_CHECK_VARIABLE]).toBe(value);
+    expect(specOf(web(keys), options).container.healthCheck).toBe(value);
   });
 
   it("is not added for the published port of a single replica", () => {

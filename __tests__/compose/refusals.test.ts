@@ -67,7 +67,6 @@ it.each([
   [web("depends_on: [db]", "  db: { image: db, profiles: [a] }"), "is in a profile that is not active"],
   [web("networks: [front]"), "the file does not declare this network"],
   [web("secrets: [key]"), 'the file does not declare "key"'],
-  [web("environment: { CDKTF_MESOS_USER: root }"), "rename it"],
   [web("command: ['$${TfToken[TOKEN.1]}']"), "one of its own values"],
   ["services: { a_b: { image: a }, a-b: { image: a } }", "its task would be blog-a-b, like that of a_b"],
   ["services: { web: { build: 'https://example.com/app.git' } }", "clone it"],

@@ -1,4 +1,5 @@
 /** Each key that tightens a service is enforced or refused. */
+import type { ContainerSpec } from "../../lib/contracts/container-spec";
 import { type ComposeApplicationProps, type MesosCluster, Protection } from "../../lib";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { declare, inspect, web } from "./application";
@@ -42,20 +43,22 @@ describe("internal networks", () => {
   });
 });
 
-it.each([
-  ["cpus: 0.5", "CPU_LIMIT", "0.5"],
-  ["deploy: { resources: { limits: { cpus: '2' } } }", "CPU_LIMIT", "2"],
-  ["cpu_quota: 25000", "CPU_LIMIT", "0.25"],
-  ["cpu_quota: 25000\ncpu_period: 50000\ncpus: 3", "CPU_LIMIT", "0.5"],
-  ["cpus: 0.0001", "CPU_LIMIT", "0.01"],
-  ["cpus: 0\ncpu_quota: -1", "CPU_LIMIT", undefined],
-  ["pids_limit: 100", "PROCESS_LIMIT", "100"],
-  ["deploy: { resources: { limits: { pids: 50 } } }", "PROCESS_LIMIT", "50"],
-  ["pids_limit: -1", "PROCESS_LIMIT", undefined],
-  ["tmpfs: '/tmp:noexec,ro'", "MOUNTS", "tmpfs\t-\tmode=1777,noexec,ro\t/tmp"],
-  ["volumes: [{ type: tmpfs, target: /tmp, read_only: true }]", "MOUNTS", "tmpfs\t-\tmode=1777,ro\t/tmp"],
+const TMPFS = { kind: "tmpfs", path: "/tmp", mode: "1777" };
+
+it.each<[string, keyof ContainerSpec, unknown]>([
+  ["cpus: 0.5", "cpuLimit", 0.5],
+  ["deploy: { resources: { limits: { cpus: '2' } } }", "cpuLimit", 2],
+  ["cpu_quota: 25000", "cpuLimit", 0.25],
+  ["cpu_quota: 25000\ncpu_period: 50000\ncpus: 3", "cpuLimit", 0.5],
+  ["cpus: 0.0001", "cpuLimit", 0.01],
+  ["cpus: 0\ncpu_quota: -1", "cpuLimit", undefined],
+  ["pids_limit: 100", "processLimit", 100],
+  ["deploy: { resources: { limits: { pids: 50 } } }", "processLimit", 50],
+  ["pids_limit: -1", "processLimit", undefined],
+  ["tmpfs: '/tmp:noexec,ro'", "mounts", [{ ...TMPFS, flags: ["noexec", "ro"] }]],
+  ["volumes: [{ type: tmpfs, target: /tmp, read_only: true }]", "mounts", [{ ...TMPFS, flags: ["ro"] }]],
 ])("%j sets %s to %j", (keys, name, value) => {
-  expect(declare(web(keys)).spec("web").environment[`CDKTF_MESOS_${name}`]).toBe(value);
+  expect(declare(web(keys)).spec("web").container[name]).toEqual(value);
 });
 
 const networkWith = (option: string) =>

@@ -79,9 +79,9 @@ configs: [settings]`,
   expect(declared.spec("web").args).toEqual([
     "serve",
     "--requirepass",
-    "$(CDKTF_MESOS_WORD_COMMAND_3)",
+    "$(word COMMAND_3)",
     "--user",
-    "$(CDKTF_MESOS_WORD_COMMAND_5)",
+    "$(word COMMAND_5)",
   ]);
 });
 
@@ -213,7 +213,7 @@ describe("of the variables", () => {
 
     expect(configuration).not.toContain("canary");
     expect(secrets).toContain("join canary-one");
-    expect(declared.spec("web").args).toEqual(["serve", "$(CDKTF_MESOS_WORD_COMMAND_2)", "1", "true"]);
+    expect(declared.spec("web").args).toEqual(["serve", "$(word COMMAND_2)", "1", "true"]);
   });
 
   it("a plain variable does not make the text around it plain", () => {
@@ -225,8 +225,7 @@ describe("of the variables", () => {
       },
     );
 
-    const plain = Object.entries(spec.environment).filter(([name]) => !name.startsWith("CDKTF_MESOS_"));
-    expect([Object.fromEntries(plain), Object.keys(spec.secrets)]).toEqual([
+    expect([spec.environment, Object.keys(spec.secrets)]).toEqual([
       { A: "a", B: "db", C: "c", F: "" },
       ["D", "E"],
     ]);
@@ -276,5 +275,5 @@ it("a mounted .env leaves only a short hash in the configuration", () => {
 
   expect(archive.toString()).toContain("hunter2");
   expect(Testing.synth(stack)).not.toContain(createHash("sha256").update(archive).digest("hex").slice(0, 8));
-  expect(spec("web").environment.CDKTF_MESOS_FILES).toMatch(/^[0-9a-f]{6}$/);
+  expect(spec("web").archive?.hash).toMatch(/^[0-9a-f]{6}$/);
 });

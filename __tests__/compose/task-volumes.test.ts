@@ -13,7 +13,6 @@ import {
   UpdateStrategy,
 } from "../../lib";
 import { dataLosses, lossText, type ServiceData } from "../../lib/contracts/data-losses";
-import { GUARD_VARIABLE, KEPT_VARIABLE, UNKEPT_VARIABLE } from "../../lib/contracts/definition-format";
 import type { OneOffRequest } from "../../lib/contracts/one-off-format";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
@@ -136,7 +135,7 @@ describe("a task whose image has a VOLUME", () => {
   it("leaves a VOLUME in the volume around it, also if it has the folder", () => {
     const { spec, mounts } = declared((cluster) => ({ keepImageVolumes: true, ...mountAt("/srv")(cluster) }));
 
-    expect([mounts, spec.environment[UNKEPT_VARIABLE]]).toEqual([["own/ at /srv", STORE], "/srv/data"]);
+    expect([mounts, spec.container.imageVolumes?.unkept]).toEqual([["own/ at /srv", STORE], ["/srv/data"]]);
   });
 
   it.each<Props>([
@@ -178,7 +177,7 @@ describe("a database whose image has no VOLUME", () => {
   ])("keeps its data too: %s", (image, path) => {
     const { spec, mounts } = declared({ image });
 
-    expect([mounts, spec.environment[KEPT_VARIABLE]]).toEqual([[STORE], path]);
+    expect([mounts, spec.container.imageVolumes?.undeclared]).toEqual([[STORE], path]);
     expect(() => declared({ image }, importedCluster)).toThrow(path);
   });
 
@@ -210,7 +209,7 @@ describe("a job", () => {
   });
 
   it("leaves an unread image to the agent's check", () => {
-    expect(job({ image: UNREAD }).text).toContain(GUARD_VARIABLE);
+    expect(job({ image: UNREAD }).text).toContain("isGuarded");
   });
 
   it.each(["postgis/postgis:17-3.5", "unreadable/postgres:alpine"])("is only a client with %s", (image) => {
@@ -234,8 +233,8 @@ describe("a Redis that cannot keep its data", () => {
     { args: ["--maxmemory", "1gb", "--appendonly", "no"] },
     { command: ["/usr/local/bin/redis-server"] },
   ])("is a cache with %j", (props) => {
-    expect(declared({ image: REDIS, ...props }, importedCluster).spec.environment[UNKEPT_VARIABLE]).toBe(
-      "/data",
+    expect(declared({ image: REDIS, ...props }, importedCluster).spec.container.imageVolumes?.unkept).toEqual(
+      ["/data"],
     );
     expect(warningsOf(declared({ image: REDIS, ...props }, plainMesos).stack)).toEqual([]);
   });
@@ -254,9 +253,9 @@ describe("the agent's check", () => {
   it("stands in for the folder of an unread image, so the task may run anywhere", () => {
     const { spec, stack } = declared({ image: UNREAD, replicas: 2, spread: true });
 
-    expect([spec.volumes, spec.environment, warningsOf(stack)]).toEqual([
+    expect([spec.volumes, spec.container.imageVolumes, warningsOf(stack)]).toEqual([
       [],
-      { [GUARD_VARIABLE]: "yes" },
+      { isGuarded: true },
       [],
     ]);
   });
@@ -271,8 +270,8 @@ describe("the agent's check", () => {
     );
 
     expect(
-      [spec.environment, Testing.synth(stack), oneOff].map((one) => JSON.stringify(one)).join(),
-    ).not.toContain(GUARD_VARIABLE);
+      [spec.container, Testing.synth(stack), oneOff].map((one) => JSON.stringify(one)).join(),
+    ).not.toContain("isGuarded");
   });
 
   describe("is missing on a plain Mesos", () => {

@@ -13,9 +13,7 @@ it.each(["canaryX9ab==", "canaryX9abc="])(
       ".env:2: this line looks like the end of the value of KEY",
     );
     expect(JSON.stringify(found)).not.toContain("canary");
-    expect(
-      Object.keys({ ...environment, ...secrets }).filter((name) => !name.startsWith("CDKTF_MESOS_")),
-    ).toEqual(["KEY"]);
+    expect(Object.keys({ ...environment, ...secrets })).toEqual(["KEY"]);
   },
 );
 

@@ -9,7 +9,6 @@ import { taskSpec } from "../../lib/mesos/workloads/task-properties/task-spec";
 import { importedCluster, testStack, warningsOf } from "../support/stacks";
 
 const WEB = { taskName: "web", image: "nginx" };
-const FILTER = { name: "CDKTF_MESOS_SECCOMP", value: "true" };
 
 function specOf(props: Partial<MesosTaskProps>) {
   const stack = testStack();
@@ -25,26 +24,28 @@ describe("the limits of a task", () => {
     });
   });
 
-  it("has ulimits and dropped capabilities in variables, in any order and spelling", () => {
+  it("has ulimits and dropped capabilities in its spec, in any order and spelling", () => {
     const ulimits = { nofile: { soft: 1024, hard: -1 }, memlock: { soft: -1 }, core: { soft: 0 } };
     const kept = DEFAULT_CAPABILITIES.slice(2).map((name) => `cap_${name.toLowerCase()}`);
 
-    expect(infoOf({ ulimits, capabilities: kept.reverse() }).command.environment?.variables).toEqual([
-      { name: "CDKTF_MESOS_ULIMITS", value: "core=0:0 memlock=unlimited:unlimited nofile=1024:unlimited" },
-      { name: "CDKTF_MESOS_DROPPED_CAPABILITIES", value: "CHOWN DAC_OVERRIDE" },
-      FILTER,
+    const spec = infoOf({ ulimits, capabilities: kept.reverse() }).container_spec;
+
+    expect(Object.entries(spec?.ulimits ?? {})).toEqual([
+      ["core", { soft: 0, hard: 0 }],
+      ["memlock", { soft: -1, hard: -1 }],
+      ["nofile", { soft: 1024, hard: -1 }],
     ]);
+    expect(spec?.droppedCapabilities).toEqual(["CHOWN", "DAC_OVERRIDE"]);
   });
 
   it.each([
-    [{}, [FILTER]],
-    [{ seccomp: false }, []],
-  ])("has a seccomp filter unless that is turned off, and so has a job: %j", (props, variables) => {
+    [{}, true],
+    [{ seccomp: false }, undefined],
+  ])("has a seccomp filter unless that is turned off, and so has a job: %j", (props, seccomp) => {
     const stack = testStack();
     const job = jobSpec(stack, { cluster: importedCluster(stack), jobName: "job", image: "a", ...props });
 
-    for (const { command } of [infoOf(props), jobInfo(job)])
-      expect(command.environment?.variables).toEqual(variables);
+    for (const { container_spec: spec } of [infoOf(props), jobInfo(job)]) expect(spec?.seccomp).toBe(seccomp);
   });
 
   it("leaves the definition as it is if they change nothing", () => {

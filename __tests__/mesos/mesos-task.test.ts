@@ -141,10 +141,7 @@ describe("MesosTask", () => {
       command: {
         shell: false,
         environment: {
-          variables: [
-            { name: "CDKTF_MESOS_GUARDS_VOLUMES", value: "yes" },
-            { name: "CDKTF_MESOS_SECCOMP", value: "true" },
-          ],
+          variables: [],
         },
       },
       container: { hostname: "web", network_infos: [{ name: "weave" }] },
@@ -168,11 +165,7 @@ describe("MesosTask", () => {
         value: "/app",
         arguments: ["/app", "${x}"],
         environment: {
-          variables: [
-            { name: "A", value: 'a "b"' },
-            { name: "CDKTF_MESOS_GUARDS_VOLUMES", value: "yes" },
-            { name: "CDKTF_MESOS_SECCOMP", value: "true" },
-          ],
+          variables: [{ name: "A", value: 'a "b"' }],
         },
       },
       discovery: { ports: { ports: [{ number: 80 }, { number: 65535 }] } },

@@ -47,10 +47,7 @@ describe("the definition of a task with names", () => {
     const spec = testTask({ extraHosts: { nas: "192.0.2.7", "six.example": "2001:db8::1" } });
     const info = taskInfo(spec, "web-1");
 
-    expect(info.command.environment?.variables).toEqual([
-      { name: "CDKTF_MESOS_SECCOMP", value: "true" },
-      { name: "CDKTF_MESOS_EXTRA_HOSTS", value: "192.0.2.7 nas,2001:db8::1 six.example" },
-    ]);
+    expect(info.container_spec?.extraHosts).toEqual({ nas: "192.0.2.7", "six.example": "2001:db8::1" });
   });
 
   it("accepts a Terraform value as an address", () => {
@@ -58,7 +55,7 @@ describe("the definition of a task with names", () => {
     const extraHosts = { nas: new TerraformVariable(stack, "nas", {}).stringValue, other: "::1" };
     new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx", extraHosts });
 
-    expect(JSON.stringify(resourcesById(stack, NullResource))).toContain("${var.nas} nas,::1 other");
+    expect(JSON.stringify(resourcesById(stack, NullResource))).toContain("jsonencode(var.nas)");
   });
 });
 

@@ -14,27 +14,25 @@ function specOf(props: Partial<MesosTaskProps>) {
 const infoOf = (...args: Parameters<typeof specOf>) => taskInfo(specOf(...args), "web");
 
 function settingsOf(...args: Parameters<typeof specOf>) {
-  const variables = infoOf(...args).command.environment?.variables ?? [];
-  const settings = variables.map(({ name, value }) => [name.replace("CDKTF_MESOS_", ""), value]);
-  // Every task has this one.
-  return Object.fromEntries(settings.filter(([name]) => name !== "SECCOMP"));
+  // Every task has the filter.
+  return { ...infoOf(...args).container_spec, seccomp: undefined };
 }
 
 describe("the process of a task", () => {
   it("tells its agent only what it has set", () => {
     expect(settingsOf({})).toEqual({});
-    expect(settingsOf({ workingDirectory: "/a b" })).toEqual({ WORKING_DIRECTORY: "/a b" });
+    expect(settingsOf({ workingDirectory: "/a b" })).toEqual({ workingDirectory: "/a b" });
   });
 
   it("tells its agent how many arguments it has, which replace the image's command", () => {
-    expect(settingsOf({ args: ["a", "b"] })).toEqual({ ARGS: "2" });
-    expect(settingsOf({ args: [] })).toEqual({ ARGS: "0" });
+    expect(settingsOf({ args: ["a", "b"] })).toEqual({ argumentCount: 2 });
+    expect(settingsOf({ args: [] })).toEqual({ argumentCount: 0 });
   });
 
   test.each(["SIGQUIT", "int", "SIGRTMIN+3", "RTMAX-14", "1", "64"])(
     "accepts the signal %s",
     (stopSignal) => {
-      expect(settingsOf({ stopSignal })).toEqual({ STOP_SIGNAL: stopSignal });
+      expect(settingsOf({ stopSignal })).toEqual({ stopSignal });
     },
   );
 
@@ -73,7 +71,7 @@ describe("a health check that runs as its task does", () => {
       command: { shell: false, value: CHECK_TASK[0], arguments: [...CHECK_TASK, ...words] },
       consecutive_failures: 3,
     });
-    expect(settingsOf({ healthCheck })).toMatchObject({ HEALTH_CHECK: source });
+    expect(settingsOf({ healthCheck })).toMatchObject({ healthCheck: source });
   });
 
   it("never kills the task without restartWhenUnhealthy, which any agent can do", () => {

@@ -31,8 +31,6 @@ describe("MesosTask with secrets that AWS keeps", () => {
 
     expect(files).toEqual([]);
     expect(JSON.parse(readTemplate(definitionsOf(resource))).command.environment.variables).toEqual([
-      { name: "CDKTF_MESOS_GUARDS_VOLUMES", value: "yes" },
-      { name: "CDKTF_MESOS_SECCOMP", value: "true" },
       {
         name: "A",
         type: "SECRET",

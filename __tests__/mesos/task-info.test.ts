@@ -37,6 +37,7 @@ describe("taskInfo", () => {
         mesos: { image: { type: "DOCKER", cached: true, docker: { name: "nginx:1.27" } } },
         network_infos: [{ name: "weave" }],
       },
+      container_spec: {},
       labels: { labels: [UPDATE] },
       discovery: {
         visibility: "CLUSTER",
@@ -76,18 +77,19 @@ describe("taskInfo", () => {
       ...expected,
       user: "root",
       environment: {
-        variables: given.args ? [{ name: "CDKTF_MESOS_ARGS", value: `${given.args.length}` }] : [],
+        variables: [],
       },
     });
   });
 
-  it("passes its user to agents in a variable, and otherwise leaves the image's user to the launchers", () => {
-    const variables = (spec: TaskSettings) => taskInfo(spec, "web").command.environment;
+  it("keeps the container's settings apart from the variables, and has none on a plain Mesos", () => {
+    const spec = { ...SPEC, user: "app:web", environment: { CDKTF_MESOS_USER: "root" } };
 
-    expect(variables({ ...SPEC, user: "app:web" })).toEqual({
-      variables: [{ name: "CDKTF_MESOS_USER", value: "app:web" }],
+    expect(taskInfo(spec, "web")).toMatchObject({
+      container_spec: { user: "app:web" },
+      command: { environment: { variables: [{ name: "CDKTF_MESOS_USER", value: "root" }] } },
     });
-    expect(variables(SPEC)).toEqual({ variables: [] });
+    expect(taskInfo({ ...spec, isPlainMesos: true }, "web").container_spec).toBeUndefined();
   });
 
   it("is on its agent's network when it takes ports of the agent, and asks for them", () => {

@@ -27,9 +27,8 @@ afterEach(() => fs.rmSync(folder, { recursive: true }));
 
 const propsOf = (props: Partial<MesosTaskProps>) => ({ cluster, taskName: "web", image: "nginx", ...props });
 const specOf = (props: Partial<MesosTaskProps>) => withMounts(stack, taskSpec(stack, propsOf(props)));
-const mountsOf = (props: Partial<MesosTaskProps>) =>
-  specOf(props).environment.CDKTF_MESOS_MOUNTS?.split("\n");
-const hashOf = (file: TaskFile) => specOf({ files: { "/a": file } }).environment.CDKTF_MESOS_FILES;
+const mountsOf = (props: Partial<MesosTaskProps>) => specOf(props).container.mounts;
+const hashOf = (file: TaskFile) => specOf({ files: { "/a": file } }).archive?.hash;
 
 function write(name: string, content: string | Buffer, mode = 0o600): string {
   fs.writeFileSync(join(folder, name), content, { mode });
@@ -59,11 +58,11 @@ describe("the mounts of a task", () => {
     const volumes = [{ volume: Volume.fromId(cluster, "data@agent-1"), path: "/run/data" }];
 
     expect(mountsOf({ files, volumes, tmpfs: [{ path: "/run", mode: "755" }], sharedMemoryMiB: 9 })).toEqual([
-      "tmpfs\t-\tmode=755\t/run",
-      "folder\t2\t7:8\t/site",
-      "tmpfs\t-\tmode=1777,size=9m\t/dev/shm",
-      "volume\tv1\t-\t/run/data",
-      "file\t1\tuser\t/run/data/a",
+      { kind: "tmpfs", path: "/run", mode: "755" },
+      { kind: "folder", path: "/site", name: "2", owner: "7:8" },
+      { kind: "tmpfs", path: "/dev/shm", mode: "1777", sizeMiB: 9 },
+      { kind: "volume", path: "/run/data" },
+      { kind: "file", path: "/run/data/a", name: "1", owner: "user" },
     ]);
   });
 
@@ -103,7 +102,6 @@ describe("the mounts of a task", () => {
       "'tmpfs' must have at most 64 paths, got 65",
     ],
     [{ sharedMemoryMiB: 0 }, "'sharedMemoryMiB' must be a whole number from 1"],
-    [{ environment: { CDKTF_MESOS_FILES: "a" } }, `'environment' must not have`],
   ])("are refused: %#", (props, message) => {
     expect(() => specOf(props)).toThrow(message);
   });

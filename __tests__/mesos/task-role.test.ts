@@ -209,7 +209,7 @@ it("a backup, a Compose service and a task of another stack share a role", () =>
   second.prepareStack();
 
   for (const name of ["Backup", "Blog_web"])
-    expect(JSON.stringify(resource(stack, name))).toMatch(/format-7.*CDKTF_MESOS_AWS_ROLE/);
+    expect(JSON.stringify(resource(stack, name))).toMatch(/format-7.*container_spec.*role/);
   expect(resource(stack, "Backup_Version").triggers.value_1).toBe(arnOf(stack));
   expect(resource(second, "Web").triggers.value_1).toContain("terraform_remote_state");
   expect(resource(second, "Web").depends_on.join()).not.toContain("iam");
@@ -234,7 +234,6 @@ it("a cluster without an IAM role refuses roles, and another cluster's role is r
 it.each<[object, string]>([
   [{ secrets: { AWS_ACCESS_KEY_ID: TaskSecret.fromParameter("id") } }, "got also AWS_ACCESS_KEY_ID, which"],
   [{ environment: { AWS_CONTAINER_CREDENTIALS_FULL_URI: "" } }, "only source of AWS credentials"],
-  [{ role: undefined, environment: { CDKTF_MESOS_AWS_ROLE: EXISTING } }, "use 'role'"],
   [{ role: EXISTING }, "use TaskRole.fromRoleArn"],
   [{ role: { arn: EXISTING } }, "use TaskRole.fromRoleArn"],
 ])("a task refuses %j", (task, message) => expect(() => declare({}, task)).toThrow(message));

@@ -2,7 +2,6 @@ import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { GUARD_VARIABLE, UNKEPT_VARIABLE } from "../../lib/contracts/definition-format";
 import { shipped } from "./sandbox";
 
 /** Runs the steps of the agent in a new copy of the image, and then the test's script in the container's root. */
@@ -154,7 +153,7 @@ describe("the VOLUME of an image on its agent", () => {
   });
 
   describe("in a guarded task", () => {
-    const GUARDED = { [GUARD_VARIABLE]: "yes" };
+    const GUARDED = { CDKTF_MESOS_GUARDS_VOLUMES: "yes" };
     const STATELESS = { ...GUARDED, CDKTF_MESOS_VOLUMES: "" };
 
     it("ends the start with the fix if it is not kept", () => {
@@ -171,7 +170,7 @@ describe("the VOLUME of an image on its agent", () => {
     it("lets it start if it is kept, disposable, temporary or in a tmpfs", () => {
       const env = {
         ...STATELESS,
-        [UNKEPT_VARIABLE]: "/cache",
+        CDKTF_MESOS_UNKEPT_VOLUMES: "/cache",
         CDKTF_MESOS_MOUNTS: "tmpfs\t-\tmode=1777\t/srv",
       };
       const volumes = ["/cache", "/srv/state", "/sys/fs/cgroup", "/tmp", "/run", "/var/run/db"];

@@ -2,7 +2,8 @@ import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { storeArchive, withFiles } from "../../launcher/model/task-files";
+import { forMesos } from "../../launcher/services/container-start";
+import { storeArchive } from "../../launcher/model/task-files";
 import { type MesosTaskProps, TaskFile, TaskSecret, Volume } from "../../lib";
 import type { TaskInfo } from "../../lib/contracts/definition-format";
 import { withMounts } from "../../lib/mesos/workloads/task-definitions/mount-info";
@@ -61,7 +62,7 @@ function start(props: Partial<MesosTaskProps>, script: string, hasArchive = true
   const fetched = JSON.stringify(info, (key, member: unknown) => (key === "secret" ? value : member));
   const master = new TestHost();
   if (hasArchive) storeArchive(master, "web", info, spec.archive?.gzipped.toString("base64"));
-  const { command, data = "" } = JSON.parse(withFiles(master, "web", fetched)) as TaskInfo & {
+  const { command, data = "" } = JSON.parse(forMesos(master, "web", fetched).json) as TaskInfo & {
     data?: string;
   };
   const variables = Object.fromEntries(

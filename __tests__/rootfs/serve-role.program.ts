@@ -3,7 +3,6 @@ import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { ROLES_FOLDER } from "../../agent/roles/renew-credentials";
-import { ROLE_VARIABLE } from "../../lib/contracts/role-format";
 import { LOGIN } from "../support/aws-api";
 import { NodeSandbox } from "./node-sandbox";
 import { eventually, type Run, shipped } from "./sandbox";
@@ -30,7 +29,10 @@ describe("serve-role", () => {
   afterEach(() => sandbox.remove());
 
   function startTask(): Promise<Run> {
-    const info = { rootfs: "/r", environment: { variables: [{ name: ROLE_VARIABLE, value: "arn" }] } };
+    const info = {
+      rootfs: "/r",
+      environment: { variables: [{ name: "CDKTF_MESOS_AWS_ROLE", value: "arn" }] },
+    };
     const wrapper = sandbox.path("opt/cdktf-mesos/images/bin/mesos-containerizer");
     return sandbox.run(wrapper, ["launch", `--launch_info=${JSON.stringify(info)}`]);
   }
@@ -83,7 +85,6 @@ describe("serve-role", () => {
     });
     await once(s3.listen(0, "127.0.0.1"), "listening");
     const variables = [
-      `${ROLE_VARIABLE}=arn`,
       "CDKTF_MESOS_BACKUP_JOB=backup",
       "RESTIC_PASSWORD=a",
       `RESTIC_REPOSITORY=s3:http://127.0.0.1:${(s3.address() as AddressInfo).port}/bucket`,

@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Fn, Testing } from "cdktf";
 
-import { GUARD_VARIABLE } from "../../lib/contracts/definition-format";
 import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { TaskSecret } from "../../lib/mesos/workloads/task-properties/task-secret";
@@ -175,7 +174,7 @@ describe("SockShop", () => {
   it("lets one service run without the seccomp filter", () => {
     const filters = each(
       services({ services: { carts: { seccomp: false } } }),
-      (info) => variables(info).CDKTF_MESOS_SECCOMP,
+      (info) => info.container_spec?.seccomp,
     );
 
     expect(NAMES.filter((name) => name in filters && filters[name] === undefined)).toEqual(["carts"]);
@@ -406,7 +405,7 @@ describe("the data of SockShop", () => {
     const withQueue = (rabbitmq: object) => () => sockShop({ services: { rabbitmq } });
     const guarded = each(
       services({ services: { carts: { image: "me/carts:1" } } }),
-      (info) => GUARD_VARIABLE in variables(info),
+      (info) => info.container_spec?.imageVolumes?.isGuarded === true,
     );
 
     expect(Object.keys(guarded).filter((name) => guarded[name])).toEqual(["carts"]);

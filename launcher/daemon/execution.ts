@@ -1,7 +1,6 @@
+import { forMesos } from "../services/container-start";
 import { EXECUTE_ADDRESS } from "../../lib/contracts/ports";
 import { isLive } from "../model/mesos-json";
-import { withFiles } from "../model/task-files";
-import { withProtection } from "../protection/policies";
 import type { View } from "../model/view";
 import type { Host, RunningProcess } from "../system/ports";
 import {
@@ -65,10 +64,8 @@ export class Execution {
     this.file = `${startsFolder(host)}/${request.task.id}.json`;
     files.makeFolder(startsFolder(host), 0o700);
     // Files are added only now, so that starts that wait for their turn hold no copy of them.
-    const { service } = request.task;
-    const declared = withProtection(host, service, request.definition);
-    const definition = withFiles(host, service, declared);
-    files.write(this.file, definition);
+    const { json, hasFiles } = forMesos(host, request.task.service, request.definition);
+    files.write(this.file, json);
     // It gets the leader's address, not ZooKeeper's. If this machine is paused, it then cannot start what a later leader has started.
     const args = [
       ...[`--master=${request.leader.endpoint}`, `--task=file://${this.file}`],
@@ -81,7 +78,7 @@ export class Execution {
       LIBPROCESS_IP: EXECUTE_ADDRESS,
       MESOS_CONNECTION_DELAY_MAX: "1ms",
       // It lives until the image is pulled. By default, glibc would keep the memory of all its copies of the files that long.
-      ...(definition !== declared && { MALLOC_MMAP_THRESHOLD_: "131072" }),
+      ...(hasFiles && { MALLOC_MMAP_THRESHOLD_: "131072" }),
     };
     const listener = { line: (text: string) => this.read(text), ended: (code: number) => this.finish(code) };
     this.process = processes.start("mesos-execute", args, { environment }, listener);

@@ -16,15 +16,7 @@ import type { Scale } from "../../lib/contracts/scale-format";
 import type { Host } from "../system/ports";
 import { type Completion, readCompletion } from "./completion";
 import { isDamaged } from "./damage";
-import {
-  COMPLETE_VARIABLE,
-  IF_SERVED,
-  labelOf,
-  parseJson,
-  RESTART_LABEL,
-  type TaskInfo,
-  valueIn,
-} from "./definition";
+import { IF_SERVED, labelOf, parseJson, RESTART_LABEL, type TaskInfo, valueIn } from "./definition";
 import { parseTaskId, type TaskId } from "./ids";
 import { readScale } from "./scale";
 import type { View } from "./view";
@@ -201,9 +193,7 @@ function guessedWanted({ paths }: Reader, path: string, installed: readonly Inst
 }
 
 function installedOf(host: Reader, id: TaskId, definition: TaskInfo | undefined): Installed {
-  const mayComplete = definition?.command?.environment?.variables?.some(
-    ({ name }) => name === COMPLETE_VARIABLE,
-  );
+  const mayComplete = definition?.container_spec?.mayComplete;
   const limit = valueIn(definition?.labels?.labels, RESTART_LABEL);
   return {
     ...id,

@@ -6,7 +6,7 @@ import { createHash, randomBytes } from "crypto";
 import { gunzipSync } from "zlib";
 import { shortHash } from "../../lib/contracts/short-hash";
 import type { Host } from "../system/ports";
-import { FILE_PREFIX, FILES_VARIABLE, parseJson, type TaskInfo, type Variable } from "./definition";
+import { FILE_PREFIX, type TaskInfo, type Variable } from "./definition";
 
 type Store = Pick<Host, "files" | "paths">;
 
@@ -14,7 +14,7 @@ const folderOf = ({ paths }: Store, name: string): string => `${paths.root}/file
 
 /** The hash of the archive that a definition needs, if it has files. */
 export function archiveHash(definition: TaskInfo | undefined): string | undefined {
-  return definition?.command?.environment?.variables?.find(({ name }) => name === FILES_VARIABLE)?.value;
+  return definition?.container_spec?.archive;
 }
 
 /** The archive of a definition in base64, if it has files and this master has them. */
@@ -75,28 +75,28 @@ export function pruneArchives(
  * Unlike variables and volumes, it is in no argument, on no disk and not in `/state`.
  *
  * Without the archive, the agent fails the task with a message that says so.
- *
- * @param text a definition as JSON, with the values of all secrets
  */
-export function withFiles(host: Store, name: string, text: string): string {
-  const definition = text.includes(FILES_VARIABLE) ? parseJson<TaskInfo>(text) : undefined;
-  if (definition === undefined || archiveHash(definition) === undefined) return text;
-  const archive = readArchive(host, name, definition);
+export function withFiles(host: Store, name: string, definition: TaskInfo): TaskInfo & { data?: string } {
+  if (archiveHash(definition) === undefined) return definition;
   const all = definition.command.environment?.variables ?? [];
   const isFile = (variable: Variable): boolean => variable.name.startsWith(FILE_PREFIX);
-  const parts =
-    archive === undefined
-      ? []
-      : [{ name: "archive", bytes: Buffer.from(archive, "base64") }, ...all.filter(isFile).map(partOf)];
-  // The agent searches for it in a file that also has texts of the image.
-  const mark = randomBytes(16).toString("hex");
-  const value = [mark, ...parts.map((part) => `${part.name}:${part.bytes.length}`)].join(" ");
-  const variables = all
-    .filter((variable) => !isFile(variable))
-    .map((variable) => (variable.name === FILES_VARIABLE ? { ...variable, value } : variable));
-  const data = Buffer.concat([Buffer.from(`<${mark}>\n`), ...parts.map(({ bytes }) => bytes)]);
-  const command = { ...definition.command, environment: { variables } };
-  return JSON.stringify({ ...definition, command, data: data.toString("base64") });
+  const command = { ...definition.command, environment: { variables: all.filter((one) => !isFile(one)) } };
+  const stored = readArchive(host, name, definition);
+  if (stored === undefined) return { ...definition, command };
+  const [archive, parts] = [Buffer.from(stored, "base64"), all.filter(isFile).map(partOf)];
+  const data = {
+    mark: `<${randomBytes(16).toString("hex")}>\n`,
+    archiveBytes: archive.length,
+    files: parts.map((part) => ({ name: part.name, bytes: part.bytes.length })),
+  };
+  return {
+    ...definition,
+    command,
+    container_spec: { ...definition.container_spec, data },
+    data: Buffer.concat([Buffer.from(data.mark), archive, ...parts.map(({ bytes }) => bytes)]).toString(
+      "base64",
+    ),
+  };
 }
 
 function partOf({ name, value = "", secret }: Variable): { name: string; bytes: Buffer } {

@@ -1,6 +1,6 @@
 /** The policies of services and jobs, which are part of their amendments. So a change of one restarts no task. */
-import { type Policy, type PolicyLink, PROTECTED_VARIABLE } from "../../lib/contracts/policy-format";
-import { parseJson, type TaskInfo } from "../model/definition";
+import type { Policy, PolicyLink } from "../../lib/contracts/policy-format";
+import { parseJson } from "../model/definition";
 import type { Host } from "../system/ports";
 
 export * from "../../lib/contracts/policy-format";
@@ -42,19 +42,4 @@ export function keepFormerLinks(host: Store, name: string, next: Policy = {}): v
   if (lost.length === 0 || next.keepsFormer !== true) return host.files.remove(file);
   host.files.makeFolder(formerLinksFolder(host), 0o700);
   host.files.write(file, JSON.stringify(lost));
-}
-
-/**
- * Has the agent of a protected task wait for its rules.
- *
- * @param text a definition as JSON
- */
-export function withProtection(host: Store, name: string, text: string): string {
-  const definition = readPolicy(host, name)?.mode === "enforce" ? parseJson<TaskInfo>(text) : undefined;
-  if (definition === undefined) return text;
-  const variables = [
-    ...(definition.command.environment?.variables ?? []),
-    { name: PROTECTED_VARIABLE, value: "yes" },
-  ];
-  return JSON.stringify({ ...definition, command: { ...definition.command, environment: { variables } } });
 }

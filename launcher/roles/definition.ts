@@ -1,4 +1,3 @@
-import { ROLE_VARIABLE } from "../../lib/contracts/role-format";
 import { imageOf, type TaskInfo, type Variable } from "../model/definition";
 import { parseTaskId } from "../model/ids";
 import { parseOneOffId } from "../model/one-off";
@@ -10,8 +9,8 @@ export const ROLE_LABEL = "cdktf-mesos:aws-role";
 const REGION_VARIABLES = ["AWS_REGION", "AWS_DEFAULT_REGION"];
 
 /** The ARN of a task's IAM role, if it has one. */
-export function roleOf({ command }: TaskInfo): string | undefined {
-  return command?.environment?.variables?.find(({ name }) => name === ROLE_VARIABLE)?.value;
+export function roleOf(definition: TaskInfo): string | undefined {
+  return definition.container_spec?.role;
 }
 
 /** The name of a task's sessions in AWS: that of its service or job. A trust policy may require it. */

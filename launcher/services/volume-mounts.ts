@@ -1,12 +1,6 @@
 /** Describes the task that fills empty volumes, and the mounts that Mesos cannot make. */
-import {
-  BINDS_VARIABLE,
-  type Mount,
-  type TaskInfo,
-  VOLUMES_VARIABLE,
-  volumeResources,
-  needsWrapper,
-} from "../model/definition";
+import type { VolumeMount } from "../../lib/contracts/container-spec";
+import { type Mount, type TaskInfo, volumeResources, needsWrapper } from "../model/definition";
 import { needsFormat } from "../model/format";
 import { fillId, type TaskId } from "../model/ids";
 import { isOfVolume, type VolumeUse, withShares } from "../model/volume-use";
@@ -106,25 +100,20 @@ export function volumeRefusal(definition: TaskInfo, message = ""): string | unde
 
 /** The definition as Mesos gets it: without the mounts, if the wrapper must make them. */
 export function withMounts(definition: TaskInfo): TaskInfo {
-  const { command, container } = definition;
-  const { volumes = [] } = container;
-  if (!needsWrapper(volumes)) return definition;
-  const binds = volumes.filter((mount) => mount.is_bind);
-  const lines = (mounts: readonly Mount[]) =>
-    [...mounts]
-      .sort((a, b) => a.container_path.length - b.container_path.length)
-      .map(({ mode, host_path: data, sub_path: subPath = "", container_path: path }) =>
-        [mode, data, `/${subPath}`, path].join("\t"),
-      )
-      .join("\n");
-  const variables = [
-    ...(command.environment?.variables ?? []),
-    { name: VOLUMES_VARIABLE, value: lines(volumes) },
-    ...(binds.length === 0 ? [] : [{ name: BINDS_VARIABLE, value: lines(binds) }]),
-  ];
+  const { container, container_spec: spec } = definition;
+  if (!needsWrapper(container.volumes ?? [])) return definition;
+  const volumes = (container.volumes ?? [])
+    .map((mount): VolumeMount => ({
+      path: mount.container_path,
+      folder: mount.host_path ?? "",
+      subPath: `/${mount.sub_path ?? ""}`,
+      isReadOnly: mount.mode === "RO" || undefined,
+      isBind: mount.is_bind,
+    }))
+    .sort((a, b) => a.path.length - b.path.length);
   return {
     ...definition,
-    command: { ...command, environment: { variables } },
+    container_spec: { ...spec, volumes },
     container: { ...container, volumes: undefined },
   };
 }

@@ -8,13 +8,7 @@ import type { Context } from "../commands/command";
 import { oneLine } from "../jobs/runs";
 import { attemptsIn } from "../model/attempts";
 import { readDefinition, type Service } from "../model/declared";
-import {
-  HEALTH_CHECK_VARIABLE,
-  IMAGE_HEALTH_FILE,
-  parseJson,
-  type TaskInfo,
-  WATCHES_IMAGE,
-} from "../model/definition";
+import { IMAGE_HEALTH_FILE, parseJson, type TaskInfo } from "../model/definition";
 import { nextLookSec } from "../model/periods";
 import type { Task, View } from "../model/view";
 import type { Start } from "../pins/reported-digest";
@@ -41,8 +35,7 @@ async function resultOf({ mesos }: Host, { agents }: View, { id, framework, agen
 }
 
 function isWatched(definition: TaskInfo | undefined): boolean {
-  const variables = definition?.command?.environment?.variables ?? [];
-  return variables.some(({ name, value }) => name === HEALTH_CHECK_VARIABLE && value === WATCHES_IMAGE);
+  return definition?.container_spec?.healthCheck === "watch";
 }
 
 /**

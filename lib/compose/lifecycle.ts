@@ -1,5 +1,5 @@
 /** A service starts, is checked, restarts and is updated as under Docker. */
-import { HEALTH_CHECK_VARIABLE, WATCHES_IMAGE } from "../contracts/definition-format";
+import { CONTAINER } from "../mesos/workloads/task-properties/task-rules";
 import { IF_SERVED, RESTART_LABEL, RETRIES_LABEL } from "../contracts/lifecycle-format";
 import { UpdateStrategy } from "../mesos/workloads/task-properties/update-strategy";
 import { restartLimitOf } from "./planning/order";
@@ -22,10 +22,7 @@ export function withDockerLifecycle({ service, isJob }: PlannedService, properti
   const watchesImage = !hasOwnCheck && !disable && kind !== "NONE";
   return defined({
     ...sized,
-    environment: {
-      ...properties.environment,
-      ...(watchesImage && { [HEALTH_CHECK_VARIABLE]: WATCHES_IMAGE }),
-    },
+    [CONTAINER]: { ...properties[CONTAINER], ...(watchesImage && { healthCheck: "watch" as const }) },
     healthCheck: counted?.check ?? healthCheck,
     // Two schedulers would do each job twice. Only requests gain from an overlap.
     updateStrategy: updateStrategy ?? (routes.length === 0 ? UpdateStrategy.STOP_FIRST : undefined),

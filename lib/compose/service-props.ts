@@ -1,7 +1,9 @@
+import type { ImageVolumeRules } from "../contracts/container-spec";
+import { CONTAINER } from "../mesos/workloads/task-properties/task-rules";
 import { TRAITS } from "../mesos/workloads/task-definitions/volume-info";
 import { TaskFile } from "../mesos/workloads/task-properties/task-file";
 import type { TaskVolume } from "../mesos/workloads/task-properties/task-volume";
-import { storeMount, storeVariables } from "../mesos/workloads/image-volumes/store";
+import { storeMount, storeRules } from "../mesos/workloads/image-volumes/store";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { withDockerLifecycle } from "./lifecycle";
 import { ComposeMount, type ComposeServiceOptions } from "./planning/compose-service-options";
@@ -52,7 +54,8 @@ export function serviceProps(
     // The application has planned that.
     keepImageVolumes: false,
     ...Object.fromEntries(given),
-    environment: { ...properties.environment, ...options.environment, ...imageVariables(planned) },
+    environment: { ...properties.environment, ...options.environment },
+    [CONTAINER]: { ...properties[CONTAINER], imageVolumes: imageRules(planned) },
     secrets: { ...Object.fromEntries(secrets), ...options.secrets },
     files: { ...Object.fromEntries(files), ...options.files },
     volumes: [
@@ -96,15 +99,15 @@ function imageVolume({ service, imageVolumes }: PlannedService, volume: IVolume)
   return imageVolumes ? [storeMount(volume, imageVolumes.folder, mostReplicasOf(service))] : [];
 }
 
-function imageVariables({
+function imageRules({
   service,
   properties,
   imageVolumes,
   disposable = [],
-}: PlannedService): Record<string, string> {
+}: PlannedService): ImageVolumeRules {
   const { keepImageVolumes, readOnlyRoot = properties.readOnlyRoot } = service.options;
   const isGuarded = keepImageVolumes !== false && !readOnlyRoot;
-  return storeVariables(
+  return storeRules(
     imageVolumes?.unkept ?? (isGuarded ? disposable : []),
     isGuarded,
     imageVolumes?.undeclared,

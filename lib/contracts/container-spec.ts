@@ -86,6 +86,12 @@ export interface TmpfsMount {
   readonly flags?: readonly ("noexec" | "ro")[];
 }
 
+/** Its options for `mount`. */
+export function tmpfsOptions({ mode, sizeMiB, uid, gid, flags = [] }: TmpfsMount): string[] {
+  const options = Object.entries({ mode, size: sizeMiB && `${sizeMiB}m`, uid, gid });
+  return [...options.flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`)), ...flags];
+}
+
 /** A volume that the steps before it may have hidden, and that the agent mounts again. */
 export interface HiddenVolume {
   readonly kind: "volume";
@@ -139,3 +145,9 @@ export interface FileData {
 
 /** The variable in which a `ContainerStart` reaches the agent, as JSON. The name has a blank, which no name of a user's variable may have. */
 export const START_VARIABLE = "cdktf-mesos start";
+
+/** The spec in the variables of a definition or a process, if they have one. */
+export function startIn(variables: Readonly<Record<string, string | undefined>>): ContainerStart | undefined {
+  const json = variables[START_VARIABLE];
+  return json === undefined ? undefined : (JSON.parse(json) as ContainerStart);
+}

@@ -1,7 +1,5 @@
-/**
- * The format of definitions, which the constructs write and the launcher reads. This file is part of the launcher's bundle, so it
- * imports nothing.
- */
+/** The format of definitions, which the constructs write and the launcher reads. */
+import type { ContainerStart } from "./container-spec";
 
 /**
  * Description of a task for Mesos: the fields of `v1::TaskInfo` that we use.
@@ -18,6 +16,8 @@ export interface TaskInfo {
   readonly limits?: { readonly mem: { readonly value: number } };
   readonly command: CommandInfo;
   readonly container: ContainerInfo;
+  /** Not of Mesos: the launcher adds to it at each start, and passes it in `START_VARIABLE`. A task on a plain Mesos has none. */
+  readonly container_spec?: ContainerStart;
   readonly health_check?: { readonly delay_seconds?: number };
   readonly kill_policy?: object;
   readonly max_completion_time?: { readonly nanoseconds: number };
@@ -165,76 +165,24 @@ export const LABELS = {
 /** Begins the label for each name in `restartWith`. Its value is the version of that task or job. */
 export const FOLLOWS_PREFIX = "cdktf-mesos:follows:";
 
-/** Variable of a task with `mayComplete`. The launcher reads it, and so does the agent's `supervise-task`. */
-export const COMPLETE_VARIABLE = "CDKTF_MESOS_MAY_COMPLETE";
-
-/** Variable with the number of a task's `args`, by which its agent tells them from the entrypoint. */
-export const ARGS_VARIABLE = "CDKTF_MESOS_ARGS";
-
-/** Variable with the source of a health check that the agent runs itself. */
-export const HEALTH_CHECK_VARIABLE = "CDKTF_MESOS_HEALTH_CHECK";
-
-/** Its value for a task that runs the `HEALTHCHECK` of its image, if that has one, only to judge updates. */
-export const WATCHES_IMAGE = "watch";
-
-/** The file with that check's result, in the task's sandbox. Its first line is `none`, `starting`, `passed` or `failed`. Any output follows. */
+/** The file with the result of the check `watch`, in the sandbox. Its first line is `none`, `starting`, `passed` or `failed`. Any output follows. */
 export const IMAGE_HEALTH_FILE = "image-health";
-
-/** Variable with the user of a task, by which agents start it as Docker does. The launcher adds it to definitions without a user. */
-export const USER_VARIABLE = "CDKTF_MESOS_USER";
-
-/**
- * Variable with what an agent mounts for a task, in that order. Each line has a kind, a name, a detail and a path, with tabs between them
- * and `-` for nothing:
- *
- * - `file` or `folder`: its name in the archive, and its owner, who is `user` for the task's user.
- * - `tmpfs`: its options.
- * - `volume`: one that the lines before it may have hidden.
- */
-export const MOUNTS_VARIABLE = "CDKTF_MESOS_MOUNTS";
-
-/**
- * Variable with the hash of the archive that has a task's files. At each start, the launcher replaces it with the mark at which the field
- * `data` begins, and `NAME:BYTES` for each part of that.
- */
-export const FILES_VARIABLE = "CDKTF_MESOS_FILES";
 
 /** Begins the name of a variable with a file's secret or Terraform value. Its name in the archive follows. Mesos never gets these. */
 export const FILE_PREFIX = "file ";
 
-/** Variable with the mounts that `volume-mounts.sh` makes on the agent. The launcher adds it; see `needsWrapper`. */
-export const VOLUMES_VARIABLE = "CDKTF_MESOS_VOLUMES";
-
 /**
- * Path of a mount that the task never sees. In its place, `image-volumes.sh` on the agent mounts a folder within it for each `VOLUME` of
- * the image that no other mount has.
+ * Path of a mount that the task never sees. In its place, the agent mounts a folder within it for each `VOLUME` of the image that no other
+ * mount has.
  */
 export const IMAGE_VOLUMES_PATH = "/.image-volumes";
 
-/** Variable with a path that gets such a folder, although the image does not declare it. */
-export const KEPT_VARIABLE = "CDKTF_MESOS_KEPT_VOLUME";
+/** Begins the name of a secret that stands for a word of the command, or of the health check. The task does not get it as a variable. */
+export const WORD_PREFIX = "word ";
 
-/** Variable with the paths that get no such folder, one on each line. */
-export const UNKEPT_VARIABLE = "CDKTF_MESOS_UNKEPT_VOLUMES";
-
-/**
- * Variable with which a task does not start if its image has any other `VOLUME` that nothing keeps. A restart has the same definition and
- * the pinned image, so only a deploy can fail for that.
- */
-export const GUARD_VARIABLE = "CDKTF_MESOS_GUARDS_VOLUMES";
-
-/** Variable with the lines of `VOLUMES_VARIABLE` whose mounts have `is_bind`. */
-export const BINDS_VARIABLE = "CDKTF_MESOS_BINDS";
-
-/** Variable with the folder in which the task's command starts. */
-export const WORKDIR_VARIABLE = "CDKTF_MESOS_WORKING_DIRECTORY";
-
-/** Beginning of the names of secret variables that stand for a word of the command, or of the health check. */
-export const WORD_VARIABLE = "CDKTF_MESOS_WORD_";
-
-/** The word that an agent replaces with the value of such a variable. */
-export function wordReference(variable: string): string {
-  return `$(${variable})`;
+/** The word that an agent replaces with the value of such a secret. */
+export function wordReference(secret: string): string {
+  return `$(${secret})`;
 }
 
 /** The `autoscaling` of a service as the launchers get it. Its maximum is the number of its definitions. */
@@ -268,9 +216,6 @@ export function parseLoadPolicy(text: string | undefined): LoadPolicy | undefine
 
 /** Prefix of all our labels. */
 export const LABEL_PREFIX = "cdktf-mesos:";
-
-/** Prefix of the variables by which a definition configures the agent. */
-export const VARIABLE_PREFIX = "CDKTF_MESOS_";
 
 /** In a `secretsVersion`, separates the user's own version from the hash that a Compose application appends. */
 export const VALUES_MARK = "#values:";

@@ -48,8 +48,5 @@ export interface PolicyLink {
 /** A value of `ClusterAccess`. */
 export type Access = "routes" | "metrics" | "machines";
 
-/** Variable that the launcher adds to a task with `Protection.ENFORCE`. Its agent then does not start it without rules. */
-export const PROTECTED_VARIABLE = "CDKTF_MESOS_PROTECTED";
-
 /** Label of a task that a command starts: the names of the tasks that it may reach on all ports, with blanks between, or `*` for all. */
 export const VISITS_LABEL = "cdktf-mesos:visits";

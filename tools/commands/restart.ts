@@ -1,5 +1,4 @@
 import { Command } from "commander";
-import { FILES_VARIABLE } from "../../lib/contracts/definition-format";
 import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import {
@@ -73,7 +72,7 @@ async function restart(
 function mentionFiles(declarations: Declarations | undefined, services: readonly string[]): void {
   for (const service of services) {
     const definition = declarations?.get(service)?.definition;
-    const hasFiles = definition?.command?.environment?.variables.some(({ name }) => name === FILES_VARIABLE);
+    const hasFiles = definition?.container_spec?.archive !== undefined;
     if (hasFiles || labelOf(definition, "uploads") !== undefined)
       warn(
         `${service} keeps the files of its last deploy; if you have edited one, run: npx ${COMMAND} deploy ${service}`,

@@ -1,5 +1,5 @@
 /** Refuses plans after which a task or a Compose service would lack its data, wherever the state is. */
-import { IMAGE_VOLUMES_PATH, MOUNTS_VARIABLE, type TaskInfo } from "../../lib/contracts/definition-format";
+import { IMAGE_VOLUMES_PATH, type TaskInfo } from "../../lib/contracts/definition-format";
 import { allResourcesOf, type Template } from "../stacks/template";
 import type { PlannedStack } from "../terraform/stack-runner";
 import {
@@ -79,7 +79,7 @@ export function refuseUnset({ command }: Partial<TaskInfo>, now: ServiceData | u
 /** A definition does not name its image's `VOLUME`. So it has those of its new version, or after a renaming perhaps those of any service. */
 export function liveData(
   task: string,
-  { container, command }: Partial<TaskInfo>,
+  { container, container_spec: spec }: Partial<TaskInfo>,
   now: ServiceData | undefined,
   all: readonly ServiceData[],
 ): ServiceData {
@@ -90,9 +90,7 @@ export function liveData(
   });
   const store = mounts.find(({ path }) => path === IMAGE_VOLUMES_PATH);
   const alike = now === undefined ? all.filter(() => store !== undefined) : [now];
-  const steps =
-    command?.environment?.variables.find(({ name }) => name === MOUNTS_VARIABLE)?.value?.split("\n") ?? [];
-  const others = [...steps.flatMap((line) => line.split("\t")[3] ?? []), ...(now?.otherPaths ?? [])];
+  const others = [...(spec?.mounts ?? []).map(({ path }) => path), ...(now?.otherPaths ?? [])];
   return {
     task,
     mounts: mounts.filter((one) => one !== store),

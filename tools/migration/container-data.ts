@@ -1,12 +1,8 @@
 /** Decides which folders the migration copies out of containers, and into which volumes. */
+import type { ImageVolumeRules } from "../../lib/contracts/container-spec";
 import { contains, type DataFolder, type DataMount } from "../../lib/contracts/data-losses";
-import {
-  IMAGE_VOLUMES_PATH,
-  imageVolumesFolder,
-  KEPT_VARIABLE,
-  UNKEPT_VARIABLE,
-} from "../../lib/contracts/definition-format";
-import { isWithin, mountedPaths, variableIn } from "./definitions";
+import { IMAGE_VOLUMES_PATH, imageVolumesFolder } from "../../lib/contracts/definition-format";
+import { isWithin, mountedPaths, settingIn } from "./definitions";
 import type { Container, Facts, StoredTask } from "./facts";
 import type { DeclaredTask } from "./program";
 
@@ -61,7 +57,7 @@ export function containerData(facts: Facts, declared: readonly DeclaredTask[]): 
       const { path, to } = copy;
       const others = copies.flatMap((one) => (one.container === container ? [] : (one.to ?? [])));
       // The folder that keeps a task's VOLUME has nothing at a path that its image does not declare.
-      const isUndeclared = path === variableIn(now.definition, KEPT_VARIABLE);
+      const isUndeclared = path === rulesOf(now).undeclared;
       const taken = used.filter(({ folder }) => !isUndeclared || folder !== copy.store?.folder);
       if (now.data?.abandoned?.includes(`${container.name}:${path}`))
         disposed.push(`${container.name}:${path}`);
@@ -88,9 +84,9 @@ export function containerData(facts: Facts, declared: readonly DeclaredTask[]): 
 /** The paths of the image's `VOLUME` whose data is only in the container. */
 function ownVolumes({ volumes = [] }: Container, { definition }: StoredTask, now?: DeclaredTask): string[] {
   const mounted = mountedPaths(definition);
-  const unkept = variableIn(definition, UNKEPT_VARIABLE)?.split("\n") ?? [];
+  const unkept = settingIn(definition, "UNKEPT_VOLUMES")?.split("\n") ?? [];
   // No release has kept a folder that the image does not declare.
-  const undeclared = now && variableIn(now.definition, KEPT_VARIABLE);
+  const undeclared = now && rulesOf(now).undeclared;
   if (undeclared !== undefined && !volumes.includes(undeclared)) unkept.push(undeclared);
   return [...new Set([...volumes, ...(now?.data?.imagePaths ?? [])])]
     .filter((path) => ![...PASSING, ...mounted].some((folder) => isWithin(path, folder)) && path !== "/")
@@ -114,7 +110,7 @@ function wantedCopies(
   const ofMounts = now.mounts
     .filter(isNew)
     .map(({ path, volume, folder }) => ({ container, path, to: { volume, folder } }));
-  const unkept = variableIn(now.definition, UNKEPT_VARIABLE)?.split("\n") ?? [];
+  const { unkept = [] } = rulesOf(now);
   const open = volumes.filter(
     (path) =>
       !unkept.includes(path) &&
@@ -162,8 +158,12 @@ function followsImage({ definition }: DeclaredTask, path: string): boolean {
 /** Whether the program declares data disposable. */
 function isGivenUp({ name, data, definition }: DeclaredTask, path: string): boolean {
   if (data === undefined || data.abandoned?.includes(`${name}:${path}`)) return true;
-  const unkept = variableIn(definition, UNKEPT_VARIABLE)?.split("\n") ?? [];
+  const { unkept = [] } = rulesOf({ definition });
   return [...unkept, ...(data.declined ?? [])].some((one) => one === "" || one === path);
+}
+
+function rulesOf({ definition }: Pick<DeclaredTask, "definition">): ImageVolumeRules {
+  return definition.container_spec?.imageVolumes ?? {};
 }
 
 function outermost(paths: readonly string[]): string[] {

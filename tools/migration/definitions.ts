@@ -1,5 +1,5 @@
 /** Reads the parts of a definition that all formats share. */
-import { MOUNTS_VARIABLE, type TaskInfo, type Variable } from "../../lib/contracts/definition-format";
+import type { TaskInfo, Variable } from "../../lib/contracts/definition-format";
 
 type Definition = Partial<TaskInfo>;
 
@@ -13,9 +13,15 @@ export function variablesIn({ command }: Definition): readonly Variable[] {
   return command?.environment?.variables ?? [];
 }
 
-/** The value of a variable that is no secret. */
-export function variableIn(definition: Definition, name: string): string | undefined {
-  return variablesIn(definition).find((variable) => variable.name === name)?.value;
+/** Begins the names of the variables in which formats 1 to 6 had the settings of a container. */
+export const SETTING_PREFIX = "CDKTF_MESOS_";
+
+/** Such a setting. */
+export function settingIn(
+  definition: Definition,
+  name: "ARGS" | "FILES" | "MOUNTS" | "UNKEPT_VOLUMES",
+): string | undefined {
+  return variablesIn(definition).find((variable) => variable.name === SETTING_PREFIX + name)?.value;
 }
 
 /** The name of the image; empty without one. */
@@ -36,9 +42,10 @@ export function graceIn({ kill_policy: policy = {} }: Definition): number {
 
 /** The paths at which a container has volumes, files or a tmpfs. */
 export function mountedPaths(definition: Definition): string[] {
-  const steps = variableIn(definition, MOUNTS_VARIABLE)?.split("\n") ?? [];
+  const steps = settingIn(definition, "MOUNTS")?.split("\n") ?? [];
   return [
     ...(definition.container?.volumes ?? []).map(({ container_path: path }) => path),
+    ...(definition.container_spec?.mounts ?? []).map(({ path }) => path),
     ...steps.flatMap((line) => line.split("\t")[3] ?? []),
   ];
 }

@@ -1,23 +1,11 @@
 /** Compares the tasks of an old cluster with those of the new program. */
-import {
-  CPU_LIMIT_VARIABLE,
-  PROCESS_LIMIT_VARIABLE,
-  SECCOMP_VARIABLE,
-} from "../../lib/contracts/container-format";
-import {
-  ARGS_VARIABLE,
-  COMPLETE_VARIABLE,
-  FILES_VARIABLE,
-  LABELS,
-  USER_VARIABLE,
-  VALUES_MARK,
-  VARIABLE_PREFIX,
-} from "../../lib/contracts/definition-format";
+import type { ContainerSpec } from "../../lib/contracts/container-spec";
+import { LABELS, VALUES_MARK, WORD_PREFIX } from "../../lib/contracts/definition-format";
 import { RESTART_LABEL } from "../../lib/contracts/lifecycle-format";
 import { isFolderImage } from "../../lib/contracts/pin-format";
 import { shortHash } from "../../lib/contracts/short-hash";
 import { UNKNOWN } from "../deploy/summary/definitions";
-import { graceIn, imageIn, labelIn, memoryIn, variableIn, variablesIn } from "./definitions";
+import { graceIn, imageIn, labelIn, memoryIn, SETTING_PREFIX, settingIn, variablesIn } from "./definitions";
 import type { StoredTask } from "./facts";
 import { type DeclaredTask, sha256 } from "./program";
 
@@ -51,7 +39,7 @@ const RULES: readonly ((pair: Pair) => string | false)[] = [
     now.amendment.policy?.isOffline === true &&
     "no connections out of the cluster and no open ports, because all Compose networks of the service are 'internal'",
   ({ now }) =>
-    [CPU_LIMIT_VARIABLE, PROCESS_LIMIT_VARIABLE].some((name) => variableIn(now.definition, name)) &&
+    (specOf(now).cpuLimit ?? specOf(now).processLimit) !== undefined &&
     "the Compose file's limits on CPUs and processes",
   ({ old, now }) => !old.hasFixedAddress && now.amendment.address !== undefined && "a fixed address",
   ({ old, now }) =>
@@ -61,14 +49,13 @@ const RULES: readonly ((pair: Pair) => string | false)[] = [
     graceIn(old.definition) !== graceIn(now.definition) &&
     `${graceIn(now.definition)} seconds to stop instead of ${graceIn(old.definition)}`,
   ({ old, now }) =>
-    variableIn(old.definition, ARGS_VARIABLE) === undefined &&
-    variableIn(now.definition, ARGS_VARIABLE) !== undefined &&
+    settingIn(old.definition, "ARGS") === undefined &&
+    specOf(now).argumentCount !== undefined &&
     isUsersOwn(now) &&
     "'args' as in Docker: if the image has no entrypoint, they must be the whole command",
   ({ old, now }) =>
-    [labelIn(old.definition, LABELS.user), variableIn(now.definition, USER_VARIABLE)].every(
-      (one) => one === undefined,
-    ) && "the user that the image names instead of root. To keep root, set 'user: \"root\"'",
+    [labelIn(old.definition, LABELS.user), specOf(now).user].every((one) => one === undefined) &&
+    "the user that the image names instead of root. To keep root, set 'user: \"root\"'",
   (pair) =>
     wasGuessed(pair) &&
     "the Compose file is read as Docker reads it: mounts without :ro are writable, local files are uploaded into them, and " +
@@ -78,7 +65,7 @@ const RULES: readonly ((pair: Pair) => string | false)[] = [
     "starts, restarts and updates as in Docker, with its seccomp filter. A plain 'depends_on' no longer waits for health",
   ({ now }) =>
     isUsersOwn(now) &&
-    variableIn(now.definition, SECCOMP_VARIABLE) !== undefined &&
+    specOf(now).seccomp !== undefined &&
     "a seccomp filter, as in Docker. To run without it, set 'seccomp: false'",
   ({ old, now }) =>
     old.isJob &&
@@ -128,7 +115,7 @@ export function misreadings(pair: Pair): string[] {
 
 /** Whether a task may exit with 0 for good. */
 export function mayComplete({ definition }: DeclaredTask): boolean {
-  return variableIn(definition, COMPLETE_VARIABLE) !== undefined;
+  return definition.container_spec?.mayComplete !== undefined;
 }
 
 /** Whether a job or a one-time step has all with which it has run. In doubt it has not, and runs again. */
@@ -136,7 +123,7 @@ export function doesTheSame(pair: Pair): boolean {
   const [before, after] = [pair.old, pair.now].map(({ definition }) =>
     JSON.stringify([
       variablesIn(definition)
-        .flatMap(({ name }) => (name.startsWith(VARIABLE_PREFIX) ? [] : name))
+        .flatMap(({ name }) => (isOurs(name) ? [] : name))
         .sort(),
       filesIn(definition, pair.now.name),
       labelIn(definition, LABELS.uploads),
@@ -155,7 +142,7 @@ export function doesTheSame(pair: Pair): boolean {
 
 /** The hash of a task's files. Release 0.5.0 and earlier ones wrote the whole SHA-256. */
 function filesIn(definition: StoredTask["definition"], name: string): string | undefined {
-  const hash = variableIn(definition, FILES_VARIABLE);
+  const hash = definition.container_spec?.archive ?? settingIn(definition, "FILES");
   return hash?.length === 64 ? shortHash(hash, name) : hash;
 }
 
@@ -171,7 +158,7 @@ function hasOtherCommand({ old, now }: Pair): boolean {
   const [before = [], after = []] = [old, now].map(({ definition: { command } }) =>
     [command?.value ?? [], command?.arguments ?? []].flat(),
   );
-  const isHidden = (word: string) => word === UNKNOWN || word.includes(`$(${VARIABLE_PREFIX}`);
+  const isHidden = (word: string) => word === UNKNOWN || word.includes(`$(${WORD_PREFIX}`);
   const isAdded = after.some((word) => !isHidden(word) && !before.includes(word));
   return isAdded || (!after.some(isHidden) && before.some((word) => !after.includes(word)));
 }
@@ -182,8 +169,17 @@ function changedVariables({ old, now }: Pair): string[] {
     const before =
       secret?.type === "VALUE" ? secret.value.data : value === undefined ? undefined : sha256(value);
     const after = now.values.get(name);
-    return name.startsWith(VARIABLE_PREFIX) || !before || !after || before === after ? [] : name;
+    return isOurs(name) || !before || !after || before === after ? [] : name;
   });
+}
+
+function specOf({ definition }: DeclaredTask): ContainerSpec {
+  return definition.container_spec ?? {};
+}
+
+/** Whether a variable is a setting of an old definition, or a secret word. */
+function isOurs(name: string): boolean {
+  return name.startsWith(SETTING_PREFIX) || name.startsWith(WORD_PREFIX);
 }
 
 /** Whether the user has declared it, and no construct of ours. */

@@ -4,14 +4,13 @@ import type { Variable } from "../../../launcher/model/definition";
 import { oneOffId } from "../../../launcher/model/one-off";
 import { ROLE_LABEL } from "../../../launcher/roles/definition";
 import type { Web } from "../../../launcher/system/ports";
-import { ROLE_VARIABLE } from "../../../lib/contracts/role-format";
 import { TestHost } from "../../launcher/support/test-host";
 import { FedCluster } from "../feed/fed-cluster";
 import { MASTERS, type ProtectedAgent } from "../protection/protected-agent";
 import { ReportingAgent } from "../reports/reporting-agent";
 
 const ARN = "arn:aws:iam::123456789012:role/team/web+1";
-const ROLE = { name: ROLE_VARIABLE, value: ARN };
+const ROLE = { container_spec: { role: ARN } };
 const DENIED = "<Error><Code>AccessDenied</Code><Message>not authorized</Message></Error>";
 const KEY = "secret/of+the+task";
 /** A thirtieth of the real life, so that less time must pass. */
@@ -136,8 +135,7 @@ describe("the credentials of a role", () => {
   });
 
   it("reach a restore only on the agent of a backup job, and go with its process", async () => {
-    const job = (name: string) =>
-      JSON.stringify({ resources: [{ name }], command: { environment: { variables: [ROLE] } } });
+    const job = (name: string) => JSON.stringify({ resources: [{ name }], ...ROLE });
     for (const { files, paths } of cluster.masters.values()) {
       files.put(`${paths.jobs}/backup.json`, job("backups@1"));
       files.put(`${paths.jobs}/report.json`, job("format-7"));
@@ -161,8 +159,8 @@ describe("the start of a task with a role", () => {
 
   function prepare(container: object, variables: Variable[] = [], more = {}) {
     const host = Object.assign(new TestHost(), { web: aws });
-    const command = { environment: { variables: [ROLE, ...variables] } };
-    host.files.put(`${host.paths.tasks}/web.json`, JSON.stringify({ container, command, ...more }));
+    const command = { environment: { variables } };
+    host.files.put(`${host.paths.tasks}/web.json`, JSON.stringify({ container, command, ...ROLE, ...more }));
     return host.run("fetch-secrets", fetchSecrets, ["web"]);
   }
 
@@ -173,7 +171,8 @@ describe("the start of a task with a role", () => {
   ])("adds only a label and %s", async (_, container, given, expected) => {
     expect(JSON.parse((await prepare(container, given)).stdout)).toEqual({
       container,
-      command: { environment: { variables: [ROLE, ...expected] } },
+      ...ROLE,
+      command: { environment: { variables: expected } },
       labels: { labels: [{ key: ROLE_LABEL, value: ARN }] },
     });
   });

@@ -2,11 +2,11 @@ import "../../../lib/app/plain-packages";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { App } from "cdktf";
+import { CONTAINER } from "../../../lib/mesos/workloads/task-properties/task-rules";
 import { HealthCheck, MesosTask, RouteCertificate } from "../../../lib";
 import { addHostCluster, type HostAddresses } from "../hosts/host-stack";
 import { pullName } from "../images/image-layout";
 import { databaseTask, NODE_IMAGE, notesTask } from "../routes/notes-tasks";
-import { CPU_LIMIT_VARIABLE, PROCESS_LIMIT_VARIABLE } from "../../../lib/contracts/container-format";
 import { HOST_LIMIT_MIB, HOST_PORT, LATEST_POSTGRES, ROUTE, SMALL_MIB, WEB_PORT } from "./declared";
 
 /** Each check starts a process, which takes an emulated processor seconds. */
@@ -47,7 +47,7 @@ function main(): void {
     hostPorts: [HOST_PORT],
     memoryLimitMiB: HOST_LIMIT_MIB,
     // As for a Compose service with `cpus` and `pids_limit`.
-    environment: { ...host.environment, [CPU_LIMIT_VARIABLE]: "1.5", [PROCESS_LIMIT_VARIABLE]: "300" },
+    ...{ [CONTAINER]: { cpuLimit: 1.5, processLimit: 300 } },
   });
   new MesosTask(cluster, "Small", {
     cluster,

@@ -2,7 +2,6 @@ import { completes, latestOf, type Shared } from "../../../launcher/completions/
 import { parseShared, sharedText } from "../../../launcher/completions/shared-file";
 import { type Completion, writeCompletion } from "../../../launcher/model/completion";
 import { type Installed, readService, type Service, type Wanted } from "../../../launcher/model/declared";
-import { COMPLETE_VARIABLE } from "../../../launcher/model/definition";
 import { type Task, viewOf } from "../../../launcher/model/view";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
@@ -11,9 +10,8 @@ const [ID, OTHER_ID] = ["web-1-20261201000000", "web-1-20261202000000"];
 const DONE: Completion = { task: ID, framework: "F1", agent: "A-1", holds: true, serial: 1 };
 
 const host = new TestHost();
-const environment = { variables: [{ name: COMPLETE_VARIABLE, value: "true" }] };
 for (const id of [ID, "web-2-20261201000000"])
-  host.install(definitionOf(id, {}, { command: { shell: false, user: "root", environment } }));
+  host.install(definitionOf(id, {}, { container_spec: { mayComplete: true } }));
 writeCompletion(host, ID, DONE);
 const SERVICE = readService(host, "web");
 const [DEFINITION, WANTED] = [SERVICE.installed[0] as Installed, SERVICE.wanted[0] as Wanted];

@@ -1,3 +1,4 @@
+import { forMesos } from "../../../launcher/services/container-start";
 import type { Task, View, Visitor } from "../../../launcher/model/view";
 import { isAddress, type Member, membersOf } from "../../../launcher/protection/members";
 import {
@@ -13,7 +14,6 @@ import {
   type Policy,
   type PolicyLink,
   readPolicy,
-  withProtection,
 } from "../../../launcher/protection/policies";
 import { TestHost } from "../support/test-host";
 import { AGENT, member } from "./member";
@@ -178,31 +178,25 @@ describe("the policy of web on a master", () => {
     expect(amendedNames(host)).toEqual(["web"]);
   });
 
-  const [CPUS, OWN, WAITS] = [
-    { name: "cpus" },
-    { name: "OWN" },
-    { name: "CDKTF_MESOS_PROTECTED", value: "yes" },
-  ];
-  const definition = (resources: object[], variables?: object[]): string =>
-    JSON.stringify({
-      name: "web",
-      resources,
-      command: { shell: false, environment: variables && { variables } },
-    });
+  const TASK = JSON.stringify({ command: {}, container_spec: {} });
 
-  // prettier-ignore
-  it.each<[string, Policy | undefined, string, string]>([
-    ["leaves a task without an amendment as it is", undefined, definition([CPUS]), definition([CPUS])],
-    ["leaves a task without protection as it is", {}, definition([CPUS]), definition([CPUS])],
-    ["leaves a damaged definition as it is", { mode: "enforce" }, "{", "{"],
-    ["leaves a task that reports as it is", { mode: "report" }, definition([CPUS]), definition([CPUS])],
-    ["has a task that enforces wait for its rules", { mode: "enforce" }, definition([CPUS], [OWN]), definition([CPUS], [OWN, WAITS])],
-    ["does so for a task without variables too", { mode: "enforce" }, definition([CPUS]), definition([CPUS], [WAITS])],
-  ])("%s", (_, policy, text, expected) => {
+  it.each<[Policy | undefined, boolean]>([
+    [undefined, false],
+    [{}, false],
+    [{ mode: "report" }, false],
+    [{ mode: "enforce" }, true],
+  ])("with the policy %j, a task waits for its rules: %s", (policy, waits) => {
     if (policy !== undefined) amend(policy);
 
-    expect(withProtection(host, "web", text)).toBe(expected);
+    expect(forMesos(host, "web", TASK).json.includes("isProtected")).toBe(waits);
   });
+
+  it.each(["{", '{"command":{}}'])(
+    "leaves a damaged definition, or one for a plain Mesos, as it is: %s",
+    (text) => {
+      expect(forMesos(host, "web", text).json).toBe(text);
+    },
+  );
 });
 
 test("a cluster needs rules as soon as one task is protected", () => {

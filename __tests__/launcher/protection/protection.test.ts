@@ -3,12 +3,7 @@ import type { View } from "../../../launcher/model/view";
 import { containerRules } from "../../../launcher/protection/container-rules";
 import { type Member, membersOf } from "../../../launcher/protection/members";
 import { addressesOf, permissionsOf } from "../../../launcher/protection/permissions";
-import {
-  keepFormerLinks,
-  type Policy,
-  readPolicy,
-  withProtection,
-} from "../../../launcher/protection/policies";
+import { keepFormerLinks, type Policy, readPolicy } from "../../../launcher/protection/policies";
 import { isDeclared, refusalsIn, refusalText } from "../../../launcher/protection/refusals";
 import type { Files } from "../../../launcher/system/ports";
 import { AGENT, member } from "./member";
@@ -141,15 +136,5 @@ describe("the policy on a master", () => {
     for (const port of [1, 2, 3]) amend({ links: [link(port)], keepsFormer: true });
 
     expect(readPolicy(host, "web")?.links?.map(({ port }) => port)).toEqual([3, 2, 1]);
-  });
-
-  it("has only a protected task wait for its rules", () => {
-    const definition = '{"resources":[],"command":{}}';
-    amend({});
-    expect(withProtection(host, "web", definition)).toBe(definition);
-
-    amend({ mode: "enforce" });
-
-    expect(withProtection(host, "web", definition)).toMatch(/"CDKTF_MESOS_PROTECTED"/);
   });
 });

@@ -187,12 +187,11 @@ describe("an installed definition", () => {
   }
 
   it.each([
-    [[], "", "image"],
-    [[{ name: "CDKTF_MESOS_USER", value: "app" }], "app", "app"],
-  ])("with the variables %j has the user %j, and a label for it", async (variables, value, label) => {
-    const { command, labels } = await installed({ command: { environment: { variables } } });
+    [undefined, "image"],
+    ["app", "app"],
+  ])("with the user %j has the label %j", async (user, label) => {
+    const { labels } = await installed({ container_spec: { user } });
 
-    expect(command.environment.variables).toEqual([{ name: "CDKTF_MESOS_USER", value }]);
     expect(labels.labels).toContainEqual({ key: "cdktf-mesos:user", value: label });
   });
 

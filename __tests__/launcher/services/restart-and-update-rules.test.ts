@@ -1,5 +1,5 @@
 import { readService, type Service } from "../../../launcher/model/declared";
-import { COMPLETE_VARIABLE, LABELS } from "../../../launcher/model/definition";
+import { LABELS } from "../../../launcher/model/definition";
 import { MOVING_LABEL } from "../../../launcher/model/framework-info";
 import { DEFAULT_PERIODS } from "../../../launcher/model/periods";
 import { type Leader, type Task, viewOf } from "../../../launcher/model/view";
@@ -69,9 +69,12 @@ function serviceOf({
       [LABELS.definition]: version,
       [LABELS.update]: stopsFirst || version === onlyStopping ? "STOP_FIRST" : "START_FIRST",
     };
-    const environment = { variables: mayComplete ? [{ name: COMPLETE_VARIABLE, value: "true" }] : [] };
-    const command = { shell: false, user: "root", environment } as const;
-    host.install(definitionOf(id(version, replica), labels, { command }), isWanted);
+    host.install(
+      definitionOf(id(version, replica), labels, {
+        container_spec: { mayComplete: mayComplete || undefined },
+      }),
+      isWanted,
+    );
   };
   for (let replica = 1; replica <= replicas; replica++) {
     install("mine", replica, true);

@@ -1,4 +1,5 @@
-import { LABELS, type Mount, type TaskInfo, USER_VARIABLE } from "../../../launcher/model/definition";
+import { startIn } from "../../../lib/contracts/container-spec";
+import { LABELS, type Mount, type TaskInfo } from "../../../launcher/model/definition";
 import type { Amounts, Executor } from "../../../launcher/model/mesos-json";
 import { volumeRefusal } from "../../../launcher/services/volume-mounts";
 import { RunningLauncher } from "../daemon/running-launcher";
@@ -29,7 +30,7 @@ function definition(name: string, volumes: readonly Mount[], labels = {}): TaskI
   return {
     ...plain,
     resources: [{ name: WHOLE, type: "SCALAR", scalar: { value: 1 } }],
-    command: { ...plain.command, environment: { variables: [{ name: USER_VARIABLE, value: "" }] } },
+    container_spec: {},
     container: { ...plain.container, volumes },
     labels: { labels: [...plain.labels.labels, ...more] },
   };
@@ -100,14 +101,14 @@ describe("the agent's wrapper", () => {
   const inner = { ...MOUNT, container_path: "/data/in", sub_path: "in" };
   const linked = { ...MOUNT, container_path: "/var/run/app" };
 
-  it.each<[string, Mount[], boolean, string | undefined]>([
+  it.each<[string, Mount[], boolean, string[] | undefined]>([
     [
       "mounts outer volumes first",
       [inner, MOUNT],
       true,
-      "RW\t/volumes/site/data\t/\t/data\nRW\t/volumes/site/data\t/in\t/data/in",
+      ["/volumes/site/data/ at /data", "/volumes/site/data/in at /data/in"],
     ],
-    ["mounts behind a well-known link", [linked], true, "RW\t/volumes/site/data\t/\t/var/run/app"],
+    ["mounts behind a well-known link", [linked], true, ["/volumes/site/data/ at /var/run/app"]],
     ["is not asked for that on a plain Mesos", [linked], false, undefined],
     ["leaves other mounts to Mesos", [MOUNT], true, undefined],
   ])("%s", async (_, volumes, isOurs, expected) => {
@@ -119,7 +120,9 @@ describe("the agent's wrapper", () => {
 
     const task = await started();
 
-    expect(task?.command.environment?.variables[1]?.value).toBe(expected);
+    const { name = "", value } = task?.command.environment?.variables[0] ?? {};
+    const mounts = startIn({ [name]: value })?.volumes;
+    expect(mounts?.map(({ folder, subPath, path }) => `${folder}${subPath} at ${path}`)).toEqual(expected);
     expect(task?.container.volumes).toEqual(expected === undefined ? volumes : undefined);
   });
 

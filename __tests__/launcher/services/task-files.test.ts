@@ -1,7 +1,7 @@
 import { gzipSync } from "node:zlib";
 import type { Command } from "../../../launcher/commands/command";
 import { JOB_COMMANDS } from "../../../launcher/commands/jobs";
-import { FILES_VARIABLE, LABELS } from "../../../launcher/model/definition";
+import { LABELS } from "../../../launcher/model/definition";
 import { withFiles } from "../../../launcher/model/task-files";
 import { shortHash } from "../../../lib/contracts/short-hash";
 import { sha256 } from "../../../lib/private/hash";
@@ -14,8 +14,11 @@ const stored = (on: Master) => on.files.list(`${on.paths.root}/files/web`);
 const hashes = (...contents: string[]) => contents.map(hashOf).sort();
 
 function definition(replica: string, content: string, more: object[] = [], fields: object = {}): string {
-  const variables = [{ name: FILES_VARIABLE, value: hashOf(content) }, ...more];
-  return uploaded(replica, "1", { command: { environment: { variables } }, ...fields });
+  return uploaded(replica, "1", {
+    command: { environment: { variables: more } },
+    container_spec: { archive: hashOf(content) },
+    ...fields,
+  });
 }
 
 function deploy(on: Master, generation: string, content: string, ...more: object[]) {
@@ -82,14 +85,24 @@ describe("the files of a task", () => {
     master.files.put(`${UPLOADS}/web.secrets`, JSON.stringify({ "file 2": base64("a\0b") }));
     await deploy(master, FIRST, "one", { name: "file 1", value: "é" }, { name: "file 2", type: "SECRET" });
 
-    const { command, data } = JSON.parse(withFiles(master, "web", master.read(`web-1-${FIRST}.json`)));
+    const {
+      command,
+      container_spec: spec,
+      data,
+    } = withFiles(master, "web", JSON.parse(master.read(`web-1-${FIRST}.json`)));
 
-    const [files, ...others] = command.environment.variables;
-    const [mark, ...parts] = files.value.split(" ");
     const archive = gzipSync("one");
-    expect(others).toEqual([{ name: "CDKTF_MESOS_USER", value: "" }]);
-    expect(parts).toEqual([`archive:${archive.length}`, "1:2", "2:3"]);
-    expect(data).toBe(base64(Buffer.concat([Buffer.from(`<${mark}>\n`), archive, Buffer.from("éa\0b")])));
+    expect(command.environment?.variables).toEqual([]);
+    expect(spec?.data).toMatchObject({
+      archiveBytes: archive.length,
+      files: [
+        { name: "1", bytes: 2 },
+        { name: "2", bytes: 3 },
+      ],
+    });
+    expect(data).toBe(
+      base64(Buffer.concat([Buffer.from(spec?.data?.mark ?? ""), archive, Buffer.from("éa\0b")])),
+    );
   });
 
   it("of a job are kept for its last two definitions, until it is removed", async () => {

@@ -1,13 +1,10 @@
 /** The services and jobs that a simulation deploys. */
 import {
-  COMPLETE_VARIABLE,
-  HEALTH_CHECK_VARIABLE,
   LABELS,
   type Ranges,
   type Scalar,
   type TaskInfo,
   sharedResource,
-  WATCHES_IMAGE,
 } from "../../../launcher/model/definition";
 import { definitionOf } from "../support/mesos-state";
 import type { Random } from "./world/random";
@@ -140,15 +137,14 @@ export function serviceUpload(spec: ServiceSpec): string {
     (mount) =>
       spec.subPaths?.map((path) => ({ ...mount, container_path: `/${path}`, sub_path: path })) ?? [mount],
   );
-  const variables = [
-    ...(spec.mayComplete ? [{ name: COMPLETE_VARIABLE, value: "true" }] : []),
-    ...(spec.watchesImage ? [{ name: HEALTH_CHECK_VARIABLE, value: WATCHES_IMAGE }] : []),
-  ];
   const lines = Array.from({ length: spec.replicas }, (_, index) => ({
     ...info,
     container: { ...info.container, volumes },
     task_id: { value: `${name}-${index + 1}` },
-    ...(variables.length > 0 && { command: { ...info.command, environment: { variables } } }),
+    container_spec: {
+      mayComplete: spec.mayComplete || undefined,
+      healthCheck: spec.watchesImage ? "watch" : undefined,
+    },
     resources: isSpread ? [...info.resources, spread] : info.resources,
     health_check: isChecked ? { type: "TCP", delay_seconds: 0 } : undefined,
   }));

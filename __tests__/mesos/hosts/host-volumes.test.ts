@@ -231,7 +231,6 @@ describe("a volume on a host of your own", () => {
         { volumes: [data, { ...inner, path: "/a" }] },
         `'files', 'tmpfs' and 'volumes' must have different paths, got "/a" twice`,
       ],
-      [{ environment: { CDKTF_MESOS_VOLUMES: "" } }, "'environment' must not have a name that agents use"],
       [
         { volumes: [{ ...data, readOnly: true }, inner], replicas: 2 },
         `'replicas' must be 1 with 'volumes', got 2; only one replica may write to "/a/b"`,

@@ -43,7 +43,7 @@ const REPLICAS = [
 const DECLARATIONS = [
   {
     name: "blog-db",
-    definition: { command: { environment: { variables: [{ name: "CDKTF_MESOS_FILES" }] } } },
+    definition: { container_spec: { archive: "a" } },
   },
 ];
 

@@ -1,5 +1,6 @@
 /** One run of a scheduled backup. It stores the same archive as the command `backup`, and deletes the oldest that its job has made. */
 import { openSync } from "fs";
+import { startIn } from "../../../lib/contracts/container-spec";
 import { parseJson } from "../../../launcher/model/definition";
 import { isCutOff, SEALED, type StoredBackup, tagsOfNext } from "../../../lib/contracts/backup-format";
 import { repositoryFolder } from "../../../lib/contracts/backup-job";
@@ -47,7 +48,7 @@ export class BackupRun {
     this.turn = openSync(`${RUN}/lock`, "w");
     if (!(await this.flock("--nonblock"))) console.log("waiting for another backup on this agent");
     await this.flock();
-    await useRole();
+    await useRole(startIn(process.env));
     await this.restic.prepare(this.job);
     // The time limit of the job ends this wait.
     const tags = await this.patiently(Infinity, () => this.store());

@@ -11,7 +11,7 @@ import { Restic } from "./restic";
  * @throws Error with the reason, but without these secrets
  */
 export async function check(definition: string): Promise<void> {
-  const { command } = parseJson<TaskInfo>(definition) ?? {};
+  const { command, container_spec: spec } = parseJson<TaskInfo>(definition) ?? {};
   if (command === undefined) throw new Error("the master has sent no definition of the job");
   const job = jobOf(command.arguments?.slice(1) ?? []);
   const secrets: [name: string, value: string][] = [];
@@ -23,7 +23,7 @@ export async function check(definition: string): Promise<void> {
   try {
     requireCopies();
     forgetFailedStream(job);
-    await useRole(`${job.name}.${process.pid}`);
+    await useRole(spec, `${job.name}.${process.pid}`);
     const restic = new Restic();
     await restic.prepare(job);
     // The file is the lock that this takes. Another restic's lock only delays a backup.

@@ -1,7 +1,7 @@
 /** The settings of a scheduled backup, and its places on the agent. */
 import { existsSync } from "fs";
 import { basename, dirname } from "path";
-import { ROLE_VARIABLE } from "../../../lib/contracts/role-format";
+import type { ContainerSpec } from "../../../lib/contracts/container-spec";
 import { run } from "./programs";
 
 export const ROOT = "/opt/cdktf-mesos";
@@ -42,8 +42,8 @@ export function jobOf(args: readonly string[]): Job {
  *
  * @param owner `JOB.PID`, outside of the job's container
  */
-export async function useRole(...owner: string[]): Promise<void> {
-  if (!process.env[ROLE_VARIABLE]) return;
+export async function useRole(spec: ContainerSpec | undefined, ...owner: string[]): Promise<void> {
+  if (spec?.role === undefined) return;
   const { code, stdout, stderr } = await run("env", ["-i", `${ROOT}/bin/serve-role`, ...owner]);
   if (code !== 0) throw new Error(stderr.trim());
   for (const [, name = "", value] of stdout.matchAll(/^(\w+)=(.*)$/gm)) process.env[name] = value;

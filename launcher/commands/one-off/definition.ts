@@ -1,21 +1,15 @@
 /** Derives the definition of a one-off task from that of its service. */
-import { GUARD_VARIABLE, WORKDIR_VARIABLE } from "../../../lib/contracts/definition-format";
 import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
 import { ONE_OFF_NAME, type OneOffRequest } from "../../../lib/contracts/one-off-format";
 import {
   ALIAS_NETWORK_NAME,
-  ARGS_VARIABLE,
   type CommandInfo,
-  COMPLETE_VARIABLE,
-  HEALTH_CHECK_VARIABLE,
   IMAGE_VOLUMES_PATH,
   labelOf,
   LABELS,
-  MOUNTS_VARIABLE,
   type NetworkInfo,
   type Scalar,
   type TaskInfo,
-  USER_VARIABLE,
   volumeResources,
 } from "../../model/definition";
 import { isOfVolume } from "../../model/volume-use";
@@ -40,25 +34,24 @@ export const scalar = (name: string, value: number): Scalar => ({ name, type: "S
 
 /** As in Docker, each container has its own folders for the image's `VOLUME`, so a one-off task does not get those of a replica. */
 export function withoutImageVolumes(definition: TaskInfo): TaskInfo {
-  const { command, container, resources } = definition;
+  const { container, container_spec: spec, resources } = definition;
   const volumes = container.volumes?.filter((mount) => mount.container_path !== IMAGE_VOLUMES_PATH);
   const unused = volumeResources(resources).filter(
     (name) => !volumes?.some((mount) => isOfVolume(mount.host_path, name)),
   );
-  const steps = valueOf(command, MOUNTS_VARIABLE)
-    ?.split("\n")
-    .filter((line) => !line.endsWith(`\t${IMAGE_VOLUMES_PATH}`));
+  const mounts = spec?.mounts?.filter(({ path }) => path !== IMAGE_VOLUMES_PATH);
   return {
     ...definition,
     resources: resources.filter(({ name }) => !unused.includes(name)),
-    command: withSettings(command, { [MOUNTS_VARIABLE]: steps?.join("\n") }),
+    container_spec: spec && { ...spec, mounts },
     container: { ...container, volumes },
   };
 }
 
 /** It has no ports, routes, aliases or health check. */
 export function oneOffDefinition(service: TaskInfo, request: OneOffRequest, plan: OneOffPlan): TaskInfo {
-  const { command, container, resources, limits } = service;
+  const { container, container_spec: spec, resources, limits } = service;
+  const command = programOf(service.command, request, plan.entrypointWords);
   const reserved = resources.find((one): one is Scalar => one.name === "mem")?.scalar.value;
   const memory = request.memory ?? limits?.mem.value ?? reserved ?? RESERVED.mem;
   const volumes = container.volumes?.map((mount) => ({
@@ -78,14 +71,17 @@ export function oneOffDefinition(service: TaskInfo, request: OneOffRequest, plan
       ...plan.place,
     ],
     limits: { mem: { value: Math.max(memory, RESERVED.mem) } },
-    command: withSettings(programOf(command, request, plan.entrypointWords), {
-      ...(request.user !== undefined && { [USER_VARIABLE]: request.user }),
-      ...(request.workdir !== undefined && { [WORKDIR_VARIABLE]: request.workdir }),
-      CDKTF_MESOS_HELD: request.isHeld ? "yes" : undefined,
-      [HEALTH_CHECK_VARIABLE]: undefined,
-      [COMPLETE_VARIABLE]: undefined,
-      [GUARD_VARIABLE]: undefined,
-    }),
+    command,
+    container_spec: spec && {
+      ...spec,
+      user: request.user ?? spec.user,
+      workingDirectory: request.workdir ?? spec.workingDirectory,
+      argumentCount: command.value === undefined ? command.arguments?.length : undefined,
+      isHeld: request.isHeld || undefined,
+      healthCheck: undefined,
+      mayComplete: undefined,
+      imageVolumes: { ...spec.imageVolumes, isGuarded: undefined },
+    },
     container: { ...container, hostname: ONE_OFF_NAME, network_infos: [networkOf(service)], volumes },
     max_completion_time:
       request.timeLimit === undefined ? undefined : { nanoseconds: request.timeLimit * 1e9 },
@@ -100,13 +96,9 @@ function programOf(
   entrypointWords: number,
 ): CommandInfo {
   if (command.length === 0 && entrypoint === undefined) return own;
-  if (entrypoint === undefined && own.value === undefined)
-    return withSettings({ ...own, arguments: command }, { [ARGS_VARIABLE]: `${command.length}` });
+  if (entrypoint === undefined && own.value === undefined) return { ...own, arguments: command };
   const words = [...(entrypoint ?? own.arguments?.slice(0, entrypointWords) ?? []), ...command];
-  return withSettings(
-    { ...own, shell: false, value: words[0], arguments: words },
-    { [ARGS_VARIABLE]: undefined },
-  );
+  return { ...own, shell: false, value: words[0], arguments: words };
 }
 
 /** Also for a service with `hostPorts`: on its agent's network, the task could take the service's port. */
@@ -114,21 +106,4 @@ function networkOf(service: TaskInfo): NetworkInfo {
   const application = labelOf(service, "names")?.split(" ")[0];
   if (application === undefined) return { name: "weave" };
   return { name: ALIAS_NETWORK_NAME, labels: { labels: [{ key: LABELS.names, value: application }] } };
-}
-
-function valueOf({ environment }: CommandInfo, variable: string): string | undefined {
-  return environment?.variables.find(({ name }) => name === variable)?.value;
-}
-
-/** Sets variables, and removes those whose value is undefined. */
-function withSettings(
-  command: CommandInfo,
-  settings: Readonly<Record<string, string | undefined>>,
-): CommandInfo {
-  const names = Object.keys(settings);
-  const variables = [
-    ...(command.environment?.variables ?? []).filter(({ name }) => !names.includes(name)),
-    ...Object.entries(settings).flatMap(([name, value]) => (value === undefined ? [] : { name, value })),
-  ];
-  return { ...command, environment: { variables } };
 }

@@ -1,12 +1,11 @@
 import { randomBytes } from "crypto";
+import { forMesos } from "../../services/container-start";
 import { type OneOffRequest, UNFILLED } from "../../../lib/contracts/one-off-format";
 import { NO_LEADER } from "../../../lib/contracts/script-lines";
 import { parseJson, type TaskInfo } from "../../model/definition";
 import { oneOffId } from "../../model/one-off";
-import { withFiles } from "../../model/task-files";
 import { isOfVolume, readVolumeUse } from "../../model/volume-use";
 import { pinned } from "../../pins/pins";
-import { withProtection } from "../../protection/policies";
 import { withStoredSecrets } from "../../services/preparation";
 import { fillDefinition, fillScript, forAgent, withMounts } from "../../services/volume-mounts";
 import { volumesObstacle } from "../../services/volumes";
@@ -67,7 +66,7 @@ export const oneOffTask: Command = {
     const fetched = await withStoredSecrets(context, id.replace(/\./g, "-"), withMounts(definition));
     if ("problem" in fetched) throw new Failure(fetched.problem);
     if (readOnly.length > 0) context.log(readOnlyNote(name, own, readOnly, obstacle?.why));
-    context.print(withFiles(context, name, withProtection(context, name, fetched.definition)));
+    context.print(forMesos(context, name, fetched.definition).json);
   },
 };
 

@@ -1,10 +1,12 @@
 /** The container of a service: its process 1, its rights, and the names of its replicas. */
-import { type Init, INIT_VARIABLE, REPLICAS_PREFIX } from "../../contracts/container-format";
+import { CONTAINER } from "../../mesos/workloads/task-properties/task-rules";
+import type { Init } from "../../contracts/container-spec";
+import { REPLICAS_PREFIX } from "../../contracts/container-format";
 import { capabilityName, DEFAULT_CAPABILITIES } from "../../mesos/workloads/task-properties/limit-checks";
 import { MOST_ALIASES } from "../../mesos/workloads/task-properties/name-checks";
 import type { ReadProject } from "../reading/project";
 import { NAME_VARIABLE } from "../reading/project-name";
-import { limitVariablesOf } from "./restrictions";
+import { limitsOf } from "./restrictions";
 import { type ComposeService, defined, type Properties } from "./service";
 
 /** Docker's default capabilities that services have beyond those of a task. `NET_RAW` would bypass protection, and `MKNOD` would reach the disks. */
@@ -53,13 +55,16 @@ export function withContainer(service: ComposeService, project: string, given: P
   const seccomp = security_opt.some((option) => NO_FILTER.test(option)) ? false : undefined;
   const properties = defined({ ...given, readOnlyRoot: read_only || undefined, capabilities, seccomp });
   const added = ADDED.filter((name) => keeps(service, name));
-  const environment = {
-    ...given.environment,
-    ...limitVariablesOf(service),
-    [INIT_VARIABLE]: initOf(service),
-    ...(added.length > 0 && { CDKTF_MESOS_ADDED_CAPABILITIES: added.join(" ") }),
+  const container = {
+    init: initOf(service),
+    ...limitsOf(service),
+    ...(added.length > 0 && { addedCapabilities: added }),
   };
-  return { ...properties, environment, aliases: withReplicaNames(service, project, given.aliases) };
+  return {
+    ...properties,
+    [CONTAINER]: container,
+    aliases: withReplicaNames(service, project, given.aliases),
+  };
 }
 
 function keeps({ keys: { cap_add = [], cap_drop = [] } }: ComposeService, name: string): boolean {

@@ -37,12 +37,6 @@ export function variablesOf(service: ComposeService): ServiceVariable[] {
       ["environment"],
       `must have at most ${MOST_VARIABLES} variables, got ${all.length}; put settings into a file`,
     );
-  for (const [name] of all.filter(([name]) => name.startsWith("CDKTF_MESOS_")))
-    service.report(
-      "refused",
-      ["environment", name],
-      "names like this tell agents how to start a task; rename it",
-    );
   return all.slice(0, MOST_VARIABLES).flatMap(([name, tree]) => {
     if (tree.value === null || (own(environment, name) ?? own(secrets, name)) !== undefined) return [];
     const value = tree.value as string;

@@ -1,5 +1,5 @@
 /** The keys that tighten a service beyond its rights and its memory. Each is enforced or refused. */
-import { CPU_LIMIT_VARIABLE, PROCESS_LIMIT_VARIABLE } from "../../contracts/container-format";
+import type { ContainerSpec } from "../../contracts/container-spec";
 import { Protection } from "../../mesos/workloads/task-properties/protection-options";
 import type { Project } from "../reading/model";
 import { own } from "../reading/tree";
@@ -18,14 +18,14 @@ const STRICT_SYSCTL =
 const STRICT_BRIDGE =
   /\.(?:enable_(?:icc|ip_masquerade)=(?:f|0)|host_binding_ipv4=(?!0\.0\.0\.0$)|gateway_mode_ipv4=(?:isolated|routed)|inhibit_ipv4=(?:t|1))/i;
 
-/** The variables by which an agent limits the CPUs and the processes of a service. Of several keys, the lowest counts. */
-export function limitVariablesOf({ keys }: ComposeService): Record<string, string> {
+/** The limits on the CPUs and the processes of a service. Of several keys, the lowest counts. */
+export function limitsOf({ keys }: ComposeService): ContainerSpec {
   const { limits } = keys.deploy?.resources ?? {};
   const quota = (keys.cpu_quota ?? 0) / (keys.cpu_period || DEFAULT_PERIOD_MICROSECONDS);
   const [cpus, processes] = [lowest(keys.cpus, limits?.cpus, quota), lowest(keys.pids_limit, limits?.pids)];
   return {
-    ...(cpus && { [CPU_LIMIT_VARIABLE]: `${Number(Math.max(cpus, LEAST_CPUS).toFixed(3))}` }),
-    ...(processes && { [PROCESS_LIMIT_VARIABLE]: `${Math.ceil(processes)}` }),
+    ...(cpus && { cpuLimit: Number(Math.max(cpus, LEAST_CPUS).toFixed(3)) }),
+    ...(processes && { processLimit: Math.ceil(processes) }),
   };
 }
 

@@ -1,5 +1,5 @@
 /** Tells secrets from plain values. */
-import { WORD_VARIABLE, wordReference } from "../../contracts/definition-format";
+import { WORD_PREFIX, wordReference } from "../../contracts/definition-format";
 import { entriesOf, find, membersOf, OWN_VARIABLES, type Path, type Tree } from "../reading/tree";
 import { MOST_VARIABLES, reportSize, type ServiceVariable, variablesOf } from "./environment";
 import { hasPassword, isPassword } from "../../private/passwords";
@@ -75,7 +75,7 @@ export class ServiceSecrets {
       const [word, before] = [tree.value as string, String(words[index - 1]?.value ?? "")];
       const isSecret = this.isSecret(tree, `${client} ${/^-[\w-]+$/.test(before) ? before : ""}`);
       if (word === "" || !isSecret) return word;
-      const name = `${WORD_VARIABLE}${String(path[0]).toUpperCase()}_${index + 1}`;
+      const name = `${WORD_PREFIX}${String(path[0]).toUpperCase()}_${index + 1}`;
       this.values.set(name, word);
       return wordReference(name);
     });

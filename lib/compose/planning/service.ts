@@ -1,3 +1,4 @@
+import type { WithContainer } from "../../mesos/workloads/task-properties/task-rules";
 import type { MesosJobProps } from "../../mesos/workloads/jobs/mesos-job-props";
 import type { MesosTaskProps } from "../../mesos/workloads/task-properties/mesos-task-props";
 import type { ComposeServiceOptions } from "./compose-service-options";
@@ -6,7 +7,7 @@ import type { Service } from "../reading/model";
 import { find, type Path, plain, type Tree } from "../reading/tree";
 
 /** Some properties of a task or a job. */
-export type Properties = Partial<MesosTaskProps & MesosJobProps>;
+export type Properties = Partial<MesosTaskProps & MesosJobProps> & WithContainer;
 
 /** A service that is to run: what the file says, and what the user adds. */
 export class ComposeService {
@@ -55,5 +56,8 @@ export class ComposeService {
 
 /** An object without its members that are `undefined`, so that spreading it replaces nothing by accident. */
 export function defined<Members extends object>(members: Members): Members {
-  return Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined)) as Members;
+  const keys = Reflect.ownKeys(members) as (keyof Members)[];
+  return Object.fromEntries(
+    keys.flatMap((key) => (members[key] === undefined ? [] : [[key, members[key]]])),
+  ) as Members;
 }

@@ -1,5 +1,6 @@
 /** The repositories of deployed `VolumeBackup` jobs. restic runs on the agent, because only that may have their paths, keys and network. */
 import { text } from "node:stream/consumers";
+import type { ContainerSpec } from "../../../lib/contracts/container-spec";
 import { repositoryFolder } from "../../../lib/contracts/backup-job";
 import { shellWord } from "../../terminal/shell-word";
 import type { DeployedCluster } from "../deployed-cluster";
@@ -15,6 +16,7 @@ interface JobCommand {
   /** Those of the script `back-up-volume`, after its path. */
   readonly arguments: readonly string[];
   readonly environment: { readonly variables: readonly Variable[] };
+  readonly hasRole: boolean;
 }
 
 interface Variable {
@@ -51,7 +53,8 @@ function jobCommands(cluster: DeployedCluster, volume: DeployedVolume): JobComma
 
 function commandIn(definition: string): JobCommand {
   try {
-    return (JSON.parse(definition) as { command: JobCommand }).command;
+    const info = JSON.parse(definition) as { command: JobCommand; container_spec?: ContainerSpec };
+    return { ...info.command, hasRole: info.container_spec?.role !== undefined };
   } catch {
     // The error would quote the text, with its secrets.
     throw new Error("the definition of a backup job is damaged; name its repository with --from");
@@ -61,7 +64,7 @@ function commandIn(definition: string): JobCommand {
 function onAgent(cluster: DeployedCluster, { host }: DeployedVolume, command: JobCommand): Repository {
   const variables = command.environment.variables.filter(({ name }) => /^[a-z_]\w*$/i.test(name));
   // The agent asks for the credentials of the job's IAM role by this name.
-  variables.push({ name: "CDKTF_MESOS_BACKUP_JOB", value: command.arguments[3] });
+  variables.push({ name: "CDKTF_MESOS_BACKUP_JOB", value: command.hasRole ? command.arguments[3] : "" });
   const address = variables.find(({ name }) => name === "RESTIC_REPOSITORY")?.value ?? "the repository";
   const run = async (...args: string[]): Promise<string> => {
     const script = startVolumeData(cluster, host, ...args);

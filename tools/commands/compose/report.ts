@@ -107,7 +107,7 @@ function data({ services }: Inspection): string[] {
 
 function secrets({ services }: Inspection): string[] {
   const shown = (secret: string) =>
-    secret.replace(/^CDKTF_MESOS_WORD_([A-Z]+)_\d+$/, (_, key: string) => `a part of ${key.toLowerCase()}`);
+    secret.replace(/^word ([A-Z]+)_\d+$/, (_, key: string) => `a part of ${key.toLowerCase()}`);
   return services.flatMap(({ name, secrets: names }) =>
     names.length === 0 ? [] : `${name}: ${[...new Set(names.map(shown))].join(", ")}`,
   );

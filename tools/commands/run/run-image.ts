@@ -1,5 +1,5 @@
-import { SECCOMP_VARIABLE } from "../../../lib/contracts/container-format";
-import { USER_VARIABLE, type Variable, WORKDIR_VARIABLE } from "../../../lib/contracts/definition-format";
+import { withStartVariable } from "../../../lib/contracts/start-variable";
+import type { Variable } from "../../../lib/contracts/definition-format";
 import { ONE_OFF_NAME } from "../../../lib/contracts/one-off-format";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { visiting } from "../../cluster-client/visits";
@@ -29,32 +29,24 @@ export async function runImage(cluster: DeployedCluster, run: ImageRun): Promise
 
 /** The definition for Mesos, as the launcher would make it for a task. */
 function imageTask(id: string, run: ImageRun): object {
-  const { image, command, cpus, memory, variables, user = "", workdir, timeLimit } = run;
+  const { image, command, cpus, memory, variables, user, workdir, timeLimit } = run;
   const scalar = (name: string, value: number) => ({ name, type: "SCALAR", scalar: { value } });
-  // with this variable, agents start a task as Docker does: see launcher/model/docker-rules.ts
-  const own = Object.entries({
-    [USER_VARIABLE]: user,
-    [SECCOMP_VARIABLE]: "true",
-    ...(workdir !== undefined && { [WORKDIR_VARIABLE]: workdir }),
-  });
   const isLatest = /(^|\/)[^/:@]+(:latest)?$/.test(image);
   return {
     name: ONE_OFF_NAME,
     task_id: { value: id },
     agent_id: { value: "" },
     resources: [scalar("cpus", cpus), scalar("mem", memory)],
-    command: {
-      shell: false,
-      value: command[0],
-      arguments: command,
-      user: "root",
-      environment: {
-        variables: [
-          ...Object.entries(variables).map(secret),
-          ...own.map(([name, value]) => ({ name, value })),
-        ],
+    command: withStartVariable(
+      {
+        shell: false,
+        value: command[0],
+        arguments: command,
+        user: "root",
+        environment: { variables: Object.entries(variables).map(secret) },
       },
-    },
+      { user, workingDirectory: workdir, seccomp: true },
+    ),
     container: {
       type: "MESOS",
       hostname: ONE_OFF_NAME,

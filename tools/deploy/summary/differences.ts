@@ -1,5 +1,5 @@
 /** Words the differences between two versions of some settings. If a value may be a secret, only its property is named. */
-import { WORD_VARIABLE } from "../../../lib/contracts/definition-format";
+import { WORD_PREFIX } from "../../../lib/contracts/definition-format";
 import { UNKNOWN } from "./definitions";
 import { exposureText, opensToEveryone } from "./exposure";
 import { isPlainText } from "./plain-text";
@@ -61,7 +61,7 @@ function worded(
   // The host name of a route may be a Terraform value.
   const isOfRoute = !/^(?:environment|secrets|labels)\./.test(key) && isSensitive(key);
   const shownKey = isOfRoute ? "(sensitive)" : key.replace(UNKNOWN, "(not known yet)");
-  const name = shownKey.replace(": ", " ").replace(`secrets.${WORD_VARIABLE}`, "secret argument ");
+  const name = shownKey.replace(": ", " ").replace(`secrets.${WORD_PREFIX}`, "secret argument ");
   const mayShow = ({ kind, value }: Setting) => {
     if (kind === "number") return true;
     if (kind === "hidden" || kind === "member" || isSensitive(value) || value.includes(UNKNOWN)) return false;

@@ -1,6 +1,13 @@
 /** Turns definitions and routes back into the properties that a program has set. */
+import {
+  type ContainerSpec,
+  type Init,
+  type MountStep,
+  tmpfsOptions,
+  UNLIMITED,
+} from "../../../lib/contracts/container-spec";
 import type { Routes } from "../../../lib/contracts/declaration-format";
-import { type Init, REPLICAS_PREFIX } from "../../../lib/contracts/container-format";
+import { REPLICAS_PREFIX } from "../../../lib/contracts/container-format";
 import { ENDLESS_FAILURES } from "../../../lib/contracts/lifecycle-format";
 import {
   FOLLOWS_PREFIX,
@@ -9,7 +16,6 @@ import {
   type TaskInfo,
   VALUES_MARK,
   type Variable,
-  VARIABLE_PREFIX,
 } from "../../../lib/contracts/definition-format";
 
 export type { Routes };
@@ -59,6 +65,7 @@ export function settingsOf(info: Partial<TaskInfo>): Settings {
     ...sizes(info),
     ...program(info),
     ...variables.flatMap(variableEntries),
+    ...containerEntries(info.container_spec ?? {}),
     ...healthCheck(info),
     ["killGraceSec", "number", grace && grace.nanoseconds / 1e9],
     ["localHostName", "name", container?.hostname === name ? undefined : container?.hostname],
@@ -136,48 +143,49 @@ function variableEntries({ name, value, type, secret }: Variable): Entry[] {
   if (name.startsWith("file "))
     return [[`files (number ${name.slice("file ".length)})`, "hidden", value ?? stored]];
   if (type === "SECRET") return [[`secrets.${name}`, "hidden", stored]];
-  if (!name.startsWith(VARIABLE_PREFIX)) return [[`environment.${name}`, "text", value]];
-  const words = name.slice(VARIABLE_PREFIX.length).toLowerCase();
-  const property = words.replace(/_(.)/g, (_, first: string) => first.toUpperCase());
-  switch (property) {
-    case "args":
-    case "healthCheck":
-    case "ownNetwork":
-    case "numberedFrom":
-      // These follow from other properties.
-      return [];
-    case "init":
-      return [member(CONTAINER), [`${CONTAINER}: init`, "name", INITS[value as Init]]];
-    case "seccomp":
-      return [member("seccomp filter")];
-    case "addedCapabilities":
-      return [[`${CONTAINER}: capabilities`, "name", value]];
-    case "containerName":
-      return [[`${CONTAINER}: name`, "name", value]];
-    case "droppedCapabilities":
-      return [["dropped capabilities", "name", value]];
-    case "guardsVolumes":
-      return [member("check for image volumes that are not kept")];
-    case "unkeptVolumes":
-      return [["image volumes that are not kept", "name", value?.replaceAll("\n", " ")]];
-    case "mayComplete":
-    case "readOnlyRoot":
-      return [member(property)];
-    case "awsRole":
-      return [["role", "name", value]];
-    case "files":
-      return [[property, "hidden", value]];
-    case "mounts":
-      return (value ?? "").split("\n").flatMap(mountEntries);
-    default:
-      return [[property, "name", value || undefined]];
-  }
+  return [[`environment.${name}`, "text", value]];
 }
 
-/** @param line of `MOUNTS_VARIABLE` */
-function mountEntries(line: string): Entry[] {
-  const [kind, , detail, path] = line.split("\t");
-  return kind === "volume" ? [] : [member(`${kind} ${path}${detail === "-" ? "" : ` (${detail})`}`)];
+/** It leaves out what follows from other properties. */
+function containerEntries(spec: ContainerSpec): Entry[] {
+  const { init, imageVolumes, extraHosts = {}, ulimits = {} } = spec;
+  const limit = (value: number) => (value === UNLIMITED ? "unlimited" : value);
+  const limits = Object.entries(ulimits).map(
+    ([name, { soft, hard }]) => `${name}=${limit(soft)}:${limit(hard)}`,
+  );
+  const hosts = Object.entries(extraHosts).map(([name, address]) => `${address} ${name}`);
+  const flags = {
+    [CONTAINER]: init,
+    "seccomp filter": spec.seccomp,
+    "check for image volumes that are not kept": imageVolumes?.isGuarded,
+    mayComplete: spec.mayComplete,
+    readOnlyRoot: spec.readOnlyRoot,
+  };
+  const names = {
+    [`${CONTAINER}: init`]: init && INITS[init],
+    [`${CONTAINER}: capabilities`]: spec.addedCapabilities?.join(" "),
+    [`${CONTAINER}: name`]: spec.identity?.containerName,
+    "dropped capabilities": spec.droppedCapabilities?.join(" "),
+    "image volumes that are not kept": imageVolumes?.unkept?.join(" "),
+    keptVolume: imageVolumes?.undeclared,
+    ulimits: limits.join(" ") || undefined,
+    extraHosts: hosts.join() || undefined,
+  };
+  const plain = ["user", "workingDirectory", "stopSignal", "role", "cpuLimit", "processLimit"] as const;
+  return [
+    ...Object.entries(flags).flatMap(([name, isSet]) => (isSet ? [member(name)] : [])),
+    ...Object.entries(names).map(([name, value]): Entry => [name, "name", value]),
+    ...plain.map((name): Entry => [name, "name", spec[name]]),
+    ["files", "hidden", spec.archive],
+    ...(spec.mounts ?? []).flatMap(mountEntries),
+  ];
+}
+
+function mountEntries(step: MountStep): Entry[] {
+  if (step.kind === "volume") return [];
+  if (step.kind !== "tmpfs")
+    return [member(`${step.kind} ${step.path}${step.owner ? ` (${step.owner})` : ""}`)];
+  return [member(`tmpfs ${step.path} (${tmpfsOptions(step).join()})`)];
 }
 
 /** The fields of Mesos' `HealthCheck`, by the options that set them. */

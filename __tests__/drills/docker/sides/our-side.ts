@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { CPU_LIMIT_VARIABLE, PROCESS_LIMIT_VARIABLE } from "../../../../lib/contracts/container-format";
+import type { ContainerSpec } from "../../../../lib/contracts/container-spec";
 import { LAUNCHER_DIRECTORY } from "../../../../tools/cluster-client/launcher-directory";
 import type { ReplicaStatus } from "../../../../tools/cluster-client/replicas";
 import { cacheDirectory } from "../../../../tools/simulation/lab/cache";
@@ -87,17 +87,12 @@ async function declaredLimits(
   machine: Parameters<typeof runScript>[0],
   task: string,
 ): Promise<Pick<Sizes, "limitCpus" | "limitProcesses">> {
-  const filter =
-    'last | .command.environment.variables | map(select(.name | endswith("_LIMIT"))) | from_entries';
   const json = await runScript(
     machine,
-    `jq --slurp '${filter}' ${LAUNCHER_DIRECTORY}/tasks/${task}-1-*[0-9].json`,
+    `jq --slurp 'last | .container_spec' ${LAUNCHER_DIRECTORY}/tasks/${task}-1-*[0-9].json`,
   );
-  const variables = JSON.parse(json) as Partial<Record<string, string>>;
-  return {
-    limitCpus: Number(variables[CPU_LIMIT_VARIABLE] ?? 0),
-    limitProcesses: Number(variables[PROCESS_LIMIT_VARIABLE] ?? 0),
-  };
+  const { cpuLimit = 0, processLimit = 0 } = JSON.parse(json) as ContainerSpec;
+  return { limitCpus: cpuLimit, limitProcesses: processLimit };
 }
 
 /** Our words for a command of Compose. */

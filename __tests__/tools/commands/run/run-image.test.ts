@@ -1,3 +1,4 @@
+import { START_VARIABLE } from "../../../../lib/contracts/container-spec";
 import type { TaskInfo } from "../../../../lib/contracts/definition-format";
 import { OneRun } from "../../../../tools/commands/run/one-run";
 import { runImage } from "../../../../tools/commands/run/run-image";
@@ -17,5 +18,5 @@ it("passes the variables of an image as secrets, which Mesos does not show", asy
 });
 
 it("gives an image the seccomp filter", async () => {
-  expect(await variablesOfRun({})).toContainEqual({ name: "CDKTF_MESOS_SECCOMP", value: "true" });
+  expect(await variablesOfRun({})).toContainEqual({ name: START_VARIABLE, value: '{"seccomp":true}' });
 });

@@ -1,10 +1,6 @@
 /** The folder that keeps each `VOLUME` of a task's image, and the rules for it that tasks and Compose services share. */
-import {
-  GUARD_VARIABLE,
-  IMAGE_VOLUMES_PATH,
-  KEPT_VARIABLE,
-  UNKEPT_VARIABLE,
-} from "../../../contracts/definition-format";
+import type { ImageVolumeRules } from "../../../contracts/container-spec";
+import { IMAGE_VOLUMES_PATH } from "../../../contracts/definition-format";
 import type { TaskVolume } from "../task-properties/task-volume";
 import { UpdateStrategy } from "../task-properties/update-strategy";
 import type { IVolume, VolumePlace } from "../volumes/volume";
@@ -37,22 +33,16 @@ export function storeMount(volume: IVolume, subPath: string, replicas: number): 
   return { volume, path: IMAGE_VOLUMES_PATH, subPath, allowConcurrentWriters: replicas > 1 };
 }
 
-/**
- * The variables for `image-volumes.sh`.
- *
- * @param unkept paths that get no folder, and need none
- * @param isGuarded whether the task must not start with any other `VOLUME` that nothing keeps
- * @param undeclared a path that gets a folder, although it is no `VOLUME`
- */
-export function storeVariables(
+/** The rules for the agent, without those that say nothing. */
+export function storeRules(
   unkept: readonly string[],
   isGuarded: boolean,
   undeclared?: string,
-): Record<string, string> {
+): ImageVolumeRules {
   return {
-    ...(undeclared !== undefined && { [KEPT_VARIABLE]: undeclared }),
-    ...(unkept.length > 0 && { [UNKEPT_VARIABLE]: unkept.join("\n") }),
-    ...(isGuarded && { [GUARD_VARIABLE]: "yes" }),
+    ...(undeclared !== undefined && { undeclared }),
+    ...(unkept.length > 0 && { unkept }),
+    ...(isGuarded && { isGuarded }),
   };
 }
 

@@ -22,7 +22,7 @@ import {
   replicaObstacle,
   storeFolder,
   storeMount,
-  storeVariables,
+  storeRules,
 } from "./store";
 import { withUndeclaredData } from "./undeclared-data";
 import { type ImageUse, isCache, isIdle, knownVolumes } from "./volume-contents";
@@ -69,7 +69,7 @@ export function withImageVolumes(
   return {
     ...task,
     // With a read-only root, it can write to no other folder.
-    environment: { ...task.environment, ...storeVariables(unkept, !task.readOnlyRoot, use.undeclared) },
+    container: { ...task.container, imageVolumes: storeRules(unkept, !task.readOnlyRoot, use.undeclared) },
     ...(store && {
       volumes: [...task.volumes, store],
       updateStrategy: given.updateStrategy ?? UpdateStrategy.STOP_FIRST,

@@ -1,14 +1,9 @@
-/** Turns `files`, `tmpfs`, `sharedMemoryMiB` and `readOnlyRoot` into the variables by which launchers and agents carry them out. */
+/** Turns `files`, `tmpfs` and `sharedMemoryMiB` into the mounts of a container's spec. */
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
+import type { MountStep } from "../../../contracts/container-spec";
 import { ValidationError } from "../../../errors";
-import {
-  BINDS_VARIABLE,
-  FILE_PREFIX,
-  FILES_VARIABLE,
-  MOUNTS_VARIABLE,
-  VOLUMES_VARIABLE,
-} from "../../../contracts/definition-format";
+import { FILE_PREFIX } from "../../../contracts/definition-format";
 import { type FilesArchive, packFiles } from "../task-properties/files-archive";
 import type { TaskTmpfs } from "../task-properties/mount-options";
 import type { TaskFile } from "../task-properties/task-file";
@@ -22,35 +17,18 @@ export interface TmpfsWithFlags extends TaskTmpfs {
   readonly [TMPFS_FLAGS]?: readonly ("noexec" | "ro")[];
 }
 
-/** A line of `MOUNTS_VARIABLE`. */
-interface MountStep {
-  readonly kind: "tmpfs" | "file" | "folder" | "volume";
-  readonly name?: string;
-  readonly detail?: string;
-  readonly path: string;
-}
-
 type Files = readonly (readonly [path: string, file: TaskFile])[];
 
 /**
- * Adds the variables and the archive for the mounts of a task. A task without any stays as it is.
+ * Adds the mounts of a task, and the archive with its files.
  *
  * @throws ValidationError if paths conflict, a source cannot be read, or the files exceed a limit
  */
 export function withMounts(scope: Construct, task: CompleteTask): CompleteTask {
-  validateOwnVariables(scope, task);
   const files = Object.entries(task.files ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
   const archive = files.length > 0 ? packFiles(scope, task.taskName, files) : undefined;
-  const steps = mountSteps(scope, task, fileSteps(files, archive));
-  const lines = steps.map(({ kind, name = "-", detail = "-", path }) =>
-    [kind, name, detail, path].join("\t"),
-  );
-  const environment = {
-    ...task.environment,
-    ...(lines.length > 0 && { [MOUNTS_VARIABLE]: lines.join("\n") }),
-    ...(task.readOnlyRoot && { CDKTF_MESOS_READ_ONLY_ROOT: "yes" }),
-  };
-  if (archive === undefined) return { ...task, environment };
+  const container = { ...task.container, mounts: mountSteps(scope, task, fileSteps(files, archive)) };
+  if (archive === undefined) return { ...task, container };
   const [texts, secrets]: [Record<string, string>, CompleteTask["secrets"]] = [{}, { ...task.secrets }];
   files.forEach(([, { _content: content }], index) => {
     const name = `${FILE_PREFIX}${index + 1}`;
@@ -59,9 +37,10 @@ export function withMounts(scope: Construct, task: CompleteTask): CompleteTask {
   });
   return {
     ...task,
+    container,
     archive,
     secrets,
-    environment: { ...environment, [FILES_VARIABLE]: archive.hash, ...texts },
+    environment: { ...task.environment, ...texts },
   };
 }
 
@@ -69,22 +48,14 @@ function fileSteps(files: Files, archive: FilesArchive | undefined): MountStep[]
   return files.map(([path, { _options: options }], index) => ({
     kind: archive?.folders.includes(path) ? "folder" : "file",
     name: `${index + 1}`,
-    detail: options.owner ?? (options.mode === undefined ? undefined : "user"),
+    owner: options.owner ?? (options.mode === undefined ? undefined : "user"),
     path,
   }));
 }
 
-function tmpfsStep({
-  path,
-  sizeMiB,
-  mode = "1777",
-  owner,
-  [TMPFS_FLAGS]: flags = [],
-}: TmpfsWithFlags): MountStep {
+function tmpfsStep({ path, sizeMiB, mode = "1777", owner, [TMPFS_FLAGS]: flags }: TmpfsWithFlags): MountStep {
   const [uid, gid] = owner?.split(":").map(Number) ?? [];
-  const options = Object.entries({ mode, size: sizeMiB && `${sizeMiB}m`, uid, gid });
-  const detail = options.flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`));
-  return { kind: "tmpfs", detail: [...detail, ...flags].join(), path };
+  return { kind: "tmpfs", path, mode, sizeMiB, uid, gid, flags };
 }
 
 /** Outer paths come first, as in Docker. Mesos has mounted the volumes before, so an agent mounts those again that it has hidden. */
@@ -92,11 +63,7 @@ function mountSteps(scope: Construct, task: CompleteTask, files: readonly MountS
   const { tmpfs = [], sharedMemoryMiB: sizeMiB } = task;
   const shared = sizeMiB === undefined ? [] : [{ path: "/dev/shm", sizeMiB }];
   const own = [...[...tmpfs, ...shared].map(tmpfsStep), ...files];
-  const volumes = task.volumes.map(({ path }, index): MountStep => ({
-    kind: "volume",
-    name: `v${index + 1}`,
-    path,
-  }));
+  const volumes = task.volumes.map(({ path }): MountStep => ({ kind: "volume", path }));
   validatePaths(scope, [...own, ...volumes]);
   // Only the agent knows the links of the image, by which any folder may lie above a volume.
   const hidden = own.some(({ kind }) => kind !== "file") ? volumes : [];
@@ -117,19 +84,5 @@ function validatePaths(scope: Construct, steps: readonly MountStep[]): void {
     const file = steps.find((other) => other.kind === "file" && contains(other, step));
     if (file !== undefined)
       throw refuse(`have no path within a file, got ${path} within ${JSON.stringify(file.path)}; move one`);
-  }
-}
-
-/** An agent would take them for its settings. */
-function validateOwnVariables(scope: Construct, task: CompleteTask): void {
-  for (const property of ["environment", "secrets"] as const) {
-    const name = [MOUNTS_VARIABLE, FILES_VARIABLE, VOLUMES_VARIABLE, BINDS_VARIABLE].find(
-      (one) => one in task[property],
-    );
-    if (name === undefined) continue;
-    throw new ValidationError(
-      scope,
-      `'${property}' must not have a name that agents use, got ${JSON.stringify(name)}; choose another one`,
-    );
   }
 }

@@ -21,9 +21,3 @@ export function networkInfo(task: NameOptions): NetworkInfo {
     ? { name: WEAVE_NETWORK_NAME }
     : { name: ALIAS_NETWORK_NAME, labels: { labels } };
 }
-
-/** The variable with the lines that the agent adds to `/etc/hosts`. Commas separate them, as no line end may be beside a Terraform value. */
-export function hostVariables({ extraHosts = {} }: NameOptions): Record<string, string> {
-  const lines = Object.entries(extraHosts).map(([name, address]) => `${address} ${name}`);
-  return lines.length === 0 ? {} : { CDKTF_MESOS_EXTRA_HOSTS: lines.join(",") };
-}

@@ -1,23 +1,20 @@
+import type { ContainerSpec } from "../../../contracts/container-spec";
+import { containerSpec } from "./container-spec";
 import { GROUP_NEEDED, groupResource } from "../placement/groups";
-import { atAnyAddress, identityVariables } from "./container-info";
-import { limitVariables, memoryLimit } from "./limit-info";
 import {
   type CommandInfo,
   LABELS,
   type Ranges,
   type Scalar,
   type TaskInfo,
-  USER_VARIABLE,
 } from "../../../contracts/definition-format";
 import { FORMAT_RESOURCE } from "../../../contracts/format";
-import { ROLE_VARIABLE } from "../../../contracts/role-format";
 import { spreadResource } from "../placement/spread";
 import { secretReference } from "../task-properties/stored-secret";
 import { publishedTaskPorts } from "../task-properties/published-port";
 import type { TaskSettings } from "../task-properties/task-rules";
 import { UpdateStrategy } from "../task-properties/update-strategy";
-import { hostVariables, nameLabels, networkInfo } from "./name-info";
-import { processVariables } from "./process-info";
+import { nameLabels, networkInfo } from "./name-info";
 import { isRouted, routeLabel } from "./route-upload";
 import { definitionHash, definitionText } from "./task-definition";
 import { concurrentLabel, volumeInfo, volumeResourcesOf } from "./volume-info";
@@ -60,6 +57,8 @@ function infoAnywhere(spec: TaskSettings): TaskInfo {
     ...(isRouted(spec) && { [LABELS.routes]: routeLabel(spec) }),
   };
   const labels = Object.entries({ ...spec.labels, ...own }).map(([key, value]) => ({ key, value }));
+  const { memoryMiB, memoryLimitMiB = memoryMiB } = spec;
+  const container = containerSpec(spec);
   const onHost = spec.hostPorts.length > 0;
   const listens = [
     ...[...spec.ports, ...spec.hostPorts].map((number) => ({ number, protocol: "tcp" })),
@@ -78,7 +77,7 @@ function infoAnywhere(spec: TaskSettings): TaskInfo {
       ...(spec.isPlainMesos ? [] : [scalar(FORMAT_RESOURCE, FORMAT_NEEDED)]),
     ],
     command: commandInfo(spec),
-    limits: memoryLimit(spec),
+    limits: memoryLimitMiB > memoryMiB ? { mem: { value: memoryLimitMiB } } : undefined,
     container: {
       type: "MESOS",
       hostname: onHost ? undefined : (spec.localHostName ?? spec.taskName),
@@ -86,7 +85,8 @@ function infoAnywhere(spec: TaskSettings): TaskInfo {
       network_infos: onHost ? undefined : [networkInfo(spec)],
       volumes: spec.volumes.length > 0 ? spec.volumes.map(volumeInfo) : undefined,
     },
-    health_check: atAnyAddress(spec, spec.healthCheck?._info(spec.isPlainMesos)),
+    container_spec: container,
+    health_check: atAnyAddress(container, spec.healthCheck?._info(spec.isPlainMesos)),
     kill_policy: { grace_period: { nanoseconds: spec.killGraceSec * 1e9 } },
     labels: { labels },
     discovery: {
@@ -95,6 +95,27 @@ function infoAnywhere(spec: TaskSettings): TaskInfo {
       ports: { ports: listens },
     },
   };
+}
+
+const CHECK_PORT = ["/run/cdktf-mesos-programs/mesos-containerizer", "check-port"] as const;
+
+interface PortCheck {
+  readonly tcp?: { readonly port: number };
+  readonly http?: { readonly port: number; readonly path: string };
+}
+
+/**
+ * Uses the agent's `check-port` for a check of TCP or HTTP, because Mesos tries only loopback. Mesos goes by the type, so the other fields
+ * can stay for our commands.
+ */
+function atAnyAddress(
+  container: ContainerSpec | undefined,
+  check: PortCheck | undefined,
+): object | undefined {
+  const port = (check?.http ?? check?.tcp)?.port;
+  if (port === undefined || container?.identity === undefined) return check;
+  const words = [...CHECK_PORT, `${port}`, ...(check?.http ? [check.http.path] : [])];
+  return { ...check, type: "COMMAND", command: { shell: false, value: CHECK_PORT[0], arguments: words } };
 }
 
 function ports(hostPorts: readonly number[]): Ranges[] {
@@ -115,16 +136,8 @@ function scalar(name: string, value: number): Scalar {
  * @see https://github.com/apache/mesos/blob/1.11.0/src/slave/containerizer/mesos/isolators/docker/runtime.cpp
  */
 function commandInfo(spec: TaskSettings): CommandInfo {
-  const { shellCommand, command, args, user, environment, secrets } = spec;
-  const given = user === undefined ? environment : { ...environment, [USER_VARIABLE]: user };
-  const settings = {
-    ...limitVariables(spec),
-    ...hostVariables(spec),
-    ...processVariables(spec),
-    ...identityVariables(spec),
-    ...(spec.role && { [ROLE_VARIABLE]: spec.role.roleArn }),
-  };
-  const plain = Object.entries({ ...given, ...settings }).map(([name, value]) => ({ name, value }));
+  const { shellCommand, command, args, environment, secrets } = spec;
+  const plain = Object.entries(environment).map(([name, value]) => ({ name, value }));
   // The launchers fill in the values.
   const secret = Object.entries(secrets).map(([name, { _stored }]) => ({
     name,

@@ -1,4 +1,5 @@
 import type { Construct } from "constructs";
+import { UNLIMITED } from "../../../contracts/container-spec";
 import { ValidationError } from "../../../errors";
 import { refuseUnknown, validateKind } from "../../../private/property-kinds";
 import { validateKnownNumber } from "../../../private/whole-number";
@@ -11,7 +12,7 @@ export const DEFAULT_CAPABILITIES: readonly string[] = [
 ];
 
 /**
- * The names of `ulimits`, which are those of Docker, and also those of `prlimit`.
+ * The names of the limits, which are those of Docker, and also those of `prlimit`.
  *
  * @see https://github.com/docker/go-units/blob/master/ulimit.go
  */
@@ -19,9 +20,6 @@ export const ULIMIT_NAMES: readonly string[] = [
   ...["core", "cpu", "data", "fsize", "locks", "memlock", "msgqueue", "nice"],
   ...["nofile", "nproc", "rss", "rtprio", "rttime", "sigpending", "stack"],
 ];
-
-/** The value of a ulimit that means no limit. */
-export const UNLIMITED = -1;
 
 /** The name of a capability as Mesos writes it. Like Docker, it takes any case, with or without `CAP_`. */
 export function capabilityName(given: string): string {

@@ -1,5 +1,4 @@
 import type { Construct } from "constructs";
-import { ROLE_VARIABLE } from "../../../contracts/role-format";
 import { ValidationError } from "../../../errors";
 import type { ContainerOptions } from "./container-options";
 
@@ -23,10 +22,6 @@ export function validateRoleUse(
   { role, environment = {}, secrets = {} }: ContainerOptions,
 ): void {
   const variables = { ...environment, ...secrets };
-  if (ROLE_VARIABLE in variables) {
-    const property = ROLE_VARIABLE in secrets ? "secrets" : "environment";
-    throw new ValidationError(scope, `'${property}' must not have "${ROLE_VARIABLE}"; use 'role'`);
-  }
   if (role === undefined) return;
   // SDKs ignore an empty key, so a program can blank that of an image or a Compose file.
   const others = Object.keys(variables).filter(

@@ -1,4 +1,5 @@
 import type { Construct } from "constructs";
+import type { ContainerSpec } from "../../../contracts/container-spec";
 import { MOST_REPLICAS } from "../../../contracts/definition-format";
 import { validateKnown } from "../../../private/known-at-synth";
 import type { KindOf } from "../../../private/property-kinds";
@@ -179,7 +180,16 @@ export type CompleteTask = MesosTaskProps &
     readonly archive?: FilesArchive;
     /** Whether its cluster is a Mesos that this library has not set up. */
     readonly isPlainMesos: boolean;
+    /** The parts of its container's spec that no property has. */
+    readonly container: ContainerSpec;
   };
 
 /** The properties of a complete task that describe its containers: all but the cluster and the time limit for the start. */
 export type TaskSettings = Omit<CompleteTask, "cluster" | "startTimeoutSec">;
+
+/** Key in the props of a task or a job for the parts of its container's spec that only a Compose file sets. */
+export const CONTAINER = Symbol("container");
+
+export interface WithContainer {
+  readonly [CONTAINER]?: ContainerSpec;
+}

@@ -1,4 +1,5 @@
 import type { Construct } from "constructs";
+import { WORD_PREFIX } from "../../../contracts/definition-format";
 import { ValidationError } from "../../../errors";
 import { validateSecret } from "../../../private/secret-check";
 import { secretVariable } from "./secret-variable";
@@ -110,7 +111,10 @@ export function validateSecrets(
 ): void {
   for (const [name, secret] of Object.entries(secrets)) {
     // Programs such as Elasticsearch have settings with dots in their names. Any variable of a Compose file may become a secret file.
-    if (!(secret._file ? VARIABLE_NAME : /^[A-Za-z_][\w.-]*$/).test(name)) {
+    const isValid = secret._file
+      ? VARIABLE_NAME.test(name) || name.startsWith(WORD_PREFIX)
+      : /^[A-Za-z_][\w.-]*$/.test(name);
+    if (!isValid) {
       throw new ValidationError(
         scope,
         `'${property}' must have names of letters, digits and _.-, got ${JSON.stringify(name)}`,

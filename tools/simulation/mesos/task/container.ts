@@ -1,4 +1,3 @@
-import { WATCHES_IMAGE } from "../../../../lib/contracts/definition-format";
 import { findImage, type Image, repositoryOf, type RunnableImage } from "../image";
 import { MESSAGES } from "../messages";
 import type { CommandInfo, TaskInfo } from "../task-info";
@@ -78,7 +77,7 @@ function imageSettings(task: TaskInfo, { manifest, isPlaceholder }: RunnableImag
   return {
     // a placeholder does not get the task's arguments
     ...(args !== undefined && !isPlaceholder && { CDKTF_MESOS_IMAGE_ENTRYPOINT: entrypoint }),
-    ...(check !== undefined && check !== WATCHES_IMAGE && { CDKTF_MESOS_IMAGE_CHECK: '["true"]' }),
+    ...(check !== undefined && check !== "watch" && { CDKTF_MESOS_IMAGE_CHECK: '["true"]' }),
   };
 }
 

@@ -1,10 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import {
-  HEALTH_CHECK_VARIABLE,
-  IMAGE_HEALTH_FILE,
-  WATCHES_IMAGE,
-} from "../../../../lib/contracts/definition-format";
+import { startIn } from "../../../../lib/contracts/container-spec";
+import { IMAGE_HEALTH_FILE } from "../../../../lib/contracts/definition-format";
 import { removeTree } from "../../aws/account/remove-tree";
 import { kindOf, type RunnableImage } from "../../mesos/image";
 import { MESSAGES } from "../../mesos/messages";
@@ -176,7 +173,7 @@ async function startInImage(
   const etc = isAsOnAgent ? folder : `${folder}/rootfs/etc`;
   for (const [name, text] of Object.entries(files)) fs.writeFileSync(`${machine.root}${etc}/${name}`, text);
   // the agent's own program would write this
-  if (!isAsOnAgent && taskEnvironment(task)[HEALTH_CHECK_VARIABLE] === WATCHES_IMAGE)
+  if (!isAsOnAgent && startIn(taskEnvironment(task))?.healthCheck === "watch")
     fs.writeFileSync(path.join(machine.root, provisioned.sandbox, IMAGE_HEALTH_FILE), "none\n");
   const { argv, env } = containerCommand(
     { ...provisioned, ...flags, task, root: `${folder}/rootfs`, kind: kindOf(image), hostname, network },

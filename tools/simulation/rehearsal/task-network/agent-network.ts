@@ -1,6 +1,5 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type * as policy from "../../../../lib/contracts/policy-format";
 import { APPLICATION_DNS } from "../../../../lib/contracts/ports";
 import { eventually } from "../../aws/account/eventually";
 import { DNS_DEFAULTS } from "../../mesos/dns/config";
@@ -19,7 +18,7 @@ import { namesOf } from "./resolv-conf";
 export const DNS_PORT = 53;
 
 /** Variable with which the launcher has an agent wait for the rules of a task. */
-export const PROTECTED_VARIABLE: typeof policy.PROTECTED_VARIABLE = "CDKTF_MESOS_PROTECTED";
+export const PROTECTED_VARIABLE = "CDKTF_MESOS_PROTECTED";
 
 /** Mesos has a folder there for each container with a network of its own. */
 const NETWORKS = "/var/lib/mesos/agent/isolators/network/cni";

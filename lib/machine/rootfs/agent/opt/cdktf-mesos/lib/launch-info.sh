@@ -32,7 +32,7 @@ change_launch_info() {
 
 # Makes the changes, and removes the settings. The result is in a variable, as from the agent, because it holds secrets.
 export_launch_info() {
-  change_launch_info '.environment.variables |= map(select(.name | startswith("CDKTF_MESOS_") | not))'
+  change_launch_info '.environment.variables |= map(select(.name | startswith("CDKTF_MESOS_") or startswith("cdktf-mesos ") | not))'
   MESOS_CONTAINERIZER_LAUNCH_INFO=$(jq --compact-output "${info_options[@]}" "$info_filter" <<<"$info")
   export MESOS_CONTAINERIZER_LAUNCH_INFO
 }
