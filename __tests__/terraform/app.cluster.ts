@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import type { NodeRole } from "../../lib/mesos/node/node-files";
-import { NODE_SECRETS } from "../../lib/mesos/node/node-secrets";
+import { AUTHORITY_KEY, NODE_SECRETS, type NodeSecret } from "../../lib/mesos/node/node-secrets";
 import { sha256 } from "../../lib/private/hash";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { applyLine } from "../../tools/terraform/apply-line";
@@ -28,9 +28,11 @@ const UNITS = SOCK_SHOP_SERVICES.filter(({ name }) => name !== "edge-router")
   .sort();
 const CLUSTER_SECRET = "canary for the secret of the cluster";
 
+const SECRETS: readonly NodeSecret[] = [...NODE_SECRETS, { ...AUTHORITY_KEY, roles: ["master", "agent"] }];
+
 /** A cluster's passwords, as everybody computes them who knows its secret. */
 function passwords(secret: string, role?: NodeRole): string[] {
-  return NODE_SECRETS.filter(({ roles }) => role === undefined || roles.includes(role)).map(({ purpose }) =>
+  return SECRETS.filter(({ roles }) => role === undefined || roles.includes(role)).map(({ purpose }) =>
     sha256(`${purpose}:${secret}`),
   );
 }
@@ -40,7 +42,7 @@ const LOGIN = /\/etc\/cdktf-mesos\/secrets\/(curl|weave)$/;
 
 /** Checksum of what a machine is handed. */
 function handedChecksum(role: NodeRole, secret: string): string {
-  const names = NODE_SECRETS.filter(({ roles }) => roles.includes(role)).map(({ name }) => name);
+  const names = SECRETS.filter(({ roles }) => roles.includes(role)).map(({ name }) => name);
   const values = passwords(secret, role);
   return sha256(names.map((name, index) => `${name}="${values[index]}"\n`).join(""));
 }

@@ -92,6 +92,7 @@ export class LoopbackHosts {
       masterUrl: "zk://10.0.0.4:2181/mesos",
       plainMesos: true,
       ...attributes,
+      masters: attributes.masters.map(({ host, instanceId }) => ({ host, instanceId })),
       ssh: {
         privateKeyFile: this.rehearsal.privateKeyFile,
         port: this.rehearsal.sshPort,

@@ -47,9 +47,12 @@ function installedOn(nodes: NodeCluster, master: string): Installed[] {
 
 function otherFilesOn(nodes: NodeCluster, master: string): string[] {
   return namesIn(nodes, master, TASKS)
-    .filter((file) => !file.endsWith(".json"))
+    .filter((file) => !file.endsWith(".json") && !isBarrier(file))
     .map((file) => `${master}:${TASKS}/${file}`);
 }
+
+/** Whether it is the link that stops the installers of other formats. */
+const isBarrier = (file: string): boolean => file.startsWith(" ");
 
 function hashOn(nodes: NodeCluster, master: string, task: string): string | undefined {
   try {

@@ -233,7 +233,7 @@ describeCluster({ ...stayUp("stay-up-jobs", 3), check: undefined }, (declare) =>
     await ask("last");
     await running("last");
 
-    await cluster.onMasters(`uninstall-launcher ${FORMAT_OPTION}`);
+    await cluster.onMasters(`uninstall-launcher /drill last ${FORMAT_OPTION}`);
 
     await until("the end of the run", () => cluster.nodes.state.frameworks.length === 0);
     const left =

@@ -112,7 +112,7 @@ test("a deploy names the router that does not confirm", async () => {
   await start(0.01, 9999);
 
   expect(await run("await-routes", "web")).toMatchObject({
-    code: 5,
+    code: 6,
     stderr: expect.stringContaining("do not serve it: 10.0.1.2\n"),
   });
 });

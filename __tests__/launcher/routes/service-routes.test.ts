@@ -107,14 +107,14 @@ describe("await-routes", () => {
   it.each([
     ["10.0.1.2", masterState([], { slaves: [agentJson(1), agentJson(2)] })],
     ["any agent", undefined],
-  ])("exits with 5 if the router of %s does not serve", async (late, state) => {
+  ])("exits with 6 if the router of %s does not serve", async (late, state) => {
     host.state = state;
     answer();
 
     const { code, stderr } = await run();
 
     expect([code, stderr.split("\n")[0]]).toEqual([
-      5,
+      6,
       `await-routes: web runs, but after 150s the routers of these agents do not serve it: ${late}`,
     ]);
   });

@@ -5,8 +5,8 @@ import { queryRoutes, readShared, routersAmong } from "../../routes/router";
 import { routesFile } from "../../routes/service-routes";
 import { type Context, Failure } from "../command";
 
-/** Not 1, because the task itself runs: its previous version would not help. */
-const NOT_SERVED = 5;
+/** Not 1, because the task itself runs: its previous version would not help. A deploy goes on after `ONLY_STARTED`, so not that either. */
+const NOT_SERVED = 6;
 /** On a large cluster, a message names only some of the routers that have not confirmed. */
 const NAMED_ROUTERS = 20;
 
