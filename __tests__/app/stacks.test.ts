@@ -515,7 +515,7 @@ describe("the stack sock-shop", () => {
 
   it("reconciles everything when a repair is asked for", () => {
     const services: Block[] = resourcesOf(sockShop, NullResource).filter(
-      ({ triggers }) => "definition" in triggers,
+      ({ triggers }) => "spec" in triggers,
     );
 
     expect(services.map(({ triggers }) => triggers.repair)).toEqual(ROUTED_SHOP.map(() => "${var.repair}"));
@@ -524,7 +524,7 @@ describe("the stack sock-shop", () => {
   it("keeps its volumes and its route with protection off", () => {
     const { sockShop: open } = appStacks({ CDKTF_MESOS_PROTECTION: "off" });
     const definitions = (stack: TerraformStack) =>
-      resourcesOf(stack, NullResource).flatMap(({ triggers }) => triggers.definition ?? []);
+      resourcesOf(stack, NullResource).flatMap(({ triggers }) => triggers.spec ?? []);
 
     expect(definitions(open)).toEqual(definitions(sockShop));
   });

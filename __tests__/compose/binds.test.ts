@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { ComposeMount, type ComposeServiceOptions } from "../../lib";
 import { withheldPaths } from "../../lib/compose/planning/bind-sources";
-import { volumeInfo } from "../../lib/mesos/workloads/task-definitions/volume-info";
+import { commonSpec } from "../../lib/mesos/workloads/task-definitions/task-spec";
 import { VolumeUpload } from "../../lib/mesos/workloads/volumes/uploads/volume-upload";
 import { composeProgram } from "../../tools/new-project/compose-program";
 import { allResources } from "../support/template";
@@ -19,9 +19,9 @@ function planned(yaml: string, files: Files = {}, options: ComposeServiceOptions
   return {
     spec,
     mounts: (name = "web") => [
-      ...spec(name)
-        .volumes.map(volumeInfo)
-        .map((one) => `${one.container_path} ${one.sub_path} ${one.mode} ${one.fill ?? "once"}`),
+      ...(commonSpec(spec(name)).volumes ?? []).map(
+        (one) => `${one.path} ${one.subPath} ${one.isReadOnly ? "RO" : "RW"} ${one.fill ?? "once"}`,
+      ),
       ...Object.keys(spec(name).files ?? {}),
     ],
     uploaded: uploads.flatMap(({ entries }) =>
@@ -101,7 +101,7 @@ describe("mounted code", () => {
   });
 
   it("takes from the image only the files that the build did not copy from this computer", () => {
-    const [mount] = planned(built(".:/app"), FILES).spec("web").volumes.map(volumeInfo);
+    const [mount] = commonSpec(planned(built(".:/app"), FILES).spec("web")).volumes ?? [];
 
     expect(mount?.except).toEqual([".", ".dockerignore", "Dockerfile", "compose.yaml", "src"]);
   });

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { containerSpec } from "../../lib/mesos/workloads/task-definitions/container-spec";
 import type { ContainerSpec } from "../../lib/contracts/container-spec";
 import { HealthCheck } from "../../lib";
-import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
+import { taskInfo } from "../support/task-info";
 import { declare, inspect } from "./application";
 import { writeProject } from "./projects";
 

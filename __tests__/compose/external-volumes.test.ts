@@ -1,7 +1,7 @@
 import { fillDefinition, volumeRefusal } from "../../launcher/services/volume-mounts";
 import type { TaskId } from "../../launcher/model/ids";
 import { type ComposeApplicationProps, ComposeMount } from "../../lib";
-import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
+import { taskInfo } from "../support/task-info";
 import { declare } from "./application";
 
 /** The definition of the service `db`, which shares the volume `rows` with another one. */

@@ -92,27 +92,26 @@ describeTerraform("a live Compose application", () => {
       expect(JSON.stringify(planned)).not.toContain("hunter2");
     });
 
-    it("is compared with the masters' definitions if the state has no record", async () => {
+    it("is compared with the masters' specs if the state has no record", async () => {
       const earlier = structuredClone(planned);
       for (const { address, change } of earlier.plan?.resource_changes ?? [])
         if (dataRecords(planned.template).includes(address)) Object.assign(change, { before: null });
-      const lostWith = (definition: object, isJob?: boolean) =>
+      const lostWith = (spec: object, isJob?: boolean) =>
         lostData(earlier, () =>
-          Promise.resolve(new Map([["home", new Map([["blog-db", { definition, isJob } as Declaration]])]])),
+          Promise.resolve(new Map([["home", new Map([["blog-db", { spec, isJob } as Declaration]])]])),
         );
       const store = {
-        container_path: "/.image-volumes",
-        host_path: "/v/blog-data/data",
-        sub_path: "services/db",
+        path: "/.image-volumes",
+        folder: "/v/blog-data",
+        subPath: "services/db",
       };
-      const variables = [{ name: "OTHER", type: "SECRET" }];
 
-      expect(await lostWith({ container: { volumes: [store] } })).toMatchObject([
+      expect(await lostWith({ volumes: [store] })).toMatchObject([
         { entry: ["volumes/rows", "services/db/srv/data"] },
       ]);
       expect(await lostWith({})).toMatchObject([{ from: undefined, to: { folder: "volumes/rows" } }]);
       expect(await lostWith({}, true)).toEqual([]);
-      await expect(lostWith({ command: { environment: { variables } } })).rejects.toThrow(
+      await expect(lostWith({ secrets: { OTHER: { from: "upload" } } })).rejects.toThrow(
         "missing now:\n  OTHER\n",
       );
     });

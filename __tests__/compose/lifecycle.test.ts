@@ -4,13 +4,11 @@ import { join } from "node:path";
 import { Testing } from "cdktf";
 import { type ComposeServiceOptions, HealthCheck, MesosJob, MesosTask, UpdateStrategy } from "../../lib";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import { LISTENS_LABEL, RESTART_LABEL, RETRIES_LABEL } from "../../lib/contracts/lifecycle-format";
 import type { CompleteTask, TaskSettings } from "../../lib/mesos/workloads/task-properties/task-rules";
 import { testCluster, testStack } from "../support/stacks";
 import { declare, type Declared, web } from "./application";
 
 const { START_FIRST, STOP_FIRST } = UpdateStrategy;
-const NEVER = 2 ** 32 - 1;
 const ROUTED = { routes: [{ port: 8000 }] };
 const PUBLISHED = { publishedPorts: [{ port: 1883, cidrs: ["192.0.2.0/24"] }] };
 
@@ -21,15 +19,14 @@ const specOf = (yaml: string, options: ComposeServiceOptions = {}): TaskSettings
 
 describe("a check", () => {
   it.each([
-    ["of a route", ROUTED, NEVER, "8000"],
-    ["of the published port of two replicas", { ...PUBLISHED, replicas: 2 }, NEVER, "1883"],
+    ["of a route", ROUTED, undefined, true],
+    ["of the published port of two replicas", { ...PUBLISHED, replicas: 2 }, undefined, true],
     ["that the user wrote", { ...ROUTED, healthCheck: HealthCheck.tcp(8000) }, 3, undefined],
     ["from a healthPath", { routes: [{ port: 8000, healthPath: "/" }] }, 3, undefined],
-  ])("%s has the right number of failures before a kill", (_, options, failures, port) => {
-    const { healthCheck, labels } = specOf(caseOf("slow-first-start"), options);
+  ])("%s has the right number of failures before a kill", (_, options, failures, isImplied) => {
+    const check = specOf(caseOf("slow-first-start"), options).healthCheck?._spec();
 
-    expect(healthCheck?._info()).toMatchObject({ consecutive_failures: failures });
-    expect(labels[LISTENS_LABEL]).toBe(port);
+    expect([check?.consecutiveFailures, check?.isImplied]).toEqual([failures, isImplied]);
   });
 
   it("of a MesosTask's route kills nothing either", () => {
@@ -37,8 +34,8 @@ describe("a check", () => {
     const cluster = testCluster(stack, { router: { cidrs: [] } });
     new MesosTask(stack, "Web", { cluster, taskName: "web", image: "web:1", ...ROUTED });
 
-    expect(Launcher.of(cluster).specs[0]?.healthCheck?._info()).toMatchObject({
-      consecutive_failures: NEVER,
+    expect(Launcher.of(cluster).specs[0]?.healthCheck?._spec()).toMatchObject({
+      consecutiveFailures: undefined,
     });
   });
 
@@ -59,17 +56,14 @@ describe("a check", () => {
   });
 
   it.each([
-    ["interval: 2s, retries: 5, start_period: 7s", "5", 17],
-    ["interval: 30s", "9", 90],
+    ["interval: 2s, retries: 5, start_period: 7s", 5, 17],
+    ["interval: 30s", 9, 90],
     ["interval: 2s, retries: 1", undefined, 0],
   ])("with %s tolerates failures for as long as Docker does", (keys, retries, graceSec) => {
-    const { healthCheck, labels } = specOf(web(`healthcheck: {test: ok, ${keys}}`));
+    const check = specOf(web(`healthcheck: {test: ok, ${keys}}`)).healthCheck?._spec();
 
-    expect(labels[RETRIES_LABEL]).toBe(retries);
-    expect(healthCheck?._info()).toMatchObject({
-      grace_period_seconds: graceSec,
-      consecutive_failures: NEVER,
-    });
+    expect(check?.unhealthyAfter).toBe(retries);
+    expect(check).toMatchObject({ graceSec, consecutiveFailures: undefined });
   });
 });
 
@@ -109,11 +103,11 @@ it.each([
   ["restart: on-failure:0", "unlimited"],
   ["restart: always\ndeploy: {restart_policy: {condition: on-failure, max_attempts: 4}}", "4"],
 ])("%j allows %s restarts after failures", (keys, limit) => {
-  expect(specOf(web(keys)).labels[RESTART_LABEL]).toBe(limit);
+  expect(`${specOf(web(keys)).restart}`).toBe(limit);
 });
 
 it.each([ROUTED, PUBLISHED])("a service without a policy and with %j always restarts", (options) => {
-  expect(specOf(web(""), options).labels[RESTART_LABEL]).toBe("unlimited");
+  expect(specOf(web(""), options).restart).toBe("unlimited");
 });
 
 describe("depends_on", () => {

@@ -53,13 +53,13 @@ describe("restart in depends_on", () => {
   /** The expressions for the followed versions: of `proxy`, and of `web`. */
   function versions(db: string): string[] {
     const text = Testing.synth(declare(chain(db)).stack);
-    return text.match(/"value_\d+": "\$\{sha256\(jsonencode.*/g) ?? [];
+    return text.match(/"spec\.follows\.[\w-]+": "\$\{sha256\(jsonencode.*/g) ?? [];
   }
 
   it("changes a definition with that of the followed service, and not with its replicas", () => {
     const [proxy, first] = versions("image: db:1");
 
-    expect(proxy).toMatch(/null_resource\.Blog_web\w*\.triggers\.value_1/);
+    expect(proxy).toMatch(/null_resource\.Blog_web\w*\.triggers\[\\"spec\.follows\.blog-db/);
     expect(versions("image: db:2")[1]).not.toBe(first);
     expect(versions("image: db:1, scale: 2")).toEqual([proxy, first]);
   });

@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { App, Testing } from "cdktf";
 import { type ComposeServiceOptions } from "../../lib";
-import { VALUES_MARK } from "../../lib/contracts/definition-format";
 import { TASK_DOMAIN } from "../../lib/contracts/task-domain";
 import { declare, type Declared, inspect, web } from "./application";
 
@@ -126,15 +125,15 @@ it("plainVariables keeps values in the definition", () => {
 
   expect(spec("web")).toMatchObject({
     environment: { PUBLIC_KEY: "a", LOG: "debug" },
-    secretsVersion: undefined,
+    secretsHash: undefined,
   });
 });
 
 it("a new value updates the task, and the same one does not", () => {
   const version = (value: string) =>
-    declare(web("environment: [A]"), { ".env": `A=${value}` }).spec("web").secretsVersion;
+    declare(web("environment: [A]"), { ".env": `A=${value}` }).spec("web").secretsHash;
 
-  expect(version("1")).toMatch(new RegExp(`^${VALUES_MARK}[0-9a-f]{5}$`));
+  expect(version("1")).toMatch(/^[0-9a-f]{5}$/);
   expect([version("1"), version("2") === version("1")]).toEqual([version("1"), false]);
 });
 
@@ -236,7 +235,7 @@ describe("of the variables", () => {
     ["mine", 2],
   ])("with the secretsVersion %s, an edit of the Compose file updates the task", (secretsVersion, count) => {
     const version = (written: number, outside: number) =>
-      specOf(`environment: [A=${written}, B]`, `B=${outside}`, { secretsVersion }).secretsVersion;
+      specOf(`environment: [A=${written}, B]`, `B=${outside}`, { secretsVersion }).secretsHash;
 
     expect(version(2, 8)).not.toBe(version(1, 8));
     expect(new Set([version(1, 8), version(1, 8), version(2, 8), version(1, 9)]).size).toBe(count);

@@ -15,10 +15,10 @@ import {
 import { dataLosses, lossText, type ServiceData } from "../../lib/contracts/data-losses";
 import type { OneOffRequest } from "../../lib/contracts/one-off-format";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import type { TaskSettings } from "../../lib/mesos/workloads/task-properties/task-rules";
 import { DataRecord } from "../../lib/mesos/workloads/image-volumes/data-record";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
+import { taskInfo } from "../support/task-info";
 import { allResources } from "../support/template";
 import { withKnownImages } from "./known-images";
 import { writeProject } from "./projects";

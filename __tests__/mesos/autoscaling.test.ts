@@ -1,8 +1,9 @@
 import { Testing, type TerraformStack } from "cdktf";
 import { Monitoring, MesosTask, type MesosTaskProps, SockShop, Volume } from "../../lib";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
+import { serviceSpec } from "../../lib/mesos/workloads/task-definitions/task-spec";
 import { shopOn } from "../support/shop-volumes";
-import { importedCluster, testCluster } from "../support/stacks";
+import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { synthesized } from "../tools/deploy/summary/plans";
 
 const autoscaling = { maxReplicas: 3, targetCpuPercent: 70 };
@@ -18,13 +19,15 @@ function web(
 
 const textOf = (declare: (stack: TerraformStack) => unknown): string => JSON.stringify(synthesized(declare));
 
-test("a task has the definitions of its maximum, and its policy is no part of them", () => {
-  const scaled = textOf((stack) => web(stack, {}));
-  const fixed = textOf((stack) => web(stack, { autoscaling: undefined, replicas: 3 }));
+test("a task has the maximum as its replicas, and its policy is no part of its version", () => {
+  const [scaled, fixed] = [{}, { autoscaling: undefined, replicas: 3 }].map(
+    (props) => Launcher.of(web(testStack(), props)).specs.map(serviceSpec)[0],
+  );
 
-  expect(scaled).toContain(/"definition":"\w+"/.exec(fixed)?.[0]);
-  expect(scaled).toContain(" --autoscaling=1,70,0,30,300");
-  expect(fixed).not.toContain("--autoscaling");
+  expect(scaled).toEqual({
+    ...fixed,
+    autoscaling: { minReplicas: 1, cpuPercent: 70, upSec: 30, downSec: 300 },
+  });
 });
 
 test.each<[object, string]>([

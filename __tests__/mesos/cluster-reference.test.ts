@@ -62,7 +62,7 @@ describe.each([
     const definitions = (one: IMesosCluster) =>
       Object.entries<Block>(task(one).resource.null_resource).map(([id, { triggers }]) => [
         id,
-        triggers.definition,
+        triggers.spec,
         triggers.root,
       ]);
 

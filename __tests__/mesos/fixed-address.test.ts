@@ -3,11 +3,11 @@ import { ADDRESS_RANGE } from "../../lib/contracts/address-format";
 import { MesosJob } from "../../lib/mesos/workloads/jobs/mesos-job";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
-import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
 import { Monitoring } from "../../lib/monitoring/monitoring";
 import { WeaveNetwork } from "../../lib/weave/weave-network";
 import { importedCluster, testStack } from "../support/stacks";
+import { taskInfo } from "../support/task-info";
 import { testTask } from "../support/task-spec";
 
 function declare(web: Partial<MesosTaskProps>, options: Parameters<typeof importedCluster>[1]) {

@@ -1,5 +1,7 @@
 import { HealthCheck, MesosTask } from "../../lib";
 import { importedCluster, testStack } from "../support/stacks";
+import { taskInfo } from "../support/task-info";
+import { testTask } from "../support/task-spec";
 
 const DEFAULTS = {
   delay_seconds: 0,
@@ -10,6 +12,8 @@ const DEFAULTS = {
 };
 
 const WRAPPER = "/run/cdktf-mesos-programs/mesos-containerizer";
+
+const infoOf = (healthCheck: HealthCheck) => taskInfo(testTask({ healthCheck }), "web-1").health_check;
 
 describe("HealthCheck", () => {
   it.each<[string, HealthCheck, object]>([
@@ -32,13 +36,13 @@ describe("HealthCheck", () => {
       },
     ],
   ])("is %s", (_, check, expected) => {
-    expect(check._info()).toEqual({ ...expected, ...DEFAULTS });
+    expect(infoOf(check)).toEqual({ ...expected, ...DEFAULTS });
   });
 
   it("takes its times and allowed failures from its options", () => {
     const options = { intervalSec: 1, timeoutSec: 2, graceSec: 0, consecutiveFailures: 4 };
 
-    expect(HealthCheck.tcp(1, options)._info()).toMatchObject({
+    expect(infoOf(HealthCheck.tcp(1, options))).toMatchObject({
       interval_seconds: 1,
       timeout_seconds: 2,
       grace_period_seconds: 0,

@@ -2,11 +2,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { type LimitOptions, MesosTask, type MesosTaskProps } from "../../lib";
-import { jobInfo, jobSpec } from "../../lib/mesos/workloads/jobs/job-spec";
-import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
+import { jobSpec } from "../../lib/mesos/workloads/jobs/job-spec";
 import { DEFAULT_CAPABILITIES } from "../../lib/mesos/workloads/task-properties/limit-checks";
 import { taskSpec } from "../../lib/mesos/workloads/task-properties/task-spec";
 import { importedCluster, testStack, warningsOf } from "../support/stacks";
+import { taskInfo, jobInfo } from "../support/task-info";
 
 const WEB = { taskName: "web", image: "nginx" };
 

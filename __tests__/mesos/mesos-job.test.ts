@@ -37,7 +37,7 @@ describe("MesosJob", () => {
     expect(Web.depends_on).toContainEqual(expect.stringContaining("Job_Run"));
     expect(Web.triggers).toEqual(declare({}).Web.triggers);
     expect(Job_Run.triggers).toEqual({ version: expect.stringContaining("Job_Version") as string });
-    expect(Object.keys(Job_Version.triggers as object)).toEqual(["definition", "generation"]);
+    expect(Object.keys(Job_Version.triggers as object)).toEqual(["generation", "spec"]);
   });
 
   it.each(["daily", "*:0/15", "Sat,Sun 10:00:30", "*-*~01 03:00", "2027-01-01 00:00", "Mon"])(

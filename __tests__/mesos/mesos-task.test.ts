@@ -7,7 +7,6 @@ import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
 import { TaskSecret } from "../../lib/mesos/workloads/task-properties/task-secret";
 import { UpdateStrategy } from "../../lib/mesos/workloads/task-properties/update-strategy";
-import { sha256 } from "../../lib/private/hash";
 import { connectingById, connectionTo, definitionsOf } from "../support/connecting";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { type Block } from "../support/template";
@@ -54,7 +53,7 @@ describe("MesosTask", () => {
     const resource = reconcile();
     expect(resource).toEqual({
       triggers: {
-        definition: sha256(definitionsOf(resource)),
+        spec: expect.any(String),
         master_1: "i-1",
         master_2: "i-2",
         repair: "",
@@ -200,7 +199,7 @@ describe("MesosTask", () => {
     expect(copies.map((copy) => ({ ...copy, task_id: "" }))).toEqual(
       copies.map(() => ({ ...copies[0], task_id: "" })),
     );
-    expect(resource.triggers).toMatchObject({ definition: sha256(definitionsOf(resource)) });
+    expect(JSON.parse(resource.triggers.spec).replicas).toBe(copies.length);
   });
 
   it("starts after its dependencies, in any order of declaration", () => {
@@ -231,7 +230,7 @@ describe("MesosTask", () => {
       ["a port", { environment: { A: "1" }, ports: [80] }],
       ["the memory", { environment: { A: "1" }, memoryMiB: 257 }],
     ])("differ when %s does", (_, props) => {
-      expect(reconcile(props).triggers.definition).not.toBe(before.definition);
+      expect(reconcile(props).triggers.spec).not.toBe(before.spec);
     });
 
     it("are the same when nothing that runs differs", () => {
@@ -255,7 +254,7 @@ describe("MesosTask", () => {
 
     it("hold no address of a host that has no other identity", () => {
       expect(reconcile({}, { masters: [{ host: "192.0.2.1" }] }).triggers).toEqual({
-        definition: expect.any(String),
+        spec: expect.any(String),
         repair: "",
         generation: GENERATION,
       });
@@ -271,7 +270,7 @@ describe("MesosTask", () => {
       expect(reconcile({}, { repair: "${today}" }).triggers.repair).toBe("$${today}");
     });
 
-    it("hold each value of Terraform's own, and a hash that does not depend on it", () => {
+    it("hold each value of Terraform's own, and a spec that does not depend on it", () => {
       const stack = testStack();
       const [a, b] = ["a", "b"].map((name) => new TerraformVariable(stack, name, {}).stringValue);
       const cluster = importedCluster(stack);
@@ -280,9 +279,9 @@ describe("MesosTask", () => {
       const { triggers } = connectingById(stack).Web_3C8945DB;
 
       expect(triggers).toEqual({
-        definition: expect.stringMatching(/^[0-9a-f]{64}$/),
-        value_1: "http://${var.a}/",
-        value_2: "${var.b}",
+        spec: expect.not.stringContaining("${"),
+        "spec.environment.A": "http://${var.a}/",
+        "spec.environment.B": "${var.b}",
         master_1: "i-1",
         master_2: "i-2",
         repair: "",
@@ -290,12 +289,12 @@ describe("MesosTask", () => {
       });
     });
 
-    it("hash the same text however many tokens were made before", () => {
+    it("have the same spec however many tokens were made before", () => {
       const [first, second] = [token(), token()].map(
         (value) => reconcile({ environment: { A: value } }).triggers,
       );
 
-      expect(first.definition).toBe(second.definition);
+      expect(first.spec).toBe(second.spec);
     });
   });
 
@@ -559,7 +558,7 @@ describe("MesosTask with secrets", () => {
 
     expect(JSON.stringify(triggers())).not.toContain("password");
     expect(Object.keys(triggers())).toEqual(Object.keys(reconcile().triggers));
-    expect(triggers("2").definition).not.toBe(triggers("1").definition);
+    expect(triggers("2").spec).not.toBe(triggers("1").spec);
     expect(definitionsOf(secret({ secretsVersion: "7" }))).toContain(
       '{"key":"cdktf-mesos:secrets","value":"7"}',
     );

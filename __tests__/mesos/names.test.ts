@@ -1,9 +1,9 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { TerraformVariable } from "cdktf";
 import { MesosJob, MesosTask, type MesosTaskProps } from "../../lib";
-import { jobInfo, jobSpec } from "../../lib/mesos/workloads/jobs/job-spec";
-import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
+import { jobSpec } from "../../lib/mesos/workloads/jobs/job-spec";
 import { importedCluster, testStack } from "../support/stacks";
+import { taskInfo, jobInfo } from "../support/task-info";
 import { testTask } from "../support/task-spec";
 import { type Block, resourcesById } from "../support/template";
 

@@ -17,10 +17,10 @@ import {
   Volume,
 } from "../../lib";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { taskSpec } from "../../lib/mesos/workloads/task-properties/task-spec";
 import { DISPOSABLE } from "../support/shop-volumes";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
+import { taskInfo } from "../support/task-info";
 
 const WEB = { taskName: "web", image: "nginx:1.27" };
 const OFF = { protection: Protection.OFF };

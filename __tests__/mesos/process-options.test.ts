@@ -1,7 +1,7 @@
 import { HealthCheck, MesosJob, MesosTask, type MesosTaskProps } from "../../lib";
-import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { taskSpec } from "../../lib/mesos/workloads/task-properties/task-spec";
 import { importedCluster, testStack } from "../support/stacks";
+import { taskInfo } from "../support/task-info";
 
 const CHECK_TASK = ["/run/cdktf-mesos-programs/mesos-containerizer", "check-task"];
 

@@ -1,11 +1,11 @@
 import { Testing } from "cdktf";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
-import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
 import { ClusterAccess, Protection } from "../../lib/mesos/workloads/task-properties/protection-options";
 import { PortProtocol } from "../../lib/mesos/workloads/task-properties/published-port";
 import { importedCluster, testStack } from "../support/stacks";
+import { taskInfo } from "../support/task-info";
 import { testTask } from "../support/task-spec";
 
 function declare(web: Partial<MesosTaskProps>, options: Parameters<typeof importedCluster>[1] = {}) {

@@ -55,7 +55,7 @@ function deployed(props: Partial<MesosTaskProps>) {
   const stack = testStack();
   addTask(hosts(stack), props);
   const resource = partsOf(stack, "db_")[""];
-  return { info: JSON.parse(definitionsOf(resource)), routes: resource.triggers.routes };
+  return { info: JSON.parse(definitionsOf(resource)), routes: JSON.parse(resource.triggers.spec).routing };
 }
 
 describe("a task with published ports", () => {

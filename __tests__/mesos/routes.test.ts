@@ -125,8 +125,8 @@ describe("the routes of a task", () => {
     const after = deployed({ routes: [{ host: "b.example.com", ...OFFICE }, { path: "/b" }] });
 
     expect(after.uploads.json).toBe(before.uploads.json);
-    expect(after.triggers.routes).not.toBe(before.triggers.routes);
-    expect({ ...after.triggers, routes: "" }).toEqual({ ...before.triggers, routes: "" });
+    expect(after.triggers.spec).not.toBe(before.triggers.spec);
+    expect({ ...after.triggers, spec: "" }).toEqual({ ...before.triggers, spec: "" });
   });
 
   it("leave no trace in a task without any", () => {
@@ -235,7 +235,7 @@ describe("the routes of a task", () => {
     const routes = ["/a", "/b"].map((path) => ({ ...own(chain.stringValue, key.stringValue), path }));
     addTask(importedCluster(stack), { routes });
 
-    expect(partsOf(stack, "web_")[""].triggers.route_value_1).toBe("${var.chain}");
+    expect(partsOf(stack, "web_")[""].triggers["spec.routing.routes.0.chain"]).toBe("${var.chain}");
   });
 
   const [WEB, RIVAL] = [{ routes: [{}] }, { hostPorts: [80] }];

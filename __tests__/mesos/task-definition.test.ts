@@ -1,11 +1,11 @@
 import fc from "fast-check";
 
-import { Fn, TerraformOutput, type TerraformStack, TerraformVariable } from "cdktf";
+import { TerraformOutput, type TerraformStack, TerraformVariable } from "cdktf";
 
-import { definitionText, definitionTokens } from "../../lib/mesos/workloads/task-definitions/task-definition";
-import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
+import { definitionText } from "../../lib/mesos/workloads/task-definitions/task-definition";
 import { anyText } from "../support/any-text";
 import { testStack } from "../support/stacks";
+import { taskInfo } from "../support/task-info";
 import { testTask } from "../support/task-spec";
 import { configurationOf } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
@@ -122,15 +122,4 @@ describe("definitionText", () => {
       );
     },
   );
-});
-
-describe("definitionTokens", () => {
-  it("are the strings that contain Terraform values, in their order", () => {
-    const stack = testStack();
-    const [a, b] = [variable(stack, "a"), Fn.upper(variable(stack, "b"))];
-
-    expect(
-      definitionTokens({ x: ["plain", `http://${b}`], y: { z: a, n: 1, u: undefined, l: null } }),
-    ).toEqual([`http://${b}`, a]);
-  });
 });

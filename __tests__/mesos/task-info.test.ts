@@ -1,6 +1,6 @@
 import { HealthCheck, UpdateStrategy } from "../../lib";
-import { replicaNames, taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import type { TaskSettings } from "../../lib/mesos/workloads/task-properties/task-rules";
+import { taskInfo } from "../support/task-info";
 import { testTask } from "../support/task-spec";
 
 const SPEC = testTask({ image: "nginx:1.27", cpus: 0.5, memoryMiB: 64, seccomp: false });
@@ -26,8 +26,8 @@ describe("taskInfo", () => {
         user: "root",
         environment: {
           variables: [
-            { name: "B", value: "2" },
             { name: "A", value: "1" },
+            { name: "B", value: "2" },
           ],
         },
       },
@@ -146,12 +146,5 @@ describe("taskInfo", () => {
       container: { hostname: "web" },
       discovery: { name: "web" },
     });
-  });
-});
-
-describe("replicaNames", () => {
-  it("are numbered, even for a single replica", () => {
-    expect(replicaNames({ taskName: "web", replicas: 1 })).toEqual(["web-1"]);
-    expect(replicaNames({ taskName: "web", replicas: 3 })).toEqual(["web-1", "web-2", "web-3"]);
   });
 });

@@ -6,10 +6,10 @@ import { join } from "node:path";
 import { App, TerraformVariable } from "cdktf";
 import { MesosJob, MesosTask, type MesosTaskProps, TaskFile, TaskSecret, Volume } from "../../lib";
 import { withMounts } from "../../lib/mesos/workloads/task-definitions/mount-info";
-import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { FILE_LIMITS } from "../../lib/mesos/workloads/task-properties/file-source";
 import { taskSpec } from "../../lib/mesos/workloads/task-properties/task-spec";
 import { importedCluster, testStack } from "../support/stacks";
+import { taskInfo } from "../support/task-info";
 
 const MASTER_ROLE = "arn:aws:iam::123456789012:role/masters";
 const TEXT = TaskFile.fromText("a");
@@ -163,7 +163,7 @@ describe("the files of a task", () => {
       '{\\"file 1\\":\\"${sensitive(lookup(var.mesos_exact_secrets, base64encode(var.password), ',
     );
     expect(text).toContain(":parameter/shop/key");
-    expect(text).toContain('"value_1": "${var.url}"');
+    expect(text).toContain('"spec.environment.file_3": "${var.url}"');
   });
 
   it.each<[string, () => unknown, string]>([

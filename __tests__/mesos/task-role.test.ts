@@ -72,7 +72,7 @@ it("only masters may assume a role, whose rights exist from before its task star
     expect(resource(stack, user).depends_on).toEqual(
       expect.arrayContaining(rights.map(({ address }) => address)),
     );
-  expect(resource(stack, "Web").triggers.value_1).toBe(arnOf(stack));
+  expect(resource(stack, "Web").triggers["spec.container.role"]).toBe(arnOf(stack));
   expect(resource(stack, "Web").triggers).toEqual(resource(declare().stack, "Web").triggers);
 });
 
@@ -210,8 +210,8 @@ it("a backup, a Compose service and a task of another stack share a role", () =>
 
   for (const name of ["Backup", "Blog_web"])
     expect(JSON.stringify(resource(stack, name))).toMatch(/format-7.*container_spec.*role/);
-  expect(resource(stack, "Backup_Version").triggers.value_1).toBe(arnOf(stack));
-  expect(resource(second, "Web").triggers.value_1).toContain("terraform_remote_state");
+  expect(resource(stack, "Backup_Version").triggers["spec.container.role"]).toBe(arnOf(stack));
+  expect(resource(second, "Web").triggers["spec.container.role"]).toContain("terraform_remote_state");
   expect(resource(second, "Web").depends_on.join()).not.toContain("iam");
 });
 

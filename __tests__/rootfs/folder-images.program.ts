@@ -6,7 +6,6 @@ import { join } from "node:path";
 
 import { FORMAT_OPTION } from "../../lib/contracts/format";
 import { launcherFolder } from "../../lib/mesos/workloads/deployment/launcher-folder";
-import { spreadNeeded } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { assetAnswer, WEBUI_DIR } from "../../tools/simulation/mesos/http/assets";
 import { NodeSandbox } from "./node-sandbox";
@@ -111,7 +110,9 @@ describe("an image from a folder", () => {
   async function install(version: number): Promise<void> {
     const [master] = masters;
     const container = { mesos: { image: { docker: { name: imageOf(version) } } } };
-    const resources = [spreadNeeded(container)];
+    const resources = [
+      { name: "spread", type: "RANGES", ranges: { range: [{ begin: version, end: version }] } },
+    ];
     const upload = master.write(
       "web.json",
       JSON.stringify({ name: "web", task_id: { value: "web-1" }, container, resources }),

@@ -7,10 +7,10 @@ import { storeArchive } from "../../launcher/model/task-files";
 import { type MesosTaskProps, TaskFile, TaskSecret, Volume } from "../../lib";
 import type { TaskInfo } from "../../lib/contracts/definition-format";
 import { withMounts } from "../../lib/mesos/workloads/task-definitions/mount-info";
-import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { taskSpec } from "../../lib/mesos/workloads/task-properties/task-spec";
 import { TestHost } from "../launcher/support/test-host";
 import { importedCluster, testStack } from "../support/stacks";
+import { taskInfo } from "../support/task-info";
 import { shipped } from "./sandbox";
 
 /** Mounts what Mesos would, runs the steps of the agent, and then the test's script in the container's root. */

@@ -22,8 +22,8 @@ function row(service: SockShopService): string {
 }
 
 function checkOf({ healthCheck }: SockShopService): string {
-  const { http } = healthCheck._info() as { http?: { path: string } };
-  return http ? `\`${http.path}\`` : "TCP";
+  const check = healthCheck._spec();
+  return check.kind === "http" ? `\`${check.path}\`` : "TCP";
 }
 
 describe("docs/reference/sock-shop.md", () => {

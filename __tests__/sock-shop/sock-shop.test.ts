@@ -116,7 +116,7 @@ describe("SockShop", () => {
     const routed = services({ routes: [{}] });
     const hashes = (some: Record<string, Block>) =>
       NAMES.filter((name) => !["front-end", "edge-router"].includes(name)).map(
-        (name) => some[name].triggers.definition,
+        (name) => some[name].triggers.spec,
       );
 
     expect(hashes(routed)).toEqual(hashes(all));
@@ -334,9 +334,7 @@ describe("SockShop", () => {
 
     it("changes no other service", () => {
       const others = services({ registry: "registry.example", cpus: 0.3, environment: { TZ: "UTC" } });
-      const same = NAMES.filter(
-        (name) => changed[name].triggers.definition === others[name].triggers.definition,
-      );
+      const same = NAMES.filter((name) => changed[name].triggers.spec === others[name].triggers.spec);
 
       expect(NAMES.filter((name) => !same.includes(name))).toEqual(["carts", "edge-router"]);
     });

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { TerraformStack, TerraformVariable } from "cdktf";
 
 import { MesosTask, type MesosTaskProps } from "../../lib";
-import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { anyText } from "../support/any-text";
+import { taskInfo } from "../support/task-info";
 import { testTask } from "../support/task-spec";
 import { describeTerraform, type TerraformRun } from "../support/terraform";
 import { LoopbackHosts, type LoopbackHost } from "./loopback-hosts";

@@ -17,8 +17,12 @@ export function forMesos(
   text: string,
 ): { json: string; hasFiles: boolean } {
   const definition = parseJson<TaskInfo>(text);
-  if (definition?.container_spec === undefined) return { json: text, hasFiles: false };
-  const { container_spec: spec, ...info } = withFiles(host, name, definition);
+  if (definition?.container_spec === undefined)
+    return {
+      json: definition?.spec ? JSON.stringify({ ...definition, spec: undefined }) : text,
+      hasFiles: false,
+    };
+  const { container_spec: spec, spec: _, ...info } = withFiles(host, name, definition);
   const isProtected = readPolicy(host, name)?.mode === "enforce" || undefined;
   const command = withStartVariable(info.command, { ...spec, isProtected });
   return { json: JSON.stringify({ ...info, command }), hasFiles: info.data !== undefined };

@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { writeAtSynth } from "../private/synth-output";
-import { VALUES_MARK } from "../contracts/definition-format";
 import { shortHash } from "../contracts/short-hash";
 import { TaskSecret } from "../mesos/workloads/task-properties/task-secret";
 import { sha256 } from "../private/hash";
@@ -43,19 +42,14 @@ export class SecretFiles extends Construct {
     return TaskSecret._fromFile(`${this.path}/${file}`, isLiteral ? value.toString() : undefined);
   }
 
-  /** The `secretsVersion` of a task. One that the user gives stands for the values from outside the Compose file: an edit of that always counts. */
-  public versionOf({ taskName, options: { secretsVersion: given } }: ComposeService): string | undefined {
-    const files = [...(this.values.get(taskName) ?? [])].filter(
-      ([, { isLiteral }]) => isLiteral || given === undefined,
-    );
-    const hash = this.hashOf(taskName, files);
-    if (hash === undefined) return given;
-    return `${given ?? ""}${VALUES_MARK}${hash}`;
-  }
-
-  /** A text for the state that changes with these secrets, in all but one of a million cases. */
-  private hashOf(taskName: string, files: readonly [string, SecretFile][]): string | undefined {
-    const values = files.map(([file, { value }]) => `${file} ${value.toString("base64")}`);
+  /**
+   * A text for the state that changes with a task's secrets, in all but one of a million cases. A `secretsVersion` stands for the values
+   * from outside the Compose file: an edit of that always counts.
+   */
+  public hashOf({ taskName, options: { secretsVersion } }: ComposeService): string | undefined {
+    const values = [...(this.values.get(taskName) ?? [])]
+      .filter(([, { isLiteral }]) => isLiteral || secretsVersion === undefined)
+      .map(([file, { value }]) => `${file} ${value.toString("base64")}`);
     if (values.length === 0) return undefined;
     return shortHash(values.sort().join("\n"), `${this.node.path} ${taskName}`).slice(0, 5);
   }

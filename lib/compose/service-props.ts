@@ -1,6 +1,6 @@
 import type { ImageVolumeRules } from "../contracts/container-spec";
-import { CONTAINER } from "../mesos/workloads/task-properties/task-rules";
-import { TRAITS } from "../mesos/workloads/task-definitions/volume-info";
+import { CONTAINER, SPEC } from "../mesos/workloads/task-properties/task-rules";
+import { TRAITS } from "../mesos/workloads/task-definitions/task-spec";
 import { TaskFile } from "../mesos/workloads/task-properties/task-file";
 import type { TaskVolume } from "../mesos/workloads/task-properties/task-volume";
 import { storeMount, storeRules } from "../mesos/workloads/image-volumes/store";
@@ -17,7 +17,7 @@ import type { SecretFiles } from "./secret-files";
 /** Options that the plan has used, and that no task gets as they are. */
 const PLANNED: readonly (keyof ComposeServiceOptions)[] = [
   ...(["skip", "ignoreKeys", "job", "mounts", "plainVariables", "restartWhenUnhealthy"] as const),
-  ...(["allowConcurrentWriters", "command", "args", "links", "ulimits", "secretsVersion"] as const),
+  ...(["allowConcurrentWriters", "command", "args", "links", "ulimits"] as const),
   "keepImageVolumes",
 ];
 
@@ -48,7 +48,7 @@ export function serviceProps(
     ([name]) => !PLANNED.includes(name as keyof ComposeServiceOptions),
   );
   const all = defined({
-    secretsVersion: secretFiles.versionOf(service),
+    [SPEC]: { secretsHash: secretFiles.hashOf(service) },
     ...properties,
     routes,
     // The application has planned that.

@@ -1,7 +1,7 @@
 /** The answer of `list-declarations`. */
-import type { TaskInfo } from "./definition-format";
 import type { Policy } from "./policy-format";
 import type { Scale } from "./scale-format";
+import type { TaskVersion } from "./task-spec";
 
 /** A service or a job that the masters want, as `list-declarations` of the launcher prints it. */
 export interface Declaration {
@@ -9,8 +9,10 @@ export interface Declaration {
   readonly isJob?: boolean;
   /** Time of the deploy or the rollback that declared it last. */
   readonly generation: number;
-  /** That of the first replica, with the launcher's additions; absent if it is damaged. */
-  readonly definition?: Partial<TaskInfo>;
+  /** As it was declared; absent if it is damaged. */
+  readonly spec?: TaskVersion;
+  /** The image that it has now. After a pull or a rollback, that is not the declared one. */
+  readonly image?: string;
   /** Whether it was stopped by hand. */
   readonly isPaused: boolean;
   readonly policy?: Policy;
@@ -25,8 +27,8 @@ export interface Declaration {
   readonly replicas?: number;
   /** Present if it was scaled by hand, or scales by load. `replicas` is the current number then. */
   readonly scale?: Scale;
-  /** Hash of the first replica's definition, as it was uploaded. */
-  readonly hash?: string;
+  /** Whether other services restart each time it has started. */
+  readonly restartsOthers?: boolean;
   /** Whether replicas may still run another version. */
   readonly isUpdating?: boolean;
   /** Whether it has returned with a service of its application that failed. The next deploy updates it again. */

@@ -1,5 +1,6 @@
 /** The format of definitions, which the constructs write and the launcher reads. */
 import type { ContainerStart } from "./container-spec";
+import type { TaskVersion } from "./task-spec";
 
 /**
  * Description of a task for Mesos: the fields of `v1::TaskInfo` that we use.
@@ -18,6 +19,8 @@ export interface TaskInfo {
   readonly container: ContainerInfo;
   /** Not of Mesos: the launcher adds to it at each start, and passes it in `START_VARIABLE`. A task on a plain Mesos has none. */
   readonly container_spec?: ContainerStart;
+  /** Not of Mesos: the spec from which this was derived. After a pull or a rollback, it still has the declared image. */
+  readonly spec?: TaskVersion;
   readonly health_check?: { readonly delay_seconds?: number };
   readonly kill_policy?: object;
   readonly max_completion_time?: { readonly nanoseconds: number };
@@ -75,6 +78,9 @@ export interface NetworkInfo {
   readonly name: string;
   readonly labels?: { readonly labels: readonly Label[] };
 }
+
+/** The CNI network of Weave. */
+export const WEAVE_NETWORK_NAME = "weave";
 
 /** The network of tasks in an application: Weave's, with a name server in each container. */
 export const ALIAS_NETWORK_NAME = "weave-aliases";
@@ -217,19 +223,25 @@ export function parseLoadPolicy(text: string | undefined): LoadPolicy | undefine
 /** Prefix of all our labels. */
 export const LABEL_PREFIX = "cdktf-mesos:";
 
-/** In a `secretsVersion`, separates the user's own version from the hash that a Compose application appends. */
-export const VALUES_MARK = "#values:";
-
 /** The most replicas that a service may have. */
 export const MOST_REPLICAS = 1000;
-
-/** Replaces each Terraform expression in a definition before it is hashed. */
-export const HASHED_EXPRESSION = "token";
 
 /** The folder that keeps a replica's data for the image's `VOLUME`. As in Docker, each replica has its own. */
 export function imageVolumesFolder(subPath: string, replica: number): string {
   return replica === 1 ? subPath : `${subPath}@${replica}`;
 }
+
+/**
+ * Name of the resource that only agents of a group offer. Tasks that need it run there.
+ *
+ * `mesos-execute` takes the first offer with everything that its task needs, and has no other way to choose an agent.
+ */
+export function groupResource(group: string): string {
+  return `group-${group}`;
+}
+
+/** The amounts of it that an agent offers and a task needs: so little that Mesos' fair sharing ignores it. */
+export const [GROUP_OFFERED, GROUP_NEEDED] = [1, 0.001];
 
 /** Size of the range of each agent's resource `spread`: so large that two tasks hardly ever need the same number. */
 export const SPREAD_NUMBERS = 1_000_000;

@@ -40,6 +40,8 @@ export interface ResourceMetadata {
 export interface InstalledTask {
   readonly name: string;
   readonly isJob: boolean;
+  /** Its `TaskSpec` as JSON, with the marks of `spec-record.ts` for Terraform values. Unlike the trigger, it hides no text. */
+  readonly spec: string;
   readonly amendment: Amendment;
   /** Of a service, unless only Terraform knows it. */
   readonly startTimeoutSec?: number;

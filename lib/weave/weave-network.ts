@@ -6,9 +6,6 @@ import { Cidr, cidrsOverlap, parseNetwork } from "../contracts/ipv4";
 import { validateWholeNumber } from "../private/whole-number";
 import { refuseUnknownProperties } from "../private/unknown-properties";
 
-/** Name of the CNI network, which tasks use to join it. */
-export const WEAVE_NETWORK_NAME = "weave";
-
 /** Properties for `WeaveNetwork`. */
 export interface WeaveNetworkProps {
   /**

@@ -15,7 +15,6 @@ import { membersOf, serviceName, serviceNames } from "../cluster-client/service-
 import { clusterHelp } from "../command-line/help";
 import type { Declarations } from "../deploy/summary/declarations";
 import { declarationsOn } from "../deploy/summary/masters";
-import { labelOf } from "../deploy/summary/settings";
 import { COMMAND } from "../terminal/command-name";
 import { print, warn } from "../terminal/print";
 
@@ -62,18 +61,15 @@ async function restart(
       if (index + 1 < order.length) warn(`not restarted: ${order.slice(index + 1).join(", ")}`);
       return;
     }
-    const definition = declarations?.get(next)?.definition;
-    if (definition === undefined || labelOf(definition, "restarts") !== undefined)
-      printDependents(cluster, tasks);
+    if (declarations?.get(next)?.restartsOthers ?? true) printDependents(cluster, tasks);
   }
 }
 
 /** Under Docker, a restart reads mounted files again. Here they are copies, which only a deploy replaces. */
 function mentionFiles(declarations: Declarations | undefined, services: readonly string[]): void {
   for (const service of services) {
-    const definition = declarations?.get(service)?.definition;
-    const hasFiles = definition?.container_spec?.archive !== undefined;
-    if (hasFiles || labelOf(definition, "uploads") !== undefined)
+    const spec = declarations?.get(service)?.spec;
+    if ((spec?.container?.archive ?? spec?.uploads) !== undefined)
       warn(
         `${service} keeps the files of its last deploy; if you have edited one, run: npx ${COMMAND} deploy ${service}`,
       );

@@ -10,7 +10,6 @@ import { membersOf } from "../cluster-client/service-names";
 import { onEach } from "../cluster-client/ssh/run";
 import { applicationImages, chooseImages } from "../cluster-client/tag-versions";
 import { clusterHelp } from "../command-line/help";
-import { applicationOf } from "../deploy/part/applications";
 import { declarationsOn } from "../deploy/summary/masters";
 import { COMMAND } from "../terminal/command-name";
 import { print, progress, warn } from "../terminal/print";
@@ -86,9 +85,9 @@ async function rollback(
 /** The services and jobs of an application; none if the name means something else. */
 async function deployedMembers(cluster: DeployedCluster, typed: string): Promise<string[]> {
   const declared = [...((await declarationsOn(cluster))?.values() ?? [])];
-  const known = declared.map(({ name, definition }) => ({
+  const known = declared.map(({ name, spec }) => ({
     service: name,
-    application: applicationOf(definition),
+    application: spec?.application,
   }));
   return membersOf(typed, known).map(({ service }) => service);
 }

@@ -5,7 +5,6 @@ import { readStack, stackFolder } from "../stacks/stack-files";
 import type { Template } from "../stacks/template";
 import { COMMAND } from "../terminal/command-name";
 import { matches } from "./chosen-stacks";
-import { applicationOf } from "./part/applications";
 import { tasksOf } from "./summary/tasks";
 import { resourcesOf } from "./unfinished-moves";
 
@@ -99,9 +98,9 @@ export function refuseApplication(name: string): void {
 
 function declaredIn(stack: string, template: Template): Declared[] {
   const { services, jobs } = tasksOf(resourcesOf(template), [], new Map());
-  return [...services, ...jobs].map(({ name, definition }) => ({
+  return [...services, ...jobs].map(({ name, spec }) => ({
     stack,
     service: name,
-    application: applicationOf(definition.info),
+    application: spec.application,
   }));
 }

@@ -1,7 +1,6 @@
 /** The services and jobs of the program. The masters know neither their dependencies, nor those that are not deployed. */
 import type { OutlinedService } from "../../lib/compose/service-outline";
 import type { Named } from "../cluster-client/service-names";
-import { applicationOf } from "./part/applications";
 import { type Job, tasksOf } from "./summary/tasks";
 import { resourcesOf } from "./unfinished-moves";
 import { composeServices } from "../stacks/compose-services";
@@ -29,11 +28,11 @@ export function declaredIn(stack: string, template: Template): Declared[] {
   const names = new Map(all.map(({ name, run, resource }) => [(run ?? resource).address, name]));
   const others = all
     .filter(({ name }) => !ofCompose.some(({ service }) => service === name))
-    .map(({ name, resource, definition }) => ({
+    .map(({ name, resource, spec }) => ({
       stack,
       cluster: resource.cluster,
       service: name,
-      application: applicationOf(definition.info),
+      application: spec.application,
       needs: listOf(resource.block?.depends_on)
         .flatMap((address) => names.get(String(address)) ?? [])
         .map((service) => ({ service, isAwaited: true })),

@@ -1,5 +1,7 @@
 /** Refuses plans after which a task or a Compose service would lack its data, wherever the state is. */
-import { IMAGE_VOLUMES_PATH, type TaskInfo } from "../../lib/contracts/definition-format";
+import { basename } from "node:path";
+import { IMAGE_VOLUMES_PATH } from "../../lib/contracts/definition-format";
+import type { VolumeSpec } from "../../lib/contracts/task-spec";
 import { allResourcesOf, type Template } from "../stacks/template";
 import type { PlannedStack } from "../terraform/stack-runner";
 import {
@@ -56,7 +58,7 @@ export async function lostData(
       const now = after.find(({ task }) => task === name);
       if (now === undefined && change.action !== "destroy") continue;
       answers ??= await ask(planned);
-      const { definition: live, isJob } = answers.get(cluster)?.get(name) ?? {};
+      const { spec: live, isJob } = answers.get(cluster)?.get(name) ?? {};
       if (live === undefined) continue;
       if (isDeployed(name, cluster)) refuseUnset(live, now);
       before.push({ ...liveData(name, live, now, after), isJob });
@@ -67,30 +69,33 @@ export async function lostData(
   return losses.filter(({ task, cluster }) => isDeployed(task, cluster));
 }
 
+/** The parts of a deployed spec that concern its data. */
+export interface Deployed {
+  readonly secrets?: Readonly<Record<string, unknown>>;
+  readonly volumes?: readonly Omit<VolumeSpec, "resource">[];
+  readonly container?: { readonly mounts?: readonly { readonly path: string }[] };
+}
+
 /** @throws Error if a live task has secrets whose values are missing now */
-export function refuseUnset({ command }: Partial<TaskInfo>, now: ServiceData | undefined): void {
-  const names = (command?.environment?.variables ?? [])
-    .filter(({ name, type }) => type === "SECRET" && now?.unset?.includes(name))
-    .map(({ name }) => name);
+export function refuseUnset({ secrets = {} }: Deployed, now: ServiceData | undefined): void {
+  const names = Object.keys(secrets).filter((name) => now?.unset?.includes(name));
   if (now !== undefined && names.length > 0)
     throw new Error(missingVariablesText(now.task, names.join(", ")));
 }
 
-/** A definition does not name its image's `VOLUME`. So it has those of its new version, or after a renaming perhaps those of any service. */
+/** A spec does not name its image's `VOLUME`. So it has those of its new version, or after a renaming perhaps those of any service. */
 export function liveData(
   task: string,
-  { container, container_spec: spec }: Partial<TaskInfo>,
+  { volumes = [], container }: Deployed,
   now: ServiceData | undefined,
   all: readonly ServiceData[],
 ): ServiceData {
-  const mounts = (container?.volumes ?? []).flatMap((one): DataMount[] => {
-    const { container_path: path, sub_path: folder = "", mode } = one;
-    const volume = one.host_path?.split("/").at(-2);
-    return volume === undefined ? [] : [{ path, kind: "volume", volume, folder, isReadOnly: mode === "RO" }];
+  const mounts = volumes.map(({ path, folder, subPath = "", isReadOnly = false }): DataMount => {
+    return { path, kind: "volume", volume: basename(folder), folder: subPath, isReadOnly };
   });
   const store = mounts.find(({ path }) => path === IMAGE_VOLUMES_PATH);
   const alike = now === undefined ? all.filter(() => store !== undefined) : [now];
-  const others = [...(spec?.mounts ?? []).map(({ path }) => path), ...(now?.otherPaths ?? [])];
+  const others = [...(container?.mounts ?? []).map(({ path }) => path), ...(now?.otherPaths ?? [])];
   return {
     task,
     mounts: mounts.filter((one) => one !== store),

@@ -1,7 +1,19 @@
 /** Reads the parts of a definition that all formats share. */
 import type { TaskInfo, Variable } from "../../lib/contracts/definition-format";
+import type { Deployed } from "../deploy/kept-data";
 
 type Definition = Partial<TaskInfo>;
+
+/** The labels that only earlier formats have. */
+export const OLD_LABELS = {
+  /** The hash of the uploaded files. */
+  uploads: "cdktf-mesos:uploads",
+  /** After a pull or a rollback: the declared image, and more words. */
+  declared: "cdktf-mesos:declared",
+} as const;
+
+/** In their label with the `secretsVersion`, this separates the user's own from the hash of a Compose service's values. */
+export const VALUES_MARK = "#values:";
 
 /** The value of a label. */
 export function labelIn({ labels }: Definition, key: string): string | undefined {
@@ -48,6 +60,21 @@ export function mountedPaths(definition: Definition): string[] {
     ...(definition.container_spec?.mounts ?? []).map(({ path }) => path),
     ...steps.flatMap((line) => line.split("\t")[3] ?? []),
   ];
+}
+
+/** Its secrets and mounts, in the form of a spec. */
+export function dataIn(definition: Definition): Deployed {
+  const secrets = variablesIn(definition).filter(({ type }) => type === "SECRET");
+  return {
+    secrets: Object.fromEntries(secrets.map(({ name, secret }) => [name, secret])),
+    volumes: definition.container?.volumes?.flatMap(
+      ({ container_path: path, host_path: data, sub_path: subPath, mode }) =>
+        data === undefined
+          ? []
+          : { path, folder: data.replace(/\/[^/]*$/, ""), subPath, isReadOnly: mode === "RO" || undefined },
+    ),
+    container: { mounts: mountedPaths(definition).map((path) => ({ path })) },
+  };
 }
 
 /** Whether a path is a folder or lies within it. */

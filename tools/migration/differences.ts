@@ -1,11 +1,21 @@
 /** Compares the tasks of an old cluster with those of the new program. */
 import type { ContainerSpec } from "../../lib/contracts/container-spec";
-import { LABELS, VALUES_MARK, WORD_PREFIX } from "../../lib/contracts/definition-format";
+import { LABELS, WORD_PREFIX } from "../../lib/contracts/definition-format";
 import { RESTART_LABEL } from "../../lib/contracts/lifecycle-format";
 import { isFolderImage } from "../../lib/contracts/pin-format";
 import { shortHash } from "../../lib/contracts/short-hash";
-import { UNKNOWN } from "../deploy/summary/definitions";
-import { graceIn, imageIn, labelIn, memoryIn, SETTING_PREFIX, settingIn, variablesIn } from "./definitions";
+import { UNKNOWN } from "../deploy/summary/specs";
+import {
+  graceIn,
+  imageIn,
+  labelIn,
+  memoryIn,
+  SETTING_PREFIX,
+  settingIn,
+  variablesIn,
+  OLD_LABELS,
+  VALUES_MARK,
+} from "./definitions";
 import type { StoredTask } from "./facts";
 import { type DeclaredTask, sha256 } from "./program";
 
@@ -120,19 +130,18 @@ export function mayComplete({ definition }: DeclaredTask): boolean {
 
 /** Whether a job or a one-time step has all with which it has run. In doubt it has not, and runs again. */
 export function doesTheSame(pair: Pair): boolean {
-  const [before, after] = [pair.old, pair.now].map(({ definition }) =>
-    JSON.stringify([
-      variablesIn(definition)
-        .flatMap(({ name }) => (isOurs(name) ? [] : name))
-        .sort(),
-      filesIn(definition, pair.now.name),
-      labelIn(definition, LABELS.uploads),
-      labelIn(definition, LABELS.secrets)?.split(VALUES_MARK)[0] || undefined,
-    ]),
-  );
+  const { old, now } = pair;
+  const hasSame = (of: (definition: StoredTask["definition"]) => unknown) =>
+    of(old.definition) === of(now.definition);
+  const names = (definition: StoredTask["definition"]) =>
+    variablesIn(definition).flatMap(({ name }) => (isOurs(name) ? [] : name));
   const isKnown = imageIn(pair.now.definition) !== UNKNOWN || pair.now.build !== undefined;
   return (
-    before === after &&
+    hasSame((definition) => JSON.stringify(names(definition).sort())) &&
+    hasSame((definition) => filesIn(definition, now.name)) &&
+    labelIn(old.definition, OLD_LABELS.uploads) === now.spec.uploads &&
+    (labelIn(old.definition, LABELS.secrets)?.split(VALUES_MARK)[0] ?? "") ===
+      (now.spec.secretsVersion ?? "") &&
     isKnown &&
     !otherImage(pair) &&
     !hasOtherCommand(pair) &&
@@ -193,12 +202,13 @@ function isOfCompose({ amendment }: DeclaredTask): boolean {
 
 /** Before version 10 of the defaults, an application guessed from names. Since then, a hash of its values marks each service. */
 function wasGuessed({ old, now }: Pair): boolean {
-  const isMarked = (definition: StoredTask["definition"]) =>
-    labelIn(definition, LABELS.secrets)?.includes(VALUES_MARK);
-  const hasTraits = (definition: StoredTask["definition"]) =>
-    definition.container?.volumes?.some((one) => one.is_bind);
+  const wasMarked = labelIn(old.definition, LABELS.secrets)?.includes(VALUES_MARK);
+  const [hadBinds, hasBinds] = [old, now].map(({ definition }) =>
+    definition.container?.volumes?.some((one) => one.is_bind),
+  );
   return (
-    isOfCompose(now) && [isMarked, hasTraits].some((sign) => sign(now.definition) && !sign(old.definition))
+    isOfCompose(now) &&
+    ((now.spec.secretsHash !== undefined && !wasMarked) || (hasBinds === true && !hadBinds))
   );
 }
 

@@ -3,7 +3,7 @@ import { dataLosses, lossText, recordedServices, type ServiceData } from "../../
 import { IF_SERVED, RESTART_LABEL } from "../../lib/contracts/lifecycle-format";
 import { liveData, refuseUnset } from "../deploy/kept-data";
 import { type Copy, containerData } from "./container-data";
-import { graceIn, imageIn, labelIn, memoryIn } from "./definitions";
+import { graceIn, imageIn, labelIn, memoryIn, dataIn } from "./definitions";
 import {
   type Difference,
   differences,
@@ -192,9 +192,9 @@ function movedData(
   const refusals: string[] = [];
   for (const { old, now } of pairs) {
     if (now.data === undefined || before.some(({ task }) => task === old.name)) continue;
-    before.push({ ...liveData(old.name, old.definition, now.data, after), isJob: old.isJob });
+    before.push({ ...liveData(old.name, dataIn(old.definition), now.data, after), isJob: old.isJob });
     try {
-      refuseUnset(old.definition, now.data);
+      refuseUnset(dataIn(old.definition), now.data);
     } catch (error) {
       refusals.push((error as Error).message);
     }

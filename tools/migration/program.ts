@@ -5,14 +5,15 @@ import * as path from "node:path";
 import type { Amendment } from "../../lib/contracts/amendment-format";
 import { type DataMount, recordedServices, type ServiceData } from "../../lib/contracts/data-losses";
 import { IMAGE_VOLUMES_PATH, type TaskInfo } from "../../lib/contracts/definition-format";
-import { type Change, scriptCall, uploadOf } from "../deploy/summary/changes";
-import { UNKNOWN } from "../deploy/summary/definitions";
+import { taskInfo } from "../../lib/contracts/task-info";
+import type { TaskSpec } from "../../lib/contracts/task-spec";
+import { scriptCall, uploadOf } from "../deploy/summary/changes";
+import { UNKNOWN } from "../deploy/summary/specs";
 import { type Job, tasksOf } from "../deploy/summary/tasks";
 import { resourcesOf } from "../deploy/unfinished-moves";
 import { clusterSummaries, type Task } from "../stacks/cluster-summary";
 import { metadataOf } from "../stacks/resource-metadata";
 import type { Template } from "../stacks/template";
-import { variablesIn } from "./definitions";
 import { mentionedHosts } from "./mentioned-hosts";
 
 /** A synthesized stack. */
@@ -30,7 +31,9 @@ export interface DeclaredTask {
   /** The address of the resource that installs it, and of the one that runs a job during a deploy. */
   readonly address: string;
   readonly run?: string;
-  /** That of its first replica. Values of Terraform are unknown. */
+  /** Values of Terraform are unknown. */
+  readonly spec: TaskSpec;
+  /** The same in the form that old masters have stored. */
   readonly definition: Partial<TaskInfo>;
   /** The number of replicas that must fit. */
   readonly replicas: number;
@@ -65,10 +68,11 @@ export function declaredTasks(stack: ProgramStack, cluster: string): DeclaredTas
   );
   const { services, jobs } = tasksOf(resources, [], new Map());
   const read = (task: Job, isJob: boolean): DeclaredTask[] => {
-    const { name, resource, definition, amendment, run } = task;
+    const { name, resource, spec, amendment, run } = task;
     if (resource.cluster !== cluster) return [];
     const summary = summaries.find((one) => one.name === name);
     const data = records.find((one) => one.task === name);
+    const definition = taskInfo(spec, name, "0");
     const values = [...valuesOf(task, stack.folder)];
     const texts = new Map(values.map(([key, value]) => [key, String(value)]));
     return [
@@ -78,25 +82,21 @@ export function declaredTasks(stack: ProgramStack, cluster: string): DeclaredTas
         isJob,
         address: resource.address,
         run: run?.address,
-        definition: definition.info,
-        replicas: isJob ? 0 : leastReplicas(resource, definition.replicas),
+        spec,
+        definition,
+        replicas: spec.autoscaling?.minReplicas ?? spec.replicas ?? 0,
         build: images.find((image) => image.tasks.includes(name))?.build?.split("=")[0],
         amendment,
         ports: summary?.ports ?? [],
         routes: summary?.routes ?? [],
-        mounts: data?.mounts ?? mountsOf(summary, definition.info),
+        mounts: data?.mounts ?? mountsOf(summary, definition),
         data,
         values: new Map(values.map(([key, value]) => [key, sha256(value)])),
-        mentions: mentionedHosts(definition.info, texts).filter((other) => other !== name),
+        mentions: mentionedHosts(definition, texts).filter((other) => other !== name),
       },
     ];
   };
   return [...services.flatMap((one) => read(one, false)), ...jobs.flatMap((one) => read(one, true))];
-}
-
-function leastReplicas(resource: Change, most: number): number {
-  const options = scriptCall(resource, "start-service")?.environment.DEPLOY_OPTIONS ?? "";
-  return Number(/--autoscaling=(\d+)/.exec(options)?.[1] ?? most);
 }
 
 function mountsOf(summary: Task | undefined, { container }: Partial<TaskInfo>): DataMount[] {
@@ -114,7 +114,7 @@ function mountsOf(summary: Task | undefined, { container }: Partial<TaskInfo>): 
 }
 
 /** A secret that the synth knows is in a file, which either the script or Terraform uploads. */
-function valuesOf({ resource, definition }: Job, folder: string): Map<string, string | Buffer> {
+function valuesOf({ resource, spec }: Job, folder: string): Map<string, string | Buffer> {
   const { environment } = scriptCall(resource, "start-service") ?? scriptCall(resource, "deploy-job") ?? {};
   const files = [
     ...(environment?.SECRET_FILES ?? "").matchAll(/^(?<file>\S+) "(?<name>.*)"$/gm),
@@ -126,9 +126,7 @@ function valuesOf({ resource, definition }: Job, folder: string): Map<string, st
     const found = path.resolve(folder, file.replace("${path.module}", "."));
     return fs.existsSync(found) ? [[name, fs.readFileSync(found)] as const] : [];
   });
-  const plain = variablesIn(definition.info).flatMap(({ name, value }) =>
-    value === undefined || value === UNKNOWN ? [] : [[name, value] as const],
-  );
+  const plain = Object.entries(spec.environment ?? {}).filter(([, value]) => value !== UNKNOWN);
   return new Map<string, string | Buffer>([...plain, ...secrets]);
 }
 

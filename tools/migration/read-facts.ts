@@ -1,7 +1,7 @@
 /** Finds the facts of a cluster in what the scripts `read-machine` and `containers describe` print. */
 import { posix } from "node:path";
 import { FORMAT, FORMAT_FILE } from "../../lib/contracts/format";
-import { parsed } from "../deploy/summary/definitions";
+import { parsed } from "../terraform/parsed";
 import {
   type Agent,
   archiveName,

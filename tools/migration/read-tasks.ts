@@ -4,8 +4,8 @@ import type { Amendment } from "../../lib/contracts/amendment-format";
 import { LABELS, type TaskInfo, type Variable } from "../../lib/contracts/definition-format";
 import { isTag, type Pin, tagKey } from "../../lib/contracts/pin-format";
 import type { Scale } from "../../lib/contracts/scale-format";
-import { parsed } from "../deploy/summary/definitions";
-import { imageIn, labelIn, variablesIn } from "./definitions";
+import { parsed } from "../terraform/parsed";
+import { imageIn, labelIn, variablesIn, OLD_LABELS } from "./definitions";
 import type { Completion, StoredTask } from "./facts";
 import { mentionedHosts } from "./mentioned-hosts";
 
@@ -116,7 +116,7 @@ class LauncherFolder {
   /** `pins/NAME` has a file for each tag. Up to format 5, it had one for each definition with the tag `latest`. */
   private pin(name: string, definition: TaskInfo): Pin | undefined {
     const [tag = "", pulled] = imageIn(definition).split("@");
-    if (!isTag(tag) || (pulled !== undefined && labelIn(definition, LABELS.declared) === undefined))
+    if (!isTag(tag) || (pulled !== undefined && labelIn(definition, OLD_LABELS.declared) === undefined))
       return undefined;
     const stored = [tagKey(tag), labelIn(definition, LABELS.definition)].map((key) =>
       this.read(`pins/${name}/${key}`),

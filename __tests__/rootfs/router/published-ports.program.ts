@@ -6,7 +6,7 @@ import { LoopbackFeed } from "../../../development/kernel-agent/loopback-feed";
 import { REPLICAS, ROUTES, rowsOfLines } from "../../../launcher/routes/tables";
 import { FEED_PORT } from "../../../lib/contracts/ports";
 import { programText } from "../../../lib/machine/programs";
-import { routeUpload } from "../../../lib/mesos/workloads/task-definitions/route-upload";
+import { routingOf } from "../../../lib/mesos/workloads/task-definitions/routing";
 import {
   PortProtocol,
   type PublishedPort,
@@ -32,7 +32,7 @@ const sockets: net.Socket[] = [];
 
 /** The line that a master makes of the upload of a task. */
 function accept(task: string, publishedPorts: PublishedPort[], routes: object[] = []) {
-  const upload = JSON.stringify(routeUpload({ routes, publishedPorts, replicas: 2 } as TaskSettings));
+  const upload = JSON.stringify({ copies: 2, ...routingOf({ routes, publishedPorts } as TaskSettings) });
   return machine.begin(`accept-routes ${task} '${machine.write("upload", upload)}' /dev/null`).ended;
 }
 

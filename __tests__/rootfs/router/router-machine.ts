@@ -1,5 +1,5 @@
 import { chmodSync, cpSync, mkdirSync, readdirSync, renameSync } from "node:fs";
-import { routeSecrets, routeUpload } from "../../../lib/mesos/workloads/task-definitions/route-upload";
+import { routeSecrets, routingOf } from "../../../lib/mesos/workloads/task-definitions/routing";
 import type { TaskRoute } from "../../../lib/mesos/workloads/task-properties/task-route";
 import type { TaskSettings } from "../../../lib/mesos/workloads/task-properties/task-rules";
 import { type Run, type Running, Sandbox, shipped } from "../sandbox";
@@ -80,7 +80,11 @@ export class RouterMachine extends Sandbox {
       name,
       Buffer.from(tokens[_value] ?? _value).toString("base64"),
     ]);
-    const files = [JSON.stringify(routeUpload(spec)), JSON.stringify(Object.fromEntries(secrets)), others];
+    const files = [
+      JSON.stringify({ copies: spec.replicas, ...routingOf(spec) }),
+      JSON.stringify(Object.fromEntries(secrets)),
+      others,
+    ];
     const [upload, secret, input] = files.map((text, at) => this.write(`upload-${this.scripts}/${at}`, text));
     return this.begin(`accept-routes ${task} '${upload}' '${secret}' <'${input}'`).ended;
   }

@@ -65,7 +65,7 @@ it("rollback accepts the largest generation that a master proposes", async () =>
 it("rollback of an application leaves another one with the same image alone", async () => {
   const declared = ["staging", "production"].map((value) => ({
     name: `${value}-report`,
-    definition: { labels: { labels: [{ key: "cdktf-mesos:names", value }] } },
+    spec: { application: value },
   }));
   const uses = declared.map(({ name }) => `echo job ${NEW} 20260201000000 ${name} ${NEW}`);
   sandbox.command(

@@ -43,7 +43,8 @@ const REPLICAS = [
 const DECLARATIONS = [
   {
     name: "blog-db",
-    definition: { container_spec: { archive: "a" } },
+    spec: { container: { archive: "a" } },
+    restartsOthers: false,
   },
 ];
 

@@ -77,9 +77,9 @@ it("takes all changes of the application, and none of the other", async () => {
   expect(await withoutScripts(old).apply()).toMatchObject({ code: 0 });
   const { services, jobs } = tasksOf(resourcesOf(old), [], new Map());
   mockDeployed = new Map(
-    [...services, ...jobs].map(({ name, definition }) => [
+    [...services, ...jobs].map(({ name, spec }) => [
       name,
-      { name, definition: definition.info, isJob: name.endsWith("job"), generation: 1, isPaused: false },
+      { name, spec, image: spec.image, isJob: name.endsWith("job"), generation: 1, isPaused: false },
     ]),
   );
   const template = program("new");

@@ -31,6 +31,7 @@ import {
   taskJson,
 } from "../../launcher/support/mesos-state";
 import { importedCluster } from "../../support/stacks";
+import { infoOf } from "../../support/task-info";
 import { synthesized } from "./summary/plans";
 import { TestMaster } from "./summary/test-master";
 
@@ -97,9 +98,7 @@ function blog(
 
 function definitionsIn(template: Template): Record<string, TaskInfo> {
   const { services, jobs } = tasksOf(resourcesOf(template), [], new Map());
-  return Object.fromEntries(
-    [...services, ...jobs].map(({ name, definition }) => [name, definition.info as TaskInfo]),
-  );
+  return Object.fromEntries([...services, ...jobs].map(({ name, spec }) => [name, infoOf(spec)]));
 }
 
 /** Makes a real launcher answer, whose only agent runs all services. */

@@ -3,7 +3,7 @@ import type { Declaration, Routes } from "../../../lib/contracts/declaration-for
 import { readFixedAddress } from "../../addresses/address-files";
 import { isPaused, jobFile, jobNames, readJob } from "../../jobs/job-files";
 import { readDefinition, readServices, type Service } from "../../model/declared";
-import { parseJson, type TaskInfo } from "../../model/definition";
+import { imageOf, parseJson, type TaskInfo } from "../../model/definition";
 import { readPolicy } from "../../protection/policies";
 import { routesFile } from "../../routes/service-routes";
 import type { Host } from "../../system/ports";
@@ -40,11 +40,11 @@ function ofService(
   return {
     name,
     generation: first.declaredAt,
-    definition: withoutSecrets(readDefinition(host, first.id)),
+    ...versionIn(readDefinition(host, first.id)),
     isPaused,
     replicas: Math.min(scale?.replicas ?? Infinity, wanted.length),
     scale,
-    hash: first.hash,
+    restartsOthers: installed.some(({ id, restarts }) => id === first.id && restarts.length > 0),
     isUpdating: installed.some(({ id }) => !ids.has(id)),
     isUndone: readUpdate(host, name)?.undone && true,
     address: readFixedAddress(host, name),
@@ -57,18 +57,13 @@ function ofJob(host: Host, name: string): Declaration {
     name,
     isJob: true,
     generation: generationAt(readJob(host, name)?.declaredAt || 0),
-    definition: withoutSecrets(parseJson<TaskInfo>(host.files.read(jobFile(host, name, "json")))),
+    ...versionIn(parseJson<TaskInfo>(host.files.read(jobFile(host, name, "json")))),
     isPaused: isPaused(host, name),
   };
 }
 
-/** A reference to a secret in AWS stays. */
-function withoutSecrets(definition: TaskInfo | undefined): TaskInfo | undefined {
-  const variables = definition?.command?.environment?.variables?.map((variable) =>
-    variable.secret?.type === "VALUE" ? { ...variable, secret: undefined } : variable,
-  );
-  if (definition === undefined || variables === undefined) return definition;
-  return { ...definition, command: { ...definition.command, environment: { variables } } };
+function versionIn(definition: TaskInfo | undefined): Pick<Declaration, "spec" | "image"> {
+  return { spec: definition?.spec, image: imageOf(definition) };
 }
 
 type AcceptedRoute = NonNullable<Routes["routes"]>[number] & {

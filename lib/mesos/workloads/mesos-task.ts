@@ -1,26 +1,25 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Token } from "cdktf";
 import { Construct } from "constructs";
+import { VALUE_PREFIX } from "../../contracts/spec-record";
 import type { Forwarding } from "../../contracts/summary-format";
+import type { TaskSpec } from "../../contracts/task-spec";
 import { refuseUnknownProperties } from "../../private/unknown-properties";
 import { withMetadata } from "../../private/with-metadata";
 import { ApplicationUpdate } from "./deployment/application-update";
 import {
-  definitionTriggers,
   generationTrigger,
   installOnLaunchers,
   KEEP_GENERATION,
   needsOf,
-  renderDefinitions,
+  renderSpec,
 } from "./deployment/installation";
 import { launcherTriggers } from "./deployment/launcher-access";
-import type { TaskInfo } from "../../contracts/definition-format";
-import { loadPolicyOf } from "./task-definitions/load-policy";
 import { withMounts } from "./task-definitions/mount-info";
-import { definitionHash, definitionTokens } from "./task-definitions/task-definition";
+import { markedSpec, specTriggers } from "./task-definitions/spec-record";
 import { TASK_DOMAIN } from "../../contracts/task-domain";
-import { replicaNames, taskInfo } from "./task-definitions/task-info";
-import { routeSecrets, routeUpload } from "./task-definitions/route-upload";
+import { routeSecrets } from "./task-definitions/routing";
+import { serviceSpec } from "./task-definitions/task-spec";
 import { warnOfLittleMemory } from "./task-properties/image-memory";
 import { withHarmlessCheck } from "./task-definitions/implied-check";
 import { awaitedBy, linkTo, type TaskLink, type TaskLinkOptions } from "./task-properties/task-link";
@@ -53,15 +52,16 @@ export class MesosTask extends Construct {
 
   /** Every port it listens on. */
   readonly #listens: readonly number[];
+  #spec: TaskSpec;
 
   constructor(scope: Construct, id: string, props: MesosTaskProps) {
     super(scope, id);
     refuseUnknownProperties(this, "MesosTaskProps", props);
-    const spec = specOf(this, props);
+    const spec = completed(this, props);
     warnOfLittleMemory(this, spec);
     const launcher = Launcher.of(props.cluster);
-    const rendered = render(this, spec);
-    const { info, definitions, upload, routes } = rendered;
+    this.#spec = specOf(this, spec);
+    const rendered = renderSpec(this, this.#spec);
     this.taskName = props.taskName;
     this.hostName = `${props.taskName}.${TASK_DOMAIN}`;
     this._image = spec.image;
@@ -70,12 +70,10 @@ export class MesosTask extends Construct {
 
     const resource = new NullResource(this, "Resource", {
       triggers: {
-        ...definitionTriggers(definitions, definitionTokens(info)),
+        ...specTriggers(this.#spec),
         ...launcherTriggers(launcher),
         ...generationTrigger(),
         ...volumeTriggers(spec),
-        ...(spec.autoscaling && { autoscaling: JSON.stringify(loadPolicyOf(spec.autoscaling)) }),
-        ...(routes !== undefined && routeTriggers(routes, definitionTokens(upload))),
       },
       lifecycle: KEEP_GENERATION,
       dependsOn: [...launcher.addService(this, spec), ...needsOf(this, launcher, spec)],
@@ -85,6 +83,7 @@ export class MesosTask extends Construct {
       installs: {
         name: spec.taskName,
         isJob: false,
+        spec: markedSpec(this.#spec).json,
         amendment: launcher.amendments.of(spec.taskName),
         startTimeoutSec: Token.isUnresolved(spec.startTimeoutSec) ? undefined : spec.startTimeoutSec,
         isOfWholeUpdate: ApplicationUpdate.of(this) !== undefined,
@@ -96,7 +95,7 @@ export class MesosTask extends Construct {
     // An application decides that for its services.
     if (ApplicationUpdate.of(this) === undefined) launcher.amendments.allowMoves(spec.taskName);
     launcher.policies.add(this, spec, resource);
-    launcher.followed.add(info, resource);
+    launcher.followed.add(this.#spec, resource);
     ApplicationUpdate.of(this)?.addService(spec.taskName, resource);
     launcher.startOrder.add(spec.taskName, resource, awaitedBy(spec));
     launcher.folderImages?.order(spec.image, resource, "services");
@@ -117,26 +116,20 @@ export class MesosTask extends Construct {
    * @internal
    */
   public _redefine(props: MesosTaskProps): void {
-    const spec = specOf(this, props);
-    const rendered = render(this, spec);
+    const spec = completed(this, props);
+    this.#spec = specOf(this, spec);
+    const rendered = renderSpec(this, this.#spec);
     const resource = this.node.defaultChild as NullResource;
-    const triggers = definitionTriggers(rendered.definitions, definitionTokens(rendered.info));
-    resource.triggers = { ...resource.triggersInput, ...triggers };
-    Launcher.of(props.cluster).followed.add(rendered.info, resource);
+    const others = Object.entries(resource.triggersInput ?? {}).filter(
+      ([name]) => !name.startsWith(VALUE_PREFIX),
+    );
+    resource.triggers = { ...Object.fromEntries(others), ...specTriggers(this.#spec) };
+    Launcher.of(props.cluster).followed.add(this.#spec, resource);
     resource.provisioners = installation(this, props, spec, rendered);
   }
 }
 
-/** The texts that launchers get of a task, and the objects from which they were made. */
-interface Rendered {
-  /** The first replica. */
-  readonly info: TaskInfo;
-  readonly definitions: string;
-  readonly upload?: object;
-  readonly routes?: string;
-}
-
-function specOf(scope: Construct, props: MesosTaskProps): CompleteTask {
+function completed(scope: Construct, props: MesosTaskProps): CompleteTask {
   const spec = withMounts(
     scope,
     taskSpec(scope, props, (task) => withImageVolumes(scope, task, props)),
@@ -145,24 +138,15 @@ function specOf(scope: Construct, props: MesosTaskProps): CompleteTask {
   return withHarmlessCheck(spec, props, isOfCompose);
 }
 
-function render(scope: Construct, spec: CompleteTask): Rendered {
-  const labelled = Launcher.of(spec.cluster).followed.withLabels(scope, spec);
-  const infos = replicaNames(spec).map((replica) => taskInfo(labelled, replica));
-  const definitions = renderDefinitions(scope, infos);
-  const upload = routeUpload(spec);
-  return {
-    info: infos[0] as TaskInfo,
-    definitions,
-    upload,
-    routes: upload && renderDefinitions(scope, [upload]),
-  };
+function specOf(scope: Construct, task: CompleteTask): TaskSpec {
+  return serviceSpec(Launcher.of(task.cluster).followed.withVersions(scope, task));
 }
 
 function installation(
   scope: Construct,
   props: MesosTaskProps,
   spec: CompleteTask,
-  { definitions, routes }: Rendered,
+  rendered: ReturnType<typeof renderSpec>,
 ): ReturnType<typeof installOnLaunchers> {
   const { cluster, taskName, startTimeoutSec, archive } = spec;
   const secrets = { ...spec.secrets, ...routeSecrets(spec) };
@@ -171,10 +155,8 @@ function installation(
   const givesUp = props.startTimeoutSec === undefined;
   const uploads = {
     secrets,
-    routes,
     archive,
-    json: definitions,
-    policy: spec.autoscaling && loadPolicyOf(spec.autoscaling),
+    ...rendered,
     options: ` --limit=${startTimeoutSec}${whole?.optionsOf(taskName) ?? (givesUp ? " --gives-up" : "")}`,
     environment: whole?.environmentOf(spec),
   };
@@ -188,10 +170,4 @@ function installation(
 function volumeTriggers({ volumes: [first] }: CompleteTask): Record<string, string> {
   const id = first?.volume._place.instanceId;
   return id === undefined ? {} : { volume_host: id };
-}
-
-/** Other routes are installed again with the same definitions, which restarts nothing. */
-function routeTriggers(routes: string, tokens: string[]): Record<string, string> {
-  const values = tokens.map((token, index) => [`route_value_${index + 1}`, token] as const);
-  return { routes: definitionHash(routes), ...Object.fromEntries(values) };
 }

@@ -1,6 +1,6 @@
 /** Finds the resources of a stack that a recovery must create again, and those that come before the restore. */
-import type { Mount } from "../../../lib/contracts/definition-format";
 import { HISTORY_VOLUME } from "../../../lib/contracts/monitoring-names";
+import type { VolumeSpec } from "../../../lib/contracts/task-spec";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { ownOutputs } from "../../cluster-client/outputs/cluster-outputs";
 import type { DeployedVolume } from "../../cluster-client/volumes/deployed-volumes";
@@ -124,8 +124,8 @@ export function isDisposable(stacks: readonly Stack[], volume: DeployedVolume): 
   const mounts = stacks
     .flatMap(({ template }) => tasksIn(template))
     .flatMap((task) => mountsOf(task, volume));
-  const isUpload = ({ mode, sub_path: path }: Mount) =>
-    mode === "RO" && roots.some((root) => `${path}/`.startsWith(`${root}/`));
+  const isUpload = ({ isReadOnly, subPath: path }: VolumeSpec) =>
+    isReadOnly && roots.some((root) => `${path}/`.startsWith(`${root}/`));
   return mounts.length > 0 && mounts.every(isUpload);
 }
 
@@ -142,10 +142,10 @@ function tasksIn(template: Template): Task[] {
   return [...services, ...jobs];
 }
 
-function mountsOf({ definition }: Task, { folder }: DeployedVolume): Mount[] {
-  return definition.info.container?.volumes?.filter((mount) => mount.host_path === `${folder}/data`) ?? [];
+function mountsOf({ spec }: Task, { folder }: DeployedVolume): VolumeSpec[] {
+  return spec.volumes?.filter((mount) => mount.folder === folder) ?? [];
 }
 
-function backsUp({ definition }: Task, { folder }: DeployedVolume): boolean {
-  return definition.text.includes(`/backups/bin/back-up-volume","${folder}"`);
+function backsUp({ spec }: Task, { folder }: DeployedVolume): boolean {
+  return spec.agentResource !== undefined && spec.command?.[1] === folder;
 }

@@ -1,17 +1,12 @@
 import type { PlannedStack } from "../../terraform/stack-runner";
-import { Roles } from "../progress/roles";
+import { changesOf } from "../summary/changes";
+import { hasOtherSpec, stoppedBy } from "../summary/tasks";
 
-/** Names of the live services that a plan removes or gives another definition. */
-export function editedServices({ template, plan }: Pick<PlannedStack, "template" | "plan">): string[] {
-  const roles = new Roles(template);
-  return (plan?.resource_changes ?? []).flatMap(({ address, change: { actions, before, after } }) => {
-    const role = roles.of(address);
-    if (role?.kind !== "service" || !actions.includes("delete")) return [];
-    const [live, declared] = [before, after].map(
-      (one) => (one?.triggers as { definition?: string } | undefined)?.definition,
-    );
-    return (role.removes ? !actions.includes("create") : declared !== undefined && declared !== live)
-      ? role.name
-      : [];
+/** Names of the live services and jobs that a plan removes, and of the services to which it gives another spec. */
+export function editedServices({ template, plan = {} }: Pick<PlannedStack, "template" | "plan">): string[] {
+  return changesOf(plan, template).flatMap((change) => {
+    const { action, metadata } = change;
+    if (action === "destroy") return stoppedBy(change) ?? [];
+    return action === "replace" && metadata.installs && hasOtherSpec(change) ? metadata.installs.name : [];
   });
 }

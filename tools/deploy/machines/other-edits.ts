@@ -1,4 +1,5 @@
 /** A plan of `renew`, `replace` or `move-data` also has the user's undeployed edits, and these commands do not ask. */
+import { VALUE_PREFIX } from "../../../lib/contracts/spec-record";
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import { COMMAND } from "../../terminal/command-name";
 import type { PlannedStack } from "../../terraform/stack-runner";
@@ -9,7 +10,7 @@ import { storedData } from "../summary/data";
 import type { Answers } from "../summary/declarations";
 import { isWiped, machinesOf } from "../summary/machines";
 import { nameList } from "../summary/name-list";
-import { isInstalled, type Job, type Tasks, tasksOf } from "../summary/tasks";
+import { hasOtherSpec, isInstalled, type Job, type Tasks, tasksOf } from "../summary/tasks";
 import { volumesOf } from "../summary/volumes";
 import { refuseEndedRollbacks } from "./rollbacks";
 
@@ -73,18 +74,21 @@ export function refuseEdits(
 function isEdited(task: Job, tasks: Tasks): boolean {
   const { name, resource, old, version = resource, run } = task;
   if (!isInstalled(task)) return false;
-  if (old !== undefined) return hasOtherDefinition(old, version);
+  if (old !== undefined) return hasOtherSpec(old, version) || hasOtherVariables(old, version);
   if (run !== undefined) return true;
-  // After a failed deploy, only the masters may know the definition.
+  // After a failed deploy, only the masters may know the spec.
   const live = tasks.declaredOn(resource.cluster)?.get(name);
   return live !== undefined && withMasters(task, live, tasks).differs === "yes";
 }
 
 /** Values that are not from variables may follow from a new machine, so they do not count. */
-function hasOtherDefinition(old: Change, declared: Change): boolean {
+function hasOtherVariables(old: Change, declared: Change): boolean {
   const [[before], [, after]] = [triggersOf(old), triggersOf(declared)];
   return Object.entries((declared.block?.triggers ?? {}) as Texts)
-    .filter(([key, text = ""]) => key === "definition" || (key.startsWith("value_") && /\bvar\./.test(text)))
+    .filter(
+      ([key, text = ""]) =>
+        key.startsWith(VALUE_PREFIX) && !key.startsWith(`${VALUE_PREFIX}routing.`) && /\bvar\./.test(text),
+    )
     .some(([key]) => after[key] !== undefined && after[key] !== before[key]);
 }
 

@@ -1,12 +1,11 @@
 /** A new master gets the image that the folder has now, so it would end a rollback. A rollback of a tag is a pin, which it takes over. */
-import { isFolderImage } from "../../../lib/contracts/pin-format";
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import { COMMAND } from "../../terminal/command-name";
 import type { PlannedStack } from "../../terraform/stack-runner";
 import { changesOf } from "../summary/changes";
+import { isRolledBack } from "../summary/comparison";
 import type { Answers } from "../summary/declarations";
 import { nameList } from "../summary/name-list";
-import { labelOf } from "../summary/settings";
 import { isInstalled, tasksOf } from "../summary/tasks";
 
 /**
@@ -21,10 +20,9 @@ export function refuseEndedRollbacks(
 ): void {
   const clusters = clusterSummaries(template).map(([, cluster]) => cluster);
   const { services, jobs } = tasksOf(changesOf(plan, template), clusters, answers);
-  const ended = [...services, ...jobs].filter(isInstalled).filter(({ name, resource }) => {
-    const live = answers.get(resource.cluster)?.get(name);
-    return isFolderImage(labelOf(live?.definition, "declared")?.split(" ")[0]);
-  });
+  const ended = [...services, ...jobs]
+    .filter(isInstalled)
+    .filter(({ name, resource }) => isRolledBack(answers.get(resource.cluster)?.get(name)));
   if (ended.length === 0) return;
   throw new Error(
     `this command would end the rollback of ${nameList(ended.map(({ name }) => name))}, and run the version in your folder. Correct ` +

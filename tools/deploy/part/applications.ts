@@ -1,8 +1,6 @@
 /** A deploy of an application also removes the services and jobs that have left it. */
-import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import { type Change, triggersOf } from "../summary/changes";
 import type { Answers } from "../summary/declarations";
-import { labelOf } from "../summary/settings";
 import type { Job, Leaving, Tasks } from "../summary/tasks";
 
 /** The part of a plan's removals that belongs to some applications. */
@@ -13,26 +11,21 @@ export interface Removals {
 }
 
 /** Each resource of a service, a job, an upload or an image has one of these triggers. */
-const TRIGGERS = ["definition", "version", "settled", "image"];
+const TRIGGERS = ["generation", "version", "settled", "image"];
 
-/** The application of a service or a job, if it has one. */
-export function applicationOf(info: Partial<TaskInfo> = {}): string | undefined {
-  return labelOf(info, "names")?.split(" ")[0];
-}
-
-/** @param answers only the masters know the application of a task that has left the code; its name may begin like that of another */
+/** @param answers after a failed deploy, only the masters may know the application of a task that has left the code */
 export function removalsOf(
   applications: readonly string[],
   changes: readonly Change[],
   tasks: Tasks,
   answers: Answers,
 ): Removals {
-  const isNamed = (info?: Partial<TaskInfo>) => applications.includes(applicationOf(info) ?? "");
-  const leaving = tasks.leaving.filter(({ name, teardown }) =>
-    isNamed(answers.get(teardown.cluster)?.get(name)?.definition),
+  const isNamed = ({ spec }: Pick<Leaving, "spec">) => applications.includes(spec?.application ?? "");
+  const leaving = tasks.leaving.filter((one) =>
+    isNamed(answers.get(one.teardown.cluster)?.get(one.name) ?? one),
   );
   const all = [...tasks.services, ...tasks.jobs];
-  const own = all.filter(({ definition }) => isNamed(definition.info));
+  const own = all.filter(isNamed);
   const others = all.filter((task) => !own.includes(task));
   const isOwn = (orphan: Change): boolean => {
     const lead = closeness(orphan, own) - closeness(orphan, others);

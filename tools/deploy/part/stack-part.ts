@@ -18,9 +18,7 @@ import {
   type Template,
 } from "../../stacks/template";
 import { type Change, isTainted, triggersOf } from "../summary/changes";
-import { labelOf } from "../summary/settings";
 import { changedTriggers, type Job, type Leaving, stoppedBy, type Tasks } from "../summary/tasks";
-import { applicationOf } from "./applications";
 import { blockOf, dependenciesOf, withDependents, withNeeds } from "./dependencies";
 import { limitDataRecord } from "./records";
 
@@ -39,11 +37,11 @@ export function withAwaited(tasks: Tasks, named: readonly Job[]): Job[] {
   const byAddress = new Map(all.map((task) => [(task.run ?? task.resource).address, task]));
   const included = new Set(named);
   // The loop also visits what it adds.
-  for (const { resource, definition } of included)
+  for (const { resource, spec } of included)
     for (const other of listOf(resource.block?.depends_on).flatMap(
       (one) => byAddress.get(String(one)) ?? [],
     )) {
-      const isFollowed = labelOf(definition.info, `follows:${other.name}`) !== undefined;
+      const isFollowed = spec.follows?.[other.name] !== undefined;
       const isNew = [other.resource, tasks.teardownOf(other.name, resource.cluster)].some(
         (one) => one?.action === "create",
       );
@@ -216,7 +214,7 @@ function limitAliases(block: Block, included: readonly Job[]): void {
   const [environment] = environmentsIn(block);
   if (environment?.DEFINITIONS === undefined) return;
   const own = Object.entries(JSON.parse(environment.DEFINITIONS) as object).filter(([name]) =>
-    included.some(({ definition }) => applicationOf(definition.info) === name),
+    included.some(({ spec }) => spec.application === name),
   );
   const text = JSON.stringify(Object.fromEntries(own));
   Object.assign(environment, { DEFINITIONS: text });

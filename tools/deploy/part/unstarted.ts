@@ -6,15 +6,9 @@
 import type { Block, Template } from "../../stacks/template";
 import { type Change, scriptCall, triggersOf } from "../summary/changes";
 import type { Answers } from "../summary/declarations";
-import { labelOf } from "../summary/settings";
 import { changedTriggers, isInstalled, type Job, type Tasks } from "../summary/tasks";
 import { resourcesOf } from "../unfinished-moves";
 import { dependenciesOf } from "./dependencies";
-
-/** The schedule follows four other settings in the label of a job. */
-function hasSchedule(info: Parameters<typeof labelOf>[0]): boolean {
-  return (labelOf(info, "job") ?? "").split(" ").length > 4;
-}
 
 /** Whether a service or a job can be installed without any effect on what runs. If the masters do not answer, only a new one can. */
 export function isIdle({ name, resource, version }: Job, tasks: Tasks, answers: Answers): boolean {
@@ -22,7 +16,7 @@ export function isIdle({ name, resource, version }: Job, tasks: Tasks, answers: 
   if (declarations === undefined) return tasks.teardownOf(name, resource.cluster)?.before === undefined;
   const live = declarations.get(name);
   if (live === undefined || live.isPaused) return true;
-  return live.isJob === true && version !== undefined && !hasSchedule(live.definition);
+  return live.isJob === true && version !== undefined && live.spec?.job?.schedule === undefined;
 }
 
 /** The uploads that would change the files of these services and jobs. */
@@ -63,7 +57,7 @@ export function withoutStarts(whole: Template, idle: readonly Job[], held: reado
     block.depends_on = block.depends_on.filter((one) => !held.some(({ address }) => address === one));
     const service = scriptCall(copy, "start-service");
     // A job without a schedule starts only through its resource `Run`.
-    if (!isInstalled(task) || (service === undefined && !hasSchedule(task.definition.info))) continue;
+    if (!isInstalled(task) || (service === undefined && task.spec.job?.schedule === undefined)) continue;
     const { environment = {} } = service ?? scriptCall(copy, "deploy-job") ?? {};
     Object.assign(block.triggers, { unstarted: "yes" });
     if (held.length > 0) Object.assign(copy.metadata, { repeatsUploads: [] });

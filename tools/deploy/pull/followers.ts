@@ -7,7 +7,6 @@ import { restartOrder } from "../../cluster-client/restart-order";
 import { restartReplicas } from "../../cluster-client/restart-replicas";
 import { COMMAND } from "../../terminal/command-name";
 import { progress } from "../../terminal/print";
-import { labelOf } from "../summary/settings";
 import type { Job } from "../summary/tasks";
 
 /** The services of a cluster that restart after a pull, in that order. */
@@ -21,8 +20,7 @@ export function followingJobs(tasks: readonly Job[], pulled: readonly string[]):
   const names = new Set(pulled);
   // The loop also visits what it adds.
   for (const followed of names)
-    for (const { name, definition } of tasks)
-      if (labelOf(definition.info, `follows:${followed}`) !== undefined) names.add(name);
+    for (const { name, spec } of tasks) if (spec.follows?.[followed] !== undefined) names.add(name);
   return tasks.filter(({ name, run }) => run !== undefined && names.has(name) && !pulled.includes(name));
 }
 

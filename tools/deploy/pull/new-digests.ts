@@ -2,8 +2,7 @@
 import { isTag, type ListedPin } from "../../../lib/contracts/pin-format";
 import { OLDEST_FORMAT } from "../../../lib/contracts/script-lines";
 import type { Pin } from "../../cluster-client/pins";
-import { UNKNOWN } from "../summary/definitions";
-import { imageOf } from "../summary/settings";
+import { UNKNOWN } from "../summary/specs";
 import type { Pull } from "../summary/summary";
 import { isInstalled, type Job } from "../summary/tasks";
 import type { Found } from "./registries";
@@ -31,7 +30,7 @@ export function taggedTasks(tasks: readonly Job[], pins: readonly ListedPin[]): 
   const byName = new Map(pins.map((pin) => [pin.name, pin]));
   return tasks.flatMap((task) => {
     const pin = byName.get(task.name);
-    const tag = isInstalled(task) ? imageOf(task.definition.info) : (pin?.tag ?? "");
+    const tag = (isInstalled(task) ? task.spec.image : pin?.tag) ?? "";
     return isTag(tag) && !tag.includes(UNKNOWN)
       ? { task, tag, listed: pin?.tag === tag ? pin : undefined }
       : [];

@@ -7,8 +7,8 @@ import { LAUNCHER_DIRECTORY, launcherScript } from "../../cluster-client/launche
 import { shownNames } from "../../cluster-client/nodes";
 import type { ReplicaStatus } from "../../cluster-client/replicas";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
+import { parsed } from "../../terraform/parsed";
 import type { Declaration } from "../summary/declarations";
-import { parsed } from "../summary/definitions";
 
 /** The answer of one master. */
 export interface MasterAnswer {

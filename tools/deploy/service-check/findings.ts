@@ -8,7 +8,6 @@ import {
   replicaName,
   type ReplicaStatus,
 } from "../../cluster-client/replicas";
-import { imageOf, labelOf } from "../summary/settings";
 import type { MasterAnswer } from "./ask-masters";
 
 /** A service or a job that the program declares. */
@@ -50,8 +49,8 @@ export function findingOf(expected: Expected, answers: readonly MasterAnswer[]):
     return wrong("the masters do not have it");
   if (declaration?.isPaused ?? replicas.some(isStopped)) return { ...expected, isStopped: true };
 
-  const image = imageOf(declaration?.definition);
-  const deployed = labelOf(declaration?.definition, "declared")?.split(" ")[0] ?? image;
+  const image = declaration?.image ?? "";
+  const deployed = declaration?.spec?.image ?? "";
   if (builtImage !== undefined && deployed !== "" && deployed !== builtImage)
     return wrong(`the masters have version ${versionOf(deployed)} instead of ${versionOf(builtImage)}`);
   if (declaration?.isUndone) return wrong("a failed deploy of its application has rolled it back");

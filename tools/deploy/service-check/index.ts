@@ -16,7 +16,6 @@ import { outputsIn } from "../deployed-clusters";
 import { commandLine, type Invocation } from "../failure";
 import type { Session } from "../session";
 import { changesOf, stopsTasks } from "../summary/changes";
-import { imageOf } from "../summary/settings";
 import { isInstalled, type Task, tasksOf } from "../summary/tasks";
 import { resourcesOf } from "../unfinished-moves";
 import { askWhatRuns } from "./ask-masters";
@@ -110,7 +109,7 @@ export function unchangedIn({
     changesOf(plan, template).flatMap((resource) => (isInstalled({ resource }) ? resource.address : [])),
   );
   const managed = new Set(resources.filter(stopsTasks).map(({ cluster }) => cluster));
-  const expected = ({ name, resource, definition }: Task) => {
+  const expected = ({ name, resource, spec }: Task) => {
     const { address, cluster, block } = resource;
     // An override of `count` may have left it out.
     if (installed.has(address) || !managed.has(cluster) || block?.count !== undefined) return [];
@@ -119,7 +118,7 @@ export function unchangedIn({
       name,
       cluster,
       isJob,
-      builtImage: /^cdktf-mesos\.local\/.*:[0-9a-f]{16}$/.exec(imageOf(definition.info))?.[0],
+      builtImage: /^cdktf-mesos\.local\/.*:[0-9a-f]{16}$/.exec(spec.image ?? "")?.[0],
       startTimeoutSec,
     };
   };

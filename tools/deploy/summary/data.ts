@@ -2,7 +2,6 @@ import { type Change, isDeleted } from "./changes";
 import { isMaster, isWiped, type Machine } from "./machines";
 import { nameList } from "./name-list";
 import type { ServiceChange } from "./services";
-import { imageOf } from "./settings";
 import type { DataAction, Item } from "./summary";
 import type { Volume } from "./volumes";
 
@@ -58,7 +57,7 @@ function storeItem({ name, cluster, address, type, action, before = {} }: Change
 /** Data in containers, which goes with their task: that of databases that restart or stop, and anything on agents that go. */
 export function containerData(services: readonly ServiceChange[], machines: readonly Machine[]): DataItem[] {
   const databases = services.flatMap(({ item: { name, cluster }, ending }): DataItem[] => {
-    if (ending?.container?.volumes !== undefined || !DATABASE.test(imageOf(ending))) return [];
+    if (ending?.volumes !== undefined || !DATABASE.test(ending?.image ?? "")) return [];
     const detail = "has no volume, so its data is lost when its task stops";
     return [{ name, cluster, action: "may-lose", detail, addresses: [] }];
   });

@@ -1,6 +1,6 @@
-/** The services and jobs that the masters have. The state has only hashes, and knows nothing of rollbacks and of other stacks. */
+/** The services and jobs that the masters have. The state knows nothing of rollbacks and of other stacks. */
 import type { Declaration } from "../../../lib/contracts/declaration-format";
-import { parsed } from "./definitions";
+import { parsed } from "../../terraform/parsed";
 
 export type { Declaration };
 

@@ -1,8 +1,9 @@
 /** Words the differences between two versions of some settings. If a value may be a secret, only its property is named. */
 import { WORD_PREFIX } from "../../../lib/contracts/definition-format";
-import { UNKNOWN } from "./definitions";
+import { HIDDEN_MARK } from "../../../lib/contracts/spec-record";
+import { UNKNOWN } from "./specs";
 import { exposureText, opensToEveryone } from "./exposure";
-import { isPlainText } from "./plain-text";
+import { isPlainText } from "../../../lib/contracts/plain-text";
 import { SECRET_VALUES, type Settings } from "./settings";
 
 /** The facts that decide which values must be hidden. */
@@ -64,7 +65,8 @@ function worded(
   const name = shownKey.replace(": ", " ").replace(`secrets.${WORD_PREFIX}`, "secret argument ");
   const mayShow = ({ kind, value }: Setting) => {
     if (kind === "number") return true;
-    if (kind === "hidden" || kind === "member" || isSensitive(value) || value.includes(UNKNOWN)) return false;
+    if (kind === "hidden" || kind === "member" || isSensitive(value)) return false;
+    if (value.includes(UNKNOWN) || value.includes(HIDDEN_MARK)) return false;
     return kind === "name" || isPlainText(key, value);
   };
   const isShown = [old, now].every((one) => one === undefined || mayShow(one));

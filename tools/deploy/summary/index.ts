@@ -91,7 +91,7 @@ export function summarize(
 
 function unanswered(cluster: string | undefined): string {
   return (
-    `the masters of ${cluster} did not answer, so this plan lacks old values, ` +
-    "and misses what was changed outside this stack, such as a rollback or a stop"
+    `the masters of ${cluster} did not answer, so this plan ` +
+    "misses what was changed outside this stack, such as a rollback or a stop"
   );
 }

@@ -1,6 +1,7 @@
 import { byName, isTainted, triggersOf } from "./changes";
-import { newVolumeHost, withMasters } from "./comparison";
+import { newVolumeHost, withMasters, withState } from "./comparison";
 import { arrival } from "./moves";
+import { recordedSpecs } from "./specs";
 import type { Summary } from "./summary";
 import { addressesOf, changedTriggers, isInstalled, type Job, type Tasks, whyChecked } from "./tasks";
 
@@ -33,8 +34,13 @@ function effectOf(job: Job, tasks: Tasks): Pick<JobItem, "action" | "detail"> {
   const { name, resource, version, run } = job;
   const declarations = tasks.declaredOn(resource.cluster);
   const declaration = isInstalled(job) ? declarations?.get(name) : undefined;
-  const comparison = declaration && withMasters(job, declaration, tasks);
-  const host = newVolumeHost(declaration?.definition, job.definition.info);
+  const isRecorded = declarations === undefined && version?.action === "replace";
+  const comparison = declaration
+    ? withMasters(job, declaration, tasks)
+    : isRecorded
+      ? withState(job, tasks)
+      : undefined;
+  const host = newVolumeHost(declaration?.spec ?? recordedSpecs(job.old)[0], job.spec);
   const moves = [
     ...arrival(declaration, tasks.teardownOf(name, resource.cluster)),
     ...(host === undefined ? [] : [`follows its volume to ${host}`]),

@@ -39,22 +39,13 @@ export function leftBy({ owners = [] }: Declaration): string | undefined {
 }
 
 /**
- * The resources of a task whose construct has left the stack. The state does not have their task's name, so this goes by their ids.
+ * The resources of a task whose construct has left the stack.
  *
- * @param isOnly whether no other task of its kind leaves
+ * @param recorded the one with its spec. The others of a job have the id of that one as their `version`
  */
-export function formerResources(
-  changes: readonly Change[],
-  { name, isJob, isOnly }: { readonly name: string; readonly isJob: boolean; readonly isOnly: boolean },
-): Change[] {
-  const plain = (text: string) => text.toLowerCase().replace(/[^a-z0-9]/g, "");
+export function formerResources(changes: readonly Change[], recorded: Change | undefined): Change[] {
   const gone = changes.filter((one) => one.block === undefined && one.action === "destroy");
-  const installers = gone.filter((one) => {
-    const [before] = triggersOf(one);
-    const isNamed = plain(one.name.replace(/_[0-9A-F]{8}$/, "")).endsWith(plain(name));
-    return "repair" in before && (isJob ? "version" : "definition") in before && (isOnly || isNamed);
-  });
-  if (!isJob) return installers;
-  const versions = new Set<unknown>(installers.map((one) => triggersOf(one)[0].version));
-  return gone.filter((one) => versions.has(triggersOf(one)[0].version ?? one.before?.id));
+  return gone.filter(
+    (one) => one === recorded || (recorded && triggersOf(one)[0].version === recorded.before?.id),
+  );
 }

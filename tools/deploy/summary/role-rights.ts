@@ -1,8 +1,8 @@
 /** Finds changes to the rights that the IAM roles of tasks have. */
 import { ROLE_POLICY_NAME } from "../../../lib/contracts/role-format";
 import { listOf } from "../../stacks/template";
+import { parsed } from "../../terraform/parsed";
 import type { Change } from "./changes";
-import { parsed } from "./definitions";
 import type { Summary } from "./summary";
 import type { Tasks } from "./tasks";
 

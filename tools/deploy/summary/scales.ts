@@ -1,10 +1,9 @@
 /** The numbers of replicas in a plan. The state knows nothing of `scale` and of scaling by load, so they come from the masters. */
-import type { LoadPolicy } from "../../../lib/contracts/definition-format";
 import { policyWords } from "../../cluster-client/scales";
 import { plural } from "../../terminal/plural";
-import { type Change, triggersOf } from "./changes";
+import type { Change } from "./changes";
 import type { Answers, Declaration } from "./declarations";
-import { parsed } from "./definitions";
+import { isSame, recordedSpecs } from "./specs";
 import { isInstalled, type Task } from "./tasks";
 
 /**
@@ -42,19 +41,16 @@ export interface Scaling {
 }
 
 /** @param known the number before, from the masters or else from the state */
-export function scalingOf(
-  { resource, old, definition }: Task,
-  known?: number,
-  declaration?: Declaration,
-): Scaling {
-  const [was, text] = [old && triggersOf(old)[0].autoscaling, triggersOf(resource)[1].autoscaling];
-  const [policy, most] = [parsed<LoadPolicy>(text), definition.replicas];
+export function scalingOf({ old, spec }: Task, known?: number, declaration?: Declaration): Scaling {
+  const was = recordedSpecs(old)[0]?.autoscaling;
+  const { autoscaling: policy, replicas: most = 1 } = spec;
   // Of a service that scales by load, the state has only the maximum.
   const isUnknown = was !== undefined && declaration === undefined;
   const before = isUnknown ? undefined : known;
   const replicas = policy ? Math.min(Math.max(before ?? 0, policy.minReplicas), most) : most;
   const change = replicas - (before ?? replicas);
-  const isSamePolicy = was === text && (!policy || (declaration?.scale?.declared ?? known ?? most) === most);
+  const isSamePolicy =
+    isSame(was, policy) && (!policy || (declaration?.scale?.declared ?? known ?? most) === most);
   const reasons = [
     change !== 0 && `from ${before} to ${plural(replicas, "replica")}`,
     isByHand(declaration) &&

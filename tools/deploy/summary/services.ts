@@ -1,19 +1,21 @@
-import { IMAGE_VOLUMES_PATH, type TaskInfo } from "../../../lib/contracts/definition-format";
+import { IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
 import { HOLD_SEC } from "../../../lib/contracts/lifecycle-format";
+import { type TaskVersion, versionOf } from "../../../lib/contracts/task-spec";
 import type { ClusterSummary } from "../../stacks/cluster-summary";
 import { byName, type Change, isTainted, stopsTasks, triggersOf } from "./changes";
-import { type Comparison, newVolumeHost, withMasters, withPull, withState } from "./comparison";
+import { type Comparison, newVolumeHost, withMasters, withState, compare } from "./comparison";
 import type { Declaration } from "./declarations";
 import { arrival } from "./moves";
-import { keepsWebRoutes } from "./routes";
+import { hasOtherRouting, keepsWebRoutes } from "./routes";
 import { firstReplicas, scalingOf } from "./scales";
-import { imageOf, labelOf } from "./settings";
+import { recordedSpecs } from "./specs";
 import type { ServiceAction, ServiceItem } from "./summary";
 import {
   addressesOf,
   changedTriggers,
   isInstalled,
   isRenamed,
+  type Leaving,
   type Task,
   type Tasks,
   whyChecked,
@@ -30,8 +32,8 @@ export interface PlanContext {
 /** The effect of a plan on a service. */
 export interface ServiceChange {
   readonly item: ServiceItem;
-  /** The definition of its tasks that end, or may end, as far as that is known; undefined if none does. */
-  readonly ending?: Partial<TaskInfo>;
+  /** The version of its tasks that end, or may end, as far as that is known; undefined if none does. */
+  readonly ending?: TaskVersion;
 }
 
 interface Effect {
@@ -49,15 +51,10 @@ type Effects = Map<Task, Effect | undefined>;
 
 /** Finds what a plan does to each service. */
 export function serviceChanges(tasks: Tasks, surroundings: PlanContext): ServiceChange[] {
-  const images = new Map(
-    surroundings.changes
-      .map(triggersOf)
-      .flatMap(([old, now]) => (old.image && now.image ? [[now.image, old.image]] : [])),
-  );
   const staying = tasks.services.filter(({ resource }) => resource.after !== undefined);
   const effects: Effects = new Map(
     staying.map((service) => {
-      const own = isInstalled(service) ? effectOf(service, tasks, images) : repetition(service, tasks);
+      const own = isInstalled(service) ? effectOf(service, tasks) : repetition(service, tasks);
       return [service, withOutage(own, outageOf(service, surroundings))];
     }),
   );
@@ -68,7 +65,7 @@ export function serviceChanges(tasks: Tasks, surroundings: PlanContext): Service
   return [...changes, ...stopped(tasks)].sort((one, other) => byName(one.item, other.item));
 }
 
-function changeOf({ name, resource, definition }: Task, effect: Effect, tasks: Tasks): ServiceChange {
+function changeOf({ name, resource, old, spec }: Task, effect: Effect, tasks: Tasks): ServiceChange {
   const { action, reasons, outcome, hasDowntime, grows } = effect;
   const { cluster } = resource;
   const detail = [reasons.join(", "), outcome].filter(Boolean).join("; ");
@@ -76,12 +73,12 @@ function changeOf({ name, resource, definition }: Task, effect: Effect, tasks: T
   const ends = action.endsWith("restart") || (action === "scale" && !grows);
   return {
     item: { name, cluster, action, detail, hasDowntime, addresses },
-    ending: ends ? (tasks.declaredOn(cluster)?.get(name)?.definition ?? definition.info) : undefined,
+    ending: ends ? (tasks.declaredOn(cluster)?.get(name)?.spec ?? recordedSpecs(old)[0] ?? spec) : undefined,
   };
 }
 
 function stopped(tasks: Tasks): ServiceChange[] {
-  return tasks.leaving.flatMap(({ name, teardown, isJob, nextStack, former = [] }): ServiceChange[] => {
+  return tasks.leaving.flatMap(({ name, teardown, isJob, spec, nextStack, former = [] }): ServiceChange[] => {
     if (isJob) return [];
     const { cluster } = teardown;
     const ofCluster = tasks.services.filter((one) => one.resource.cluster === cluster);
@@ -95,26 +92,20 @@ function stopped(tasks: Tasks): ServiceChange[] {
       const detail = `moves to the stack ${nextStack}; keeps running`;
       return [{ item: { ...item, action: "forget", detail } }];
     }
-    const successor = ofCluster.find((one) => isRenamed(one, tasks) && formerName(one, tasks) === name);
+    const successor = ofCluster.find((one) => isRenamed(one, tasks) && formerOf(one, tasks)?.name === name);
     const detail = successor === undefined ? "" : `renamed to ${successor.name}`;
-    const ending = tasks.declaredOn(cluster)?.get(name)?.definition ?? (own ?? successor)?.definition.info;
+    const ending = spec ?? (own ?? successor)?.spec;
     return [{ item: { ...item, action: "stop", detail }, ending }];
   });
 }
 
-/** The state does not have the name that a construct had. It is one of those that go, so it is known if only one of them fits. */
-function formerName({ resource: { cluster }, definition }: Task, tasks: Tasks): string | undefined {
-  const all = tasks.leaving.filter(
-    (one) => !one.isJob && one.nextStack === undefined && one.teardown.cluster === cluster,
-  );
-  const isAlike = ({ name }: (typeof all)[number]) =>
-    imageOf(tasks.declaredOn(cluster)?.get(name)?.definition) === imageOf(definition.info);
-  const fitting = all.length === 1 ? all : all.filter(isAlike);
-  return fitting.length === 1 ? fitting[0]?.name : undefined;
+/** The service that goes, and whose construct now declares this one. */
+function formerOf({ resource }: Task, { leaving }: Tasks): Leaving | undefined {
+  const [old] = recordedSpecs(resource);
+  return leaving.find((one) => one.name === old?.name && one.teardown.cluster === resource.cluster);
 }
 
-/** @param images the deployed names of images from folders, by their new ones */
-function effectOf(service: Task, tasks: Tasks, images: ReadonlyMap<string, string>): Effect {
+function effectOf(service: Task, tasks: Tasks): Effect {
   const { name, resource } = service;
   const declarations = tasks.declaredOn(resource.cluster);
   const declaration = declarations?.get(name);
@@ -131,9 +122,7 @@ function effectOf(service: Task, tasks: Tasks, images: ReadonlyMap<string, strin
       reasons: [firstReplicas(service)],
       outcome: "it is missing on the cluster",
     };
-  const comparison = declaration
-    ? withMasters(service, declaration, tasks)
-    : withPull(service, withState(service, tasks, images), tasks);
+  const comparison = declaration ? withMasters(service, declaration, tasks) : withState(service, tasks);
   const effect = update(service, comparison, arrival(declaration, teardown), declaration);
   if (!declaration?.isPaused) return effect;
   const reasons = changesIn(effect);
@@ -157,9 +146,9 @@ function repetition(service: Task, tasks: Tasks): Effect | undefined {
 }
 
 /** No line of the program shows that the service gets a volume. */
-function keptImageData({ definition: { info } }: Task): string | undefined {
-  const store = info?.container?.volumes?.find((one) => one.container_path === IMAGE_VOLUMES_PATH);
-  return store && `keeps its image's VOLUME in ${store.host_path?.split("/").at(-2)}/${store.sub_path}`;
+function keptImageData({ spec }: Task): string | undefined {
+  const store = spec.volumes?.find(({ path }) => path === IMAGE_VOLUMES_PATH);
+  return store && `keeps its image's VOLUME in ${store.folder.split("/").at(-1)}/${store.subPath}`;
 }
 
 /** Terraform stops the services that go before it starts any. */
@@ -167,11 +156,10 @@ function start(service: Task, tasks: Tasks): Effect {
   const replicas = firstReplicas(service);
   if (!isRenamed(service, tasks))
     return { action: "start", reasons: [replicas], outcome: keptImageData(service) };
-  const former = formerName(service, tasks);
-  const declaration =
-    former === undefined ? undefined : tasks.declaredOn(service.resource.cluster)?.get(former);
-  const changes =
-    declaration && withMasters(service, { ...declaration, hash: undefined, isUpdating: false }, tasks);
+  const former = formerOf(service, tasks)?.name;
+  const [before, after] = recordedSpecs(service.resource);
+  const redaction = { sensitive: tasks.sensitive, knowsOld: true };
+  const changes = before && after && compare(versionOf(before), versionOf(after), redaction);
   return {
     action: "start",
     reasons: [
@@ -184,25 +172,24 @@ function start(service: Task, tasks: Tasks): Effect {
   };
 }
 
-/** The launcher restarts only replicas whose own definition has changed. */
+/** The launcher restarts only replicas whose version has changed. */
 function update(
   task: Task,
   { differs, reasons, replicas: before }: Comparison,
   moves: readonly string[],
   declaration: Declaration | undefined,
 ): Effect {
-  const { resource, old, definition } = task;
+  const { resource, old, spec } = task;
   const { replicas, reasons: scaling, change } = scalingOf(task, before, declaration);
   if (differs !== "no") {
     const common = {
       action: differs === "yes" ? "restart" : "may-restart",
       reasons: [...moves, ...reasons, ...scaling],
     } as const;
-    if (labelOf(definition.info, "update") !== "STOP_FIRST")
-      return { ...common, outcome: "rolling", hasDowntime: false };
+    if (spec.updateStrategy !== "STOP_FIRST") return { ...common, outcome: "rolling", hasDowntime: false };
     if (replicas > 1) return { ...common, outcome: "rolling, each replica stops first", hasDowntime: false };
     // A move stops the service, and routers hold no requests for a stopped one.
-    const staysOnHost = newVolumeHost(declaration?.definition, definition.info) === undefined;
+    const staysOnHost = newVolumeHost(declaration?.spec ?? recordedSpecs(old)[0], spec) === undefined;
     const outcome =
       staysOnHost && keepsWebRoutes(task, declaration)
         ? `not rolling, but the routers hold its web requests for up to ${HOLD_SEC} s`
@@ -219,7 +206,7 @@ function update(
   if (scaling.length > 0)
     return { action: "check", reasons: [...moves, ...scaling], outcome: "running tasks continue" };
   const changed = old === undefined ? [] : changedTriggers(old, resource);
-  const why = changed.some((name) => name.startsWith("route")) ? "new routes" : whyChecked(changed);
+  const why = hasOtherRouting(task) ? "new routes" : whyChecked(changed);
   return {
     action: "check",
     reasons: moves.length > 0 ? moves : [isTainted(resource) ? "its last deploy did not finish" : why],
@@ -227,8 +214,11 @@ function update(
   };
 }
 
-/** The change of a machine that takes a service down, whatever happens to its definition. */
-function outageOf({ name, resource, old }: Task, { clusters, volumes }: PlanContext): string | undefined {
+/** The change of a machine that takes a service down, whatever happens to its spec. */
+function outageOf(
+  { name, resource, old, spec }: Task,
+  { clusters, volumes }: PlanContext,
+): string | undefined {
   const { cluster } = resource;
   const own = clusters.find((one) => one.name === cluster)?.tasks.find((task) => task.name === name)?.volumes;
   const awaited = volumes.find(
@@ -239,8 +229,8 @@ function outageOf({ name, resource, old }: Task, { clusters, volumes }: PlanCont
   if (old === undefined) return undefined;
   const [before] = triggersOf(old);
   const changed = changedTriggers(old, resource);
-  // With another definition, it may have another volume on another host.
-  if (changed.includes("volume_host") && !changed.includes("definition"))
+  const keepsVolume = recordedSpecs(old)[0]?.volumes?.[0]?.resource === spec.volumes?.[0]?.resource;
+  if (changed.includes("volume_host") && keepsVolume)
     return "down while the host of its volume is set up again";
   if (changed.includes("master_1") && !("master_2" in before))
     return "the only master is new, so it is down until it starts again";

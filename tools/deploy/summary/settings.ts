@@ -1,4 +1,4 @@
-/** Turns definitions and routes back into the properties that a program has set. */
+/** Lists the settings of a spec by the names that a plan gives them. */
 import {
   type ContainerSpec,
   type Init,
@@ -8,15 +8,14 @@ import {
 } from "../../../lib/contracts/container-spec";
 import type { Routes } from "../../../lib/contracts/declaration-format";
 import { REPLICAS_PREFIX } from "../../../lib/contracts/container-format";
-import { ENDLESS_FAILURES } from "../../../lib/contracts/lifecycle-format";
+import { FILE_PREFIX } from "../../../lib/contracts/definition-format";
 import {
-  FOLLOWS_PREFIX,
-  LABEL_PREFIX,
-  type Mount,
-  type TaskInfo,
-  VALUES_MARK,
-  type Variable,
-} from "../../../lib/contracts/definition-format";
+  type CheckSpec,
+  concurrentResources,
+  type RestartLimit,
+  type TaskVersion,
+  type VolumeSpec,
+} from "../../../lib/contracts/task-spec";
 
 export type { Routes };
 
@@ -35,7 +34,7 @@ export type Settings = ReadonlyMap<string, { readonly kind: Kind; readonly value
 /** A property without a value is left out. */
 type Entry = readonly [name: string, kind: Kind, value: string | number | undefined];
 
-/** Stands for the values of a service from a Compose file. They share one hash, so a plan cannot tell which has changed. */
+/** Stands for the values of a task's secrets, and of the variables of a Compose service. They share one hash, so a plan cannot tell which has changed. */
 export const SECRET_VALUES = "the value of a variable or a secret";
 
 /** Stands for the settings with which the container of a Compose service behaves as in Docker. */
@@ -44,32 +43,63 @@ const CONTAINER = "Docker-like container";
 /** The values of the key `init` in a Compose file. */
 const INITS: Readonly<Record<Init, string>> = { follows: "default", stays: "true", none: "false" };
 
-/** The value of one of our labels. */
-export function labelOf(info: Partial<TaskInfo> | undefined, name: string): string | undefined {
-  return info?.labels?.labels.find(({ key }) => key === `${LABEL_PREFIX}${name}`)?.value;
-}
-
-/** The image of a definition; empty if it has none. */
-export function imageOf(info: Partial<TaskInfo> | undefined): string {
-  return info?.container?.mesos?.image.docker.name ?? "";
-}
-
-/** The properties of a service or a job. What the launcher adds to a definition is left out. */
-export function settingsOf(info: Partial<TaskInfo>): Settings {
-  const { name, container, kill_policy: kill, labels, command } = info;
-  const grace = (kill as { grace_period?: { nanoseconds: number } } | undefined)?.grace_period;
-  const variables = command?.environment?.variables ?? [];
+/** The settings whose change restarts a task. What follows from others is left out. */
+export function settingsOf(spec: TaskVersion): Settings {
+  const { shellCommand, command, args, served, job, container = {} } = spec;
+  const listed = (...lists: (readonly (number | string)[] | undefined)[]) =>
+    lists.flatMap((list) => list ?? []).join(" ") || undefined;
+  const udp = served?.udp.map((port) => `${port}/udp`);
+  const each = <Value>(
+    record: Readonly<Record<string, Value>> = {},
+    entry: (key: string, value: Value) => Entry,
+  ) => Object.entries(record).map(([key, value]) => entry(key, value));
   return settings([
-    ["image", "name", imageOf(info)],
-    ...(container?.volumes ?? []).map((mount) => member(mountText(mount))),
-    ...sizes(info),
-    ...program(info),
-    ...variables.flatMap(variableEntries),
-    ...containerEntries(info.container_spec ?? {}),
-    ...healthCheck(info),
-    ["killGraceSec", "number", grace && grace.nanoseconds / 1e9],
-    ["localHostName", "name", container?.hostname === name ? undefined : container?.hostname],
-    ...(labels?.labels ?? []).flatMap(({ key, value }) => labelEntries(key, value)),
+    ["image", "name", spec.image],
+    ...(spec.volumes ?? []).map((volume) => member(volumeText(volume))),
+    ["cpus", "number", spec.cpus],
+    ["memoryMiB", "number", spec.memoryMiB],
+    ["memoryLimitMiB", "number", spec.memoryLimitMiB],
+    ["agentGroup", "name", spec.agentGroup],
+    member("spread", spec.spread === true),
+    ["hostPorts", "number", listed(spec.hostPorts)],
+    ["ports", "number", listed(spec.ports, udp)],
+    ["shellCommand", "text", shellCommand],
+    ["command", "text", command?.join(" ")],
+    ["args", "text", args?.join(" ")],
+    ...each(
+      spec.environment,
+      (name, value) => fileEntry(name, value) ?? [`environment.${name}`, "text", value],
+    ),
+    ...each(spec.secrets, (name, source) => {
+      const value = Object.values(source).join(" ");
+      return fileEntry(name, value) ?? [`secrets.${name}`, "hidden", value];
+    }),
+    ...containerEntries(container),
+    ...(spec.healthCheck ? checkEntries(spec.healthCheck) : []),
+    ["killGraceSec", "number", spec.killGraceSec],
+    ["localHostName", "name", spec.localHostName],
+    ...each(spec.labels, (key, value) => [`labels.${key}`, "text", value]),
+    ["restart policy", "name", spec.restart === undefined ? undefined : restartText(spec.restart)],
+    ["uploaded files", "hidden", spec.uploads],
+    ...each(spec.follows, (name, hash) => [`${name} (restartWith)`, "hidden", hash]),
+    ["updateStrategy", "name", spec.updateStrategy],
+    ["secretsVersion", "hidden", spec.secretsVersion],
+    [SECRET_VALUES, "hidden", spec.secretsHash],
+    ["application", "name", spec.application],
+    ["aliases", "name", listed(spec.aliases?.filter((alias) => !alias.startsWith(REPLICAS_PREFIX)))],
+    member("allowConcurrentWriters", concurrentResources(spec).length > 0),
+    [
+      "routed ports",
+      "number",
+      served &&
+        listed(
+          served.http,
+          served.tcp.map((port) => `${port}/tcp`),
+          udp,
+        ),
+    ],
+    ["routed ports: drainSec", "number", served?.drainSec],
+    ...Object.entries(job ?? {}).map(([name, value]): Entry => [name, "name", value as string | number]),
   ]);
 }
 
@@ -105,48 +135,27 @@ function settings(entries: readonly Entry[]): Settings {
   );
 }
 
-function member(name: string): Entry {
-  return [name, "member", ""];
+function member(name: string, isPresent = true): Entry {
+  return [name, "member", isPresent ? "" : undefined];
 }
 
-function mountText({ host_path: folder, sub_path: subPath, container_path: path, mode }: Mount): string {
-  const volume = [folder?.split("/").at(-2), subPath].filter(Boolean).join("/");
-  return `volume ${volume} at ${path}${mode === "RO" ? " (read-only)" : ""}`;
+function volumeText({ folder, subPath, path, isReadOnly }: VolumeSpec): string {
+  const volume = [folder.split("/").at(-1), subPath].filter(Boolean).join("/");
+  return `volume ${volume} at ${path}${isReadOnly ? " (read-only)" : ""}`;
 }
 
-function sizes({ resources = [], limits, discovery }: Partial<TaskInfo>): Entry[] {
-  const { ports } = (discovery ?? {}) as { ports?: { ports?: { number: number; protocol: string }[] } };
-  const listens = ports?.ports?.map(({ number, protocol }) => `${number}${protocol === "udp" ? "/udp" : ""}`);
-  return [
-    ...resources.flatMap((resource): Entry[] => {
-      const { name } = resource;
-      if (name === "spread") return [member(name)];
-      if (name.startsWith("group-")) return [["agentGroup", "name", name.slice("group-".length)]];
-      if (resource.type === "RANGES")
-        return [["hostPorts", "number", resource.ranges.range.map(({ begin }) => begin).join(" ")]];
-      if (name !== "cpus" && name !== "mem") return [];
-      return [[name === "mem" ? "memoryMiB" : name, "number", resource.scalar.value]];
-    }),
-    ["memoryLimitMiB", "number", limits?.mem.value],
-    ["ports", "number", listens?.join(" ") || undefined],
-  ];
+/** The entry of a variable or a secret that has the content of a file. */
+function fileEntry(name: string, value: string): Entry | undefined {
+  return name.startsWith(FILE_PREFIX)
+    ? [`files (number ${name.slice(FILE_PREFIX.length)})`, "hidden", value]
+    : undefined;
 }
 
-function program({ command }: Partial<TaskInfo>): Entry[] {
-  if (command?.shell) return [["shellCommand", "text", command.value]];
-  return [[command?.value === undefined ? "args" : "command", "text", command?.arguments?.join(" ")]];
+function restartText(limit: RestartLimit): string {
+  if (limit === "if-served") return "once it has served";
+  return limit === "unlimited" ? "without a limit" : `with at most ${limit} retries`;
 }
 
-function variableEntries({ name, value, type, secret }: Variable): Entry[] {
-  const stored = secret?.type === "REFERENCE" ? JSON.stringify(secret.reference) : "";
-  // It has the content of a file.
-  if (name.startsWith("file "))
-    return [[`files (number ${name.slice("file ".length)})`, "hidden", value ?? stored]];
-  if (type === "SECRET") return [[`secrets.${name}`, "hidden", stored]];
-  return [[`environment.${name}`, "text", value]];
-}
-
-/** It leaves out what follows from other properties. */
 function containerEntries(spec: ContainerSpec): Entry[] {
   const { init, imageVolumes, extraHosts = {}, ulimits = {} } = spec;
   const limit = (value: number) => (value === UNLIMITED ? "unlimited" : value);
@@ -188,95 +197,20 @@ function mountEntries(step: MountStep): Entry[] {
   return [member(`tmpfs ${step.path} (${tmpfsOptions(step).join()})`)];
 }
 
-/** The fields of Mesos' `HealthCheck`, by the options that set them. */
-const CHECK_OPTIONS = {
-  intervalSec: "interval_seconds",
-  timeoutSec: "timeout_seconds",
-  graceSec: "grace_period_seconds",
-  consecutiveFailures: "consecutive_failures",
-} as const;
-
-interface HealthCheck extends Partial<Record<(typeof CHECK_OPTIONS)[keyof typeof CHECK_OPTIONS], number>> {
-  readonly http?: { readonly port: number; readonly path: string };
-  readonly tcp?: { readonly port: number };
-  readonly command?: { readonly value: string; readonly arguments?: readonly string[] };
-}
-
-function healthCheck({ health_check: given }: Partial<TaskInfo>): Entry[] {
-  if (given === undefined) return [];
-  const check = given as HealthCheck;
-  const { http, tcp, command } = check;
-  // The first two words are the agent's own.
-  const words = command?.arguments?.slice(2).join(" ") ?? command?.value;
-  const question = http
-    ? `http ${http.port} ${http.path}`
-    : tcp
-      ? `tcp ${tcp.port}`
-      : words || "of the image";
+function checkEntries(check: CheckSpec): Entry[] {
   return [
-    ["healthCheck", command ? "text" : "name", question],
-    ...Object.entries(CHECK_OPTIONS).map(([name, field]): Entry => [
-      `healthCheck: ${name}`,
-      "number",
-      check[field] === ENDLESS_FAILURES ? "unlimited" : check[field],
-    ]),
+    ["healthCheck", "port" in check ? "name" : "text", questionText(check)],
+    ["healthCheck: intervalSec", "number", check.intervalSec],
+    ["healthCheck: timeoutSec", "number", check.timeoutSec],
+    ["healthCheck: graceSec", "number", check.graceSec],
+    ["healthCheck: consecutiveFailures", "number", check.consecutiveFailures ?? "unlimited"],
+    ["healthCheck: failures until unhealthy", "number", check.unhealthyAfter],
   ];
 }
 
-function labelEntries(key: string, value: string): Entry[] {
-  if (!key.startsWith(LABEL_PREFIX)) return [[`labels.${key}`, "text", value]];
-  if (key.startsWith(FOLLOWS_PREFIX))
-    return [[`${key.slice(FOLLOWS_PREFIX.length)} (restartWith)`, "hidden", value]];
-  const words = value.split(" ");
-  const rest = (from: number) => words.slice(from).join(" ") || undefined;
-  switch (key.slice(LABEL_PREFIX.length)) {
-    case "update":
-      return [["updateStrategy", "name", value]];
-    case "restart":
-      return [
-        [
-          "restart policy",
-          "name",
-          value === "unlimited" ? "without a limit" : `with at most ${value} retries`,
-        ],
-      ];
-    case "retries":
-      return [["healthCheck: failures until unhealthy", "number", value]];
-    case "secrets": {
-      const [given, hash] = value.split(VALUES_MARK);
-      return [
-        ["secretsVersion", "hidden", hash === undefined ? given : given || undefined],
-        [SECRET_VALUES, "hidden", hash],
-      ];
-    }
-    case "uploads":
-      return [["uploaded files", "hidden", value]];
-    case "concurrent":
-      return [member("allowConcurrentWriters")];
-    case "names":
-      return [
-        ["application", "name", words[0]],
-        ["aliases", "name", ownAliases(words.slice(1))],
-      ];
-    case "routes":
-      return [
-        ["routed ports", "number", rest(1)],
-        ["routed ports: drainSec", "number", words[0]],
-      ];
-    case "job":
-      return [
-        ...["tries", "timeLimitSec", "startTimeoutSec", "timeZone"].map((name, at): Entry => [
-          name,
-          "name",
-          words[at],
-        ]),
-        ["schedule", "name", rest(4)],
-      ];
-    default:
-      return [];
-  }
-}
-
-function ownAliases(aliases: readonly string[]): string | undefined {
-  return aliases.filter((alias) => !alias.startsWith(REPLICAS_PREFIX)).join(" ") || undefined;
+function questionText(check: CheckSpec): string {
+  if (check.kind === "http") return `http ${check.port} ${check.path}`;
+  if (check.kind === "tcp") return `tcp ${check.port}`;
+  if (check.kind === "image") return "of the image";
+  return check.kind === "shell" ? check.command : check.words.join(" ");
 }

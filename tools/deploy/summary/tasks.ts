@@ -1,21 +1,24 @@
 /** Finds the resources of services and jobs in a plan. */
 import type { Amendment } from "../../../lib/contracts/amendment-format";
 import type { InstalledTask } from "../../../lib/contracts/resource-metadata";
+import { SPEC_TRIGGER, VALUE_PREFIX } from "../../../lib/contracts/spec-record";
+import { type TaskSpec, type TaskVersion, versionOf } from "../../../lib/contracts/task-spec";
 import type { ClusterSummary } from "../../stacks/cluster-summary";
-import { type Change, inputOf, scriptCall, type Texts, triggersOf, uploadOf } from "./changes";
-import { type Definition, readDefinition, replicasByHash } from "./definitions";
+import { type Change, inputOf, type Texts, triggersOf } from "./changes";
 import type { Answers, Declarations } from "./declarations";
 import { declaredElsewhere, formerResources, isDestroy, otherOwners } from "./moves";
+import { recordedSpecs, specIn } from "./specs";
 import type { Pull } from "./summary";
 
 /** A service or a job that the code declares. */
 export interface Task {
   readonly name: string;
-  readonly definition: Definition;
+  /** Its Terraform values may be sensitive, or `UNKNOWN`. */
+  readonly spec: TaskSpec;
   readonly amendment: Amendment;
   /** The resource that installs it, from `lib/mesos/workloads/mesos-task.ts` or `lib/mesos/workloads/jobs/install-job.ts`. */
   readonly resource: Change;
-  /** The resource in whose triggers the state has its last definition. That may have another construct id. */
+  /** The resource in whose triggers the state has its last spec. That may have another construct id. */
   readonly old?: Change;
 }
 
@@ -32,6 +35,8 @@ export interface Leaving {
   readonly name: string;
   readonly teardown: Change;
   readonly isJob: boolean;
+  /** Its last version, if the masters or the state have it. */
+  readonly spec?: TaskVersion;
   /** The stack that has it afterwards. */
   readonly nextStack?: string;
   /** Of one that moves: its resources that are no longer in the code. */
@@ -48,7 +53,7 @@ export interface Tasks {
   readonly leaving: readonly Leaving[];
   /** The services and jobs on the masters of a cluster; undefined if they are not known. */
   readonly declaredOn: (cluster: string | undefined) => Declarations | undefined;
-  /** The sensitive values in definitions and routes, before and after the deploy. */
+  /** The sensitive values in specs, before and after the deploy. */
   readonly sensitive: readonly string[];
   readonly pulls?: readonly Pull[];
 }
@@ -56,7 +61,7 @@ export interface Tasks {
 /** Finds the services and jobs of a plan. */
 export function tasksOf(
   changes: readonly Change[],
-  clusters: readonly ClusterSummary[],
+  _clusters: readonly ClusterSummary[],
   answers: Answers,
 ): Tasks {
   const { services, jobs } = declaredIn(changes);
@@ -66,32 +71,28 @@ export function tasksOf(
   });
   const byName = new Map(teardowns.map(({ name, teardown }) => [`${teardown.cluster}/${name}`, teardown]));
   const teardownOf: Tasks["teardownOf"] = (name, cluster) => byName.get(`${cluster}/${name}`);
-  const declared = new Set([...services, ...clusters.flatMap(({ tasks }) => tasks)].map(({ name }) => name));
-  // A name that the code no longer has does not show its kind. But it is no service if none is removed or renamed.
-  const losesService =
-    changes.some((one) => one.block === undefined && isService(one)) ||
-    services.some((one) => isRenamed(one, { teardownOf }));
+  const recorded = new Map(
+    changes.flatMap((resource) => {
+      const [spec] = resource.action === undefined ? [] : recordedSpecs(resource);
+      return spec === undefined ? [] : [[spec.name, { spec, resource }] as const];
+    }),
+  );
   const leaving = ({ name, teardown }: (typeof teardowns)[number]): Leaving => {
     const [known, elsewhere] = [answers.get(teardown.cluster)?.get(name), declaredElsewhere(name, teardown)];
-    const seemsJob = jobs.some((job) => job.name === name) || (!declared.has(name) && !losesService);
-    const isJob = known ? known.isJob === true : (elsewhere?.isJob ?? seemsJob);
+    const old = recorded.get(name);
+    const wasJob = old ? old.spec.job !== undefined : jobs.some((job) => job.name === name);
+    const isJob = known ? known.isJob === true : wasJob;
     const owner = otherOwners(known, teardown).find(({ hasLeft }) => !hasLeft);
     const successor = elsewhere?.isJob === isJob && !isDestroy(changes) ? elsewhere : undefined;
-    return { name, teardown, isJob, nextStack: (owner ?? successor)?.stack };
-  };
-  const withFormer = (one: Leaving, _: number, all: readonly Leaving[]): Leaving => {
-    if (one.nextStack === undefined) return one;
-    const isOnly = all.filter(({ isJob }) => isJob === one.isJob).length === 1;
-    return { ...one, former: formerResources(changes, { ...one, isOnly }) };
+    const nextStack = (owner ?? successor)?.stack;
+    const former = nextStack === undefined ? undefined : formerResources(changes, old?.resource);
+    return { name, teardown, isJob, spec: known?.spec ?? old?.spec, nextStack, former };
   };
   return {
     services,
     jobs,
     teardownOf,
-    leaving: teardowns
-      .filter(({ teardown }) => teardown.action === "destroy")
-      .map(leaving)
-      .map(withFormer),
+    leaving: teardowns.filter(({ teardown }) => teardown.action === "destroy").map(leaving),
     declaredOn: (cluster) => answers.get(cluster),
     sensitive: changes.flatMap(sensitiveValues),
   };
@@ -99,19 +100,21 @@ export function tasksOf(
 
 function declaredIn(changes: readonly Change[]): Pick<Tasks, "services" | "jobs"> {
   const named = new Map(changes.map((one) => [one.name, one]));
-  const going = changes.filter((one) => one.action !== undefined && isService(one));
-  const read = (resource: Change, { name, amendment }: InstalledTask, values: Change = resource): Task => {
-    const { environment = {} } = scriptCall(resource, "(?:start-service|deploy-job)") ?? {};
-    const upload = environment.DEFINITIONS || uploadOf(resource, ".json");
+  const going = changes.filter((one) => one.action !== undefined && "repair" in triggersOf(one)[0]);
+  const oldNames = new Map(going.map((one) => [one, recordedSpecs(one)[0]?.name]));
+  const read = (resource: Change, { name, spec, amendment }: InstalledTask, values = resource): Task => {
     const [before, after] = triggersOf(values);
-    const definition = readDefinition(upload ?? "", values.after === undefined ? before : after);
-    return { name, definition, resource, amendment };
+    return { name, resource, amendment, spec: specIn(spec, values.after ? after : before) as TaskSpec };
   };
   const services = changes.flatMap((resource) => {
     const { installs } = resource.metadata;
     if (installs === undefined || installs.isJob) return [];
-    const service = read(resource, installs);
-    return { ...service, old: oldResource(service, going) };
+    // It may have had another construct id. Another cluster may have a service of the same name.
+    const same = going.filter((one) => oldNames.get(one) === installs.name);
+    const other =
+      same.find((one) => one.cluster === resource.cluster) ?? same.find((one) => one.block === undefined);
+    const own = resource.before && resource;
+    return { ...read(resource, installs), old: resource.action === undefined ? own : (other ?? own) };
   });
   const jobs = changes.flatMap((resource) => {
     const { installs } = resource.metadata;
@@ -119,24 +122,9 @@ function declaredIn(changes: readonly Change[]): Pick<Tasks, "services" | "jobs"
     const [version, run, check] = ["Version", "Run", "Check"].map((id) =>
       named.get(resource.name.replace(/Resource$/, id)),
     );
-    return {
-      ...read(resource, installs, version),
-      version,
-      run,
-      check,
-      old: version?.before && version,
-    };
+    return { ...read(resource, installs, version), version, run, check, old: version?.before && version };
   });
   return { services, jobs };
-}
-
-/** The definition has the service's name, so its hash finds the resource that it had under another construct id. */
-function oldResource({ resource, definition }: Task, going: readonly Change[]): Change | undefined {
-  const own = resource.before && resource;
-  const others = going.filter((one) => one !== resource);
-  if (others.length === 0 || !changedTriggers(resource).includes("definition")) return own;
-  const hashes = replicasByHash(definition.text);
-  return others.find((one) => hashes.has(triggersOf(one)[0].definition)) ?? own;
 }
 
 /** Name of the service or job that a resource stops when it is destroyed. */
@@ -145,16 +133,11 @@ export function stoppedBy({ type, before, after }: Change): string | undefined {
   return type === "terraform_data" && name && root ? name : undefined;
 }
 
-function isService(change: Change): boolean {
-  const [before] = triggersOf(change);
-  return "definition" in before && "repair" in before;
-}
-
 function sensitiveValues(change: Change): string[] {
   const shown = [change.before, change.after].map((values) => (values?.triggers ?? {}) as Texts);
   return triggersOf(change).flatMap((triggers, side) =>
     Object.entries(triggers).flatMap(([name, value]) =>
-      value && /value_\d+$/.test(name) && value !== shown[side]?.[name] ? value : [],
+      value && name.startsWith(VALUE_PREFIX) && value !== shown[side]?.[name] ? value : [],
     ),
   );
 }
@@ -175,7 +158,16 @@ export function changedTriggers(before: Change, after: Change = before): string[
   return Object.keys({ ...old, ...now }).filter((name) => name !== "generation" && old[name] !== now[name]);
 }
 
-/** Why something is installed again although its definition is the same. */
+/** Whether the program gives a task another version, or another number of replicas. Terraform values do not count. */
+export function hasOtherSpec(before: Change, after: Change = before): boolean {
+  const [old, now] = [triggersOf(before)[0], triggersOf(after)[1]].map((triggers) => {
+    const spec = specIn(triggers[SPEC_TRIGGER], {});
+    return spec && JSON.stringify([versionOf(spec), spec.replicas]);
+  });
+  return now !== undefined && old !== now;
+}
+
+/** Why something is installed again although its spec is the same. */
 export function whyChecked(changed: readonly string[]): string {
   if (changed.includes("repair")) return "repair";
   return changed.some((name) => name.startsWith("master_")) ? "new master" : "installed again";

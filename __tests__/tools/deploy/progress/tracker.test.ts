@@ -75,9 +75,9 @@ describe("the progress of an apply", () => {
     ["sending it to the masters", { master_2: "i-2" }, {}],
     ["sending it to the masters", {}, { master_2: true }],
     ["checking", { repair: "1" }, {}],
-    ["starting", { master_2: "i-2", definition: "b" }, {}],
+    ["starting", { master_2: "i-2", spec: "b" }, {}],
   ])("shows a live service as %j after the change %j", (step, changed, unknown) => {
-    const triggers = { definition: "a", master_1: "i-1", repair: "" };
+    const triggers = { spec: "a", master_1: "i-1", repair: "" };
     const values = {
       before: { triggers },
       after: { triggers: { ...triggers, ...changed } },

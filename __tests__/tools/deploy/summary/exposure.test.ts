@@ -1,4 +1,4 @@
-import { UNKNOWN } from "../../../../tools/deploy/summary/definitions";
+import { UNKNOWN } from "../../../../tools/deploy/summary/specs";
 import { differences } from "../../../../tools/deploy/summary/differences";
 import { type Routes, routeSettings } from "../../../../tools/deploy/summary/settings";
 

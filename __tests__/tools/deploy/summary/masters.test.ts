@@ -82,8 +82,8 @@ test.each<[Props, Props, string]>([
   ],
   [{}, { tmpfs: [{ path: "/tmp" }] }, "adds tmpfs /tmp (mode=1777)"],
   [
-    { environment: { A: "1", B: "2" } },
-    { environment: { B: "2", A: "1" } },
+    { healthCheck: HealthCheck.exec(["a", "b"]) },
+    { healthCheck: HealthCheck.exec(["a b"]) },
     "only the order or format of its properties changes",
   ],
 ])("a restart names the changed property: %#", async (before, after, detail) => {
@@ -121,9 +121,6 @@ describe("no plan shows", () => {
     );
     expect(await text(secret("1"), secret("2"), {}, master)).toBe(
       "restart web: changes secretsVersion; rolling",
-    );
-    expect(await text(secret("#values:1"), secret("#values:2"), { variables: { a: ["hunter2", ""] } })).toBe(
-      "restart web: changes the value of a variable or a secret; rolling",
     );
   });
 
@@ -330,7 +327,7 @@ test("a change of a Compose service's container names no internal variable", asy
 test("--no-start names the changes of a stopped service", async () => {
   const after = web({ image: "nginx:1.28" });
   for (const { triggers = {} } of Object.values(after.resource?.null_resource ?? {}))
-    if ("definition" in (triggers as object)) Object.assign(triggers as object, { unstarted: "yes" });
+    if ("spec" in (triggers as object)) Object.assign(triggers as object, { unstarted: "yes" });
 
   expect(textOf(await planned(WEB, after))).toMatch(
     /install +web +image from nginx:1.27 to nginx:1.28; stays stopped/,
@@ -346,7 +343,9 @@ test("the newest declaration counts, if at least half of the masters answer", ()
 
 test("a plan says which information is missing if no master answers", () => {
   const plan = { ...planOf(WEB, web({ cpus: 1 })), answers: new Map([["demo", undefined]]) };
-  expect(textOf(plan)).toMatch(/new definition.*\n {2}Note +the masters of demo did not answer.*rollback/);
+  expect(textOf(plan)).toMatch(
+    /cpus from 0.2 to 1.*\n {2}Note +the masters of demo did not answer.*rollback/,
+  );
 });
 
 test("masters are asked only if tasks change, and never with forget", () => {

@@ -1,10 +1,11 @@
 import { writeScale } from "../../../../launcher/model/scale";
 import { MesosTask } from "../../../../lib/mesos/workloads/mesos-task";
-import { loadPolicyOf } from "../../../../lib/mesos/workloads/task-definitions/load-policy";
+import { serviceSpec } from "../../../../lib/mesos/workloads/task-definitions/task-spec";
 import type { MesosTaskProps } from "../../../../lib/mesos/workloads/task-properties/mesos-task-props";
 import { scaledByHand } from "../../../../tools/deploy/summary/scales";
 import { resourcesOf } from "../../../../tools/deploy/unfinished-moves";
 import { importedCluster } from "../../../support/stacks";
+import { testTask } from "../../../support/task-spec";
 import { itemsOf, planOf, synthesized } from "./plans";
 import { TestMaster } from "./test-master";
 
@@ -33,7 +34,7 @@ async function withThree(props: Props) {
       replicas: 1,
       at: 0,
       declared: autoscaling.maxReplicas,
-      policy: loadPolicyOf(autoscaling),
+      policy: serviceSpec(testTask(props)).autoscaling,
     });
   await master.command("scale-services", "1800000000", "web=3");
   return { template, answers: await master.answers() };

@@ -50,13 +50,13 @@ test.each<[Props, string, boolean]>([
   [{}, "rolling", false],
   [{ updateStrategy: UpdateStrategy.STOP_FIRST }, "not rolling, so it is down meanwhile", true],
   [{ updateStrategy: UpdateStrategy.STOP_FIRST, replicas: 2 }, "rolling, each replica stops first", false],
-])("a new definition restarts a service with %j", (props, how, hasDowntime) => {
+])("a new image restarts a service with %j", (props, how, hasDowntime) => {
   expect(summaryOf(planOf(web(props), web({ ...props, image: "nginx:1.28" }))).services).toMatchObject([
     {
       name: "web",
       cluster: "demo",
       action: "restart",
-      detail: `new definition, with nginx:1.28; ${how}`,
+      detail: `image from nginx:1.27 to nginx:1.28; ${how}`,
       hasDowntime,
     },
   ]);
@@ -127,6 +127,21 @@ test("a service starts again after its only master", () => {
   expect(summaryOf(planOf(on("i-1"), both)).services).toMatchObject([{ hasDowntime: true }]);
 });
 
+test("a service restarts if its state has no spec, as in an earlier format", () => {
+  const old = structuredClone(WEB);
+  for (const block of Object.values(old.resource?.null_resource ?? {})) {
+    const { spec, ...others } = block.triggers as Record<string, string>;
+    if (spec !== undefined) Object.assign(block, { triggers: { ...others, definition: "0123" } });
+  }
+  expect(summaryOf(planOf(old, WEB)).services).toMatchObject([{ name: "web", action: "restart" }]);
+  expect(services(old, undefined)).toEqual(["stop web"]);
+});
+
+test("the state names a changed text that it hides", () => {
+  const login = (PASSWORD: string) => web({ environment: { PASSWORD } });
+  expect(services(login("a"), login("b"))).toEqual(["restart web: changes environment.PASSWORD; rolling"]);
+});
+
 test("a service whose deploy has failed may restart", () => {
   expect(services(WEB, WEB, { tainted: /^null_resource\.Web/ })).toEqual([
     "may-restart web: its last deploy did not finish; rolling",
@@ -171,9 +186,9 @@ test("routes are added, changed and removed", () => {
   const at = (host: string) => web({ routes: [{ port: 80, host }] });
   const first = at("a.example.com");
   expect(itemsOf(planOf(WEB, first), "routes")).toEqual(["add web: a.example.com"]);
-  expect(itemsOf(planOf(first, WEB), "routes")).toEqual(["remove web"]);
+  expect(itemsOf(planOf(first, WEB), "routes")).toEqual(["remove web: removes a.example.com"]);
   const plan = planOf(first, at("b.example.com"));
-  expect(itemsOf(plan, "routes")).toEqual(["change web: b.example.com"]);
+  expect(itemsOf(plan, "routes")).toEqual(["change web: adds b.example.com, removes a.example.com"]);
   expect(itemsOf(plan, "services")).toEqual(["check web: new routes; running tasks continue"]);
 });
 
@@ -185,7 +200,9 @@ test("a published port shows its networks, and changing them restarts nothing", 
       new MesosTask(stack, "Mqtt", { cluster, taskName: "mqtt", image: "mqtt:1", publishedPorts });
     });
   const plan = planOf(openTo("192.0.2.0/24"), openTo("0.0.0.0/0"));
-  expect(itemsOf(plan, "routes")).toEqual(["change mqtt: tcp 1883 for 0.0.0.0/0"]);
+  expect(itemsOf(plan, "routes")).toEqual([
+    "change mqtt: opens tcp 1883 to EVERYONE (0.0.0.0/0) instead of 192.0.2.0/24",
+  ]);
   expect(itemsOf(plan, "services")).toEqual(["check mqtt: new routes; running tasks continue"]);
 });
 
@@ -200,7 +217,7 @@ test("a database without a volume loses its data in a restart, and its followers
   expect(textOf(planOf(shop("mongo:3"), shop("mongo:4")))).toBe(
     [
       "test:",
-      "  Services  restart   db    new definition, with mongo:4; rolling",
+      "  Services  restart   db    image from mongo:3 to mongo:4; rolling",
       "            restart   user  restarts after db; down meanwhile",
       "  Data      may lose  db    has no volume, so its data is lost when its task stops",
     ].join("\n"),
@@ -226,7 +243,7 @@ test("an image from a folder is built, and is the reason for the restart", () =>
     ]);
     expect(itemsOf(plan, "images")).toEqual(["build site"]);
     expect(services(first, version("2", { cpus: 0.7 }))).toEqual([
-      "restart web: new image and definition; rolling",
+      expect.stringMatching(/^restart web: image from .*, cpus from 0.2 to 0.7; rolling$/),
     ]);
     expect(itemsOf(planOf(first, version("1", {}, { repair: "1" })), "images")).toEqual([
       "check site: repair; built only if it is missing",
@@ -251,8 +268,12 @@ test("jobs are added, updated, run, checked and removed", () => {
   const [first, once] = [job(nightly), job({ runOnDeploy: true })];
   const jobs = (...args: Parameters<typeof planOf>) => itemsOf(planOf(...args), "jobs");
   expect(jobs(EMPTY, first)).toEqual(["add job"]);
-  expect(jobs(first, job({ ...nightly, image: "job:2" }))).toEqual(["update job: applies to its next run"]);
-  expect(jobs(once, job({ runOnDeploy: true, image: "job:2" }))).toEqual(["run job: in this deploy"]);
+  expect(jobs(first, job({ ...nightly, image: "job:2" }))).toEqual([
+    "update job: image from job:1 to job:2; applies to its next run",
+  ]);
+  expect(jobs(once, job({ runOnDeploy: true, image: "job:2" }))).toEqual([
+    "run job: image from job:1 to job:2; in this deploy",
+  ]);
   expect(jobs(once, job({ runOnDeploy: true }, { repair: "1" }))).toEqual(["check job: repair"]);
   expect(jobs(first, job({ ...nightly, jobName: "other" }))).toEqual(["remove job", "add other"]);
   expect([jobs(first, EMPTY), jobs(first, undefined), services(first, EMPTY)]).toEqual([

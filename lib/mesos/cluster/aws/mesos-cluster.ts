@@ -1,5 +1,6 @@
 import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
+import { groupResource } from "../../../contracts/definition-format";
 import type { MachineSize } from "../../../machine/instance-type";
 import { validateCidrs } from "../../../network/cidr-checks";
 import type { INetwork } from "../../../network/i-network";
@@ -56,7 +57,6 @@ import { Routers } from "../../access/routes/routers";
 import { otherKeyFiles } from "../../ssh/host-logins";
 import type { MesosHost } from "../../ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "../../ssh/private-key";
-import { groupResource } from "../../workloads/placement/groups";
 import { CloudVolumes } from "../../workloads/volumes/cloud-volumes";
 import type { IVolume, VolumeProps } from "../../workloads/volumes/volume";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";

@@ -2,6 +2,8 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Lazy, TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
 import { DEPLOY_ID } from "../../../contracts/deploy-id";
+import { SPEC_TRIGGER } from "../../../contracts/spec-record";
+import { sha256 } from "../../../private/hash";
 import { withMetadata } from "../../../private/with-metadata";
 import { awaitedBy } from "../task-properties/task-link";
 import type { TaskSettings } from "../task-properties/task-rules";
@@ -94,7 +96,9 @@ export class ApplicationUpdate extends Construct {
 
   private versions(): string {
     return [...this.services]
-      .map(([name, { triggersInput }]) => `${name}=${triggersInput?.definition?.slice(0, 16)}`)
+      .map(
+        ([name, { triggersInput }]) => `${name}=${sha256(triggersInput?.[SPEC_TRIGGER] ?? "").slice(0, 16)}`,
+      )
       .join(" ");
   }
 }

@@ -4,7 +4,7 @@ import { Construct } from "constructs";
 import { sha256 } from "../../../private/hash";
 import { withMetadata } from "../../../private/with-metadata";
 import { type LauncherAccess, launcherTriggers, withLaunchers } from "./launcher-access";
-import { aliasesOf } from "../task-definitions/name-info";
+import { aliasesOf } from "../task-definitions/task-spec";
 import type { TaskSettings } from "../task-properties/task-rules";
 
 /** Linux allows 128 KiB in a variable of the environment, which takes the aliases to the script. */

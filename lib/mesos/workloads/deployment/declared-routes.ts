@@ -3,7 +3,7 @@ import type { IConstruct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { ROUTER_PORTS } from "../../../contracts/ports";
 import type { RouterOptions } from "../../node/router-options";
-import { isRouted } from "../task-definitions/route-upload";
+import { isRouted } from "../task-definitions/routing";
 import { hasPublicName, hostOf, type TaskRoute, titleOf } from "../task-properties/task-route";
 import type { TaskSettings } from "../task-properties/task-rules";
 import { redirectLoop } from "./redirect-loop";

@@ -1,7 +1,11 @@
 import { type FileProvisioner, Fn, type ITerraformDependable, type LocalExecProvisioner, Token } from "cdktf";
 import type { Construct } from "constructs";
+import { taskInfo } from "../../../contracts/task-info";
+import { type TaskSpec, versionOf } from "../../../contracts/task-spec";
 import { ValidationError } from "../../../errors";
 import { followProvider } from "../../../private/aws-provider";
+import { sha256 } from "../../../private/hash";
+import { markedSpec } from "../task-definitions/spec-record";
 import type { Launcher } from "./launcher";
 import { sshConnection, UPLOADS } from "../../ssh/connection";
 import { checkHostKeys } from "../../ssh/host-keys";
@@ -9,7 +13,7 @@ import type { MesosHost } from "../../ssh/mesos-host";
 import { type LoadPolicy, loadPolicyText } from "../../../contracts/definition-format";
 import { FilesAsset } from "../task-definitions/files-asset";
 import { SecretRights } from "../task-definitions/secret-rights";
-import { definitionHash, definitionText } from "../task-definitions/task-definition";
+import { definitionText } from "../task-definitions/task-definition";
 import type { FilesArchive } from "../task-properties/files-archive";
 import { exactBase64 } from "../task-properties/secret-variable";
 import type { TaskSecret } from "../task-properties/task-secret";
@@ -22,14 +26,6 @@ export const KEEP_GENERATION = { ignoreChanges: ['triggers["generation"]'] };
 /** Trigger with the time of the plan. It tells the versions of a job apart. A service gets its generation from the masters. */
 export function generationTrigger(): Record<string, string> {
   return { generation: Fn.formatdate("YYYYMMDDhhmmss", Fn.plantimestamp()) };
-}
-
-/** Values that change with a definition. None is a secret, an address or a path. */
-export function definitionTriggers(definitions: string, tokens: string[]): Record<string, string> {
-  return {
-    definition: definitionHash(definitions),
-    ...Object.fromEntries(tokens.map((token, index) => [`value_${index + 1}`, token])),
-  };
 }
 
 /** The resources that a task needs before it can start: the rights to its image and to its secrets, and its volumes. */
@@ -159,10 +155,20 @@ function secretsText(scope: Construct, secrets: Record<string, TaskSecret>): str
   return members.length === 0 ? undefined : `{${members.join(",")}}`;
 }
 
-/** The definitions of all replicas, one a line. */
-export function renderDefinitions(scope: Construct, infos: readonly object[]): string {
+/** The texts that the launchers get of a spec: the definition of each replica on a line, and the routes. */
+export function renderSpec(scope: Construct, spec: TaskSpec): Pick<Uploads, "json" | "routes" | "policy"> {
+  const { name, replicas, routing, autoscaling: policy } = spec;
+  const ids =
+    replicas === undefined ? [name] : Array.from({ length: replicas }, (_, at) => `${name}-${at + 1}`);
   try {
-    return infos.map(definitionText).join("\n");
+    const version = versionOf(spec);
+    const hash = sha256(markedSpec(version).json);
+    const lines = ids.map((id) => definitionText({ ...taskInfo(version, id, hash), spec: version }));
+    return {
+      json: lines.join("\n"),
+      routes: routing && definitionText({ copies: replicas, ...routing }),
+      policy,
+    };
   } catch (error) {
     throw new ValidationError(scope, (error as Error).message);
   }

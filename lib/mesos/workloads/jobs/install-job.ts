@@ -1,20 +1,19 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import type { Construct } from "constructs";
+import type { TaskSpec } from "../../../contracts/task-spec";
 import { withMetadata } from "../../../private/with-metadata";
 import { ApplicationUpdate } from "../deployment/application-update";
 import {
-  definitionTriggers,
   generationTrigger,
   installOnLaunchers,
   KEEP_GENERATION,
   needsOf,
-  renderDefinitions,
+  renderSpec,
   type Uploads,
 } from "../deployment/installation";
 import { launcherTriggers, withLaunchers } from "../deployment/launcher-access";
 import { checkHostKeys, machineList } from "../../ssh/host-keys";
-import { definitionTokens } from "../task-definitions/task-definition";
-import type { TaskInfo } from "../../../contracts/definition-format";
+import { markedSpec, specTriggers } from "../task-definitions/spec-record";
 import { awaitedBy } from "../task-properties/task-link";
 import { useUploads } from "../volumes/uploads/upload-users";
 import type { VolumeHost } from "../volumes/volume-host";
@@ -22,21 +21,21 @@ import type { JobSpec } from "./job-spec";
 import { Launcher } from "../deployment/launcher";
 
 /**
- * Creates the resources of a job. `Version` is replaced only when the definition changes, and `Run` with it. So a new master or a repair
+ * Creates the resources of a job. `Version` is replaced only when the spec changes, and `Run` with it. So a new master or a repair
  * installs the job again, but neither repeats its run nor moves the time from which its schedule counts.
  *
  * @param backupAgent the agent on which it runs, if it is the job of a `VolumeBackup`
  */
-export function installJob(scope: Construct, job: JobSpec, info: TaskInfo, backupAgent?: VolumeHost): void {
+export function installJob(scope: Construct, job: JobSpec, spec: TaskSpec, backupAgent?: VolumeHost): void {
   const { task, runOnDeploy } = job;
   const name = task.taskName;
   const launcher = Launcher.of(task.cluster);
-  const definition = renderDefinitions(scope, [info]);
+  const rendered = renderSpec(scope, spec);
   const version = new NullResource(scope, "Version", {
-    triggers: { ...definitionTriggers(definition, definitionTokens(info)), ...generationTrigger() },
+    triggers: { ...specTriggers(spec), ...generationTrigger() },
     lifecycle: KEEP_GENERATION,
   });
-  const texts = { secrets: task.secrets, archive: task.archive, json: definition };
+  const texts = { secrets: task.secrets, archive: task.archive, ...rendered };
   const installed = new NullResource(scope, "Resource", {
     triggers: {
       version: version.id,
@@ -54,14 +53,14 @@ export function installJob(scope: Construct, job: JobSpec, info: TaskInfo, backu
     ]),
   });
   withMetadata(installed, () => ({
-    installs: { name, isJob: true, amendment: launcher.amendments.of(name) },
+    installs: { name, isJob: true, spec: markedSpec(spec).json, amendment: launcher.amendments.of(name) },
   }));
   const run = runOnDeploy ? createRun(scope, job, version, installed) : installed;
   useUploads(task, [installed, run], launcher);
   launcher.prepareFor(task, installed);
   launcher.useRole(scope, task, installed);
   launcher.policies.add(scope, task, installed);
-  launcher.followed.add(info, version);
+  launcher.followed.add(spec, version);
   if (runOnDeploy) ApplicationUpdate.of(scope)?.addStep(run);
   launcher.startOrder.add(name, installed, awaitedBy(task), run);
   if (!runOnDeploy) launcher.folderImages?.order(task.image, installed, "jobs");

@@ -1,10 +1,9 @@
 import type { Construct } from "constructs";
+import type { TaskSpec } from "../../../contracts/task-spec";
 import { ValidationError } from "../../../errors";
 import { type PropertyKinds, validateKinds } from "../../../private/property-kinds";
-import { LABELS, type TaskInfo } from "../../../contracts/definition-format";
-import { nameLabels } from "../task-definitions/name-info";
+import { commonSpec } from "../task-definitions/task-spec";
 import { withMounts } from "../task-definitions/mount-info";
-import { taskInfo } from "../task-definitions/task-info";
 import { wholeNumber } from "../task-properties/number-checks";
 import { type CompleteTask, DEFAULT_START_TIMEOUT_SEC } from "../task-properties/task-rules";
 import { taskSpec } from "../task-properties/task-spec";
@@ -65,20 +64,8 @@ export function jobSpec(
   return { task, schedule, timeZone, runOnDeploy, timeLimitSec, tries };
 }
 
-/** The TaskInfo of a job. The launchers give each run its id, and the agent enforces the time limit, also without a master. */
-export function jobInfo({ task, tries, timeLimitSec, timeZone = "UTC", schedule = "" }: JobSpec): TaskInfo {
-  const settings = `${tries} ${timeLimitSec} ${task.startTimeoutSec} ${timeZone} ${schedule}`.trim();
-  const labels = Object.entries({ ...task.labels, ...nameLabels(task), [LABELS.job]: settings }).map(
-    ([key, value]) => ({
-      key,
-      value,
-    }),
-  );
-  const version =
-    task.secretsVersion === undefined ? [] : [{ key: LABELS.secrets, value: task.secretsVersion }];
-  return {
-    ...taskInfo(task, task.taskName),
-    labels: { labels: [...labels, ...version] },
-    max_completion_time: { nanoseconds: timeLimitSec * 1e9 },
-  };
+/** The spec of a job. */
+export function specOfJob({ task, tries, timeLimitSec, timeZone = "UTC", schedule }: JobSpec): TaskSpec {
+  const { startTimeoutSec } = task;
+  return { ...commonSpec(task), job: { tries, timeLimitSec, startTimeoutSec, timeZone, schedule } };
 }

@@ -4,7 +4,7 @@ import { Launcher } from "../deployment/launcher";
 import { withImageVolumes } from "../image-volumes/task-store";
 import { warnOfLittleMemory } from "../task-properties/image-memory";
 import { installJob } from "./install-job";
-import { jobInfo, jobSpec } from "./job-spec";
+import { jobSpec, specOfJob } from "./job-spec";
 import type { MesosJobProps } from "./mesos-job-props";
 
 /** A container on Mesos that runs to its end: on a schedule, in a deploy, or by hand. It never has two runs at the same time. */
@@ -21,8 +21,8 @@ export class MesosJob extends Construct {
       withImageVolumes(this, task, { ...props, taskName: task.taskName }, true),
     );
     warnOfLittleMemory(this, job.task);
-    const task = Launcher.of(props.cluster).followed.withLabels(this, job.task);
-    installJob(this, job, jobInfo({ ...job, task }));
+    const task = Launcher.of(props.cluster).followed.withVersions(this, job.task);
+    installJob(this, job, specOfJob({ ...job, task }));
     this.jobName = props.jobName;
     this._image = job.task.image;
   }

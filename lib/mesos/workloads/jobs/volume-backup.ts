@@ -5,7 +5,6 @@ import { type PropertyKinds, refuseUnknown, validateKinds } from "../../../priva
 import type { IMesosCluster } from "../i-mesos-cluster";
 import { Launcher } from "../deployment/launcher";
 import { repositoryFolder } from "../../../contracts/backup-job";
-import type { TaskInfo } from "../../../contracts/definition-format";
 import { wholeNumber } from "../task-properties/number-checks";
 import { Protection } from "../task-properties/protection-options";
 import { TaskSecret } from "../task-properties/task-secret";
@@ -13,7 +12,7 @@ import { validateTexts } from "../task-properties/text-checks";
 import type { IVolume } from "../volumes/volume";
 import { VolumeHost } from "../volumes/volume-host";
 import { installJob } from "./install-job";
-import { jobInfo, jobSpec } from "./job-spec";
+import { jobSpec, specOfJob } from "./job-spec";
 import { requireDueBackup } from "./schedule-checks";
 import type { VolumeBackupProps } from "./volume-backup-props";
 
@@ -106,15 +105,9 @@ export class VolumeBackup extends Construct {
       },
     });
     requireDueBackup(this, props.schedule, job.schedule);
-    installJob(this, job, onAgent(jobInfo(job), backups.resource), agent);
+    installJob(this, job, { ...specOfJob(job), image: undefined, agentResource: backups.resource }, agent);
     Launcher.of(cluster as IMesosCluster).policies.setOrigin(this.jobName, { place: "the VolumeBackup" });
   }
-}
-
-/** The task without an image, so with the files and the network of its agent, and on the agent that offers a resource. */
-function onAgent(info: TaskInfo, name: string): TaskInfo {
-  const resources = [...info.resources, { name, type: "SCALAR", scalar: { value: 0.001 } } as const];
-  return { ...info, resources, container: { type: "MESOS" } };
 }
 
 function agentOf(scope: Construct, volume: IVolume): VolumeHost {

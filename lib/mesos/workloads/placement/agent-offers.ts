@@ -1,6 +1,6 @@
+import { groupResource, GROUP_OFFERED } from "../../../contracts/definition-format";
 import { FORMAT_RESOURCE } from "../../../contracts/format";
 import type { MachineSize } from "../../../machine/instance-type";
-import { GROUP_OFFERED, groupResource } from "./groups";
 import { SPREAD_OFFERED } from "./spread";
 import { offeredPorts } from "./host-ports";
 

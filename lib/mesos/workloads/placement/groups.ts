@@ -6,18 +6,6 @@ import { type Demand } from "./demand";
 /** Pattern of a group's name. It is part of construct ids, names in AWS and the name of a resource in Mesos. */
 const NAME = /^[A-Za-z][A-Za-z0-9]{0,19}$/;
 
-/**
- * Name of the resource that only agents of a group offer. Tasks that need it run there.
- *
- * `mesos-execute` takes the first offer with everything that its task needs, and has no other way to choose an agent.
- */
-export function groupResource(group: string): string {
-  return `group-${group}`;
-}
-
-/** The amounts of it that an agent offers and a task needs: so little that Mesos' fair sharing ignores it. */
-export const [GROUP_OFFERED, GROUP_NEEDED] = [1, 0.001];
-
 /** @throws ValidationError when a name cannot be that of a group */
 export function validateGroupName(scope: Construct, property: string, name: string): void {
   if (NAME.test(name)) return;

@@ -11,22 +11,6 @@ import { suitable } from "./groups";
  */
 export const SPREAD_OFFERED = `spread:[0-${SPREAD_NUMBERS - 1}]`;
 
-/**
- * The part of that resource that a replica needs.
- *
- * The number depends on the whole definition, so that an update can start a new replica beside an old one.
- *
- * @param hash hash of the TaskInfo that all replicas share
- */
-export function spreadResource(hash: string) {
-  const number = parseInt(hash.slice(0, 12), 16) % SPREAD_NUMBERS;
-  return {
-    name: "spread",
-    type: "RANGES",
-    ranges: { range: [{ begin: number, end: number }] },
-  } as const;
-}
-
 /** Error messages for a spread task with more replicas than there are agents. */
 export function spreadTooFar(agents: AgentPool, demand: Demand): string[] {
   const kinds = suitable(agents, demand);

@@ -1,6 +1,6 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
-import { renderDefinitions } from "../deployment/installation";
+import { checkedText } from "../task-definitions/task-definition";
 import { StatementEffect, type TaskRoleStatement } from "./policy-statement";
 
 const VERSION = "2012-10-17";
@@ -16,7 +16,7 @@ export function policyDocument(scope: Construct, statements: readonly TaskRoleSt
     NotResource: statement.notResources,
     Condition: statement.conditions,
   }));
-  return renderDefinitions(scope, [{ Version: VERSION, Statement: withStringTokens(Statement) }]);
+  return checkedText(scope, { Version: VERSION, Statement: withStringTokens(Statement) });
 }
 
 /** A trust policy that lets one other role assume a role. */

@@ -34,7 +34,8 @@ export function containerSpec(task: TaskSettings): ContainerSpec | undefined {
   return Object.fromEntries(Object.entries(spec).filter(([, value]) => value !== undefined));
 }
 
-function unlessEmpty<Value extends object>(value: Value | undefined): Value | undefined {
+/** Undefined for an empty list or record. */
+export function unlessEmpty<Value extends object>(value: Value | undefined): Value | undefined {
   return Object.keys(value ?? {}).length > 0 ? value : undefined;
 }
 

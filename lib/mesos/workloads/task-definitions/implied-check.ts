@@ -1,4 +1,3 @@
-import { LISTENS_LABEL } from "../../../contracts/lifecycle-format";
 import { HealthCheck } from "../task-properties/health-check";
 import type { MesosTaskProps } from "../task-properties/mesos-task-props";
 import type { CompleteTask } from "../task-properties/task-rules";
@@ -18,9 +17,5 @@ export function withHarmlessCheck(
   if (port === undefined) return task;
   const isAlone = task.replicas === 1 && task.updateStrategy === UpdateStrategy.STOP_FIRST;
   if (isOfCompose && isAlone && task.routes.length === 0) return { ...task, healthCheck: undefined };
-  return {
-    ...task,
-    healthCheck: HealthCheck.tcp(port, { restartWhenUnhealthy: false }),
-    labels: { ...task.labels, [LISTENS_LABEL]: `${port}` },
-  };
+  return { ...task, healthCheck: HealthCheck._implied(port) };
 }

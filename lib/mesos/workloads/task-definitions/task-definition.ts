@@ -1,6 +1,6 @@
 import { Fn, Token } from "cdktf";
-import { HASHED_EXPRESSION } from "../../../contracts/definition-format";
-import { sha256 } from "../../../private/hash";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
 
 /**
  * The definition of a task as JSON in a Terraform string. Every text in it reaches the machine exactly as written.
@@ -16,21 +16,18 @@ export function definitionText(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(definitionText).join(",")}]`;
   if (typeof value === "object" && value !== null) {
     const members = Object.entries(value).filter(([, member]) => member !== undefined);
-    return `{${members.map(([key, member]) => `${asciiJson(key)}:${definitionText(member)}`).join(",")}}`;
+    return `{${members.map(([key, member]) => `${quoted(key)}:${definitionText(member)}`).join(",")}}`;
   }
   return asciiJson(value);
 }
 
-/** Hash of a definition's text. Terraform values in it do not count, because cdktf numbers them. */
-export function definitionHash(text: string): string {
-  return sha256(text.replace(/TfToken\[[^\]]*\]/g, HASHED_EXPRESSION));
-}
-
-/** The Terraform values inside a definition. Each becomes a trigger of its own. */
-export function definitionTokens(value: unknown): string[] {
-  if (typeof value === "string") return Token.isUnresolved(value) ? [value] : [];
-  if (typeof value === "object" && value !== null) return Object.values(value).flatMap(definitionTokens);
-  return [];
+/** The same, with an error that names the construct. */
+export function checkedText(scope: Construct, value: unknown): string {
+  try {
+    return definitionText(value);
+  } catch (error) {
+    throw new ValidationError(scope, (error as Error).message);
+  }
 }
 
 function quoted(text: string): string {

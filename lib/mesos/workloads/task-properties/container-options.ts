@@ -59,8 +59,8 @@ export interface ContainerOptions
   /**
    * Environment variables of the task.
    *
-   * The Terraform configuration contains them, and the state contains Terraform values among them. Put secrets
-   * into `secrets`.
+   * The Terraform configuration contains them, and the state contains Terraform values and plain words among them.
+   * Put secrets into `secrets`.
    *
    * @default - those of the image
    */

@@ -1,5 +1,5 @@
-import { ENDLESS_FAILURES } from "../../../contracts/lifecycle-format";
 import type { Construct } from "constructs";
+import type { CheckQuestion, CheckSpec } from "../../../contracts/task-spec";
 import { ValidationError } from "../../../errors";
 import { validateKnownList } from "../../../private/known-at-synth";
 import { validateKind } from "../../../private/property-kinds";
@@ -44,20 +44,6 @@ export interface HealthCheckOptions {
   readonly restartWhenUnhealthy?: boolean;
 }
 
-/** The kind of check and its parameters, as Mesos names them. It does not know the last two. */
-type Question =
-  | {
-      readonly type: "HTTP";
-      readonly http: { readonly scheme: "http"; readonly port: number; readonly path: string };
-    }
-  | { readonly type: "TCP"; readonly tcp: { readonly port: number } }
-  | { readonly type: "COMMAND"; readonly command: { readonly shell: true; readonly value: string } }
-  | { readonly type: "EXEC"; readonly words: readonly string[] }
-  | { readonly type: "IMAGE" };
-
-/** The command on an agent that runs the words after it in a task's container; without any, the image's check. */
-const CHECK_TASK = ["/run/cdktf-mesos-programs/mesos-containerizer", "check-task"] as const;
-
 /** Default and least value of each option. */
 const OPTIONS = {
   intervalSec: { default: 5, least: 1 },
@@ -84,7 +70,7 @@ export class HealthCheck {
    * @param path the path to request; begins with a slash
    */
   public static http(port: number, path: string, options: HealthCheckOptions = {}): HealthCheck {
-    return new HealthCheck({ type: "HTTP", http: { scheme: "http", port, path } }, options);
+    return new HealthCheck({ kind: "http", port, path }, options);
   }
 
   /**
@@ -93,7 +79,7 @@ export class HealthCheck {
    * @param port the task's port
    */
   public static tcp(port: number, options: HealthCheckOptions = {}): HealthCheck {
-    return new HealthCheck({ type: "TCP", tcp: { port } }, options);
+    return new HealthCheck({ kind: "tcp", port }, options);
   }
 
   /**
@@ -104,7 +90,7 @@ export class HealthCheck {
    * @param shellCommand command line for the image's `/bin/sh`
    */
   public static command(shellCommand: string, options: HealthCheckOptions = {}): HealthCheck {
-    return new HealthCheck({ type: "COMMAND", command: { shell: true, value: shellCommand } }, options);
+    return new HealthCheck({ kind: "shell", command: shellCommand }, options);
   }
 
   /**
@@ -116,7 +102,7 @@ export class HealthCheck {
    * @param words the program and its arguments
    */
   public static exec(words: string[], options: HealthCheckOptions = {}): HealthCheck {
-    return new HealthCheck({ type: "EXEC", words }, options);
+    return new HealthCheck({ kind: "exec", words }, options);
   }
 
   /**
@@ -125,31 +111,39 @@ export class HealthCheck {
    * The timing comes from the options and their defaults, not from the image: Mesos needs it before an agent has pulled the image.
    */
   public static fromImage(options: HealthCheckOptions = {}): HealthCheck {
-    return new HealthCheck({ type: "IMAGE" }, options);
+    return new HealthCheck({ kind: "image" }, options);
   }
 
-  private constructor(
-    private readonly question: Question,
-    private readonly options: HealthCheckOptions,
-  ) {}
-
   /**
-   * The check as Mesos' message `HealthCheck`.
+   * A TCP check that the user did not write. It only decides where requests go.
    *
    * @internal
    */
-  public _info(isPlainMesos = false): object {
+  public static _implied(port: number): HealthCheck {
+    return new HealthCheck({ kind: "tcp", port }, { restartWhenUnhealthy: false }, { isImplied: true });
+  }
+
+  private constructor(
+    private readonly question: CheckQuestion,
+    private readonly options: HealthCheckOptions,
+    private readonly traits: Pick<CheckSpec, "unhealthyAfter" | "isImplied"> = {},
+  ) {}
+
+  /**
+   * The check with its defaults.
+   *
+   * @internal
+   */
+  public _spec(): CheckSpec {
     const given = (name: keyof typeof OPTIONS) => this.options[name] ?? OPTIONS[name].default;
-    const words = wordsOf(this.question, isPlainMesos);
-    const command = words && { shell: false, value: CHECK_TASK[0], arguments: [...CHECK_TASK, ...words] };
     return {
-      ...(command ? { type: "COMMAND", command } : this.question),
-      delay_seconds: 0,
-      interval_seconds: given("intervalSec"),
-      timeout_seconds: given("timeoutSec"),
-      grace_period_seconds: given("graceSec"),
-      consecutive_failures:
-        this.options.restartWhenUnhealthy === false ? ENDLESS_FAILURES : given("consecutiveFailures"),
+      ...this.question,
+      intervalSec: given("intervalSec"),
+      timeoutSec: given("timeoutSec"),
+      graceSec: given("graceSec"),
+      consecutiveFailures:
+        this.options.restartWhenUnhealthy === false ? undefined : given("consecutiveFailures"),
+      ...this.traits,
     };
   }
 
@@ -159,8 +153,9 @@ export class HealthCheck {
    * @internal
    */
   public _source(isPlainMesos = false): "image" | "definition" | undefined {
-    if (this.question.type === "IMAGE") return "image";
-    return wordsOf(this.question, isPlainMesos) && "definition";
+    const { kind } = this.question;
+    if (kind === "image") return "image";
+    return kind === "exec" || (kind === "shell" && !isPlainMesos) ? "definition" : undefined;
   }
 
   /**
@@ -170,7 +165,7 @@ export class HealthCheck {
    */
   public _asks(port: number, path: string): boolean {
     const { question } = this;
-    return question.type === "HTTP" && question.http.port === port && question.http.path === path;
+    return question.kind === "http" && question.port === port && question.path === path;
   }
 
   /**
@@ -179,20 +174,20 @@ export class HealthCheck {
    * @internal
    */
   public _tcpPort(): number | undefined {
-    return this.question.type === "TCP" ? this.question.tcp.port : undefined;
+    return this.question.kind === "tcp" ? this.question.port : undefined;
   }
 
   /**
-   * The check for a task that is unhealthy only after `consecutiveFailures`, and that number. Undefined if Mesos counts them to restart it.
+   * The check for a task that is unhealthy only after `consecutiveFailures`. It stays the same if Mesos counts them to restart it.
    *
    * @internal
    */
-  public _withRetries(): { check: HealthCheck; retries: number } | undefined {
+  public _withRetries(): HealthCheck {
     const { graceSec = 0, intervalSec = 0, consecutiveFailures: retries = 1 } = this.options;
-    if (this.options.restartWhenUnhealthy !== false || retries === 1) return undefined;
+    if (this.options.restartWhenUnhealthy !== false || retries === 1) return this;
     // Until the first success, only the grace period can hide a failure.
     const longer = Math.max(graceSec, Math.min(graceSec + retries * intervalSec, 86400));
-    return { check: new HealthCheck(this.question, { ...this.options, graceSec: longer }), retries };
+    return new HealthCheck(this.question, { ...this.options, graceSec: longer }, { unhealthyAfter: retries });
   }
 
   /**
@@ -213,20 +208,12 @@ export class HealthCheck {
   }
 }
 
-/** The words for `CHECK_TASK`; undefined if Mesos makes the check by itself. */
-function wordsOf(question: Question, isPlainMesos: boolean): readonly string[] | undefined {
-  if (question.type === "IMAGE") return [];
-  if (question.type === "EXEC") return question.words;
-  return question.type === "COMMAND" && !isPlainMesos ? ["/bin/sh", "-c", question.command.value] : undefined;
-}
-
-function validateQuestion(scope: Construct, question: Question): void {
-  if (question.type === "IMAGE") return;
-  if (question.type === "EXEC") return validateWords(scope, question.words);
-  if (question.type === "COMMAND") return validateCommand(scope, question.command.value);
-  const { port } = question.type === "HTTP" ? question.http : question.tcp;
-  validateWholeNumber(scope, "healthCheck.port", port, [1, 65535]);
-  if (question.type === "HTTP") validatePath(scope, question.http.path);
+function validateQuestion(scope: Construct, question: CheckQuestion): void {
+  if (question.kind === "image") return;
+  if (question.kind === "exec") return validateWords(scope, question.words);
+  if (question.kind === "shell") return validateCommand(scope, question.command);
+  validateWholeNumber(scope, "healthCheck.port", question.port, [1, 65535]);
+  if (question.kind === "http") validatePath(scope, question.path);
 }
 
 /** The path becomes part of the URL that Mesos passes to curl. */

@@ -74,11 +74,3 @@ export function validateStoredSecret(
   }
   if (keyArn !== undefined) validateIdentifier(scope, `${property}.keyArn`, keyArn);
 }
-
-/** Reference that the definition contains instead of the value, in Mesos' format. The launchers resolve it. */
-export function secretReference({ service, id, field }: StoredSecret): {
-  type: "REFERENCE";
-  reference: { name: string; key?: string };
-} {
-  return { type: "REFERENCE", reference: { name: `${service}:${id}`, key: field } };
-}

@@ -1,6 +1,7 @@
 import type { Construct } from "constructs";
 import type { ContainerSpec } from "../../../contracts/container-spec";
 import { MOST_REPLICAS } from "../../../contracts/definition-format";
+import type { TaskVersion } from "../../../contracts/task-spec";
 import { validateKnown } from "../../../private/known-at-synth";
 import type { KindOf } from "../../../private/property-kinds";
 import { validateDefaultsVersion } from "./defaults-version";
@@ -176,6 +177,7 @@ type Defaulted = {
 
 /** The props of a task with defaults applied, and the content of its `files`. */
 export type CompleteTask = MesosTaskProps &
+  Pick<TaskVersion, "restart" | "secretsHash" | "uploads" | "follows"> &
   Required<Pick<MesosTaskProps, Defaulted>> & {
     readonly archive?: FilesArchive;
     /** Whether its cluster is a Mesos that this library has not set up. */
@@ -190,6 +192,10 @@ export type TaskSettings = Omit<CompleteTask, "cluster" | "startTimeoutSec">;
 /** Key in the props of a task or a job for the parts of its container's spec that only a Compose file sets. */
 export const CONTAINER = Symbol("container");
 
+/** The same for the other parts of its spec. */
+export const SPEC = Symbol("spec");
+
 export interface WithContainer {
+  readonly [SPEC]?: Pick<TaskVersion, "restart" | "secretsHash">;
   readonly [CONTAINER]?: ContainerSpec;
 }

@@ -14,7 +14,14 @@ import { withPublishedPorts } from "./published-port-checks";
 import { validateRoleKind, validateRoleUse } from "./role-checks";
 import { withRoutes } from "./route-checks";
 import { validateAutoscalingUse } from "./task-autoscaling";
-import { type CompleteTask, CONTAINER, TASK_RULES, type TaskRule, type WithContainer } from "./task-rules";
+import {
+  type CompleteTask,
+  CONTAINER,
+  SPEC,
+  TASK_RULES,
+  type TaskRule,
+  type WithContainer,
+} from "./task-rules";
 import { validateVolumeUse } from "./task-volume";
 import { validateVolumeAgent } from "../placement/volume-agents";
 import { withUploads } from "../volumes/uploads/upload-users";
@@ -58,7 +65,12 @@ export function taskSpec(
 export function withDefaults(props: MesosTaskProps & WithContainer): CompleteTask {
   const values = RULES.map(([name, rule]) => [name, props[name] ?? rule.default?.(props)]);
   const { isPlainMesos } = props.cluster._launcher;
-  return { ...Object.fromEntries(values), isPlainMesos, container: props[CONTAINER] ?? {} } as CompleteTask;
+  return {
+    ...Object.fromEntries(values),
+    ...props[SPEC],
+    isPlainMesos,
+    container: props[CONTAINER] ?? {},
+  } as CompleteTask;
 }
 
 /** Refuses lists that are tokens: the task would get the text of the token instead of the list. */

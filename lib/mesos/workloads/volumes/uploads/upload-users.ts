@@ -1,6 +1,5 @@
 /** Connects services and jobs to the uploads that they mount. */
 import { dependable, type TerraformResource } from "cdktf";
-import { LABELS } from "../../../../contracts/definition-format";
 import { withMetadata } from "../../../../private/with-metadata";
 import type { IVolume } from "../volume";
 import { versionOf } from "./upload-entries";
@@ -12,7 +11,6 @@ interface Mounting {
   readonly taskName: string;
   readonly image: string;
   readonly application?: string;
-  readonly labels: Readonly<Record<string, string>>;
   readonly volumes: readonly { readonly volume: IVolume; readonly subPath?: string }[];
 }
 
@@ -33,7 +31,7 @@ function uploadsOf({ volumes }: Mounting): { upload: VolumeUpload; subPaths: str
   });
 }
 
-/** Adds the label by which a task is updated when its files change. A task without uploaded files stays as it is. */
+/** Adds the hash by which a task is updated when its files change. A task without uploaded files stays as it is. */
 export function withUploads<Task extends Mounting>(task: Task): Task {
   const seen = uploadsOf(task)
     .flatMap(({ upload, subPaths }) =>
@@ -43,9 +41,9 @@ export function withUploads<Task extends Mounting>(task: Task): Task {
     .filter(({ content, database }) => content !== "folder" && database === undefined)
     .sort((a, b) => (a.path < b.path ? -1 : 1));
   if (seen.length === 0) return task;
-  // With a salt for each task, their labels together would be a long hash.
+  // With a salt for each task, their hashes together would be a long hash.
   const salt = task.volumes[0]?.volume._place.folder ?? "";
-  return { ...task, labels: { ...task.labels, [LABELS.uploads]: versionOf(seen, salt) } };
+  return { ...task, uploads: versionOf(seen, salt) };
 }
 
 /**

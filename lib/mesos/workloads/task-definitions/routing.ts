@@ -1,6 +1,7 @@
 import { Token } from "cdktf";
-import { forwardings, publishedTaskPorts } from "../task-properties/published-port";
-import { hasPublicName, hostOf, pathOf, routedPorts, type TaskRoute } from "../task-properties/task-route";
+import type { RouteSpec, Routing } from "../../../contracts/task-spec";
+import { forwardings } from "../task-properties/published-port";
+import { hasPublicName, hostOf, pathOf, type TaskRoute } from "../task-properties/task-route";
 import { TaskSecret } from "../task-properties/task-secret";
 import type { TaskSettings } from "../task-properties/task-rules";
 
@@ -9,21 +10,12 @@ export function isRouted(spec: TaskSettings): boolean {
   return spec.routes.length + forwardings(spec).length > 0;
 }
 
-/** The label of such a task, like `5 3000,tcp/22`. The masters pass its ports on to the routers as they are. */
-export function routeLabel(spec: TaskSettings): string {
-  const published = ["tcp", "udp"].flatMap((protocol) =>
-    publishedTaskPorts(spec, protocol).map((port) => `${protocol}/${port}`),
-  );
-  return `${spec.drainSec} ${[routedPorts(spec.routes).join(",") || 0, ...published].join(",")}`;
-}
-
-/** The routes and published ports of a task as `accept-routes` on the masters reads them, without secrets; undefined if it has none. */
-export function routeUpload(spec: TaskSettings): object | undefined {
+/** The routes and published ports of a task without secrets; undefined if it has none. */
+export function routingOf(spec: TaskSettings): Routing | undefined {
   if (!isRouted(spec)) return undefined;
-  const { routes, replicas } = spec;
+  const { routes } = spec;
   const ports = forwardings(spec);
   return {
-    copies: replicas,
     routes: routes.map((route) => ({
       host: hostOf(route),
       path: pathOf(route),
@@ -41,8 +33,7 @@ export function routeUpload(spec: TaskSettings): object | undefined {
   };
 }
 
-/** The fields that `extended.jq` completes on the masters. `isExtended` marks a route that has any. */
-function extensions(route: TaskRoute): object {
+function extensions(route: TaskRoute): Partial<RouteSpec> {
   const withoutSecrets = (headers?: Record<string, string>) =>
     headers &&
     Object.fromEntries(
@@ -56,7 +47,7 @@ function extensions(route: TaskRoute): object {
     responseHeaders: withoutSecrets(route.responseHeaders),
     compress: route.compress ? true : undefined,
     hasHashes: route.htpasswd === undefined ? undefined : true,
-  };
+  } as const;
   return Object.values(fields).some((value) => value !== undefined) ? { ...fields, isExtended: true } : {};
 }
 

@@ -1,4 +1,4 @@
-import { isPlainText } from "../../../../tools/deploy/summary/plain-text";
+import { isPlainText } from "../../lib/contracts/plain-text";
 
 test.each([
   ["LEVEL", "debug"],

@@ -1,0 +1,63 @@
+import { TerraformVariable } from "cdktf";
+
+import { HealthCheck, type MesosTaskProps } from "../../lib";
+import { markedSpec, specTriggers } from "../../lib/mesos/workloads/task-definitions/spec-record";
+import { serviceSpec } from "../../lib/mesos/workloads/task-definitions/task-spec";
+import { specIn, UNKNOWN } from "../../tools/deploy/summary/specs";
+import { testStack } from "../support/stacks";
+import { testTask } from "../support/task-spec";
+
+type Props = Partial<MesosTaskProps>;
+
+const specOf = (props: Props) => serviceSpec(testTask(props));
+const triggersOf = (props: Props) => specTriggers(specOf(props));
+const variable = () => new TerraformVariable(testStack(), "a", {}).stringValue;
+
+test("the state has the image, the replicas and plain settings as they are", () => {
+  const props = { image: "nginx:1.28", replicas: 3, environment: { LOG: "debug" }, args: ["-v"] };
+
+  expect(JSON.parse(triggersOf(props).spec ?? "")).toMatchObject(props);
+});
+
+test.each<[string, (text: string) => Props]>([
+  ["a variable", (text) => ({ environment: { DB_PASSWORD: text } })],
+  ["a URL", (text) => ({ environment: { DB: `db://me:${text}@db` } })],
+  ["a label", (text) => ({ labels: { token: text } })],
+  ["an argument", (text) => ({ args: ["--requirepass", text] })],
+  ["a command with a Terraform value", (text) => ({ command: ["db", "-p", text, variable()] })],
+  ["a shell command", (text) => ({ shellCommand: `login ${text}` })],
+  ["a version", (text) => ({ secretsVersion: text })],
+  ["a check", (text) => ({ healthCheck: HealthCheck.exec(["ping", "-a", text]) })],
+  ["the path of a check", (text) => ({ healthCheck: HealthCheck.http(80, `/?key=${text}`) })],
+  ["a header", (text) => ({ routes: [{ port: 80, requestHeaders: { Authorization: text } }] })],
+])("the state has only a hash of %s that looks like a password", (_, props) => {
+  const [one, other] = ["sesame", "simsim"].map((text) => triggersOf(props(text)).spec);
+
+  expect(one).not.toContain("sesame");
+  expect(one).not.toBe(other);
+  expect(one).toBe(triggersOf(props("sesame")).spec);
+});
+
+test("a plan reads each Terraform value back from its own trigger", () => {
+  const value = variable();
+  const spec = specOf({ args: ["a", value], labels: { é: value, è: value, [value]: "u\u0308 ${x}" } });
+  const { json, values } = markedSpec(spec);
+  const known = Object.fromEntries(Object.keys(values).map((trigger, at) => [trigger, `"${at}"`]));
+
+  expect(Object.keys(triggersOf({ args: ["a", value] }))).toEqual(["spec", "spec.args.1"]);
+  expect(json).toMatch(/^[ -~]*$/);
+  expect(specIn(json, known)).toMatchObject({
+    args: ["a", '"0"'],
+    labels: { '"1"': "u\u0308 ${x}", è: '"2"', é: '"3"' },
+  });
+  expect(specIn(json, {})?.args).toEqual(["a", UNKNOWN]);
+});
+
+test("the order of variables and labels changes nothing", () => {
+  const [one, other] = [
+    { A: "1", B: "2" },
+    { B: "2", A: "1" },
+  ].map((texts) => triggersOf({ environment: texts, labels: texts }));
+
+  expect(one).toEqual(other);
+});

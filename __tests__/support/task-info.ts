@@ -1,0 +1,24 @@
+/** What the launcher derives from the properties of a task. */
+import type { TaskInfo } from "../../lib/contracts/definition-format";
+import { taskInfo as derived } from "../../lib/contracts/task-info";
+import { type TaskSpec, versionOf } from "../../lib/contracts/task-spec";
+import { type JobSpec, specOfJob } from "../../lib/mesos/workloads/jobs/job-spec";
+import { serviceSpec } from "../../lib/mesos/workloads/task-definitions/task-spec";
+import type { TaskSettings } from "../../lib/mesos/workloads/task-properties/task-rules";
+import { sha256 } from "../../lib/private/hash";
+
+/** The TaskInfo of a task with this spec. */
+export function infoOf(spec: TaskSpec, id = spec.name): TaskInfo {
+  const version = versionOf(spec);
+  return derived(version, id, sha256(JSON.stringify(version)));
+}
+
+/** The TaskInfo of a service's replica. */
+export function taskInfo(task: TaskSettings, replica: string): TaskInfo {
+  return infoOf(serviceSpec(task), replica);
+}
+
+/** The TaskInfo of a job. */
+export function jobInfo(job: JobSpec): TaskInfo {
+  return infoOf(specOfJob(job));
+}

@@ -1,0 +1,26 @@
+/**
+ * How the state records a `TaskSpec`. The trigger `spec` has it as JSON, of which Terraform's plan shows the changed lines.
+ *
+ * Each Terraform value has a trigger of its own, such as `spec.image`. Otherwise one that is sensitive or not known yet would hide all.
+ */
+
+/** The trigger with the JSON. */
+export const SPEC_TRIGGER = "spec";
+
+/** Begins the names of the triggers with Terraform values. The path of the value follows. */
+export const VALUE_PREFIX = "spec.";
+
+/** Stands in the JSON for the value of a trigger. */
+export function valueMark(trigger: string): string {
+  return `(see ${trigger})`;
+}
+
+/** Replaces each of those marks in the JSON. */
+export function withValues(json: string, valueOf: (trigger: string) => string): string {
+  return json.replace(/(?<!\\)"\(see (spec\.[\w.-]+)\)"/g, (_, trigger: string) =>
+    JSON.stringify(valueOf(trigger)),
+  );
+}
+
+/** Begins the hash that the state has in place of a text that may be a password. */
+export const HIDDEN_MARK = "(hidden ";
