@@ -22,6 +22,16 @@ const STEP_SOURCES = [
   ...["cluster-client", "ssh-keys", "system", "terminal"].map((folder) => `tools/${folder}`),
   "lib/contracts",
 ];
+/** The scripts that the steps run or send, each made of these files. */
+const STEP_SCRIPTS = {
+  "close-logins": ["tools/cluster-client/bin/close-logins"],
+  "keep-state": ["tools/cluster-client/bin/keep-state"],
+  "correct-host": [
+    "tools/migration/bin/prepare-removal",
+    "lib/machine/rootfs/host/opt/cdktf-mesos/bin/correct-inventory",
+    "tools/migration/bin/spare-docker",
+  ],
+};
 const ESBUILD_MANIFEST = require.resolve("esbuild/package.json");
 /** Ubuntu 22.04 has this version. */
 const ON_MACHINES = { name: "the launcher", sources: SOURCES, target: "node12.22" };
@@ -86,7 +96,9 @@ function removeOld(cache) {
 
 function sourcesHash() {
   const hash = createHash("sha256").update(fs.readFileSync(ESBUILD_MANIFEST));
-  for (const file of [...new Set([...SOURCES, ...STEP_SOURCES, LOCAL_SCRIPTS])].flatMap(filesOf))
+  for (const file of [
+    ...new Set([...SOURCES, ...STEP_SOURCES, LOCAL_SCRIPTS, ...Object.values(STEP_SCRIPTS).flat()]),
+  ].flatMap(filesOf))
     hash.update(`\0${file}\0`).update(fs.readFileSync(join(REPOSITORY, file)));
   return hash.digest("hex").slice(0, 32);
 }
@@ -149,7 +161,12 @@ if (require.main === module) {
     bundle({ main: "tools/cluster-client/steps/main.ts" }, join(local, "steps"), false, STEPS);
     // The project around the stack's folder may declare its files to be ES modules.
     fs.writeFileSync(join(local, "steps/package.json"), '{ "type": "commonjs" }\n');
-    fs.cpSync(join(REPOSITORY, "tools/cluster-client/bin/close-logins"), join(local, "bin/close-logins"));
+    fs.mkdirSync(join(local, "bin"), { recursive: true });
+    for (const [name, parts] of Object.entries(STEP_SCRIPTS))
+      fs.writeFileSync(
+        join(local, "bin", name),
+        Buffer.concat(parts.map((part) => fs.readFileSync(join(REPOSITORY, part)))),
+      );
   } catch (error) {
     process.stderr.write(`${/** @type {Error} */ (error).message}\n`);
     process.exitCode = 1;

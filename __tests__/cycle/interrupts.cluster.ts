@@ -54,7 +54,7 @@ const MOMENTS: readonly (readonly ["first deploy" | "update" | "destroy", string
   ["destroy", "machines are terminated", /aws_instance\..*Destroying/, "destroy"],
   ["first deploy", "machines join", /Join_Master1.*Provisioning with 'file'/, "deploy"],
   ["destroy", "the network is deleted", /aws_security_group\..*Destroying/, "destroy"],
-  ["first deploy", "the launcher is uploaded", /Launcher_Master1.*Executing.*bin\/on-node/, "destroy"],
+  ["first deploy", "the launcher is uploaded", /Launcher_Master1.*Executing.* on-node/, "destroy"],
 ];
 
 let directory: string;

@@ -7,7 +7,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 
 import { type Run, Sandbox, shipped } from "./sandbox";
 
@@ -141,12 +141,8 @@ function shippedFiles(role: string, place: string): ShippedFile[] {
       sources.set(name, join(folder, name));
   // clean-host sends these.
   if (place === "host")
-    for (const script of [
-      "bin/correct-inventory",
-      "old-machines/bin/prepare-removal",
-      "old-machines/bin/spare-docker",
-    ])
-      sources.set(join(SCRIPTS, "bin", basename(script)), shipped(`mesos/ssh/local-scripts/${script}`));
+    for (const script of ["prepare-removal", "spare-docker"])
+      sources.set(join(SCRIPTS, "bin", script), shipped(`../tools/migration/bin/${script}`));
   return [...sources]
     .filter(([, source]) => statSync(source).isFile())
     .map(([name, source]) => {

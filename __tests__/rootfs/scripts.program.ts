@@ -39,7 +39,6 @@ describe("scripts", () => {
       "lib/mesos/cluster/hosts/node",
       "lib/mesos/launcher",
       "lib/mesos/ssh/local-scripts",
-      "lib/mesos/ssh/local-scripts/old-machines",
       "lib/mesos/workloads/volumes/agent",
       "lib/mesos/workloads/volumes/backups",
     ]);

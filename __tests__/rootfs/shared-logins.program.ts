@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readdirSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import type { AddressInfo, Socket } from "node:net";
 
 import { type Connection, Server } from "ssh2";
@@ -235,76 +235,6 @@ describe("the steps of a deploy, with the real ssh", () => {
       sandbox.write("there/bin/install-service", "#!/bin/sh\necho refused >&2; exit 1\n", 0o755);
 
       expect(await deploy(["a"])).toMatchObject({ code: 1, stderr: "refused\n" });
-    });
-  });
-
-  describe("on-node", () => {
-    beforeEach(() => {
-      sandbox.write(
-        "terraform",
-        `TERRAFORM_PID=$$ bash '${shipped("mesos/ssh/local-scripts/bin/on-node")}' "$@"; exit`,
-      );
-      sandbox.write("files/bin/a b", "E\n\0ü", 0o777);
-      sandbox.write("files/.empty", "");
-    });
-    const upload = (BEFORE: string) =>
-      deploy([`up=${sandbox.path("files")}`, `up/lib/c=${sandbox.path("files/bin/a b")}`], {
-        BEFORE,
-        AFTER: "cd .cdktf-mesos/up; cat bin/* .empty lib/c; exit 7",
-      });
-
-    it("uploads folders and files between its commands, also after a broken connection", async () => {
-      onCommand = (_, connection) => void (logins === 1 && connection.end());
-
-      expect(await upload("cat; echo first")).toMatchObject({ code: 7, stdout: "first\nE\n\0üE\n\0ü" });
-      expect(readdirSync(sandbox.path("there/.cdktf-mesos"))).toEqual(["up"]);
-      expect(statSync(sandbox.path("there/.cdktf-mesos/up/lib/c")).mode & 0o133).toBe(0);
-    });
-
-    it.each([
-      ["cannot be written", "mkdir -p .cdktf-mesos/up/lib/c", "Is a directory"],
-      ["ends early", 'scp() { head -n 1 | command scp "$@"; }', "the upload has failed"],
-    ])("stops if an upload %s", async (_, before, message) => {
-      expect(await upload(before)).toMatchObject({ code: 1, stdout: expect.stringContaining(message) });
-    });
-
-    it("borrows the command's connection only for the same key, and only while it lives", async () => {
-      const [socket, key] = [sandbox.path("s"), sandbox.path("key")];
-      const record = sandbox.write(".cdktf-mesos/known_hosts.d/i-1", "");
-      const options = [
-        "HostKeyAlias=i-1",
-        `UserKnownHostsFile=${record}`,
-        "StrictHostKeyChecking=accept-new",
-      ].map((one) => `-o${one}`);
-      const master = spawn("ssh", [
-        "-Fnone",
-        "-MN",
-        "-S",
-        socket,
-        "-i",
-        key,
-        `-p${port()}`,
-        ...options,
-        "ubuntu@127.0.0.1",
-      ]);
-      await eventually(() => existsSync(socket));
-      const list = sandbox.write(
-        "logins",
-        `${[socket, "127.0.0.1", "i-1", "ubuntu", port(), "~/key"].join("\t")}\n`,
-      );
-      const loginsAfter = async (SSH_KEY_FILE: string) => {
-        expect(await deploy([], { CDKTF_MESOS_SSH_LOGINS: list, SSH_KEY_FILE })).toMatchObject({
-          code: 0,
-          stderr: "",
-        });
-        return logins;
-      };
-
-      expect(await loginsAfter(key)).toBe(1);
-      expect(await loginsAfter(sandbox.write("new", makeKeyPair("").private, 0o600))).toBe(2);
-      master.kill("SIGKILL");
-      await once(master, "exit");
-      expect(await loginsAfter(key)).toBe(3);
     });
   });
 

@@ -1,6 +1,7 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import type { TerraformStack } from "cdktf";
 
+import { stepsIn } from "../../tools/stacks/template";
 import { type Block, resourcesById } from "./template";
 
 /**
@@ -26,7 +27,7 @@ function checked(whole: Block): Block {
   } = whole;
   // Terraform does not connect, and the script checks by itself.
   if (provisioner.length === 0 && first["local-exec"].environment.ONLY_DEFINITIONS === "yes") return whole;
-  expect(first["local-exec"].command).toMatch(/\/bin\/check-host-keys"$/);
+  expect(stepsIn(whole)[0]?.name).toBe("check-host-keys");
   expect([block.connection, first["local-exec"].connection]).toEqual([undefined, undefined]);
   return { ...block, provisioner };
 }

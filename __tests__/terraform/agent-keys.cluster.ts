@@ -16,6 +16,7 @@ import { onTerminal } from "../support/on-terminal";
 import { describeTerraform, runProgram, type TerraformRun } from "../support/terraform";
 import { programFor } from "../tools/new-project/support";
 import { linkModules } from "../tools/simulation/rehearsal/small-project";
+import { accessTo, environmentFor, stepBundle } from "../tools/cluster-client/steps/support";
 
 let mockHome = "";
 jest.mock("node:os", () => ({ ...jest.requireActual<object>("node:os"), homedir: () => mockHome }));
@@ -198,19 +199,15 @@ describeTerraform(
         nameAgent();
         const login = { "//": { [METADATA_KEY]: { keyFiles: [at(key)] } } };
         const template = { resource: { terraform_data: { Login: login } } };
+        const removed = { host: "127.0.0.1", record: "removed", keyFile: at("held.pub") };
+        const access = accessTo(at(key), [removed], { user: "machine", port: `${port}` });
         const env: Record<string, string> = {
           ...(await agentEnvironment(template, { args: [], destroys: false })),
-          SSH_HOSTS: `127.0.0.1/removed/removed///${at("held.pub")}`,
-          SSH_USER: "machine",
-          SSH_PORT: `${port}`,
-          SSH_KEY_FILE: at(key),
-          LAUNCHER_ROOT: at("no-node"),
+          ...environmentFor("clean-host", { access, root: at("no-node"), clusters: "" }),
         };
         fs.writeFileSync(at(".cdktf-mesos-left.sh"), "");
 
-        succeed(
-          await run(["bash", join(__dirname, "../../lib/mesos/ssh/local-scripts/bin/clean-host")], env),
-        );
+        succeed(await run([process.execPath, stepBundle()], env));
         expect(fs.existsSync(at(".cdktf-mesos-left.sh"))).toBe(false);
         expect((await run(["ssh-add", "-L"], env)).output).not.toContain("key-held!");
         // Jest runs no exit handlers

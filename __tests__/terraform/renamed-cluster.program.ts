@@ -1,5 +1,7 @@
 import { type TerraformResource, TerraformStack } from "cdktf";
 import { HostCluster } from "../../lib";
+import { stepIn } from "../../lib/contracts/step-format";
+import type { StepInputs } from "../../lib/contracts/step-inputs";
 import {
   describeTerraform,
   type StackFolder,
@@ -22,7 +24,13 @@ describeTerraform("the names that clean-host gets for a renamed cluster", () => 
       const removal = node.findChild("Master1Removal") as TerraformResource;
       removal.provisioners = removal.provisioners?.map((one) => ({
         ...one,
-        command: 'echo "[$CLUSTER_NAMES]"',
+        command: 'echo "[$NAMES]"',
+        environment: {
+          NAMES: (
+            stepIn(one.type === "local-exec" ? (one.environment ?? {}) : {}, "template")
+              ?.input as StepInputs["clean-host"]
+          ).clusters,
+        },
       }));
       removal.dependsOn = [];
       target = `-target=terraform_data.${removal.friendlyUniqueId}`;

@@ -1,6 +1,6 @@
 import type { TerraformResource, TerraformStack } from "cdktf";
-import { localScript } from "../mesos/ssh/local-scripts";
 import { waitFor } from "../mesos/ssh/private-key";
+import { localStep } from "../mesos/ssh/step";
 import { TerraformData } from "../private/terraform-data";
 import { withMetadata } from "../private/with-metadata";
 
@@ -21,13 +21,7 @@ export function checkPrivateKeyFirst(
   const check = new TerraformData(stack, "Preflight", {
     triggersReplace: { private_key_file: privateKeyFile },
     dependsOn: [settingsCheck],
-    provisioners: [
-      {
-        type: "local-exec",
-        command: localScript(stack, "check-private-key"),
-        environment: { PRIVATE_KEY_FILE: privateKeyFile },
-      },
-    ],
+    provisioners: [localStep(stack, "check-private-key", { file: privateKeyFile })],
   });
   waitFor(
     check,

@@ -26,6 +26,8 @@ export interface DeclaredAccess {
   };
   /** How long to wait for a machine that boots, in seconds. */
   readonly timeoutSec: string;
+  /** Names of the hosts that do not come back. */
+  readonly gone?: readonly string[];
 }
 
 /** The logins in the input of a resource that runs a step when it is destroyed. States of all formats have these. */
@@ -49,8 +51,7 @@ export interface StoredAccess {
   readonly keyVariable?: string;
   /** Hosts of your own, which may have moved or got another login. */
   readonly hosts?: readonly Omit<MachineAccess, "record">[];
-  /** Names of the hosts that do not come back. */
-  readonly gone?: readonly string[];
+  readonly gone?: DeclaredAccess["gone"];
 }
 
 export type StepAccess = DeclaredAccess | StoredAccess;

@@ -1,4 +1,5 @@
 /** How the input of a step travels in the environment of its `local-exec` provisioner. */
+import type { MachineAccess } from "./step-access";
 import type { StepInputs, StepName } from "./step-inputs";
 
 /** A step with its input. */
@@ -42,4 +43,9 @@ export function stepIn(
     if (value?.$text !== undefined) return environment[value.$text];
     return value?.$json !== undefined && source === "process" ? (JSON.parse(value.$json) as unknown) : value;
   }) as Step;
+}
+
+/** The machines that the program names for a step. */
+export function machinesIn({ input }: Step): readonly MachineAccess[] {
+  return "access" in input && "machines" in input.access ? input.access.machines : [];
 }

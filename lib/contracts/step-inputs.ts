@@ -1,9 +1,56 @@
 /** The steps that provisioners run where Terraform runs, with their inputs. `tools/cluster-client/steps` has their code. */
-import type { StepAccess } from "./step-access";
+import type { DeclaredAccess, StepAccess } from "./step-access";
+
+/** A hash of a cluster's passwords. */
+export interface Passwords {
+  readonly hash: string;
+  /** The file that gets it once a master agrees, and with which later plans compare theirs. */
+  readonly hashFile?: string;
+}
+
+interface OnMasters {
+  readonly access: DeclaredAccess;
+  readonly cluster: string;
+}
+
+interface OnMachine {
+  readonly access: StepAccess;
+  /** Directory of our files there. */
+  readonly root: string;
+}
 
 export interface StepInputs {
+  /** `others` are the keys that only some hosts or the bastion have. */
+  "check-private-key": { readonly file: string; readonly others?: readonly string[] };
+  "generate-secret": { readonly file: string; readonly isNeeded: boolean; readonly recordId: string };
+  "report-secret": { readonly file: string };
+  /** The secret is derived from the SSH key. */
+  "save-secret": { readonly file: string; readonly isNeeded: boolean; readonly secret: string };
+  "claim-masters": OnMasters & { readonly isNew: boolean };
+  "compare-passwords": OnMasters & { readonly passwords: Passwords };
+  /** `secret` has the id of the cluster's record, a blank, and the secret in base64. */
+  "keep-secret": OnMasters & { readonly passwords: Passwords; readonly secret: string };
+  /** Only other steps start it. */
+  "mark-copy": { readonly access: DeclaredAccess };
+  "on-node": {
+    readonly access: DeclaredAccess;
+    /** Single lines of sh. */
+    readonly before: readonly string[];
+    /** Files and folders in the stack's folder, with destinations below `~/.cdktf-mesos`. */
+    readonly files: readonly { readonly source: string; readonly destination: string }[];
+    readonly after: readonly string[];
+  };
+  "leave-majority": { readonly cluster: string; readonly master: string; readonly masterCount: number };
+  "return-to-majority": { readonly cluster: string; readonly master: string };
+  "restore-certificates": OnMachine & { readonly cluster: string };
+  "remove-router": OnMachine & { readonly cluster: string; readonly isOnAws: boolean };
+  /**
+   * `clusters` has the names that the node may have, as states keep them: with blanks in between, and empty for any. UNKNOWN stands for
+   * one that the state lacks. It matches any node that nobody uses, as this stack has stopped its own tasks.
+   */
+  "clean-host": OnMachine & { readonly clusters: string };
   /** Checks or records the host keys of machines, before Terraform connects to them. */
-  "check-host-keys": { readonly access: StepAccess };
+  "check-host-keys": { readonly access: DeclaredAccess };
 }
 
 export type StepName = keyof StepInputs;

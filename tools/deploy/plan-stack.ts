@@ -131,7 +131,8 @@ function lostSecretCopies(changes: readonly Change[]): string[] {
 export function repairedResources(template: Template): string[] {
   return resourcesOf(template)
     .filter((one) => {
-      const isOurs = /\/bin\/[\w-]+/.test(JSON.stringify(one.block?.provisioner ?? []));
+      const isOurs =
+        stepsIn(one.block).length > 0 || /\/bin\/[\w-]+/.test(JSON.stringify(one.block?.provisioner ?? []));
       return uploadsAmendments(one) || (isOurs && "repair" in ((one.block?.triggers ?? {}) as Block));
     })
     .map(({ address }) => address);

@@ -40,10 +40,10 @@ export interface MachinesProps {
 
 /** Scripts that correct the notes of an old host, so that the removal of Docker or of the node spares what belongs to its owner. */
 const HOST_CORRECTIONS = [
-  "old-machines/bin/prepare-removal",
-  "bin/correct-inventory",
-  "old-machines/bin/spare-docker",
-].map((file) => join(__dirname, "../../lib/mesos/ssh/local-scripts", file));
+  "bin/prepare-removal",
+  "../../lib/machine/rootfs/host/opt/cdktf-mesos/bin/correct-inventory",
+  "bin/spare-docker",
+].map((file) => join(__dirname, file));
 
 const IN_FOLDER = `install -d -m 0755 ${posix.dirname(MIGRATION_FOLDER)}; install -d -m 0700 ${MIGRATION_FOLDER}; cd ${MIGRATION_FOLDER}`;
 

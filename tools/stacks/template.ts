@@ -84,6 +84,11 @@ export function stepsIn(block: Block | undefined): Step[] {
   );
 }
 
+/** Our steps in all resources of a stack. */
+export function allStepsOf(template: Template): Step[] {
+  return allResourcesOf(template).flatMap(({ args }) => stepsIn(args));
+}
+
 /** The variables of each local script in the block of a resource. A change to them changes the block. */
 export function environmentsIn(block: Block): Partial<Record<string, string>>[] {
   return provisionersIn(block, "local-exec").flatMap(

@@ -1,6 +1,5 @@
 import { join } from "node:path";
 import { deterministicGzip, type Gzip, type MachineFile } from "../../machine/cloud-config";
-import { machineText } from "../../machine/machine-text";
 import { programText } from "../../machine/programs";
 import { rootfsFiles } from "../../machine/rootfs";
 import { tarGzip } from "../../machine/tar";
@@ -75,11 +74,7 @@ export function nodeFiles(roles: NodeRoles, place: NodePlace = "cloud"): Machine
     for (const file of rootfsFiles(join(ROOTFS, part)))
       files.set(file.path, { ...file, content: (files.get(file.path)?.content ?? "") + file.content });
   }
-  return [
-    ...files.values(),
-    ...listOfRoles(roles).flatMap((role) => PROGRAMS[role].map(programFile)),
-    ...(place === "cloud" ? [] : [removalFile("correct-inventory")]),
-  ];
+  return [...files.values(), ...listOfRoles(roles).flatMap((role) => PROGRAMS[role].map(programFile))];
 }
 
 /** The programs in TypeScript that come with the files of each role. */
@@ -90,12 +85,6 @@ const PROGRAMS: Readonly<Record<NodeRole, readonly string[]>> = {
 
 function programFile(name: string): MachineFile {
   return { path: `/opt/cdktf-mesos/lib/${name}.js`, mode: "0644", content: programText(name) };
-}
-
-/** A destroy sends the same script, because a host may have another version of it. */
-function removalFile(name: string): MachineFile {
-  const content = machineText(join(__dirname, "../ssh/local-scripts/bin", name));
-  return { path: `/opt/cdktf-mesos/bin/${name}`, mode: "0755", content };
 }
 
 /**

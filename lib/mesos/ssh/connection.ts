@@ -9,10 +9,10 @@ import {
 import type { Construct } from "constructs";
 import { resolvedOnce } from "../../private/resolved-once";
 import { checkHostKeys, knownHosts } from "./host-keys";
-import { sharingScript } from "./local-scripts";
 import type { MesosHost } from "./mesos-host";
 import { agentIdentity, needsAgent, privateKey } from "./private-key";
 import type { ResolvedSshAccess } from "./ssh-access";
+import { localStep, stepAccess } from "./step";
 
 /** Directory on a launcher, below the home directory of the SSH user, where uploads arrive. */
 export const UPLOADS = ".cdktf-mesos";
@@ -24,7 +24,7 @@ export const UPLOADS = ".cdktf-mesos";
 export const REMOVE_OLD_SCRIPTS = "find . -maxdepth 1 -name '.cdktf-mesos-*.sh' -mmin +60 -delete";
 
 /**
- * A step that needs no login of its own, unlike each of Terraform's: the script `on-node` runs it on a shared connection.
+ * A step that needs no login of its own, unlike each of Terraform's: `on-node` runs it on a shared connection.
  *
  * It must have no secrets. Its commands are single lines of sh, and the first failure ends it. They must be safe to repeat, and to go on after
  * Ctrl-C, because they have no terminal.
@@ -119,26 +119,18 @@ export function onNode(
   steps: readonly NodeStep[],
 ): (FileProvisioner | LocalExecProvisioner | RemoteExecProvisioner)[] {
   const connection = sshConnection(access, machine);
-  const check = checkHostKeys(scope, access, [machine]);
+  const shared = ({ before = [], files = [], after = [] }: SharedStep) =>
+    localStep(scope, "on-node", {
+      access: stepAccess(access, [machine]),
+      before,
+      files: files.map(({ source, destination }) => ({
+        source,
+        destination: destination.slice(UPLOADS.length + 1),
+      })),
+      after,
+    });
   return [
-    check,
-    ...steps.map((step) =>
-      step.type === "shared" ? byScript(scope, step, check.environment) : { ...step, connection },
-    ),
+    checkHostKeys(scope, access, [machine]),
+    ...steps.map((step) => (step.type === "shared" ? shared(step) : { ...step, connection })),
   ];
-}
-
-function byScript(
-  scope: Construct,
-  { before = [], files = [], after = [] }: SharedStep,
-  login: LocalExecProvisioner["environment"],
-): LocalExecProvisioner {
-  const words = files.map(
-    ({ source, destination }) => `"${destination.slice(UPLOADS.length + 1)}=${source}"`,
-  );
-  return {
-    type: "local-exec",
-    command: [sharingScript(scope, "on-node"), ...words].join(" "),
-    environment: { ...login, BEFORE: before.join("; "), AFTER: after.join("; ") },
-  };
 }

@@ -2,8 +2,8 @@ import { Fn, type LocalExecProvisioner, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { HOST_KEYS_FOLDER } from "../../contracts/file-paths";
 import { hasOwnLogin, instanceIdOf, type MesosHost, nameOf } from "./mesos-host";
-import { localScript } from "./local-scripts";
 import type { ResolvedSshAccess } from "./ssh-access";
+import { localStep, stepAccess } from "./step";
 
 /** A public key without a known private key: its 32 bytes are the SHA-256 of "nobody". Hosts have no keys of this type. */
 const NOBODY =
@@ -63,11 +63,7 @@ export function checkHostKeys(
   ssh: ResolvedSshAccess,
   machines: readonly MesosHost[],
 ): LocalExecProvisioner {
-  return {
-    type: "local-exec",
-    command: localScript(scope, "check-host-keys"),
-    environment: { ...sshEnvironment(ssh, machines), SSH_TIMEOUT_SEC: `${ssh.connectTimeoutSec}` },
-  };
+  return localStep(scope, "check-host-keys", { access: stepAccess(ssh, machines) });
 }
 
 /** Environment in which our scripts log in to machines. */

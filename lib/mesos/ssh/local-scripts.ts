@@ -2,6 +2,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TerraformAsset, TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
+import { STATE_COPY_FILE, type StateCopySettings } from "../../contracts/state-copy-format";
 import { writableStackFolder, writeAtSynth } from "../../private/synth-output";
 import { bundledLibrary } from "../../machine/programs";
 import { scriptDirectory } from "../../machine/script-directory";
@@ -36,12 +37,17 @@ export function sharingScript(scope: Construct, name: string): string {
   return `TERRAFORM_PID=$PPID ${localScript(scope, name)}`;
 }
 
-/** Writes the settings that `state-copy.sh` reads. Call it during the synth. */
-export function writeCopySettings(stack: TerraformStack, lines: readonly string[]): void {
+/** Writes the settings with which the steps mark the masters' copy of the state. Call it during the synth. */
+export function writeCopySettings(
+  stack: TerraformStack,
+  settings: StateCopySettings,
+  lines: readonly string[],
+): void {
   stacksWithCopy.add(stack);
   const folder = writableStackFolder(stack);
   if (folder === undefined) return;
   mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, STATE_COPY_FILE), JSON.stringify(settings));
   writeFileSync(join(folder, COPY_SETTINGS), `${lines.join("\n")}\n`);
 }
 
@@ -49,7 +55,8 @@ export function writeCopySettings(stack: TerraformStack, lines: readonly string[
 function addScripts(stack: TerraformStack, id: string): Construct {
   const files = scriptDirectory(stack, id, join(bundledLibrary(), "mesos/ssh/local-scripts"));
   writeAtSynth(files, (folder) => {
-    if (!stacksWithCopy.has(stack)) rmSync(join(folder, COPY_SETTINGS), { force: true });
+    if (!stacksWithCopy.has(stack))
+      for (const name of [COPY_SETTINGS, STATE_COPY_FILE]) rmSync(join(folder, name), { force: true });
   });
   return files;
 }

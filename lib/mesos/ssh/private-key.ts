@@ -12,7 +12,7 @@ import { PUBLIC_KEYS_FOLDER } from "../../contracts/file-paths";
 import { givenDependencies } from "../../private/own-dependencies";
 import { TerraformData } from "../../private/terraform-data";
 import { withMetadata } from "../../private/with-metadata";
-import { localScript } from "./local-scripts";
+import { localStep } from "./step";
 
 /**
  * Pattern of a private key without a passphrase, in PEM or OpenSSH form, with any blanks and line ends. In OpenSSH's form, such a key
@@ -55,7 +55,7 @@ export function needsAgent(files: readonly string[]): IResolvable {
   return Op.not(Fn.can(files.map(readableKey))) as IResolvable;
 }
 
-/** Path of the public key that Terraform offers first among those of an agent. `agent-key.sh` writes the file. */
+/** Path of the public key that Terraform offers first among those of an agent. `check-host-keys` writes the file. */
 export function agentIdentity(file: string): string {
   return Fn.pathexpand(Fn.format(`~/${PUBLIC_KEYS_FOLDER}/%s.pub`, [Fn.replace(file, "/", "+")]));
 }
@@ -87,13 +87,7 @@ export function checkPrivateKey(
     input: file,
     dependsOn: dependsOn && givenDependencies(scope, dependsOn),
     triggersReplace: { private_key_file: file, other_key_files: list },
-    provisioners: [
-      {
-        type: "local-exec",
-        command: localScript(scope, "check-private-key"),
-        environment: { PRIVATE_KEY_FILE: file, ...(list !== undefined && { OTHER_KEY_FILES: list }) },
-      },
-    ],
+    provisioners: [localStep(scope, "check-private-key", { file, others })],
   });
   return withMetadata(check, () => ({ keyFiles: [file, ...others] }));
 }

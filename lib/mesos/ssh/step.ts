@@ -51,6 +51,11 @@ export function machineAccess(machine: MesosHost): MachineAccess {
   return { host, record, name, user, port: port === undefined ? undefined : numberText(port), keyFile };
 }
 
+/** A condition in Terraform's language, as a value in the input of a step. */
+export function stepCondition(expression: string): boolean {
+  return { $json: `\${${expression}}` } satisfies JsonTemplate as unknown as boolean;
+}
+
 function numberText(value: number): string {
   return Token.isUnresolved(value) ? Token.asString(Fn.tostring(value)) : `${value}`;
 }

@@ -7,7 +7,7 @@ import type { KeyAgent } from "../deployed-cluster";
 import { explainRefusal, type Refusal, refusalIn } from "./changed-host-key";
 import type { Route } from "./login";
 import { NO_SHELL, RAN_NOTHING } from "./login-shell";
-import { noteRefused, recordedPlace, recordsFolder } from "./records";
+import { noteRoute, recordedPlace, recordsFolder } from "./records";
 import { isAlive, leaveConnection, lentConnection, type Seat } from "./run-sharing";
 import { runSession, type Session, type SessionOptions } from "./session";
 import { NO_SOCKET } from "./sharing";
@@ -191,7 +191,7 @@ export class Machine {
       const message = `${this.record} could not be reached at ${this.address}: ${reasonOf(session) || "the connection broke"}`;
       return { ...session, isLost: true, failure: { kind: "unreachable", message } };
     }
-    if (refusal.record === this.record) noteRefused(this.route);
+    if (refusal.record === this.record) noteRoute(this.route);
     const [message, successor] = [explainRefusal(refusal), this.successorIn(refusal)];
     return { ...session, isLost: false, failure: { kind: "host-key", message, refusal, successor } };
   }

@@ -56,10 +56,30 @@ export function isOnAws(record: string): boolean {
   return /^i-[0-9a-f]+$/.test(record);
 }
 
-/** The keys that the user's own ssh expects of a machine. AWS gives the addresses of old machines to new ones, so those have none. */
-export function keysKnownToUser({ address, port, record }: Login): HostKey[] {
+/** The keys that the user's own ssh expects of a machine, or the one that the user has accepted in their place. */
+export function keysKnownToUser(login: Login): HostKey[] {
+  const keys = keysInKnownHosts(login);
+  const accepted = recordText(`.accepted/${login.record}`);
+  return keys.length > 0 && accepted.startsWith(inPlaceOf(keys)) ? keysIn(accepted) : keys;
+}
+
+/** Records only the key that the user has checked. The next deploy adds the others, over a connection that this one verifies. */
+export function acceptKey(login: Login, key: HostKey): void {
+  const overruled = keysInKnownHosts(login);
+  // This outlasts the record, which goes when the host is cleaned, as during a recovery.
+  if (overruled.length > 0)
+    replaceFile(`.accepted/${login.record}`, inPlaceOf(overruled) + recordLines(login.record, [key]));
+  writeRecord(login.record, [key]);
+}
+
+function inPlaceOf(keys: readonly HostKey[]): string {
+  return `# in place of ${keys.map(({ fingerprint }) => fingerprint).join(" ")}\n`;
+}
+
+/** AWS gives the addresses of old machines to new ones. A record with a dot in front is a draft, for which any key will do. */
+function keysInKnownHosts({ address, port, record }: Login): HostKey[] {
   const file = path.join(os.homedir(), ".ssh/known_hosts");
-  if (isOnAws(record) || !fs.existsSync(file)) return [];
+  if (isOnAws(record) || record.startsWith(".") || !fs.existsSync(file)) return [];
   const host = (port === "22" ? address : `[${address}]:${port}`).toLowerCase();
   // The names in the file may be hashed, or patterns.
   const { stdout } = spawnSync("ssh-keygen", ["-F", host, "-f", file], { encoding: "utf8" });
@@ -108,8 +128,8 @@ export function expireRecord(name: string): void {
   fs.utimesSync(recordFile(name), 0, 0);
 }
 
-/** Notes the way to a refused machine for `accept-host-key`, because a deploy that has failed may leave no output with it. */
-export function noteRefused({ machine, bastion }: Route): void {
+/** Notes the way to a machine that may be refused, for `accept-host-key`, because a deploy that has failed may leave no output with it. */
+export function noteRoute({ machine, bastion }: Route): void {
   const via = bastion ? [bastion.address, bastion.port, bastion.user, bastion.keyFile] : [];
   replaceFile(
     `.refused/${machine.record}`,

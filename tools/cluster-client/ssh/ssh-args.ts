@@ -4,6 +4,7 @@ import { proxyOption } from "./bastion";
 import { bastionLogin, type Login, machineLogin, type Route } from "./login";
 import {
   keysKnownToUser,
+  noteRoute,
   recordedKeys,
   recordFile,
   recordLines,
@@ -63,9 +64,11 @@ export function knownHostsOf(login: Login, firstKey = recordFile(login.record)):
 
 /** Arguments for the ssh of a command. Use them at once, because this waits for a turn if the host limits connections. */
 export function sshArgs(cluster: DeployedCluster, host: string, sharing: Sharing = "join"): string[] {
-  const argsOf = (login: Login, more: readonly string[] = []) => {
+  const argsOf = (login: Login, via?: Login): string[] => {
     const agent = cluster.keyAgents?.get(login.keyFile);
     const known = knownHostsOf(login);
+    if (known.file !== recordFile(login.record)) noteRoute({ machine: login, bastion: via });
+    const more = via ? [proxyOption(argsOf(via))] : [];
     // Only a new login records a host key.
     const shared = sharingOptions(login, known.isStrict ? sharing : "own");
     if (!shared.isOpen) takeTurn(recordsFolder(), login.record);
@@ -75,7 +78,7 @@ export function sshArgs(cluster: DeployedCluster, host: string, sharing: Sharing
   const machine = machineLogin(cluster, host);
   const bastion = cluster.bastion && bastionLogin(cluster, cluster.bastion);
   const isDirect = bastion === undefined || isSameServer(bastion, machine);
-  return argsOf(machine, isDirect ? [] : [proxyOption(argsOf(bastion))]);
+  return argsOf(machine, isDirect ? undefined : bastion);
 }
 
 /** How the ssh of a step connects. */

@@ -14,8 +14,6 @@ interface StateCopyComment {
   readonly stacks: readonly string[];
   /** Instance ids of the masters that may be contacted. */
   readonly masters: readonly string[];
-  /** Path of `keep-state` in the stack's folder. */
-  readonly script: string;
   /** Whether the program sets `clusterSecret`. */
   readonly hasOwnSecret: boolean;
 }
@@ -32,8 +30,6 @@ export interface DeclaredCluster {
   readonly home: string;
   /** That one, and those that use it. */
   readonly stacks: readonly string[];
-  /** Path of `keep-state`. */
-  readonly script: string;
   /** Whether the program sets `clusterSecret`. */
   readonly hasOwnSecret?: boolean;
   /** Its masters; undefined as long as only an apply can find out their addresses. */
@@ -50,7 +46,7 @@ export function declaredClusters(project: string, options: LoginOptions): Declar
     const valueOf = (name: string) =>
       variableValue(name, template, variableArguments(project, template, options));
     return ownOutputs(template.output ?? {}).flatMap((output) => {
-      const { stacks = [], masters: ids = [], script = "", hasOwnSecret } = comments[output.path ?? ""] ?? {};
+      const { stacks = [], masters: ids = [], hasOwnSecret } = comments[output.path ?? ""] ?? {};
       if (ids.length === 0) return [];
       const masters = output.masters.filter(({ instance_id: id = "" }) => ids.includes(id));
       const login = () => {
@@ -59,7 +55,7 @@ export function declaredClusters(project: string, options: LoginOptions): Declar
       };
       const values = () => Object.keys(template.variable ?? {}).flatMap((name) => valueOf(name) ?? []);
       const name = output.name as string;
-      return { name, home, stacks, script: path.join(folder, script), hasOwnSecret, login, values };
+      return { name, home, stacks, hasOwnSecret, login, values };
     });
   });
 }

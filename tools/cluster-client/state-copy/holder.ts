@@ -3,6 +3,8 @@ import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import { program } from "commander";
+import { userName } from "../../terminal/user-name";
+import { BRIEF } from "./keep-state";
 
 /** The same only for processes that see each other. Jobs in containers may share their host name and their folder. */
 function place(): string {
@@ -13,23 +15,14 @@ function place(): string {
   return createHash("sha256").update(facts).digest("hex").slice(0, 16);
 }
 
-/** @param isBrief whether it locks only for an upload, for which `guard-masters` waits */
+/** @param isBrief whether it locks only for an upload */
 export function ownToken(isBrief: boolean): string {
-  return `${place()}-${process.pid}${isBrief ? "-brief" : ""}`;
+  return `${place()}-${process.pid}${isBrief ? BRIEF : ""}`;
 }
 
 /** The name for people. */
 export function ownName(): string {
   return `${userName()}@${os.hostname()} (${program.args[0] ?? "a command"})`.replace(/\s/g, " ");
-}
-
-/** The user of a container may have no name. */
-function userName(): string {
-  try {
-    return os.userInfo().username;
-  } catch {
-    return "somebody";
-  }
 }
 
 /** Whether a token is that of a command that ran in this folder, and has ended. */

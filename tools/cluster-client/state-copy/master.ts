@@ -1,25 +1,20 @@
-/** Runs `keep-state` of the library on one master. */
+/** Runs `keep-state` on one master. */
 import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
-import * as path from "node:path";
 import { gunzipSync } from "node:zlib";
 import { printable } from "../../terminal/printable";
 import type { DeployedCluster } from "../deployed-cluster";
 import { machineLogin } from "../ssh/login";
 import { readableLine } from "../ssh/login-shell";
-import { onHost, scriptCommand } from "../ssh/run";
-import { recordsFolder } from "../ssh/records";
+import { onHost } from "../ssh/run";
+import { expectedKeys, recordFile } from "../ssh/records";
 import { sshArgs } from "../ssh/ssh-args";
 import type { DeclaredCluster } from "./declared-clusters";
 import { hasEnded, ownName } from "./holder";
+import { keepStateCall, REFUSED } from "./keep-state";
 import { type Kept, versionOf } from "./rules";
 
-const REFUSED = 3;
-
 const VERSION_KEYS = ["lineage", "serial", "digest"] as const;
-
-/** On a blank host, root may have no sudo. */
-const AS_ROOT = '$([ "$(id -u)" = 0 ] || echo sudo -n)';
 
 export class Master {
   /** Why the last request has failed, if it has. */
@@ -28,7 +23,6 @@ export class Master {
   public isHeld = false;
   /** The lines of its last report, in words. */
   private report: string[][] = [];
-  private readonly script: string;
   private readonly record: string;
 
   constructor(
@@ -37,7 +31,6 @@ export class Master {
     public readonly host: string,
     private readonly token: string,
   ) {
-    this.script = fs.readFileSync(cluster.script, "utf8");
     this.record = machineLogin(login, host).record;
   }
 
@@ -81,14 +74,12 @@ export class Master {
    * @throws Error if the master refuses
    */
   public async ask(args: readonly string[], data = ""): Promise<string | undefined> {
+    const { command, input } = keepStateCall(this.cluster.name, args, data);
     // detached, so that Ctrl-C does not end an upload
-    const options = { input: `${this.script}${data}.`, detached: true };
-    const { status, stdout, stderr } = await onHost(
-      this.recordedLogin,
-      this.host,
-      this.command(args),
-      options,
-    ).catch((error: unknown) => ({ status: 1, stdout: "", stderr: (error as Error).message }));
+    const options = { input, detached: true };
+    const { status, stdout, stderr } = await onHost(this.recordedLogin, this.host, command, options).catch(
+      (error: unknown) => ({ status: 1, stdout: "", stderr: (error as Error).message }),
+    );
     this.problem =
       status === 0 || status === REFUSED ? undefined : printable(stderr.trim().split("\n").at(-1) ?? "");
     if (status !== REFUSED) return status === 0 ? stdout : undefined;
@@ -123,10 +114,10 @@ export class Master {
 
   /** Records the host key that it has shown, unless one is recorded. */
   public keepHostKey(): void {
-    if (this.isRecorded || !fs.existsSync(fileOf(this.draft))) return;
-    const keys = fs.readFileSync(fileOf(this.draft), "utf8");
+    if (this.isRecorded || !fs.existsSync(recordFile(this.draft))) return;
+    const keys = fs.readFileSync(recordFile(this.draft), "utf8");
     fs.writeFileSync(
-      fileOf(this.record),
+      recordFile(this.record),
       keys.replace(/^\S+/gm, () => this.record),
     );
   }
@@ -134,15 +125,15 @@ export class Master {
   /** Releases the lock. It is synchronous, so that it works while the process exits. */
   public close(): void {
     if (this.isHeld) {
-      const line = readableLine(this.command(["unlock", this.token]));
-      spawnSync("ssh", [...sshArgs(this.recordedLogin, this.host), line], { input: `${this.script}.` });
+      const { command, input } = keepStateCall(this.cluster.name, ["unlock", this.token]);
+      spawnSync("ssh", [...sshArgs(this.recordedLogin, this.host), readableLine(command)], { input });
     }
     this.isHeld = false;
-    fs.rmSync(fileOf(this.draft), { force: true });
+    fs.rmSync(recordFile(this.draft), { force: true });
   }
 
   private get isRecorded(): boolean {
-    return fs.existsSync(fileOf(this.record));
+    return fs.existsSync(recordFile(this.record));
   }
 
   /** The record for a host that has none. It may still be booting, or be the successor of one that the deploy has yet to remove. */
@@ -151,11 +142,8 @@ export class Master {
   }
 
   private get recordedLogin(): DeployedCluster {
-    return { ...this.login, instanceIds: new Map([[this.host, this.isRecorded ? this.record : this.draft]]) };
-  }
-
-  private command(args: readonly string[]): string {
-    return `${AS_ROOT} ${scriptCommand([this.cluster.name, ...args])}`;
+    const isKnown = expectedKeys(machineLogin(this.login, this.host)).length > 0;
+    return { ...this.login, instanceIds: new Map([[this.host, isKnown ? this.record : this.draft]]) };
   }
 
   private hear(report: string | undefined): boolean {
@@ -174,8 +162,4 @@ function unpacked(encoded = ""): string {
   } catch {
     return "";
   }
-}
-
-function fileOf(record: string): string {
-  return path.join(recordsFolder(), record);
 }

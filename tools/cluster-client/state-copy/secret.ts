@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { SECRETS_FOLDER } from "../../../lib/contracts/file-paths";
 import { outputFolder } from "../../stacks/stack-files";
 import { progress } from "../../terminal/print";
-import { writePrivately } from "./local-copy";
+import { writePrivately } from "./notes";
 import type { Master } from "./master";
 
 const SECRET_LINE = /^([0-9a-f]{8}) (\S+)$/;

@@ -6,7 +6,8 @@ import { COMMAND } from "../../terminal/command-name";
 import { progress, warn } from "../../terminal/print";
 import { shellWord } from "../../terminal/shell-word";
 import { ownName } from "./holder";
-import { type LocalCopy, writePrivately } from "./local-copy";
+import type { LocalCopy } from "./local-copy";
+import { writePrivately } from "./notes";
 import type { Master } from "./master";
 import { canRepair, compare, hasResult, type Newest, newest, NO_LINEAGE } from "./rules";
 

@@ -16,7 +16,7 @@ import {
 } from "../ssh/records";
 import { knownHostsOf } from "../ssh/ssh-args";
 import { ASK_LIMIT, LIMITS, noteLimit } from "../ssh/turns";
-import type { Machines } from "./connect";
+import type { Machines } from "./machines";
 
 /** A machine that was seen within this time is not asked again, in milliseconds. */
 const FRESH_MS = 10 * 60_000;

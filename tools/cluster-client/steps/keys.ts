@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { holdKey, notHeld } from "../../ssh-keys/hold-key";
 import { expandHome, type Key, needsAgent, readKey, textOf } from "../../ssh-keys/read-key";
 import { findHeld, type HeldKey, USER_AGENTS_VARIABLE } from "../../ssh-keys/user-agents";
-import { findProgram } from "../../terminal/find-program";
+import { isOnPath } from "../../terminal/find-program";
 import { shellWord } from "../../terminal/shell-word";
 import type { KeyAgent } from "../deployed-cluster";
 import { writeIdentity } from "../ssh/key-agent";
@@ -42,8 +42,7 @@ export function isAgentKey(file: string): boolean {
 /** Starts an agent that has only the readable key in a file. */
 export function loadKey(file: string): Promise<HeldKey> {
   const load = async () => {
-    if (!findProgram("ssh-add"))
-      throw new Error("there is no ssh-add on PATH; install an OpenSSH client where Terraform runs");
+    requireOpenSsh();
     const key = readKey(file);
     const problem = fileProblem(file);
     const held = problem === undefined && key?.text !== undefined ? await holdKey(key, undefined) : undefined;
@@ -52,6 +51,11 @@ export function loadKey(file: string): Promise<HeldKey> {
   };
   if (!loaded.has(file)) loaded.set(file, load());
   return loaded.get(file) as Promise<HeldKey>;
+}
+
+export function requireOpenSsh(): void {
+  if (!isOnPath("ssh-add"))
+    throw new Error("there is no ssh-add on PATH; install an OpenSSH client where Terraform runs");
 }
 
 function heldBy(sockets: readonly (string | undefined)[], key: Key): HeldKey {

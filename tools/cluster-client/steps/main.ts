@@ -4,9 +4,31 @@ import { STEP_VARIABLE, stepIn } from "../../../lib/contracts/step-format";
 import type { StepInputs, StepName } from "../../../lib/contracts/step-inputs";
 import { progress } from "../../terminal/print";
 import { checkHostKeys } from "./check-host-keys";
+import { checkPrivateKey } from "./check-private-key";
+import { cleanHost } from "./clean-host";
+import { generateSecret, reportSecret, saveSecret } from "./cluster-secret";
+import { claimMasters, comparePasswords, keepSecret } from "./guard-masters";
+import { leaveMajority, returnToMajority } from "./keep-majority";
+import { markCopy } from "./mark-copy";
+import { onNode } from "./on-node";
+import { removeRouter, restoreCertificates } from "./routers";
 
 /** A step fails by throwing an error, whose message is printed, or by setting `process.exitCode`. */
 const STEPS: { readonly [Name in StepName]: (input: StepInputs[Name]) => Promise<void> | void } = {
+  "check-private-key": checkPrivateKey,
+  "generate-secret": generateSecret,
+  "report-secret": reportSecret,
+  "save-secret": saveSecret,
+  "claim-masters": claimMasters,
+  "compare-passwords": comparePasswords,
+  "keep-secret": keepSecret,
+  "mark-copy": markCopy,
+  "on-node": onNode,
+  "leave-majority": leaveMajority,
+  "return-to-majority": returnToMajority,
+  "restore-certificates": restoreCertificates,
+  "remove-router": removeRouter,
+  "clean-host": cleanHost,
   "check-host-keys": checkHostKeys,
 };
 

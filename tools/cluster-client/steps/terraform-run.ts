@@ -1,5 +1,51 @@
 /** The run of Terraform that has started this step. */
+import { execFileSync } from "node:child_process";
+import * as fs from "node:fs";
 
 export function terraformPid(): number {
   return Number(process.env.TERRAFORM_PID) || process.ppid;
+}
+
+/** Whether Terraform may be creating nothing: by its arguments, or by the saved plan that it applies. In doubt, it is true. */
+export function mayBeDestroy(): boolean {
+  const { TF_CLI_ARGS = "", TF_CLI_ARGS_apply = "", TERRAFORM_BINARY_NAME } = process.env;
+  try {
+    const words = [...argumentsOf(terraformPid()), ...`${TF_CLI_ARGS} ${TF_CLI_ARGS_apply}`.split(" ")];
+    if (!words.includes("apply") || words.some((word) => /^(?:-{0,2}destroy|--?destroy=true)$/.test(word)))
+      return true;
+    return words
+      .slice(words.indexOf("apply") + 1)
+      .filter(isSavedPlan)
+      .some((plan) =>
+        /^Plan: 0 to add, 0 to change,/m.test(
+          outputOf(TERRAFORM_BINARY_NAME || "terraform", "show", "-no-color", plan),
+        ),
+      );
+  } catch {
+    return true;
+  }
+}
+
+function argumentsOf(pid: number): string[] {
+  const file = `/proc/${pid}/cmdline`;
+  return fs.existsSync(file)
+    ? fs.readFileSync(file, "utf8").split("\0")
+    : outputOf("ps", "-o", "args=", "-p", `${pid}`).split(/\s/);
+}
+
+/** A saved plan is a zip file. */
+function isSavedPlan(word: string): boolean {
+  return (
+    fs.existsSync(word) &&
+    fs.statSync(word).isFile() &&
+    fs.readFileSync(word).toString("latin1", 0, 2) === "PK"
+  );
+}
+
+function outputOf(program: string, ...args: string[]): string {
+  return execFileSync(program, args, {
+    encoding: "utf8",
+    maxBuffer: Infinity,
+    stdio: ["ignore", "pipe", "ignore"],
+  });
 }

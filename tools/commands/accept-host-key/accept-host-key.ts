@@ -3,13 +3,13 @@ import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { withKeyAgents } from "../../cluster-client/ssh/key-agent";
 import { machineLogin } from "../../cluster-client/ssh/login";
 import {
+  acceptKey,
   expectedKeys,
   expireRecord,
   type HostKey,
   isOnAws,
   ownersOf,
   recordedKeys,
-  writeRecord,
 } from "../../cluster-client/ssh/records";
 import { confirm } from "../../deploy/apply";
 import { COMMAND } from "../../terminal/command-name";
@@ -97,7 +97,7 @@ async function accept(machine: Machine, fingerprint: string | undefined): Promis
   const key = keyOf(machine, recorded, fingerprint);
   if (isKnown(machine, recorded, key, fingerprint !== undefined)) {
     if (recordedKeys(record).length > 0) expireRecord(record);
-    else writeRecord(record, [key]);
+    else acceptKey(login, key);
     return print(`${machine.name} has the recorded host key, ${key.fingerprint}`);
   }
   await replaceKey(machine, recorded, key, fingerprint !== undefined);
@@ -118,8 +118,7 @@ async function replaceKey(
     howToCheck(record, key).forEach(print);
     await ask();
   }
-  // Only the key that the user has checked. The next deploy adds the others, over a connection that this one verifies.
-  writeRecord(record, [key]);
+  acceptKey(machineLogin(machine.cluster, machine.host), key);
   print(`The key of ${machine.name} is recorded on this computer.`);
 }
 

@@ -1,6 +1,7 @@
 /** Finds the resources of a stack that a recovery must create again, and those that come before the restore. */
 import { HISTORY_VOLUME } from "../../../lib/contracts/monitoring-names";
 import type { VolumeSpec } from "../../../lib/contracts/task-spec";
+import { machinesIn } from "../../../lib/contracts/step-format";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { ownOutputs } from "../../cluster-client/outputs/cluster-outputs";
 import type { DeployedVolume } from "../../cluster-client/volumes/deployed-volumes";
@@ -15,7 +16,7 @@ import {
 } from "../../deploy/summary/changes";
 import { type Task, tasksOf } from "../../deploy/summary/tasks";
 import { resourcesOf } from "../../deploy/unfinished-moves";
-import { referenceOf, type Template } from "../../stacks/template";
+import { referenceOf, stepsIn, type Template } from "../../stacks/template";
 import type { StateResource } from "../../terraform/plan";
 import type { PlannedStack } from "../../terraform/stack-runner";
 import type { Losses } from "./losses";
@@ -80,9 +81,11 @@ function entriesOf({ output = {} }: Template, cluster: DeployedCluster, hosts: r
 }
 
 function logsInTo(resource: Change, entries: readonly string[]): boolean {
-  return provisionersOf(resource, "local-exec").some(({ command, environment }) => {
-    // Each host that joins compares its passwords with those of all masters.
-    if (String(command).includes("/bin/guard-masters")) return false;
+  // Each host that joins compares its passwords with those of all masters.
+  const steps = stepsIn(resource.block).filter(({ input }) => !("passwords" in input || "isNew" in input));
+  if (steps.flatMap(machinesIn).some(({ host, record }) => entries.includes(`${host}/${record}`)))
+    return true;
+  return provisionersOf(resource, "local-exec").some(({ environment }) => {
     const list = ` ${(environment as Texts | undefined)?.SSH_HOSTS} `;
     return entries.some((entry) => list.includes(` ${entry} `) || list.includes(` ${entry}/`));
   });

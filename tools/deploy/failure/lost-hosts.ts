@@ -5,6 +5,7 @@ import { askHostKinds } from "../../cluster-client/machines/host-kinds";
 import { nodeNames } from "../../cluster-client/nodes";
 import { ownOutputs } from "../../cluster-client/outputs/cluster-outputs";
 import { withKeyAgents } from "../../cluster-client/ssh/key-agent";
+import { allStepsOf } from "../../stacks/template";
 import { COMMAND } from "../../terminal/command-name";
 import type { PlannedStack } from "../../terraform/stack-runner";
 import { changesOf } from "../summary/changes";
@@ -18,7 +19,7 @@ const NOT_REMOVED = /The node on \S+ was not removed/;
 /** Advice for the output of a failed deploy; none if that does not point to a loss. */
 export function lossAdvice(output: readonly string[], { template, again }: FailedCommand): Cause[] {
   const [, rest] = again.split(`${COMMAND} deploy`);
-  if (rest === undefined || !JSON.stringify(template).includes("/bin/clean-host")) return [];
+  if (rest === undefined || !allStepsOf(template).some(({ name }) => name === "clean-host")) return [];
   const recover = `npx ${COMMAND} recover${/ --var.*/.exec(rest)?.[0] ?? ""}`;
   if (output.some((line) => LOST_VOLUME.test(line)))
     return [

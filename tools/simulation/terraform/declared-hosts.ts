@@ -1,3 +1,4 @@
+import { machinesIn, stepIn } from "../../../lib/contracts/step-format";
 import { type Block, blocksOf, listOf, resourcesOf, type Template } from "../../stacks/template";
 import { type OwnHost, setting } from "../aws/account/own-hosts";
 import type { Evaluate } from "./expressions";
@@ -100,9 +101,12 @@ async function readSetups(
 function textsOf({ provisioners, command }: Adoption) {
   const [connection = {}] = blocksOf(command.connection);
   const { host, port, user, bastion_host = "", bastion_port = port, bastion_user = user } = connection;
-  const [{ SSH_HOSTS: entry } = {}] = provisioners.flatMap(({ environment }) => blocksOf(environment));
+  const steps = provisioners.flatMap(
+    ({ environment = {} }) => stepIn(environment as Block, "template") ?? [],
+  );
+  const name = steps.flatMap(machinesIn)[0]?.name ?? host;
   const settings = provisioners.find(({ destination }) => String(destination).endsWith(".env"))?.content;
-  return { host, port, user, bastion_host, bastion_port, bastion_user, entry, settings };
+  return { host, port, user, bastion_host, bastion_port, bastion_user, name, settings };
 }
 
 function setupOf(values: Record<keyof ReturnType<typeof textsOf>, string>): Setup {
@@ -111,11 +115,10 @@ function setupOf(values: Record<keyof ReturnType<typeof textsOf>, string>): Setu
     port: Number(port),
     user,
   });
-  const { host, port, user, bastion_host, bastion_port, bastion_user, entry, settings } = values;
+  const { host, port, user, bastion_host, bastion_port, bastion_user, name, settings } = values;
   return {
     ...login(host, port, user),
-    // ADDRESS/RECORD, or ADDRESS/RECORD/NAME/…: see logins.sh of the library
-    name: entry.split("/")[2] ?? host,
+    name,
     settings,
     bastion: bastion_host === "" ? undefined : login(bastion_host, bastion_port, bastion_user),
   };

@@ -6,9 +6,11 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { App, LocalBackend, S3Backend, TerraformStack, TerraformVariable } from "cdktf";
 import { HostCluster, MesosCluster, MesosTask } from "../../../../lib";
-import { localScript } from "../../../../lib/mesos/ssh/local-scripts";
+import { localStep } from "../../../../lib/mesos/ssh/step";
+import { ALL_KEYS_AT } from "../../../../tools/cluster-client/ssh/records";
 import { type Purpose, StateCopies } from "../../../../tools/cluster-client/state-copy";
 import { Master } from "../../../../tools/cluster-client/state-copy/master";
+import { accessTo, environmentFor, SLEEP_COMMAND, stepBundle } from "../steps/support";
 
 // Jest's process.env is a copy, which neither children nor homedir get by themselves.
 jest.mock("node:os", () => ({ ...jest.requireActual<object>("node:os"), homedir: () => process.env.HOME }));
@@ -423,35 +425,41 @@ it("keeps the state with which a stale clone has recovered lost masters", async 
 
 it("forgets the masters of a stack that no longer uses them", () => {
   const app = new App({ outdir: join(root, "a/cdktf.out") });
-  localScript(new TerraformStack(app, "shop"), "on-masters");
-  expect(read("a/cdktf.out/stacks/shop/state-copy")).toContain("home");
+  localStep(new TerraformStack(app, "shop"), "report-secret", { file: "" });
+  expect(read("a/cdktf.out/stacks/shop/state-copy.json")).toContain("home");
 
   app.synth();
 
-  expect(fs.readdirSync(join(app.outdir, "stacks/shop"))).not.toContain("state-copy");
+  expect(fs.readdirSync(join(app.outdir, "stacks/shop"))).not.toContain("state-copy.json");
 });
 
 describe("a plain apply", () => {
-  const SCRIPT = join(__dirname, "../../../../lib/mesos/ssh/local-scripts/bin/guard-masters");
   const key = join(top, "key");
+  const access = accessTo(key, [`${HOSTS[0]}/first`]);
   beforeAll(() => void spawnSync("ssh-keygen", ["-t", "ed25519", "-N", "", "-f", key]));
 
   /** Begins one with a state of this serial, and returns the refusal, if any. */
-  function begin(clone: string, serial: number, action = "mark"): string {
+  function begin(
+    clone: string,
+    serial: number,
+    step = environmentFor("check-host-keys", { access }),
+  ): string {
     write(`${clone}/mesos.tfstate`, stateText(serial));
-    const env = {
-      ...process.env,
-      SSH_HOSTS: `${HOSTS[0]}/first`,
-      SSH_USER: "me",
-      SSH_PORT: "22",
-      SSH_KEY_FILE: key,
-      CLUSTER_NAME: "home",
-      STATE_KEY: "default@mesos",
-      STATE_RUN: clone + serial,
-      STATE_FILE: join(root, clone, "mesos.tfstate"),
-      STATE_LOCK: key,
+    write(`${clone}/.mesos.tfstate.lock.info`, JSON.stringify({ ID: clone + serial }));
+    const cwd = join(root, clone);
+    const settings = {
+      stack: "mesos",
+      stateFile: join(cwd, "mesos.tfstate"),
+      workspaces: cwd,
+      clusters: ["home"],
     };
-    return spawnSync("bash", [SCRIPT, action], { env, encoding: "utf8" }).stderr;
+    write(`${clone}/state-copy.json`, JSON.stringify(settings));
+    // It counts as just seen.
+    write(".cdktf-mesos/known_hosts.d/first", `${ALL_KEYS_AT}${HOSTS[0]}\n`);
+    const env = { ...process.env, ...step, NODE_OPTIONS: SLEEP_COMMAND.join(" ") };
+    const { stderr } = spawnSync(process.execPath, [stepBundle()], { cwd, env, encoding: "utf8" });
+    fs.rmSync(join(cwd, ".mesos.tfstate.lock.info"));
+    return stderr;
   }
 
   it("stays refused in a stale folder, although each refusal raises its serial", async () => {
@@ -467,11 +475,22 @@ describe("a plain apply", () => {
 
   it("is not stopped by masters that have an earlier name of the cluster", () => {
     write(`${HOSTS[0]}/etc/cdktf-mesos/node.env`, 'CLUSTER_NAME="earlier"\n');
-    process.env.CLUSTER_SECRET = "0123abcd eA==";
 
-    expect(begin("a", 1, "keep-secret")).toBe("");
-    process.env.IS_NEW = "false";
-    expect(begin("a", 1, "claim")).toMatch(/^warning: .* was set up for the cluster earlier/);
+    expect(
+      begin(
+        "a",
+        1,
+        environmentFor("keep-secret", {
+          access,
+          cluster: "home",
+          passwords: { hash: "" },
+          secret: "0123abcd eA==",
+        }),
+      ),
+    ).toBe("");
+    expect(begin("a", 1, environmentFor("claim-masters", { access, cluster: "home", isNew: false }))).toMatch(
+      /^warning: .* was set up for the cluster earlier/,
+    );
   });
 
   it.each([

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Server } from "ssh2";
 import { outputOf } from "../../../../tools/simulation/project/command-run";
+import { accessTo, environmentFor, stepBundle } from "../../cluster-client/steps/support";
 
 const ROOT = join(__dirname, "../../../..");
 
@@ -27,6 +28,16 @@ describe("accept-host-key, with the real ssh and no deployed cluster", () => {
   const accept = (...args: string[]) =>
     run([process.execPath, join(ROOT, "tools/bin/cdktf-mesos.js"), "accept-host-key", ...args]);
   const acceptWeb = (...args: string[]) => accept("web", "--address", `127.0.0.1:${host.port}`, ...args);
+
+  function checkWeb(via?: { host: string; port: string }) {
+    const access = accessTo(join(home, "user"), ["127.0.0.1/web"], {
+      user: "me",
+      port: host.port,
+      timeoutSec: "0",
+      bastion: via,
+    });
+    return run([process.execPath, stepBundle()], environmentFor("check-host-keys", { access }));
+  }
 
   /** A server on which every command succeeds, and which forwards connections to the host. */
   async function serve(...keys: string[]): Promise<typeof host> {
@@ -102,16 +113,7 @@ describe("accept-host-key, with the real ssh and no deployed cluster", () => {
   it("works as a failed deploy advises, for a bastion and the machine behind it", async () => {
     const jump = `127.0.0.1:${bastion.port}`;
     fs.writeFileSync(records(jump), line("old").replace("web", jump));
-    const check = () =>
-      run(["bash", join(ROOT, "lib/mesos/ssh/local-scripts/bin/check-host-keys")], {
-        SSH_HOSTS: "127.0.0.1/web",
-        SSH_PORT: host.port,
-        SSH_USER: "me",
-        SSH_TIMEOUT_SEC: "0",
-        SSH_BASTION: "127.0.0.1",
-        SSH_BASTION_PORT: bastion.port,
-        SSH_KEY_FILE: join(home, "user"),
-      });
+    const check = () => checkWeb({ host: "127.0.0.1", port: bastion.port });
 
     for (const [name, key] of Object.entries({ [jump]: "jump", web: "new" })) {
       expect((await check()).output).toContain(`npx cdktf-mesos accept-host-key ${name}`);
@@ -121,6 +123,26 @@ describe("accept-host-key, with the real ssh and no deployed cluster", () => {
 
     expect(bastion.logins).toContain("me");
     expect(await check()).toMatchObject({ code: 0 });
+  });
+
+  it("overrules ~/.ssh/known_hosts for a new host, also after the host was cleaned", async () => {
+    const known = join(home, ".ssh/known_hosts");
+    fs.mkdirSync(join(home, ".ssh"), { recursive: true });
+    fs.writeFileSync(known, line("old").replace("web", `[127.0.0.1]:${host.port}`));
+    fs.rmSync(records("web"));
+    try {
+      expect((await checkWeb()).output).toContain("npx cdktf-mesos accept-host-key web");
+      expect(await accept("web")).toMatchObject({
+        code: 2,
+        output: expect.stringContaining(`old: ${fingerprint("old")}`),
+      });
+      expect(await accept("web", "--fingerprint", fingerprint("new"))).toMatchObject({ code: 0 });
+      fs.rmSync(records("web"));
+
+      expect(await checkWeb()).toMatchObject({ code: 0 });
+    } finally {
+      fs.rmSync(known);
+    }
   });
 
   it("is the first step of recover, for which --auto-approve confirms no key", async () => {

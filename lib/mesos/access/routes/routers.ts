@@ -14,10 +14,10 @@ import { BALANCED_DNS_PORT, DNS_PORT } from "../../../contracts/ports";
 import type { RouterOptions } from "../../node/router-options";
 import { type NodeStep, onNode, uploadDirectory, UPLOADS } from "../../ssh/connection";
 import { isWebPort } from "../../workloads/task-properties/published-port";
-import { machineList, sshEnvironment } from "../../ssh/host-keys";
-import { localScript } from "../../ssh/local-scripts";
+import { machineList } from "../../ssh/host-keys";
+import { localStep, stepAccess } from "../../ssh/step";
 import type { MesosHost } from "../../ssh/mesos-host";
-import { onDestroy } from "../../ssh/on-destroy";
+import { onDestroy, stored, storedAccess } from "../../ssh/on-destroy";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { definitionText } from "../../workloads/task-definitions/task-definition";
 import { CLOUDFLARE_NETWORKS } from "./cloudflare-networks";
@@ -35,8 +35,8 @@ export interface RoutersProps {
   readonly join: Join;
   /** Whether the machines are gone for good. If so, a destroy does not contact them. */
   readonly forget: boolean;
-  /** More variables for the script `on-router`. */
-  readonly environment: { readonly GONE_HOSTS: string } | { readonly ON_AWS: string };
+  /** Whether the machines are on AWS, where one that refuses connections is lost. */
+  readonly isOnAws: boolean;
   /**
    * Whether the machines boot a plain image, and so can only have the lego of their distribution.
    *
@@ -225,11 +225,8 @@ export class Routers extends Construct {
       { type: "file", content: this.secrets(isMaster), destination: `${UPLOAD}/secrets.json` },
       { type: "remote-exec", inline: [setUp("install", ...nodeJsArguments(this.props.mirror))] },
     ];
-    const restore = {
-      type: "local-exec",
-      command: `${localScript(this, "on-router")} restore ${clusterName}`,
-      environment: { ...sshEnvironment(ssh, [machine]), LAUNCHER_ROOT: ROOT },
-    } as const;
+    const access = stepAccess(ssh, [machine]);
+    const restore = localStep(this, "restore-certificates", { access, root: ROOT, cluster: clusterName });
     const resource = new NullResource(this, id, {
       // A machine joins again when it gets new secrets.
       triggers: {
@@ -306,14 +303,14 @@ export class Routers extends Construct {
   }
 
   private createRemoval(): TerraformData {
-    const { ssh, forget, environment, clusterName, join: nodes } = this.props;
+    const { ssh, forget, isOnAws, clusterName: cluster, join: nodes } = this.props;
+    const access = storedAccess(this, ssh);
     const removal = onDestroy(this, "Removal", {
       ssh,
       forget,
-      environment,
       hosts: "${each.value}",
       root: ROOT,
-      command: `on-router remove ${clusterName}`,
+      steps: [localStep(this, "remove-router", { access, root: stored("root"), cluster, isOnAws })],
       triggersReplace: { machine: '${split("/", each.value)[1]}' },
       dependsOn: [nodes.ready],
     });

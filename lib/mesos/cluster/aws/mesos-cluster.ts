@@ -389,7 +389,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
       options: router,
       masters: this.masters,
       join: this.#join,
-      environment: { ON_AWS: "yes" },
+      isOnAws: true,
       mirror: artifactMirror,
       hasPlainImage: image?._isKnown ?? true,
       scaledGroups: () =>

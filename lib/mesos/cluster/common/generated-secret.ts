@@ -11,7 +11,7 @@ import { SECRET_ERROR } from "../../../contracts/terraform-names";
 import { markNewCluster } from "../../../private/new-cluster-mark";
 import type { TerraformData } from "../../../private/terraform-data";
 import { hadNoKey } from "../../ssh/key-text";
-import { localScript } from "../../ssh/local-scripts";
+import { localStep, stepCondition } from "../../ssh/step";
 import { fileText, keyIn } from "../../ssh/private-key";
 import { FETCH_ADVICE } from "../../node/changed-secret";
 import type { SecretSource } from "../../node/node-secrets";
@@ -85,13 +85,12 @@ export function passwordHashFile(record: TerraformData, clusterName: string): st
 }
 
 function generation(record: TerraformData, clusterName: string, isNeeded: string): LocalExecProvisioner[] {
-  const run = (action: string, more = {}): LocalExecProvisioner => ({
-    type: "local-exec",
-    command: `${localScript(record, "cluster-secret")} ${action}`,
-    environment: { SECRET_FILE: secretFile(record, clusterName, "self"), ...more },
-  });
+  const file = secretFile(record, clusterName, "self");
   // Terraform hides the output of the first if it depends on 'clusterSecret'.
-  return [run("create", { IS_NEEDED: `\${${isNeeded}}`, RECORD_ID: "${self.id}" }), run("report")];
+  return [
+    localStep(record, "generate-secret", { file, isNeeded: stepCondition(isNeeded), recordId: "${self.id}" }),
+    localStep(record, "report-secret", { file }),
+  ];
 }
 
 /** Makes conditions for an address of the record: `change-passwords` or the user has given the cluster a secret. */

@@ -8,7 +8,7 @@ import { SECRET_ERROR } from "../../../contracts/terraform-names";
 import { TerraformData } from "../../../private/terraform-data";
 import { clusterSecret } from "../../node/node-secrets";
 import { inLayout } from "../../ssh/key-text";
-import { localScript } from "../../ssh/local-scripts";
+import { localStep, stepCondition } from "../../ssh/step";
 import { keyIn } from "../../ssh/private-key";
 import { COPY_ADVICE, givenSecret, NEW_PASSWORDS, secretFile } from "./secret-files";
 
@@ -48,15 +48,11 @@ export function savedKeySecret(record: TerraformData, clusterName: string, key: 
       postcondition: [{ condition: `\${${key.isUnused} || (${hasSource})}`, errorMessage }],
     },
     provisioners: [
-      {
-        type: "local-exec",
-        command: `${localScript(record, "cluster-secret")} save`,
-        environment: {
-          SECRET_FILE: secretFile(record, clusterName, "self"),
-          IS_NEEDED: `\${!(${key.isUnused}) && self.triggers_replace != ""}`,
-          SECRET: clusterSecret({ clusterName, keyText: key.text }),
-        },
-      },
+      localStep(record, "save-secret", {
+        file: secretFile(record, clusterName, "self"),
+        isNeeded: stepCondition(`!(${key.isUnused}) && self.triggers_replace != ""`),
+        secret: clusterSecret({ clusterName, keyText: key.text }),
+      }),
     ],
   });
   resource.addOverride("triggers_replace", `\${${current}}`);

@@ -175,10 +175,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     }
   }
 
-  #createRouters(
-    { router, artifactMirror, forget = false, gone = [] }: HostClusterProps,
-    join: Join,
-  ): Routers {
+  #createRouters({ router, artifactMirror, forget = false }: HostClusterProps, join: Join): Routers {
     const { clusterName, masters } = this;
     const { ssh, agents } = this.#plan;
     const routers = new Routers(this, "Routers", {
@@ -188,7 +185,7 @@ export class HostCluster extends Construct implements IMesosCluster {
       masters,
       join,
       options: router,
-      environment: { GONE_HOSTS: gone.join(" ") },
+      isOnAws: false,
       peers: agents.map(({ address }) => address),
       mirror: artifactMirror,
     });

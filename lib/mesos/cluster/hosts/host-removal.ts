@@ -4,8 +4,9 @@ import { keepAttribute } from "../../../private/kept-value";
 import type { TerraformData } from "../../../private/terraform-data";
 import { withMetadata } from "../../../private/with-metadata";
 import { machineList } from "../../ssh/host-keys";
-import { onDestroy, type OnDestroyProps } from "../../ssh/on-destroy";
+import { onDestroy, type OnDestroyProps, stored, storedAccess } from "../../ssh/on-destroy";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
+import { localStep } from "../../ssh/step";
 import type { PlannedHost } from "./cluster-host";
 
 /** Directory of the nodes' own files. */
@@ -80,12 +81,14 @@ function cleaning(
     ...props,
     ...more,
     root: ROOT,
-    command: "clean-host",
     own: { cluster },
-    environment: {
-      GONE_HOSTS: gone.join(" "),
-      CLUSTER_NAMES: clusterName && `${clusterName} \${try(self.output.cluster, "UNKNOWN")}`,
-    },
+    steps: [
+      localStep(scope, "clean-host", {
+        access: storedAccess(scope, { ...props.ssh, gone }),
+        root: stored("root"),
+        clusters: clusterName && `${clusterName} \${try(self.output.cluster, "UNKNOWN")}`,
+      }),
+    ],
   });
   if (!props.forget) withMetadata(removal, () => ({ removes: { kind: "host", gone } }));
   keepAttribute(removal, "input.cluster", JSON.stringify(clusterName));

@@ -1,12 +1,12 @@
-import { dependable, Fn, type LocalExecProvisioner, TerraformLocal, type TerraformResource } from "cdktf";
+import { dependable, Fn, TerraformLocal, type TerraformResource } from "cdktf";
 import type { Construct } from "constructs";
+import type { DeclaredAccess } from "../../../contracts/step-access";
 import { resolvedOnce } from "../../../private/resolved-once";
 import { TerraformData } from "../../../private/terraform-data";
 import { withMetadata } from "../../../private/with-metadata";
-import { sshEnvironment } from "../../ssh/host-keys";
-import { sharingScript } from "../../ssh/local-scripts";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
+import { localStep, stepAccess, stepCondition } from "../../ssh/step";
 import { markNewCluster } from "../../../private/new-cluster-mark";
 import { passwordHashFile } from "../common/generated-secret";
 import type { Join } from "../common/join";
@@ -36,10 +36,7 @@ export class MasterGuard {
     const claim = new TerraformData(cluster, "Claim", {
       dependsOn: [props.oldest],
       provisioners: [
-        this.run("claim", {
-          IS_NEW: `\${${this.isNew}}`,
-          SSH_TIMEOUT_SEC: `${props.ssh.connectTimeoutSec}`,
-        }),
+        localStep(cluster, "claim-masters", { ...this.onMasters, isNew: stepCondition(this.isNew) }),
       ],
     });
     // Commands know by the end of this id that it may be replaced on any computer.
@@ -49,24 +46,24 @@ export class MasterGuard {
   /** Compares the passwords when the key or `clusterSecret` changes, and before any of these resources sends them to a host. */
   public protect(join: Join, senders: readonly TerraformResource[]): void {
     const hash = resolvedOnce(Fn.sha256(Fn.sha256(Fn.join(":", ["weave", join.secret]))));
-    const hashed = { PASSWORD_HASH: hash, HASH_FILE: "" };
-    if (join.keyChecksum === undefined) hashed.HASH_FILE = this.compareInPlans(join.record, hash);
-    else this.passed.addOverride("triggers_replace", join.keyChecksum);
-    const compare = this.run("compare", hashed);
+    const hashFile = join.keyChecksum === undefined ? this.compareInPlans(join.record, hash) : undefined;
+    if (join.keyChecksum !== undefined) this.passed.addOverride("triggers_replace", join.keyChecksum);
+    const input = { ...this.onMasters, passwords: { hash, hashFile } };
+    const compare = localStep(this.cluster, "compare-passwords", input);
     this.passed.provisioners = [compare];
     // after the step that waits for the host
     for (const { provisioners } of senders) provisioners?.splice(1, 0, compare);
     const secret = `\${substr(${dependable(join.record)}.id, 0, 8)} ${Fn.base64encode(join.secret)}`;
     const copy = new TerraformData(this.cluster, "SecretCopy", {
       triggersReplace: { joins: join.masters.map(({ id }) => id) },
-      provisioners: [this.run("keep-secret", { ...hashed, CLUSTER_SECRET: secret })],
+      provisioners: [localStep(this.cluster, "keep-secret", { ...input, secret })],
     });
     withMetadata(copy, () => ({ keepsSecretOf: this.props.clusterName }));
   }
 
   /**
    * No trigger may depend on a user's secret, because the state would have it. So plans compare its hash with a file in the project,
-   * which `guard-masters` and the commands write.
+   * which the steps and the commands write.
    *
    * @returns the path of that file
    */
@@ -84,12 +81,8 @@ export class MasterGuard {
     return file;
   }
 
-  private run(action: string, more: Readonly<Record<string, string>>): LocalExecProvisioner {
+  private get onMasters(): { access: DeclaredAccess; cluster: string } {
     const { clusterName, ssh, masters } = this.props;
-    return {
-      type: "local-exec",
-      command: `${sharingScript(this.cluster, "guard-masters")} ${action}`,
-      environment: { ...sshEnvironment(ssh, masters), CLUSTER_NAME: clusterName, ...more },
-    };
+    return { access: stepAccess(ssh, masters), cluster: clusterName };
   }
 }

@@ -3,14 +3,13 @@ import { App, Aspects, TerraformElement, TerraformStack, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { localBackendOf, WORKSPACES } from "../../../private/local-state";
 import { machineList } from "../../ssh/host-keys";
-import { localScriptFile, writeCopySettings } from "../../ssh/local-scripts";
+import { writeCopySettings } from "../../ssh/local-scripts";
 import { instanceIdOf, type MesosHost } from "../../ssh/mesos-host";
+import { machineAccess } from "../../ssh/step";
 import { Launcher } from "../../workloads/deployment/launcher";
 
-/** Records which states the masters keep a copy of: in a comment for the commands, and in a file of each stack for `state-copy.sh`. */
+/** Records which states the masters keep a copy of: in a comment for the commands, and in a file of each stack for the steps. */
 export class StateCopy extends TerraformElement {
-  private readonly script = localScriptFile(this, "keep-state");
-
   /** @param masters those that may be contacted */
   constructor(
     private readonly cluster: Construct,
@@ -28,7 +27,6 @@ export class StateCopy extends TerraformElement {
     const comment = {
       stacks: this.stacks().map(({ node }) => node.id),
       masters: this.masters.map(instanceIdOf),
-      script: this.script,
       hasOwnSecret: this.hasOwnSecret,
     };
     return { "//": { mesos_copies: { [this.cluster.node.path]: comment } } };
@@ -43,17 +41,23 @@ export class StateCopy extends TerraformElement {
     return [...new Set([launcher, ...users].map((one) => TerraformStack.of(one)))];
   }
 
-  /** Without a list of masters, each script asks the machines to which it is about to log in. */
   private writeFile(stack: TerraformStack): void {
     const folder = resolve(App.of(this).outdir, "stacks", stack.node.id);
     const [backend, launchers] = [localBackendOf(stack), launchersIn(stack)];
     const masters = machineList(this.masters);
     if (backend === undefined || masters === "") return;
     const isKnown = launchers.every((one) => one === this.launcher) && !Token.isUnresolved(masters);
-    writeCopySettings(stack, [
-      resolve(folder, backend.path ?? "terraform.tfstate"),
-      resolve(folder, backend.workspace_dir ?? WORKSPACES),
-      launchers.map(({ clusterName }) => clusterName).join(","),
+    const settings = {
+      stack: stack.node.id,
+      stateFile: resolve(folder, backend.path ?? "terraform.tfstate"),
+      workspaces: resolve(folder, backend.workspace_dir ?? WORKSPACES),
+      clusters: launchers.map(({ clusterName }) => clusterName),
+      masters: isKnown ? this.masters.map(machineAccess) : undefined,
+    };
+    writeCopySettings(stack, settings, [
+      settings.stateFile,
+      settings.workspaces,
+      settings.clusters.join(),
       isKnown ? masters : "",
     ]);
   }

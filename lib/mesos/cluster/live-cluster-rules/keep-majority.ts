@@ -1,6 +1,7 @@
 import type { LocalExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
-import { localScript } from "../../ssh/local-scripts";
+import { atDestroy } from "../../ssh/on-destroy";
+import { localStep } from "../../ssh/step";
 
 /** One master of a cluster with several. */
 export interface MajorityMember {
@@ -16,23 +17,14 @@ export interface MajorityMember {
  * machine that is already gone.
  */
 export function leaveMajority(scope: Construct, member: MajorityMember): LocalExecProvisioner {
-  return { ...provisioner(scope, "leave", member), when: "destroy" };
+  const { clusterName: cluster, master, masterCount } = member;
+  return atDestroy(localStep(scope, "leave-majority", { cluster, master: `master-${master}`, masterCount }));
 }
 
 /** Provisioner that runs after a master has joined, and allows the next master to be replaced. */
 export function returnToMajority(scope: Construct, member: MajorityMember): LocalExecProvisioner {
-  return provisioner(scope, "back", member);
-}
-
-function provisioner(scope: Construct, action: string, member: MajorityMember): LocalExecProvisioner {
-  return {
-    type: "local-exec",
-    // The parent of this shell is Terraform itself.
-    command: `TERRAFORM_PID=$PPID ${localScript(scope, "keep-majority")} ${action}`,
-    environment: {
-      CLUSTER: member.clusterName,
-      MASTER: `master-${member.master}`,
-      MASTER_COUNT: `${member.masterCount}`,
-    },
-  };
+  return localStep(scope, "return-to-majority", {
+    cluster: member.clusterName,
+    master: `master-${member.master}`,
+  });
 }

@@ -2,12 +2,11 @@ import { spawnSync } from "node:child_process";
 import { chmodSync, mkdirSync, readdirSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
-import { fromConda } from "../support/conda";
-import { KEY_FORMS, makeKeys } from "../support/key-forms";
-import { Sandbox, shipped } from "./sandbox";
-
-const SCRIPT = shipped("mesos/ssh/local-scripts/bin/check-private-key");
+import { makeKeyPair } from "../../../../tools/simulation/aws/account/key-pair";
+import { fromConda } from "../../../support/conda";
+import { KEY_FORMS, makeKeys } from "../../../support/key-forms";
+import { Sandbox } from "../../../rootfs/sandbox";
+import { environmentFor, runStep, stepBundle } from "./support";
 
 const KEYS = makeKeys();
 const KEY = KEYS["Ed25519, OpenSSH"] as string;
@@ -27,7 +26,7 @@ describe("check-private-key", () => {
     return path;
   }
 
-  const check = (path: string) => sandbox.run(SCRIPT, [], { PRIVATE_KEY_FILE: path });
+  const check = (file: string, env = {}) => runStep(sandbox, "check-private-key", { file }, env);
 
   test.each(Object.entries(KEYS))("accepts a key as programs write it: %s", async (_kind, text) => {
     expect(await check(key("demo", 0o600, text))).toEqual({ code: 0, stdout: "", stderr: "" });
@@ -50,9 +49,9 @@ describe("check-private-key", () => {
     const home = join(sandbox.directory, "long".repeat(30));
     mkdirSync(home);
 
-    const env = { PRIVATE_KEY_FILE: key("demo"), HOME: home, PATH: `${programs}:${process.env.PATH}` };
+    const env = { HOME: home, PATH: `${programs}:${process.env.PATH}` };
 
-    expect(await sandbox.run(SCRIPT, [], env)).toEqual({ code: 0, stdout: "", stderr: "" });
+    expect(await check(key("demo"), env)).toEqual({ code: 0, stdout: "", stderr: "" });
     expect(readdirSync(home)).not.toContain(".ssh");
   });
 
@@ -60,35 +59,14 @@ describe("check-private-key", () => {
     expect(await check(key("my key", mode))).toEqual({ code: 0, stdout: "", stderr: "" });
   });
 
-  test.each([
-    [0o644, "-rw-r--r--"],
-    [0o640, "-rw-r-----"],
-    [0o604, "-rw----r--"],
-    [0o620, "-rw--w----"],
-  ])("refuses a key of mode %o", async (mode, listing) => {
+  test.each([0o644, 0o640, 0o604, 0o620])("refuses a key of mode %o", async (mode) => {
     const path = key("demo", mode);
 
     expect(await check(path)).toEqual({
       code: 1,
       stdout: "",
-      stderr: `the private key file ${path} can be read by others (${listing}); run: chmod 600 '${path}'\n`,
+      stderr: `the private key file ${path} can be read by others (mode ${mode.toString(8)}); run: chmod 600 '${path}'\n`,
     });
-  });
-
-  it("suggests a copy on a drive that ignores chmod, as those of Windows in WSL do", async () => {
-    sandbox.command("stat", "echo v9fs");
-    const path = key("drive/my key", 0o777);
-    const { code, stderr } = await check(path);
-    const command = stderr.split("use that: ")[1] as string;
-
-    expect([code, stderr]).toEqual([
-      1,
-      expect.stringContaining("(-rwxrwxrwx); chmod has no effect on this drive"),
-    ]);
-    expect(
-      spawnSync("bash", ["-c", command], { env: { ...process.env, HOME: sandbox.directory } }).status,
-    ).toBe(0);
-    expect(await check("~/.ssh/my key")).toMatchObject({ code: 0 });
   });
 
   it("checks the target of a link", async () => {
@@ -151,17 +129,19 @@ describe("check-private-key", () => {
       rmSync(`${path}.pub`);
       const { code, stderr } = await check(path);
       const SSH_ASKPASS = key("askpass", 0o700, "#!/bin/sh\necho a passphrase\n");
-      const script = `${stderr.split("; run: ")[1]}trap 'kill $SSH_AGENT_PID' EXIT; bash "$0"`;
+      const script = `${stderr.split("; run: ")[1]}trap 'kill $SSH_AGENT_PID' EXIT; "$0" "$1"`;
       const env = {
         PATH: process.env.PATH,
         HOME: sandbox.directory,
-        PRIVATE_KEY_FILE: path,
+        ...environmentFor("check-private-key", { file: path }),
         SSH_ASKPASS,
         SSH_ASKPASS_REQUIRE: "force",
       };
 
       expect([code, stderr]).toEqual([1, expect.stringContaining("is not in your ssh-agent")]);
-      expect(spawnSync("bash", ["-c", script, SCRIPT], { env, encoding: "utf8" })).toMatchObject({
+      expect(
+        spawnSync("bash", ["-c", script, process.execPath, stepBundle()], { env, encoding: "utf8" }),
+      ).toMatchObject({
         status: 0,
       });
     },
@@ -177,7 +157,7 @@ describe("check-private-key", () => {
     ],
   ])("refuses a user who %s, as in some containers", async (_, env, message) => {
     sandbox.command("ssh", "echo No user exists for uid 1234 >&2; exit 255");
-    const { code, stderr } = await sandbox.run(SCRIPT, [], { PRIVATE_KEY_FILE: key("demo"), ...env });
+    const { code, stderr } = await check(key("demo"), env);
 
     expect([code, stderr.slice(0, message.length)]).toEqual([1, message]);
   });
@@ -185,7 +165,7 @@ describe("check-private-key", () => {
   it("leaves no copy of the key", async () => {
     const TMPDIR = sandbox.path("tmp");
     mkdirSync(TMPDIR);
-    await sandbox.run(SCRIPT, [], { PRIVATE_KEY_FILE: key("demo"), TMPDIR });
+    await check(key("demo"), { TMPDIR });
 
     expect(readdirSync(TMPDIR)).toEqual([]);
   });

@@ -1,12 +1,12 @@
 import { existsSync, readdirSync, readFileSync, rmSync, utimesSync } from "node:fs";
 
-import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
-import { BEGINS } from "../support/login-shells";
-import { Sandbox, shipped } from "./sandbox";
+import type { DeclaredAccess, MachineAccess } from "../../../../lib/contracts/step-access";
+import { makeKeyPair } from "../../../../tools/simulation/aws/account/key-pair";
+import { BEGINS } from "../../../support/login-shells";
+import { Sandbox } from "../../../rootfs/sandbox";
+import { accessTo, runStep } from "./support";
 
-const SCRIPT = shipped("mesos/ssh/local-scripts/bin/check-host-keys");
-
-const KEY = makeKeyPair("").private;
+const PAIR = makeKeyPair("");
 const RECORDS = ".cdktf-mesos/known_hosts.d";
 const HEADING = "# all host keys, as the machine told them at 203.0.113.5\n";
 const [ECDSA, ED25519, RSA] = ["ecdsa-sha2-nistp256 AAAAE2==", "ssh-ed25519 AAAAC3", "ssh-rsa AAAAB3"];
@@ -18,31 +18,26 @@ const SHOWN = (key: string) =>
 
 describe("check-host-keys", () => {
   let sandbox: Sandbox;
-  let env: Record<string, string>;
 
   beforeEach(() => {
     sandbox = new Sandbox();
     sandbox.command("sleep", "");
-    env = {
-      SSH_HOSTS: "203.0.113.5/i-1",
-      SSH_USER: "ubuntu",
-      SSH_PORT: "22",
-      SSH_KEY_FILE: sandbox.write("key", KEY, 0o600),
-      SSH_BASTION: "",
-      SSH_BASTION_PORT: "22",
-      SSH_TIMEOUT_SEC: "900",
-    };
+    sandbox.write("key", PAIR.private, 0o600);
   });
   afterEach(() => sandbox.remove());
 
-  const run = (more: Record<string, string> = {}) => sandbox.run(SCRIPT, [], { ...env, ...more });
+  const run = (
+    machines: (string | MachineAccess)[] = ["203.0.113.5/i-1"],
+    more: Partial<DeclaredAccess> = {},
+    env = {},
+  ) => runStep(sandbox, "check-host-keys", { access: accessTo("~/key", machines, more) }, env);
   const record = (name = "i-1") => readFileSync(sandbox.path(`${RECORDS}/${name}`), "utf8");
 
   /** A machine that tells these keys to who has logged in. */
   function machineTells(...keys: string[]): void {
     sandbox.command(
       "ssh",
-      `${SHOWN(ECDSA)}\nprintf '%s root@machine\\n' ${keys.map((key) => `'${key}'`).join(" ")}`,
+      `${SHOWN(ECDSA)}\n${BEGINS}\nprintf '%s root@machine\\n' ${keys.map((key) => `'${key}'`).join(" ")}`,
     );
   }
 
@@ -59,9 +54,12 @@ describe("check-host-keys", () => {
 
   it("checks a host against the record that the second release named by its instanceId, until that is removed", async () => {
     const name = "203.0.113.5_2";
-    const host = { SSH_HOSTS: `203.0.113.5/${name}` };
+    const host = [`203.0.113.5/${name}`];
     sandbox.write(`${RECORDS}/2`, `# all host keys, as the machine told them\n2 ${ED25519}\n`);
-    sandbox.command("ssh", "echo 'Host key verification failed.' >&2; exit 255");
+    sandbox.command(
+      "ssh",
+      `echo 'Host key for ${name} has changed and you have requested strict checking.' >>"$4"; exit 255`,
+    );
 
     expect((await run(host)).code).toBe(1);
     expect(sandbox.calls("ssh")[0]).toContain("StrictHostKeyChecking=yes");
@@ -78,33 +76,42 @@ describe("check-host-keys", () => {
     sandbox.write(`${RECORDS}/203.0.113.5_2`, `${HEADING}203.0.113.5_2 ${ED25519}\n`);
     machineTells(ECDSA);
 
-    expect((await run({ SSH_HOSTS: "203.0.113.6/203.0.113.6_2 203.0.113.5/203.0.113.5_2" })).code).toBe(0);
+    expect((await run(["203.0.113.6/203.0.113.6_2", "203.0.113.5/203.0.113.5_2"])).code).toBe(0);
     expect(record("203.0.113.6_2")).not.toContain(ED25519);
   });
 
   it("logs in to each machine and to the bastion with its own user and port, and offers only its key", async () => {
-    machineTells(ECDSA);
     const [own, jump] = [makeKeyPair(""), makeKeyPair("")];
-    const file = (name: string, text: string) => sandbox.write(name, text, 0o600).replace(" ", "%20");
-    const offered = (text = "") =>
-      readFileSync(/IdentityFile="(.*?)"/.exec(text)?.[1] ?? "", "utf8")
-        .split(" ")[1]
-        ?.trim();
+    const file = (name: string, text: string) => sandbox.write(name, text, 0o600);
+    const list =
+      'for option; do [[ $option != IdentityAgent=* ]] || SSH_AUTH_SOCK=$(cut -d\\" -f 2 <<<"$option") ssh-add -L >>~/offered; done';
+    sandbox.command("ssh", `${list}\n${SHOWN(ECDSA)}`);
 
     expect(
-      await run({
-        SSH_HOSTS: `203.0.113.5/nas/nas/ops/2201/${file("own key", own.private)} 203.0.113.5/i-1`,
-        SSH_BASTION: `127.0.0.1/jumper/${file("jump", jump.private)}`,
-      }),
+      await run(
+        [
+          {
+            host: "203.0.113.5",
+            record: "nas",
+            user: "ops",
+            port: "2201",
+            keyFile: file("own key", own.private),
+          },
+          "203.0.113.5/i-1",
+        ],
+        { bastion: { host: "127.0.0.1", port: "22", user: "jumper", keyFile: file("jump", jump.private) } },
+      ),
     ).toEqual({ code: 0, stdout: "", stderr: "" });
     const [bastion = [], nas = [], plain = []] = sandbox.calls("ssh");
     const proxy = nas.find((word) => word.startsWith("ProxyCommand="));
-    expect(bastion).toEqual(expect.arrayContaining(["22", "jumper@127.0.0.1", "IdentitiesOnly=yes"]));
-    expect(nas).toEqual(expect.arrayContaining(["2201", "ops@203.0.113.5", "IdentitiesOnly=yes"]));
+    expect(bastion).toEqual(expect.arrayContaining(["22", "jumper@127.0.0.1"]));
+    expect(nas).toEqual(expect.arrayContaining(["2201", "ops@203.0.113.5"]));
     expect(plain).toEqual(expect.arrayContaining(["22", "ubuntu@203.0.113.5"]));
     expect(proxy).toMatch(/ -p 22 .* jumper@127\.0\.0\.1$/);
-    expect([bastion.join(), proxy, nas.join()].map(offered)).toEqual(
-      [jump, jump, own].map((key) => key.public.split(" ")[1]?.trim()),
+    const agentIn = (text = "") => /IdentityAgent="(.*?)"/.exec(text)?.[1];
+    expect(agentIn(proxy)).toBe(agentIn(bastion.join()));
+    expect(sandbox.read("offered").match(/AAAA\S+/g)).toEqual(
+      [jump, own, PAIR].map((key) => key.public.split(" ")[1]?.trim()),
     );
     expect(record("nas")).toMatch(/^# .* at 203\.0\.113\.5 port 2201\n/);
   });
@@ -112,7 +119,7 @@ describe("check-host-keys", () => {
   it("asks a machine that was just seen again once it has another address", async () => {
     machineTells(ECDSA);
     await run();
-    await run({ SSH_HOSTS: "203.0.113.6/i-1" });
+    await run(["203.0.113.6/i-1"]);
 
     expect(sandbox.calls("ssh")[1]).toEqual(
       expect.arrayContaining(["StrictHostKeyChecking=yes", "ubuntu@203.0.113.6"]),
@@ -133,7 +140,7 @@ describe("check-host-keys", () => {
     const greets = `[[ $* != *@${host}" exec "* ]] || echo 'Welcome!'`;
     sandbox.command("ssh", `${SHOWN(ECDSA)}\n${greets}\n${BEGINS}\necho '${ED25519}'`);
 
-    const { code: ended, stderr } = await run({ SSH_BASTION: "127.0.0.1", SSH_BASTION_PORT: "2222" });
+    const { code: ended, stderr } = await run(undefined, { bastion: { host: "127.0.0.1", port: "2222" } });
 
     expect([ended, stderr.split("\n")[0]]).toEqual([
       code,
@@ -145,7 +152,7 @@ describe("check-host-keys", () => {
   });
 
   it("makes connections to a machine take turns if its firewall limits them", async () => {
-    machineTells(ECDSA, "limits connections");
+    sandbox.command("ssh", `${SHOWN(ECDSA)}\n${BEGINS}\necho limits connections`);
 
     expect(await run()).toEqual({ code: 0, stdout: "", stderr: "" });
     expect(await run()).toEqual({
@@ -239,7 +246,7 @@ describe("check-host-keys", () => {
   it("gives up when the time is over, with the last reason, and leaves no record", async () => {
     sandbox.command("ssh", `echo 'Connection refused' >>"$4"; exit 255`);
 
-    expect(await run({ SSH_TIMEOUT_SEC: "0" })).toEqual({
+    expect(await run(undefined, { timeoutSec: "0" })).toEqual({
       code: 1,
       stdout: "",
       stderr: "i-1 could not be reached at 203.0.113.5 within 0 s: Connection refused\n",
@@ -250,7 +257,7 @@ describe("check-host-keys", () => {
   it("checks the bastion first, with its own port and record", async () => {
     machineTells(ECDSA);
 
-    expect(await run({ SSH_BASTION: "127.0.0.1", SSH_BASTION_PORT: "2222" })).toMatchObject({ code: 0 });
+    expect(await run(undefined, { bastion: { host: "127.0.0.1", port: "2222" } })).toMatchObject({ code: 0 });
     const [first, second] = sandbox.calls("ssh");
     expect(first).toEqual(expect.arrayContaining(["-p", "2222", "HostKeyAlias=127.0.0.1:2222"]));
     expect(first?.join(" ")).not.toContain("ProxyCommand");
@@ -263,25 +270,22 @@ describe("check-host-keys", () => {
   it("records nothing if ssh was ended before it was shown a key", async () => {
     sandbox.command("ssh", "exit 143");
 
-    expect(await run({ SSH_TIMEOUT_SEC: "0" })).toMatchObject({ code: 1 });
+    expect(await run(undefined, { timeoutSec: "0" })).toMatchObject({ code: 1 });
     expect(readdirSync(sandbox.path(RECORDS))).toEqual([]);
   });
 
   it("reports it if there is no ssh", async () => {
-    for (const name of ["dirname", "rm"])
-      sandbox.write(`alone/${name}`, `#!/bin/bash\nPATH=/usr/bin:/bin exec ${name} "$@"\n`, 0o755);
-
-    expect(await run({ PATH: sandbox.path("alone") })).toEqual({
+    expect(await run(undefined, {}, { PATH: sandbox.path("bin") })).toEqual({
       code: 1,
       stdout: "",
-      stderr: "there is no ssh on PATH; install an OpenSSH client where Terraform runs\n",
+      stderr: "there is no ssh-add on PATH; install an OpenSSH client where Terraform runs\n",
     });
   });
 
   it("fails for a key that ssh would not use, and contacts nothing", async () => {
     machineTells(ECDSA);
 
-    expect(await run({ SSH_KEY_FILE: "~/gone" })).toMatchObject({
+    expect(await run(undefined, { keyFile: "~/gone" })).toMatchObject({
       code: 1,
       stderr: expect.stringContaining("the private key file ~/gone does not exist"),
     });

@@ -1,15 +1,16 @@
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 
-import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
-import { Sandbox, shipped } from "./sandbox";
-
-const SCRIPT = shipped("mesos/ssh/local-scripts/bin/clean-host");
+import type { StoredAccess } from "../../../../lib/contracts/step-access";
+import { makeKeyPair } from "../../../../tools/simulation/aws/account/key-pair";
+import { Sandbox } from "../../../rootfs/sandbox";
+import { runStep } from "./support";
 
 const [KEY, OLD, NEW] = [makeKeyPair(""), makeKeyPair(""), makeKeyPair("")];
 const RECORDS = ".cdktf-mesos/known_hosts.d";
 const HEADING = "# all host keys, as the machine told them at";
 
+const NO_ROUTE = "192.168.1.12 could not be reached at 192.168.1.12: No route to host\n";
 const STAYS = `The node on 192.168.1.12 was not removed. Run this again once the host can be reached.
 If it does not come back, add it to 'gone' of the cluster, and run this again. In cdktf.json, that is a key of "hosts":
   "gone": ["192.168.1.12"]
@@ -28,19 +29,15 @@ describe("clean-host", () => {
   });
   afterEach(() => sandbox.remove());
 
-  const clean = (GONE_HOSTS = "", more: Record<string, string> = {}) =>
-    sandbox.run(SCRIPT, [], {
-      SSH_HOSTS: "192.168.1.12/192.168.1.12",
-      SSH_USER: "me",
-      SSH_PORT: "22",
-      SSH_KEY_FILE: sandbox.write("key", KEY.private, 0o600),
-      SSH_BASTION: "",
-      SSH_BASTION_PORT: "22",
-      LAUNCHER_ROOT: sandbox.path("node"),
-      GONE_HOSTS,
-      TMPDIR: sandbox.path("bin"),
-      ...more,
-    });
+  function clean(
+    gone = "",
+    { list = "192.168.1.12/192.168.1.12", clusters = "", hosts = [] as StoredAccess["hosts"] } = {},
+  ) {
+    const key_file = sandbox.write("key", KEY.private, 0o600);
+    const stored = { hosts: list, user: "me", port: "22", key_file, bastion: "", bastion_port: "22" };
+    const access = { stored, hosts, gone: gone.split(" ") };
+    return runStep(sandbox, "clean-host", { access, root: sandbox.path("node"), clusters });
+  }
   const isRecorded = () => existsSync(sandbox.path(`${RECORDS}/192.168.1.12`));
 
   /** A host that shows this key and runs commands here. ssh refuses another key than the recorded one. */
@@ -95,11 +92,11 @@ describe("clean-host", () => {
     expect(await clean("192.168.1.11")).toEqual({
       code: 1,
       stdout: "",
-      stderr: `No route to host\n${STAYS}`,
+      stderr: `${NO_ROUTE}${STAYS}`,
     });
     expect(await clean("192.168.1.11 192.168.1.12")).toMatchObject({
       code: 0,
-      stderr: "No route to host\n192.168.1.12 does not come back, so its node is not removed\n",
+      stderr: `${NO_ROUTE}192.168.1.12 does not come back, so its node is not removed\n`,
     });
   });
 
@@ -118,12 +115,12 @@ describe("clean-host", () => {
     sandbox.write("node.env", 'CLUSTER_NAME="blog"\n');
     sandbox.write("node/bin/remove-node", "#!/usr/bin/env bash\necho removed >&2\n", 0o755);
 
-    expect(await clean("", { CLUSTER_NAMES: "blog-2 " })).toMatchObject({
+    expect(await clean("", { clusters: "blog-2 " })).toMatchObject({
       code: 0,
       stderr: expect.stringMatching(/^192.168.1.12 belongs to the cluster blog\n.* stays as it is.\n$/),
     });
     expect([sandbox.calls("sudo"), isRecorded()]).toEqual([[], true]);
-    expect(await clean("", { CLUSTER_NAMES: "blog-2 blog" })).toMatchObject({ code: 0, stderr: "removed\n" });
+    expect(await clean("", { clusters: "blog-2 blog" })).toMatchObject({ code: 0, stderr: "removed\n" });
   });
 
   it.each(["", "etc/systemd/system/mesos-task@.service", "etc/cdktf-mesos/secrets/cluster", "proc/7/comm"])(
@@ -134,7 +131,7 @@ describe("clean-host", () => {
       sandbox.write("node/bin/remove-node", "#!/usr/bin/env bash\necho removed >&2\n", 0o755);
       if (sign) sandbox.write(sign, "mesos-executor\n");
 
-      expect(await clean("", { CLUSTER_NAMES: "blog-2 UNKNOWN" })).toMatchObject({
+      expect(await clean("", { clusters: "blog-2 UNKNOWN" })).toMatchObject({
         code: 0,
         stderr: sign ? expect.stringContaining("A renamed cluster") : "removed\n",
       });
@@ -145,7 +142,12 @@ describe("clean-host", () => {
     hostShows(OLD.public);
 
     expect(
-      await clean("", { SSH_DECLARED_HOSTS: "nas/10.0.0.1/// 192.168.1.12/10.0.0.2/ops/2222/" }),
+      await clean("", {
+        hosts: [
+          { name: "nas", host: "10.0.0.1" },
+          { name: "192.168.1.12", host: "10.0.0.2", user: "ops", port: "2222" },
+        ],
+      }),
     ).toMatchObject({ code: 0 });
     expect(sandbox.calls("ssh")).toEqual([
       expect.arrayContaining(["2222", "ops@10.0.0.2", "HostKeyAlias=192.168.1.12"]),
@@ -154,20 +156,20 @@ describe("clean-host", () => {
 
   it("knows a host that does not come back by its name, as others may have its address", async () => {
     sandbox.command("ssh", `echo 'No route to host' >>"$4"; exit 255`);
-    const SSH_HOSTS = "203.0.113.7/nas_2/nas//2202/";
+    const list = "203.0.113.7/nas_2/nas//2202/";
 
-    expect(await clean("203.0.113.7", { SSH_HOSTS })).toMatchObject({
+    expect(await clean("203.0.113.7", { list })).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('"gone": ["nas"]'),
     });
-    expect(await clean("nas", { SSH_HOSTS })).toMatchObject({ code: 0 });
+    expect(await clean("nas", { list })).toMatchObject({ code: 0 });
   });
 
   it("touches nothing when two hosts at one address have exchanged their ports", async () => {
     sandbox.write(`${RECORDS}/nas`, `${HEADING} 203.0.113.7 port 2202\nnas ${NEW.public}\n`);
     hostShows(NEW.public);
 
-    expect(await clean("", { SSH_HOSTS: "203.0.113.7/192.168.1.12/192.168.1.12//2201/" })).toMatchObject({
+    expect(await clean("", { list: "203.0.113.7/192.168.1.12/192.168.1.12//2201/" })).toMatchObject({
       code: 1,
       stderr: expect.stringContaining("The key is that of nas"),
     });

@@ -2,8 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-
-const SCRIPT = join(__dirname, "../../lib/mesos/ssh/local-scripts/bin/keep-majority");
+import { environmentFor, stepBundle } from "./support";
 
 describe("keep-majority", () => {
   let directory: string;
@@ -26,15 +25,19 @@ describe("keep-majority", () => {
     });
   }
 
-  async function run(action: "leave" | "back", master: number, env: Record<string, string> = {}) {
-    const child = spawn("bash", [SCRIPT, action], {
+  async function run(
+    action: "leave" | "back",
+    master: number,
+    env: Record<string, string> = {},
+    masterCount = 3,
+  ) {
+    const name = action === "leave" ? "leave-majority" : "return-to-majority";
+    const child = spawn(process.execPath, [stepBundle()], {
       cwd: directory,
       env: {
         PATH: process.env.PATH,
         HOME: directory,
-        CLUSTER: "demo",
-        MASTER: `master-${master}`,
-        MASTER_COUNT: "3",
+        ...environmentFor(name, { cluster: "demo", master: `master-${master}`, masterCount }),
         TERRAFORM_PID: String(terraform?.pid),
         ...env,
       },
@@ -45,8 +48,8 @@ describe("keep-majority", () => {
     return { status, errors };
   }
 
-  const leave = (masters: number[], env?: Record<string, string>) =>
-    Promise.all(masters.map((master) => run("leave", master, env)));
+  const leave = (masters: number[], env?: Record<string, string>, count?: number) =>
+    Promise.all(masters.map((master) => run("leave", master, env, count)));
   const PASSES = { status: 0, errors: "" };
   const refused = (missing: string) => ({
     status: 1,
@@ -72,7 +75,7 @@ describe("keep-majority", () => {
   it("lets two of five go", async () => {
     terraformRuns("apply");
 
-    expect(await leave([1, 5], { MASTER_COUNT: "5" })).toEqual([PASSES, PASSES]);
+    expect(await leave([1, 5], {}, 5)).toEqual([PASSES, PASSES]);
   });
 
   test.each([
@@ -81,7 +84,7 @@ describe("keep-majority", () => {
     ["a destroy that an environment variable asks for", ["apply"], { TF_CLI_ARGS_apply: "-destroy" }],
     ["a saved plan that cannot be read", ["apply", "saved.plan"], { TERRAFORM_BINARY_NAME: "false" }],
     ["a program that is not Terraform", ["up"], {}],
-    ["a process that cannot be seen", ["apply"], { TERRAFORM_PID: "0" }],
+    ["a process that cannot be seen", ["apply"], { TERRAFORM_PID: "99999999" }],
   ])("never stops %s", async (_, args, env) => {
     writeFileSync(join(directory, "saved.plan"), "PK");
     terraformRuns(...args);

@@ -1,0 +1,16 @@
+import type { MachineAccess } from "./step-access";
+
+/** Name of the file with `StateCopySettings` in the folder of a stack whose state the masters keep. */
+export const STATE_COPY_FILE = "state-copy.json";
+
+/** Lets the steps of a plain apply find the state and its copy. */
+export interface StateCopySettings {
+  readonly stack: string;
+  /** Absolute paths of the default workspace's state, and of the folder with the others. */
+  readonly stateFile: string;
+  readonly workspaces: string;
+  /** Names of the clusters that the stack uses. */
+  readonly clusters: readonly string[];
+  /** If the synth does not know them, each step asks the machines to which it is about to log in. */
+  readonly masters?: readonly MachineAccess[];
+}

@@ -1,0 +1,39 @@
+/** Writes the secret of a cluster into the project, if it needs one there. */
+import { createHash, randomBytes } from "node:crypto";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import type { StepInputs } from "../../../lib/contracts/step-inputs";
+import { textOf } from "../../ssh-keys/read-key";
+import { print, progress } from "../../terminal/print";
+import { writePrivately } from "../state-copy/notes";
+
+/** Writes a file in the project's folder of secrets, which Git ignores. */
+export function writeSecretFile(file: string, text: string): void {
+  writePrivately(file, text);
+  fs.writeFileSync(path.join(path.dirname(file), ".gitignore"), "*\n", { mode: 0o600 });
+}
+
+/** `generated-secret.ts` in the library describes the format. */
+export function generateSecret({ file, isNeeded, recordId }: StepInputs["generate-secret"]): void {
+  if (!isNeeded || textOf(file) !== "") return;
+  const random = randomBytes(28).toString("hex");
+  const sum = createHash("sha256").update(`${recordId}${random}`).digest("hex");
+  writeSecretFile(file, `${random}${sum.slice(0, 8)}\n`);
+}
+
+export function reportSecret({ file }: StepInputs["report-secret"]): void {
+  if (textOf(file) === "") return;
+  print(
+    `the cluster's passwords come from a new secret in ${file.split("/").slice(-2).join("/")}; ` +
+      "every deploy needs that folder, and Git ignores it, so keep a copy elsewhere",
+  );
+}
+
+export function saveSecret({ file, isNeeded, secret }: StepInputs["save-secret"]): void {
+  try {
+    if (isNeeded && textOf(file) === "") writeSecretFile(file, `${secret}\n`);
+  } catch (error) {
+    // The key still gives this secret, so a project that is read-only can be deployed.
+    progress((error as Error).message);
+  }
+}

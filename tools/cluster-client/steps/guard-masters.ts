@@ -1,0 +1,91 @@
+/** Protects a live cluster on your own hosts from an apply with the wrong state or passwords. */
+import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
+import type { Passwords, StepInputs } from "../../../lib/contracts/step-inputs";
+import { progress } from "../../terminal/print";
+import { REFUSED } from "../state-copy/keep-state";
+import { askMaster, isForced, isGuarded, refusal } from "./ask-master";
+import { writeSecretFile } from "./cluster-secret";
+import { checkKeys } from "./host-keys";
+import { machinesOf } from "./machines";
+import { noteRefusal } from "./mark-copy";
+
+/** Refuses masters that are in use, if the state is new; otherwise it warns of a changed name. A refused claim leaves no mark. */
+export async function claimMasters({ access, cluster, isNew }: StepInputs["claim-masters"]): Promise<void> {
+  // The command cdktf-mesos has warned already.
+  if (access.machines.length === 0 || (!isNew && isGuarded())) return;
+  const all = machinesOf(access, { shares: true });
+  await all.loadKeys();
+  if (isNew) await checkKeys(all);
+  for (const master of all.machines.slice(0, isNew ? undefined : 1)) {
+    const question = { cluster, args: ["claim"], isQuiet: true, failsIfRefused: !isNew };
+    const { status, answer } = await askMaster(master, all.scratch, question);
+    if (!isNew) return warnOfOtherName(master.address, cluster, answer);
+    if (status === REFUSED && !(isForced() && answer === "stateless")) throw refusal(answer, cluster);
+    if (status === 0 || status === REFUSED) continue;
+    // check-host explains what a blank host lacks, such as sudo
+    const blank = await master.run(`test ! -e ${NODE_ENV_PATH}`, { failsIfRefused: true });
+    if (blank.failure) progress(blank.failure.message);
+    if (blank.status !== 0)
+      throw new Error(
+        `could not find out whether ${master.address} is in use; it must answer, and allow sudo without a password`,
+      );
+  }
+}
+
+function warnOfOtherName(address: string, cluster: string, answer: string): void {
+  const [reason, other] = answer.split(" ");
+  if (reason !== "foreign") return;
+  progress(
+    `warning: ${address} was set up for the cluster ${other}, so it keeps no copy of the state or the secret of ${cluster}. ` +
+      `If you have changed 'clusterName', see "A renamed cluster" in docs/reference/own-hosts.md`,
+  );
+}
+
+/** Refuses other passwords. One master that agrees is enough, because `change-passwords` may have skipped another. */
+export async function comparePasswords(input: StepInputs["compare-passwords"]): Promise<void> {
+  const { access, cluster, passwords } = input;
+  if (access.machines.length === 0 || process.env.CDKTF_MESOS_NEW_PASSWORDS === "true") return;
+  const { machines, scratch, loadKeys } = machinesOf(access, { shares: true });
+  await loadKeys();
+  let differs = false;
+  for (const master of machines) {
+    const { answer } = await askMaster(master, scratch, { cluster, args: ["compare"], data: passwords.hash });
+    if (answer === "same") return noteHash(passwords);
+    differs ||= answer === "passwords";
+  }
+  if (!differs) return;
+  noteRefusal(access);
+  throw refusal("passwords", cluster);
+}
+
+/** Gives the masters the cluster's secret. The command cdktf-mesos passes it on to one that is down now. */
+export async function keepSecret({
+  access,
+  cluster,
+  passwords,
+  secret,
+}: StepInputs["keep-secret"]): Promise<void> {
+  if (access.machines.length === 0) return;
+  const { machines, scratch, loadKeys } = machinesOf(access, { shares: true });
+  await loadKeys();
+  const answers: string[] = [];
+  for (const master of machines) {
+    const { answer, failure } = await askMaster(master, scratch, {
+      cluster,
+      args: ["keep_secret"],
+      data: secret,
+    });
+    if (failure) progress(failure.message);
+    answers.push(answer);
+  }
+  if (answers.includes("kept")) return noteHash(passwords);
+  // Nodes keep their name if 'clusterName' changes. Such a cluster gets no copies, but can be deployed.
+  if (answers.includes("renamed")) return;
+  throw answers.includes("passwords")
+    ? refusal("passwords", cluster)
+    : new Error("no master could store the cluster's secret");
+}
+
+function noteHash({ hash, hashFile }: Passwords): void {
+  if (hashFile !== undefined) writeSecretFile(hashFile, hash);
+}
