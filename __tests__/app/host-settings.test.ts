@@ -76,7 +76,9 @@ describe("context.hosts", () => {
 
     for (const text of [mesos, shop].map((stack) => JSON.stringify(configurationOf(stack)))) {
       expect(text).toContain('"SSH_DECLARED_HOSTS":"boss/192.168.1.11/ops/2201/~/ops%20key"');
-      expect(text).toContain('"SSH_BASTION":"203.0.113.20/jumper//jump"');
+      expect(text.replaceAll("\\", "")).toMatch(
+        /"bastion":\{"host":"203.0.113.20","port":"\d+","user":"jumper","keyFile":"\/jump"/,
+      );
     }
     expect(output.cluster.value).toMatchObject({
       masters: [{ name: "boss", instance_id: "boss", port: 2201, user: "ops", key_file: "~/ops key" }],

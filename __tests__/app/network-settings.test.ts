@@ -133,7 +133,7 @@ describe("context.bastion", () => {
     for (const stack of [mesos, shop]) {
       const text = JSON.stringify(configurationOf(stack).resource);
       expect(text).toContain('"bastion_host":"203.0.113.20","bastion_host_key"');
-      expect(text).toContain('"SSH_BASTION":"203.0.113.20","SSH_BASTION_PORT":"2222"');
+      expect(text.replaceAll("\\", "")).toContain('"bastion":{"host":"203.0.113.20","port":"2222"');
     }
     const { ssh, cluster } = configurationOf(mesos).output;
     expect(ssh.value).toMatch(

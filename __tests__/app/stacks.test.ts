@@ -17,6 +17,7 @@ import { ROUTED_SHOP } from "../../development/package/declare-services";
 import { allResources, type Block, configurationOf, resourcesOf } from "../support/template";
 import { testApp } from "../support/stacks";
 import { connectingById, connectionOf } from "../support/connecting";
+import { runsStep } from "../support/steps";
 
 const { mesos, sockShop } = appStacks();
 const [mesosJson, sockShopJson] = [configurationOf(mesos), configurationOf(sockShop)];
@@ -575,16 +576,7 @@ describe.each<[string, TerraformStack]>([
     expect(data.Preflight).toMatchObject({
       triggers_replace: { private_key_file: "${var.private_key_file}" },
       depends_on: ["terraform_data.Settings"],
-      provisioner: [
-        {
-          "local-exec": {
-            command: expect.stringMatching(
-              /^bash "\$\{path\.module\}\/assets\/MesosLocalScripts\/[0-9a-f]{32}\/bin\/check-private-key"$/,
-            ),
-            environment: { PRIVATE_KEY_FILE: "${var.private_key_file}" },
-          },
-        },
-      ],
+      provisioner: [runsStep("check-private-key", { file: "${var.private_key_file}" })],
     });
   });
 

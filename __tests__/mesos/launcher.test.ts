@@ -10,6 +10,7 @@ import { connectingById, connectionTo } from "../support/connecting";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { allResources, type Block, configurationOf } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
+import { runsStep } from "../support/steps";
 
 const FILES = directoryHash(launcherFolder());
 const NODE = "https://nodejs.org/dist/v22.22.0/node-v22.22.0-linux";
@@ -42,22 +43,19 @@ describe("Launcher", () => {
           "terraform_data.Cluster_Launcher_Format_0EA264FA",
         ],
         provisioner: [
-          {
-            "local-exec": {
-              command: expect.stringContaining(
-                `/bin/on-node" "launcher=assets/Cluster_Launcher_Files_240A2028/${FILES}"`,
-              ),
-              environment: expect.objectContaining({
-                SSH_HOSTS: `198.51.100.${number}/i-${number}`,
-                BEFORE:
-                  "find . -maxdepth 1 -name '.cdktf-mesos-*.sh' -mmin +60 -delete; " +
-                  "rm -rf .cdktf-mesos/launcher; mkdir -p -m 700 .cdktf-mesos .cdktf-mesos/launcher",
-                AFTER:
-                  "mkdir -p -m 700 .cdktf-mesos/launcher/etc; " +
-                  "echo --owner=${terraform_data.Cluster_Launcher_Teardown_Launcher_0346662B.id}/test >.cdktf-mesos/launcher/etc/owner",
-              }),
-            },
-          },
+          runsStep("on-node", {
+            access: { machines: [{ host: `198.51.100.${number}`, record: `i-${number}` }] },
+            before: [
+              "find . -maxdepth 1 -name '.cdktf-mesos-*.sh' -mmin +60 -delete",
+              "rm -rf .cdktf-mesos/launcher",
+              "mkdir -p -m 700 .cdktf-mesos .cdktf-mesos/launcher",
+            ],
+            files: [{ destination: "launcher", source: `assets/Cluster_Launcher_Files_240A2028/${FILES}` }],
+            after: [
+              "mkdir -p -m 700 .cdktf-mesos/launcher/etc",
+              "echo --owner=${terraform_data.Cluster_Launcher_Teardown_Launcher_0346662B.id}/test >.cdktf-mesos/launcher/etc/owner",
+            ],
+          }),
           {
             file: {
               connection: connectionTo(number),

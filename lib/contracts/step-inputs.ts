@@ -8,6 +8,15 @@ export interface Passwords {
   readonly hashFile?: string;
 }
 
+/** Uploads into the volumes of one agent. */
+export interface MountedUploads {
+  readonly access: DeclaredAccess;
+  /** Their folders in the stack's folder. */
+  readonly folders: readonly string[];
+  /** Identifies the deploy. */
+  readonly run: string;
+}
+
 interface OnMasters {
   readonly access: DeclaredAccess;
   readonly cluster: string;
@@ -40,6 +49,7 @@ export interface StepInputs {
     readonly files: readonly { readonly source: string; readonly destination: string }[];
     readonly after: readonly string[];
   };
+  "upload-files": MountedUploads & { readonly verb: "upload" | "settle" };
   "leave-majority": { readonly cluster: string; readonly master: string; readonly masterCount: number };
   "return-to-majority": { readonly cluster: string; readonly master: string };
   "restore-certificates": OnMachine & { readonly cluster: string };

@@ -1,7 +1,7 @@
 /** The plan of one stack for `deploy` and `diff`, with all that the state alone does not show. */
 import { clustersWithoutSecret } from "../cluster-client/state-copy";
 import { clusterSummaries } from "../stacks/cluster-summary";
-import type { Block, Template } from "../stacks/template";
+import { type Block, type Template, stepsIn } from "../stacks/template";
 import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 import type { Choice } from "./chosen-services";
 import { refuseLostData } from "./kept-data";

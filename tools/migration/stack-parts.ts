@@ -6,14 +6,14 @@ import { resourcesOf } from "../deploy/unfinished-moves";
 import { constructPaths } from "../stacks/construct-paths";
 import { clusterSummaries } from "../stacks/cluster-summary";
 import { metadataOf } from "../stacks/resource-metadata";
-import { type Block, blocksOf, listOf, type Template } from "../stacks/template";
+import { type Block, blocksOf, listOf, type Template, stepsIn } from "../stacks/template";
 import { declaredUserData } from "../stacks/user-data";
 import type { Plan } from "../terraform/plan";
 import { imageIn } from "./definitions";
 import type { Pair } from "./differences";
 import type { ClusterPlan } from "./plan";
 
-const TASK_SCRIPTS = ["start-service", "deploy-job", "end-update", "upload-files"];
+const TASK_SCRIPTS = ["start-service", "deploy-job", "end-update"];
 
 /**
  * The scripts that have set up the machines, the launcher and the tasks of these clusters. A `null_resource` stands for nothing that
@@ -122,7 +122,10 @@ export function withoutRepeats(
 }
 
 function isOfTask(resource: Change): boolean {
-  return TASK_SCRIPTS.some((script) => scriptCall(resource, script) !== undefined);
+  return (
+    stepsIn(resource.block).some(({ name }) => name === "upload-files") ||
+    TASK_SCRIPTS.some((script) => scriptCall(resource, script) !== undefined)
+  );
 }
 
 /** @returns the variables of its script */

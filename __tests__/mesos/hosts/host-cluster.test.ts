@@ -7,6 +7,7 @@ import { HostCluster } from "../../../lib/mesos/cluster/hosts/host-cluster";
 import type { HostClusterProps } from "../../../lib/mesos/cluster/hosts/host-cluster-props";
 import { testApp } from "../../support/stacks";
 import { resourcesOf } from "../../support/template";
+import { runsStep } from "../../support/steps";
 
 function hostStack(): TerraformStack {
   const stack = new TerraformStack(testApp(), "home");
@@ -172,15 +173,10 @@ describe("HostCluster", () => {
     expect(removal).toMatchObject({
       for_each: { "192.168.1.12": { machine: "192.168.1.12/192.168.1.12", instance_id: "192.168.1.12" } },
       input: { hosts: "${each.value.machine}", root: "/opt/cdktf-mesos" },
-      provisioner: [
-        {
-          "local-exec": {
-            when: "destroy",
-            command: expect.stringMatching(/\/bin\/clean-host"$/),
-            environment: expect.objectContaining({ GONE_HOSTS: "192.168.1.13 old.home.arpa" }),
-          },
-        },
-      ],
+      provisioner: [{ "local-exec": { when: "destroy" } }],
+    });
+    expect(removal).toMatchObject({
+      provisioner: [runsStep("clean-host", { access: { gone: ["192.168.1.13", "old.home.arpa"] } })],
     });
   });
 

@@ -12,7 +12,7 @@ import { type DeployPlan, summarize } from "../../../tools/deploy/summary";
 import { changesOf, scriptCall } from "../../../tools/deploy/summary/changes";
 import type { Declaration } from "../../../tools/deploy/summary/declarations";
 import { readStack } from "../../../tools/stacks/stack-files";
-import type { Template } from "../../../tools/stacks/template";
+import { type Template, stepsIn } from "../../../tools/stacks/template";
 import type { PlannedStack, PlanScope, StackRunner } from "../../../tools/terraform/stack-runner";
 import { withKnownImages } from "../../compose/known-images";
 import { writeProject } from "../../compose/projects";
@@ -130,7 +130,10 @@ it("changes and removes nothing that runs, and adds a service of another profile
 
   expect(actions(all)).toEqual(["create db", "create queue", "create worker2", "add setup"]);
   expect(all.pending).toEqual(["shop-web", "shop-worker1"]);
-  expect([callsOf(all, "upload-files"), all.notes]).toEqual([
+  const steps = changesOf(all.plan ?? {}, all.template).flatMap((one) =>
+    one.action ? stepsIn(one.block) : [],
+  );
+  expect([steps.filter(({ name }) => name === "upload-files"), all.notes]).toEqual([
     [],
     [
       expect.stringContaining("site are left out"),

@@ -12,6 +12,7 @@ import { leaveMajority, returnToMajority } from "./keep-majority";
 import { markCopy } from "./mark-copy";
 import { onNode } from "./on-node";
 import { removeRouter, restoreCertificates } from "./routers";
+import { uploadFiles } from "./upload-files";
 
 /** A step fails by throwing an error, whose message is printed, or by setting `process.exitCode`. */
 const STEPS: { readonly [Name in StepName]: (input: StepInputs[Name]) => Promise<void> | void } = {
@@ -24,6 +25,7 @@ const STEPS: { readonly [Name in StepName]: (input: StepInputs[Name]) => Promise
   "keep-secret": keepSecret,
   "mark-copy": markCopy,
   "on-node": onNode,
+  "upload-files": uploadFiles,
   "leave-majority": leaveMajority,
   "return-to-majority": returnToMajority,
   "restore-certificates": restoreCertificates,

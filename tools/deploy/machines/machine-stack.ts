@@ -1,5 +1,5 @@
 import { masterLosses } from "../../inspect/plan-guard";
-import { allResourcesOf, type Template } from "../../stacks/template";
+import { allResourcesOf, type Template, stepsIn } from "../../stacks/template";
 import { COMMAND } from "../../terminal/command-name";
 import { targetsBeside, targetsBesideAgentCheck } from "../../terraform/agent-check";
 import type { Plan } from "../../terraform/plan";
@@ -210,10 +210,10 @@ function refuseOtherChanges(plan: Plan, except: readonly string[]): void {
 /** Addresses of the resources that start services, install or run jobs, or upload files to volumes. */
 function taskResources(template: Template): string[] {
   return allResourcesOf(template)
-    .filter(({ args }) =>
-      /\/bin\/(?:start-service|deploy-job|end-update|upload-files)\b/.test(
-        JSON.stringify(args.provisioner ?? []),
-      ),
+    .filter(
+      ({ args }) =>
+        stepsIn(args).some(({ name }) => name === "upload-files") ||
+        /\/bin\/(?:start-service|deploy-job|end-update)\b/.test(JSON.stringify(args.provisioner ?? [])),
     )
     .map(({ address }) => address);
 }

@@ -1,7 +1,7 @@
 /** Finds the machine, service, job or image to which a resource belongs, by the ids of the library's constructs. */
 import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
 import { clusterSummaries } from "../../stacks/cluster-summary";
-import { allResourcesOf, type Block, blocksOf, listOf, type Template } from "../../stacks/template";
+import { allResourcesOf, type Block, blocksOf, listOf, type Template, stepsIn } from "../../stacks/template";
 import { constructPaths } from "../../stacks/construct-paths";
 import { tagOf, type Values } from "../../terraform/plan";
 
@@ -145,7 +145,7 @@ function scriptRole({ provisioner, triggers }: Block): Role | undefined {
   const commands = blocksOf(provisioner).flatMap((one) =>
     blocksOf(one["local-exec"]).map(({ command }) => String(command)),
   );
-  if (commands.some((command) => /\/bin\/upload-files"? upload /.test(command)))
+  if (stepsIn({ provisioner }).some((step) => step.name === "upload-files" && step.input.verb === "upload"))
     return { kind: "upload", name: String((triggers as Block).upload), create: "uploading" };
   for (const [pattern, kind, create, result] of SCRIPTS) {
     const name = pattern.exec(commands.join("\n"))?.[1];

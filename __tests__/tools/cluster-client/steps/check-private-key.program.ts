@@ -102,7 +102,7 @@ describe("check-private-key", () => {
     ["a public key", makeKeyPair("").public, "is not in your ssh-agent, and only its public half is on disk"],
     ["another text", "password=x\n", "holds no private key"],
     ["a broken key", KEY.replace(/(?<=\n.+\n).+\n/, ""), "holds a key that ssh cannot use"],
-    ["PuTTY's form", "PuTTY-User-Key-File-3: ssh-ed25519\n", "convert it: puttygen '"],
+    ["PuTTY's form", "PuTTY-User-Key-File-3: ssh-ed25519\n", "convert it: puttygen /"],
   ])("refuses a file with %s", async (_what, content, message) => {
     expect(await check(key("demo", 0o600, content))).toMatchObject({
       code: 1,

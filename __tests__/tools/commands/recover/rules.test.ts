@@ -27,6 +27,7 @@ import { dependenciesOf, withNeeds } from "../../../../tools/deploy/part/depende
 import { allResourcesOf, type Template } from "../../../../tools/stacks/template";
 import type { StateResource } from "../../../../tools/terraform/plan";
 import { testApp } from "../../../support/stacks";
+import { allStepsOf } from "../../../../tools/stacks/template";
 
 const [A, B, C] = ["192.0.2.1", "192.0.2.11", "192.0.2.12"];
 
@@ -286,11 +287,10 @@ test.each(["no-answer", "unknown", "no-data"])("status names recover for a volum
 });
 
 test("each step of a destroy knows the hosts that are gone", () => {
-  const steps =
-    JSON.stringify(program([A], [A], { gone: [B] }).template).match(
-      /"environment":\{[^{]*?"SSH_HOSTS":"\$\{self/g,
-    ) ?? [];
+  const accesses = allStepsOf(program([A], [A], { gone: [B] }).template).flatMap(({ input }) =>
+    "access" in input && "stored" in input.access ? [input.access] : [],
+  );
 
-  expect(steps.length).toBeGreaterThan(1);
-  for (const step of steps) expect(step).toContain(`"GONE_HOSTS":"${B}"`);
+  expect(accesses.length).toBeGreaterThan(1);
+  for (const { gone } of accesses) expect(gone).toEqual([B]);
 });

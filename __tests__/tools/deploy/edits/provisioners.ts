@@ -1,4 +1,6 @@
 /** Carries out the provisioners of a stack on simulated machines. It calls the launcher's commands as the scripts of the same names do. */
+import { stepIn } from "../../../../lib/contracts/step-format";
+import type { StepInputs } from "../../../../lib/contracts/step-inputs";
 import type { Block } from "../../../../tools/stacks/template";
 import type { LauncherMachine, Outcome } from "../../../launcher/simulation/launcher-machine";
 import type { Cluster } from "../../../launcher/simulation/mesos/cluster";
@@ -7,15 +9,10 @@ import type { Provision } from "./deployed-stack";
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Scripts that change neither tasks nor data. */
-const CHECKS = [
-  "guard-masters",
-  "check-host-keys",
-  "check-private-key",
-  "cluster-secret",
-  "check-agents",
-  "keep-majority",
-  "try-builds",
-];
+const CHECKS = ["check-agents", "try-builds"];
+
+const CHECK_STEPS =
+  /^(?:check-(?:host-keys|private-key)|claim-masters|compare-passwords|\w+-secret|[\w-]+-majority)$/;
 
 /** Destinations of uploads are relative to this folder. */
 const HOME = "/home/admin";
@@ -76,12 +73,14 @@ export class Provisioners {
   }
 
   private async local({ command, environment = {} }: Block): Promise<boolean> {
+    const step = stepIn(environment as Block, "template");
+    if (step?.name === "on-node") return this.onNode(step.input);
+    if (step !== undefined && CHECK_STEPS.test(step.name)) return true;
     const [, script = "", words = ""] = /\/bin\/([\w-]+)"(.*)/.exec(String(command)) ?? [];
     const args = words.replaceAll('"', "").split(" ").filter(Boolean);
     const variables = environment as Environment;
     const options = variables.DEPLOY_OPTIONS?.split(" ") ?? [];
     if (CHECKS.includes(script) || String(command).startsWith("printf")) return true;
-    if (script === "on-node") return this.onNode(variables);
     if (script === "start-service") return this.startService(args, variables, options);
     if (script === "deploy-job") return this.deployJob(args, variables, options);
     if (script === "drop-former-links") return succeeded(await this.onAll(script, options));
@@ -95,9 +94,9 @@ export class Provisioners {
     );
   }
 
-  private async onNode({ SSH_HOSTS: entry = "", AFTER: commands = "" }: Environment): Promise<boolean> {
-    const master = this.masters[Number(entry.split(/[./]/)[3]) - 1];
-    for (const line of commands.split("; ")) await this.remote(line, master);
+  private async onNode({ access, after }: StepInputs["on-node"]): Promise<boolean> {
+    const master = this.masters[Number(access.machines[0]?.host.split(".")[3]) - 1];
+    for (const line of after) await this.remote(line, master);
     return true;
   }
 

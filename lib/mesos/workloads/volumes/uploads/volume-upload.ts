@@ -20,7 +20,8 @@ import { sha256 } from "../../../../private/hash";
 import { terraformLiteral } from "../../../../private/terraform-literal";
 import { withMetadata } from "../../../../private/with-metadata";
 import { machineList } from "../../../ssh/host-keys";
-import { sharingScript } from "../../../ssh/local-scripts";
+import { localStep, stepAccess } from "../../../ssh/step";
+import type { MountedUploads } from "../../../../contracts/step-inputs";
 import { instanceIdOf } from "../../../ssh/mesos-host";
 import type { IVolume } from "../volume";
 import type { VolumeHost } from "../volume-host";
@@ -124,6 +125,15 @@ export class VolumeUpload extends Construct {
     return this.manifest.entries;
   }
 
+  /** The input with which a step uploads it. The time of the plan tells one deploy from the next. */
+  public get stepInput(): MountedUploads {
+    return {
+      access: stepAccess(this.agent.ssh, [this.agent.machine]),
+      folders: [this.path],
+      run: "${plantimestamp()}",
+    };
+  }
+
   /** Variables for the script `upload-files`. The time of the plan tells one deploy from the next. */
   public get environment(): Record<string, string> {
     return {
@@ -152,12 +162,8 @@ export class VolumeUpload extends Construct {
     return settled;
   }
 
-  private run(verb: string): LocalExecProvisioner {
-    return {
-      type: "local-exec",
-      command: `${sharingScript(this, "upload-files")} ${verb} ${this.path}`,
-      environment: { ...this.agent.environment, ...this.environment },
-    };
+  private run(verb: "upload" | "settle"): LocalExecProvisioner {
+    return localStep(this, "upload-files", { ...this.stepInput, verb });
   }
 
   private write(folder: string): void {

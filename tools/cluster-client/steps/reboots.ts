@@ -1,0 +1,20 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { progress } from "../../terminal/print";
+import type { Outcome } from "../ssh/machine";
+import { isAlive } from "../ssh/run-sharing";
+import { terraformPid } from "./terraform-run";
+
+/** Long enough for a reboot. */
+const TRIES = 20;
+const PAUSE_SEC = 10;
+
+/** Repeats some work while its connection is lost. @param machine for the message, such as "the agent" */
+export async function whileRebooting(machine: string, work: () => Promise<Outcome>): Promise<Outcome> {
+  for (let tries = 1; ; tries++) {
+    const outcome = await work();
+    if (!outcome.isLost || tries === TRIES || !isAlive(terraformPid())) return outcome;
+    if (outcome.failure) progress(outcome.failure.message);
+    progress(`trying again in ${PAUSE_SEC} s, as ${machine} may be rebooting`);
+    await sleep(PAUSE_SEC * 1000);
+  }
+}
