@@ -240,20 +240,20 @@ export default tseslint.config(
       ],
     },
   },
-  {
-    files: ["lib/contracts/**/*.ts"],
+  ...Object.entries({ "*.ts": "\\./", "*/*.ts": "\\.\\.?/\\w" }).map(([files, own]) => ({
+    files: [`lib/contracts/${files}`],
     rules: launcherImports({
-      regex: "^(?!\\./|(?:child_process|crypto|fs|os|path)$)",
+      regex: `^(?!${own}|(?:child_process|crypto|fs|os|path)$)`,
       message: "commands and machines load lib/contracts without the rest of the library",
     }),
-  },
+  })),
   {
     files: ["tools/**/*.ts"],
     rules: {
       "no-restricted-syntax": [
         "error",
         {
-          selector: String.raw`ImportDeclaration[importKind="value"][source.value=/^(\.\.\x2f)+(launcher|agent|lib(?!\x2fcontracts\x2f))(\x2f|$)/]`,
+          selector: String.raw`ImportDeclaration[importKind="value"][source.value=/^(?!\.\.\x2flauncher)(\.\.\x2f)+(launcher|agent|lib(?!\x2fcontracts\x2f))(\x2f|$)/]`,
           message:
             "put shared values into lib/contracts: the library loads cdktf, and launcher and agent are published only as bundles",
         },

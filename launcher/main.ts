@@ -1,5 +1,6 @@
 /** The launcher's bundle begins here: `node launcher.js COMMAND [ARGUMENT]…`. The command `serve` is the process that always runs. */
 import { HANDLERS } from "./api/handlers";
+import { oneRequest } from "./api/one-request";
 import { ApiSession } from "./api/session";
 import { COMMANDS } from "./commands";
 import type { Context } from "./commands/command";
@@ -65,8 +66,8 @@ async function main([name = "", ...args]: string[]): Promise<void> {
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
   if (name === "serve") return serve(paths);
   if (name === "ping") process.exit((await answersWithin(await contextOf(name, paths), START_SEC)) ? 0 : 1);
-  if (name === "api") return exit(await api(paths));
-  const command = COMMANDS[name];
+  if (name === "api" && args.length === 0) return exit(await api(paths));
+  const command = name === "api" ? oneRequest : COMMANDS[name];
   if (command === undefined) throw new Error(`the launcher has no command '${name}'`);
   return exit(await runCommand(name, command, await contextOf(name, paths), args));
 }

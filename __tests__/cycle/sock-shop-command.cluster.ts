@@ -7,6 +7,7 @@ import { eventually } from "../../tools/simulation/aws/account/eventually";
 import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { launcherScript } from "../../tools/cluster-client/launcher-directory";
 import { readableLine } from "../../tools/cluster-client/ssh/login-shell";
+import { servesApi } from "../support/fake-launcher";
 import { BEGINS } from "../support/login-shells";
 import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 
@@ -31,8 +32,8 @@ function copy(name: string, mesos: readonly object[], state = "TASK_RUNNING") {
 }
 
 /** The end of an ssh that prints the file `copies`, or `jobs` if it is asked for those and there is one. */
-const answerOf = (folder: string) =>
-  `${BEGINS}; if [[ $* == *job-status* ]]; then cat '${folder}/jobs' 2>/dev/null || true; else cat '${folder}/copies'; fi`;
+const answerOf = (folder: string, more = "") =>
+  `${BEGINS}; ${servesApi(`${more}\nstatus*) cat '${folder}/copies' ;; jobs*) cat '${folder}/jobs' 2>/dev/null || echo '[]' ;;`)}cat '${folder}/copies'`;
 
 let projects = 0;
 
@@ -86,7 +87,7 @@ describe("the command sock-shop status", () => {
     });
     const calls = readFileSync(join(folder, "calls"), "utf8");
     expect(calls).toContain(`-i ${folder}/a key -p 2222`);
-    expect(calls).toContain(`@192.0.2.2 ${readableLine(launcherScript("status", "--must-answer"))}\n`);
+    expect(calls).toMatch(/@192\.0\.2\.2 .*\/bin\/api/);
   });
 
   it("shows the last and the next run of each job, exits with 1 if one has failed, and distinguishes jobs from services", () => {
@@ -274,15 +275,14 @@ ${answerOf(folder)}`,
 
   it("exits with 2 if the cluster has no services yet, and prints the fix", () => {
     const folder = project(OUTPUTS);
-    const script = "echo 'sudo: /opt/cdktf-mesos/launcher/bin/status: command not found' >&2; exit 1";
+    const script = `${BEGINS}; exit 127`;
     writeFileSync(join(folder, "ssh"), `#!/bin/bash\n${script}\n`);
 
     expect(sockShop(folder, "status")).toEqual({
       status: 2,
       stdout: "",
       stderr:
-        "sock-shop: no master could be queried: 192.0.2.1: sudo: /opt/cdktf-mesos/launcher/bin/status: " +
-        "command not found; deploy the stack of the services first\n",
+        "sock-shop: no master could be queried: 192.0.2.1: it has no launcher; deploy the stack of the services first\n",
     });
   });
 
@@ -299,7 +299,7 @@ ${answerOf(folder)}`,
     const calls = readFileSync(join(folder, "calls"), "utf8").trimEnd().split("\n");
     const known = (call: string) =>
       /StrictHostKeyChecking=(\S+) .* HostKeyAlias=(\S+) ubuntu@(\S+)/.exec(call)?.slice(1);
-    expect(calls.filter((call) => !call.includes("job-status")).map(known)).toEqual([
+    expect(calls.map(known)).toEqual([
       ["yes", "i-0a", "192.0.2.2"],
       ["accept-new", "i-0b", "192.0.2.7"],
       ["accept-new", "192.0.2.8", "192.0.2.8"],
@@ -456,24 +456,10 @@ describe("the command sock-shop", () => {
     const folder = project(OUTPUTS);
     const before = copy("user-db-1", [{ ...running, framework: "F-1" }]);
     writeFileSync(join(folder, "copies"), JSON.stringify([before]));
-    mkdirSync(join(folder, "tasks"));
-    const labels = [
-      { key: "cdktf-mesos:restarts", value: "user api" },
-      { key: "owner", value: "me" },
-    ];
-    writeFileSync(join(folder, `tasks/${before.task}.json`), JSON.stringify({ labels: { labels } }));
-    // a master whose launcher is in this folder
-    writeFileSync(join(folder, "sudo"), '#!/bin/bash\nexec "$@"\n', { mode: 0o755 });
+    const cases = `restart-replica*) sed -i s/F-1/F-2/ copies ;; dependents*) echo '["user","api"]' ;;`;
     writeFileSync(
       join(folder, "ssh"),
-      `#!/bin/bash
-case $* in
-  *resume-service*) ${BEGINS} ;;
-  *restart-copy*) ${BEGINS}; sed -i s/F-1/F-2/ '${folder}/copies' ;;
-  *bin/status*) ${BEGINS}; cat '${folder}/copies' ;;
-  *'sudo grep'*) eval "$(sed 's#/opt/cdktf-mesos/launcher#${folder}#g' <<<"\${*: -1}")" ;;
-esac`,
-      { mode: 0o755 },
+      `#!/bin/bash\n[[ $* != *wait-service* ]] || exit 0\n${answerOf(folder, cases)}`,
     );
 
     expect(sockShop(folder, "restart", "user-db")).toEqual({
@@ -528,9 +514,8 @@ esac`,
         "sock-shop: not reached: 192.0.2.1; carts may start again there, so run this command again later\n",
     });
     const calls = readFileSync(join(folder, "calls"), "utf8");
-    for (const master of ["192.0.2.1", "192.0.2.2"]) {
-      expect(calls).toContain(`ubuntu@${master} ${readableLine(launcherScript("pause-service", "carts"))}\n`);
-    }
+    expect(calls).toContain("ubuntu@192.0.2.1 ");
+    expect(readFileSync(join(folder, "requests"), "utf8")).toContain('pause {"name":"carts"}');
   });
 
   it("logs reports a master that was not reached", () => {
@@ -554,8 +539,7 @@ ${BEGINS}
 case "$*" in
   *@192.0.2.7*) ${first} ;;
   *@192.0.2.8*) ${second} ;;
-  *job-status*) ;;
-  *) cat '${folder}/copies' ;;
+  *) ${answerOf(folder)} ;;
 esac
 `;
     writeFileSync(join(folder, "ssh"), text);
@@ -605,7 +589,7 @@ esac
     const folder = project(OUTPUTS, [copy("carts-1", [running])]);
     writeFileSync(
       join(folder, "ssh"),
-      `#!/bin/bash\n[[ $* != *"${words}"* ]] || exit ${code}\n${answerOf(folder)}\n`,
+      `#!/bin/bash\n[[ $* != *"${words}"* ]] || exit ${code}\n${answerOf(folder, `"${words}"*) false ;;`)}\n`,
     );
     return folder;
   }
@@ -615,7 +599,7 @@ esac
     [["console"], "-N -D", 255, 2],
     [["logs", "carts", "--follow"], "task-log carts 10 follow", 255, 2],
     [["logs", "carts"], "task-log carts 10", 1, 2],
-    [["stop", "carts"], "pause-service carts", 1, 2],
+    [["stop", "carts"], "pause", 1, 2],
     [["ssh", "agent-1", "false"], "false", 1, 1],
   ])("for %j, if %j exits with %d, exits with %d", (args, words, code, status) => {
     expect(sockShop(failing(words, code), ...args)).toMatchObject({

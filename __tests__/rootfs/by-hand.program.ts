@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
+import { apiScript } from "../support/fake-launcher";
 import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 
 const COMMAND = join(__dirname, "../../tools/bin/sock-shop.js");
@@ -49,16 +50,17 @@ Received status update ${state} for task 't'\n  ${details}\n`;
 function sockShop(log: string, ...args: string[]) {
   const folder = mkdtempSync(join(directory, "project-"));
   for (const name of ["bin", "lib", "tasks", "jobs"]) mkdirSync(join(folder, name));
-  const ports = (...numbers: number[]) =>
-    JSON.stringify({ discovery: { ports: { ports: numbers.map((number) => ({ number })) } } });
   const files = {
     terraform: `echo '${JSON.stringify(OUTPUTS)}'`,
     sudo: 'exec "$@"',
     ssh: `echo "$*" >>calls; [[ $1 == -N ]] || eval "$(sed "s#/opt/cdktf-mesos/launcher#$HOME#g" <<<"\${*: -1}")"`,
     "mesos-execute": `cp "\${2#*file://}" task.json; env >variables; cat log; grep -q Submitted log || exec sleep 30`,
-    "bin/status": `echo '${JSON.stringify(COPIES)}'`,
     "bin/is-leading": "",
-    "bin/job-status": `echo '[{"job": "backup"}, {"job": "code"}]'`,
+    "bin/api": apiScript(`
+      status*) echo '${JSON.stringify(COPIES)}' ;;
+      jobs*) echo '[{"job": "backup"}, {"job": "code"}]' ;;
+      describe-task*web*) echo '{"tcpPorts":[80]}' ;;
+      describe-task*) echo '{"tcpPorts":[5672,15672]}' ;;`),
   };
   for (const [name, text] of Object.entries(files))
     writeFileSync(join(folder, name), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
@@ -71,8 +73,6 @@ function sockShop(log: string, ...args: string[]) {
     "tls.env": '# TLS\nLIBPROCESS_SSL_ENABLED=true\n LIBPROCESS_SSL_CA_FILE = "/my ca.pem"\r\n',
     "lib/mesos.sh": "",
     "lib/sandbox.sh": "",
-    "tasks/web-1-20261224030000.json": ports(80),
-    "tasks/queue-1-20261224030000.json": ports(5672, 15672),
   }))
     writeFileSync(join(folder, name), text);
   const { status, stdout, stderr } = spawnSync(process.execPath, [COMMAND, ...args], {

@@ -17,8 +17,11 @@ export interface Handler<Name extends RequestName> {
     context: Context,
     params: ParamsOf<Name>,
     emit: (event: EventOf<Name>) => void,
-  ): Promise<ResultOf<Name>>;
+  ): Promise<Outcome<ResultOf<Name>>>;
 }
+
+// eslint-disable-next-line @typescript-eslint/no-invalid-void-type -- so that a handler without a result needs no `return`
+type Outcome<Result> = [Result] extends [undefined] ? void : Result;
 
 /** The handlers of a table of requests. */
 export type Handlers<Table> = { readonly [Name in keyof Table & RequestName]: Handler<Name> };

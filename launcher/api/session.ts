@@ -38,6 +38,11 @@ export class ApiSession implements Session {
 
   public async end(): Promise<void> {
     this.isOpen = false;
+    await this.settled();
+  }
+
+  /** Waits for the requests that run now. */
+  public async settled(): Promise<void> {
     await Promise.all(this.running);
   }
 

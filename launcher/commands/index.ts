@@ -1,4 +1,3 @@
-import { handOver } from "../hand-over/command";
 import { UPDATE_COMMANDS } from "../updates/commands";
 import { AGENT_COMMANDS } from "./agents";
 import type { Commands } from "./command";
@@ -23,7 +22,6 @@ export const COMMANDS: Commands = withFormatGuard({
   ...AGENT_COMMANDS,
   ...IMAGE_COMMANDS,
   "fetch-secrets": fetchSecrets,
-  "hand-over": handOver,
   "one-off-task": oneOffTask,
   "declare-aliases": declareAliases,
   ...installCommands(() => COMMANDS),

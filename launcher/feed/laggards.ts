@@ -1,7 +1,9 @@
+import type { Laggard } from "../../lib/contracts/requests/reports";
 import type { Launcher, Part } from "../daemon/part";
 import { hasFormat, oldAgentsText } from "../model/format";
 import { hostOf } from "../model/mesos-json";
 import type { Paths } from "../model/paths";
+import type { Host } from "../system/ports";
 import type { Feed } from "./feed";
 
 /** For this many seconds, an agent may still be looking for a new leader, or be busy. */
@@ -9,8 +11,16 @@ const BEHIND_SEC = 30;
 
 const OLD = "format";
 
-/** The file with a line `ADDRESS UNIT` for each agent that is behind, or `ADDRESS format` if it lacks the format. `cdktf-mesos status` reads it. */
+/** The file with a line `ADDRESS UNIT` for each agent that is behind, or `ADDRESS format` if it lacks the format. */
 export const laggardsFile = ({ run }: Paths): string => `${run}/behind`;
+
+/** The agents that the launcher's process has last found behind. */
+export function readLaggards({ files, paths }: Host): Laggard[] {
+  return (files.read(laggardsFile(paths))?.match(/.+/g) ?? []).map((line) => {
+    const [address = "", unit] = line.split(" ");
+    return { address, unit: unit === OLD ? undefined : unit };
+  });
+}
 
 /** Reports the agents that do not follow the feed, or confirm nothing. They keep sending connections to replicas that have ended. */
 export function laggardsPart(launcher: Launcher, { topics }: Feed): Part {

@@ -1,4 +1,5 @@
-import type { Command, Context } from "../commands/command";
+import type { Handler } from "../api/handler";
+import type { Context } from "../commands/command";
 import { type Job, jobNames, readJob } from "../jobs/job-files";
 import { readServices } from "../model/declared";
 import type { Host } from "../system/ports";
@@ -9,17 +10,13 @@ import { serviceHandOver } from "./services";
 /** How long the runs of jobs may take to end, in seconds. The replacement ends those that run on its machines. */
 const WAIT_SEC = 300;
 
-/** Prints the records for a new master, each as a line of JSON. With `--last`, this one starts no more runs, and waits for those that have begun. */
-export const handOver: Command = {
-  usage: "[--last]",
-  accepts: (args) => args.length === 0 || args.join() === "--last",
-  async run(context, [isLast]) {
+export const handOver: Handler<"hand-over"> = {
+  async run(context, { isLast }) {
     if (isLast) await finishJobs(context);
-    const records = [
+    return [
       ...[...readServices(context).values()].map((service) => serviceHandOver(context, service)),
       ...jobsOf(context).map((job) => jobHandOver(context, job)),
     ];
-    context.print(records.map((one) => `${JSON.stringify(one)}\n`).join(""));
   },
 };
 

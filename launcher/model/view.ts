@@ -280,3 +280,5 @@ export function onlyService(view: View, name: string | undefined): View {
     stopping: view.stopping?.filter(isOwn),
   };
 }
+
+export const NO_LEADER = "no leading Mesos master answers";

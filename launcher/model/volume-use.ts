@@ -1,4 +1,5 @@
 /** How a task uses its volumes: alone, or beside the tasks that its stack declares with the same ones. */
+import type { ListedMount } from "../../lib/contracts/requests/status";
 import type { Host } from "../system/ports";
 import {
   IMAGE_VOLUMES_PATH,
@@ -17,12 +18,6 @@ const SHARE = 0.001;
 
 /** The services and jobs that may run beside a task, by the resource of each of its volumes. Its own name stands for its replicas. */
 export type VolumeUse = ReadonlyMap<string, readonly string[]>;
-
-export interface ListedMount {
-  readonly name?: string;
-  readonly path: string;
-  readonly subPath?: string;
-}
 
 /**
  * The sharers are no part of the definition, so a running task keeps that when they change.
@@ -56,7 +51,7 @@ function isConcurrent(definition: TaskInfo, resource: string, replicas = 1): boo
 /** The mounts of a definition, as `status` lists them; undefined without any. */
 export function listedMounts(definition: TaskInfo | undefined): ListedMount[] | undefined {
   return definition?.container?.volumes?.map((mount) => ({
-    name: volumeNameOf(mount.host_path),
+    name: volumeNameOf(mount.host_path) ?? "",
     path: mount.container_path,
     subPath: mount.sub_path,
   }));

@@ -1,5 +1,5 @@
 /** Why a machine may not reboot now. Each function gives the reason, or undefined if it has none. */
-import type { ReplicaStatus } from "../commands/reports/status";
+import type { ReplicaStatus } from "../../lib/contracts/requests/status";
 import { LABELS } from "../model/definition";
 import { MOVING_LABEL } from "../model/framework-info";
 import type { MasterState } from "../model/mesos-json";

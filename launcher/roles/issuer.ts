@@ -1,6 +1,5 @@
 /** Decides which agent gets the credentials of which role. It keeps nothing, so any master can answer. */
 import { BACKUP_RESOURCE } from "../../lib/contracts/backup-job";
-import { NO_LEADER } from "../../lib/contracts/script-lines";
 import { Aws } from "../aws/aws";
 import { assumeRole, type RoleAnswer } from "../aws/sts";
 import type { Launcher } from "../daemon/part";
@@ -9,6 +8,7 @@ import { jobFile } from "../jobs/job-files";
 import { parseJson, type TaskInfo, valueIn } from "../model/definition";
 import { isName } from "../model/ids";
 import { type AgentJson, endpointOf, hostOf, isLive, type MasterState } from "../model/mesos-json";
+import { NO_LEADER } from "../model/view";
 import type { Host } from "../system/ports";
 import { ROLE_LABEL, roleOf, sessionOf } from "./definition";
 

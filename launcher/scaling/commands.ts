@@ -1,5 +1,7 @@
+import { MOST_REPLICAS, type ReplicaNumbers } from "../../lib/contracts/requests/by-hand";
+import { type Handler, Refusal } from "../api/handler";
 import { linkAsset } from "../commands/assets";
-import { changing, type Command, type Context, Failure, requireName } from "../commands/command";
+import { changing, type Context, Failure, requireName } from "../commands/command";
 import { isJob, pausedFile, requireCurrent, requireUndamaged } from "../commands/services/service-files";
 import { releaseRoutes } from "../commands/services/wanted";
 import { COMPLETIONS_ASSET, sharedFile } from "../completions/shared-file";
@@ -11,25 +13,30 @@ import { applyScale } from "./apply";
 import { choiceOf, withChoice } from "./choices";
 import { obstaclesOf, type Request } from "./obstacles";
 
-const isRequest = (word: string): boolean => /^[^=]+=(\d{1,3}|1000)$/.test(word);
+function checked(numbers: ReplicaNumbers): [name: string, replicas: number][] {
+  return Object.entries(numbers).map(([name, replicas]) => {
+    if (Number.isInteger(replicas) && replicas >= 0 && replicas <= MOST_REPLICAS)
+      return [requireName(name), replicas];
+    throw new Refusal(
+      "bad-request",
+      `${name} must have 0 to ${MOST_REPLICAS} replicas, got ${JSON.stringify(replicas)}`,
+    );
+  });
+}
 
-/** Prints in JSON what keeps services from having these numbers of replicas, and how many they have. It changes nothing. */
-export const checkScale: Command = {
-  usage: "NAME=REPLICAS...",
-  accepts: (args) => args.length > 0 && args.every(isRequest),
-  async run(context, args) {
+export const checkScale: Handler<"check-scale"> = {
+  async run(context, { numbers }) {
     const view = await context.launcher.view(0);
     if (!isSettled(view, context.clock.now(), context.periods))
       throw new Failure("no master leads, or the new leader still lacks agents; try again in a minute");
-    const requests = args.map((word): Request => {
-      const [name, replicas] = word.split("=");
-      const service = deployed(context, requireName(name));
+    const requests = checked(numbers).map(([name, replicas]): Request => {
+      const service = deployed(context, name);
       requireCurrent(context, service.wanted, view);
       const definition = readDefinition(context, service.wanted[0]?.id ?? "");
       const use = definition
-        ? readVolumeUse(context, service.name, definition, Number(replicas))
+        ? readVolumeUse(context, service.name, definition, replicas)
         : new Map<string, string[]>();
-      return { service, replicas: Number(replicas), use };
+      return { service, replicas, use };
     });
     const services = requests.map(({ service }) => ({
       name: service.name,
@@ -43,32 +50,30 @@ export const checkScale: Command = {
       secondsOf(wanted[0]?.declaredAt ?? 0),
     ]);
     const time = Math.max(Math.floor(context.clock.now()), ...changes.map((at) => at + 1));
-    context.print(`${JSON.stringify({ time, services, obstacles: obstaclesOf(requests, view) })}\n`);
+    return { time, services, obstacles: obstaclesOf(requests, view) };
   },
 };
 
-/** Sets numbers of replicas on this master, with the time from `check-scale`. It also starts a service that was stopped. */
-export const scaleServices: Command = {
-  usage: "TIME NAME=REPLICAS...",
-  accepts: ([time = "", ...words]) => /^\d+$/.test(time) && words.length > 0 && words.every(isRequest),
-  async run(context, [time, ...words]) {
+export const scaleServices: Handler<"scale"> = {
+  async run(context, { numbers, time }) {
+    const changes = checked(numbers);
+    if (!Number.isInteger(time)) throw new Refusal("bad-request", "a scale needs the time from check-scale");
     await serveScales(context);
-    for (const [given, replicas] of words.map((word) => word.split("="))) {
-      const name = requireName(given);
+    for (const [name, replicas] of changes) {
       await changing(context, name, async () => {
         const service = deployed(context, name);
         requireUndamaged(service);
         // It may have come from another master already.
         const scale = withChoice(service, {
-          ...choiceOf(service, Number(replicas), 0, "by hand"),
-          at: Number(time),
+          ...choiceOf(service, replicas, 0, "by hand"),
+          at: time,
         });
-        if (scale === undefined && replicaCount(service) !== Number(replicas))
+        if (scale === undefined && replicaCount(service) !== replicas)
           throw new Failure(`${name} was deployed or scaled meanwhile; try again`);
         // First, because the new number changes them.
-        if (Number(replicas) > 0) await releaseRoutes(context, name);
+        if (replicas > 0) await releaseRoutes(context, name);
         if (scale !== undefined) await applyScale(context, service, scale);
-        if (Number(replicas) > 0) context.files.remove(pausedFile(context, name));
+        if (replicas > 0) context.files.remove(pausedFile(context, name));
         await context.launcher.reload(
           name,
           service.wanted.slice(replicaCount(service)).map(({ id }) => id),

@@ -1,9 +1,9 @@
-/** The answer of `list-declarations`. */
+/** The answer to the request `declarations`. */
 import type { Policy } from "./policy-format";
 import type { Scale } from "./scale-format";
 import type { TaskVersion } from "./task-spec";
 
-/** A service or a job that the masters want, as `list-declarations` of the launcher prints it. */
+/** A service or a job that the masters want. */
 export interface Declaration {
   readonly name: string;
   readonly isJob?: boolean;

@@ -25,7 +25,11 @@ export interface TaskInfo {
   readonly kill_policy?: object;
   readonly max_completion_time?: { readonly nanoseconds: number };
   readonly labels: { readonly labels: readonly Label[] };
-  readonly discovery: object;
+  readonly discovery: {
+    readonly name?: string;
+    readonly ports?: { readonly ports: readonly { readonly number: number; readonly protocol?: string }[] };
+    readonly [field: string]: unknown;
+  };
 }
 
 /** A resource that is an amount. */

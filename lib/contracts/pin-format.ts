@@ -37,7 +37,7 @@ export function parsePin(word: string, tag: string): Pin | undefined {
   return key === tagKey(tag) ? { tag, digest, isPulled: kind === "pulled" } : undefined;
 }
 
-/** A pin as `list-pins` of the launcher prints it. */
+/** A pin in the answer to the request `pins`. */
 export interface ListedPin extends Pin {
   readonly name: string;
   readonly isJob: boolean;

@@ -15,12 +15,6 @@ export const LEFT_DOWN = "stays down, as it was before the master was replaced";
 /** Prefix of a line with the name of a service. A step prints it if it fails while it waits for that service, before its own work. */
 export const FAILED_DEPENDENCY = "failed-dependency=";
 
-/** Part of the reason that `status` gives for a replica that waits for CPUs, memory or ports. */
-export const NO_ROOM = "no agent has this free: ";
-
-/** Start of the error of `status --must-answer` on a master that finds no leader. */
-export const NO_LEADER = "no leading Mesos master answers";
-
 /** Follows the name of a machine whose host key was refused, in the errors of `host-keys.sh` and of the commands. */
 export const CHANGED_HOST_KEY = "has a different host key than the recorded one";
 

@@ -10,6 +10,6 @@ import { expandedName } from "./service-names";
  */
 export async function deployedNames(cluster: DeployedCluster, typed: readonly string[]): Promise<string[]> {
   if (typed.length === 0) return [];
-  const [replicas, jobs] = [declaredReplicas(cluster), await jobNames(cluster)];
+  const [replicas, jobs] = [await declaredReplicas(cluster), await jobNames(cluster)];
   return typed.flatMap((name) => expandedName(name, replicas, jobs));
 }

@@ -1,47 +1,12 @@
+import type { JobRun, JobState } from "../../lib/contracts/requests/status";
 import { COMMAND } from "../terminal/command-name";
 import { localTime } from "../terminal/past-time";
 import { textTable } from "../terminal/text-table";
 import type { DeployedCluster } from "./deployed-cluster";
-import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
-import { onEach } from "./ssh/run";
+import { mastersOf } from "./launcher";
+import type { LauncherError } from "./launcher/session";
 
-/** A job as a master reports it. Times are in seconds since 1970. */
-export interface JobState {
-  readonly job: string;
-  readonly schedule: string | null;
-  readonly timeZone: string | null;
-  /** When its next run is due; in the past if that run has not started yet. */
-  readonly next: number | null;
-  /** Whether its last run has failed, and has no try left. */
-  readonly failed: boolean;
-  /** Whether a run has been due for five minutes. */
-  readonly late: boolean;
-  /** Why that run does not start, if the master knows. */
-  readonly waits: string | null;
-  /** End of its last success. */
-  readonly succeeded: number | null;
-  readonly last: JobRun | null;
-  /** The stack that it has left, if no other has taken it over. */
-  readonly left_by?: string;
-  /** Absent if it is not protected. */
-  readonly protection?: "report" | "enforce";
-  /** The undeclared connections that it has tried within the last hour, each with its fix. */
-  readonly refused?: readonly string[];
-  /** Its mounts. Absent if it has none. */
-  readonly volumes?: readonly { readonly name: string }[];
-}
-
-/** A run of a job. */
-export interface JobRun {
-  readonly task: string;
-  readonly state: string;
-  readonly began: number;
-  /** Null while it runs. */
-  readonly ended: number | null;
-  readonly seconds: number;
-  readonly exitCode: number | null;
-  readonly message: string | null;
-}
+export type { JobRun, JobState };
 
 /** The jobs of a cluster, and the master that has reported them. */
 export interface KnownJobs {
@@ -55,23 +20,18 @@ const TIMED_OUT = "REASON_MAX_COMPLETION_TIME_REACHED";
 
 const LOG = "sudo journalctl -u mesos-launcher";
 
-/** Exit code of a master that does not lead. */
-const FOLLOWS = 3;
-
-/** Masters without jobs print nothing. */
-const ASK =
-  `sudo ls ${LAUNCHER_DIRECTORY}/jobs 2>/dev/null | grep -q '[.]job$' || exit 0; ` +
-  `${launcherScript("job-status")} || exit 1; ${launcherScript("is-leading")} || exit ${FOLLOWS}`;
-
 /** Asks the masters in turn. The leading one knows best; if none leads, any that answers will do. */
 export async function askJobs(cluster: DeployedCluster): Promise<KnownJobs> {
   let known: KnownJobs | undefined;
   for (const master of cluster.masters) {
-    const [run] = await onEach(cluster, [master], ASK);
-    if (run?.status !== 0 && run?.status !== FOLLOWS) continue;
-    if (run.stdout !== "") known = { jobs: JSON.parse(run.stdout) as JobState[], master };
-    known ??= { jobs: [] };
-    if (run.status === 0) break;
+    const one = mastersOf(cluster).only([master]);
+    const jobs = await one
+      .any("jobs", {})
+      .catch(({ code }: LauncherError) => (code === "no-launcher" ? [] : undefined));
+    if (jobs === undefined) continue;
+    if (jobs.length === 0) return known ?? { jobs };
+    known = { jobs, master };
+    if (cluster.masters.length === 1 || (await one.any("is-leading", {}).catch(() => false))) break;
   }
   return known ?? { jobs: [], isUnknown: true };
 }
@@ -91,7 +51,7 @@ export function jobTable(jobs: readonly JobState[]): string[] {
   if (jobs.length === 0) return [];
   const rows = jobs.map(({ job, last, next, late }) => [
     job,
-    last === null ? "never" : minuteOf(last.began),
+    last === null ? "never" : minuteOf(last.began ?? 0),
     last === null ? "-" : resultOf(last),
     last?.exitCode?.toString() ?? "-",
     last === null ? "-" : `${last.seconds} s`,

@@ -1,14 +1,10 @@
 /** The digests at which services and jobs keep their tags. */
 import { type ListedPin, pinWord } from "../../lib/contracts/pin-format";
 import type { DeployedCluster } from "./deployed-cluster";
-import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
-import { onEach } from "./ssh/run";
+import { askEach } from "./launcher";
 
 /** The digest of a tag for a service or a job. */
 export type Pin = Pick<ListedPin, "name" | "tag" | "digest" | "isPulled">;
-
-/** A cluster without tasks has no launcher. */
-const COMMAND = `if [ -d ${LAUNCHER_DIRECTORY}/bin ]; then ${launcherScript("list-pins")}; else echo '[]'; fi`;
 
 /**
  * The services and jobs whose image is a tag. Where masters differ, the newest declaration counts, and then the longest history.
@@ -16,15 +12,10 @@ const COMMAND = `if [ -d ${LAUNCHER_DIRECTORY}/bin ]; then ${launcherScript("lis
  * @throws Error if no master answers
  */
 export async function askPins(cluster: DeployedCluster): Promise<ListedPin[]> {
-  const runs = await onEach(cluster, cluster.masters, COMMAND);
-  if (runs.every(({ status }) => status !== 0))
-    throw new Error(
-      `no master could be queried: ${runs.map(({ host, stderr }) => `${host}: ${stderr}`).join("; ")}`,
-    );
-  const answers = runs.filter(({ status, stdout }) => status === 0 && stdout.startsWith("["));
+  const answers = await askEach(cluster, "pins", []);
   const known = ({ versions, digest }: ListedPin) => versions.length + Number(digest !== undefined);
   const all = answers
-    .flatMap(({ stdout }) => JSON.parse(stdout) as ListedPin[])
+    .flat()
     .sort((one, other) => one.generation - other.generation || known(one) - known(other));
   return [...new Map(all.map((pin) => [pin.name, pin])).values()];
 }

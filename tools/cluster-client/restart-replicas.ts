@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { print, progress } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
-import { launcherScript } from "./launcher-directory";
+import { mastersOf } from "./launcher";
 import { declaredReplicas, hasCompleted, replicasOf, replicaName, type ReplicaStatus } from "./replicas";
-import { becomesHealthy, onLaunchers, resume } from "./service-control";
+import { becomesHealthy, resume } from "./service-control";
 
 /** How long the old task of a replica may take to end, in seconds. Normally it ends within its grace period. */
 const END_SEC = 60;
@@ -32,7 +32,7 @@ export async function restartReplicas(
     if (!(wasStopped || hadFailed) || isComplete(tasks))
       await end(cluster, service, replica, frameworksOf(latest, replica));
     if (!(await becomesHealthy(cluster, service))) return undefined;
-    latest = declaredReplicas(cluster);
+    latest = await declaredReplicas(cluster);
     print(`${replica} was restarted and ${isComplete(latest) ? "has completed" : "is healthy"}`);
   }
   return latest;
@@ -53,10 +53,12 @@ async function end(
   before: readonly string[],
 ): Promise<void> {
   progress(`  ${replica}: stopping`);
-  await onLaunchers(cluster, launcherScript("restart-copy", replica));
+  await mastersOf(cluster).all("restart-replica", { replica });
   const deadline = Date.now() + END_SEC * 1_000;
   for (;;) {
-    const left = frameworksOf(replicasOf(cluster, service), replica).filter((one) => before.includes(one));
+    const left = frameworksOf(await replicasOf(cluster, service), replica).filter((one) =>
+      before.includes(one),
+    );
     if (left.length === 0) return;
     if (Date.now() >= deadline)
       throw new Error(

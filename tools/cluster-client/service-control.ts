@@ -1,14 +1,12 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { LABELS } from "../../lib/contracts/definition-format";
 import { COMMAND } from "../terminal/command-name";
 import { print, warn } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
-import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
-import type { ReplicaStatus } from "./replicas";
+import { askAny, mastersOf } from "./launcher";
+import { launcherScript } from "./launcher-directory";
 import { endingErrors } from "./ssh/end-errors";
 import { loginShellLine } from "./ssh/login-shell";
-import { onEach, onMaster } from "./ssh/run";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "./ssh/ssh-args";
 import { showSteps } from "./wait-lines";
 
@@ -16,24 +14,10 @@ import { showSteps } from "./wait-lines";
 const HEALTHY_SEC = 900;
 
 /**
- * Runs a script of the launcher on every master, because each master manages the services on its own.
- *
- * @returns the masters that could not be reached
- * @throws Error when no master could be reached, or the script failed on one
- */
-export async function onLaunchers(cluster: DeployedCluster, command: string): Promise<string[]> {
-  const runs = await onEach(cluster, cluster.masters, command);
-  const reached = runs.filter(({ status }) => status !== SSH_COULD_NOT_CONNECT);
-  const failed = reached.length > 0 ? reached.filter(({ status }) => status !== 0) : runs;
-  if (failed.length > 0) throw new Error(failed.map(({ host, stderr }) => `${host}: ${stderr}`).join("; "));
-  return runs.filter((run) => !reached.includes(run)).map(({ host }) => host);
-}
-
-/**
  * Lets every master run a service again. One that cannot be reached is only reported, because the others can run it.
  */
 export async function resume(cluster: DeployedCluster, service: string): Promise<void> {
-  const missed = await onLaunchers(cluster, launcherScript("resume-service", service));
+  const { missed } = await mastersOf(cluster).all("resume", { name: service });
   if (missed.length > 0) warn(`not reached: ${missed.join(", ")}`);
 }
 
@@ -66,18 +50,8 @@ export async function becomesHealthy(
   throw new Error(`no master could be reached: ${cluster.masters.join(", ")}`);
 }
 
-/** Prints the services that restart whenever one of these tasks starts. */
-export function printDependents(cluster: DeployedCluster, tasks: readonly ReplicaStatus[]): void {
-  for (const other of restartedAfter(cluster, tasks)) print(`${other} restarts too, within half a minute`);
-}
-
-/** Services that restart each time one of these tasks has started, such as `user` after `user-db`: a label of the task names them. */
-function restartedAfter(cluster: DeployedCluster, tasks: readonly ReplicaStatus[]): string[] {
-  const label = `"${LABELS.restarts}","value":"`;
-  const files = tasks.map(({ task }) => `${LAUNCHER_DIRECTORY}/tasks/${task}.json`).join(" ");
-  const command = `sudo grep --no-filename --only-matching '${label}[^"]*' ${files} || true`;
-  const found = onMaster(cluster, command)
-    .stdout.split("\n")
-    .filter((line) => line.startsWith(label));
-  return [...new Set(found.flatMap((line) => line.slice(label.length).split(" ")))];
+/** Prints the services that restart whenever a task of this one starts, such as `user` after `user-db`. */
+export async function printDependents(cluster: DeployedCluster, service: string): Promise<void> {
+  for (const other of await askAny(cluster, "dependents", { service }))
+    print(`${other} restarts too, within half a minute`);
 }

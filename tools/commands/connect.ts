@@ -1,14 +1,9 @@
 import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
+import { askAny } from "../cluster-client/launcher";
 import { serviceHost } from "../cluster-client/nodes";
-import {
-  askReplicas,
-  replicasAmong,
-  type ReplicaStatus,
-  readDefinition,
-  runningReplica,
-} from "../cluster-client/replicas";
+import { askReplicas, replicasAmong, type ReplicaStatus, runningReplica } from "../cluster-client/replicas";
 import { forwardPort } from "../cluster-client/ssh/forward-port";
 import { CLUSTER_HELP } from "../command-line/help";
 import { portNumber } from "../command-line/parsers";
@@ -16,9 +11,6 @@ import { COMMAND } from "../terminal/command-name";
 
 /** Only root may listen below this port. */
 const FIRST_FREE_PORT = 1024;
-
-/** The ports of a definition that SSH can forward. */
-const TCP_PORTS = '[.discovery.ports.ports[]? | select(.protocol != "udp").number] | unique';
 
 export const command: Command = new Command("connect")
   .description("Forward a port of this computer to a service, such as a database, until Ctrl-C.")
@@ -36,8 +28,8 @@ async function connect(
   service: string,
   ports: { readonly remote?: number; readonly local?: number },
 ): Promise<void> {
-  const { replica } = runningReplica(replicasAmong(askReplicas(cluster), service), service);
-  const remote = ports.remote ?? onlyPort(cluster, replica);
+  const { replica } = runningReplica(replicasAmong(await askReplicas(cluster), service), service);
+  const remote = ports.remote ?? (await onlyPort(cluster, replica));
   const port = ports.local ?? (remote < FIRST_FREE_PORT ? remote + 8000 : remote);
   await forwardPort(cluster, {
     port,
@@ -46,8 +38,8 @@ async function connect(
   });
 }
 
-function onlyPort(cluster: DeployedCluster, replica: ReplicaStatus): number {
-  const ports = readDefinition(cluster, replica, TCP_PORTS) as number[];
+async function onlyPort(cluster: DeployedCluster, replica: ReplicaStatus): Promise<number> {
+  const { tcpPorts: ports } = await askAny(cluster, "describe-task", { task: replica.task });
   const [port] = ports;
   if (port !== undefined && ports.length === 1) return port;
   const declared = port === undefined ? "no port" : `the ports ${ports.join(", ")}`;

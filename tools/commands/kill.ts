@@ -64,7 +64,7 @@ async function kill(
   const number = typed.find((word) => /^-\d+$/.test(word));
   if (number !== undefined) throw new Error(`write -s ${number.slice(1)} instead of ${number}`);
   const deployed = await cluster();
-  const replicas = askReplicas(deployed);
+  const replicas = await askReplicas(deployed);
   for (const service of serviceNames(typed, replicas)) {
     const running = replicasAmong(replicas, service).flatMap((replica) =>
       replica.mesos

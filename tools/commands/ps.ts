@@ -32,11 +32,15 @@ export const command: Command = new Command("ps")
   .option("-a, --all", "changes nothing; accepted as in Docker Compose")
   .addHelpText("after", clusterHelp("the list was printed, whether or not the replicas are healthy"))
   .action(async (typed: string[], options: PsOptions) =>
-    psLines(await cluster(), typed, options).forEach(print),
+    (await psLines(await cluster(), typed, options)).forEach(print),
   );
 
-function psLines(cluster: DeployedCluster, typed: readonly string[], options: PsOptions): string[] {
-  const all = askReplicas(cluster);
+async function psLines(
+  cluster: DeployedCluster,
+  typed: readonly string[],
+  options: PsOptions,
+): Promise<string[]> {
+  const all = await askReplicas(cluster);
   const services = new Set(serviceNames(typed, all));
   const replicas = newestDefinitions(all.filter(({ service }) => services.has(service)));
   if (options.services) return [...services];

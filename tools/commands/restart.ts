@@ -37,7 +37,7 @@ async function restart(
   typed: readonly string[],
   withFollowers: boolean,
 ): Promise<void> {
-  const all = declaredReplicas(cluster);
+  const all = await declaredReplicas(cluster);
   const named = typed.filter((name) => membersOf(name, all).length === 0);
   const implied = typed.length === 0 ? all : typed.flatMap((name) => membersOf(name, all));
   const active = implied.filter((replica) => !isStopped(replica) && !hasCompleted(replica));
@@ -61,7 +61,7 @@ async function restart(
       if (index + 1 < order.length) warn(`not restarted: ${order.slice(index + 1).join(", ")}`);
       return;
     }
-    if (declarations?.get(next)?.restartsOthers ?? true) printDependents(cluster, tasks);
+    if (declarations?.get(next)?.restartsOthers ?? true) await printDependents(cluster, next);
   }
 }
 

@@ -2,10 +2,11 @@ import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { askImages, chooseVersion } from "../cluster-client/image-versions";
+import { mastersOf } from "../cluster-client/launcher";
 import { launcherScript } from "../cluster-client/launcher-directory";
 import { askPins } from "../cluster-client/pins";
 import { replicasOf, isStopped } from "../cluster-client/replicas";
-import { becomesHealthy, onLaunchers } from "../cluster-client/service-control";
+import { becomesHealthy } from "../cluster-client/service-control";
 import { membersOf } from "../cluster-client/service-names";
 import { onEach } from "../cluster-client/ssh/run";
 import { applicationImages, chooseImages } from "../cluster-client/tag-versions";
@@ -67,7 +68,7 @@ async function rollback(
         `the earlier digest of ${image} is not known, so ${user.name} gets the image that its agent has for that tag`,
       );
     await setImage(cluster, user.name, image);
-    if (user.isJob || replicasOf(cluster, user.name).every(isStopped)) {
+    if (user.isJob || (await replicasOf(cluster, user.name)).every(isStopped)) {
       print(`${user.name} has version ${tag} when it next runs`);
     } else if (await becomesHealthy(cluster, user.name)) {
       print(`${user.name} runs version ${tag}`);
@@ -94,10 +95,11 @@ async function deployedMembers(cluster: DeployedCluster, typed: string): Promise
 
 async function setImage(cluster: DeployedCluster, name: string, image: string): Promise<void> {
   const generation = await nextGeneration(cluster, name);
-  const missed = await onLaunchers(
-    cluster,
-    launcherScript("set-image", shellWord(name), shellWord(image), generation),
-  );
+  const { missed } = await mastersOf(cluster).all("set-image", {
+    name,
+    image,
+    generation: Number(generation),
+  });
   if (missed.length === 0) return;
   warn(`not reached: ${missed.join(", ")}; repeat this with --to when they are back`);
   process.exitCode = 1;

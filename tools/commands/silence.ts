@@ -41,7 +41,7 @@ async function subjectOf(deployed: DeployedCluster, typed: string): Promise<stri
   if (typed === ALL || !/^[a-z][\w-]*$/.test(typed)) return typed;
   let replicas: ReplicaStatus[];
   try {
-    replicas = declaredReplicas(deployed);
+    replicas = await declaredReplicas(deployed);
   } catch {
     // You may want a silence because the masters are down.
     return typed;

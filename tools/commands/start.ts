@@ -15,14 +15,14 @@ export const command: Command = new Command("start")
   .action(async (typed: string[]) => start(await cluster(), typed));
 
 async function start(cluster: DeployedCluster, typed: readonly string[]): Promise<void> {
-  const all = declaredReplicas(cluster);
+  const all = await declaredReplicas(cluster);
   const services = serviceNames(typed, typed.length > 0 ? all : all.filter(isStopped));
   if (services.length === 0) print("no service is stopped");
   // all at once, because one may need another to become healthy
   for (const service of services) await resume(cluster, service);
   for (const service of services) {
     if (!(await becomesHealthy(cluster, service))) continue;
-    if (replicasOf(cluster, service).every(hasCompleted))
+    if ((await replicasOf(cluster, service)).every(hasCompleted))
       print(`${service} has completed; to run it again: npx ${COMMAND} restart ${service}`);
     else print(`${service} is healthy`);
   }

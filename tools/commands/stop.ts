@@ -2,10 +2,13 @@ import { FORMAT_OPTION } from "../../lib/contracts/format";
 import { Command, Option } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
+import { mastersOf } from "../cluster-client/launcher";
 import { launcherScript } from "../cluster-client/launcher-directory";
+import { settled } from "../cluster-client/launcher/masters";
+import { LauncherError } from "../cluster-client/launcher/session";
 import { declaredReplicas } from "../cluster-client/replicas";
-import { onLaunchers } from "../cluster-client/service-control";
 import { serviceNames } from "../cluster-client/service-names";
+import { onEach } from "../cluster-client/ssh/run";
 import { clusterHelp } from "../command-line/help";
 import { dependentsFirst, readDeclared } from "../deploy/declared-services";
 import { declarationsOn } from "../deploy/summary/masters";
@@ -30,12 +33,12 @@ export const command: Command = new Command("stop")
       throw new Error("name the services to stop, or use --all");
     const deployed = await cluster();
     if (options.remove) for (const name of typed) await remove(deployed, name);
-    else for (const service of inOrder(deployed, typed)) await stop(deployed, service);
+    else for (const service of await inOrder(deployed, typed)) await stop(deployed, service);
   });
 
 /** As under Docker Compose, a service can still use its database while it shuts down. */
-function inOrder(cluster: DeployedCluster, typed: readonly string[]): string[] {
-  const services = serviceNames(typed, declaredReplicas(cluster));
+async function inOrder(cluster: DeployedCluster, typed: readonly string[]): Promise<string[]> {
+  const services = serviceNames(typed, await declaredReplicas(cluster));
   if (services.length < 2) return services;
   return dependentsFirst(
     services,
@@ -45,7 +48,7 @@ function inOrder(cluster: DeployedCluster, typed: readonly string[]): string[] {
 
 /** Stops a service on all masters, and reports the result. */
 export async function stop(cluster: DeployedCluster, service: string): Promise<void> {
-  const missed = await onLaunchers(cluster, launcherScript("pause-service", service));
+  const { missed } = await mastersOf(cluster).all("pause", { name: service });
   print(`${service} is stopped`);
   warnOfMissed(missed, service);
 }
@@ -61,9 +64,17 @@ async function remove(cluster: DeployedCluster, name: string): Promise<void> {
         "to remove another one, delete it from your program and deploy",
     );
   // No stack is this owner, so a master spares the task if a stack has taken it over meanwhile.
-  const missed = await onLaunchers(
+  const runs = await onEach(
     cluster,
+    cluster.masters,
     launcherScript("release-service", name, "nobody/nobody", FORMAT_OPTION),
+  );
+  const { missed } = settled(
+    runs.map(({ host, status, stderr }) =>
+      status === 0
+        ? { host, result: undefined }
+        : { host, error: new LauncherError(host, status === 255 ? "unreachable" : "failed", stderr) },
+    ),
   );
   print(`${name} is removed`);
   warnOfMissed(missed, name);

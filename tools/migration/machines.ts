@@ -7,14 +7,13 @@ import type { CloudConfig } from "../../lib/machine/cloud-config";
 // eslint-disable-next-line no-restricted-syntax -- this file of the library does not load cdktf
 import { tarGzip } from "../../lib/machine/tar";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
-import { launcherScript } from "../cluster-client/launcher-directory";
-import { onLaunchers } from "../cluster-client/service-control";
+import { mastersOf } from "../cluster-client/launcher";
 import { onHost } from "../cluster-client/ssh/run";
 import { outputOf, streamOn } from "../cluster-client/ssh/stream";
 import { volumeNamed } from "../cluster-client/volumes/deployed-volumes";
 import { switchData, unpack } from "../cluster-client/volumes/volume-data";
 import { holdingVolume } from "../cluster-client/volumes/volume-lock";
-import { checkScale } from "../commands/scale/check";
+import { CannotScale, checkScale } from "../commands/scale/check";
 import { plural } from "../terminal/plural";
 import { print, progress, warn } from "../terminal/print";
 import { shellWord } from "../terminal/shell-word";
@@ -164,13 +163,13 @@ export class Machines implements MachineWork {
     const cluster = await this.props.current();
     progress(`${this.name}: scaling ${name} to ${plural(scale ?? 0, "replica")}, as it was`);
     try {
-      const { time } = await checkScale(cluster, [`${name}=${scale}`]);
-      await onLaunchers(cluster, launcherScript("scale-services", `${time}`, `${name}=${scale}`));
+      const numbers = { [name]: scale ?? 0 };
+      const { time } = await checkScale(cluster, numbers);
+      await mastersOf(cluster).all("scale", { numbers, time });
     } catch (error) {
-      const { message } = error as Error;
       // The new program may forbid that number, which no later run would change.
-      if (!message.endsWith("Nothing was changed.")) throw error;
-      warn(`${name} was not scaled: ${message}`);
+      if (!(error instanceof CannotScale)) throw error;
+      warn(`${name} was not scaled: ${error.message}`);
     }
   }
 

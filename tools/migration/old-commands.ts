@@ -40,24 +40,3 @@ export function refuseSnapshotBeforeMigration(cluster: DeployedCluster): void {
     `a disk can be made from a snapshot only after the migration, and ${migrationAdvice(cluster)}\n${fix}`,
   );
 }
-
-/** The part of a replica's status that shows its health. */
-interface Reported {
-  readonly mesos: readonly {
-    readonly state: string;
-    readonly healthy?: boolean | null;
-    readonly declared?: boolean;
-    readonly reachable?: boolean;
-  }[];
-}
-
-/** The launchers of the first formats do not report `well`. */
-export function withHealth<Replica extends Reported>(replicas: readonly Replica[]): Replica[] {
-  return replicas.map((replica) => ({
-    ...replica,
-    mesos: replica.mesos.map((task) => ({
-      well: task.state === "TASK_RUNNING" && ![task.healthy, task.declared, task.reachable].includes(false),
-      ...task,
-    })),
-  }));
-}

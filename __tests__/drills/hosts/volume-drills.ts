@@ -26,7 +26,7 @@ export const VOLUME_RESTART = recovery(
       await killProcess(agent, "mesos-agent");
       await cluster.untilHealthy();
       const { master } = await cluster.leading();
-      await mustSucceed(master, "/opt/cdktf-mesos/launcher/bin/restart-copy", "writer-1");
+      await mustSucceed(master, "/opt/cdktf-mesos/launcher/bin/api", "restart-replica", "replica=writer-1");
     }),
 );
 

@@ -201,7 +201,7 @@ export class JobStack {
   ): Promise<JobState> {
     return within(seconds, `the status of ${name}`, async () => {
       await sleep(3000);
-      const all = await mustSucceed(master ?? (await this.leader()), `${LAUNCHER}/bin/job-status`);
+      const all = await mustSucceed(master ?? (await this.leader()), `${LAUNCHER}/bin/api`, "jobs");
       const state = (JSON.parse(all) as JobState[]).find(({ job }) => job === name);
       if (state !== undefined && test(state)) return state;
       throw new Error(`got ${JSON.stringify(state)}`);

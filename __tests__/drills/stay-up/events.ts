@@ -226,7 +226,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
         ...changed.map((each) =>
           cluster.replaced(each.name, () => cluster.mustDeploy({ ...each, version: "2" })),
         ),
-        cluster.replaced("restarted", () => cluster.onMasters("restart-copy restarted-1")),
+        cluster.replaced("restarted", () => cluster.onMasters("api restart-replica replica=restarted-1")),
         cluster.remove("removed").then(({ succeeded }) => expect(succeeded).toBe(true)),
       ]);
       await cluster.mustDeploy({ ...crashed, replicas: 1 });
@@ -252,13 +252,13 @@ export const SERVICE_EVENTS: readonly Row[] = [
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       const leader = cluster.nodes.leader as string;
-      await cluster.onMasters("pause-service web");
+      await cluster.onMasters("api pause name=web");
       await cluster.staysAway("web", async () => {
         await cluster.nodes.cutPower(leader);
         await cluster.nodes.powerOn(leader);
         await eventually(() => cluster.nodes.state.agents.length === 3, 60_000);
       });
-      await cluster.onMasters("resume-service web");
+      await cluster.onMasters("api resume name=web");
       await cluster.task("web");
     },
   },
@@ -268,7 +268,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       for (const version of ["1", "2"]) {
-        await cluster.onMasters("pause-service web");
+        await cluster.onMasters("api pause name=web");
         await cluster.mustDeploy({ ...WEB, version });
       }
     },
@@ -282,9 +282,9 @@ export const SERVICE_EVENTS: readonly Row[] = [
       expect((await cluster.deploy({ ...WEB, version: "2", fault: "fails" }, FAILING_SEC)).succeeded).toBe(
         false,
       );
-      await cluster.onMasters("pause-service web");
+      await cluster.onMasters("api pause name=web");
       await cluster.staysAway("web", async () => undefined);
-      await cluster.onMasters("resume-service web");
+      await cluster.onMasters("api resume name=web");
       await cluster.task("web");
       await cluster.mustDeploy({ ...WEB, version: "3" });
     },
@@ -295,7 +295,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
     ofMasters: true,
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
-      await cluster.onMasters("pause-service web");
+      await cluster.onMasters("api pause name=web");
       expect((await cluster.remove("web")).succeeded).toBe(true);
     },
   },
@@ -305,7 +305,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
     play: async (cluster) => {
       const name = cluster.unusedName();
       await cluster.mustDeploy(service(name));
-      await cluster.replaced(name, () => cluster.onMasters(`restart-copy ${name}-1`));
+      await cluster.replaced(name, () => cluster.onMasters(`api restart-replica replica=${name}-1`));
       const events = await cluster.nodes.mustRun(
         cluster.nodes.leader as string,
         `${LAUNCHER}/bin/events ${name}`,

@@ -92,7 +92,7 @@ async function loseLeader(meanwhile?: () => Promise<void>): Promise<void> {
 }
 
 async function stateOf(name: string): Promise<JobState | undefined> {
-  const jobs = JSON.parse((await script(leader(), "job-status")).stdout) as JobState[];
+  const jobs = JSON.parse((await script(leader(), "api jobs")).stdout) as JobState[];
   return jobs.find(({ job }) => job === name);
 }
 

@@ -6,6 +6,7 @@ import type { Topic } from "../../../launcher/feed/messages";
 import type { Tables } from "../../../launcher/feed/table";
 import { LABELS } from "../../../launcher/model/definition";
 import { HOLDS, REPLICAS } from "../../../launcher/routes/tables";
+import type { ParamsOf, RequestName } from "../../../lib/contracts/requests";
 import { ProtectedAgent, SECRET_FILE } from "../../agent/protection/protected-agent";
 import { RunningLauncher } from "../daemon/running-launcher";
 import { RoutedHost } from "../routes/routed-host";
@@ -55,13 +56,19 @@ async function start(ports = "80"): Promise<void> {
   await host.start(30);
 }
 
+/** Sends a request that notifies the launcher's process. */
+function ask<Name extends RequestName>(request: Name, params: ParamsOf<Name>): Promise<unknown> {
+  host.launcherOfRequests = host.client;
+  return host.request(request, params);
+}
+
+const restart = () => ask("restart-replica", { replica: "web-1" });
+
 /** Runs a command that notifies the launcher's process. */
 function run(name: string, ...args: string[]): Promise<unknown> {
   const [command, launcher] = [COMMANDS[name] as Command, host.client as LauncherClient];
   return host.run(name, { ...command, run: (context) => command.run({ ...context, launcher }, args) }, args);
 }
-
-const restart = () => run("restart-copy", "web-1");
 
 async function update(): Promise<void> {
   host.install(definitionOf(NEW, { ...labels, [LABELS.definition]: "h2" }));
@@ -132,7 +139,7 @@ test("a task waits for the clients of its fixed address if another replica takes
 
 test.each([
   ["the time is up", () => host.pass(35)],
-  ["the service is stopped", () => run("pause-service", "web")],
+  ["the service is stopped", () => ask("pause", { name: "web" })],
   [
     "the next task crashes",
     () => addTask(OLD, { state: "TASK_STARTING" }).then(() => host.update("new", "TASK_FAILED")),
@@ -148,7 +155,7 @@ test.each([
 
 test.each([
   ["crashes", async () => host.update("old", "TASK_FAILED")],
-  ["is stopped", () => run("pause-service", "web")],
+  ["is stopped", () => ask("pause", { name: "web" })],
   ["is removed", () => run("stop-service", "web")],
 ])("no request waits for a service that %s", async (_, happen) => {
   await start();

@@ -1,7 +1,7 @@
 import { noteJobVersion } from "../../../launcher/commands/images/versions";
 import { sha256 } from "../../../lib/private/hash";
 import { chooseVersion, readImages } from "../../../tools/cluster-client/image-versions";
-import { FIRST, Master, SECOND, SILENT, uploaded } from "../services/master";
+import { FIRST, Master, SECOND, uploaded } from "../services/master";
 
 const imageOf = (version: number): string => `cdktf-mesos.local/web:${`${version}`.repeat(16)}`;
 const container = (version: number) => ({
@@ -14,7 +14,7 @@ beforeEach(() => void (master = new Master()));
 
 const list = async () => (await master.command("list-images", [])).stdout.split("\n").slice(0, -1);
 const setImage = (name: string, version: number, generation: string = SECOND) =>
-  master.command("set-image", [name, imageOf(version), generation]);
+  master.failure("set-image", { name, image: imageOf(version), generation: Number(generation) });
 
 async function deploy(version: number, serves = true): Promise<void> {
   const line = uploaded("web-1", "1", container(version));
@@ -57,9 +57,9 @@ it("goes back past a version for which the builder made the same image", async (
 
 it("sets the image of a stopped service, which stays stopped", async () => {
   await deploy(1);
-  await master.command("pause-service", ["web"]);
+  await master.request("pause", { name: "web" });
 
-  expect(await setImage("web", 2)).toEqual(SILENT);
+  expect(await setImage("web", 2)).toBeUndefined();
   expect(await list()).toEqual([`service ${imageOf(2)} ${SECOND} web ${imageOf(1)}`]);
   expect(master.names()).toContain("web.paused");
 });
@@ -79,10 +79,7 @@ it.each([
 ])("refuses to set the image of %s at %s", async (name, generation, message) => {
   await deploy(1);
 
-  expect(await setImage(name, 2, generation)).toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining(message),
-  });
+  expect(await setImage(name, 2, generation)).toEqual(expect.stringContaining(message));
 });
 
 it("lets a master that has missed a change of the image repeat only that one", async () => {
@@ -93,16 +90,14 @@ it("lets a master that has missed a change of the image repeat only that one", a
   await deploy(1);
   master.runs({ id: `web-1-${day(2)}`, hash });
 
-  expect((await setImage("web", 3, day(3))).stderr).toContain(
-    "has missed an update of it; repeat the deploy",
-  );
-  expect(await setImage("web", 2, day(3))).toEqual(SILENT);
+  expect(await setImage("web", 3, day(3))).toContain("has missed an update of it; repeat the deploy");
+  expect(await setImage("web", 2, day(3))).toBeUndefined();
 });
 
 it("sets the image of a job, which keeps its hash", async () => {
   declareJob(1);
 
-  expect([await setImage("report", 2), master.reloaded]).toEqual([SILENT, ["report"]]);
+  expect([await setImage("report", 2), master.reloaded]).toEqual([undefined, ["report"]]);
   expect(await list()).toEqual([`job ${imageOf(2)} ${FIRST} report ${imageOf(1)}`]);
   expect(master.files.read(`${master.paths.jobs}/report.json`)).toContain('definition","value":"h1"');
 });

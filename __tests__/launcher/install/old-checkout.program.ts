@@ -115,7 +115,7 @@ test("its repair-host finds no scripts of tasks to replace", () => {
 test("the present installer runs again there, and its launcher sees only the real service", async () => {
   expect(await run("upload/bin/install-launcher", [root, "1"])).toMatchObject({ code: 0 });
 
-  const { stdout } = await run("opt/launcher/bin/list-declarations", []);
+  const { stdout } = await run("opt/launcher/bin/api", ["declarations"]);
 
   expect(stdout.match(/"name":"[^"]*"/g)).toEqual(['"name":"web"']);
 });

@@ -320,9 +320,9 @@ I20261226 11:17:34.478781    11 process.cpp:935] Stopped the socket accept loop
   });
 });
 
-describe("job-status", () => {
+describe("the request jobs", () => {
   it("prints an empty list without jobs", async () => {
-    expect((await run("job-status")).stdout).toBe("[]\n");
+    expect((await host.request("jobs", {})).result).toEqual([]);
   });
 
   it("reports a job as failed and late while no launcher runs", async () => {
@@ -332,7 +332,7 @@ describe("job-status", () => {
     host.files.put(`${host.paths.run}/jobs/waits`, "no leading master answers\n");
     await host.clock.pass(4000);
 
-    expect(JSON.parse((await run("job-status")).stdout)).toEqual([
+    expect((await host.request("jobs", {})).result).toEqual([
       {
         job: "job",
         schedule: "hourly",
@@ -360,14 +360,14 @@ describe("job-status", () => {
     const refusals = ["web", "job"].map((service) => ({ service, text: `${service} tried db:5432` }));
     host.files.put(refusalsFile(host), JSON.stringify(refusals));
 
-    expect(JSON.parse((await run("job-status")).stdout)).toMatchObject([{ refused: ["job tried db:5432"] }]);
+    expect((await host.request("jobs", {})).result).toMatchObject([{ refused: ["job tried db:5432"] }]);
   });
 
   it("reports for how long a lost agent holds a job up", async () => {
     await install("2 100 60 UTC");
     record([RUN, "UNREACHABLE", 0]);
 
-    expect(JSON.parse((await run("job-status")).stdout)).toMatchObject([
+    expect((await host.request("jobs", {})).result).toMatchObject([
       { schedule: null, timeZone: null, waits: "its lost agent may still have the last run, for 100 s more" },
     ]);
   });

@@ -1,5 +1,3 @@
-import type { Command } from "../../../launcher/commands/command";
-import { pauseService, resumeService } from "../../../launcher/commands/services/by-hand";
 import type { LaunchResult } from "../../../launcher/daemon/part";
 import { runId } from "../../../launcher/jobs/runs";
 import type { TaskInfo } from "../../../launcher/model/definition";
@@ -22,9 +20,9 @@ async function askRun(settings?: string, more?: Partial<TaskInfo>): Promise<void
 }
 
 it("holds back the runs of a job while it is stopped for a restore", async () => {
-  const change = (command: Command) => cluster.host.run("by hand", command, ["job"]);
+  const change = (request: "pause" | "resume") => cluster.host.request(request, { name: "job" });
   cluster.install("job");
-  await change(pauseService);
+  await change("pause");
   cluster.ask("job", ASKED);
   await cluster.pass(60);
   expect([cluster.started, cluster.launcher.hindrances]).toEqual([
@@ -32,7 +30,7 @@ it("holds back the runs of a job while it is stopped for a restore", async () =>
     [expect.stringContaining("is stopped")],
   ]);
 
-  await change(resumeService);
+  await change("resume");
   cluster.launcher.reload("job");
   await cluster.pass(5);
   expect(cluster.started).toEqual([RUN]);

@@ -2,7 +2,6 @@ import { readService } from "../../../launcher/model/declared";
 import { currentOf } from "../../../launcher/pins/current";
 import { readHistory } from "../../../launcher/pins/history";
 import { digestOf, writePin } from "../../../launcher/pins/pins";
-import { handOver } from "../../../launcher/hand-over/command";
 import { pinWord } from "../../../lib/contracts/pin-format";
 import { Master, uploaded, UPLOADS } from "../services/master";
 
@@ -92,7 +91,11 @@ it("another tag has no digest yet, and a return to the first one finds its last"
 
 it("a rollback outlasts deploys, and keeps the order of the versions until the next pull", async () => {
   for (const number of [2, 3, 4, 5]) await pulled(number);
-  await master.command("set-image", ["web", `${TAG}@${digest(3)}`, day(6)]);
+  await master.request("set-image", {
+    name: "web",
+    image: `${TAG}@${digest(3)}`,
+    generation: Number(day(6)),
+  });
   master.serve();
   const before = master.wanted();
   await master.declare(7);
@@ -103,15 +106,22 @@ it("a rollback outlasts deploys, and keeps the order of the versions until the n
 });
 
 it("a rollback takes no image of another tag", async () => {
-  const { code, stderr } = await master.command("set-image", ["web", `mysql:8@${digest(2)}`, day(2)]);
+  const failure = await master.failure("set-image", {
+    name: "web",
+    image: `mysql:8@${digest(2)}`,
+    generation: Number(day(2)),
+  });
 
-  expect([code, stderr]).toEqual([1, expect.stringContaining("is no version of its image")]);
+  expect(failure).toContain("is no version of its image");
 });
 
 it("a new master gets the pulled digest of the old one, and so the same version", async () => {
   const [old, next] = [new PinningMaster(), new PinningMaster()];
   await old.declare(1, { option: pull(7) });
-  next.files.put(`${next.paths.handOver}/web`, (await old.run("hand-over", handOver, [])).stdout);
+  next.files.put(
+    `${next.paths.handOver}/web`,
+    JSON.stringify((await old.request("hand-over", {})).result[0]),
+  );
   await next.declare(2);
 
   expect([next.digest(), next.wanted()[0]?.hash]).toEqual([digest(7), old.wanted()[0]?.hash]);

@@ -1,8 +1,9 @@
 import { isLeading } from "../../../launcher/commands/reports/is-leading";
-import { type ReplicaStatus, status } from "../../../launcher/commands/reports/status";
+import { status } from "../../../launcher/commands/reports/status";
 import { tellStatus } from "../../../launcher/commands/reports/tell-status";
 import { LABELS } from "../../../launcher/model/definition";
 import type { AgentJson, TaskJson } from "../../../launcher/model/mesos-json";
+import type { ReplicaStatus } from "../../../lib/contracts/requests/status";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 import { attempt, record, TASK } from "./support";
@@ -102,7 +103,7 @@ describe("status", () => {
     expect(await host.run("status", status, ["--must-answer"])).toEqual({
       code: 1,
       stdout: "",
-      stderr: "no leading Mesos master answers, so nobody knows what runs\n",
+      stderr: "status: no leading Mesos master answers, so nobody knows what runs\n",
     });
   });
 

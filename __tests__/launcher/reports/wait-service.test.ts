@@ -1,5 +1,4 @@
 import { waitService } from "../../../launcher/commands/reports/wait-service";
-import { restartReplica } from "../../../launcher/commands/services/by-hand";
 import { writeCompletion } from "../../../launcher/model/completion";
 import type { TaskInfo } from "../../../launcher/model/definition";
 import type { AgentJson, TaskJson } from "../../../launcher/model/mesos-json";
@@ -116,7 +115,7 @@ describe("wait-service", () => {
   ])("after the restart of %s, it watches for %d s", async (_, seconds, replica, healthy, meanwhile) => {
     for (const id of [TASK, SECOND]) host.install(definitionOf(id, {}, { health_check: {} }));
     runs(taskJson(TASK, { healthy }), taskJson(SECOND, { healthy }));
-    await host.run("restart-copy", restartReplica, [replica]);
+    await host.request("restart-replica", { replica: replica });
     await meanwhile();
     const since = host.clock.now();
     runs(...[TASK, SECOND].map((id) => taskJson(id, { healthy: true, since })));
@@ -128,7 +127,7 @@ describe("wait-service", () => {
   it("fails at once if the service was stopped between its restart and the wait", async () => {
     host.install(definitionOf(TASK, {}, { health_check: {} }));
     runs(taskJson(TASK, { healthy: true }));
-    await host.run("restart-copy", restartReplica, ["web-1"]);
+    await host.request("restart-replica", { replica: "web-1" });
     host.files.put(`${host.paths.tasks}/web.paused`, "");
     runs();
 

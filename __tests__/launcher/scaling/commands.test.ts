@@ -2,14 +2,14 @@ import { status } from "../../../launcher/commands/reports/status";
 import { LABELS, type TaskInfo } from "../../../launcher/model/definition";
 import { writeScale } from "../../../launcher/model/scale";
 import { routesFile } from "../../../launcher/routes/service-routes";
-import { checkScale, scaleServices } from "../../../launcher/scaling/commands";
+import { parseRequest } from "../../../tools/commands/scale/requests";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 
 const scalar = (name: string, value: number) => ({ name, type: "SCALAR", scalar: { value } }) as const;
 const PORT = { name: "ports", type: "RANGES", ranges: { range: [{ begin: 80, end: 80 }] } } as const;
 const VOLUME = scalar("volume-data@a", 1);
-const TIME = "1800000000";
+const TIME = 1800000000;
 
 /** Two agents with three CPUs. The first has a volume, and runs one replica each of `web` and `api`, which take a CPU. */
 function cluster(needs: TaskInfo["resources"] = [], labels = {}): TestHost {
@@ -29,8 +29,8 @@ function cluster(needs: TaskInfo["resources"] = [], labels = {}): TestHost {
 }
 
 async function obstacles(host: TestHost, words: string): Promise<string> {
-  const { stdout } = await host.run("check-scale", checkScale, words.split(" "));
-  return (JSON.parse(stdout) as { obstacles: string[] }).obstacles.join("\n");
+  const numbers = Object.fromEntries(words.split(" ").map(parseRequest));
+  return (await host.request("check-scale", { numbers })).result.obstacles.join("\n");
 }
 
 const SHARED = { [LABELS.concurrent]: VOLUME.name };
@@ -68,7 +68,7 @@ test("no replica is added during an update, or beyond the limits of autoscaling"
 test("status and the routers follow the number, and a service with none stays listed", async () => {
   const host = cluster();
   host.files.put(routesFile(host, "web"), 'web {"copies":1,"routes":[]}\n');
-  await host.run("scale-services", scaleServices, [TIME, "web=2", "api=0"]);
+  await host.request("scale", { numbers: { web: 2, api: 0 }, time: TIME });
 
   expect(host.files.read(routesFile(host, "web"))).toBe('web {"copies":2,"routes":[]}\n');
   expect(JSON.parse((await host.run("status", status, [])).stdout)).toMatchObject([
@@ -80,11 +80,20 @@ test("status and the routers follow the number, and a service with none stays li
 
 test("a change can be repeated, and an earlier one is refused", async () => {
   const host = cluster();
-  const codeOf = async (...args: string[]) => (await host.run("scale-services", scaleServices, args)).code;
+  const scale = (time: number, web: number) => host.failure("scale", { numbers: { web }, time });
 
-  expect([
-    await codeOf(TIME, "web=2"),
-    await codeOf(TIME, "web=2"),
-    await codeOf("1799999999", "web=3"),
-  ]).toEqual([0, 0, 1]);
+  expect([await scale(TIME, 2), await scale(TIME, 2), await scale(TIME - 1, 3)]).toEqual([
+    undefined,
+    undefined,
+    expect.stringContaining("meanwhile"),
+  ]);
+});
+
+test.each([-1, 1.5, 1001, "2"])("%j replicas are refused before any service changes", async (api) => {
+  const host = cluster();
+
+  expect(await host.failure("scale", { numbers: { web: 2, api: api as number }, time: TIME })).toContain(
+    "0 to 1000",
+  );
+  expect(host.reloaded).toEqual([]);
 });

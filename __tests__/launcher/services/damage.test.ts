@@ -40,7 +40,7 @@ describe.each<[string, (text: string) => string]>([
     expect(damagedFiles(master)).toEqual([]);
     master.files.put(`${ROOT}/${file}`, damage(text));
 
-    expect(await report(master, "damaged-files")).toBe(`${ROOT}/${file}\n`);
+    expect((await master.request("faults", {})).result.damaged).toEqual([`${ROOT}/${file}`]);
   });
 });
 
@@ -125,13 +125,10 @@ describe.each([`${TASK}.json`, "web-1.wanted"])("with a damaged %s", (file) => {
   );
 
   it.each([
-    ["restart-copy", ["web-1"]],
-    ["set-image", ["web", "web:0123456789abcdef", SECOND]],
-  ])("%s ends no task, and advises a repair", async (name, args) => {
-    expect(await master.command(name, args)).toMatchObject({
-      code: 1,
-      stderr: expect.stringContaining("--repair"),
-    });
+    ["restart-replica", { replica: "web-1" }],
+    ["set-image", { name: "web", image: "web:0123456789abcdef", generation: Number(SECOND) }],
+  ] as const)("%s ends no task, and advises a repair", async (request, params) => {
+    expect(await master.failure(request, params)).toContain("--repair");
     expect(master.tornDown).toEqual([]);
   });
 });

@@ -78,7 +78,11 @@ describe("an update takes the volume from web, which shared it with db", () => {
     await declare(["db"], ["web"]);
     await updateAndGoBack();
 
-    expect((await master.command("set-image", ["web", "web:0123456789abcdef", THIRD])).code).toBe(0);
+    await master.request("set-image", {
+      name: "web",
+      image: "web:0123456789abcdef",
+      generation: Number(THIRD),
+    });
     expect(await obstacleBeside("db")).toBeUndefined();
   });
 

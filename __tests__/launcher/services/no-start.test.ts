@@ -49,7 +49,7 @@ describe("install-service --no-start", () => {
     await create(FIRST);
     master.put("web.unstarted", "web {}");
 
-    await master.command("resume-service", ["web"]);
+    await master.request("resume", { name: "web" });
 
     expect([master.read("web.routes"), master.read("web.unstarted")]).toEqual(["web {}\n", ""]);
   });

@@ -145,11 +145,8 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
   });
 
   it("is reported while it belongs to no stack, and only then removed by hand", async () => {
-    const report = kind === "job" ? "job-status" : "status";
-    const leftBy = async () => {
-      const { stdout } = await master.run(report, COMMANDS[report] as Command, []);
-      return (JSON.parse(stdout) as { left_by?: string }[]).map((one) => one.left_by);
-    };
+    const leftBy = async () =>
+      (await master.request(kind === "job" ? "jobs" : "status", {})).result.map((one) => one.left_by);
     await install(SHOP);
     await release("nobody/nobody");
     expect(await leftBy()).toEqual([undefined]);

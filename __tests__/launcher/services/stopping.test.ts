@@ -175,16 +175,16 @@ describe("stop-service", () => {
   });
 });
 
-describe("pause-service and resume-service", () => {
+describe("pause and resume", () => {
   it("end the tasks of the service alone after the launcher knows, and start them again without a wait", async () => {
     const before = master.names();
     const seen: unknown[] = [];
     master.reloaded.push = () => seen.push([master.names().includes("web.paused"), master.tornDown.length]);
     for (const task of [NEW, ...ALIKE]) master.noteFailures(task);
 
-    expect(await master.command("pause-service", ["web"])).toEqual(SILENT);
+    await master.request("pause", { name: "web" });
     expect(master.tornDown).toEqual(["F-1", "F-2", "F-3"]);
-    expect(await master.command("resume-service", ["web"])).toEqual(SILENT);
+    await master.request("resume", { name: "web" });
 
     expect(seen).toEqual([
       [true, 0],
@@ -203,21 +203,17 @@ describe("pause-service and resume-service", () => {
   ])("fail if it %s", async (message, arrange) => {
     arrange();
 
-    expect(await master.command("pause-service", ["web"])).toEqual({
-      ...SILENT,
-      code: 1,
-      stderr: `pause-service: web ${message}\n`,
-    });
+    expect(await master.failure("pause", { name: "web" })).toBe(`web ${message}`);
     expect(master.names()).toContain("web.paused");
   });
 
   it("leave no file for a service that is not here", async () => {
-    expect(await master.command("pause-service", ["db"])).toEqual(SILENT);
+    await master.request("pause", { name: "db" });
     expect(master.names()).not.toContain("db.paused");
   });
 });
 
-describe("restart-copy", () => {
+describe("restart-replica", () => {
   it.each([
     ["ends the replica on the leading host", true, "3", ["F-1", "F-2"]],
     ["ends the replica on the only launcher", false, "1", ["F-1", "F-2"]],
@@ -227,7 +223,7 @@ describe("restart-copy", () => {
     master.files.put(`${master.paths.root}/etc/launchers`, `${launchers}\n`);
     for (const task of [NEW, OTHER]) master.noteFailures(task);
 
-    expect(await master.command("restart-copy", ["web-1"])).toEqual(SILENT);
+    await master.request("restart-replica", { replica: "web-1" });
     expect([master.tornDown, [NEW, OTHER].map(master.hasFailures)]).toEqual([ended, [false, true]]);
   });
 
@@ -237,15 +233,24 @@ describe("restart-copy", () => {
       return master.tornDown.push(framework) > 0;
     };
 
-    expect([await master.command("restart-copy", ["web-2"]), master.tornDown]).toEqual([SILENT, ["F-3"]]);
+    await master.request("restart-replica", { replica: "web-2" });
+    expect(master.tornDown).toEqual(["F-3"]);
   });
 });
+
+/** The message with which a command or a request for one name fails; undefined if it succeeds. */
+async function failureOf(change: string, name: string): Promise<string | undefined> {
+  if (change === "pause" || change === "resume") return master.failure(change, { name });
+  if (change === "restart-replica") return master.failure(change, { replica: name });
+  const { code, stderr } = await master.command(change, [name]);
+  return code === 0 ? undefined : stderr;
+}
 
 it.each([
   ["stop-task", OTHER],
   ["stop-service", "web"],
-  ["pause-service", "web"],
-  ["restart-copy", "web-2"],
+  ["pause", "web"],
+  ["restart-replica", "web-2"],
 ])("%s lets the routers leave a task before it ends", async (command, name) => {
   master.files.put(`${master.paths.routes}/lag`, "4\n");
   master.files.put(`${master.paths.routes}/public/leaving`, "\n");
@@ -253,30 +258,27 @@ it.each([
   let early: string[] | undefined;
   master.clock.after(13.9, () => (early = [...master.tornDown]));
 
-  expect((await master.command(command, [name])).code).toBe(0);
+  expect(await failureOf(command, name)).toBeUndefined();
   expect([early, master.tornDown, master.clock.elapsed()]).toEqual([[], ["F-1"], 14]);
 });
 
 it.each([
-  ["resume-service", "db"],
-  ["restart-copy", "web-3"],
+  ["resume", "db"],
+  ["restart-replica", "web-3"],
 ])("%s fails without a definition", async (command, name) => {
-  expect(await master.command(command, [name])).toMatchObject({
-    code: 1,
-    stderr: `${command}: ${name}: this master has no definition of it; deploy it\n`,
-  });
+  expect(await failureOf(command, name)).toBe(`${name}: this master has no definition of it; deploy it`);
 });
 
 it.each([
   ["stop-service", "web"],
-  ["pause-service", "web"],
-  ["resume-service", "web"],
-  ["restart-copy", "web-1"],
+  ["pause", "web"],
+  ["resume", "web"],
+  ["restart-replica", "web-1"],
 ])("%s waits for another change of the service, and refuses a bad name", async (command, name) => {
   master.files.locked.add(serviceLock(master.paths, "web"));
 
-  expect((await master.command(command, [name])).stderr).toContain("another change of web has been running");
-  expect((await master.command(command, ["../x"])).stderr).toContain("a task's name is a DNS label");
+  expect(await failureOf(command, name)).toContain("another change of web has been running");
+  expect(await failureOf(command, "../x")).toContain("a task's name is a DNS label");
   expect([master.tornDown, master.reloaded]).toEqual([[], []]);
 });
 
@@ -284,13 +286,9 @@ it.each([
   ["install-service", "NAME DEFINITIONS GENERATION [--owner=OWNER] [--no-start]"],
   ["stop-service", "NAME..."],
   ["stop-task", "TASK..."],
-  ["pause-service", "NAME"],
-  ["resume-service", "NAME"],
-  ["restart-copy", "REPLICA"],
   ["roll-back", "NAME GENERATION <DEFINITIONS"],
   ["previous-version", "NAME GENERATION"],
   ["amend-services", "FILE [--owner=OWNER [JOB]...]"],
-  ["set-image", "SERVICE_OR_JOB IMAGE GENERATION"],
 ])("%s prints its usage", async (command, usage) => {
   expect(await master.command(command, [])).toEqual({
     code: 2,

@@ -109,7 +109,7 @@ it("a deploy cannot succeed while an update is undone, and waits for no stopped 
     expect((await story.master.run("end-update", ["shop"])).stderr).toContain("worker was rolled back");
 
     story.judge.allowFewer("worker", 0);
-    await story.master.run("pause-service", ["worker"]);
+    await story.master.request("pause", { name: "worker" });
     const fixed = await new Deploy(story, { ...BROKEN, web: "good-2" }).start("web");
     expect(fixed.said).not.toContain("repeated worker 45");
     expect((await story.master.run("end-update", ["shop"])).code).toBe(0);
@@ -146,7 +146,7 @@ it("all masters undo it if the deploy is interrupted", () =>
     await story.world.sleep(140);
     expect(story.running).toEqual(AS_BEFORE);
     for (const master of story.masters)
-      expect((await master.run("list-declarations", [])).stdout).toContain("worker:good-0");
+      expect(JSON.stringify((await master.request("declarations", {})).result)).toContain("worker:good-0");
 
     await new Deploy(story, { ...BROKEN, web: "good-2" }).start("web");
     expect(story.running).toEqual(["web-1:good-2", "worker-1:good-1"]);

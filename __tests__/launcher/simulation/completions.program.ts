@@ -29,8 +29,8 @@ it("a service that has completed is as declared on all masters, and outlasts reb
     expect((await onAll(story, "wait-service", "cache", "60")).map(({ code }) => code)).toEqual([0, 0, 0]);
     await story.reboot(story.master);
     await story.reboot(...story.masters);
-    await onAll(story, "pause-service", "cache");
-    await onAll(story, "resume-service", "cache");
+    await story.askAll("pause", { name: "cache" });
+    await story.askAll("resume", { name: "cache" });
     await story.operator.deploy(ONCE, false);
 
     expect(await runs(story)).toEqual(["ending-0"]);
@@ -58,7 +58,7 @@ it("a restart by hand runs it again, also if a master misses that", () =>
     for (const executor of story.agentOf("cache-1").executors.values()) executor.finish();
     expect(await runs(story)).toEqual(["good-0"]);
     const away = story.reboot(story.masters.find((one) => one !== story.master) as LauncherMachine);
-    await onAll(story, "restart-copy", "cache-1");
+    await story.askAll("restart-replica", { replica: "cache-1" });
     await away;
     await story.reboot(story.master);
     for (const executor of story.agentOf("cache-1").executors.values()) executor.crash();
@@ -72,7 +72,7 @@ it("a master that has not heard of a restart waits for the new run", () =>
     for (const executor of story.agentOf("cache-1").executors.values()) executor.finish();
     await story.world.sleep(60);
     const follower = story.masters.find((one) => one !== story.master) as LauncherMachine;
-    await onAll(story, "restart-copy", "cache-1");
+    await story.askAll("restart-replica", { replica: "cache-1" });
     while (story.judge.tasks.length < 2) await story.world.sleep(0.01);
 
     const { code, stderr } = await follower.run("wait-service", ["cache", "60"]);
@@ -107,8 +107,8 @@ it("an exit counts that happens before the launcher has taken the task over", ()
 it("a server comes back after a stop and after a drain", () =>
   Story.play(async (story) => {
     await story.operator.deploy({ ...SERVER, update: "STOP_FIRST" }, false);
-    await onAll(story, "pause-service", "cache");
-    await onAll(story, "resume-service", "cache");
+    await story.askAll("pause", { name: "cache" });
+    await story.askAll("resume", { name: "cache" });
     await story.world.sleep(60);
     await story.operator.replace(story.agentOf("cache-1"));
 

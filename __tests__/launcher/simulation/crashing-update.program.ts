@@ -63,7 +63,7 @@ it.each([
 
     expect(story.running).toEqual(["db-1:good-0"]);
     for (const master of story.masters)
-      expect((await master.run("list-declarations", [])).stdout).toContain("db:good-0");
+      expect(JSON.stringify((await master.request("declarations", {})).result)).toContain("db:good-0");
   }, 3),
 );
 
@@ -106,7 +106,7 @@ describe("a service that is stopped by hand", () => {
   it("runs its old version after a deploy that fails", () =>
     Story.play(async (story) => {
       await story.operator.deploy(GOOD, false);
-      await story.master.run("pause-service", ["cache"]);
+      await story.master.request("pause", { name: "cache" });
       await deployCrashing(story, GOOD, 45);
       await story.world.sleep(20);
 
@@ -122,11 +122,11 @@ describe("a service that is stopped by hand", () => {
   ])("and %s is left with %s after a failure", (_, version, before, after) =>
     Story.play(async ({ operator, master, world }) => {
       await operator.deploy({ ...GOOD, ...before }, false);
-      await master.run("pause-service", ["cache"]);
+      await master.request("pause", { name: "cache" });
       await operator.deploy({ ...GOOD, ...after, version: "crashing-1" }, false);
       await world.sleep(100);
 
-      expect((await master.run("list-declarations", [])).stdout).toContain(`cache:${version}`);
+      expect(JSON.stringify((await master.request("declarations", {})).result)).toContain(`cache:${version}`);
     }),
   );
 
@@ -140,10 +140,10 @@ describe("a service that is stopped by hand", () => {
       const start = world.time;
       await Promise.all([
         operator.deploy({ ...GOOD, version }, false, 600),
-        world.sleep(4).then(() => master.run("pause-service", ["cache"])),
+        world.sleep(4).then(() => master.request("pause", { name: "cache" })),
       ]);
       expect(world.time - start).toBeLessThan(30);
-      await master.run("resume-service", ["cache"]);
+      await master.request("resume", { name: "cache" });
       await world.sleep(200);
 
       expect(story.running).toEqual([`cache-1:${result}`]);

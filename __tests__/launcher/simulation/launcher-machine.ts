@@ -6,6 +6,7 @@ import { startLauncher } from "../../../launcher/daemon/start";
 import { damagedFiles } from "../../../launcher/model/damage";
 import { withoutLauncher } from "../../../launcher/system/control-socket";
 import { durableFiles } from "../../../launcher/system/durable-files";
+import type { ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/requests";
 import type { Ask } from "../../../tools/cluster-client/launcher/masters";
 import { LauncherError, Session } from "../../../tools/cluster-client/launcher/session";
 import { channelTo } from "../support/in-process";
@@ -117,6 +118,24 @@ export class LauncherMachine {
       });
     });
   };
+
+  /** Sends a request, and never throws. The code is 1 if it has failed. */
+  public async request<Name extends RequestName>(
+    request: Name,
+    params: ParamsOf<Name>,
+  ): Promise<Outcome & { readonly result?: ResultOf<Name> }> {
+    try {
+      return {
+        code: 0,
+        stdout: "",
+        stderr: "",
+        result: await this.on(this.machine.address, request, params),
+      };
+    } catch (error) {
+      const { isMissed, message } = error as LauncherError;
+      return isMissed ? UNREACHED : { code: 1, stdout: "", stderr: message };
+    }
+  }
 
   /** Kills the latest command once it has changed so many files. */
   public killCommandAfter(changes: number): void {

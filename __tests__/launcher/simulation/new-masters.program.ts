@@ -1,5 +1,4 @@
 /** What outlasts the replacement of a master, in simulated time. */
-import type { HandOver } from "../../../lib/contracts/hand-over-format";
 import { IF_SERVED, RESTART_LABEL } from "../../../launcher/model/definition";
 import { PATHS } from "./host-process";
 import type { LauncherMachine } from "./launcher-machine";
@@ -27,13 +26,12 @@ function makeAgentsForget({ cluster }: Story): void {
 async function replaceLeader(story: Story): Promise<void> {
   const { master: old, masters } = story;
   const other = masters.find((one) => one !== old);
-  const last = other === undefined ? await old.run("hand-over", ["--last"]) : undefined;
+  const last = other === undefined ? await old.request("hand-over", { isLast: true }) : undefined;
   await story.replace(old);
   makeAgentsForget(story);
-  const { stdout } = last ?? (await (other as LauncherMachine).run("hand-over", []));
-  for (const line of stdout.split("\n").filter(Boolean))
-    for (const { disk } of masters)
-      disk.put(`${PATHS.handOver}/${(JSON.parse(line) as HandOver).name}`, line);
+  const { result = [] } = last ?? (await (other as LauncherMachine).request("hand-over", {}));
+  for (const record of result)
+    for (const { disk } of masters) disk.put(`${PATHS.handOver}/${record.name}`, JSON.stringify(record));
 }
 
 /** Deploys a service, which must succeed, and returns the number of tasks that were ever launched. */
@@ -63,7 +61,7 @@ describe.each([1, 3])("after the replacement of one of %i masters", (masters) =>
   it("a stopped service stays stopped, until the next deploy of it", () =>
     Story.play(async (story) => {
       await story.operator.deploy(WEB, false);
-      await onAll(story, "pause-service", "web");
+      await story.askAll("pause", { name: "web" });
       await replaceLeader(story);
 
       expect([await launchesAfterDeploy(story, WEB), story.running]).toEqual([1, []]);
@@ -90,17 +88,17 @@ describe.each([1, 3])("after the replacement of one of %i masters", (masters) =>
       const generation = story.operator.nextGeneration();
       await story.operator.installJob(REPORT, generation);
       await story.world.sleep(200);
-      await onAll(story, "pause-service", "report");
+      await story.askAll("pause", { name: "report" });
       await story.world.sleep(60);
       const before = story.judge.tasks.map(({ id }) => id.id);
       await replaceLeader(story);
       await story.operator.installJob(REPORT, generation);
       await story.world.sleep(100);
       expect(story.judge.tasks).toHaveLength(before.length);
-      for (const { stdout } of await onAll(story, "job-status"))
-        expect(JSON.parse(stdout)).toMatchObject([{ last: { task: before.at(-1) } }]);
+      for (const { result } of await story.askAll("jobs", {}))
+        expect(result).toMatchObject([{ last: { task: before.at(-1) } }]);
 
-      await onAll(story, "resume-service", "report");
+      await story.askAll("resume", { name: "report" });
       await story.world.sleep(5);
       expect(story.judge.tasks).toHaveLength(before.length + 1);
     }, masters));
@@ -110,9 +108,12 @@ it("a master that has passed its records on has no run left, and starts none for
   Story.play(async (story) => {
     await story.operator.installJob(REPORT);
     while (story.judge.tasks.length === 0) await story.world.sleep(0.01);
-    const { stdout } = await story.master.run("hand-over", ["--last"]);
+    const { result } = await story.master.request("hand-over", { isLast: true });
     await story.world.sleep(1600);
-    expect([story.judge.tasks.length, stdout]).toEqual([1, expect.stringContaining("TASK_FINISHED")]);
+    expect([story.judge.tasks.length, result?.[0]?.job?.runs]).toEqual([
+      1,
+      expect.stringContaining("TASK_FINISHED"),
+    ]);
 
     await story.world.sleep(260);
     expect(story.judge.tasks.length).toBeGreaterThan(1);
@@ -144,6 +145,6 @@ it("a master that was lost learns the last run of a job from the others", () =>
     await story.operator.installJob(job, generation);
     await story.world.sleep(5);
 
-    const { stdout } = await master.run("job-status", []);
-    expect(JSON.parse(stdout)).toMatchObject([{ last: { state: "TASK_FINISHED" } }]);
+    const { result } = await master.request("jobs", {});
+    expect(result).toMatchObject([{ last: { state: "TASK_FINISHED" } }]);
   }, 3));

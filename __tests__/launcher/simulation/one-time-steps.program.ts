@@ -39,8 +39,7 @@ it.each([
       expect(await runs(story)).toBe(count);
       await story.reboot(story.master);
       await story.reboot(...story.masters);
-      for (const command of ["pause-service", "resume-service"])
-        await Promise.all(story.masters.map((master) => master.run(command, ["step"])));
+      for (const request of ["pause", "resume"] as const) await story.askAll(request, { name: "step" });
       expect(await runs(story)).toBe(count);
       for (const master of story.masters) {
         expect(JSON.parse((await master.run("status", [])).stdout)).toMatchObject([{ unit: "failed" }]);
@@ -50,7 +49,7 @@ it.each([
         });
       }
 
-      await Promise.all(story.masters.map((master) => master.run("resume-service", ["step"])));
+      await Promise.all(story.masters.map((master) => master.request("resume", { name: "step" })));
       expect(await runs(story)).toBe(2 * count);
     }, 3),
 );

@@ -1,4 +1,5 @@
 import { generationAt } from "../../../lib/contracts/generation";
+import type { ScaleCheck } from "../../../lib/contracts/requests/by-hand";
 import type { Judge } from "./judge";
 import { type LauncherMachine, type Outcome, UNREACHED } from "./launcher-machine";
 import type { Agent } from "./mesos/agent";
@@ -60,11 +61,13 @@ export class Operator {
 
   /** Does what the command `scale` does, apart from its wait. */
   public async scale(name: string, replicas: number): Promise<void> {
-    const word = `${name}=${replicas}`;
-    const outcomes = await this.onAll((master) => master.run("check-scale", [word]));
-    const checks = outcomes.flatMap(({ code, stdout }) =>
-      code === 0 ? (JSON.parse(stdout) as { time: number; obstacles: string[] }) : [],
-    );
+    const numbers = { [name]: replicas };
+    const checks: ScaleCheck[] = [];
+    const outcomes = await this.onAll(async (master) => {
+      const outcome = await master.request("check-scale", { numbers });
+      if (outcome.result !== undefined) checks.push(outcome.result);
+      return outcome;
+    });
     if (
       outcomes.some(({ code }) => code === 1) ||
       checks.length === 0 ||
@@ -74,7 +77,7 @@ export class Operator {
     const time = Math.max(...checks.map((check) => check.time));
     this.lastDeploy = Math.max(this.lastDeploy, time);
     this.judge.allowFewer(name, replicas);
-    await this.onAll((master) => master.run("scale-services", [`${time}`, word]));
+    await this.onAll((master) => master.request("scale", { numbers, time }));
   }
 
   /** Tells the masters which services and jobs share a volume. */

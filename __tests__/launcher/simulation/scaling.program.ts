@@ -58,7 +58,7 @@ test("start brings back a service that was scaled to 0", () =>
   Story.play(async (story) => {
     await deploy(story, FIXED);
     await scale(story, 0);
-    await story.master.run("resume-service", [NAME]);
+    await story.master.request("resume", { name: NAME });
     await story.world.sleep(30);
 
     expect(story.running).toEqual(replicas(2));

@@ -1,3 +1,4 @@
+import type { ParamsOf, RequestName } from "../../../lib/contracts/requests";
 import { PATHS } from "./host-process";
 import { Judge } from "./judge";
 import { LauncherMachine } from "./launcher-machine";
@@ -28,6 +29,11 @@ export class Story {
     for (const resources of AGENTS) story.cluster.addAgent(resources);
     await story.world.run(story.world.sleep(20).then(() => steps(story)));
     expect(story.world.violation).toBeUndefined();
+  }
+
+  /** Sends a request to all masters at once. */
+  public askAll<Name extends RequestName>(request: Name, params: ParamsOf<Name>) {
+    return Promise.all(this.masters.map((master) => master.request(request, params)));
   }
 
   /** The master that was elected last. */

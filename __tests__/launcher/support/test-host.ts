@@ -118,9 +118,23 @@ export class TestHost implements Host {
     return { result, events, log };
   }
 
+  /** The message with which a request fails; undefined if it succeeds. */
+  public failure<Name extends RequestName>(
+    request: Name,
+    params: ParamsOf<Name>,
+  ): Promise<string | undefined> {
+    return this.request(request, params).then(
+      () => undefined,
+      ({ message }: Error) => message,
+    );
+  }
+
+  /** The client by which requests reach the launcher's process, if a test has started that. */
+  public launcherOfRequests?: LauncherClient;
+
   private session(name: string, openSec = Infinity): Session {
     return new Session(name, (_, to) => {
-      const channel = channelTo(this, this.withoutProcess(), to);
+      const channel = channelTo(this, this.launcherOfRequests ?? this.withoutProcess(), to);
       if (openSec < Infinity) this.clock.after(openSec, channel.close);
       return channel;
     });

@@ -5,7 +5,9 @@ import { onEach } from "../../../tools/cluster-client/ssh/run";
 import { carryFolders } from "../../../tools/cluster-client/volumes/carry-folders";
 import { askVolumes, type SeenVolume } from "../../../tools/cluster-client/volumes/volume-states";
 import { startUsers, stopUsers, usersOf } from "../../../tools/cluster-client/volumes/volume-users";
+import { answerRequests } from "../../support/fake-launcher";
 
+jest.mock("../../../tools/cluster-client/launcher/sessions");
 jest.mock("node:fs", () => ({
   ...jest.requireActual<object>("node:fs"),
   existsSync: jest.fn(),
@@ -28,13 +30,14 @@ const cluster = { masters: ["192.0.2.1"] } as unknown as DeployedCluster;
 const volumes = ["users", "orders"].map((name) => ({ name, host: "192.0.2.7", seen: { state: "ok" } }));
 
 beforeEach(() => {
+  answerRequests(() => undefined);
   const replicas = [
     { service: "db", unit: "active" },
     { service: "mailer", unit: "inactive" },
   ];
   jest.mocked(existsSync).mockReturnValue(false);
-  jest.mocked(usersOf).mockReturnValue(["db", "mailer"]);
-  jest.mocked(declaredReplicas).mockReturnValue(replicas as ReplicaStatus[]);
+  jest.mocked(usersOf).mockResolvedValue(["db", "mailer"]);
+  jest.mocked(declaredReplicas).mockResolvedValue(replicas as ReplicaStatus[]);
 });
 
 test.each([
@@ -60,6 +63,8 @@ test("an agent's tasks move before its databases stop, as their successors may n
     .mockResolvedValueOnce(volumes as SeenVolume[])
     .mockResolvedValue([]);
   jest.mocked(onEach).mockResolvedValue([{ host: "", status: 0, stdout: "10.0.16.4\n", stderr: "" }]);
+  const requests: string[] = [];
+  answerRequests((request, { address }) => requests.push(`${request} ${address}`));
   jest.mocked(stopUsers).mockRejectedValue(new Error("stopped here"));
 
   await expect(
@@ -71,9 +76,5 @@ test("an agent's tasks move before its databases stop, as their successors may n
     }),
   ).rejects.toThrow("stopped here");
 
-  const onMaster = jest.mocked(onEach).mock.calls.filter(([, [host]]) => host === "192.0.2.1");
-  expect(onMaster.map(([, , command]) => command)).toEqual([
-    expect.stringContaining("relieve-agent 10.0.16.4"),
-    expect.stringContaining("reuse-agent 10.0.16.4"),
-  ]);
+  expect(requests).toEqual(["relieve-agent 10.0.16.4", "reuse-agent 10.0.16.4"]);
 });

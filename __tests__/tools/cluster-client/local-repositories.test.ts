@@ -1,23 +1,23 @@
 import { spawnSync } from "node:child_process";
 import type { DeployedCluster } from "../../../tools/cluster-client/deployed-cluster";
-import { onHost, onMaster } from "../../../tools/cluster-client/ssh/run";
+import { onHost } from "../../../tools/cluster-client/ssh/run";
 import { refuseLostBackups } from "../../../tools/cluster-client/volumes/local-repositories";
 import { replaceMachines } from "../../../tools/deploy/machines/replace-machines";
 import { Sandbox } from "../../rootfs/sandbox";
+import { answerRequests } from "../../support/fake-launcher";
 
+jest.mock("../../../tools/cluster-client/launcher/sessions");
 jest.mock("../../../tools/cluster-client/ssh/run");
 
 const volume = { name: "db", folder: "/db", host: "h", agent: "agent-1", machine: "demo-agent-1" };
-const cluster = { volumes: [volume] } as unknown as DeployedCluster;
+const cluster = { masters: ["m"], volumes: [volume] } as unknown as DeployedCluster;
 
 let box: Sandbox;
 
 /** @param device that of the repository; the root disk is 1 */
 function declare(repository: string, device = 1): void {
   const command = { environment: { variables: [{ name: "RESTIC_REPOSITORY", value: repository }] } };
-  jest
-    .mocked(onMaster)
-    .mockReturnValue({ host: "m", status: 0, stdout: JSON.stringify({ command }), stderr: "" });
+  answerRequests(() => [command]);
   box.command("stat", `if [[ $3 == / ]]; then echo 1; else echo ${device}; fi`);
 }
 
@@ -51,7 +51,7 @@ it.each([
   [
     "known only to a lost master",
     () =>
-      jest.mocked(onMaster).mockImplementation(() => {
+      answerRequests(() => {
         throw new Error("no master could be queried");
       }),
   ],

@@ -1,7 +1,9 @@
 import { declaredReplicas, replicasOf } from "../../../tools/cluster-client/replicas";
 import { restartReplicas } from "../../../tools/cluster-client/restart-replicas";
-import { becomesHealthy, onLaunchers, resume } from "../../../tools/cluster-client/service-control";
+import { becomesHealthy, resume } from "../../../tools/cluster-client/service-control";
+import { answerRequests } from "../../support/fake-launcher";
 
+jest.mock("../../../tools/cluster-client/launcher/sessions");
 jest.mock("../../../tools/cluster-client/replicas", () => ({
   ...jest.requireActual<object>("../../../tools/cluster-client/replicas"),
   declaredReplicas: jest.fn(),
@@ -17,12 +19,14 @@ it.each([
   ["has failed for good", { unit: "failed" }, 0],
 ])("a replica that %s starts once", async (_, state, ends) => {
   jest.resetAllMocks();
-  for (const status of [declaredReplicas, replicasOf]) jest.mocked(status).mockReturnValue([]);
+  for (const status of [declaredReplicas, replicasOf]) jest.mocked(status).mockResolvedValue([]);
+  const requests: string[] = [];
+  answerRequests((request) => requests.push(request));
   jest.mocked(becomesHealthy).mockResolvedValue(true);
   const tasks = [{ task: "step-1-20260101000000", service: "step", mesos: [], ...state }] as never;
 
-  await restartReplicas({} as never, "step", tasks, tasks);
+  await restartReplicas({ masters: ["m"] } as never, "step", tasks, tasks);
 
   expect(resume).toHaveBeenCalledTimes(1);
-  expect(onLaunchers).toHaveBeenCalledTimes(ends);
+  expect(requests).toEqual(Array(ends).fill("restart-replica"));
 });

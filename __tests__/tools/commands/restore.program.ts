@@ -33,6 +33,7 @@ const run = (options: object, id?: string) => restore(project, "db", id, options
 const output = () => [print, progress].flatMap((one) => jest.mocked(one).mock.calls).join("\n");
 const rows = () => box.read("home/db/data/rows");
 const hasUnpacked = () => fs.readdirSync(box.path("home/db")).some((name) => name.startsWith("incoming"));
+/** These are the scripts of an earlier release, with which a restore must work too. backups/site.ts has the present interface. */
 const launcher = (name: string, body: string) =>
   box.write(`${LAUNCHER}/bin/${name}`, `#!/bin/bash\n${body}`, 0o755);
 
@@ -75,7 +76,10 @@ beforeEach(() => {
   box.write("opt/cdktf-mesos/bin/volumes", "#!/bin/sh\necho db ok 0 0 ok 1000", 0o755);
   box.write("opt/cdktf-mesos/lib/node.sh", "node_settings() { NODE_ADDRESS=agent; }");
   box.write("opt/cdktf-mesos/lib/services.sh", "mesos_get() { echo '{}'; }");
-  launcher("status", `echo '[{"service": "postgres", "task": "p", "volumes": [{"name": "db"}]}]'`);
+  launcher(
+    "status",
+    `echo '[{"service": "postgres", "task": "p", "mesos": [], "volumes": [{"name": "db"}]}]'`,
+  );
   for (const step of ["pause", "resume", "wait"]) launcher(`${step}-service`, `echo ${step} >>~/steps`);
   const variables = [
     { name: "RESTIC_REPOSITORY", value: box.path("repository") },

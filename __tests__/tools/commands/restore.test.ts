@@ -30,7 +30,7 @@ async function stepsOfRestore(
     const disk = { id: steps.includes("apply") ? "vol-2" : "vol-1", address: "aws_ebs_volume.a", kept };
     return Promise.resolve({ migration, volumes: [{ cluster: "shop", name: "db", disk }] });
   };
-  jest.mocked(usersOf).mockReturnValue(["postgres"]);
+  jest.mocked(usersOf).mockResolvedValue(["postgres"]);
   jest.mocked(makeSnapshot).mockImplementation((_, { id }) => snapshot().finally(step(`snapshot of ${id}`)));
   jest
     .mocked(withLateStop)

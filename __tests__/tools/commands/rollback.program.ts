@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { Sandbox } from "../../rootfs/sandbox";
+import { servesApi } from "../../support/fake-launcher";
 import { BEGINS } from "../../support/login-shells";
 
 const COMMAND = join(__dirname, "../../../tools/bin/cdktf-mesos.js");
@@ -28,10 +29,9 @@ it("images lists only the images of the named service", async () => {
   });
   sandbox.command(
     "ssh",
-    `${BEGINS}
+    `${BEGINS}; ${servesApi(`status*) echo '[{"service":"blog-web"}]' ;;`)}
     case $* in
       *list-images*) ${uses.join("; ")} ;;
-      *bin/status*) echo '[{"service":"blog-web"}]' ;;
     esac`,
   );
   const script = commandScript("images web");
@@ -43,7 +43,7 @@ it("rollback accepts the largest generation that a master proposes", async () =>
   // This ssh connects nowhere.
   sandbox.command(
     "ssh",
-    `${BEGINS}; host=\${*: -2:1}
+    `${BEGINS}; host=\${*: -2:1}; ${servesApi()}
     case $* in
       *list-images*) echo "earlier ${OLD} 20260101000000"; echo "job ${NEW} 20260201000000 report ${NEW}" ;;
       *next-generation*) echo "2099010100000\${host: -1}" ;;
@@ -56,8 +56,7 @@ it("rollback accepts the largest generation that a master proposes", async () =>
     code: 0,
     stderr: "note: a job uses this image too; if it has migrated your data, that is not undone\n",
   });
-  const changes = sandbox.calls("ssh").filter((args) => args.join().includes("set-image"));
-  expect(changes.map((args) => args.at(-1))).toEqual(
+  expect(sandbox.read("requests").match(/^set-image.*/gm)).toEqual(
     [1, 2].map(() => expect.stringContaining("20990101000002")),
   );
 });
@@ -70,11 +69,10 @@ it("rollback of an application leaves another one with the same image alone", as
   const uses = declared.map(({ name }) => `echo job ${NEW} 20260201000000 ${name} ${NEW}`);
   sandbox.command(
     "ssh",
-    `${BEGINS}
+    `${BEGINS}; ${servesApi(`declarations*) echo '${JSON.stringify(declared)}' ;;`)}
     case $* in
       *next-generation*) echo 20990101000001 ;;
       *list-images*) echo earlier ${OLD} 20260101000000; ${uses.join("; ")} ;;
-      *list-declarations*) echo '${JSON.stringify(declared)}' ;;
     esac`,
   );
   const script = commandScript("rollback staging");
@@ -85,9 +83,8 @@ it("rollback of an application leaves another one with the same image alone", as
 it("rollback exits with 1 if a master has missed it", async () => {
   sandbox.command(
     "ssh",
-    `${BEGINS}
+    `${BEGINS}; [[ $* != *192.0.2.2* ]] || exit 255; ${servesApi()}
     case $* in
-      *192.0.2.2*) exit 255 ;;
       *list-images*) echo "earlier ${OLD} 20260101000000"; echo "job ${NEW} 20260201000000 report ${NEW}" ;;
       *next-generation*) echo 20990101000001 ;;
     esac`,

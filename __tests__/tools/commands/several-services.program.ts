@@ -1,7 +1,8 @@
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { FORMAT } from "../../../lib/contracts/format";
+import { servesApi } from "../../support/fake-launcher";
 import { BEGINS } from "../../support/login-shells";
 import { onTerminal } from "../../support/on-terminal";
 import { temporaryDirectory } from "../simulation/rehearsal/support";
@@ -62,15 +63,14 @@ beforeAll(() => {
   program(
     "ssh",
     `${BEGINS}; echo "$*" >>calls
+    ${servesApi(`
+      status*) echo '${JSON.stringify(REPLICAS)}' | sed "s/\\"F\\"/\\"F$(grep -c restart-replica requests)\\"/" ;;
+      declarations*) echo '${JSON.stringify(DECLARATIONS)}' ;;
+      pause*) echo PAUSED >>calls ;;`)}
     case $* in
-      */bin/status*) echo '${JSON.stringify(REPLICAS)}' | sed "s/\\"F\\"/\\"F$(grep -c restart-copy calls)\\"/" ;;
-      *ControlMaster=auto*job-status*)
-        [[ $* =~ ControlPath=([^ ]+) ]] && echo LOGIN >>calls && touch "\${BASH_REMATCH[1]}"
-        until grep -q /bin/status calls || ((SECONDS > 20)); do sleep 0.05; done; echo JOBS >>calls ;;
       *192.0.2.7*NODE_ADDRESS*) echo 'Permission denied' >&2; exit 255 ;;
       *task-log?blog-db?10*) seq -f 'blog-db-1 stdout | %g | x' 10 ;;
       *offers.lock*) sleep 0.2; echo HELD >>calls; echo held; cat; echo RELEASED >>calls ;;
-      *list-declarations*) echo '${JSON.stringify(DECLARATIONS)}' ;;
       *kept-logs?blog-*) printf '%s\\n' '3 blog-web-1 stdout | third' '1 blog-web-1 stdout | first' '2 blog-db-1 stdout | second' ;;
     esac`,
   );
@@ -87,12 +87,18 @@ function run(...args: string[]): {
   stdout: string;
   stderr: string;
   calls: (script: string) => string[];
+  /** The values of the parameters of each such request. */
+  asked: (request: string) => string[];
 } {
-  writeFileSync(join(directory, "calls"), "");
+  for (const file of ["calls", "requests"]) writeFileSync(join(directory, file), "");
   const result = start(process.execPath, [PROGRAM, ...args]);
   const recorded = readFileSync(join(directory, "calls"), "utf8");
   return {
     ...result,
+    asked: (request) =>
+      (
+        readFileSync(join(directory, "requests"), "utf8").match(new RegExp(`(?<=^${request} ).*`, "gm")) ?? []
+      ).map((params) => Object.values(JSON.parse(params) as object).join(" ")),
     calls: (script) => recorded.match(new RegExp(`(?<=/bin/${script} )[\\w, -]*\\w`, "g")) ?? [],
   };
 }
@@ -122,16 +128,6 @@ describe("logs", () => {
     expect(run("logs", ...names, "--tail", "5").calls("task-log")).toEqual(
       ["cache", "db", "mail", "web"].map((name) => `blog-${name} 5`),
     );
-  });
-
-  it("asks for the status once the login is open, without waiting for the jobs", () => {
-    const records = join(directory, ".cdktf-mesos/known_hosts.d");
-    mkdirSync(records, { recursive: true });
-    writeFileSync(join(records, "192.0.2.1"), "");
-    run("logs", "web");
-    rmSync(records, { recursive: true });
-
-    expect(readFileSync(join(directory, "calls"), "utf8")).toMatch(/LOGIN.*\/bin\/status.*JOBS/s);
   });
 
   it("says on a terminal that it shows only 10 lines, unless you choose a number", () => {
@@ -164,27 +160,28 @@ describe("logs", () => {
 
 describe("restart", () => {
   it("takes each service once, after those that it restarts with, and leaves a stopped one alone", () => {
-    const { calls, stdout, stderr } = run("restart");
+    const { asked, stdout, stderr } = run("restart");
 
-    expect(calls("restart-copy")).toEqual(["blog-db-1", "blog-cache-1", "blog-web-1"]);
+    expect(asked("restart-replica")).toEqual(["blog-db-1", "blog-cache-1", "blog-web-1"]);
     expect(stdout).toContain("blog-mail stays stopped");
     expect(stderr.match(/\S+ keeps the files/g)).toEqual(["blog-db keeps the files"]);
   });
 
   it("leaves the stopped services of an application alone", () => {
-    expect(run("restart", "blog").calls("restart-copy")).toEqual(["blog-db-1", "blog-cache-1", "blog-web-1"]);
+    expect(run("restart", "blog").asked("restart-replica")).toEqual([
+      "blog-db-1",
+      "blog-cache-1",
+      "blog-web-1",
+    ]);
   });
 
-  it("asks for the status only at the start, after the stop and at the end", () => {
-    run("restart", "db", "--no-deps");
-
-    expect(
-      readFileSync(join(directory, "calls"), "utf8").match(/status|restart-copy|wait-service|:restarts/g),
-    ).toEqual(["status", "restart-copy", "status", "wait-service", "status"]);
+  it("asks for the status only at the start, after the stop and at the end, all in one session", () => {
+    expect(run("restart", "db", "--no-deps").asked("status")).toHaveLength(3);
+    expect(readFileSync(join(directory, "calls"), "utf8").match(/\/bin\/api/g)).toHaveLength(1);
   });
 
   it("leaves out those that follow with --no-deps", () => {
-    expect(run("restart", "db", "--no-deps").calls("restart-copy")).toEqual(["blog-db-1"]);
+    expect(run("restart", "db", "--no-deps").asked("restart-replica")).toEqual(["blog-db-1"]);
   });
 });
 
@@ -194,9 +191,9 @@ describe("kill", () => {
 
     expect(
       readFileSync(join(directory, "calls"), "utf8")
-        .match(/HELD|192\.0\.2\.7|pause-service|RELEASED/g)
+        .match(/HELD|192\.0\.2\.7|PAUSED|RELEASED/g)
         ?.join(" "),
-    ).toMatch(/^HELD (192\S+ )+pause-service RELEASED$/);
+    ).toMatch(/^HELD (192\S+ )+PAUSED RELEASED$/);
   });
 
   it.each([
@@ -206,13 +203,9 @@ describe("kill", () => {
     [["-s", "sighup", "web"], 1, [], "blog-web-1 did not get the signal: cannot log in"],
     [["db"], 0, ["blog-db"], "blog-db does not run"],
   ])("%j exits with %d, and stops %j", (args, code, stopped, message) => {
-    const { status, calls, stderr } = run("kill", ...args);
+    const { status, asked, stderr } = run("kill", ...args);
 
-    expect([status, calls("pause-service"), stderr]).toEqual([
-      code,
-      stopped,
-      expect.stringContaining(message),
-    ]);
+    expect([status, asked("pause"), stderr]).toEqual([code, stopped, expect.stringContaining(message)]);
   });
 });
 
@@ -232,16 +225,16 @@ it("backup takes the short name of a volume, and restore does not guess", () => 
 
 describe("stop and start", () => {
   it.each([[[]], [["web", "misspelt"]]])("stop %j stops nothing", (names) => {
-    const { status, calls } = run("stop", ...names);
+    const { status, asked } = run("stop", ...names);
 
-    expect([status, calls("pause-service")]).toEqual([2, []]);
+    expect([status, asked("pause")]).toEqual([2, []]);
   });
 
   it("stop accepts several services", () => {
-    expect(run("stop", "web", "db").calls("pause-service")).toEqual(["blog-web", "blog-db"]);
+    expect(run("stop", "web", "db").asked("pause")).toEqual(["blog-web", "blog-db"]);
   });
 
   it("start takes the stopped services if none is named", () => {
-    expect(run("start").calls("resume-service")).toEqual(["blog-mail"]);
+    expect(run("start").asked("resume")).toEqual(["blog-mail"]);
   });
 });

@@ -4,6 +4,7 @@ import os from "node:os";
 import { join } from "node:path";
 import type { HandOver } from "../../../lib/contracts/hand-over-format";
 import type { DeployedCluster } from "../../../tools/cluster-client/deployed-cluster";
+import { LauncherError } from "../../../tools/cluster-client/launcher/session";
 import { onEach, onHost } from "../../../tools/cluster-client/ssh/run";
 import {
   passSavedRecords,
@@ -11,7 +12,9 @@ import {
   saveRecords,
 } from "../../../tools/deploy/machines/hand-over";
 import { print } from "../../../tools/terminal/print";
+import { answerRequests } from "../../support/fake-launcher";
 
+jest.mock("../../../tools/cluster-client/launcher/sessions");
 jest.mock("../../../tools/cluster-client/ssh/run");
 jest.mock("../../../tools/terminal/print");
 
@@ -27,13 +30,10 @@ beforeEach(() => {
   jest.spyOn(os, "homedir").mockReturnValue(home);
   const run = { host: "a", status: 0, stdout: "", stderr: "" };
   jest.mocked(print).mockClear();
-  jest
-    .mocked(onEach)
-    .mockImplementation(async () => [
-      records === undefined
-        ? { ...run, status: 255 }
-        : { ...run, stdout: records.map((one) => `${JSON.stringify(one)}\n`).join("") },
-    ]);
+  jest.mocked(onEach).mockImplementation(async (_, hosts) => hosts.map(() => run));
+  answerRequests(
+    (_request, _params, host) => records ?? Promise.reject(new LauncherError(host, "unreachable", "")),
+  );
   jest.mocked(onHost).mockImplementation(async (_cluster, _host, _command, { input = "" } = {}) => {
     received.push(
       ...input

@@ -60,7 +60,7 @@ test.each([
     (stack) => new MesosTask(stack, "Web", { cluster: importedCluster(stack), taskName: "web", image }),
   );
   const master = await TestMaster.with(live);
-  expect(await master.command("set-image", "web", earlier, "20260201000000")).toMatchObject({ code: 0 });
+  await master.request("set-image", { name: "web", image: earlier, generation: 20260201000000 });
   const [plan, answers] = [
     { name: "blog", ...planOf(live, live, { replace: /\.Web_/ }) },
     await master.answers(),

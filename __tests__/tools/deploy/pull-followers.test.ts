@@ -25,7 +25,7 @@ beforeEach(() => {
     mesos: [{}],
     restarts_with: names,
   }));
-  jest.mocked(declaredReplicas).mockReturnValue(replicas as never);
+  jest.mocked(declaredReplicas).mockResolvedValue(replicas as never);
 });
 
 test.each([
@@ -35,15 +35,15 @@ test.each([
 ])("a pull of %j restarts %j", async (pulled, restarted) => {
   jest.mocked(restartReplicas).mockReset().mockResolvedValue([]);
 
-  await restartFollowers(followersOf(cluster, pulled));
+  await restartFollowers(await followersOf(cluster, pulled));
 
   expect(jest.mocked(restartReplicas).mock.calls.map(([, service]) => service)).toEqual(restarted);
 });
 
 it("skips a service that the deploy has removed", async () => {
-  const followers = followersOf(cluster, ["db"]);
-  const left = declaredReplicas(cluster).filter(({ service }) => service !== "web");
-  jest.mocked(declaredReplicas).mockReturnValue(left);
+  const followers = await followersOf(cluster, ["db"]);
+  const left = (await declaredReplicas(cluster)).filter(({ service }) => service !== "web");
+  jest.mocked(declaredReplicas).mockResolvedValue(left);
   jest.mocked(restartReplicas).mockReset().mockResolvedValue([]);
 
   await restartFollowers(followers);
@@ -54,7 +54,9 @@ it("skips a service that the deploy has removed", async () => {
 it("fails at a service that stays unhealthy, and names those that are left", async () => {
   jest.mocked(restartReplicas).mockResolvedValue(undefined);
 
-  await expect(restartFollowers(followersOf(cluster, ["db"]))).rejects.toThrow("web did not become healthy");
+  await expect(restartFollowers(await followersOf(cluster, ["db"]))).rejects.toThrow(
+    "web did not become healthy",
+  );
   expect(progress).toHaveBeenCalledWith(expect.stringContaining("restart web proxy"));
 });
 
@@ -62,7 +64,7 @@ test.each([
   ["before any restart", -5, -5, ["web", "proxy"]],
   ["between the restarts", 5, -5, ["proxy"]],
   ["at its end", 5, 9, []],
-])("the pull after one that was interrupted %s restarts the rest", (_, web, proxy, rest) => {
+])("the pull after one that was interrupted %s restarts the rest", async (_, web, proxy, rest) => {
   const pulledAt = Date.UTC(2026, 11, 24, 3) / 1000;
   const replica = (service: string, after: number, ...names: string[]) => ({
     service,
@@ -70,10 +72,10 @@ test.each([
     mesos: [{ task: `${service}-1-20261224030000`, declared: true, started: pulledAt + after }],
   });
   const replicas = [replica("db", 60), replica("web", web, "db"), replica("proxy", proxy, "web")];
-  jest.mocked(declaredReplicas).mockReturnValue(replicas as never);
+  jest.mocked(declaredReplicas).mockResolvedValue(replicas as never);
   const repaired = { name: "db", generation: 20261225000000 };
 
-  expect(followersOf(cluster, [], [repaired as never]).services).toEqual(rest);
+  expect((await followersOf(cluster, [], [repaired as never])).services).toEqual(rest);
 });
 
 test("a pull repeats the jobs that run on deploy and follow it, also through a service", () => {

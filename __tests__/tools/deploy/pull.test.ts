@@ -40,8 +40,8 @@ it("a pull fails if the registry gives no digest", () => {
 
 it("a plan shows both digests of a pull, and does not count an earlier pull as a change", async () => {
   const master = await TestMaster.with(WEB);
-  await master.command("set-image", "web", `${TAG}@${OLD}`, "20260201000000");
-  const [listed = {}] = JSON.parse((await master.command("list-pins")).stdout) as ListedPin[];
+  await master.request("set-image", { name: "web", image: `${TAG}@${OLD}`, generation: 20260201000000 });
+  const [listed = {}] = (await master.request("pins", {})).result;
   const plan = { ...planOf(WEB, WEB, { replace: /Web/ }), answers: await master.answers() };
 
   expect(itemsOf(plan, "services")).toEqual(["check web: installed again; running tasks continue"]);

@@ -35,12 +35,11 @@ const DOWN = { why: "Command exited with status 1" };
 
 /** The answer of a real launcher, with the state that Mesos has of its replicas. */
 async function answerOf(master: TestMaster, state = running()): Promise<MasterAnswer> {
-  const ask = async <T>(name: string) => JSON.parse((await master.command(name)).stdout) as T;
   return {
     name: "master-1",
-    replicas: (await ask<ReplicaStatus[]>("status")).map((one) => ({ ...one, ...state })),
-    declarations: await ask("list-declarations"),
-    pins: await ask("list-pins"),
+    replicas: (await master.request("status", {})).result.map((one) => ({ ...one, ...state })),
+    declarations: (await master.request("declarations", {})).result,
+    pins: (await master.request("pins", {})).result,
   };
 }
 
@@ -107,7 +106,7 @@ test.each<[string, Story, number]>([
 });
 
 test("a stopped service is named", async () => {
-  await master.command("pause-service", "web");
+  await master.request("pause", { name: "web" });
 
   expect(await check(() => [answerOf(master, {})])).toEqual({
     ...QUIET,
@@ -117,7 +116,7 @@ test("a stopped service is named", async () => {
 
 test("a rollback is named, also if one master has missed it", async () => {
   const missed = await answerOf(master, running({ well: false, declared: false }));
-  await master.command("set-image", "web", built("a"), "20260201000000");
+  await master.request("set-image", { name: "web", image: built("a"), generation: 20260201000000 });
 
   expect(await check(() => [missed, answerOf(master)])).toEqual({
     ...QUIET,
@@ -130,7 +129,11 @@ test("the rollback of a tag is named, and its newest digest is not", async () =>
   master = await TestMaster.with(template);
   const notes = [];
   for (const [day, digit] of ["a", "b", "a"].entries()) {
-    await master.command("set-image", "web", `web:1@sha256:${digit.repeat(64)}`, `2026021${day}000000`);
+    await master.request("set-image", {
+      name: "web",
+      image: `web:1@sha256:${digit.repeat(64)}`,
+      generation: Number(`2026021${day}000000`),
+    });
     notes.push((await check(() => [answerOf(master)], template)).notes);
   }
 

@@ -33,7 +33,7 @@ function run(words: string, outputs: object, healthy: boolean | null = null, bef
   sandbox.command("terraform", `echo '${JSON.stringify(outputs)}'`);
   sandbox.command(
     "ssh",
-    `${BEGINS}; ${before}; if [[ $* == */bin/status* ]]; then echo '${JSON.stringify([replica])}'; fi`,
+    `${BEGINS}; [[ $* != */bin/api* ]] || exit 127; ${before}; if [[ $* == *'sudo '*'/bin/status'* && $* != *job-status* && $* != *damaged-files* ]]; then echo '${JSON.stringify([replica])}'; fi`,
   );
   return sandbox.run(
     sandbox.write("run", `cd "$HOME" && exec '${process.execPath}' '${COMMAND}' ${words}`),

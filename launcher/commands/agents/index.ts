@@ -1,3 +1,5 @@
+import type { AgentRequests } from "../../../lib/contracts/requests/by-hand";
+import type { Handlers } from "../../api/handler";
 import type { Command, Commands, Context } from "../command";
 import { checkAgents } from "./check-agents";
 import { drainAgent } from "./drain-agent";
@@ -17,4 +19,10 @@ export const AGENT_COMMANDS: Commands = {
   "drain-agent": forAddress(drainAgent),
   "relieve-agent": forAddress(relieveAgent),
   "reuse-agent": forAddress(reuseAgent),
+};
+
+export const AGENT_HANDLERS: Handlers<AgentRequests> = {
+  "drain-agent": { run: (context, { address }) => drainAgent(context, address) },
+  "relieve-agent": { run: (context, { address }) => relieveAgent(context, address) },
+  "reuse-agent": { run: (context, { address }) => reuseAgent(context, address) },
 };

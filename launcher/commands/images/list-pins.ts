@@ -1,4 +1,5 @@
 import { type ListedPin, pinWord } from "../../../lib/contracts/pin-format";
+import type { Handler } from "../../api/handler";
 import { jobNames } from "../../jobs/job-files";
 import { readServices, type Service } from "../../model/declared";
 import { groupBy, type Task, type View } from "../../model/view";
@@ -21,10 +22,7 @@ export const currentPin: Command = {
   },
 };
 
-/** Prints the services and jobs whose image is a tag, as a JSON array. */
-export const listPins: Command = {
-  usage: "",
-  accepts: () => true,
+export const listPins: Handler<"pins"> = {
   async run(context) {
     const services = readServices(context);
     const view = await context.launcher.view(context.periods.VIEW_SEC);
@@ -45,7 +43,7 @@ export const listPins: Command = {
         versions: readHistory(context, name, pin.tag),
       });
     }
-    context.print(`${JSON.stringify(listed)}\n`);
+    return listed;
   },
 };
 

@@ -1,30 +1,23 @@
 import { isFolderImage } from "../../../lib/contracts/pin-format";
+import { type Handler, Refusal } from "../../api/handler";
 import { readDefinition, readService } from "../../model/declared";
 import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
 import { currentOf } from "../../pins/current";
 import { noteImage } from "../../pins/history";
 import { withImage } from "../../pins/other-image";
 import { isDigest, pinFile, tagOf } from "../../pins/pins";
-import { changing, type Command, type Context, Failure, requireName } from "../command";
+import { changing, type Context, Failure, requireName } from "../command";
 import { switchTo } from "../services/roll-back";
 import { isJob, requireCurrent, requireUndamaged } from "../services/service-files";
 import { isChangedAfter } from "../services/wanted";
 
-/**
- * Gives a service or a job another version of its image, and leaves all else as declared. A service is updated replica by replica; one
- * that is stopped gets the image all the same. An image from a folder holds until a deploy installs the definition again, and a digest
- * of a tag until the next pull.
- */
-export const setImage: Command = {
-  usage: "SERVICE_OR_JOB IMAGE GENERATION",
-  accepts: (args) =>
-    args.length === 3 && /^[\w./:@-]+$/.test(args[1] ?? "") && /^\d{14}$/.test(args[2] ?? ""),
-  async run(context, [given, image = "", generation]) {
+export const setImage: Handler<"set-image"> = {
+  async run(context, { name: given, image, generation }) {
     const name = requireName(given);
+    if (!/^[\w./:@-]+$/.test(image) || !/^\d{14}$/.test(`${generation}`))
+      throw new Refusal("bad-request", `${name} needs the name of an image, and a generation of 14 digits`);
     await changing(context, name, () =>
-      isJob(context, name)
-        ? setOfJob(context, name, image)
-        : setOfService(context, name, image, Number(generation)),
+      isJob(context, name) ? setOfJob(context, name, image) : setOfService(context, name, image, generation),
     );
   },
 };

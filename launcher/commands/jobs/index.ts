@@ -3,7 +3,6 @@ import { ASK_RUN } from "./ask-run";
 import { INSTALL_JOB } from "./install-job";
 import { JOB_LOG } from "./job-log";
 import { JOB_ROOM } from "./job-room";
-import { JOB_STATUS } from "./job-status";
 import { REMOVE_JOB } from "./remove-job";
 import { WAIT_RUN } from "./wait-run";
 
@@ -14,5 +13,4 @@ export const JOB_COMMANDS: Commands = {
   "wait-run": WAIT_RUN,
   "job-log": JOB_LOG,
   "job-room": JOB_ROOM,
-  "job-status": JOB_STATUS,
 };

@@ -1,3 +1,5 @@
+import type { JobRun, JobState } from "../../../lib/contracts/requests/status";
+import type { Handler } from "../../api/handler";
 import { type Job, jobFile, jobNames, readJob } from "../../jobs/job-files";
 import type { Plan } from "../../jobs/plan";
 import { Planner } from "../../jobs/planner";
@@ -8,32 +10,24 @@ import { listedMounts } from "../../model/volume-use";
 import { readPolicy } from "../../protection/policies";
 import { readRefusals } from "../../protection/refusals";
 import type { Host } from "../../system/ports";
-import type { Command } from "../command";
 import { leftBy } from "../owners";
 import { hindranceOf } from "./planned";
 
-/**
- * Prints the jobs of this launcher as a JSON array: the last run of each, its next one, and what is wrong.
- *
- * It reads only the records and the schedules, so a job is also late if the process that starts it is dead.
- */
-export const JOB_STATUS: Command = {
-  usage: "",
-  accepts: () => true,
+export const JOB_STATUS: Handler<"jobs"> = {
   async run(context) {
     const planner = new Planner(context);
     const refusals = groupBy(readRefusals(context), ({ service }) => service);
-    const states: object[] = [];
+    const states: JobState[] = [];
     for (const job of jobNames(context).flatMap((name) => readJob(context, name) ?? [])) {
       await planner.ask(job);
       const refused = refusals.get(job.name)?.map(({ text }) => text);
       states.push({ ...stateOf(context, job, planner.plan(job), planner.now()), refused });
     }
-    context.print(`${JSON.stringify(states)}\n`);
+    return states;
   },
 };
 
-function stateOf(host: Host, job: Job, plan: Plan, now: number): object {
+function stateOf(host: Host, job: Job, plan: Plan, now: number): JobState {
   const { why = null, seconds } = hindranceOf(host, job, plan) ?? {};
   const [last] = job.runs;
   return {
@@ -52,7 +46,7 @@ function stateOf(host: Host, job: Job, plan: Plan, now: number): object {
   };
 }
 
-function runState({ task, state, began, ended, message }: Run, now: number): object {
+function runState({ task, state, began, ended, message }: Run, now: number): JobRun {
   const code = state === "TASK_FINISHED" ? "0" : /exited with status (\d+)/.exec(message)?.[1];
   return {
     task: task.id,

@@ -1,9 +1,9 @@
 import { randomBytes } from "crypto";
 import { forMesos } from "../../services/container-start";
 import { type OneOffRequest, UNFILLED } from "../../../lib/contracts/one-off-format";
-import { NO_LEADER } from "../../../lib/contracts/script-lines";
 import { parseJson, type TaskInfo } from "../../model/definition";
 import { oneOffId } from "../../model/one-off";
+import { NO_LEADER } from "../../model/view";
 import { isOfVolume, readVolumeUse } from "../../model/volume-use";
 import { pinned } from "../../pins/pins";
 import { withStoredSecrets } from "../../services/preparation";

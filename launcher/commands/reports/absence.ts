@@ -1,6 +1,6 @@
 /** Explains why a replica is not running. */
 import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
-import { NO_ROOM } from "../../../lib/contracts/script-lines";
+import type { ReplicaStatus } from "../../../lib/contracts/requests/status";
 import { type Attempt, reasonOf } from "../../model/attempts";
 import type { Installed } from "../../model/declared";
 import type { Ranges, Scalar } from "../../model/definition";
@@ -11,11 +11,7 @@ import type { TaskRecord } from "../../model/record";
 import { hasRoom } from "../../model/room";
 import type { Agent } from "../../model/view";
 
-export interface Absence {
-  /** The last end of its task, or of the task that failed to fill its volumes. */
-  readonly last_state: string | null;
-  readonly why: string;
-}
+export type Absence = Pick<ReplicaStatus, "last_state" | "lacks_room"> & { readonly why: string };
 
 /**
  * @param restSec the time until its next try may begin
@@ -35,8 +31,9 @@ export function absenceOf(
     last?.status !== undefined && last.status.state === last.state ? reasonOf(last.status) : undefined;
   const waits = decision.startsWith("wait ") ? decision.slice("wait ".length) : undefined;
   const rest = restSec > 0 && restSec < Infinity && `the next try is in ${Math.ceil(restSec)}s`;
-  const why = refusal ?? waits ?? [ending, rest, noRoom(agents, task.resources)].filter(Boolean).join("; ");
-  return { last_state: last?.state ?? null, why };
+  const lack = (refusal ?? waits) === undefined ? noRoom(agents, task.resources) : undefined;
+  const why = refusal ?? waits ?? [ending, rest, lack].filter(Boolean).join("; ");
+  return { last_state: last?.state ?? null, why, lacks_room: lack === undefined ? undefined : true };
 }
 
 /** Time for which `status` still says that a replica which runs again has run out of memory, in seconds. */
@@ -59,7 +56,7 @@ export function recentLackOfMemory(attempts: readonly Attempt[], now: number): s
 function noRoom(agents: readonly Agent[], needs: Installed["resources"]): string | undefined {
   if (agents.some((agent) => hasRoom(agent, needs))) return undefined;
   const named = agents.every(hasFormat) ? needs.filter(({ name }) => name !== FORMAT_RESOURCE) : needs;
-  return `${NO_ROOM}${named.map(inWords).join(", ")}`;
+  return `no agent has this free: ${named.map(inWords).join(", ")}`;
 }
 
 function inWords(need: Scalar | Ranges): string {

@@ -1,6 +1,7 @@
 import { generationAt } from "../../../lib/contracts/generation";
 import type { Declaration, Routes } from "../../../lib/contracts/declaration-format";
 import { readFixedAddress } from "../../addresses/address-files";
+import type { Handler } from "../../api/handler";
 import { isPaused, jobFile, jobNames, readJob } from "../../jobs/job-files";
 import { readDefinition, readServices, type Service } from "../../model/declared";
 import { imageOf, parseJson, type TaskInfo } from "../../model/definition";
@@ -8,25 +9,17 @@ import { readPolicy } from "../../protection/policies";
 import { routesFile } from "../../routes/service-routes";
 import type { Host } from "../../system/ports";
 import { readUpdate } from "../../updates/records";
-import type { Command } from "../command";
 import { readClaims } from "../owners";
 
-/**
- * Prints the services and jobs that this master wants, without secrets, so that a plan can compare a program with them. It is a JSON array
- * of `Declaration`.
- */
-export const listDeclarations: Command = {
-  usage: "",
-  accepts: () => true,
+export const listDeclarations: Handler<"declarations"> = {
   async run(context) {
     const services = [...readServices(context).values()].flatMap((one) => ofService(context, one) ?? []);
     const jobs = jobNames(context).map((name) => ofJob(context, name));
-    const all = [...services, ...jobs].map((one): Declaration => ({
+    return [...services, ...jobs].map((one): Declaration => ({
       ...one,
       policy: readPolicy(context, one.name),
       owners: readClaims(context, one.name),
     }));
-    context.print(`${JSON.stringify(all)}\n`);
   },
 };
 

@@ -1,5 +1,5 @@
-import type { Scale } from "../../../lib/contracts/scale-format";
-import { NO_LEADER } from "../../../lib/contracts/script-lines";
+import type { ReplicaStatus, TaskStatus } from "../../../lib/contracts/requests/status";
+import { type Handler, Refusal } from "../../api/handler";
 import { type Attempt, attemptsIn } from "../../model/attempts";
 import {
   hasCompleted,
@@ -14,84 +14,31 @@ import {
 import { followedBy, imageOf, labelOf } from "../../model/definition";
 import type { MasterState } from "../../model/mesos-json";
 import { readRecord, type TaskRecord } from "../../model/record";
-import { groupBy, type View, viewOf } from "../../model/view";
-import { type ListedMount, listedMounts } from "../../model/volume-use";
-import { type Policy, readPolicy } from "../../protection/policies";
+import { groupBy, NO_LEADER, type View, viewOf } from "../../model/view";
+import { listedMounts } from "../../model/volume-use";
+import { readPolicy } from "../../protection/policies";
 import { readRefusals } from "../../protection/refusals";
 import { restOf } from "../../services/backoff";
 import type { Host } from "../../system/ports";
-import { type Command, Failure } from "../command";
+import type { Command } from "../command";
 import { leftBy } from "../owners";
 import { type Absence, absenceOf, recentLackOfMemory } from "./absence";
 
-/** A definition on this host, and what Mesos runs of the same replica. Scripts of users read these keys. */
-export interface ReplicaStatus extends Partial<Absence> {
-  readonly task: string;
-  readonly service: string;
-  /** Absent if it has none. */
-  readonly application?: string;
-  readonly image: string | null;
-  /** `inactive` if it was stopped by hand or has completed, `failed` if Mesos has refused it. */
-  readonly unit: "active" | "inactive" | "failed";
-  readonly restarts: number;
-  readonly state: string;
-  readonly decision: string;
-  /** Only present if the launcher's process does not run on this host. The three values above are then old. */
-  readonly launcher_down?: true;
-  /** Only of a replica with `memoryLimitMiB` that runs again: how it has run out of memory within the last hour. */
-  readonly out_of_memory?: string;
-  /** The damaged files that its service needs on this master, if there are any. */
-  readonly damaged?: readonly string[];
-  /** The stack that it has left, if no other has taken it over. */
-  readonly left_by?: string;
-  /** Only present if it has completed: the framework of that run. */
-  readonly completed?: string;
-  /** Only present if it has completed and was also stopped by hand, which `unit` cannot show. */
-  readonly stopped?: true;
-  /** The services and jobs in its `restartWith`, if there are any. */
-  readonly restarts_with?: readonly string[];
-  readonly routed?: true;
-  /** Only present if its service was scaled by hand, or scales by load. */
-  readonly scale?: Scale;
-  /** Absent if its service is not protected. */
-  readonly protection?: Policy["mode"];
-  /** Only of the first replica: the undeclared connections that its service has tried within the last hour, each as a sentence. */
-  readonly refused?: readonly string[];
-  readonly volumes?: readonly ListedMount[];
-  readonly mesos: readonly TaskStatus[];
-}
+export const statusRequest: Handler<"status"> = {
+  async run(context, { mustAnswer }) {
+    const state = await context.mesos.state();
+    if (state?.leader === undefined && mustAnswer)
+      throw new Refusal("no-leader", `${NO_LEADER}, so nobody knows what runs`);
+    return statusOf(context, [...readServices(context).values()].map(inUse), state);
+  },
+};
 
-export interface TaskStatus {
-  readonly task: string;
-  readonly framework: string;
-  /** In seconds since 1970. Absent until it has started. */
-  readonly started?: number;
-  readonly connected: boolean;
-  readonly state: string;
-  /** Whether it has the definition that this host wants of the replica. */
-  readonly declared: boolean;
-  readonly healthy: boolean | null;
-  readonly agent: string | null;
-  /** Whether its agent answers. */
-  readonly reachable: boolean;
-  readonly address: string | null;
-  /** Only if it is not as declared. */
-  readonly image?: string;
-  /** Whether it is declared and healthy. */
-  readonly well: boolean;
-}
-
-/** Prints the tasks of this launcher as a JSON array. Without `--must-answer`, nothing seems to run if no leading master answers. */
+/** Prints the answer to that request, for people and their scripts. */
 export const status: Command = {
   usage: "[--must-answer]",
   accepts: () => true,
   async run(context, [option]) {
-    const state = await context.mesos.state();
-    if (state?.leader === undefined && option === "--must-answer") {
-      context.printError(`${NO_LEADER}, so nobody knows what runs\n`);
-      throw new Failure("");
-    }
-    const replicas = await statusOf(context, [...readServices(context).values()].map(inUse), state);
+    const replicas = await statusRequest.run(context, { mustAnswer: option === "--must-answer" }, () => {});
     context.print(`${JSON.stringify(replicas, undefined, 2)}\n`);
   },
 };
@@ -205,7 +152,7 @@ function tasksByReplica(
       state: task.state,
       declared,
       healthy: task.checkPassed ?? null,
-      agent: agent?.hostname ?? null,
+      agent: agent?.hostname ?? task.agent,
       reachable: agent?.isReachable ?? true,
       address: task.address ?? null,
       image: declared ? undefined : json.container?.mesos?.image?.docker?.name,
@@ -213,5 +160,5 @@ function tasksByReplica(
     };
     return [seen];
   });
-  return groupBy(tasks, ({ task }) => task.replace(/-\d{14}$/, ""));
+  return groupBy(tasks, ({ task = "" }) => task.replace(/-\d{14}$/, ""));
 }

@@ -1,7 +1,8 @@
+import type { ReplicaStatus, TaskStatus } from "../../../lib/contracts/requests/status";
 import { damageText } from "../../model/damage";
 import { inUse, readServices } from "../../model/declared";
 import type { Command } from "../command";
-import { type ReplicaStatus, statusOf, type TaskStatus } from "./status";
+import { statusOf } from "./status";
 
 /**
  * Answers an HTTP request on standard input with what is wrong with each service, in the form of a Terraform state. The text for a

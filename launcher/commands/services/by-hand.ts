@@ -1,11 +1,12 @@
-/** The commands with which users stop, start and restart a service. Each runs on all masters. */
+/** The requests with which users stop, start and restart a service. */
+import { type Handler, Refusal } from "../../api/handler";
 import { jobFile, statusFiles } from "../../jobs/job-files";
 import { revokeCompletion } from "../../model/completion";
 import { leads, readService } from "../../model/declared";
 import { isName } from "../../model/ids";
 import { readScale, writeScale } from "../../model/scale";
 import { choiceOf } from "../../scaling/choices";
-import { changing, type Command, Failure, requireName } from "../command";
+import { changing, Failure, requireName } from "../command";
 import { awaitGone, awaitShutdown, endIfLeading, stillRuns } from "../ending";
 import { markRestart } from "./restart-mark";
 import { isJob, pausedFile, requireCurrent, requireUndamaged, unstartedFile } from "./service-files";
@@ -13,16 +14,10 @@ import { mayStillRun } from "./stop-service";
 import { startTasks } from "./wanted";
 
 const unknown = (what: string): Failure =>
-  new Failure(`${what}: this master has no definition of it; deploy it`);
+  new Refusal("not-installed", `${what}: this master has no definition of it; deploy it`);
 
-/**
- * Stops every replica of one service, until `resume-service` or a deploy starts it. A reboot does not. It also ends the run of a job, and
- * holds back the next ones.
- */
-export const pauseService: Command = {
-  usage: "NAME",
-  accepts: (args) => args.length === 1,
-  async run(context, [given]) {
+export const pauseService: Handler<"pause"> = {
+  async run(context, { name: given }) {
     const name = requireName(given);
     await changing(context, name, async () => {
       if (isJob(context, name) || readService(context, name).installed.length > 0) {
@@ -40,17 +35,14 @@ export const pauseService: Command = {
   },
 };
 
-/** Starts a service again, after `pause-service`, a scale to 0, or after Mesos refused its definition. A job gets the run that is due. */
-export const resumeService: Command = {
-  usage: "NAME",
-  accepts: (args) => args.length === 1,
+export const resumeService: Handler<"resume"> = {
   // Jobs, scales and new routes have files that the launcher's process may be unable to change.
-  isHosted: (host, [name = ""]) =>
+  isHosted: (host, { name }) =>
     isName(name) &&
     !isJob(host, name) &&
     readScale(host, name)?.replicas !== 0 &&
     !host.files.exists(unstartedFile(host, name)),
-  async run(context, [given]) {
+  async run(context, { name: given }) {
     const name = requireName(given);
     await changing(context, name, async () => {
       if (isJob(context, name)) {
@@ -75,11 +67,8 @@ export const resumeService: Command = {
   },
 };
 
-/** Ends one replica of a service if this host leads, so that it restarts only once. The launcher starts it again, also if it has completed. */
-export const restartReplica: Command = {
-  usage: "REPLICA",
-  accepts: (args) => args.length === 1,
-  async run(context, [given]) {
+export const restartReplica: Handler<"restart-replica"> = {
+  async run(context, { replica: given }) {
     const replica = requireName(given);
     const name = replica.replace(/-[^-]*$/, "");
     await changing(context, name, async () => {

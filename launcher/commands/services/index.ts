@@ -1,5 +1,9 @@
+import type { ByHandRequests } from "../../../lib/contracts/requests/by-hand";
+import type { Handlers } from "../../api/handler";
+import { handOver } from "../../hand-over/command";
 import { checkScale, scaleServices } from "../../scaling/commands";
 import type { Commands } from "../command";
+import { setImage } from "../images/set-image";
 import { amendServices } from "./amend-services";
 import { pauseService, restartReplica, resumeService } from "./by-hand";
 import { dropFormerLinks } from "./drop-former-links";
@@ -12,17 +16,22 @@ import { stopTask } from "./stop-task";
 
 export const SERVICE_COMMANDS: Commands = {
   "amend-services": amendServices,
-  "check-scale": checkScale,
   "drop-former-links": dropFormerLinks,
   "install-service": installService,
   "next-generation": nextGeneration,
-  "pause-service": pauseService,
   "previous-version": previousVersion,
   "release-service": releaseService,
-  "restart-copy": restartReplica,
-  "resume-service": resumeService,
   "roll-back": rollBack,
-  "scale-services": scaleServices,
   "stop-service": stopService,
   "stop-task": stopTask,
+};
+
+export const BY_HAND_HANDLERS: Handlers<ByHandRequests> = {
+  pause: pauseService,
+  resume: resumeService,
+  "restart-replica": restartReplica,
+  "check-scale": checkScale,
+  scale: scaleServices,
+  "set-image": setImage,
+  "hand-over": handOver,
 };

@@ -1,8 +1,54 @@
 /** Requests that change nothing. */
+import type { Declaration } from "../declaration-format";
+import type { ListedPin } from "../pin-format";
 import type { None } from "./messages";
+import type { JobState, ReplicaStatus } from "./status";
 
 export interface ReportRequests {
   ping: { params: None; result: undefined };
   /** The leading master starts tasks, so it knows why one does not start. */
   "is-leading": { params: None; result: boolean };
+  /** If no leading master answers, it fails with `no-leader` for `mustAnswer`. Otherwise nothing then seems to run. */
+  status: { params: { mustAnswer?: boolean }; result: ReplicaStatus[] };
+  /** It reads only the records and the schedules, so a job is also late if the process that starts it is dead. */
+  jobs: { params: None; result: JobState[] };
+  /** The services and jobs that this master wants, without secrets. */
+  declarations: { params: None; result: Declaration[] };
+  /** The services and jobs whose image is a tag. */
+  pins: { params: None; result: ListedPin[] };
+  /** The services that restart whenever a task of this one has started. */
+  dependents: { params: { service: string }; result: string[] };
+  /** Parts of an installed definition. The variables are names, without those of secrets. */
+  "describe-task": { params: { task: string }; result: { tcpPorts: number[]; variables: string[] } };
+  /** The commands of the jobs that back up the volume in a folder, with the values of their secrets. */
+  "backup-jobs": { params: { folder: string }; result: BackupCommand[] };
+  faults: { params: None; result: MasterFaults };
+}
+
+export interface BackupCommand {
+  /** Those of the script `back-up-volume`, after its path. */
+  readonly arguments: readonly string[];
+  readonly environment: { readonly variables: readonly BackupVariable[] };
+  /** Whether the job has an IAM role. */
+  readonly hasRole: boolean;
+}
+
+export interface BackupVariable {
+  readonly name: string;
+  readonly value?: string;
+  readonly secret?: { readonly value: { readonly data: string } };
+}
+
+export interface MasterFaults {
+  /** The paths of this master's damaged files. */
+  readonly damaged: readonly string[];
+  /** Only the leading master knows these. */
+  readonly behind: readonly Laggard[];
+}
+
+/** An agent that does not follow the changes of the cluster. */
+export interface Laggard {
+  readonly address: string;
+  /** The unit that confirms nothing. Absent if the agent lacks the present format. */
+  readonly unit?: string;
 }

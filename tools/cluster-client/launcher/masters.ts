@@ -52,13 +52,7 @@ export class Masters {
   public async all<Name extends RequestName>(
     ...call: Call<Name>
   ): Promise<{ results: ResultOf<Name>[]; missed: string[] }> {
-    const answers = await this.each(...call);
-    const errors = answers.flatMap(({ error }) => error ?? []);
-    const failures = errors.filter(({ isMissed }) => !isMissed);
-    if (failures.length > 0) throw joined(failures);
-    if (errors.length === answers.length) throw joined(errors);
-    const results = answers.flatMap((answer) => (answer.error === undefined ? [answer.result] : []));
-    return { results, missed: errors.map(({ host }) => host) };
+    return settled(await this.each(...call));
   }
 
   /** The same masters with the leader first, if it answers, and last those that could not be reached. */
@@ -93,6 +87,16 @@ export class Masters {
   }
 }
 
+/** The outcome of `all` for these answers. */
+export function settled<Result>(answers: readonly Answer<Result>[]): { results: Result[]; missed: string[] } {
+  const errors = answers.flatMap(({ error }) => error ?? []);
+  const failures = errors.filter(({ isMissed }) => !isMissed);
+  if (failures.length > 0) throw joined(failures);
+  if (errors.length === answers.length) throw joined(errors);
+  const results = answers.flatMap((answer) => (answer.error === undefined ? [answer.result] : []));
+  return { results, missed: errors.map(({ host }) => host) };
+}
+
 function joined(errors: readonly LauncherError[]): LauncherError {
   const last = errors.at(-1);
   if (last === undefined) return new LauncherError("", "unreachable", "the cluster has no master");
@@ -100,6 +104,6 @@ function joined(errors: readonly LauncherError[]): LauncherError {
   return new LauncherError(
     last.host,
     last.code,
-    last.isMissed ? `no master could be reached: ${text}` : text,
+    last.isMissed ? `no master could be queried: ${text}` : text,
   );
 }

@@ -1,6 +1,6 @@
-import { shellWord } from "../../terminal/shell-word";
+import type { AgentRequests } from "../../../lib/contracts/requests/by-hand";
 import type { DeployedCluster } from "../deployed-cluster";
-import { launcherScript } from "../launcher-directory";
+import { mastersOf } from "../launcher";
 import { PRIVATE_ADDRESS } from "../nodes";
 import { onEach } from "../ssh/run";
 
@@ -18,11 +18,16 @@ export function reuse(cluster: DeployedCluster, host: string): Promise<void> {
   return runForAgent(cluster, host, "reuse-agent");
 }
 
-async function runForAgent(cluster: DeployedCluster, host: string, command: string): Promise<void> {
+async function runForAgent(
+  cluster: DeployedCluster,
+  host: string,
+  request: keyof AgentRequests,
+): Promise<void> {
   const [own] = await onEach(cluster, [host], PRIVATE_ADDRESS);
-  const script = launcherScript(command, shellWord(own?.stdout.trim() || host));
   for (const master of cluster.masters) {
-    const [run] = await onEach(cluster, [master], script);
-    if (run?.status === 0) return;
+    const [answer] = await mastersOf(cluster)
+      .only([master])
+      .each(request, { address: own?.stdout.trim() || host });
+    if (answer?.error === undefined) return;
   }
 }

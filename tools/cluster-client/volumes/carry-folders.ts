@@ -41,8 +41,10 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
   );
   if (folders.length === 0) return replace([]);
   const unlisted = folders.filter((one) => !isListed(one));
-  if (!acceptLoss) refuseLoss(unlisted.filter((one) => !hasCurrentCopy(old, one)));
-  const { services, stopped } = usersIfKnown(old, folders, acceptLoss);
+  const unsaved: DeployedVolume[] = [];
+  for (const one of acceptLoss ? [] : unlisted) if (!(await hasCurrentCopy(old, one))) unsaved.push(one);
+  refuseLoss(unsaved);
+  const { services, stopped } = await usersIfKnown(old, folders, acceptLoss);
   try {
     const intact = folders.filter(({ seen }) => seen.state === "ok");
     await replace(folders, () => holdingVolumes(old, intact, MOVE, () => save(old, intact)));
@@ -85,7 +87,7 @@ export async function finishCarrying(
     if (volume.seen.state === "no-data") await putBack(cluster, volume);
     if (fs.existsSync(savedFile(volume))) fs.renameSync(savedFile(volume), olderFile(volume));
   }
-  const services = usersOf(cluster, left).filter((name) => !stopped.includes(name));
+  const services = (await usersOf(cluster, left)).filter((name) => !stopped.includes(name));
   await startUsers(cluster, services, left);
   for (const volume of left) {
     if (justFailed) fs.rmSync(partFile(volume), { force: true });
@@ -97,20 +99,18 @@ export async function finishCarrying(
  * The services to start afterwards, and those that the user has stopped. The only master may be lost together with the agent. Its
  * successor starts all services.
  */
-function usersIfKnown(
+async function usersIfKnown(
   cluster: DeployedCluster,
   volumes: readonly DeployedVolume[],
   acceptLoss: boolean,
-): { services: string[]; stopped: string[] } {
+): Promise<{ services: string[]; stopped: string[] }> {
   try {
     // An interrupted run has stopped them itself.
     const isRepeated = volumes.some((one) => filesOf(one).some(fs.existsSync));
     const stopped = isRepeated
       ? []
-      : declaredReplicas(cluster)
-          .filter(isStopped)
-          .map(({ service }) => service);
-    return { services: usersOf(cluster, volumes).filter((name) => !stopped.includes(name)), stopped };
+      : (await declaredReplicas(cluster)).filter(isStopped).map(({ service }) => service);
+    return { services: (await usersOf(cluster, volumes)).filter((name) => !stopped.includes(name)), stopped };
   } catch (error) {
     if (acceptLoss) return { services: [], stopped: [] };
     throw error;
@@ -122,10 +122,12 @@ function isListed({ seen }: SeenVolume): boolean {
 }
 
 /** Whether an interrupted run has saved the volume, and nobody has started its service since. */
-function hasCurrentCopy(cluster: DeployedCluster, volume: DeployedVolume): boolean {
+async function hasCurrentCopy(cluster: DeployedCluster, volume: DeployedVolume): Promise<boolean> {
   if (!fs.existsSync(savedFile(volume))) return false;
-  const users = usersOf(cluster, [volume]);
-  return askReplicas(cluster).every((replica) => !users.includes(replica.service) || isStopped(replica));
+  const users = await usersOf(cluster, [volume]);
+  return (await askReplicas(cluster)).every(
+    (replica) => !users.includes(replica.service) || isStopped(replica),
+  );
 }
 
 function refuseLoss(lost: readonly DeployedVolume[]): void {
@@ -151,7 +153,7 @@ async function save(cluster: DeployedCluster, volumes: readonly DeployedVolume[]
     // The next run sees by this file that the service was stopped here.
     fs.writeFileSync(partFile(volume), "", { mode: 0o600 });
   }
-  await stopUsers(cluster, usersOf(cluster, volumes), volumes);
+  await stopUsers(cluster, await usersOf(cluster, volumes), volumes);
   for (const volume of volumes) {
     progress(`saving ${volume.name} in ${savedFile(volume)}`);
     const archive = outputOf(startVolumeData(cluster, volume.host, "pack", volume.folder));

@@ -3,7 +3,6 @@ import { shellWord } from "../../terminal/shell-word";
 import { printable } from "../../terminal/printable";
 import type { DeployedCluster } from "../deployed-cluster";
 import { onHost } from "../ssh/run";
-import type { DeployedVolume } from "./deployed-volumes";
 import { jobFolders } from "./job-repositories";
 
 /** Succeeds if the repository in its argument has backups, and is on the root disk. */
@@ -20,7 +19,8 @@ export async function refuseLostBackups(
   machines: readonly string[],
 ): Promise<void> {
   for (const volume of cluster.volumes?.filter(({ machine = "" }) => machines.includes(machine)) ?? [])
-    for (const folder of foldersIfKnown(cluster, volume)) {
+    // The only master may be the machine that is lost.
+    for (const folder of await jobFolders(cluster, volume).catch(() => [])) {
       const command = `sudo sh -c ${shellWord(IS_AT_RISK)} sh ${shellWord(folder)}`;
       if ((await onHost(cluster, volume.host, command)).status !== 0) continue;
       throw new Error(
@@ -29,13 +29,4 @@ export async function refuseLostBackups(
           "To keep the old backups too, copy that folder first",
       );
     }
-}
-
-/** The only master may be the machine that is lost. */
-function foldersIfKnown(cluster: DeployedCluster, volume: DeployedVolume): string[] {
-  try {
-    return jobFolders(cluster, volume);
-  } catch {
-    return [];
-  }
 }

@@ -5,9 +5,10 @@ import { progress } from "../../terminal/print";
 import { isMereInterrupt, SafeStop } from "../../terraform/safe-stop";
 import type { DeployedCluster } from "../deployed-cluster";
 import { askJobs } from "../jobs";
-import { launcherScript } from "../launcher-directory";
+import { mastersOf } from "../launcher";
+import { settled } from "../launcher/masters";
+import type { LauncherError } from "../launcher/session";
 import { declaredReplicas } from "../replicas";
-import { onLaunchers } from "../service-control";
 import { Interrupted } from "../ssh/stream";
 import type { DeployedVolume } from "./deployed-volumes";
 import { repeatUploads } from "./uploads";
@@ -17,9 +18,12 @@ import { type HeldVolume, heldStep, volumeData } from "./volume-data";
 const ECHO_MS = 600;
 
 /** The deployed services that use one of these volumes. */
-export function usersOf(cluster: DeployedCluster, volumes: readonly DeployedVolume[]): string[] {
+export async function usersOf(
+  cluster: DeployedCluster,
+  volumes: readonly DeployedVolume[],
+): Promise<string[]> {
   const names = volumes.map(({ name }) => name);
-  const replicas = declaredReplicas(cluster).filter((replica) =>
+  const replicas = (await declaredReplicas(cluster)).filter((replica) =>
     replica.volumes?.some(({ name }) => names.includes(name)),
   );
   return [...new Set(replicas.map(({ service }) => service))];
@@ -39,7 +43,7 @@ async function jobsOf(cluster: DeployedCluster, volumes: readonly DeployedVolume
 /** @throws Error if a master cannot be reached, because it may start the service again */
 export async function pause(cluster: DeployedCluster, service: string): Promise<void> {
   progress(`stopping ${service}`);
-  const missed = await onLaunchers(cluster, launcherScript("pause-service", service));
+  const { missed } = await mastersOf(cluster).all("pause", { name: service });
   if (missed.length === 0) return;
   throw new Error(
     `${service} must stop on all masters, but ${missed.join(", ")} cannot be reached; repair that first`,
@@ -74,9 +78,13 @@ export async function startUsers(
 
 async function start(cluster: DeployedCluster, service: string): Promise<void> {
   progress(`starting ${service}`);
-  const resume = launcherScript("resume-service", service);
-  const isNew = `case $said in *'no definition'* | *'not found'* | *'No such file'*) ;; *) echo "$said" >&2; exit 1 ;; esac`;
-  await onLaunchers(cluster, `said=$(${resume} 2>&1) || ${isNew}`);
+  const answers = await mastersOf(cluster).each("resume", { name: service });
+  const isNew = ({ code }: LauncherError) => code === "not-installed" || code === "no-launcher";
+  settled(
+    answers.map(({ host, error }) =>
+      error && !isNew(error) ? { host, error } : { host, result: undefined },
+    ),
+  );
 }
 
 /** Changes volumes while their services and jobs are stopped. These start again also after an error or Ctrl-C. */

@@ -75,7 +75,7 @@ async function awaitServices(cluster: DeployedCluster, services: readonly string
   for (const service of services) if (!(await becomesHealthy(cluster, service))) unhealthy.push(service);
   for (const master of cluster.masters.slice(1)) {
     const alone = { ...cluster, masters: [master] };
-    const lacking = installedReplicas(alone).filter((one) => !isHealthy(one) && !isStopped(one));
+    const lacking = (await installedReplicas(alone)).filter((one) => !isHealthy(one) && !isStopped(one));
     for (const service of new Set(lacking.map((one) => one.service)))
       if (!unhealthy.includes(service) && !(await becomesHealthy(alone, service))) {
         warn(

@@ -1,8 +1,10 @@
 /** Stops the tasks and the masters of a cluster, and later starts the same tasks again. */
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
+import type { Declaration } from "../../../lib/contracts/declaration-format";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { LAUNCHER_DIRECTORY, launcherScript } from "../../cluster-client/launcher-directory";
+import { askAny, mastersOf } from "../../cluster-client/launcher";
+import { NotDeployed } from "../../cluster-client/not-deployed";
 import {
   askReplicas,
   declaredReplicas,
@@ -10,29 +12,19 @@ import {
   isStopped,
   type ReplicaStatus,
 } from "../../cluster-client/replicas";
-import { onLaunchers } from "../../cluster-client/service-control";
-import { onMaster } from "../../cluster-client/ssh/run";
 import { outputOf, startScript } from "../../cluster-client/ssh/stream";
 import { COMMAND } from "../../terminal/command-name";
 import { progress } from "../../terminal/print";
-import { shellWord } from "../../terminal/shell-word";
 
 const SCRIPT = path.join(__dirname, "bin/pause-cluster");
 
-/** Each call of the launcher is a process of Node, and a master may have little memory. */
+/** How many services are stopped or started at the same time. */
 const AT_ONCE = 6;
 
 /** Names of the services and jobs to stop, and to start again. */
 export interface Workloads {
   readonly services: readonly string[];
   readonly jobs: readonly string[];
-}
-
-/** An entry of the launcher's `list-declarations`. */
-interface Declaration {
-  readonly name: string;
-  readonly isJob?: boolean;
-  readonly isPaused: boolean;
 }
 
 /**
@@ -42,7 +34,7 @@ interface Declaration {
  */
 export function workloadsAmong(
   replicas: readonly ReplicaStatus[],
-  declarations: readonly Declaration[],
+  declarations: readonly Pick<Declaration, "name" | "isJob" | "isPaused">[],
   noted: readonly string[],
 ): Workloads {
   const active = replicas.filter(
@@ -60,23 +52,24 @@ export function workloadsAmong(
  * @throws Error if a master could not start one of them again
  */
 export async function askWorkloads(cluster: DeployedCluster): Promise<Workloads> {
-  const { replicas, declarations } = installedOn(cluster);
+  const { replicas, declarations } = await installedOn(cluster);
   const noted = (await onMasters(cluster, "noted")).flatMap((lines) => lines.split("\n")).filter(Boolean);
   const workloads = workloadsAmong(replicas, declarations, noted);
   // After an interruption, or without Mesos, only this command can bring the cluster back.
-  if (noted.length === 0 && cluster.masters.length > 1 && mesosAnswers(cluster))
-    requireOnAllMasters(cluster, [...workloads.services, ...workloads.jobs]);
+  if (noted.length === 0 && cluster.masters.length > 1 && (await mesosAnswers(cluster)))
+    await requireOnAllMasters(cluster, [...workloads.services, ...workloads.jobs]);
   return workloads;
 }
 
 /** Each master starts the services again from its own definitions. A new one has none until a deploy has finished. */
-function requireOnAllMasters(cluster: DeployedCluster, names: readonly string[]): void {
-  const problems = cluster.masters.slice(1).flatMap((master) => {
-    const { replicas, declarations } = installedOn({ ...cluster, masters: [master] });
+async function requireOnAllMasters(cluster: DeployedCluster, names: readonly string[]): Promise<void> {
+  const problems: string[] = [];
+  for (const master of cluster.masters.slice(1)) {
+    const { replicas, declarations } = await installedOn({ ...cluster, masters: [master] });
     const known = [...replicas.map(({ service }) => service), ...declarations.map(({ name }) => name)];
     const missing = names.filter((name) => !known.includes(name));
-    return missing.length === 0 ? [] : `  ${master}: ${missing.join(", ")}`;
-  });
+    if (missing.length > 0) problems.push(`  ${master}: ${missing.join(", ")}`);
+  }
   if (problems.length === 0) return;
   throw new Error(
     [
@@ -84,33 +77,35 @@ function requireOnAllMasters(cluster: DeployedCluster, names: readonly string[])
       ...problems,
       `If add-masters has failed, run it again; otherwise run: npx ${COMMAND} deploy --repair`,
       "If you cannot deploy because the secret is lost, stop each of them first:",
-      `  npx ${COMMAND} ssh ${cluster.masters[0]} -- sudo /opt/cdktf-mesos/launcher/bin/pause-service NAME`,
+      `  npx ${COMMAND} ssh ${cluster.masters[0]} -- sudo /opt/cdktf-mesos/launcher/bin/api pause name=NAME`,
     ].join("\n"),
   );
 }
 
 /** Asks the first master. */
-function installedOn(cluster: DeployedCluster): { replicas: ReplicaStatus[]; declarations: Declaration[] } {
-  if (!hasLauncher(cluster)) return { replicas: [], declarations: [] };
-  const { stdout } = onMaster(cluster, launcherScript("list-declarations"));
-  return { replicas: declaredReplicas(cluster), declarations: JSON.parse(stdout) as Declaration[] };
+async function installedOn(
+  cluster: DeployedCluster,
+): Promise<{ replicas: ReplicaStatus[]; declarations: Declaration[] }> {
+  const declarations = await askAny(cluster, "declarations", {}).catch(noneWithoutLauncher);
+  return { replicas: await installedReplicas(cluster), declarations };
 }
 
 /** The replicas that the first master declares. */
-export function installedReplicas(cluster: DeployedCluster): ReplicaStatus[] {
-  return hasLauncher(cluster) ? declaredReplicas(cluster) : [];
+export function installedReplicas(cluster: DeployedCluster): Promise<ReplicaStatus[]> {
+  return declaredReplicas(cluster).catch(noneWithoutLauncher);
 }
 
-/** A cluster without tasks has none. */
-function hasLauncher(cluster: DeployedCluster): boolean {
-  return onMaster(cluster, `sudo ls ${LAUNCHER_DIRECTORY}/bin || true`).stdout.split("\n").includes("status");
+/** A cluster without tasks has no launcher. */
+function noneWithoutLauncher(error: Error): [] {
+  if (error instanceof NotDeployed) return [];
+  throw error;
 }
 
 /** Stops the tasks cleanly, while the old passwords still work. */
 export async function stopWorkloads(cluster: DeployedCluster, workloads: Workloads): Promise<void> {
   await onMasters(cluster, "note", ...workloads.services, ...workloads.jobs);
   // After an interruption, or with a wrong secret, Mesos only works again once this command has finished.
-  if (mesosAnswers(cluster)) await forEach(cluster, "pause-service", workloads);
+  if (await mesosAnswers(cluster)) await forEach(cluster, "pause", workloads);
   else progress("  Mesos does not answer, so no task can be stopped; going on");
 }
 
@@ -119,31 +114,31 @@ export async function stopMesos(cluster: DeployedCluster): Promise<void> {
 }
 
 export async function startWorkloads(cluster: DeployedCluster, workloads: Workloads): Promise<void> {
-  await forEach(cluster, "resume-service", workloads);
+  await forEach(cluster, "resume", workloads);
   await onMasters(cluster, "forget");
 }
 
-function mesosAnswers(cluster: DeployedCluster): boolean {
-  try {
-    askReplicas(cluster);
-    return true;
-  } catch {
-    return false;
-  }
+function mesosAnswers(cluster: DeployedCluster): Promise<boolean> {
+  return askReplicas(cluster).then(
+    () => true,
+    () => false,
+  );
 }
 
+/** A failure does not keep the others from being stopped or started. */
 async function forEach(
   cluster: DeployedCluster,
-  script: string,
+  request: "pause" | "resume",
   { services, jobs }: Workloads,
 ): Promise<void> {
-  const names = [...jobs, ...services].map(shellWord).join(" ");
-  if (names === "") return;
-  const missed = await onLaunchers(
-    cluster,
-    `echo ${names} | xargs -n 1 -P ${AT_ONCE} ${launcherScript(script)}`,
-  );
-  if (missed.length > 0) throw new Error(`these masters could not be reached: ${missed.join(", ")}`);
+  const [names, problems] = [[...jobs, ...services], new Set<string>()];
+  const work = async (): Promise<void> => {
+    for (let name; (name = names.shift()) !== undefined;)
+      for (const { host, error } of await mastersOf(cluster).each(request, { name }))
+        if (error) problems.add(`${host}${error.isMissed ? " could not be reached" : ""}: ${error.message}`);
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, work));
+  if (problems.size > 0) throw new Error([...problems].join("; "));
 }
 
 function onMasters(cluster: DeployedCluster, ...args: string[]): Promise<string[]> {

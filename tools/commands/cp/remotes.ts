@@ -37,7 +37,7 @@ export async function remotesOf(
   if (choice.all && (!isUpload || choice.index !== undefined))
     throw new Error("--all is for a copy to a service, without --index");
   const volumes = cluster.volumes?.map((volume) => volume.name) ?? [];
-  const { all, outage } = survey(cluster, volumes.includes(name), isUpload, choice);
+  const { all, outage } = await survey(cluster, volumes.includes(name), isUpload, choice);
   const inVolume = (shown: string, { volume, ...view }: VolumeView): NamedRemote => {
     const { host, folder } = volumeNamed(cluster, volume);
     return { name: shown, host, path, place: { folder, ...view } };
@@ -76,19 +76,19 @@ export async function remotesOf(
 }
 
 /** The replicas, as far as the masters know them. With an `outage` of Mesos, none seems to run. */
-function survey(
+async function survey(
   cluster: DeployedCluster,
   isVolume: boolean,
   isUpload: boolean,
   choice: Choice,
-): { all: ReplicaStatus[]; outage?: string } {
+): Promise<{ all: ReplicaStatus[]; outage?: string }> {
   if (isVolume && choice.volume) return { all: [] };
   try {
-    return { all: askReplicas(cluster) };
+    return { all: await askReplicas(cluster) };
   } catch (error) {
     const outage = (error as Error).message;
     try {
-      return { all: declaredReplicas(cluster), outage };
+      return { all: await declaredReplicas(cluster), outage };
     } catch {
       // A service may have the same name, and a wrong guess must not overwrite files.
       if (isVolume && !isUpload) return { all: [], outage };

@@ -1,5 +1,6 @@
 import { cluster } from "../../cluster-client/chosen-cluster";
-import { askReplicas, readDefinition, runningReplica } from "../../cluster-client/replicas";
+import { askAny } from "../../cluster-client/launcher";
+import { askReplicas, runningReplica } from "../../cluster-client/replicas";
 import {
   ContainerCommand,
   type ContainerOptions,
@@ -12,9 +13,6 @@ import { chosenReplicas, loginHost } from "./chosen-replicas";
 import { enterTask } from "./enter-task";
 
 const SHELL = ["/bin/sh", "-c", "if command -v bash >/dev/null; then exec bash; else exec /bin/sh; fi"];
-
-/** A jq filter for the names of a task's variables, without its secrets. */
-const VARIABLES = '[.command.environment.variables[]? | select(.type != "SECRET").name]';
 
 const HELP = `
 Put the options before the command. It gets the variables, secrets, user, folder
@@ -55,9 +53,9 @@ async function exec(name: string, words: readonly string[], options: ExecOptions
   if (detach && words.length === 0) throw new Error("--detach needs a command");
   const variables = variablesOf(options);
   const deployed = await cluster();
-  const { replica, task } = runningReplica(chosenReplicas(askReplicas(deployed), name, index), name);
+  const { replica, task } = runningReplica(chosenReplicas(await askReplicas(deployed), name, index), name);
   const host = await loginHost(deployed, replica, task);
-  const declared = readDefinition(deployed, replica, VARIABLES) as string[];
+  const { variables: declared } = await askAny(deployed, "describe-task", { task: replica.task });
   const args = [task.framework, declared.join(" "), ...(words.length > 0 ? words : SHELL)];
   process.exitCode = await enterTask(deployed, host, {
     args,

@@ -38,9 +38,9 @@ export const command: Command = new Command("health")
   .action(async ({ timeout }: { timeout: number }) => health(await cluster(), timeout));
 
 /** The services whose replicas have all completed. The others can be checked even if no master reports that. */
-function completedServices(cluster: DeployedCluster): ReadonlySet<string> {
+async function completedServices(cluster: DeployedCluster): Promise<ReadonlySet<string>> {
   try {
-    const replicas = declaredReplicas(cluster);
+    const replicas = await declaredReplicas(cluster);
     const completed = new Set(replicas.map(({ service }) => service));
     for (const replica of replicas) if (!hasCompleted(replica)) completed.delete(replica.service);
     return completed;
@@ -50,7 +50,7 @@ function completedServices(cluster: DeployedCluster): ReadonlySet<string> {
 }
 
 async function health(cluster: DeployedCluster, timeoutSec: number): Promise<void> {
-  const completed = completedServices(cluster);
+  const completed = await completedServices(cluster);
   const addresses = healthAddresses(onMaster(cluster, DEFINITIONS).stdout).filter(
     ({ service }) => !completed.has(service),
   );

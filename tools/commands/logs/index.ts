@@ -1,12 +1,12 @@
 import { Command, Option } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { askJobs, jobNames, type KnownJobs } from "../../cluster-client/jobs";
+import { askJobs, jobNames } from "../../cluster-client/jobs";
 import { launcherScript } from "../../cluster-client/launcher-directory";
 import { declaredReplicas, isHealthy, type ReplicaStatus } from "../../cluster-client/replicas";
 import { serviceNames, expandedName } from "../../cluster-client/service-names";
 import { loginShellLine } from "../../cluster-client/ssh/login-shell";
-import { afterLoginOf, onEach, onMaster } from "../../cluster-client/ssh/run";
+import { onEach, onMaster } from "../../cluster-client/ssh/run";
 import { sshArgs } from "../../cluster-client/ssh/ssh-args";
 import { sshUntilInterrupted } from "../../cluster-client/ssh/ssh-until-interrupted";
 import { CLUSTER_HELP } from "../../command-line/help";
@@ -118,7 +118,7 @@ async function printKept(
   let lines = await read(names.filter((name) => /^[a-z0-9-]+$/.test(name)));
   const found = new Set(lines.map((line) => /^\S+ (\S+)-\d+ /.exec(line)?.[1]));
   if (typed.length === 0 || typed.some((name) => !found.has(name))) {
-    const [replicas, jobs] = [declaredReplicas(cluster), await jobNames(cluster)];
+    const [replicas, jobs] = [await declaredReplicas(cluster), await jobNames(cluster)];
     const full = typed.flatMap((name) => (found.has(name) ? name : expandedName(name, replicas, jobs)));
     names = orAll(full, replicas);
     if (names.join() !== typed.join()) lines = await read(names);
@@ -138,7 +138,10 @@ async function printLast(
   options: Printing,
 ): Promise<void> {
   const { follow, runs, logPrefix, mentionLimit } = options;
-  const [{ jobs: states, master = "" }, replicas] = await jobsAndReplicas(cluster);
+  const [{ jobs: states, master = "" }, replicas] = await Promise.all([
+    askJobs(cluster),
+    declaredReplicas(cluster),
+  ]);
   const jobs = states.map(({ job }) => job);
   const names = orAll(
     typed.flatMap((name) => expandedName(name, replicas, jobs)),
@@ -176,11 +179,6 @@ async function printLast(
     options,
     records,
   );
-}
-
-function jobsAndReplicas(cluster: DeployedCluster): Promise<[KnownJobs, ReplicaStatus[]]> {
-  const jobs = askJobs(cluster);
-  return Promise.all([jobs, afterLoginOf(jobs).then(() => declaredReplicas(cluster))]);
 }
 
 function orAll(names: readonly string[], replicas: readonly ReplicaStatus[]): string[] {

@@ -49,7 +49,7 @@ export const command: Command = new Command("move-data")
  * @throws Error if a step fails; a task whose data was not copied goes on
  */
 async function moveData(project: DeployedProject, { withEdits }: EditOptions): Promise<void> {
-  const replicas = askReplicas(await project.cluster());
+  const replicas = await askReplicas(await project.cluster());
   const tasks = await tasksToMove(project, replicas, { withEdits });
   if (tasks.length === 0) {
     print("nothing to do: no live task lacks the volumes that the synthesized stacks declare");
@@ -149,7 +149,7 @@ async function deploy(runner: StackRunner, options: ApplyOptions, scope: PlanSco
 /** Copies the data of a task while it is frozen, and stops its service. */
 async function moveTask(cluster: DeployedCluster, task: DeclaredTask): Promise<void> {
   const { name, volumes } = task;
-  const running = sourceOf(askReplicas(cluster), task);
+  const running = sourceOf(await askReplicas(cluster), task);
   if (running === undefined) return;
   const host = await hostOf(cluster, running.agent);
   const hold = startVolumeData(cluster, host, "hold", running.task);

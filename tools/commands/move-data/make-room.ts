@@ -1,10 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { NO_ROOM } from "../../../lib/contracts/script-lines";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { launcherScript } from "../../cluster-client/launcher-directory";
+import { mastersOf } from "../../cluster-client/launcher";
 import { hostOf } from "../../cluster-client/nodes";
 import { askReplicas, replicaName, type ReplicaStatus } from "../../cluster-client/replicas";
-import { onLaunchers } from "../../cluster-client/service-control";
 import { volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
 import { COMMAND } from "../../terminal/command-name";
 import { progress } from "../../terminal/print";
@@ -32,7 +30,7 @@ export async function makingRoom(cluster: DeployedCluster, deploy: Promise<void>
 
 /** @param done replicas that were restarted, or for which nothing more can be done */
 async function makeRoom(cluster: DeployedCluster, done: Set<string>): Promise<void> {
-  const replicas = askReplicas(cluster).filter((replica) => !done.has(replicaName(replica)));
+  const replicas = (await askReplicas(cluster)).filter((replica) => !done.has(replicaName(replica)));
   const waiting = replicas.find(lacksRoom);
   const [volume] = waiting?.volumes ?? [];
   if (waiting === undefined || volume === undefined) return;
@@ -41,7 +39,7 @@ async function makeRoom(cluster: DeployedCluster, done: Set<string>): Promise<vo
     if ((await hostOf(cluster, replica.mesos[0]?.agent ?? "")) !== host) continue;
     progress(`restarting ${replicaName(replica)}, to make room for ${waiting.service} on ${agent}`);
     done.add(replicaName(replica));
-    await onLaunchers(cluster, launcherScript("restart-copy", replicaName(replica)));
+    await mastersOf(cluster).all("restart-replica", { replica: replicaName(replica) });
     return;
   }
   done.add(replicaName(waiting));
@@ -52,8 +50,8 @@ async function makeRoom(cluster: DeployedCluster, done: Set<string>): Promise<vo
 }
 
 /** Whether a replica waits for CPUs or memory on the agent of its volumes. */
-export function lacksRoom({ volumes, why = "" }: ReplicaStatus): boolean {
-  return volumes !== undefined && why.includes(NO_ROOM);
+export function lacksRoom({ volumes, lacks_room: lacksRoom }: ReplicaStatus): boolean {
+  return volumes !== undefined && lacksRoom === true;
 }
 
 /** Whether a replica runs, and loses nothing by a restart. */

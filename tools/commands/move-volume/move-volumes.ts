@@ -109,7 +109,7 @@ async function carry(steps: Steps, moves: readonly Move[]): Promise<void> {
       ({ from }) => new FolderCopy(from, [cluster, from.host], [after, volumeNamed(after, from.name).host]),
     );
   const volumes = moves.map(({ from }) => from);
-  const services = usersOf(cluster, volumes);
+  const services = await usersOf(cluster, volumes);
   const lines = moves.map(describeMove);
   for (const copy of copies) lines.push(await copy.check());
   const down =

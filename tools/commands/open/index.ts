@@ -43,7 +43,7 @@ function printFronts({ fronts }: DeployedCluster): void {
  * @throws Error if there are neither
  */
 async function openRoutes(cluster: DeployedCluster, check = false): Promise<void> {
-  const replicas = askReplicas(cluster);
+  const replicas = await askReplicas(cluster);
   const reports = await askRouters(cluster, replicas);
   const routes = routeStates(reports);
   const { urls, note } = urlsOf(

@@ -18,7 +18,7 @@ const WORKED_MS = 15_000;
 export async function openMonitoring(cluster: DeployedCluster, port: number): Promise<void> {
   const address = `http://localhost:${port}/consoles/services.html${namesQuery(cluster)}`;
   for (;;) {
-    const target = `${serviceHost(servingTask(cluster))}:${PROMETHEUS_PORT}`;
+    const target = `${serviceHost(await servingTask(cluster))}:${PROMETHEUS_PORT}`;
     const began = Date.now();
     await forwardPort(cluster, { port, target, address });
     if (process.exitCode === 0 || Date.now() - began < WORKED_MS) return;
@@ -35,7 +35,7 @@ function namesQuery(cluster: DeployedCluster): string {
 }
 
 /** @throws Error with the fix, if no Prometheus answers */
-function servingTask(cluster: DeployedCluster): string {
+async function servingTask(cluster: DeployedCluster): Promise<string> {
   const agent = firstToAnswer(cluster, cluster.agents);
   const answers = (task: string) =>
     serviceThrough(cluster, agent, task, PROMETHEUS_PORT)({ path: "/-/healthy" }).length > 0;
@@ -43,7 +43,7 @@ function servingTask(cluster: DeployedCluster): string {
   if (task === STANDBY_TASK)
     progress(`${PAGE_TASK} does not answer; ${task} has the page too, with less history`);
   if (task !== undefined) return task;
-  if (askReplicas(cluster).some(({ service }) => service === PAGE_TASK)) {
+  if ((await askReplicas(cluster)).some(({ service }) => service === PAGE_TASK)) {
     throw new Error(
       `monitoring does not run; to see why, run: npx ${COMMAND} status; to start it: npx ${COMMAND} start monitoring`,
     );

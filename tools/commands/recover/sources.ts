@@ -155,7 +155,7 @@ export function restoreVolumes(
       }
     };
     const living = { ...cluster, masters: launchers };
-    const services = launchers.length > 0 ? usersOf(living, volumes) : [];
+    const services = launchers.length > 0 ? await usersOf(living, volumes) : [];
     signal.throwIfAborted();
     await (services.length > 0 ? whileStopped(living, services, volumes, release) : release());
     for (const volume of volumes) await finishOperation(cluster, volume);
@@ -179,7 +179,7 @@ export async function startRestored(
   if (marked.length === 0) return;
   const living = { ...cluster, masters: launchers };
   await holdingVolumes(cluster, marked, { kind: "recovery" }, async (held) => {
-    await startUsers(living, usersOf(living, held), held);
+    await startUsers(living, await usersOf(living, held), held);
     for (const volume of held) await finishOperation(cluster, volume);
   });
 }

@@ -178,7 +178,7 @@ async function untilHealthy({ cluster }: DeployedProject): Promise<readonly Repl
   await holdReboots(deployed, print);
   const deadline = Date.now() + HEALTHY_SEC * 1000;
   for (;;) {
-    const { replicas, unhealthy } = checkReplicas(deployed);
+    const { replicas, unhealthy } = await checkReplicas(deployed);
     if (unhealthy.length === 0) {
       if (sendsAlerts(replicas)) silenceRenewal(deployed, MACHINE_SEC);
       return replicas;
@@ -194,9 +194,11 @@ async function untilHealthy({ cluster }: DeployedProject): Promise<readonly Repl
 }
 
 /** All replicas, and the names of those that are not healthy, or the error if no master answers. That is normal while masters change. */
-function checkReplicas(cluster: DeployedCluster): { replicas: ReplicaStatus[]; unhealthy: string[] } {
+async function checkReplicas(
+  cluster: DeployedCluster,
+): Promise<{ replicas: ReplicaStatus[]; unhealthy: string[] }> {
   try {
-    const replicas = askReplicas(cluster);
+    const replicas = await askReplicas(cluster);
     return { replicas, unhealthy: replicas.filter((replica) => !isHealthy(replica)).map(replicaName) };
   } catch (error) {
     return { replicas: [], unhealthy: [(error as Error).message] };

@@ -85,7 +85,7 @@ export async function restore(
   const cluster = await project.cluster();
   const volume = volumeNamed(cluster, name);
   provideUploads(project, volume, options);
-  const services = servicesOf(cluster, volume);
+  const services = await servicesOf(cluster, volume);
   const target = { cluster, volume, services };
   if (options.undo) return undoRestore(target, backup, options);
   if (!backup?.startsWith("snap-")) return restoreFiles(target, backup, options);
@@ -93,9 +93,9 @@ export async function restore(
   await reportWhenHealthy(target, `${name} is restored`);
 }
 
-function servicesOf(cluster: DeployedCluster, volume: DeployedVolume): string[] {
+async function servicesOf(cluster: DeployedCluster, volume: DeployedVolume): Promise<string[]> {
   try {
-    return usersOf(cluster, [volume]);
+    return await usersOf(cluster, [volume]);
   } catch (error) {
     // A deploy would start the services without their data.
     const advice = `if the server is new or reinstalled, run: npx ${COMMAND} recover; otherwise $&`;

@@ -1,5 +1,4 @@
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { replicasOf } from "../../cluster-client/replicas";
 import { becomesHealthy, printDependents } from "../../cluster-client/service-control";
 import type { DeployedVolume } from "../../cluster-client/volumes/deployed-volumes";
 import type { SynthOptions } from "../../stacks/current-stacks";
@@ -27,6 +26,6 @@ export interface RestoreOptions extends SynthOptions {
 export async function reportWhenHealthy({ cluster, services }: Target, success: string): Promise<boolean> {
   for (const service of services) if (!(await becomesHealthy(cluster, service))) return false;
   print(success);
-  for (const service of services) printDependents(cluster, replicasOf(cluster, service));
+  for (const service of services) await printDependents(cluster, service);
   return true;
 }

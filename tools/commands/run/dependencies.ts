@@ -66,7 +66,7 @@ function neededAmong(steps: readonly Step[], replicas: readonly ReplicaStatus[])
  * @throws Error if one is not deployed, or fails
  */
 export async function startDependencies(cluster: DeployedCluster, steps: readonly Step[]): Promise<void> {
-  const [all, jobs] = [declaredReplicas(cluster), await jobNames(cluster)];
+  const [all, jobs] = [await declaredReplicas(cluster), await jobNames(cluster)];
   const own = (name: string) => all.filter(({ service }) => service === name);
   const missing = steps.find(({ service }) => !jobs.includes(service) && own(service).length === 0);
   if (missing !== undefined) throw notDeployed(missing.service);
@@ -102,7 +102,7 @@ async function takeStep(
   await resume(cluster, service);
   const deadline = Date.now() + START_SEC * 1000;
   for (;;) {
-    const replicas = replicasOf(cluster, service);
+    const replicas = await replicasOf(cluster, service);
     if (replicas.every((one) => hasStarted(one, before))) return true;
     if (Date.now() >= deadline || replicas.some(({ unit }) => unit === "failed")) return false;
     await sleep(1000);

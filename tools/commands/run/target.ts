@@ -56,7 +56,7 @@ export async function findTarget(typed: string): Promise<Target> {
 
 async function askCluster(): Promise<Live> {
   const deployed = await cluster();
-  return { deployed, replicas: declaredReplicas(deployed), jobs: await jobNames(deployed) };
+  return { deployed, replicas: await declaredReplicas(deployed), jobs: await jobNames(deployed) };
 }
 
 /** The name may be new in the program or its Compose files. An image must still run if the program is broken. */

@@ -1,13 +1,14 @@
 import { Command, Option } from "commander";
+import type { CheckedService } from "../../../lib/contracts/requests/by-hand";
 import { cluster } from "../../cluster-client/chosen-cluster";
-import { launcherScript } from "../../cluster-client/launcher-directory";
+import { mastersOf } from "../../cluster-client/launcher";
 import { declaredReplicas } from "../../cluster-client/replicas";
-import { becomesHealthy, onLaunchers, printDependents } from "../../cluster-client/service-control";
+import { becomesHealthy, printDependents } from "../../cluster-client/service-control";
 import { clusterHelp } from "../../command-line/help";
 import { COMMAND } from "../../terminal/command-name";
 import { plural } from "../../terminal/plural";
 import { print, progress, warn } from "../../terminal/print";
-import { type CheckedService, checkScale } from "./check";
+import { checkScale } from "./check";
 import { parseRequest, withFullNames } from "./requests";
 
 const EXAMPLES = `
@@ -44,27 +45,21 @@ export const command: Command = new Command("scale")
 async function scale(typed: readonly string[], { detach, dryRun }: Options): Promise<void> {
   const requests = typed.map(parseRequest);
   const deployed = await cluster();
-  const known = declaredReplicas(deployed);
-  const numbers = withFullNames(requests, known);
-  const words = [...numbers].map((pair) => pair.join("="));
-  const { time, services } = await checkScale(deployed, words);
-  const changes = services.map((one) => ({ ...one, next: numbers.get(one.name) ?? 0 }));
+  const numbers = Object.fromEntries(withFullNames(requests, await declaredReplicas(deployed)));
+  const { time, services } = await checkScale(deployed, numbers);
+  const changes = services.map((one) => ({ ...one, next: numbers[one.name] ?? 0 }));
   for (const { name, replicas, next } of changes) {
     if (dryRun) print(`${name} can go from ${replicas} to ${plural(next, "replica")}`);
     else if (replicas !== next) progress(`${name}: from ${replicas} to ${plural(next, "replica")}`);
   }
   if (dryRun) return;
-  const missed = await onLaunchers(deployed, launcherScript("scale-services", `${time}`, ...words));
+  const { missed } = await mastersOf(deployed).all("scale", { numbers, time });
   if (missed.length > 0) warn(`not reached: ${missed.join(", ")}; the other masters will pass the change on`);
   for (const { next, ...service } of changes) {
     const { name } = service;
     if (!detach && !(await becomesHealthy(deployed, name))) continue;
     print(`${name} ${detach ? "gets" : "has"} ${plural(next, "replica")}${outlook(service, next)}`);
-    if (next > service.replicas)
-      printDependents(
-        deployed,
-        known.filter((one) => one.service === name),
-      );
+    if (next > service.replicas) await printDependents(deployed, name);
   }
 }
 

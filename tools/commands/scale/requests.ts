@@ -1,7 +1,5 @@
+import { MOST_REPLICAS } from "../../../lib/contracts/requests/by-hand";
 import { type Named, serviceName } from "../../cluster-client/service-names";
-
-/** As for the property `replicas`. */
-const MOST_REPLICAS = 1000;
 
 export type Request = readonly [service: string, replicas: number];
 

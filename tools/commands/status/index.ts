@@ -3,6 +3,7 @@ import { Command, Option } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { askJobs, isJobHealthy, jobRemarks, jobTable } from "../../cluster-client/jobs";
+import { askAny } from "../../cluster-client/launcher";
 import { leftRemarks } from "../../cluster-client/left-tasks";
 import { rebootRemarks } from "../../cluster-client/machines/night-reboots";
 import { shownNames, withAgentNames } from "../../cluster-client/nodes";
@@ -16,7 +17,6 @@ import {
   routeTable,
 } from "../../cluster-client/routes";
 import { scaleRemarks } from "../../cluster-client/scales";
-import { onMaster } from "../../cluster-client/ssh/run";
 import { storageFaults } from "../../cluster-client/volumes/storage-faults";
 import {
   askVolumes,
@@ -69,6 +69,7 @@ and it shows agents by their addresses instead of their names.
                    started, agent, reachable, address, and well (true if all is
                    in order)
   last_state, why  if it runs nowhere: how it ended, and the reason
+  lacks_room       true if it waits because no agent has room for it
   protection       enforce or report; absent if its service is not protected
   refused          of a service's first replica: the undeclared connections that
                    the service has tried in the last hour, each with its fix
@@ -133,7 +134,7 @@ async function status(cluster: DeployedCluster, options: StatusOptions): Promise
 }
 
 async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
-  const replicas = askReplicas(cluster);
+  const replicas = await askReplicas(cluster);
   const [volumes, faults, routers, { jobs }, machines, reboots] = await Promise.all([
     askVolumes(cluster),
     storageFaults(cluster, replicas),
@@ -176,9 +177,9 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
 }
 
 async function jobReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
-  const { jobs } = await askJobs(cluster);
-  // fails with the reason if no master answers
-  if (jobs.length === 0) onMaster(cluster, "true");
+  const { jobs, isUnknown } = await askJobs(cluster);
+  // fails with the reason
+  if (isUnknown) await askAny(cluster, "jobs", {});
   const lines =
     jobs.length === 0
       ? ["the cluster has no jobs"]
@@ -187,7 +188,7 @@ async function jobReport(cluster: DeployedCluster, json: boolean): Promise<Repor
 }
 
 async function usageReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
-  const replicas = askReplicas(cluster);
+  const replicas = await askReplicas(cluster);
   const usages = await askUsage(cluster, replicas);
   return {
     lines: json ? [JSON.stringify(usages)] : usageLines(WORDS, usages),

@@ -1,20 +1,13 @@
+import type { Laggard, MasterFaults } from "../../../lib/contracts/requests/reports";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { LAUNCHER_DIRECTORY } from "../../cluster-client/launcher-directory";
+import { mastersOf } from "../../cluster-client/launcher";
+import type { Answer } from "../../cluster-client/launcher/masters";
 import { nodeNames } from "../../cluster-client/nodes";
 import type { ReplicaStatus } from "../../cluster-client/replicas";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../../cluster-client/ssh/ssh-args";
 import { ASKED_AGENTS, FULL, percentUsed } from "../../cluster-client/volumes/volume-states";
 import { COMMAND } from "../../terminal/command-name";
-
-/** Prints `damaged PATH` for each such file of a master's launcher. It cannot report its own program. */
-const ASK_DAMAGE =
-  `if cd ${LAUNCHER_DIRECTORY} 2>/dev/null; then { ` +
-  'sudo find "$PWD"/launcher.js "$PWD"/bin "$PWD"/lib "$PWD"/images/blobs "$PWD"/images/manifests -type f -empty; ' +
-  'sudo bin/damaged-files; } 2>/dev/null | sed "s/^/damaged /"; fi; ';
-
-/** Prints `behind ADDRESS UNIT` for each agent whose confirmations the leader's launcher lacks, or `behind ADDRESS format`. */
-const ASK_BEHIND = 'sed "s/^/behind /" /run/cdktf-mesos/behind 2>/dev/null || true; ';
 
 /** The folders to which a node writes. Each may have a disk of its own. */
 const FOLDERS =
@@ -37,11 +30,11 @@ export async function machineRemarks(cluster: DeployedCluster, isOutage = false)
   if (cluster.name === undefined) return [];
   const names = nodeNames(cluster);
   const { masters, agents, volumes = [] } = cluster;
-  const runs = await onEach(
-    cluster,
-    [...new Set([...masters, ...agents.slice(0, ASKED_AGENTS), ...volumes.map(({ host }) => host)])],
-    ASK_DAMAGE + ASK_BEHIND + ASK,
-  );
+  const hosts = [...masters, ...agents.slice(0, ASKED_AGENTS), ...volumes.map(({ host }) => host)];
+  const [runs, faults] = await Promise.all([
+    onEach(cluster, [...new Set(hosts)], ASK),
+    mastersOf(cluster).each("faults", {}),
+  ]);
   return runs.flatMap((run) => {
     const name = names.get(run.host) ?? run.host;
     if (run.status === SSH_COULD_NOT_CONNECT)
@@ -54,9 +47,7 @@ export async function machineRemarks(cluster: DeployedCluster, isOutage = false)
     return [
       ...diskRemarks(name, run, covered),
       ...unitRemarks(name, run),
-      ...behindRemarks(run),
-      ...formatRemarks(run),
-      ...damageRemarks(name, run),
+      ...faults.filter(({ host }) => host === run.host).flatMap((answer) => faultRemarks(name, answer)),
     ];
   });
 }
@@ -94,11 +85,22 @@ function unitRemarks(name: string, { stdout }: RemoteRun): string[] {
   return [`${name} does not run ${units.join(", ")}; to see why, run: ${log}`];
 }
 
-function behindRemarks({ stdout }: RemoteRun): string[] {
-  const lines = [...stdout.matchAll(/^behind (\S+) (mesos-\S+)$/gm)];
-  const [, address, unit] = lines[0] ?? [];
+function faultRemarks(name: string, { result, error }: Answer<MasterFaults>): string[] {
+  // A launcher cannot report its own program.
+  if (error !== undefined)
+    return error.code === "failed" ? [`${name}: ${error.message.split("\n").at(-1)}`] : [];
+  return [
+    ...behindRemarks(result.behind),
+    ...formatRemarks(result.behind),
+    ...damageRemarks(name, result.damaged),
+  ];
+}
+
+function behindRemarks(behind: readonly Laggard[]): string[] {
+  const silent = behind.filter(({ unit }) => unit !== undefined);
+  const { address, unit } = silent[0] ?? {};
   if (address === undefined) return [];
-  const count = new Set(lines.map(([, one]) => one)).size;
+  const count = new Set(silent.map((one) => one.address)).size;
   const who = count === 1 ? `the agent ${address} does` : `${count} agents, such as ${address}, do`;
   return [
     `${who} not follow changes, and may send connections to replicas that have ended; ` +
@@ -106,8 +108,8 @@ function behindRemarks({ stdout }: RemoteRun): string[] {
   ];
 }
 
-function formatRemarks({ stdout }: RemoteRun): string[] {
-  const addresses = [...stdout.matchAll(/^behind (\S+) format$/gm)].map(([, address]) => address);
+function formatRemarks(behind: readonly Laggard[]): string[] {
+  const addresses = behind.flatMap(({ address, unit }) => (unit === undefined ? address : []));
   if (addresses.length === 0) return [];
   return [
     `agents that have missed the migration get no tasks: ${addresses.join(", ")}; ` +
@@ -115,8 +117,7 @@ function formatRemarks({ stdout }: RemoteRun): string[] {
   ];
 }
 
-function damageRemarks(name: string, { stdout }: RemoteRun): string[] {
-  const [first, ...others] = [...stdout.matchAll(/^damaged (\S+)$/gm)].map(([, path]) => path);
+function damageRemarks(name: string, [first, ...others]: readonly string[]): string[] {
   if (first === undefined) return [];
   const files =
     others.length === 0 ? `a damaged file, ${first}` : `${others.length + 1} damaged files, such as ${first}`;

@@ -4,7 +4,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { HAND_OVER_FOLDER, type HandOver } from "../../../lib/contracts/hand-over-format";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { LAUNCHER_DIRECTORY, launcherScript } from "../../cluster-client/launcher-directory";
+import { mastersOf } from "../../cluster-client/launcher";
 import { onEach, onHost } from "../../cluster-client/ssh/run";
 import { COMMAND } from "../../terminal/command-name";
 import { print, progress } from "../../terminal/print";
@@ -48,7 +48,7 @@ export async function saveRecords(
   await stop?.();
   if (before?.some(({ job }) => job !== undefined))
     progress("waiting for the jobs that are running, for up to 5 minutes");
-  const last = before && ((await askRecords(cluster, "--last")) ?? before);
+  const last = before && ((await askRecords(cluster, true)) ?? before);
   const earlier = readSaved(savedFile(cluster));
   if (last === undefined) return earlier === undefined ? print(LOST) : undefined;
   const stops = new Map(before?.map(({ name, pausedAt }) => [name, pausedAt]));
@@ -110,13 +110,17 @@ export async function copyRecords(cluster: DeployedCluster): Promise<string[]> {
 }
 
 /** Undefined if no master answers. It includes the records of an earlier replacement that no deploy has used yet. */
-async function askRecords(cluster: DeployedCluster, ...args: string[]): Promise<HandOver[] | undefined> {
-  const command =
-    `sudo sh -c 'cat ${HAND_OVER_FOLDER}/*' 2>/dev/null; ` +
-    `if [ -d ${LAUNCHER_DIRECTORY}/bin ]; then ${launcherScript("hand-over", ...args)}; fi`;
-  const answers = (await onEach(cluster, cluster.masters, command)).filter(({ status }) => status === 0);
-  const lines = answers.flatMap(({ stdout }) => stdout.split("\n").filter((line) => line !== ""));
-  return answers.length === 0 ? undefined : lines.map((line) => JSON.parse(line) as HandOver);
+async function askRecords(cluster: DeployedCluster, isLast?: boolean): Promise<HandOver[] | undefined> {
+  const answers = await mastersOf(cluster).each("hand-over", { isLast });
+  // A new master has no launcher yet.
+  const usable = answers.filter(({ error }) => error === undefined || error.code === "no-launcher");
+  const hosts = usable.map(({ host }) => host);
+  const kept = await onEach(cluster, hosts, `sudo sh -c 'cat ${HAND_OVER_FOLDER}/*' 2>/dev/null; true`);
+  if (kept.every(({ status }) => status !== 0)) return undefined;
+  return usable.flatMap(({ result = [] }, index) => [
+    ...(kept[index]?.stdout.match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line) as HandOver),
+    ...result,
+  ]);
 }
 
 /** Of several records with one name, the last counts. */

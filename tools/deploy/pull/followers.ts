@@ -29,12 +29,12 @@ export function followingJobs(tasks: readonly Job[], pulled: readonly string[]):
  *
  * @param earlier the pins of earlier pulls. If one was interrupted, its followers have not restarted yet
  */
-export function followersOf(
+export async function followersOf(
   cluster: DeployedCluster,
   updated: readonly string[],
   earlier: readonly ListedPin[] = [],
-): Followers {
-  const replicas = updated.length + earlier.length === 0 ? [] : declaredReplicas(cluster);
+): Promise<Followers> {
+  const replicas = updated.length + earlier.length === 0 ? [] : await declaredReplicas(cluster);
   const missed = earlier.flatMap((pin) => missedFollowers(replicas, pin));
   const order = restartOrder(replicas, ...updated, ...missed);
   return { cluster, services: order.filter((name) => !updated.includes(name)) };
@@ -57,7 +57,7 @@ function missedFollowers(replicas: readonly ReplicaStatus[], { name, generation 
 export async function restartFollowers({ cluster, services }: Followers): Promise<void> {
   for (const [index, service] of services.entries()) {
     try {
-      const all = declaredReplicas(cluster);
+      const all = await declaredReplicas(cluster);
       const own = all.filter((one) => one.service === service);
       // The same deploy may have removed it.
       if (own.length > 0 && !(await restartReplicas(cluster, service, own, all)))

@@ -46,7 +46,7 @@ export async function findPulls(
     const jobs = followingJobs([...tasks.services, ...tasks.jobs].filter(isHere), names);
     pulled.replaced.push(...jobs.flatMap(({ version }) => version?.address ?? []));
     const earlier = tagged.flatMap(({ listed }) => (listed?.isPulled ? listed : []));
-    const followers = followersOf(cluster, [...names, ...jobs.map(({ name }) => name)], earlier);
+    const followers = await followersOf(cluster, [...names, ...jobs.map(({ name }) => name)], earlier);
     pulled.notes.push(
       ...followers.services.map(
         (name) => `${name} restarts afterwards, because it restarts with a pulled one`,

@@ -1,13 +1,14 @@
-import { LABELS } from "../../../lib/contracts/definition-format";
 import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import type { ListedPin } from "../../../lib/contracts/pin-format";
-import { CHANGED_HOST_KEY, NO_LEADER } from "../../../lib/contracts/script-lines";
+import { CHANGED_HOST_KEY } from "../../../lib/contracts/script-lines";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { LAUNCHER_DIRECTORY, launcherScript } from "../../cluster-client/launcher-directory";
+import { mastersOf } from "../../cluster-client/launcher";
+import { LAUNCHER_DIRECTORY } from "../../cluster-client/launcher-directory";
+import type { Masters } from "../../cluster-client/launcher/masters";
+import type { LauncherError } from "../../cluster-client/launcher/session";
 import { shownNames } from "../../cluster-client/nodes";
 import type { ReplicaStatus } from "../../cluster-client/replicas";
-import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
-import { parsed } from "../../terraform/parsed";
+import { onHost } from "../../cluster-client/ssh/run";
 import type { Declaration } from "../summary/declarations";
 
 /** The answer of one master. */
@@ -23,31 +24,39 @@ export interface MasterAnswer {
   readonly pins?: readonly ListedPin[];
 }
 
-const SEPARATOR = "--next--";
-
-/** Only a definition with another image than the declared one can have a tag that was rolled back. */
-const COMMAND = [
-  `all=$(${launcherScript("list-declarations")} 2>/dev/null); printf %s "$all"`,
-  `case $all in *${LABELS.declared}*) ${launcherScript("list-pins")} 2>/dev/null ;; esac`,
-  launcherScript("status", "--must-answer"),
-  `[ -d ${LAUNCHER_DIRECTORY} ] || [ -e ${NODE_ENV_PATH} ] || echo blank`,
-].join(`; echo; echo ${SEPARATOR}; `);
-
-/** Asks all masters what they want and what runs, with one login each. It changes nothing there. */
-export async function askWhatRuns(cluster: DeployedCluster): Promise<MasterAnswer[]> {
+/** Asks all masters what they want and what runs, in one session each. It changes nothing there. */
+export function askWhatRuns(cluster: DeployedCluster): Promise<MasterAnswer[]> {
   const names = shownNames(cluster);
-  const runs = await onEach(cluster, cluster.masters, COMMAND);
-  return runs.map((run) => answerOf(names.get(run.host) ?? run.host, run));
+  const ask = async (host: string) => ({
+    name: names.get(host) ?? host,
+    ...(await answerOf(mastersOf(cluster), host).catch((error: LauncherError) => faultOf(cluster, error))),
+  });
+  return Promise.all(cluster.masters.map(ask));
 }
 
-function answerOf(name: string, { status, stdout, stderr }: RemoteRun): MasterAnswer {
-  const error = stderr.split("\n").at(-1);
-  if (status !== 0)
-    return { name, fault: stderr.includes(CHANGED_HOST_KEY) ? "changed-host-key" : "unreachable", error };
-  const [declarations, pins, listed, rest = ""] = stdout.split(`\n${SEPARATOR}\n`);
-  const replicas = parsed<ReplicaStatus[]>(listed);
-  if (replicas !== undefined)
-    return { name, replicas, declarations: parsed(declarations), pins: parsed(pins) };
-  if (rest.includes("blank")) return { name, fault: "blank" };
-  return { name, fault: stderr.includes(NO_LEADER) ? "no-leader" : "no-launcher", error };
+async function answerOf({ on }: Masters, host: string): Promise<Omit<MasterAnswer, "name">> {
+  const [replicas, declarations] = await Promise.all([
+    on(host, "status", { mustAnswer: true }),
+    on(host, "declarations", {}).catch(() => undefined),
+  ]);
+  // Only a definition with another image than the declared one can have a tag that was rolled back.
+  const hasOtherImage = declarations?.some(({ image, spec }) => image !== spec?.image);
+  const pins = hasOtherImage ? await on(host, "pins", {}).catch(() => undefined) : undefined;
+  return { replicas, declarations, pins };
+}
+
+async function faultOf(
+  cluster: DeployedCluster,
+  { host, code, message, isMissed }: LauncherError,
+): Promise<Omit<MasterAnswer, "name">> {
+  const error = message.split("\n").at(-1);
+  if (isMissed)
+    return { fault: message.includes(CHANGED_HOST_KEY) ? "changed-host-key" : "unreachable", error };
+  if (code === "no-leader") return { fault: code, error };
+  const { stdout } = await onHost(
+    cluster,
+    host,
+    `[ -d ${LAUNCHER_DIRECTORY} ] || [ -e ${NODE_ENV_PATH} ] || echo blank`,
+  );
+  return stdout.includes("blank") ? { fault: "blank" } : { fault: "no-launcher", error };
 }

@@ -1,6 +1,5 @@
 /** The services and jobs that the masters have. The state knows nothing of rollbacks and of other stacks. */
 import type { Declaration } from "../../../lib/contracts/declaration-format";
-import { parsed } from "../../terraform/parsed";
 
 export type { Declaration };
 
@@ -13,12 +12,12 @@ export type Answers = ReadonlyMap<string | undefined, Declarations | undefined>;
 /**
  * Combines the answers of all masters. One that is new, or has missed a deploy, knows less, so the newest declaration counts.
  *
- * @param texts undefined for a master that did not answer
+ * @param answers undefined for a master that did not answer
  * @returns undefined unless at least half of them have answered
  */
-export function agreed(texts: readonly (string | undefined)[]): Declarations | undefined {
-  const lists = texts.map((text) => parsed<Declaration[]>(text)).filter((list) => Array.isArray(list));
-  if (lists.length === 0 || 2 * lists.length < texts.length) return undefined;
+export function agreed(answers: readonly (readonly Declaration[] | undefined)[]): Declarations | undefined {
+  const lists = answers.filter((list) => list !== undefined);
+  if (lists.length === 0 || 2 * lists.length < answers.length) return undefined;
   const all = lists
     .flat()
     .sort((one, other) => one.generation - other.generation || (one.scale?.at ?? 0) - (other.scale?.at ?? 0));

@@ -1,15 +1,13 @@
 import { clusterOf, type DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { LAUNCHER_DIRECTORY, launcherScript } from "../../cluster-client/launcher-directory";
+import { mastersOf } from "../../cluster-client/launcher";
+import type { LauncherError } from "../../cluster-client/launcher/session";
 import { type ClusterOutput, ownOutputs } from "../../cluster-client/outputs/cluster-outputs";
 import { withKeyAgents } from "../../cluster-client/ssh/key-agent";
-import { onEach } from "../../cluster-client/ssh/run";
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import type { PlannedStack } from "../../terraform/stack-runner";
 import { type Change, changesOf, uploadsAmendments, stopsTasks, triggersOf } from "./changes";
 import { agreed, type Answers, type Declarations } from "./declarations";
 import { changedTriggers, stoppedBy } from "./tasks";
-
-const COMMAND = `if [ -d ${LAUNCHER_DIRECTORY} ]; then ${launcherScript("list-declarations")}; else echo '[]'; fi`;
 
 /** Asks the masters of each cluster on which a plan changes services or jobs. It changes nothing there, and never fails. */
 export async function askMasters(planned: PlannedStack, ask = askCluster): Promise<Answers> {
@@ -30,8 +28,10 @@ export async function askCluster(output: ClusterOutput, folder: string): Promise
 
 /** The services and jobs of a cluster; undefined unless at least half of its masters answer. */
 export async function declarationsOn(cluster: DeployedCluster): Promise<Declarations | undefined> {
-  const runs = await onEach(cluster, cluster.masters, COMMAND);
-  return agreed(runs.map(({ status, stdout }) => (status === 0 ? stdout : undefined)));
+  const answers = await mastersOf(cluster).each("declarations", {});
+  // A cluster without tasks has no launcher.
+  const isEmpty = (error?: LauncherError) => error?.code === "no-launcher" && cluster.migration !== "due";
+  return agreed(answers.map(({ result, error }) => (isEmpty(error) ? [] : result)));
 }
 
 /** The clusters as the last deploy has left them. One that a stack imports for the first time may have tasks of other stacks. */

@@ -5,6 +5,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { SEAL, tagsOfNext } from "../../../../lib/contracts/backup-format";
 import { eventually, type Run, type Running, Sandbox, shipped } from "../../../rootfs/sandbox";
+import { apiScript } from "../../../support/fake-launcher";
 import { createQuickRepository, PASSWORD } from "../../../support/quick-repository";
 import { Moments } from "./moments";
 
@@ -16,7 +17,7 @@ const LAUNCHER = "opt/cdktf-mesos/launcher";
  * outlives its client.
  */
 const SSH = `line=\${*: -1}
-[[ $line =~ volume-data[^a-z]+([a-z-]+) || $line =~ ([a-z]+-service|job-status) ]]; echo "\${BASH_REMATCH[1]:-other}" >>~/steps
+[[ $line =~ volume-data[^a-z]+([a-z-]+) || $line =~ (wait-service) ]]; echo "\${BASH_REMATCH[1]:-other}" >>~/steps
 for place in /etc /opt /var/lib; do line=\${line//$place\\/cdktf-mesos/$HOME$place/cdktf-mesos}; done
 exec perl -e '$| = 1; open REMOTE, "-|", @ARGV;
   while ($size = sysread REMOTE, $_, 1 << 16) {
@@ -64,22 +65,22 @@ export class Site extends Sandbox {
       `mesos_get() { [[ -e ~/stopped-postgres ]] || echo '${JSON.stringify({ frameworks: [{ executors }] })}'; }`,
     );
     this.write("etc/cdktf-mesos/node.env", 'CLUSTER_NAME="home"\n');
-    this.launcherScript(
-      "status",
-      `echo '[{"service": "postgres", "task": "p", "volumes": [{"name": "db"}]}]'`,
-    );
-    this.launcherScript("pause-service", ": >~/stopped-$1");
-    this.launcherScript("resume-service", "rm -f ~/stopped-$1");
-    this.launcherScript("job-status", `echo '[{"job": "import", "volumes": [{"name": "db"}]}]'`);
-    this.launcherScript("is-leading", "true");
-    this.write(`${LAUNCHER}/jobs/import.job`, "");
+    this.launcherScript("pause", ": >~/stopped-$1");
+    this.launcherScript("resume", "rm -f ~/stopped-$1");
+    this.launcherScript("jobs", `echo '[{"job": "import", "volumes": [{"name": "db"}]}]'`);
     this.launcherScript("wait-service", "true");
     const variables = Object.entries({ RESTIC_REPOSITORY: this.repository, RESTIC_PASSWORD: PASSWORD });
     const command = {
       arguments: ["/bin/back-up-volume", this.folder, "volume-db", "nightly"],
       environment: { variables: variables.map(([name, value]) => ({ name, value })) },
     };
-    this.write(`${LAUNCHER}/jobs/nightly.json`, `${JSON.stringify({ command })}\n`);
+    this.launcherScript(
+      "api",
+      apiScript(`
+      status*) echo '[{"service": "postgres", "task": "p", "volumes": [{"name": "db"}]}]' ;;
+      backup-jobs*) echo '${JSON.stringify([command])}' ;;
+      pause* | resume* | jobs*) echo "$request" >>~/steps; ~/${LAUNCHER}/bin/$request "$name" ;;`),
+    );
     this.write("home/db/filled", "");
     this.write("steps", "");
     this.write("command", 'cd; exec "$@"');
@@ -89,7 +90,7 @@ export class Site extends Sandbox {
     this.write(path, `#!/bin/bash\n${body}\n`, 0o755);
   }
 
-  /** Replaces a script of the launcher. */
+  /** Replaces a script of the launcher, or one that answers a request. */
   public launcherScript(name: string, body: string): void {
     this.program(`${LAUNCHER}/bin/${name}`, body);
   }

@@ -77,7 +77,7 @@ describe("a backup of an earlier release that is cut off", () => {
 it("refuses a second restore while the first waits for the service", async () => {
   site.storeUnsealed();
   site.fill("present");
-  site.launcherScript("pause-service", ": >~/stopped-$1; until [[ -e ~/go ]]; do sleep 0.05; done");
+  site.launcherScript("pause", ": >~/stopped-$1; until [[ -e ~/go ]]; do sleep 0.05; done");
   const first = site.type("restore db");
   await eventually(() => site.has("stopped-import"));
 
@@ -100,7 +100,10 @@ it("refuses a second restore while the first waits for the service", async () =>
 
 it("fails if it cannot find out which jobs to start again", async () => {
   site.storeUnsealed();
-  site.launcherScript("is-leading", "[[ ! -e ~/stopped-import ]] || kill -9 $PPID");
+  site.launcherScript(
+    "jobs",
+    `[[ ! -e ~/stopped-import ]] && echo '[{"job": "import", "volumes": [{"name": "db"}]}]'`,
+  );
 
   const { code, stderr } = await site.type("restore db").ended;
 
@@ -202,7 +205,7 @@ it.each([
 ])("starts the services that a killed %s has left stopped", async (line, content) => {
   site.storeUnsealed();
   site.lose();
-  site.launcherScript("resume-service", "if mkdir ~/tried; then sleep 1; else rm ~/stopped-$1; fi");
+  site.launcherScript("resume", "if mkdir ~/tried; then sleep 1; else rm ~/stopped-$1; fi");
   const { pid, ended } = site.type(line);
   await eventually(() => site.has("tried"));
   process.kill(pid, "SIGKILL");

@@ -1,9 +1,12 @@
 import { Readable } from "node:stream";
 import type { DeployedCluster } from "../../../../tools/cluster-client/deployed-cluster";
-import { onMaster } from "../../../../tools/cluster-client/ssh/run";
+import { LauncherError } from "../../../../tools/cluster-client/launcher/session";
+import { onHost } from "../../../../tools/cluster-client/ssh/run";
 import { outputOf } from "../../../../tools/cluster-client/ssh/stream";
 import { askWorkloads, type Workloads } from "../../../../tools/commands/change-passwords/pause";
+import { answerRequests } from "../../../support/fake-launcher";
 
+jest.mock("../../../../tools/cluster-client/launcher/sessions");
 jest.mock("../../../../tools/cluster-client/ssh/run");
 jest.mock("../../../../tools/cluster-client/ssh/stream");
 
@@ -15,22 +18,18 @@ function ask(
   masters: Record<string, string[] | undefined>,
   { noted = "", mesosAnswers = true, stopped = false } = {},
 ): Promise<Workloads> {
-  const answer = (names: string[] | undefined, command: string): string => {
-    if (command.startsWith("sudo ls")) return names ? "status\nlist-declarations\n" : "";
-    if (names === undefined || (command.includes("--must-answer") && !mesosAnswers))
-      throw new Error("failed");
-    if (command.includes("list-declarations"))
-      return JSON.stringify(names.map((name) => ({ name, isJob: name === "backup", isPaused: stopped })));
+  answerRequests((request, { mustAnswer }, host) => {
+    const names = masters[host];
+    if (names === undefined) throw new LauncherError(host, "no-launcher", "");
+    if (mustAnswer && !mesosAnswers) throw new LauncherError(host, "no-leader", "");
+    if (request === "declarations")
+      return names.map((name) => ({ name, isJob: name === "backup", isPaused: stopped }));
     const unit = stopped ? "inactive" : "active";
-    const services = names.filter((name) => name !== "backup");
-    return JSON.stringify(services.map((service) => ({ service, unit, state: "", mesos: [] })));
-  };
-  jest.mocked(onMaster).mockImplementation(({ masters: [host = ""] }, command) => ({
-    host,
-    status: 0,
-    stdout: answer(masters[host], command),
-    stderr: "",
-  }));
+    return names
+      .filter((name) => name !== "backup")
+      .map((service) => ({ service, unit, state: "", mesos: [] }));
+  });
+  jest.mocked(onHost).mockResolvedValue({ host: "", status: 127, stdout: "", stderr: "" });
   jest.mocked(outputOf).mockImplementation(async function* () {
     yield* Readable.from([Buffer.from(noted)]);
   });

@@ -99,7 +99,9 @@ async function play(
   };
   jest
     .mocked(pause.installedReplicas)
-    .mockImplementation(({ masters }) => [masters[0] === lacking ? down : { ...down, unit: "inactive" }]);
+    .mockImplementation(async ({ masters }) => [
+      { ...down, unit: masters[0] === lacking ? "active" : "inactive" },
+    ]);
   await changePasswords(options).catch(({ message }: Error) => done.push(`error: ${message}`));
   return done.join(" ");
 }

@@ -1,13 +1,16 @@
 import type { DeployedCluster } from "../../../../tools/cluster-client/deployed-cluster";
-import { onMaster } from "../../../../tools/cluster-client/ssh/run";
 import { endsOf } from "../../../../tools/commands/cp/places";
 import { remotesOf } from "../../../../tools/commands/cp/remotes";
+import { answerRequests } from "../../../support/fake-launcher";
 
-jest.mock("../../../../tools/cluster-client/ssh/run");
+jest.mock("../../../../tools/cluster-client/launcher/sessions");
 jest.mock("../../../../tools/terminal/print");
 jest.mock("../../../../tools/deploy/summary/masters", () => ({ declarationsOn: () => undefined }));
 
-const CLUSTER = { volumes: [{ name: "notes-data", host: "a1", folder: "/v" }] } as unknown as DeployedCluster;
+const CLUSTER = {
+  masters: ["m1"],
+  volumes: [{ name: "notes-data", host: "a1", folder: "/v" }],
+} as unknown as DeployedCluster;
 const MOUNT = { name: "notes-data", path: "/data", subPath: "volumes/rows" };
 const REPLICA = { task: "db-1-20260101000000", service: "db", mesos: [], volumes: [MOUNT] };
 
@@ -16,14 +19,14 @@ const remotes = (source: string, target = ".", volume = false) =>
 const inFolder = (subPath: string) => [{ host: "a1", place: { folder: "/v", mount: { subPath } } }];
 
 function failAt(words: string): void {
-  jest.mocked(onMaster).mockImplementation((_, command) => {
-    if (command.includes(words)) throw new Error("no answer");
-    return { host: "m1", status: 0, stdout: JSON.stringify([REPLICA]), stderr: "" };
+  answerRequests((request, params) => {
+    if (`${request} ${Object.keys(params)}`.includes(words)) throw new Error("no answer");
+    return [REPLICA];
   });
 }
 
 it("cp finds volumes by all their names without Mesos", async () => {
-  failAt("--must-answer");
+  failAt("mustAnswer");
 
   expect(await remotes("notes-data:/")).toMatchObject(inFolder(""));
   expect(await remotes("rows:/")).toMatchObject(inFolder("volumes/rows"));

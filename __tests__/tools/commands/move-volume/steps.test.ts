@@ -49,7 +49,7 @@ async function play(way: Move["way"], failing = "", options: MoveOptions = {}): 
   jest.mocked(movesOf).mockReturnValue([{ from, to: "new", way } as Move]);
   const answer = { host: "old", stdout: "db ok 1 1 failed 1700000000\n", stderr: "" };
   jest.mocked(onEach).mockResolvedValue([{ ...answer, status: failing === "login" ? 255 : 0 }]);
-  jest.mocked(usersOf).mockReturnValue(["db"]);
+  jest.mocked(usersOf).mockResolvedValue(["db"]);
   jest.mocked(stopUsers).mockImplementation(step("stop"));
   jest.mocked(startUsers).mockImplementation(step("start"));
   jest.mocked(makeSnapshot).mockImplementation(() => {

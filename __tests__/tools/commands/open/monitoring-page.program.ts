@@ -4,6 +4,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 
 import { FORMAT } from "../../../../lib/contracts/format";
+import { servesApi } from "../../../support/fake-launcher";
 import { BEGINS } from "../../../support/login-shells";
 import { temporaryDirectory } from "../../simulation/rehearsal/support";
 
@@ -36,10 +37,13 @@ function openMonitoring(services: Readonly<Record<string, string>>, ...args: str
     .filter((service) => services[service] === "TASK_RUNNING")
     .map((service) => `if [[ $* == *' ${service}.mesos'*/-/healthy* ]]; then echo '200 b2s='; fi\n`);
   // No master answers if there is a standby.
-  const master = "monitoring-standby" in services ? "exit 255" : `echo '${JSON.stringify(replicas)}'`;
+  const master =
+    "monitoring-standby" in services
+      ? "[[ $* != */bin/api* ]] || exit 255\n"
+      : servesApi(`status*) echo '${JSON.stringify(replicas)}' ;;`);
   program(
     "ssh",
-    `${BEGINS}\nif [[ $* == */bin/status* ]]; then ${master}; fi\nif [[ $* == *'bash -s'* ]]; then cat >/dev/null; fi\n${answers.join("")}` +
+    `${BEGINS}\n${master}if [[ $* == *'bash -s'* ]]; then cat >/dev/null; fi\n${answers.join("")}` +
       'while (($# > 0)); do if [[ $1 == -L ]]; then echo "forwards $2"; fi; shift; done',
   );
   const { status, stdout, stderr } = spawnSync(process.execPath, [COMMAND, "open", "--monitoring", ...args], {

@@ -5,10 +5,12 @@ import { join } from "node:path";
 import { onEach } from "../../../../tools/cluster-client/ssh/run";
 import { PRIVATE_ADDRESS } from "../../../../tools/cluster-client/nodes";
 import { reboot } from "../../../../tools/commands/renew/reboots";
+import { answerRequests } from "../../../support/fake-launcher";
 import { temporaryDirectory } from "../../simulation/rehearsal/support";
 
 // no connections, and no pauses
 jest.mock("../../../../tools/cluster-client/ssh/run", () => ({ onEach: jest.fn() }));
+jest.mock("../../../../tools/cluster-client/launcher/sessions");
 jest.mock("node:timers/promises", () => ({ setTimeout: jest.fn() }));
 
 const MACHINE = { name: "master-1", host: "master" };
@@ -76,13 +78,12 @@ describe("the reboot of a machine", () => {
         Promise.resolve([{ ...LOST, status: 0, stdout: command === PRIVATE_ADDRESS ? "10.0.1.7\n" : "" }]),
       );
 
+    const answer = jest.fn();
+    answerRequests(answer);
+
     await reboot({ ...CLUSTER, agents: ["203.0.113.7"] }, { name: "agent-1", host: "203.0.113.7" });
 
-    expect(onEach).toHaveBeenCalledWith(
-      expect.anything(),
-      ["master"],
-      expect.stringMatching(/relieve-agent '?10\.0\.1\.7'?$/),
-    );
+    expect(answer).toHaveBeenCalledWith("relieve-agent", { address: "10.0.1.7" }, "master");
   });
 
   it("fails at once if a check has failed for good, and names all that are not ok", async () => {

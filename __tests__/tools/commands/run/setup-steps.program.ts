@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { FORMAT } from "../../../../lib/contracts/format";
+import { servesApi } from "../../../support/fake-launcher";
 import { BEGINS } from "../../../support/login-shells";
 import { temporaryDirectory } from "../../simulation/rehearsal/support";
 
@@ -46,7 +47,8 @@ const replicas = (unit: string, mesos: object[]) =>
   ]);
 
 const SSH = `${BEGINS}
-case $* in
+${servesApi(`resume*shop-db*) echo start >>calls ;;
+  status*) [[ -s calls ]] && echo '${replicas("active", [{ state: "TASK_RUNNING" }])}' || echo '${replicas("inactive", [])}' ;;`)}case $* in
   */usr/bin/perl*) echo enter >>calls; echo output; exit 7 ;;
   *--service*)
     case $(grep -m 1 '^{"service"') in
@@ -55,9 +57,7 @@ case $* in
       *) echo held F 10.0.1.4; cat >/dev/null ;;
     esac ;;
   *NODE_ADDRESS*) echo 10.0.1.4 ;;
-  *resume-service?shop-db*) echo start >>calls ;;
   *wait-service?shop-db*) echo await >>calls; echo waited ;;
-  */bin/status*) [[ -s calls ]] && echo '${replicas("active", [{ state: "TASK_RUNNING" }])}' || echo '${replicas("inactive", [])}' ;;
 esac`;
 
 const { directory, remove } = temporaryDirectory();

@@ -1,8 +1,6 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { LAUNCHER_DIRECTORY } from "../../../../tools/cluster-client/launcher-directory";
+import type { MasterFaults } from "../../../../lib/contracts/requests/reports";
+import { LauncherError } from "../../../../tools/cluster-client/launcher/session";
 import { onEach, type RemoteRun } from "../../../../tools/cluster-client/ssh/run";
 import type { ReplicaStatus } from "../../../../tools/cluster-client/replicas";
 import type { DeployedCluster } from "../../../../tools/cluster-client/deployed-cluster";
@@ -11,7 +9,9 @@ import {
   launcherRemarks,
   machineRemarks,
 } from "../../../../tools/commands/status/machine-problems";
+import { answerRequests } from "../../../support/fake-launcher";
 
+jest.mock("../../../../tools/cluster-client/launcher/sessions");
 jest.mock("../../../../tools/cluster-client/ssh/run");
 
 const CLUSTER = { name: "notes", masters: ["m1", "m2", "m3"], agents: ["a1"] } as unknown as DeployedCluster;
@@ -22,7 +22,11 @@ function df(used: number, folder = "/"): string {
 }
 
 /** All other machines are healthy. */
-function remarks(runs: Record<string, Partial<RemoteRun>>, cluster = CLUSTER): Promise<string[]> {
+function remarks(
+  runs: Record<string, Partial<RemoteRun & MasterFaults>>,
+  cluster = CLUSTER,
+): Promise<string[]> {
+  answerRequests((_request, _params, host) => ({ damaged: [], behind: [], ...runs[host] }));
   jest
     .mocked(onEach)
     .mockImplementation((_, hosts) =>
@@ -65,40 +69,31 @@ describe("the remarks of status on machines", () => {
   });
 
   it("name an agent that the leader's launcher finds behind", async () => {
-    expect(await remarks({ m2: { stdout: "behind 10.0.1.7 mesos-network\n" } })).toEqual([
+    expect(await remarks({ m2: { behind: [{ address: "10.0.1.7", unit: "mesos-network" }] } })).toEqual([
       expect.stringMatching(/^the agent 10.0.1.7 does not follow changes, .* -u mesos-network$/),
     ]);
   });
 
   it("name an agent that has missed the migration, with the fix", async () => {
-    expect(await remarks({ m2: { stdout: "behind 10.0.1.7 format\n" } })).toEqual([
+    expect(await remarks({ m2: { behind: [{ address: "10.0.1.7" }] } })).toEqual([
       expect.stringMatching(/get no tasks: 10.0.1.7; renew them .* switch them off/),
     ]);
   });
 
   it("name the damaged files of each master, with the fix", async () => {
-    expect(
-      await remarks({ m1: { stdout: "damaged /l/a\n" }, m3: { stdout: "damaged /l/b\ndamaged /l/c\n" } }),
-    ).toEqual([
+    expect(await remarks({ m1: { damaged: ["/l/a"] }, m3: { damaged: ["/l/b", "/l/c"] } })).toEqual([
       "master-1 has a damaged file, /l/a; run cdktf-mesos deploy --repair",
       "master-3 has 2 damaged files, such as /l/b; run cdktf-mesos deploy --repair",
     ]);
   });
 
-  it("find the empty programs of a launcher, and the files that it reports", async () => {
-    const root = mkdtempSync(join(tmpdir(), "launcher-"));
-    mkdirSync(join(root, "bin"));
-    writeFileSync(join(root, "launcher.js"), "");
-    writeFileSync(join(root, "bin/damaged-files"), "#!/bin/sh\necho /l/web-1.wanted\n", { mode: 0o755 });
+  it("name a master whose launcher cannot run", async () => {
     await remarks({});
-    const ask = jest
-      .mocked(onEach)
-      .mock.calls[0]?.[2].replace(LAUNCHER_DIRECTORY, root)
-      .split("test -d /run")[0];
-    const stdout = execFileSync("sh", ["-c", `sudo() { "$@"; }; ${ask}`], { encoding: "utf8" });
-    rmSync(root, { recursive: true });
+    answerRequests((_request, _params, host) =>
+      Promise.reject(new LauncherError(host, "failed", "it is damaged")),
+    );
 
-    expect(stdout).toBe(`damaged ${root}/launcher.js\ndamaged /l/web-1.wanted\n`);
+    expect(await machineRemarks({ ...CLUSTER, masters: ["m1"] })).toEqual(["master-1: it is damaged"]);
   });
 
   it("name each full disk once, also if df misses a folder", async () => {

@@ -10,6 +10,7 @@ import { protectionRemarks } from "../../../../tools/commands/status/protection"
 import { scriptCause } from "../../../../tools/deploy/failure/script-cause";
 import { RunningLauncher } from "../../../launcher/daemon/running-launcher";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../../../launcher/support/mesos-state";
+import { servesApi } from "../../../support/fake-launcher";
 import { BEGINS } from "../../../support/login-shells";
 import { temporaryDirectory } from "../../simulation/rehearsal/support";
 
@@ -89,7 +90,7 @@ beforeAll(async () => {
   program("terraform", `echo '${JSON.stringify(OUTPUTS)}'`);
   program(
     "ssh",
-    `${BEGINS}; for one in status events; do if [[ $* == */bin/$one* ]]; then cat ${directory}/$one.out; fi; done`,
+    `${BEGINS}; ${servesApi("status*) jq -c . status.out ;;")} for one in events; do if [[ $* == */bin/$one* ]]; then cat ${directory}/$one.out; fi; done`,
   );
 });
 

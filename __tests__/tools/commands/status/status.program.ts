@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { servesApi } from "../../../support/fake-launcher";
 import { BEGINS } from "../../../support/login-shells";
 import { onTerminal } from "../../../support/on-terminal";
 import { temporaryDirectory } from "../../simulation/rehearsal/support";
@@ -39,7 +40,7 @@ beforeAll(() => {
   const program = (name: string, text: string) =>
     writeFileSync(join(directory, name), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
   program("terraform", `echo '${JSON.stringify(OUTPUTS)}'`);
-  program("ssh", `${BEGINS}; if [[ $* == */bin/status* ]]; then echo '${JSON.stringify(REPLICAS)}'; fi`);
+  program("ssh", `${BEGINS}; ${servesApi(`status*) echo '${JSON.stringify(REPLICAS)}' ;;`)}`);
 });
 
 function run(program: string, args: string[]): { status: number | null; lines: string[] } {
@@ -103,7 +104,7 @@ describe("status of a healthy service", () => {
   const healthy = [{ ...REPLICAS[0], mesos, volumes: [{ name: "rows" }] }];
 
   function answerForVolumes(answer: string): void {
-    const ssh = `case $* in */bin/status*) echo '${JSON.stringify(healthy)}' ;; */bin/volumes*) echo ${answer} ;; esac`;
+    const ssh = `${servesApi(`status*) echo '${JSON.stringify(healthy)}' ;;`)}case $* in */bin/volumes*) echo ${answer} ;; esac`;
     writeFileSync(join(directory, "ssh"), `#!/bin/bash\n${BEGINS}; ${ssh}\n`);
   }
 

@@ -108,14 +108,11 @@ class Story {
     if (!rollsBack && (task.isJob || world.random.chance(0.9))) return [];
     if (rollsBack) {
       this.rollbacks.set(name, `site:${folderTag(++program.count)}`);
-      await provisioners.onAll("set-image", [
-        name,
-        `${this.rollbacks.get(name)}`,
-        await provisioners.nextGeneration(name),
-      ]);
+      const generation = Number(await provisioners.nextGeneration(name));
+      await this.provisioners.askAll("set-image", { name, image: `${this.rollbacks.get(name)}`, generation });
     } else {
       this.stopped.add(name);
-      await provisioners.onAll("pause-service", [name]);
+      await this.provisioners.askAll("pause", { name });
     }
     await this.quiet();
     return [`${rollsBack ? "rollback" : "stop"} by hand`];
@@ -168,9 +165,9 @@ class Story {
 
   private async summary(plan: TestPlan): Promise<Summary> {
     if (clustersToAsk({ name: "", folder: "", lines: [], ...plan }).length === 0) return summaryOf(plan);
-    const texts = (await this.provisioners.onAll("list-declarations", [])).map(({ stdout }) => stdout);
-    if (texts.join().includes(btoa(PASSWORD))) this.world.fail("the masters have printed a secret");
-    return summaryOf({ ...plan, answers: new Map([["demo", agreed(texts)]]) });
+    const lists = (await this.provisioners.askAll("declarations", {})).map(({ result }) => result);
+    if (JSON.stringify(lists).includes(btoa(PASSWORD))) this.world.fail("the masters have printed a secret");
+    return summaryOf({ ...plan, answers: new Map([["demo", agreed(lists)]]) });
   }
 
   private snapshot(): Snapshot {

@@ -1,6 +1,7 @@
 /** Carries out the provisioners of a stack on simulated machines. It calls the launcher's commands as the scripts of the same names do. */
 import { stepIn } from "../../../../lib/contracts/step-format";
 import type { StepInputs } from "../../../../lib/contracts/step-inputs";
+import type { ParamsOf, RequestName } from "../../../../lib/contracts/requests";
 import type { Block } from "../../../../tools/stacks/template";
 import type { LauncherMachine, Outcome } from "../../../launcher/simulation/launcher-machine";
 import type { Cluster } from "../../../launcher/simulation/mesos/cluster";
@@ -43,6 +44,10 @@ export class Provisioners {
 
   public onAll(command: string, args: readonly string[], input?: string): Promise<Outcome[]> {
     return Promise.all(this.masters.map((master) => master.run(command, args, input)));
+  }
+
+  public askAll<Name extends RequestName>(request: Name, params: ParamsOf<Name>) {
+    return Promise.all(this.masters.map((master) => master.request(request, params)));
   }
 
   public async nextGeneration(name: string): Promise<string> {

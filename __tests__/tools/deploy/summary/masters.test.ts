@@ -116,7 +116,7 @@ describe("no plan shows", () => {
     const master = await TestMaster.with(secret("1"), { variables: { a: ["hunter2", ""] } });
     expect([...master.files.texts.values()].join()).toContain(btoa("hunter2"));
     master.serve("web", { routes: [{ login: "of-hunter2", pem: "PRIVATE hunter2" }] });
-    expect((await master.command("list-declarations")).stdout).not.toMatch(
+    expect(JSON.stringify((await master.request("declarations", {})).result)).not.toMatch(
       new RegExp(`hunter2|${btoa("hunter2")}`),
     );
     expect(await text(secret("1"), secret("2"), {}, master)).toBe(
@@ -178,7 +178,7 @@ test("after a failed update, the plan compares with the version to which the mas
 test("a plan says that it undoes the rollback of a service or a job", async () => {
   const rolledBack = async (template: Template, name: string) => {
     const master = await TestMaster.with(template);
-    await master.command("set-image", name, GOOD, "20260201000000");
+    await master.request("set-image", { name, image: GOOD, generation: 20260201000000 });
     return master;
   };
   const [service, nightly] = [web({ image: BAD }), job({ image: BAD })];
@@ -202,7 +202,7 @@ test("a plan says that it undoes the rollback of a service or a job", async () =
 
 test("a plan says that it starts a service that was stopped by hand, or that the masters have lost", async () => {
   const [master, repair] = [await TestMaster.with(WEB), web({}, { repair: "1" })];
-  await master.command("pause-service", "web");
+  await master.request("pause", { name: "web" });
   expect(await services(WEB, repair, {}, master)).toEqual([
     "start web: it is stopped, and this deploy starts it again",
   ]);
@@ -335,10 +335,10 @@ test("--no-start names the changes of a stopped service", async () => {
 });
 
 test("the newest declaration counts, if at least half of the masters answer", () => {
-  const answer = (generation: number) => JSON.stringify([{ name: "web", generation }]);
-  expect(agreed([answer(2), answer(1), "[]"])?.get("web")?.generation).toBe(2);
-  expect(agreed([answer(1), undefined, "[]"])?.size).toBe(1);
-  expect([agreed(["[]", undefined, "{"]), agreed([])]).toEqual([undefined, undefined]);
+  const answer = (generation: number) => [{ name: "web", generation, isPaused: false }];
+  expect(agreed([answer(2), answer(1), []])?.get("web")?.generation).toBe(2);
+  expect(agreed([answer(1), undefined, []])?.size).toBe(1);
+  expect([agreed([[], undefined, undefined]), agreed([])]).toEqual([undefined, undefined]);
 });
 
 test("a plan says which information is missing if no master answers", () => {

@@ -36,7 +36,7 @@ async function withThree(props: Props) {
       declared: autoscaling.maxReplicas,
       policy: serviceSpec(testTask(props)).autoscaling,
     });
-  await master.command("scale-services", "1800000000", "web=3");
+  await master.request("scale", { numbers: { web: 3 }, time: 1800000000 });
   return { template, answers: await master.answers() };
 }
 

@@ -50,6 +50,6 @@ export class TestMaster extends TestHost {
   }
 
   public async answers(): Promise<Answers> {
-    return new Map([["demo", agreed([(await this.command("list-declarations")).stdout])]]);
+    return new Map([["demo", agreed([(await this.request("declarations", {})).result])]]);
   }
 }
