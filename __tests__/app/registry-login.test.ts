@@ -32,6 +32,10 @@ describe.each([
     const resources = JSON.stringify(stacks[0]?.resource);
     expect(resources).toContain("base64encode(var.registry_auth)");
     expect(resources).toContain("second-login");
+    expect(stacks.map((stack) => JSON.stringify(stack).includes("registry_auth is empty"))).toEqual([
+      true,
+      false,
+    ]);
   });
 
   it("change nothing without registryAuthVersion", () => {

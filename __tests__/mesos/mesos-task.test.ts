@@ -540,7 +540,9 @@ describe("MesosTask with secrets", () => {
   }
 
   it("uploads them separately to every launcher, before the definition", () => {
-    const files = secret().provisioner.flatMap(({ file }: Block) => file ?? []);
+    const files = secret().provisioner.flatMap(({ file }: Block) =>
+      file?.destination.endsWith(".secrets") ? file : [],
+    );
 
     expect(
       files.map(({ connection, content, destination }: Block) => [connection.host, destination, content]),
@@ -553,11 +555,14 @@ describe("MesosTask with secrets", () => {
     expect(JSON.stringify(secret().provisioner.at(-1))).not.toContain("var.password");
   });
 
-  it("has a trigger for their version, but not for their values", () => {
+  it("has triggers for their version and their hash, but not for their values", () => {
     const triggers = (version?: string) => secret({ secretsVersion: version }).triggers;
 
     expect(JSON.stringify(triggers())).not.toContain("password");
-    expect(Object.keys(triggers())).toEqual(Object.keys(reconcile().triggers));
+    expect(Object.keys(triggers())).toEqual([
+      ...Object.keys(reconcile().triggers),
+      "spec.terraformSecretsHash",
+    ]);
     expect(triggers("2").spec).not.toBe(triggers("1").spec);
     expect(definitionsOf(secret({ secretsVersion: "7" }))).toContain(
       '{"key":"cdktf-mesos:secrets","value":"7"}',

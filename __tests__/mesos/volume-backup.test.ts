@@ -13,6 +13,7 @@ import {
 import type { TaskInfo } from "../../lib/contracts/definition-format";
 import { definitionsOf } from "../support/connecting";
 import { importedCluster, testApp } from "../support/stacks";
+import { withoutSecretHashes } from "../support/template";
 
 interface Resource {
   readonly depends_on: string[];
@@ -40,8 +41,11 @@ function declared() {
       ...props,
     });
   const resources = () =>
-    (JSON.parse(Testing.synth(stack).replace(/_[0-9A-F]{8}\b/g, "")) as { resource: Record<string, unknown> })
-      .resource.null_resource as Record<string, Resource>;
+    (
+      JSON.parse(withoutSecretHashes(Testing.synth(stack)).replace(/_[0-9A-F]{8}\b/g, "")) as {
+        resource: Record<string, unknown>;
+      }
+    ).resource.null_resource as Record<string, Resource>;
   return { stack, cluster, password, backUp, resources };
 }
 

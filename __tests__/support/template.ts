@@ -31,7 +31,7 @@ export function configurationOf(stack: TerraformStack): Block {
 }
 
 function withLocals(text: string): Block {
-  const { locals = {}, ...configuration } = JSON.parse(text);
+  const { locals = {}, ...configuration } = JSON.parse(withoutSecretHashes(text));
   const value = (name?: string) => (name === undefined ? undefined : locals[name]);
   return JSON.parse(JSON.stringify(configuration), (key, found) => {
     if (key === "depends_on") return withoutKeyCheck(found);
@@ -39,6 +39,14 @@ function withLocals(text: string): Block {
     const [, name, hidden] = /^\$\{(?:sensitive\()?(?:local\.([\w-]+)|"([^"]*)")\)?\}$/.exec(found) ?? [];
     return value(name) ?? hidden ?? found;
   });
+}
+
+/** A configuration with `hash` for each hash of secrets, which only Terraform can compute. */
+export function withoutSecretHashes(text: string): string {
+  const hash = String.raw`local\.\w*(?:Secrets|Logins|DnsKeys)Hash\w*`;
+  return text
+    .replace(new RegExp(String.raw`\$\{jsonencode\(${hash}\)\}`, "g"), '\\"hash\\"')
+    .replace(new RegExp(String.raw`\$\{${hash}\}`, "g"), "hash");
 }
 
 function withoutKeyCheck(dependencies: string[]): string[] | undefined {

@@ -24,7 +24,6 @@ const database = new MesosTask(stack, "Database", {
   memoryMiB: 512,
   ports: [5432],
   secrets: { POSTGRES_PASSWORD: password },
-  secretsVersion: "1",
   healthCheck: HealthCheck.tcp(5432),
   volumes: [{ volume: cluster.addVolume("notes-data", { sizeGiB: 20 }), path: "/var/lib/postgresql/data" }],
 });
@@ -37,7 +36,6 @@ new MesosTask(stack, "Web", {
   routes: [{ host: "notes.example.com", port: 3000, healthPath: "/health" }],
   environment: { PORT: "3000", DATABASE_HOST: database.hostName },
   secrets: { DATABASE_PASSWORD: password },
-  secretsVersion: "1",
   links: [database.link({ startAfter: true })],
 });
 

@@ -69,7 +69,7 @@ export class HostsStack extends TerraformStack {
     const live = readSettingsRecord(state.selectedFile(this));
     const record = recordSettings(this, settings, live);
     keepClusterData(record, settings, [hostsKey(true)], live);
-    checkPrivateKeyFirst(this, variables.privateKeyFile, record);
+    checkPrivateKeyFirst(this, variables, record);
   }
 
   #createWeave(settings: Settings): WeaveNetwork | undefined {

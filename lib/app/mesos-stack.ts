@@ -90,7 +90,7 @@ export class MesosStack extends TerraformStack {
     keepClusterData(record, settings, [groupsKey(this, groups), hostsKey(false)], live);
     keepRegion(record);
     keepSshUser(record, settings.machineSystem);
-    refuseSecondCluster(this, settings, checkPrivateKeyFirst(this, variables.privateKeyFile, record));
+    refuseSecondCluster(this, settings, checkPrivateKeyFirst(this, variables, record));
   }
 
   #createNetwork({ clusterName, clusterZones, flowLogDays }: Settings): INetwork {

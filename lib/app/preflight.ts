@@ -11,11 +11,12 @@ import { withMetadata } from "../private/with-metadata";
  * and the kind of key. `MesosCluster` makes the same check for itself and its network, but not for other resources of the
  * stack. Call this last in the constructor of a stack.
  *
+ * @param variables an empty `registry_auth` among them stops the plan, because the agents would lose their logins
  * @param settingsCheck resource that comes before this check, so that a plan of any resource includes it
  */
 export function checkPrivateKeyFirst(
   stack: TerraformStack,
-  privateKeyFile: string,
+  { privateKeyFile, registryAuth }: { readonly privateKeyFile: string; readonly registryAuth?: string },
   settingsCheck: TerraformResource,
 ): TerraformData {
   const check = new TerraformData(stack, "Preflight", {
@@ -23,6 +24,14 @@ export function checkPrivateKeyFirst(
     dependsOn: [settingsCheck],
     provisioners: [localStep(stack, "check-private-key", { file: privateKeyFile })],
   });
+  if (registryAuth !== undefined)
+    check.addOverride("lifecycle.precondition", [
+      {
+        condition: '${var.registry_auth != ""}',
+        error_message:
+          "The variable registry_auth is empty. Set TF_VAR_registry_auth, or remove the setting registryAuthVersion to pull without a login.",
+      },
+    ]);
   waitFor(
     check,
     stack.node.children.filter((child) => child !== settingsCheck),

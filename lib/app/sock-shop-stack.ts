@@ -70,7 +70,11 @@ export class SockShopStack extends TerraformStack {
     const deployed = `data.terraform_remote_state.${mesos.friendlyUniqueId}.outputs.${CLUSTER_OUTPUT}`;
     const record = keepWorkspace(compareWithCluster(this, settings, deployed), state.workspaceOf("mesos"));
     keepShopData(record, settings, readSettingsRecord(state.selectedFile(this)));
-    checkPrivateKeyFirst(this, variables.privateKeyFile, requireMonitoring(record, settings, deployed));
+    checkPrivateKeyFirst(
+      this,
+      { privateKeyFile: variables.privateKeyFile },
+      requireMonitoring(record, settings, deployed),
+    );
   }
 
   #addShop(cluster: IMesosCluster, settings: Settings, variables: Variables): void {

@@ -23,8 +23,9 @@ export interface TaskVersion {
   readonly environment?: Readonly<Record<string, string>>;
   readonly secrets?: Readonly<Record<string, SecretSource>>;
   readonly secretsVersion?: string;
-  /** A short, slow hash of the values of the secrets that a deploy uploads. */
+  /** Short, slow hashes of the values that a deploy uploads: of those that the synth has read, and of those that Terraform knows. */
   readonly secretsHash?: string;
+  readonly terraformSecretsHash?: string;
   readonly labels?: Readonly<Record<string, string>>;
 
   readonly cpus: number;

@@ -22,7 +22,7 @@ export interface MonitoringOptions {
    */
   readonly route?: TaskRoute;
   /**
-   * Version of the secrets in `alerts` and `route`, any text. Change it when one of them changes.
+   * Version of the secrets in `alerts` and `route`, any text. Change it when one that AWS keeps changes.
    *
    * @default - none
    */

@@ -289,10 +289,13 @@ const OTHERS = {
     description: "Host name at which the monitoring page is published",
   },
   monitoringGiB: { kind: wholeNumber(1, 16384), description: "Size of the volume of Prometheus" },
-  monitoringSecretsVersion: { kind: TEXT, description: "Changes when a secret of the monitoring does" },
+  monitoringSecretsVersion: {
+    kind: TEXT,
+    description: "Change it to restart the monitoring's tasks with the secrets that AWS keeps",
+  },
   registryAuthVersion: {
     kind: TEXT,
-    description: "Gives agents the logins in the variable registry_auth; changes when these do",
+    description: "Gives agents the logins in the variable registry_auth",
   },
   artifacts: { kind: SOURCES, description: "Sources from which machines download their programs" },
   artifactMirror: { kind: TEXT, description: "Mirror for these downloads" },

@@ -6,7 +6,7 @@ import { defaultOf, SETTING_NAMES, type SettingName, type SettingValues } from "
 export interface Settings extends SettingValues, MonitoringSettings {
   /** Settings that cdktf.json or the environment sets. The others have defaults, which must not replace deployed values. */
   readonly given?: readonly SettingName[];
-  /** Any text, which changes when the variable `registry_auth` does. Without it, there is no such variable. */
+  /** Any text. Without it, there is no variable `registry_auth`. */
   readonly registryAuthVersion?: string;
   /** Whether the cluster is on hosts of the user, and not on AWS. */
   readonly onOwnHosts?: boolean;

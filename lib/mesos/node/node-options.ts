@@ -43,8 +43,8 @@ export interface NodeOptions {
    */
   readonly registryAuth?: string;
   /**
-   * Version of the credentials in `registryAuth`, at most 255 printable ASCII characters. Change it to give agents the current ones,
-   * which the next pull of an image uses. No task restarts.
+   * Version of the credentials in `registryAuth`, at most 255 printable ASCII characters. A deploy notices new ones by itself,
+   * unless they come from an ephemeral resource. Change this to send those. No task restarts.
    *
    * @default - none
    */

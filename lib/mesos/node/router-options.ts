@@ -52,7 +52,7 @@ export interface RouterOptions {
    */
   readonly dnsEnvironment?: Record<string, string>;
   /**
-   * Version of `dnsEnvironment`, at most 64 letters, digits and ._-. Change it to give the masters the current values.
+   * Version of `dnsEnvironment`, at most 64 letters, digits and ._-. Change it to send the current values of ephemeral resources.
    *
    * @default - none
    */

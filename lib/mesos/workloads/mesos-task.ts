@@ -16,6 +16,7 @@ import {
 } from "./deployment/installation";
 import { launcherTriggers } from "./deployment/launcher-access";
 import { withMounts } from "./task-definitions/mount-info";
+import { withSecretHashes } from "./task-definitions/secret-hashes";
 import { markedSpec, specTriggers } from "./task-definitions/spec-record";
 import { TASK_DOMAIN } from "../../contracts/task-domain";
 import { routeSecrets } from "./task-definitions/routing";
@@ -139,7 +140,8 @@ function completed(scope: Construct, props: MesosTaskProps): CompleteTask {
 }
 
 function specOf(scope: Construct, task: CompleteTask): TaskSpec {
-  return serviceSpec(Launcher.of(task.cluster).followed.withVersions(scope, task));
+  const spec = serviceSpec(Launcher.of(task.cluster).followed.withVersions(scope, task));
+  return withSecretHashes(scope, task, spec);
 }
 
 function installation(

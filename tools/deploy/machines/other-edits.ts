@@ -81,13 +81,15 @@ function isEdited(task: Job, tasks: Tasks): boolean {
   return live !== undefined && withMasters(task, live, tasks).differs === "yes";
 }
 
-/** Values that are not from variables may follow from a new machine, so they do not count. */
+/** Values that are neither secrets nor from variables may follow from a new machine, so they do not count. */
 function hasOtherVariables(old: Change, declared: Change): boolean {
   const [[before], [, after]] = [triggersOf(old), triggersOf(declared)];
   return Object.entries((declared.block?.triggers ?? {}) as Texts)
     .filter(
       ([key, text = ""]) =>
-        key.startsWith(VALUE_PREFIX) && !key.startsWith(`${VALUE_PREFIX}routing.`) && /\bvar\./.test(text),
+        key.startsWith(VALUE_PREFIX) &&
+        !key.startsWith(`${VALUE_PREFIX}routing.`) &&
+        (key === `${VALUE_PREFIX}terraformSecretsHash` || /\bvar\./.test(text)),
     )
     .some(([key]) => after[key] !== undefined && after[key] !== before[key]);
 }

@@ -84,7 +84,7 @@ export function settingsOf(spec: TaskVersion): Settings {
     ...each(spec.follows, (name, hash) => [`${name} (restartWith)`, "hidden", hash]),
     ["updateStrategy", "name", spec.updateStrategy],
     ["secretsVersion", "hidden", spec.secretsVersion],
-    [SECRET_VALUES, "hidden", spec.secretsHash],
+    [SECRET_VALUES, "hidden", listed([spec.secretsHash ?? [], spec.terraformSecretsHash ?? []].flat())],
     ["application", "name", spec.application],
     ["aliases", "name", listed(spec.aliases?.filter((alias) => !alias.startsWith(REPLICAS_PREFIX)))],
     member("allowConcurrentWriters", concurrentResources(spec).length > 0),

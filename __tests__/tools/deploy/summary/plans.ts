@@ -135,6 +135,8 @@ export function evaluated<T>(
     text
       .replace(/\$\{var\.(\w+)\}/g, (all, name) => variable(name) ?? all)
       .replace(/\$\{jsonencode\(var\.(\w+)\)\}/g, (all, name) => JSON.stringify(variable(name)) ?? all)
+      .replace(/\$\{local\.\w*SecretsHash\w*\}/g, "0")
+      .replace(/\$\{jsonencode\(local\.\w*SecretsHash\w*\)\}/g, '"0"')
       .replace(/\$\{sensitive\(lookup\(var\.\w+, base64encode\(var\.(\w+)\), [^}]*\}/g, (_, name) =>
         btoa(variable(name) ?? name),
       )

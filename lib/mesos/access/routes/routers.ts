@@ -7,6 +7,7 @@ import { bundledLibrary } from "../../../machine/programs";
 import { scriptDirectory } from "../../../machine/script-directory";
 import { parseNetwork } from "../../../contracts/ipv4";
 import { resolvedOnce } from "../../../private/resolved-once";
+import { secretsHash } from "../../../private/secrets-hash";
 import { TerraformData } from "../../../private/terraform-data";
 import type { Join } from "../../cluster/common/join";
 import { nodeJsArguments } from "../../node/node-artifacts";
@@ -227,6 +228,9 @@ export class Routers extends Construct {
     ];
     const access = stepAccess(ssh, [machine]);
     const restore = localStep(this, "restore-certificates", { access, root: ROOT, cluster: clusterName });
+    const keys = isMaster
+      ? secretsHash(this, "DnsKeysHash", clusterName, this.options?.dnsEnvironment ?? {})
+      : undefined;
     const resource = new NullResource(this, id, {
       // A machine joins again when it gets new secrets.
       triggers: {
@@ -234,6 +238,7 @@ export class Routers extends Construct {
         files: this.scripts().assetHash,
         programs: this.programs.assetHash,
         settings,
+        ...(keys && { dns_keys: keys }),
       },
       dependsOn: [this.removal, ...after],
       provisioners: [...onNode(this, ssh, machine, steps), ...(isMaster ? [restore] : [])],

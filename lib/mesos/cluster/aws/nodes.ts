@@ -5,6 +5,7 @@ import type { Machine } from "../../../machine/machine";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { mesosResources } from "../../workloads/placement/agent-offers";
 import type { AgentMember } from "../../workloads/placement/agent-pool";
+import { loginsHash } from "../common/registry-auth";
 import { agentTypeRefusal, refusalOfMasters } from "../live-cluster-rules/type-refusal";
 import { nodeUserData, type NodeSettings } from "../../node/node-user-data";
 import type { NodeRoles } from "../../node/node-roles";
@@ -159,6 +160,7 @@ export class Nodes {
       userData: () => nodeUserData("agent", settings(), this.props.plan.scaledArtifacts),
       secretsVersion: this.props.options.registryAuthVersion,
       registryAuth: this.props.options.registryAuth,
+      loginsHash: loginsHash(this.cluster, this.props.options.clusterName, this.props.options.registryAuth),
       taskLogs: this.taskLogs,
       masterRoleArn: this.masters.roleArn,
     });

@@ -26,7 +26,13 @@ export interface ScalingGroupConfig extends Omit<NodeGroupProps, "typeRefusal"> 
    */
   readonly registryAuth?: string;
   /**
-   * Version of the secrets, which Terraform does not compare.
+   * Their `secretsHash`.
+   *
+   * @default - none
+   */
+  readonly loginsHash?: string;
+  /**
+   * The user's version of the logins.
    *
    * @default - none
    */

@@ -3,7 +3,14 @@ import { IamRolePolicy as AwsRolePolicy } from "@cdktf/provider-aws/lib/iam-role
 import type { LaunchTemplate as AwsLaunchTemplate } from "@cdktf/provider-aws/lib/launch-template";
 import { SecretsmanagerSecret as AwsSecret } from "@cdktf/provider-aws/lib/secretsmanager-secret";
 import { SecretsmanagerSecretVersion as AwsSecretVersion } from "@cdktf/provider-aws/lib/secretsmanager-secret-version";
-import { Fn, type ITerraformDependable, TerraformLocal, type TerraformResourceLifecycle, Token } from "cdktf";
+import {
+  Fn,
+  type ITerraformDependable,
+  Op,
+  TerraformLocal,
+  type TerraformResourceLifecycle,
+  Token,
+} from "cdktf";
 import { Construct } from "constructs";
 import { sha256 } from "../../../private/hash";
 import { tags } from "../../../private/tags";
@@ -81,14 +88,17 @@ export class ScalingGroup extends Construct {
   }
 
   private storePasswords(secret: AwsSecret, dependsOn: ITerraformDependable[]): AwsSecretVersion {
-    const { passwords, files, registryAuth, secretsVersion = "" } = this.config;
+    const { passwords, files, registryAuth, secretsVersion = "", loginsHash } = this.config;
     const secrets = new TerraformLocal(this, "Passwords", passwords).asString;
     const fetcher = fetcherArchive();
+    // Nothing that is derived from the cluster's passwords may be in the state. Other files may need other passwords.
+    const version = versionOf(fetcher + files + secretsVersion);
     return new AwsSecretVersion(this, "SecretValue", {
       secretId: secret.id,
       secretStringWo: Fn.jsonencode({ secrets, files: fetcher }),
-      // Nothing that is derived from a password may be in the state. Other files may need other passwords.
-      secretStringWoVersion: versionOf(fetcher + files + secretsVersion),
+      secretStringWoVersion: loginsHash
+        ? Token.asNumber(Op.add(version, Fn.parseint(loginsHash, 36)))
+        : version,
       lifecycle: registryAuth === undefined ? undefined : this.roomFor(registryAuth),
       dependsOn,
     });

@@ -21,6 +21,7 @@ import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { FilesAsset } from "../../workloads/task-definitions/files-asset";
 import { bootWithArtifacts, type SavedArtifact, savedArtifacts } from "./artifact-upload";
 import { rebootPlanCommand } from "./reboot-hours";
+import { loginsHash } from "./registry-auth";
 
 /** Properties for `Join`. */
 export interface JoinProps {
@@ -244,8 +245,14 @@ export class Join extends Construct {
   }
 
   private loginTriggers(roles: readonly NodeRole[]): Record<string, string> {
-    const version = roles.includes("agent") ? this.props.options.registryAuthVersion : undefined;
-    return version === undefined ? {} : { registry_auth: terraformLiteral(version) };
+    const { clusterName, options } = this.props;
+    const { registryAuth, registryAuthVersion: version } = options;
+    if (!roles.includes("agent")) return {};
+    const hash = loginsHash(this, clusterName, registryAuth);
+    return {
+      ...(version !== undefined && { registry_auth: terraformLiteral(version) }),
+      ...(hash !== undefined && { registry_logins: hash }),
+    };
   }
 
   /**

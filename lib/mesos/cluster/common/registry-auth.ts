@@ -1,5 +1,6 @@
 import { TerraformLocal, type TerraformResourceLifecycle } from "cdktf";
 import type { Construct } from "constructs";
+import { secretsHash } from "../../../private/secrets-hash";
 
 /**
  * Conditions that fail a plan if Mesos cannot use the logins for registries. Otherwise it would pull images without a login.
@@ -29,4 +30,13 @@ export function usableRegistryAuth(scope: Construct, registryAuth: string): Terr
       },
     ],
   };
+}
+
+/** A Terraform value that changes with a cluster's logins; undefined if it has none. */
+export function loginsHash(
+  scope: Construct,
+  clusterName: string,
+  registryAuth: string | undefined,
+): string | undefined {
+  return secretsHash(scope, "LoginsHash", clusterName, registryAuth === undefined ? {} : { registryAuth });
 }

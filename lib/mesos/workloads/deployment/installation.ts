@@ -166,7 +166,7 @@ export function renderSpec(scope: Construct, spec: TaskSpec): Pick<Uploads, "jso
     const lines = ids.map((id) => definitionText({ ...taskInfo(version, id, hash), spec: version }));
     return {
       json: lines.join("\n"),
-      routes: routing && definitionText({ copies: replicas, ...routing }),
+      routes: routing && definitionText({ copies: replicas, ...routing, secretsHash: undefined }),
       policy,
     };
   } catch (error) {

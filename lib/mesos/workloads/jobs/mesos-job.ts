@@ -2,6 +2,7 @@ import { Construct } from "constructs";
 import { refuseUnknownProperties } from "../../../private/unknown-properties";
 import { Launcher } from "../deployment/launcher";
 import { withImageVolumes } from "../image-volumes/task-store";
+import { withSecretHashes } from "../task-definitions/secret-hashes";
 import { warnOfLittleMemory } from "../task-properties/image-memory";
 import { installJob } from "./install-job";
 import { jobSpec, specOfJob } from "./job-spec";
@@ -22,7 +23,7 @@ export class MesosJob extends Construct {
     );
     warnOfLittleMemory(this, job.task);
     const task = Launcher.of(props.cluster).followed.withVersions(this, job.task);
-    installJob(this, job, specOfJob({ ...job, task }));
+    installJob(this, job, withSecretHashes(this, task, specOfJob({ ...job, task })));
     this.jobName = props.jobName;
     this._image = job.task.image;
   }

@@ -54,7 +54,7 @@ export interface VolumeBackupProps {
    */
   readonly heartbeatUrl?: TaskSecret;
   /**
-   * Version of the password and the secrets, any text. Change it to have a deploy upload their current values.
+   * Version of the password and the secrets, any text. Change it to upload the current values of ephemeral resources.
    *
    * @default - none
    */

@@ -5,6 +5,7 @@ import { type PropertyKinds, refuseUnknown, validateKinds } from "../../../priva
 import type { IMesosCluster } from "../i-mesos-cluster";
 import { Launcher } from "../deployment/launcher";
 import { repositoryFolder } from "../../../contracts/backup-job";
+import { withSecretHashes } from "../task-definitions/secret-hashes";
 import { wholeNumber } from "../task-properties/number-checks";
 import { Protection } from "../task-properties/protection-options";
 import { TaskSecret } from "../task-properties/task-secret";
@@ -105,7 +106,8 @@ export class VolumeBackup extends Construct {
       },
     });
     requireDueBackup(this, props.schedule, job.schedule);
-    installJob(this, job, { ...specOfJob(job), image: undefined, agentResource: backups.resource }, agent);
+    const spec = withSecretHashes(this, job.task, specOfJob(job));
+    installJob(this, job, { ...spec, image: undefined, agentResource: backups.resource }, agent);
     Launcher.of(cluster as IMesosCluster).policies.setOrigin(this.jobName, { place: "the VolumeBackup" });
   }
 }

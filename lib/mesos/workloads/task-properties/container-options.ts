@@ -68,16 +68,16 @@ export interface ContainerOptions
   /**
    * Environment variables with secret values, which neither the Terraform configuration nor the state contains.
    *
-   * Values from Terraform are uploaded to the masters when a deploy creates, changes or repairs the task; Terraform
-   * does not notice a changed value. Values stored in AWS are read each time the task starts. If only a value changes,
-   * change `secretsVersion` too.
+   * A deploy uploads values from Terraform to the masters, and restarts the task if one has changed. Values stored in AWS are
+   * read each time the task starts.
    *
    * @default - none
    * @see https://mesos.apache.org/documentation/latest/secrets/
    */
   readonly secrets?: Record<string, TaskSecret>;
   /**
-   * Version of the secrets, any text. Change it to restart the task with the current secrets. Mesos shows it as a label.
+   * Version of the secrets, any text. Change it to restart the task with the current values of secrets that a plan cannot compare:
+   * those in AWS, and those of ephemeral resources. Mesos shows it as a label.
    *
    * @default - none
    */

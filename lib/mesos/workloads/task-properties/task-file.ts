@@ -42,7 +42,7 @@ export class TaskFile {
 
   /**
    * A file with a secret, which neither the Terraform configuration nor the state contains. Agents keep it only in memory, and it is in no
-   * variable or argument. To update the task with a new value, change `secretsVersion`.
+   * variable or argument.
    */
   public static fromSecret(secret: TaskSecret, options: TaskFileOptions = {}): TaskFile {
     return new TaskFile({ secret }, options);

@@ -92,8 +92,7 @@ export interface TaskRoute {
    */
   readonly cidrs?: string[];
   /**
-   * Password for which browsers ask (basic authentication): a Terraform value, like that of an ephemeral variable. If only the value
-   * changes, change `secretsVersion` of the task too.
+   * Password for which browsers ask (basic authentication): a Terraform value, like that of an ephemeral variable.
    *
    * The task sees it in the header `Authorization`.
    *
@@ -107,8 +106,7 @@ export interface TaskRoute {
    */
   readonly user?: string;
   /**
-   * Up to 100 lines `USER:HASH`, instead of `user` and `password`: a Terraform value, like that of an ephemeral variable. If only the
-   * value changes, change `secretsVersion` of the task too.
+   * Up to 100 lines `USER:HASH`, instead of `user` and `password`: a Terraform value, like that of an ephemeral variable.
    *
    * The hashes are those of the program `htpasswd`: bcrypt up to cost 12, MD5, SHA-1, SHA-256 or SHA-512.
    *
@@ -118,7 +116,7 @@ export interface TaskRoute {
   /**
    * Headers that are set in each request, at most 30 with 3,000 bytes in all. An empty value removes the header.
    *
-   * A Terraform value stays out of the state, as a `password` does. If only that value changes, change `secretsVersion` of the task too.
+   * A Terraform value stays out of the state, as a `password` does.
    *
    * @default - only `X-Real-IP`, those that begin with `X-Forwarded-`, and with `taskPath` also `X-Original-URI`
    */

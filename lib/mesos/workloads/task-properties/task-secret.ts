@@ -25,8 +25,8 @@ export class TaskSecret {
   /**
    * A value that Terraform knows: of a sensitive or ephemeral variable, or of an ephemeral resource.
    *
-   * Terraform uploads it to the masters over SSH. Neither the value nor a hash of it is in the configuration or the
-   * state. An ephemeral variable keeps it out of saved plans too.
+   * Terraform uploads it to the masters over SSH. The value is in neither the configuration nor the state, which has only
+   * 20 bits of a slow hash. An ephemeral variable keeps it out of saved plans too.
    *
    * @param value a Terraform value, like that of an ephemeral variable; a literal text is refused
    */
