@@ -14,6 +14,7 @@ const PROGRAMS = {
   agent: "agent/main.ts",
   certificates: "launcher/certificates/main.ts",
   reboots: "launcher/reboots/main.ts",
+  start: "agent/start/main.ts",
   registry: "agent/registry/main.ts",
 };
 const SOURCES = ["launcher", "agent", SCRIPTS, "lib/contracts", "tsconfig.json"];

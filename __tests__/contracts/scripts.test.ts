@@ -4,7 +4,6 @@ import { SEAL } from "../../lib/contracts/backup-format";
 import { TABLE_NAME } from "../../agent/addresses/rules";
 import { ROLES_FOLDER } from "../../agent/roles/renew-credentials";
 import { mainFileOf, MARKERS } from "../../lib/contracts/databases";
-import { IMAGE_HEALTH_FILE, IMAGE_VOLUMES_PATH } from "../../lib/contracts/definition-format";
 import { HOST_KEYS_FOLDER, PUBLIC_KEYS_FOLDER } from "../../lib/contracts/file-paths";
 import { FORMAT, FORMAT_FILE, FORMAT_OPTION } from "../../lib/contracts/format";
 import { EXECUTE_ADDRESS, RECORD_SERVERS } from "../../lib/contracts/ports";
@@ -57,8 +56,6 @@ describe("a script that repeats a value of the TypeScript code", () => {
     [`${ROUTER}/copies.lua`, `MOST_HELD = ${MOST_HELD} `],
     [`${ROUTER}/copies.lua`, `LOOK_MS = ${LOOK_MS} `],
     [`${ROUTER}/copies.lua`, `GAP_MS = { least = ${RELEASE_MS},`],
-    [`${AGENT}/lib/image-volumes.sh`, `IMAGE_VOLUMES=${IMAGE_VOLUMES_PATH}\n`],
-    [`${AGENT}/lib/task-process.sh`, `3>>${IMAGE_HEALTH_FILE} `],
     [`${AGENT}/lib/master-ports.nft`, `ip daddr ${EXECUTE_ADDRESS} `],
     ["tools/cluster-client/bin/run-once", `LIBPROCESS_IP=${EXECUTE_ADDRESS}\n`],
     [`${UNITS}/mesos-dns.service`, RECORD_SERVERS.map((address) => `mesos-dns@${address}.service`).join(" ")],

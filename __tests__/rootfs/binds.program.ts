@@ -2,20 +2,23 @@ import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { installPrograms, IS_ROOT, NAMESPACES } from "./test-container";
 import { shipped } from "./sandbox";
 
 /** The agent's steps for a task whose image is in "image", and whose volume has the folder $D. */
 const STEPS = `set -euo pipefail
 umask 022
-for name in in-root volume-mounts mounts task-user; do source "$AGENT/opt/cdktf-mesos/lib/$name.sh"; done
-root=$PWD/image data=$PWD/volume-1/data D=volume-1/data/d M=/m
-info='{"environment":{"variables":[{"name":"PUID","value":""}]}}'
-declare -A settings=()
+PUID= data=$PWD/volume-1/data D=volume-1/data/d M=/m
 put() { mkdir -p "$(dirname "$1")"; echo "\${2:-x}" >"$1"; }
 upload() { for name; do put "$D/$name"; done; chgrp -R 65500 $D; }
 fill() { bash -c "$(sed "s,=/opt/,=$AGENT/opt/," "$FILL")" fill-volumes wrapper "$1" "$2" "$(printf '%s\\n' "\${@:3}")"; }
-line() { printf '%s\\t%s\\t%s\\t%s' "\${3:-RW}" "$data" "/\${2:-d}" "$1"; }
-start() { uid=$1; grant_reading "$(line "\${@:2}")"; grant_mounts "$(with_image_owners "$root" "$(line "\${@:2}")")" "$uid" $(later_users); }
+volume() { printf '{"path":"%s","folder":"%s","subPath":"/%s","isBind":true%s}' "$1" "$data" "\${2:-d}" "\${3:+,\\"isReadOnly\\":true}"; }
+launch() (
+  info=$(printf '{"rootfs":"%s","command":{},"environment":{"variables":[{"name":"PUID","value":"%s"}]}}' "$PWD/image" "$PUID")
+  cd "$(mktemp -d -p .)"; unshare --mount env "cdktf-mesos start=$1" $AGENT/mesos-containerizer launch "--launch_info=$info" | cat
+)
+start() { launch "{\\"user\\":\\"$1\\",\\"volumes\\":[$(volume "\${@:2}")]}"; }
+mount -t tmpfs tmpfs /run; mkdir $AGENT/real; install /bin/true $AGENT/real/mesos-containerizer
 as() { (cd $D; setpriv --reuid="$1" --regid="$1" --clear-groups sh -ec "$2" 2>/dev/null) && echo yes || echo no; }
 build() { rm -rf image$M; for name in "\${@:2}"; do put image$M/$name $1; touch -d @$1 image$M/$name; done; }
 deploy() { build "$@"; fill $M d follow \${NAME:-web}:000000000000000$1 \${SKIP:-}; }
@@ -24,24 +27,16 @@ modes() { (cd $D; stat -c %u:%a "$@"); }
 put image/etc/passwd $'root:x:0:0\\nwww-data:x:33:33\\nnobody:x:65534:1\\npostgres:x:999:999'
 mkdir -p "$data"`;
 
-const isRoot = process.getuid?.() === 0;
-
 /** The words that a script prints. */
 function run(script: string): string {
   const cwd = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "cdktf-mesos-binds-")));
+  installPrograms(join(cwd, "agent"));
   const env = {
     PATH: process.env.PATH,
-    AGENT: shipped("machine/rootfs/agent"),
+    AGENT: join(cwd, "agent"),
     FILL: shipped("mesos/launcher/bin/fill-volumes"),
   };
-  const command = [
-    ...(isRoot ? [] : ["--map-root-user"]),
-    "--mount",
-    "bash",
-    "--norc",
-    "-c",
-    `${STEPS}\n${script}`,
-  ];
+  const command = [...NAMESPACES, "bash", "--norc", "-c", `${STEPS}\n${script}`];
   const { status, stdout, stderr } = spawnSync("unshare", command, { cwd, env, encoding: "utf8" });
   fs.rmSync(cwd, { recursive: true });
   expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
@@ -61,9 +56,10 @@ describe("a bind", () => {
   });
 
   it("may be a single file, also within a tmpfs", () => {
-    const script = `put $D/db old; fill /app/db d/db never; mount_volumes "$root" "$(line /app/db d/db)"
-      CDKTF_MESOS_MOUNTS=$'tmpfs\\t-\\tmode=755\\t/app\\nvolume\\tv1\\t-\\t/app/db' mount_for_task "$root" 0:0
-      echo new >>image/app/db; cat $D/db`;
+    const mounts = '[{"kind":"tmpfs","path":"/app","mode":"755"},{"kind":"volume","path":"/app/db"}]';
+    const script = `put $D/db old; fill /app/db d/db never
+      printf '#!/bin/sh\\necho new >>../image/app/db' >$AGENT/real/mesos-containerizer
+      launch '{"mounts":${mounts},"volumes":['"$(volume /app/db d/db)]}"; cat $D/db`;
     expect(run(script)).toBe("old new");
   });
 
@@ -146,7 +142,7 @@ describe("a folder that follows the image", () => {
 });
 
 // Other users need root.
-(isRoot ? describe : describe.skip)("uploaded files", () => {
+(IS_ROOT ? describe : describe.skip)("uploaded files", () => {
   it("belong to the task's user, with their modes", () => {
     expect(run("upload a/b key; chmod 600 $D/key; start 472 /app; modes . a/b key")).toBe(
       "472:755 472:644 472:600",
@@ -154,7 +150,7 @@ describe("a folder that follows the image", () => {
   });
 
   it("are writable for a user that root becomes, but not for all", () => {
-    const script = `upload a/my.cnf; info=\${info/'""'/'"1234"'}; start 0 /app
+    const script = `upload a/my.cnf; PUID=1234; start 0 /app
       for user in 33 1234 4321; do as $user "echo >>a/my.cnf; mkdir a/$user"; done; modes a/my.cnf a/33`;
     expect(run(script)).toBe("yes yes no 0:664 33:755");
   });

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { apiScript } from "../support/fake-launcher";
+import { START_VARIABLE } from "../../lib/contracts/container-spec";
 import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 
 const COMMAND = join(__dirname, "../../tools/bin/sock-shop.js");
@@ -141,8 +142,7 @@ describe("sock-shop run IMAGE", () => {
         environment: {
           variables: [
             { name: "TOKEN", secret: { value: { data: btoa("s3cret") } } },
-            { name: "CDKTF_MESOS_USER", value: "" },
-            { name: "CDKTF_MESOS_SECCOMP", value: "true" },
+            { name: START_VARIABLE, value: '{"seccomp":true}' },
           ],
         },
       },

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
+import { START_VARIABLE } from "../../lib/contracts/container-spec";
 import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 
 const SCRIPT = readFileSync(join(__dirname, "../../tools/commands/exec/bin/enter-task"), "utf8");
@@ -23,7 +24,10 @@ ln -s usr/bin usr/lib usr/lib64 root/
 echo app:x:1234:99::/home/app: >root/etc/passwd
 printf "%s\\n" lp:x:7:app mail:x:8:other,app >root/etc/group
 ln -s /proc/1/root root/out
-\${SUPERVISE:+"$SUPERVISE" 15 any ''} env -i PATH=/usr/bin unshare --mount --root root --wd /work setpriv --reuid 1234 --regid 99 \\
+mount -t tmpfs tmpfs /run
+mkdir /run/cdktf-mesos-task
+printf "%s\\0" $SETTINGS >/run/cdktf-mesos-task/settings
+\${SUPERVISE:+"$SUPERVISE" 15 any '' '' -} env -i PATH=/usr/bin unshare --mount --root root --wd /work setpriv --reuid 1234 --regid 99 \\
   --groups 7,8 --bounding-set -all,+chown,+net_bind_service --inh-caps +net_bind_service --ambient-caps +net_bind_service \\
   --no-new-privs perl -e "$TASK" &
 wait`;
@@ -36,7 +40,12 @@ afterAll(async () => {
 });
 
 /** Starts a task that runs some Perl and then waits. Returns its framework. */
-async function start(code: string, flags = ["--working_directory=/work"], SUPERVISE = ""): Promise<string> {
+async function start(
+  code: string,
+  flags = ["--working_directory=/work"],
+  SUPERVISE = "",
+  settings = "user=app directory=/work",
+): Promise<string> {
   const framework = `test-${process.pid}-${executors.length}`;
   const cwd = join(directory, "frameworks", framework, "executors/web/runs/1");
   mkdirSync(join(cwd, "root"), { recursive: true });
@@ -56,7 +65,8 @@ async function start(code: string, flags = ["--working_directory=/work"], SUPERV
     env: {
       PATH: process.env.PATH,
       SUPERVISE,
-      CDKTF_MESOS_USER: "app",
+      [START_VARIABLE]: "{}",
+      SETTINGS: settings,
       GREETING: "a b",
       DECLARED: "own",
       TASK: `${code}; syswrite STDOUT, 1; sleep 100`,
@@ -108,7 +118,7 @@ describe("enter-task", () => {
         ...["Uid: 1234 1234 1234 1234", "Gid: 99 99 99 99", "Groups: 7 8 99"],
         ...["CapInh: 400", "CapPrm: 400", "CapEff: 400", "CapBnd: 401", "CapAmb: 400", "NoNewPrivs: 1", ""],
       ]);
-      expect(enter(framework, "printenv", "GREETING", "HOME", "OF_THE_HOST", "CDKTF_MESOS_USER").stdout).toBe(
+      expect(enter(framework, "printenv", "GREETING", "HOME", "OF_THE_HOST", START_VARIABLE).stdout).toBe(
         "a b\n/home/app\n",
       );
       expect(enter(framework, "sh", "-c", 'cat; pwd; echo "$1" >&2; exit 7', "sh", "$(id) '")).toEqual({
@@ -131,11 +141,7 @@ describe("enter-task", () => {
   });
 
   itAsRoot("takes the image's user and folder, although the task has changed to others", async () => {
-    const variables = [
-      { name: "CDKTF_MESOS_USER", value: "" },
-      { name: "CDKTF_MESOS_IMAGE_USER", value: "5:mail" },
-    ];
-    const framework = await start("", [`--task_environment=${JSON.stringify({ variables })}`]);
+    const framework = await start("", [], "", "user=5:mail directory=/");
 
     expect(enter(framework, "sh", "-c", "id -u; id -G; pwd").stdout).toBe("5\n8\n/\n");
   });

@@ -1,56 +1,34 @@
-import { spawnSync } from "node:child_process";
+import type { ContainerStart } from "../../lib/contracts/container-spec";
+import { IS_ROOT, printed, TestContainer } from "./test-container";
 import * as fs from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { shipped } from "./sandbox";
 
-/** Runs the steps of the agent in a new copy of the image, and then the test's script in the container's root. */
-const START = `set -euo pipefail
-for name in in-root mounts volume-mounts image-volumes; do source "$1/$name.sh"; done
-top=$PWD root=$(mktemp -d "$PWD/root-XXXX")
-cp --archive image/. "$root"
-cd sandbox
-add_image_volumes "$root" "$2"
-if [[ -n $CDKTF_MESOS_VOLUMES ]]; then mount_volumes "$root" "$CDKTF_MESOS_VOLUMES"; fi
-if [[ -n \${CDKTF_MESOS_MOUNTS:-} ]]; then mount_for_task "$root" 0:0; fi
-cd "$root"
-eval "$3"`;
-
-const IS_ROOT = process.getuid?.() === 0;
 const OWN = "volume/data/services/web";
 
-let directory: string;
-const path = (name: string) => join(directory, name);
-const read = (name: string) => fs.readFileSync(path(name), "utf8");
-const printed = (stdout: string) => ({ status: 0, stdout, stderr: "" });
+let container: TestContainer;
+const path = (name: string) => container.path(name);
+const read = (name: string) => container.read(name);
+const write = (name: string, content = "") => container.write(name, content);
+const tmpfs = (path: string) => ({ kind: "tmpfs", path, mode: "1777" }) as const;
 
-beforeEach(() => {
-  directory = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "cdktf-mesos-image-volumes-")));
-  for (const name of ["image", "sandbox", OWN, "outside"]) fs.mkdirSync(path(name), { recursive: true });
-});
-afterEach(() => fs.rmSync(directory, { recursive: true }));
-
-function write(name: string, content = ""): void {
-  fs.mkdirSync(dirname(path(name)), { recursive: true });
-  fs.writeFileSync(path(name), content);
-}
+beforeEach(() => (container = new TestContainer(OWN, "outside")));
+afterEach(() => container.remove());
 
 /** @param others folders of the volume, by their paths in the container */
-function start(volumes: string[], script: string, others: Record<string, string> = {}, env = {}) {
-  const lines = Object.entries({ "/.image-volumes": "services/web", ...others }).map(([inside, folder]) =>
-    ["RW", path("volume/data"), `/${folder}`, inside].join("\t"),
+function start(
+  declared: string[],
+  script: string,
+  others: Record<string, string> = {},
+  spec: ContainerStart = {},
+) {
+  const volumes = Object.entries({ "/.image-volumes": "services/web", ...others }).map(
+    ([inside, folder]) => ({
+      path: inside,
+      folder: path("volume/data"),
+      subPath: `/${folder}`,
+    }),
   );
-  const args = [shipped("machine/rootfs/agent/opt/cdktf-mesos/lib"), volumes.join("\n"), script];
-  const { status, stdout, stderr } = spawnSync(
-    "unshare",
-    [...(IS_ROOT ? [] : ["--map-root-user"]), "--mount", "bash", "--norc", "-c", START, "start", ...args],
-    {
-      cwd: directory,
-      env: { PATH: process.env.PATH, CDKTF_MESOS_VOLUMES: lines.join("\n"), ...env },
-      encoding: "utf8",
-    },
-  );
-  return { status, stdout, stderr };
+  const image = { Volumes: Object.fromEntries(declared.map((one) => [one, {}])) };
+  return container.start({ spec: { volumes, ...spec }, image }, script);
 }
 
 describe("the VOLUME of an image on its agent", () => {
@@ -68,12 +46,7 @@ describe("the VOLUME of an image on its agent", () => {
 
   it("leaves no trace in an image without one", () => {
     expect(
-      start(
-        [],
-        "ls -A",
-        {},
-        { CDKTF_MESOS_MOUNTS: "tmpfs\t-\tmode=1777\t/tmp\nvolume\tv1\t-\t/.image-volumes" },
-      ),
+      start([], "ls -A", {}, { mounts: [tmpfs("/tmp"), { kind: "volume", path: "/.image-volumes" }] }),
     ).toEqual(printed("tmp\n"));
   });
 
@@ -99,7 +72,7 @@ describe("the VOLUME of an image on its agent", () => {
   });
 
   it("is kept at a path that only the task's definition names", () => {
-    const run = (command: string) => start([], command, {}, { CDKTF_MESOS_KEPT_VOLUME: "/db" });
+    const run = (command: string) => start([], command, {}, { imageVolumes: { undeclared: "/db" } });
 
     expect(run("echo kept >db/index")).toEqual(printed(""));
     expect(fs.readFileSync(path(`${OWN}/db/index`), "utf8")).toBe("kept\n");
@@ -107,10 +80,10 @@ describe("the VOLUME of an image on its agent", () => {
 
   it("yields to a mount at its path, also behind a link, and is kept within a tmpfs", () => {
     fs.symlinkSync("/run", path("image/linked"));
-    const env = { CDKTF_MESOS_MOUNTS: "tmpfs\t-\tmode=1777\t/run", CDKTF_MESOS_UNKEPT_VOLUMES: "/code" };
+    const spec = { mounts: [tmpfs("/run")], imageVolumes: { unkept: ["/code"] } };
 
     const volumes = ["/code", "/db", "/linked", "/linked/state"];
-    expect(start(volumes, "touch db/row run/pid run/state/row", { "/db": "named" }, env)).toEqual(
+    expect(start(volumes, "touch db/row run/pid run/state/row", { "/db": "named" }, spec)).toEqual(
       printed(""),
     );
     expect(fs.readdirSync(path(OWN))).toEqual([".filled", "linked"]);
@@ -148,13 +121,13 @@ describe("the VOLUME of an image on its agent", () => {
         .join(""),
     });
 
-    expect(start(["/db"], "", {}, { CDKTF_MESOS_VOLUMES: "" })).toEqual(lost("/db"));
+    expect(start(["/db"], "", {}, { volumes: [] })).toEqual(lost("/db"));
     expect(start(["/", "/etc", "/file", "/sys/fs/cgroup"], "")).toEqual(lost("/", "/etc", "/file"));
   });
 
   describe("in a guarded task", () => {
-    const GUARDED = { CDKTF_MESOS_GUARDS_VOLUMES: "yes" };
-    const STATELESS = { ...GUARDED, CDKTF_MESOS_VOLUMES: "" };
+    const GUARDED = { imageVolumes: { isGuarded: true } } as const;
+    const STATELESS = { ...GUARDED, volumes: [] };
 
     it("ends the start with the fix if it is not kept", () => {
       const refused = (fix: string) => ({ status: 1, stdout: "", stderr: expect.stringContaining(fix) });
@@ -168,14 +141,14 @@ describe("the VOLUME of an image on its agent", () => {
     });
 
     it("lets it start if it is kept, disposable, temporary or in a tmpfs", () => {
-      const env = {
+      const spec = {
         ...STATELESS,
-        CDKTF_MESOS_UNKEPT_VOLUMES: "/cache",
-        CDKTF_MESOS_MOUNTS: "tmpfs\t-\tmode=1777\t/srv",
+        imageVolumes: { isGuarded: true as const, unkept: ["/cache"] },
+        mounts: [tmpfs("/srv")],
       };
       const volumes = ["/cache", "/srv/state", "/sys/fs/cgroup", "/tmp", "/run", "/var/run/db"];
 
-      expect(start(volumes, "echo started", {}, env)).toMatchObject({ status: 0, stdout: "started\n" });
+      expect(start(volumes, "echo started", {}, spec)).toMatchObject({ status: 0, stdout: "started\n" });
       expect(start(["/db"], "echo started", {}, GUARDED)).toEqual(printed("started\n"));
     });
   });

@@ -1,52 +1,27 @@
-import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
 import { forMesos } from "../../launcher/services/container-start";
 import { storeArchive } from "../../launcher/model/task-files";
 import { type MesosTaskProps, TaskFile, TaskSecret, Volume } from "../../lib";
+import { startIn } from "../../lib/contracts/container-spec";
 import type { TaskInfo } from "../../lib/contracts/definition-format";
 import { withMounts } from "../../lib/mesos/workloads/task-definitions/mount-info";
 import { taskSpec } from "../../lib/mesos/workloads/task-properties/task-spec";
 import { TestHost } from "../launcher/support/test-host";
 import { importedCluster, testStack } from "../support/stacks";
 import { taskInfo } from "../support/task-info";
-import { shipped } from "./sandbox";
-
-/** Mounts what Mesos would, runs the steps of the agent, and then the test's script in the container's root. */
-const START = `set -euo pipefail
-source "$1/in-root.sh"
-source "$1/mounts.sh"
-root=$PWD/provisioner/containers/one/rootfs
-mkdir -p "$root"
-mount -t tmpfs tmpfs /run
-install -D config /run/mesos/containers/one/config
-mount --bind root "$root"
-mount --bind volume "$root/run/data"
-top=$PWD
-cd sandbox
-mount_for_task "$root" 0:0
-if [[ -n \${CDKTF_MESOS_READ_ONLY_ROOT:-} ]]; then protect_root "$root" /work; fi
-cd "$root"
-eval "$2"`;
+import { printed, TestContainer } from "./test-container";
 
 const SECRET = "se\0cret\n";
 
-let directory: string;
-const path = (name: string) => join(directory, name);
+let container: TestContainer;
+const path = (name: string) => container.path(name);
+const write = (...args: Parameters<TestContainer["write"]>) => container.write(...args);
 
 beforeEach(() => {
-  directory = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "cdktf-mesos-mounts-")));
-  for (const name of ["root/run/data", "root/var", "sandbox", "volume", "outside", "source/empty"])
-    fs.mkdirSync(path(name), { recursive: true });
-  fs.symlinkSync("/run", path("root/var/run"));
+  container = new TestContainer("image/run/data", "image/var", "mounted", "outside", "source/empty");
+  fs.symlinkSync("/run", path("image/var/run"));
 });
-afterEach(() => fs.rmSync(directory, { recursive: true }));
-
-function write(name: string, content: string | Buffer, mode = 0o644): void {
-  fs.mkdirSync(dirname(path(name)), { recursive: true });
-  fs.writeFileSync(path(name), content, { mode });
-}
+afterEach(() => container.remove());
 
 /** Takes a task with a volume at /run/data through the construct, the launcher and the agent. */
 function start(props: Partial<MesosTaskProps>, script: string, hasArchive = true) {
@@ -66,26 +41,17 @@ function start(props: Partial<MesosTaskProps>, script: string, hasArchive = true
     data?: string;
   };
   const variables = Object.fromEntries(
-    (command.environment?.variables ?? []).map((one) => [one.name, one.value]),
+    (command.environment?.variables ?? []).map((one) => [one.name, one.value ?? ""]),
   );
   write(
     "config",
     Buffer.concat([Buffer.from(JSON.stringify(variables)), Buffer.from(data, "base64"), Buffer.from("more")]),
   );
-  const lib = shipped("machine/rootfs/agent/opt/cdktf-mesos/lib");
-  const { status, stdout, stderr } = spawnSync(
-    "unshare",
-    ["--map-root-user", "--mount", "bash", "--norc", "-c", START, "start", lib, script],
-    {
-      cwd: directory,
-      env: { PATH: process.env.PATH, ...variables },
-      encoding: "utf8",
-    },
+  return container.start(
+    { spec: startIn(variables), variables, info: { working_directory: "/work" } },
+    script,
   );
-  return { status, stdout, stderr };
 }
-
-const printed = (stdout: string) => ({ status: 0, stdout, stderr: "" });
 
 describe("the mounts of a task on its agent", () => {
   it("have files byte for byte, in place of those of the image", () => {
@@ -94,8 +60,8 @@ describe("the mounts of a task on its agent", () => {
     write("source/nothing", "");
     write("source/script", "#!/bin/sh\necho runs\n", 0o755);
     fs.symlinkSync("../".repeat(50), path("source/link"));
-    write("root/site/old", "");
-    write("root/etc/app.conf", "old");
+    write("image/site/old", "");
+    write("image/etc/app.conf", "old");
     const files = { "/site": TaskFile.fromPath(path("source")), "/etc/app.conf": TaskFile.fromText("new") };
     const environment = { TAR_OPTIONS: "--to-stdout" };
 
@@ -111,11 +77,11 @@ describe("the mounts of a task on its agent", () => {
     const script =
       "cat run/secrets/key; stat -c %a run/secrets/key; stat -f -c %T run/secrets/key; ls -A $top/sandbox";
     expect(start({ files }, script)).toEqual(printed(`${SECRET}400\ntmpfs\n`));
-    expect(fs.readFileSync(path("root/run/secrets/key"), "utf8")).toBe("");
+    expect(fs.readFileSync(`${container.root}/run/secrets/key`, "utf8")).toBe("");
   });
 
   it("may be nested, and never hide a volume", () => {
-    write("volume/kept", "kept ");
+    write("mounted/kept", "kept ");
     const files = {
       "/site": TaskFile.fromPath(path("source")),
       "/site/new/a ": TaskFile.fromText("folder "),
@@ -130,9 +96,9 @@ describe("the mounts of a task on its agent", () => {
   });
 
   it("follow no link of an image or a volume out of the container", () => {
-    fs.symlinkSync(path("outside"), path("root/absolute"));
-    fs.symlinkSync("../../../../outside", path("root/relative"));
-    fs.symlinkSync(path("outside/c"), path("volume/c"));
+    fs.symlinkSync(path("outside"), path("image/absolute"));
+    fs.symlinkSync("../../../../outside", path("image/relative"));
+    fs.symlinkSync(path("outside/c"), path("mounted/c"));
     const file = TaskFile.fromText("a");
     const files = { "/absolute/a": file, "/relative/b": file, "/run/data/c": file };
 
@@ -155,16 +121,35 @@ describe("the mounts of a task on its agent", () => {
 
   it.each([
     ["/var", true, "/var must be a file in the container, or a path at which one can be created\n"],
-    ["/loop", true, "/loop is behind a loop of links, or a link with a line end\n"],
+    ["/loop", true, "/loop is behind a loop of links\n"],
     [
       "/a",
       false,
       "the files of this task have not arrived from the master; run cdktf-mesos deploy --repair\n",
     ],
   ])("fail the start if a file cannot be at %s", (target, hasArchive, stderr) => {
-    fs.symlinkSync("loop", path("root/loop"));
+    fs.symlinkSync("loop", path("image/loop"));
 
     const files = { [target]: TaskFile.fromText("a") };
     expect(start({ files }, "echo started", hasArchive)).toEqual({ status: 1, stdout: "", stderr });
   });
+});
+
+it("folders of volumes are mounted within each other, and no link leads out of them", () => {
+  const [folder, outside] = [path("source"), path("outside")];
+  fs.symlinkSync(outside, path("source/link"));
+  const at = (inside: string, subPath: string) => ({ path: inside, folder, subPath });
+  const volumes = [
+    { ...at("/app", "/"), isReadOnly: true as const },
+    at("/app/link", "/my $files"),
+    at("/app/uploads", "/my $files"),
+  ];
+
+  const script = `touch app/uploads/a .${outside}/b; touch app/c 2>/dev/null || echo refused`;
+  expect(container.start({ spec: { volumes } }, script)).toEqual(printed("refused\n"));
+  expect(container.start({ spec: { volumes: [at("/app", "/link")] } })).toMatchObject({
+    status: 1,
+    stderr: "the volume at /app has a symbolic link where its 'subPath' needs a folder\n",
+  });
+  expect([fs.readdirSync(path("source/my $files")), fs.readdirSync(outside)]).toEqual([["a", "b"], []]);
 });

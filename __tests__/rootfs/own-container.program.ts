@@ -1,8 +1,11 @@
-/** The agent's real scripts start tasks in an image of busybox, below the simulated Mesos. */
+/** The agent's real programs start tasks in an image of busybox, below the simulated Mesos. */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { installPrograms } from "./test-container";
+import { IMAGE_VARIABLE } from "../../lib/contracts/image-settings";
+import { type ContainerStart, START_VARIABLE } from "../../lib/contracts/container-spec";
 import { DEFAULT_CAPABILITIES } from "../../lib/mesos/workloads/task-properties/limit-checks";
 import { eventually } from "../../tools/simulation/aws/account/eventually";
 import { firstProcessBelow } from "../../tools/simulation/aws/account/process-family";
@@ -11,24 +14,20 @@ import type { TaskInfo } from "../../tools/simulation/mesos/task-info";
 import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 
 const REPOSITORY = join(__dirname, "../..");
-const OPT = join(REPOSITORY, "lib/machine/rootfs/agent/opt");
 const ENTER_TASK = fs.readFileSync(join(REPOSITORY, "tools/commands/exec/bin/enter-task"), "utf8");
 const ADDRESS = "10.32.0.7";
 const AGENT = `mount -t tmpfs tmpfs /run; ip link set lo up; ip address add ${ADDRESS} dev lo; exec "$@" >>stdout 2>&1`;
 /** Like `gosu app`. */
 const AS_APP = "nsenter -F -S 1234 -G 1234";
-const SETTINGS = {
-  USER: "",
-  INIT: "follows",
-  SECCOMP: "true",
-  OWN_NETWORK: "true",
-  ADDED_CAPABILITIES: "AUDIT_WRITE SETFCAP",
-  CONTAINER_NAME: "shop-web",
-  NUMBERED_FROM: "1",
+const SPEC: ContainerStart = {
+  init: "follows",
+  seccomp: true,
+  addedCapabilities: ["AUDIT_WRITE", "SETFCAP"],
+  identity: { containerName: "shop-web", numberedFrom: 1 },
 };
 
 const { directory, remove } = temporaryDirectory();
-const [programs, wrapper] = [join(directory, "real"), join(directory, "mesos-containerizer")];
+const [programs, wrapper] = [join(directory, "real"), installPrograms(directory)];
 const children: ChildProcess[] = [];
 
 function write(file: string, content: string | Buffer): void {
@@ -39,7 +38,6 @@ function write(file: string, content: string | Buffer): void {
 beforeAll(() => {
   for (const name of TASK_PROGRAMS)
     write(join(programs, name), fs.readFileSync(join(REPOSITORY, "tools/simulation/mesos/task", name)));
-  fs.symlinkSync(join(OPT, "cdktf-mesos/images/bin/mesos-containerizer"), wrapper);
   write(join(directory, "hosts"), `127.0.0.1 localhost\n${ADDRESS} blog-web\n`);
 });
 
@@ -58,21 +56,15 @@ function makeImage(root: string): void {
 }
 
 /** Starts the second replica of `blog-web`. */
-function start(script: string, settings: object = {}, own: object = {}, isQuick = false) {
+function start(script: string, spec: ContainerStart = {}, own: object = {}, isQuick = false) {
   const framework = `own-${process.pid}-${children.length}`;
   const root = join(directory, framework);
   const sandbox = join(directory, "frameworks", framework, "executors/blog-web-2-20270101000000/runs/1");
   makeImage(root);
   write(`${sandbox}/stdout`, "");
-  const variables = Object.entries({ ...SETTINGS, ...settings }).map(([name, value]) => ({
-    name: `CDKTF_MESOS_${name}`,
-    value,
-  }));
-  const given = {
-    PATH: "/usr/bin",
-    ...own,
-    ...Object.fromEntries(variables.map(({ name, value }) => [name, value])),
-  };
+  const value = JSON.stringify({ ...SPEC, ...spec });
+  const variables = [{ name: START_VARIABLE, value }];
+  const given = { PATH: "/usr/bin", ...own, [START_VARIABLE]: value };
   const { argv, env } = containerCommand(
     {
       root,
@@ -88,7 +80,7 @@ function start(script: string, settings: object = {}, own: object = {}, isQuick 
     },
     { programs, files: directory, launcherDir: isQuick ? undefined : directory },
   );
-  const words = ["--mount", "--net", "sh", "-ec", AGENT, "agent", ...argv];
+  const words = ["--mount", "--net", "bash", "-ec", AGENT, "agent", ...argv];
   const child = spawn("unshare", words, {
     cwd: sandbox,
     env: { ...env, OF_EXECUTOR: "yes" },
@@ -114,7 +106,7 @@ function start(script: string, settings: object = {}, own: object = {}, isQuick 
 
 /** Runs the script of `exec` and `run`, which loads a file of the agent. */
 function enter(...args: string[]) {
-  return spawnSync("perl", ["-e", ENTER_TASK.replaceAll("'/opt/", `'${OPT}/`), "--", ...args], {
+  return spawnSync("perl", ["-e", ENTER_TASK.replaceAll("'/opt/", `'${directory}/opt/`), "--", ...args], {
     encoding: "utf8",
   });
 }
@@ -124,14 +116,15 @@ const describeAsRoot = process.getuid?.() === 0 ? describe : describe.skip;
 describeAsRoot("the HEALTHCHECK of an image", () => {
   const resultOf = ({ sandbox }: { sandbox: string }) => fs.readFileSync(`${sandbox}/image-health`, "utf8");
   const SCRIPT = "trap 'exit 7' TERM; echo ready; while :; do sleep 100 & wait; done";
-  const watching = (check: string) => ({
-    HEALTH_CHECK: "watch",
-    IMAGE_CHECK: JSON.stringify(["sh", "-c", check]),
-    IMAGE_CHECK_SEC: "1 2",
+  const WATCH = { healthCheck: "watch" } as const;
+  const checking = (check: string) => ({
+    [IMAGE_VARIABLE]: JSON.stringify({
+      Healthcheck: { Test: ["CMD-SHELL", check], Interval: 1e9, Timeout: 2e9 },
+    }),
   });
 
   it("runs in the container, has its last result in the sandbox, and neither ends the task nor keeps it", async () => {
-    const task = start(SCRIPT, watching("cat /healthy"));
+    const task = start(SCRIPT, WATCH, checking("cat /healthy"));
     await task.prints("ready");
     await eventually(() => /^failed\n.*No such file/.test(resultOf(task)), 60_000);
     task.check("check-task", "touch", "/healthy");
@@ -144,7 +137,11 @@ describeAsRoot("the HEALTHCHECK of an image", () => {
 
   it("fails at its time limit, and writes through no link of the task", async () => {
     const [own, target] = ["/mnt/mesos/sandbox/image-health", join(directory, "of-the-agent")];
-    const task = start(`mv ${own} ${own}.moved; ln -s ${target} ${own}; ${SCRIPT}`, watching("sleep 100"));
+    const task = start(
+      `mv ${own} ${own}.moved; ln -s ${target} ${own}; ${SCRIPT}`,
+      WATCH,
+      checking("sleep 100"),
+    );
     await task.prints("ready");
     const moved = () => fs.readFileSync(`${task.sandbox}/image-health.moved`, "utf8");
     await eventually(() => moved().startsWith("failed"), 60_000);
@@ -153,14 +150,14 @@ describeAsRoot("the HEALTHCHECK of an image", () => {
   });
 
   it("may be missing", async () => {
-    const task = start(SCRIPT, { HEALTH_CHECK: "watch" });
+    const task = start(SCRIPT, WATCH);
     await task.prints("ready");
 
     expect(resultOf(task)).toBe("none\n");
   });
 });
 
-describeAsRoot("a container of V11", () => {
+describeAsRoot("the container of a Compose service", () => {
   let task: ReturnType<typeof start>;
 
   beforeAll(async () => {
@@ -244,10 +241,10 @@ describeAsRoot("a container of V11", () => {
 });
 
 describeAsRoot("other containers", () => {
-  it.each([
+  it.each<[string, ContainerStart, object, string, string]>([
     [
       "a user writes to process 1",
-      { USER: "app", NUMBERED_FROM: "" },
+      { user: "app", identity: {} },
       {},
       "echo $HOSTNAME >/proc/1/fd/2",
       "blog-web",
@@ -261,14 +258,14 @@ describeAsRoot("other containers", () => {
     ],
     [
       "a task without an init has the filter",
-      { INIT: "" },
+      { init: undefined },
       {},
       "echo $(grep Seccomp: /proc/self/status)",
       "Seccomp: 2",
     ],
     [
       "the program is process 1, without a filter",
-      { INIT: "none", SECCOMP: "" },
+      { init: "none", seccomp: undefined },
       {},
       "echo $$ $(cat /proc/1/comm; grep Seccomp: /proc/1/status)",
       "1 sh Seccomp: 0",
@@ -289,14 +286,14 @@ describeAsRoot("other containers", () => {
   });
 
   it("run has the filter in a task without an init", async () => {
-    const task = start("grep Seccomp: /proc/self/status", { INIT: "", HELD: "yes" });
+    const task = start("grep Seccomp: /proc/self/status", { init: undefined, isHeld: true });
     await eventually(() => task.executor() > 0, 60_000);
 
     expect(enter("--held", task.framework)).toMatchObject({ status: 0, stdout: "Seccomp:\t2\n" });
   });
 
   it("run has a process 1 too, and the command's exit code", async () => {
-    const task = start("echo $$ $(cat /proc/1/comm); exit 3", { HELD: "yes" });
+    const task = start("echo $$ $(cat /proc/1/comm); exit 3", { isHeld: true });
     await eventually(() => task.executor() > 0, 60_000);
 
     expect(enter("--held", task.framework)).toMatchObject({ status: 3, stdout: "2 task-init\n", stderr: "" });

@@ -38,7 +38,7 @@ describe("prepare-agent", () => {
 
   it("enables the tasks' controllers in the two parent control groups, one after another", async () => {
     const library = "opt/cdktf-mesos/lib/services.sh";
-    const noted = `echo() { builtin echo "$@" >>'${sandbox.path("enabled")}'; }`;
+    const noted = `echo() { if [[ $1 == +* ]]; then builtin echo "$@" >>'${sandbox.path("enabled")}'; else builtin echo "$@"; fi; }`;
     sandbox.write(library, `${sandbox.read(library)}\n${noted}\n`);
 
     expect((await prepare()).code).toBe(0);

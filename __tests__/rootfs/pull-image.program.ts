@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 
+import { IMAGE_VARIABLE } from "../../lib/contracts/image-settings";
 import { programText } from "../../lib/machine/programs";
 import { NodeSandbox } from "./node-sandbox";
 import { RegistryServer } from "./registry-server";
@@ -77,13 +78,13 @@ describe("the curl of an agent", () => {
 
   it("adds the settings to an image of the oldest format, which has them in its manifest", async () => {
     await open();
-    const config = { Cmd: ["/app"], StopSignal: "SIGINT", Env: ["CDKTF_MESOS_ARGS=1"] };
+    const config = { Cmd: ["/app"], StopSignal: "SIGINT", Env: [`${IMAGE_VARIABLE}={}`] };
     const history = [{ v1Compatibility: JSON.stringify({ id: "a", config }) }];
     registry.store({ schemaVersion: 1, history }, `${DOCKER}.v1+prettyjws`, "old");
     const { stdout } = await pull("manifests", ...FOR_MANIFESTS, "old");
 
     const [{ v1Compatibility }] = JSON.parse(stdout.split("\r\n\r\n")[1] ?? "").history;
-    const Env = ["ENTRYPOINT=0", "STOP_SIGNAL=SIGINT", "CHECK=[]"].map((one) => `CDKTF_MESOS_IMAGE_${one}`);
+    const Env = [expect.stringMatching(/^cdktf-mesos image=.*"StopSignal":"SIGINT"/)];
     expect(JSON.parse(v1Compatibility)).toEqual({ id: "a", config: { ...config, Env } });
   });
 
@@ -103,21 +104,13 @@ describe("the curl of an agent", () => {
   });
 
   /** What Mesos gets of each image for these machines: its user and other settings are variables, as Mesos would drop them. */
-  const EXPECTED = {
-    mediaType: `${DOCKER}.v2+json`,
-    settings: {
-      User: "app",
-      Cmd: ["/app"],
-      Env: ["USER=app", "ENTRYPOINT=0", "STOP_SIGNAL=", "CHECK=[]"].map(
-        (setting) => `CDKTF_MESOS_IMAGE_${setting}`,
-      ),
-    },
-    contents: ["files for amd64"],
-  };
-
   function withDigest(digest: string) {
-    const Env = [...EXPECTED.settings.Env, `CDKTF_MESOS_IMAGE_DIGEST=${digest}`];
-    return { ...EXPECTED, settings: { ...EXPECTED.settings, Env } };
+    const Env = [expect.stringMatching(`^${IMAGE_VARIABLE}=.*"User":"app".*"digest":"${digest}"`)];
+    return {
+      mediaType: `${DOCKER}.v2+json`,
+      settings: { User: "app", Cmd: ["/app"], Env },
+      contents: ["files for amd64"],
+    };
   }
 
   /** The answers that `deploy --pull` gets for some tags. */

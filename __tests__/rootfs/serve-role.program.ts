@@ -21,46 +21,36 @@ describe("serve-role", () => {
     sandbox.relocate(SCRIPT, "/proc/self/cgroup");
     // The server ends soon after the sandbox.
     sandbox.write(SCRIPT, sandbox.read(SCRIPT).replace("(90, 5,", "(90, 0.05,"));
-    sandbox.program(
-      "opt/cdktf-mesos/images/bin/real/mesos-containerizer",
-      'echo "$*" >&2; echo "$MESOS_CONTAINERIZER_LAUNCH_INFO"',
-    );
   });
   afterEach(() => sandbox.remove());
 
-  function startTask(): Promise<Run> {
-    const info = {
-      rootfs: "/r",
-      environment: { variables: [{ name: "CDKTF_MESOS_AWS_ROLE", value: "arn" }] },
-    };
-    const wrapper = sandbox.path("opt/cdktf-mesos/images/bin/mesos-containerizer");
-    return sandbox.run(wrapper, ["launch", `--launch_info=${JSON.stringify(info)}`]);
-  }
+  const startTask = (): Promise<Run> =>
+    sandbox.run(sandbox.write("start", `exec perl '${sandbox.path(SCRIPT)}'`), []);
 
   it("holds a task until it has credentials, and serves the current ones for its token only", async () => {
     const started = startTask();
     await eventually(() => existsSync(sandbox.path(FOLDER)));
     sandbox.write(`${FOLDER}/credentials`, CREDENTIALS);
     const { stdout, stderr } = await started;
-    const [, url, token] = JSON.parse(stdout).environment.variables;
+    const [, url = "", token] =
+      /^AWS_CONTAINER_CREDENTIALS_FULL_URI=(.+)\nAWS_CONTAINER_AUTHORIZATION_TOKEN=(.+)\n$/.exec(stdout) ??
+      [];
     const get = async (authorization?: string): Promise<string> => {
-      const response = await fetch(url.value, { headers: authorization ? { authorization } : {} });
+      const response = await fetch(url, { headers: authorization ? { authorization } : {} });
       return `${response.status} ${await response.text()}`;
     };
-    const silent = connect(Number(new URL(url.value).port), "127.0.0.1");
+    const silent = connect(Number(new URL(url).port), "127.0.0.1");
     await once(silent, "connect");
 
-    expect([stderr, sandbox.mode(FOLDER)]).toEqual(["launch\n", "700"]);
-    expect(sandbox.read(`${FOLDER}/variables`)).toBe(
-      `${url.name}=${url.value}\n${token.name}=${token.value}\n`,
-    );
-    expect(await get(token.value)).toBe(`200 ${CREDENTIALS}`);
+    expect([stderr, sandbox.mode(FOLDER)]).toEqual(["", "700"]);
+    expect(sandbox.read(`${FOLDER}/variables`)).toBe(stdout);
+    expect(await get(token)).toBe(`200 ${CREDENTIALS}`);
     for (const wrong of [undefined, "0".repeat(64)]) expect(await get(wrong)).toMatch(/^403 send/);
     sandbox.write(`${FOLDER}/credentials`, "{}");
-    expect(await get(token.value)).toBe("200 {}");
+    expect(await get(token)).toBe("200 {}");
     rmSync(sandbox.path(FOLDER, "credentials"));
     sandbox.write(`${FOLDER}/problem`, "STS is down");
-    expect(await get(token.value)).toBe("503 STS is down");
+    expect(await get(token)).toBe("503 STS is down");
 
     rmSync(sandbox.path(FOLDER), { recursive: true });
     await once(silent, "close");

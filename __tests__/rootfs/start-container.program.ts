@@ -1,160 +1,156 @@
-import { rmSync, symlinkSync } from "node:fs";
-import { NodeSandbox } from "./node-sandbox";
+/** The wiring of a start. Its rules are in `agent/start`. */
+import * as fs from "node:fs";
+import { START_VARIABLE } from "../../lib/contracts/container-spec";
+import { IS_ROOT, printed, TestContainer } from "./test-container";
 
-const PROGRAM = "opt/cdktf-mesos/images/bin/mesos-containerizer";
+const MIB = 2 ** 20;
 
-/** A variable of a task, as Mesos passes it. */
 const variable = (name: string, value: string) => ({ name, type: "VALUE", value });
 
-describe("the mesos-containerizer of an agent", () => {
-  let sandbox: NodeSandbox;
+let container: TestContainer;
 
-  beforeEach(() => {
-    sandbox = new NodeSandbox("agent");
-    sandbox.program("opt/cdktf-mesos/images/bin/real/mesos-containerizer", 'printf "%s\\n" "as Mesos" "$@"');
-    sandbox.write("root/etc/passwd", "root:x:0:0::/root:/bin/sh\napp:x:1234:1235::/home/app:/bin/sh\n");
-    sandbox.write("root/etc/group", "root:x:0:\nweb:x:4321:app\n");
-    sandbox.write("groups/memory.max", "301989888\n");
-    sandbox.write("groups/task/memory.max", "max\n");
-    sandbox.command("chown", "");
-    sandbox.command("mount", `[[ $3 == /etc/group ]] || cp "$2" '${sandbox.path("users")}'`);
-    sandbox.command("unshare", 'printf "%s\\n" "$MESOS_CONTAINERIZER_LAUNCH_INFO"');
-    // its /etc is that of the image, or a target of the simulated mount
-    const users = "opt/cdktf-mesos/lib/task-user.sh";
-    sandbox.write(users, sandbox.read(users).replaceAll(sandbox.path("etc"), "/etc"));
-    const script = sandbox.read(PROGRAM);
-    sandbox.write(PROGRAM, script.replace(/^PATH=.*$/m, `PATH='${sandbox.path("bin")}':$PATH`));
-  });
+beforeEach(() => {
+  container = new TestContainer();
+  container.write("image/etc/passwd", "root:x:0:0::/root:/bin/sh\napp:x:1234:1235::/home/app:/bin/sh\n");
+  container.write("image/etc/group", "root:x:0:\nweb:x:4321:app\n");
+});
+afterEach(() => container.remove());
 
-  afterEach(() => sandbox.remove());
+// Other users need root.
+(IS_ROOT ? describe : describe.skip)("the user of an image", () => {
+  it("gets the sandbox, and is known to Mesos with its groups", () => {
+    const script = 'id -u app; id -G app; stat -c %u:%g $top/sandbox; jq -r .user <<<"$info"';
 
-  /** Starts a task as Mesos' executor does, with `user` in its definition and `imageUser` in its image. */
-  async function start(user: string | undefined, imageUser = "", more: object = {}) {
-    const variables = [
-      variable("MESOS_SANDBOX", "/mnt/mesos/sandbox"),
-      variable("CDKTF_MESOS_IMAGE_USER", imageUser),
-      ...(user === undefined ? [] : [variable("CDKTF_MESOS_USER", user)]),
-    ];
-    const info = {
-      rootfs: sandbox.path("root"),
-      command: { shell: false, value: "/app" },
-      working_directory: "/mnt/mesos/sandbox",
-      environment: { variables },
-      mounts: [{ source: sandbox.path("groups/task"), target: `${sandbox.path("root")}/sys/fs/cgroup` }],
-      ...more,
-    };
-    const call = sandbox.write("call", `cd '${sandbox.directory}'\nexec bash "$@"\n`);
-    return sandbox.run(call, [sandbox.path(PROGRAM), "launch", `--launch_info=${JSON.stringify(info)}`]);
-  }
-
-  /** The arguments that Mesos' own program gets for a task. */
-  async function started(...args: Parameters<typeof start>) {
-    const { code, stdout, stderr } = await start(...args);
-    expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
-    return JSON.parse(stdout);
-  }
-
-  it("starts a task with its image's user, home, memory limit and folder, as Docker does", async () => {
-    expect(await started("", "app")).toMatchObject({
-      user: "app",
-      effective_capabilities: { capabilities: ["NET_BIND_SERVICE"] },
-      working_directory: "/",
-      environment: {
-        variables: [variable("MESOS_SANDBOX", "/mnt/mesos/sandbox"), variable("HOME", "/home/app")],
-      },
-    });
-    expect(sandbox.read("users")).toBe("app:x:1234:1235::/:\n");
-    expect(sandbox.calls("chown")).toEqual([["1234:1235", ".", "/dev/stdout", "/dev/stderr"]]);
-    expect(sandbox.read("groups/task/memory.max")).toBe("301989888\n");
-  });
-
-  test.each([
-    ["1234", "app:x:1234:1235::/:\n"],
-    ["77", "user-77:x:77:0::/:\n"],
-    ["app:web", "app:x:1234:4321::/:\n"],
-    ["77:88", "user-77:x:77:88::/:\n"],
-  ])("takes the definition's user before the image's: %s", async (user, users) => {
-    await started(user, "root");
-
-    expect(sandbox.read("users")).toBe(users);
-  });
-
-  it("finds the user of an image in which /etc/passwd is a link", async () => {
-    sandbox.write("root/nix/store/users", "web:x:80:81::/srv:/bin/sh\n");
-    rmSync(sandbox.path("root/etc/passwd"));
-    symlinkSync("../etc/shared", sandbox.path("root/etc/passwd"));
-    symlinkSync("/nix/store/users", sandbox.path("root/etc/shared"));
-    await started("", "web");
-
-    expect(sandbox.read("users")).toBe("web:x:80:81::/:\n");
-  });
-
-  it("starts a task as root if neither names a user, or the definition names root", async () => {
-    for (const [user, imageUser] of [
-      ["", ""],
-      ["root", "app"],
-    ] as const) {
-      const { user: given, environment } = await started(user, imageUser);
-      expect([given, environment.variables.at(-1)]).toEqual([undefined, variable("HOME", "/root")]);
-    }
-  });
-
-  it("fails if the image does not know the user", async () => {
-    expect(await start("", "web")).toMatchObject({
-      code: 1,
-      stderr: "the image has no 'web' in /etc/passwd\n",
-    });
-  });
-
-  it("runs no command that an image has in place of a number", async () => {
-    sandbox.write("root/etc/passwd", `app:x:a[$(touch '${sandbox.path("run/taken")}')]:0::/:\n`);
-
-    expect(await start("", "app")).toMatchObject({
-      code: 1,
-      stderr: expect.stringContaining("must have numbers"),
-    });
-    expect(() => sandbox.read("run/taken")).toThrow("ENOENT");
-  });
-
-  it("gives an init of s6-overlay the process id 1", async () => {
-    await started("", "", { command: { shell: false, value: "/init" } });
-    await started("");
-
-    expect(sandbox.calls("unshare").map((call) => call.slice(4, 6))).toEqual([
-      ["15", "first"],
-      ["15", "any"],
-    ]);
-  });
-
-  test.each([
-    ["", "15", ""],
-    ["SIGRTMIN+3", "37", ""],
-    ["quit", "3", ""],
-    ["28", "28", ""],
-    ["-l", "15", "the image's STOPSIGNAL is no signal, so the task will get SIGTERM; set 'stopSignal'\n"],
-  ])("stops a task whose image has the STOPSIGNAL '%s' with signal %s", async (signal, number, stderr) => {
-    const settings = Object.entries({ USER: "", IMAGE_STOP_SIGNAL: signal });
-    const variables = settings.map(([name, value]) => variable(`CDKTF_MESOS_${name}`, value));
-
-    expect(await start("", "", { environment: { variables } })).toMatchObject({ code: 0, stderr });
-    expect(sandbox.calls("unshare").map((call) => call[4])).toEqual([number]);
-  });
-
-  it("lets no link in an image lead the working directory out of it", async () => {
-    symlinkSync("/proc/1/root", sandbox.path("root/app"));
-
-    expect(await start("", "", { working_directory: "/app" })).toMatchObject({
-      code: 1,
-      stderr: expect.stringContaining("the working directory must not be in /proc, got '/app'"),
-    });
-  });
-
-  it("leaves tasks of other frameworks, and all that is no task, to Mesos", async () => {
-    expect((await start(undefined, "app")).stdout).toBe("as Mesos\nlaunch\n");
-    const script = sandbox.path(PROGRAM);
-    expect((await sandbox.run(script, ["network-cni-setup", "--pid=7"])).stdout).toBe(
-      "as Mesos\nnetwork-cni-setup\n--pid=7\n",
+    expect(container.start({ spec: {}, image: { User: "app" } }, script)).toEqual(
+      printed("1234\n1235 4321\n1234:1235\napp\n"),
     );
-    expect(sandbox.calls("unshare")).toEqual([]);
+  });
+
+  it("is found behind links, as in images that Nix has built", () => {
+    container.write("image/nix/store/users", "web:x:80:81::/srv:/bin/sh\n");
+    fs.rmSync(container.path("image/etc/passwd"));
+    fs.symlinkSync("../etc/shared", container.path("image/etc/passwd"));
+    fs.symlinkSync("/nix/store/users", container.path("image/etc/shared"));
+
+    expect(container.start({ spec: {}, image: { User: "web" } }, "id -u web")).toEqual(printed("80\n"));
+  });
+});
+
+it("gives a task its variables as they are, and lets none of them steer our programs", () => {
+  const variables = {
+    CDKTF_MESOS_ULIMITS: "x",
+    CDKTF_MESOS_USER: "app",
+    NODE_OPTIONS: "--require /missing",
+    PERL5OPT: "-Mmissing",
+    BASH_ENV: "/missing",
+    PATH: "/missing",
+    "a.b": "é\n'$(false)'*",
+  };
+
+  const info = container.started({ spec: {}, variables });
+
+  const all = Object.entries({ ...variables, HOME: "/root" });
+  expect(info.environment?.variables).toEqual(all.map(([name, value]) => variable(name, value)));
+  expect([info.user, info.rlimits]).toEqual([undefined, undefined]);
+  expect(
+    container.start({ spec: {}, variables: { LD_LIBRARY_PATH: "/a" } }, "printenv | grep -c ^LD_").stdout,
+  ).toBe("0\n");
+});
+
+it("leaves a task of another framework to Mesos", () => {
+  expect(
+    container.start({ image: { User: "app" } }, 'echo "$*"; jq -c "[.user, .environment]" <<<"$info"'),
+  ).toEqual(printed('launch --more\n[null,{"variables":[]}]\n'));
+});
+
+it("takes no spec from an image", () => {
+  const info = { environment: { variables: [variable(START_VARIABLE, "{}")] } };
+
+  expect(container.start({ info }, "echo started")).toMatchObject({ status: 1, stdout: "" });
+});
+
+it("lets no link in an image lead the working directory out of it", () => {
+  fs.symlinkSync("/proc/1/root", container.path("image/app"));
+
+  expect(container.start({ spec: {}, info: { working_directory: "/app" } })).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("the working directory must not be in /proc, got '/app'"),
+  });
+});
+
+it("reports the digest of the image, and a STOPSIGNAL that is none", () => {
+  const { status, stderr } = container.start({ spec: {}, image: { digest: "sha256:1", StopSignal: "-l" } });
+
+  expect([status, container.read("sandbox/image-digest")]).toEqual([0, "sha256:1\n"]);
+  expect(stderr).toContain("STOPSIGNAL is no signal");
+});
+
+it("gives a task with a role the variables of its server, in place of its own", () => {
+  container.write("agent/opt/cdktf-mesos/bin/serve-role", "#!/bin/sh\necho AWS_URI=http://a/?b=c", 0o755);
+
+  const { environment } = container.started({
+    spec: { role: "arn" },
+    variables: { AWS_URI: "own", HOME: "/" },
+  });
+
+  expect(environment?.variables).toEqual([variable("HOME", "/"), variable("AWS_URI", "http://a/?b=c")]);
+});
+
+it("does not start a protected task without its rules", () => {
+  container.write("agent/opt/cdktf-mesos/bin/await-rules", '#!/bin/sh\ntest "$1" != required', 0o755);
+
+  expect(container.start({ spec: { isProtected: true } }, "echo started")).toMatchObject({
+    status: 1,
+    stdout: "",
+  });
+});
+
+it("adds extra hosts to a copy of /etc/hosts", () => {
+  container.write("image/etc/hosts", "127.0.0.1 localhost");
+
+  expect(container.start({ spec: { extraHosts: { nas: "192.0.2.7" } } }, "cat etc/hosts")).toEqual(
+    printed("127.0.0.1 localhost\n192.0.2.7 nas\n"),
+  );
+});
+
+it("names the greatest limit if the kernel refuses one", () => {
+  const { status, stderr } = container.start({ spec: { ulimits: { nofile: { soft: 1, hard: 9e9 } } } });
+
+  expect(status).toBe(1);
+  expect(stderr).toMatch(
+    /^'ulimits.nofile' must be at most \d+ on this agent, got 9000000000; its kernel says: /,
+  );
+});
+
+describe("the control groups of a task", () => {
+  const inGroup = () => ({
+    mounts: [{ source: container.path("mesos/task/leaf"), target: "/sys/fs/cgroup" }],
+  });
+  const write = (files: Record<string, string | number>) =>
+    Object.entries(files).forEach(([name, value]) => container.write(`mesos/task/${name}`, `${value}\n`));
+  const read = (...names: string[]) => names.map((name) => container.read(`mesos/task/${name}`).trim());
+
+  it.each([
+    ["may grow", 600, 599, "1", /^750\n$/],
+    ["has only its reservation", 250, 250, "0", /^(?!750)/],
+  ])("show the memory limit to a task that %s", (_, limit, shown, endsAsGroup, score) => {
+    write({ "../memory.max": 1000 * MIB, "memory.low": 250 * MIB, "memory.max": limit * MIB });
+    write({ "memory.oom.group": 0, "leaf/memory.max": "max" });
+
+    expect(container.start({ spec: {}, info: inGroup() }, "cat /proc/self/oom_score_adj").stdout).toMatch(
+      score,
+    );
+    expect(read("leaf/memory.max", "memory.oom.group")).toEqual([`${shown * MIB}`, endsAsGroup]);
+  });
+
+  it("limit CPUs and processes where the task cannot raise them", () => {
+    write({ "cpu.max": "max", "leaf/cpu.max": "max", "pids.max": 4000, "pids.current": 20 });
+
+    container.started({ spec: { cpuLimit: 0.5, processLimit: 100 }, info: inGroup() });
+
+    expect(read("cpu.max", "leaf/cpu.max", "pids.max")).toEqual([
+      ...["50000 100000", "50000 100000"],
+      expect.stringMatching(/^1[123]\d$/),
+    ]);
   });
 });

@@ -6,7 +6,16 @@ import { join } from "node:path";
 
 const PROGRAM = join(__dirname, "../../lib/machine/rootfs/agent/opt/cdktf-mesos/images/bin/supervise-task");
 
-const argumentsFor = (signal: number, script: string) => [`${signal}`, "any", "", "sh", "-c", script];
+const argumentsFor = (signal: number, script: string, events = "", ending = "-") => [
+  `${signal}`,
+  "any",
+  "",
+  events,
+  ending,
+  "sh",
+  "-c",
+  script,
+];
 
 /** Starts a process in a session of its own, and prints its id. */
 const DAEMON = "setsid sleep 100 & echo $!";
@@ -28,8 +37,7 @@ describe("supervise-task", () => {
     async (kills, end) => {
       const folder = mkdtempSync(join(tmpdir(), "events-"));
       writeFileSync(join(folder, "events"), `oom 0\noom_kill ${kills}\noom_group_kill 0\n`);
-      const env = { ...process.env, CDKTF_MESOS_MEMORY_EVENTS: join(folder, "events") };
-      const front = spawn(PROGRAM, argumentsFor(15, "exit 137"), { env, stdio: "ignore" });
+      const front = spawn(PROGRAM, argumentsFor(15, "exit 137", join(folder, "events")), { stdio: "ignore" });
       const mesos = kills === 0 ? undefined : setTimeout(() => front.kill("SIGKILL"), 1000);
 
       expect(await once(front, "close")).toEqual(end);
@@ -46,9 +54,8 @@ describe("supervise-task", () => {
   ])(
     "lets no task complete or fail because it is stopped: may complete %j, stopped %s, exit code %i",
     async (may, isStopped, code, end) => {
-      const env = { ...process.env, CDKTF_MESOS_MAY_COMPLETE: may };
       const script = `trap "exit ${code}" TERM; echo ready; ${isStopped ? "sleep 100 & wait" : ""}`;
-      const front = spawn(PROGRAM, argumentsFor(15, script), { env });
+      const front = spawn(PROGRAM, argumentsFor(15, script, "", may ? "may-complete" : "-"));
       const closed = once(front, "close");
       await once(front.stdout, "data");
       // The task may be ready before this process catches signal 15.

@@ -1,4 +1,5 @@
 import * as fs from "node:fs";
+import { programText } from "../../lib/machine/programs";
 import { NodeSandbox } from "./node-sandbox";
 
 const WRAPPER = "opt/cdktf-mesos/images/bin/mesos-containerizer";
@@ -29,6 +30,8 @@ describe("the secrets of a task", () => {
 
   beforeEach(() => {
     sandbox = new NodeSandbox("agent", "host");
+    sandbox.write("opt/cdktf-mesos/lib/start.js", programText("start"));
+    fs.symlinkSync(process.execPath, sandbox.path("opt/cdktf-mesos/images/bin/node"));
     sandbox.program(
       "opt/cdktf-mesos/images/bin/real/mesos-containerizer",
       'echo "$*" >&2; echo "$MESOS_CONTAINERIZER_LAUNCH_INFO"',
@@ -40,7 +43,7 @@ describe("the secrets of a task", () => {
   async function executorFlags(...flags: string[]): Promise<string[]> {
     const variables = [
       field(1, field(1, "MODE"), field(2, "test")),
-      field(1, field(1, "KEY"), field(4, field(3, field(1, PASSWORD)))),
+      field(1, field(1, "KEY"), Buffer.from([3 * 8, 2]), field(4, field(3, field(1, PASSWORD)))),
     ];
     const noShell = Buffer.from([6 * 8, 0]);
     const command = field(7, field(2, ...variables), field(3, "sh"), noShell, field(7, ""), field(7, SCRIPT));

@@ -316,38 +316,6 @@ describe("scripts around volumes", () => {
     expect(readdirSync(sandbox.path("outside"))).toEqual([]);
   });
 
-  it("volume-mounts.sh mounts folders of volumes within each other, and no link leads it out", async () => {
-    const lib = shipped("machine/rootfs/agent/opt/cdktf-mesos/lib");
-    const [root, site, outside] = ["root", "site", "outside"].map((name) => sandbox.path(name)) as [
-      string,
-      string,
-      string,
-    ];
-    for (const folder of [root, site, outside]) mkdirSync(folder);
-    symlinkSync(outside, `${site}/link`);
-    const script = sandbox.write(
-      "mount",
-      `set -e; source ${lib}/in-root.sh; source ${lib}/volume-mounts.sh; mount_volumes "$1" "$2"
-      cd "$1"; touch app/uploads/a ".$3/b"; touch app/c || echo refused`,
-    );
-    const inNamespace = sandbox.write("run", 'exec unshare --map-root-user --mount bash "$@"');
-    const mount = (...lines: string[][]) =>
-      sandbox.run(inNamespace, [script, root, lines.map((line) => line.join("\t")).join("\n"), outside]);
-
-    expect(
-      await mount(
-        ["RO", site, "/", "/app"],
-        ["RW", site, "/my $files", "/app/link"],
-        ["RW", site, "/my $files", "/app/uploads"],
-      ),
-    ).toMatchObject({ code: 0, stdout: "refused\n" });
-    expect(await mount(["RW", site, "/link", "/app"])).toMatchObject({
-      code: 1,
-      stderr: "the volume at /app has a symbolic link where its 'subPath' needs a folder\n",
-    });
-    expect([readdirSync(`${site}/my $files`), readdirSync(outside)]).toEqual([["a", "b"], []]);
-  });
-
   it("fill-volumes makes no new data for a volume that has had some", async () => {
     await fill("/data");
     rmdirSync(sandbox.path("volume-1/data"));

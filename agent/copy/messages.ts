@@ -55,7 +55,7 @@ export interface InVolume {
   readonly mount: VolumeMount;
   /** The paths of the task's other mounts. */
   readonly others: readonly string[];
-  /** Whether the mount is the store of `image-volumes.sh`, which has only some paths of the image. */
+  /** Whether the mount is the store of the image's `VOLUME`, which has only some paths of the image. */
   readonly isOfImage?: boolean;
 }
 

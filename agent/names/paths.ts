@@ -1,4 +1,4 @@
-/** The files of the agent's own name servers: `hosts`, `services` and `servers` for dnsmasq, and `fixed` for `extra-hosts.sh`. */
+/** The files of the agent's own name servers: `hosts`, `services` and `servers` for dnsmasq, and `fixed` for `start/system/names.ts`. */
 export const NAMES_FOLDER = "/run/cdktf-mesos-names";
 
 /**

@@ -7,7 +7,7 @@ export const AGENT_OUT_OF_MEMORY =
 
 /**
  * Whether the container of a running task with `memoryLimitMiB` has ended in that way. Mesos notices only a task's own limit. But agents
- * have the kernel end the executor too (`task-limits.sh`), which otherwise only someone who kills it by hand does.
+ * have the kernel end the executor too (`agent/start/limits.ts`), which otherwise only someone who kills it by hand does.
  */
 export function isKilledByAgent({ reason, message }: Pick<StatusV1, "reason" | "message">): boolean {
   return reason === "REASON_EXECUTOR_TERMINATED" && message === "Executor terminated";

@@ -1,10 +1,8 @@
+import { DIGEST_FILE } from "../../lib/contracts/image-settings";
 import { parseJson } from "../model/definition";
 import type { Task, View } from "../model/view";
 import type { Host } from "../system/ports";
 import { isDigest } from "./pins";
-
-/** The file in a task's sandbox to which our `mesos-containerizer` writes the digest of its image. */
-const DIGEST_FILE = "image-digest";
 
 /** A task, or a run of a job. */
 export type Start = Pick<Task, "id" | "framework" | "agent">;

@@ -5,7 +5,7 @@
 import { labelOf, RETRIES_LABEL, type TaskInfo, valueIn } from "../model/definition";
 import type { Host } from "../system/ports";
 
-/** A folder that only the task's executor sees; see `task-process.sh`. */
+/** A folder that only the task's executor sees; see `agent/start/supervision.ts`. */
 const TASK_STATE = "/run/cdktf-mesos-task";
 
 /** Seconds that Mesos waits beyond a check's time limit, so that the script ends the check first. */

@@ -134,7 +134,7 @@ export class Machines implements MachineWork {
           await unpack(cluster, held, outputOf(streamOn(cluster, host, `sudo cat ${shellWord(archive)}`)));
           await switchData(cluster, held, { subPath: to?.folder });
         });
-        // Without these marks, the agent would add the image's files that the task has deleted: see `image-volumes.sh`.
+        // Without these marks, the agent would add the image's files that the task has deleted: see `agent/start/system/image-store.ts`.
         const marks = store?.paths.map((one) => createHash("md5").update(`${one}\n`).digest("hex"));
         const folder = shellWord(`${volume.folder}/data/${store?.folder}/.filled`);
         if (marks)

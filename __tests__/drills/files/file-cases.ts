@@ -240,7 +240,6 @@ const AGENT: readonly FileCase[] = [
   unit(`${OPT}/lib/task-limits.sh`, "mesos-agent"),
   unit(`${OPT}/bin/run-mesos`, "mesos-agent"),
   { file: `${OPT}/images/bin/mesos-containerizer`, check: TASK, words: "TASK_FAILED" },
-  { file: `${OPT}/lib/task-secrets.sh`, check: TASK, words: "TASK_FAILED" },
   ...["agent-credential.json", "http-credentials.json"].map((name) =>
     unit(`${SECRETS}/${name}`, "mesos-agent"),
   ),
@@ -454,25 +453,19 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
     "/etc/sysctl.d/60-cdktf-mesos.conf": "raises a limit that a machine of the lab cannot change",
     ...Object.fromEntries(
       [
-        "lib/launch-info.sh",
-        "lib/task-process.sh",
+        "lib/start.js",
         "images/bin/supervise-task",
         "images/bin/check-task",
         "images/bin/watch-health",
-        "images/bin/task-command",
         ...["images/bin/check-port", "images/bin/task-init", "images/bin/run-attached"],
-        ...["lib/task-identity.sh", "lib/task-namespaces.pl", "lib/task-rights.pl", "lib/seccomp.pl"],
-        "lib/image-volumes.sh",
+        ...["images/bin/follow-usage", "lib/task-namespaces.pl", "lib/task-rights.pl", "lib/seccomp.pl"],
         "images/bin/sync-image-files",
         "images/bin/grant-access",
-        "lib/task-user.sh",
-        "lib/volume-mounts.sh",
       ].map((file) => [
         `${OPT}/${file}`,
         "is only needed by tasks that the launcher starts, and this drill starts its own",
       ]),
     ),
-    [`${OPT}/lib/mounts.sh`]: "is only needed by tasks with mounts, and those of this drill have none",
     [`${OPT}/lib/in-root.sh`]: "is only needed by tasks with mounts, and those of this drill have none",
     ...Object.fromEntries(
       [`${ETC}/cni/weave-aliases.conf`, `${OPT}/bin/weave-aliases`, `${SYSTEMD}/mesos-aliases@.service`].map(
@@ -481,8 +474,6 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
     ),
     [`${OPT}/bin/serve-role`]: "is only needed by tasks with an IAM role, and this drill has none",
     [`${OPT}/bin/await-rules`]: "is only needed by protected tasks, and this drill has none",
-    [`${OPT}/lib/extra-hosts.sh`]:
-      "is only needed by tasks that the launcher starts, and this drill starts its own",
     "/etc/systemd/journald@mesos-tasks.conf": "sets limits of a journal that works without them",
     [`${SYSTEMD}/mesos-agent.socket`]:
       "is for executors of an agent that uses TLS, and this cluster has none",

@@ -68,7 +68,7 @@ export function volumeSite({ folder, mount, others, isOfImage }: InVolume): Volu
   );
   const hidden = covered.flatMap((path) => moved(path, at, subPath) ?? []);
   const origin = originOnAgent(data);
-  // `image-volumes.sh` marks each of its folders.
+  // `start/system/image-store.ts` marks each of its folders.
   const isMarked = (path: string) =>
     tree.type(joined(subPath, ".filled", createHash("md5").update(`/${path}\n`, "latin1").digest("hex"))) ===
     "file";

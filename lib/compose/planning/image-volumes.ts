@@ -3,6 +3,7 @@
  * too. No obstacle depends on a lookup: one that fails can add a folder, but never takes a service's own away.
  */
 import { posix } from "node:path";
+import { isKeepable } from "../../contracts/image-settings";
 import {
   becauseOf,
   type Obstacle,
@@ -15,7 +16,6 @@ import {
   type ImageUse,
   isCache,
   isIdle,
-  isKeepable,
   knownVolumes,
 } from "../../mesos/workloads/image-volumes/volume-contents";
 import type { IVolume } from "../../mesos/workloads/volumes/volume";

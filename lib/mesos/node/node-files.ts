@@ -80,7 +80,7 @@ export function nodeFiles(roles: NodeRoles, place: NodePlace = "cloud"): Machine
 /** The programs in TypeScript that come with the files of each role. */
 const PROGRAMS: Readonly<Record<NodeRole, readonly string[]>> = {
   master: ["reboots"],
-  agent: ["agent", "registry"],
+  agent: ["agent", "registry", "start"],
 };
 
 function programFile(name: string): MachineFile {

@@ -203,7 +203,9 @@ export class Machine {
     const mark = randomBytes(16).toString("hex");
     const env = { ...BASE_ENVIRONMENT, ...options.env, [FAMILY_VARIABLE]: mark };
     const enter = ["--target", String(this.holder.pid), ...this.options.mode.nsenter, "--root", "--wd", "--"];
-    const child = spawn(NSENTER, [...enter, "/bin/sh", "-c", ENTER_DIRECTORY, options.cwd ?? "/", ...argv], {
+    // The quicker shell would drop the variable with a container's spec.
+    const shell = Object.keys(env).some((name) => name.includes(" ")) ? ["/bin/bash", "--norc"] : ["/bin/sh"];
+    const child = spawn(NSENTER, [...enter, ...shell, "-c", ENTER_DIRECTORY, options.cwd ?? "/", ...argv], {
       env,
       stdio: "pipe",
       // a process group of its own, so that Ctrl-C at the rehearsal does not reach the machine

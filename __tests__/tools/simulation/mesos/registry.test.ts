@@ -4,6 +4,7 @@ import * as fs from "node:fs";
 import * as http from "node:http";
 import type { AddressInfo } from "node:net";
 import * as path from "node:path";
+import { IMAGE_VARIABLE } from "../../../../lib/contracts/image-settings";
 import { ImageStore } from "../../../../tools/simulation/lab/programs/mesos/agent/image-store";
 import { type Curl, DockerFetcher } from "../../../../tools/simulation/mesos/registry/docker-fetcher";
 import { addImageArchive, hasImage } from "../../../../tools/simulation/mesos/registry/image-archive";
@@ -148,7 +149,10 @@ describe("an image of one's own", () => {
     );
     const { settings, files } = await pulled(ourCurl());
     expect(files.sort()).toEqual(FILES);
-    expect(settings).toMatchObject({ ...SETTINGS, env: { A: "b=c", CDKTF_MESOS_IMAGE_USER: "me" } });
+    expect(settings).toMatchObject({
+      ...SETTINGS,
+      env: { A: "b=c", [IMAGE_VARIABLE]: expect.stringContaining('"User":"me"') },
+    });
   });
 
   it("may share a layer with an image that is pulled at the same time, which also needs our curl", async () => {

@@ -1,4 +1,5 @@
 /** Which `VOLUME` of an image has data, and the paths of well-known images that cannot be read. */
+import { isKeepable, isTemporary } from "../../../contracts/image-settings";
 import type { FoundImage } from "../images/lookup/image-sources";
 
 /** A container, as far as it decides what is written to a `VOLUME`. */
@@ -22,18 +23,7 @@ const WELL_KNOWN: readonly (readonly [name: RegExp, paths: readonly string[]])[]
   [/^(?:redis|valkey):/, ["/data"]],
 ];
 
-/** The kernel's folders have no data. */
-const OF_KERNEL = /^\/(?:dev|proc|sys)(?:\/|$)/;
-
-/** No program may expect these to outlive a restart. `image-volumes.sh` has them too. */
-const TEMPORARY = /^\/tmp$|^(?:\/var)?\/run(?:\/|$)/;
-
 const NO_SNAPSHOTS = /--save (?:""|'')/;
-
-/** Whether a `VOLUME` is a folder that a volume could replace. */
-export function isKeepable(path: string): boolean {
-  return !OF_KERNEL.test(path);
-}
 
 /** The paths of the image's `VOLUME` that were read, and those of a well-known image that could not be. */
 export function knownVolumes(use: ImageUse): string[] {
@@ -49,7 +39,7 @@ function usualVolumes(use: ImageUse): readonly string[] {
 
 /** Whether the container leaves nothing at this `VOLUME` that its next start could need. */
 export function isIdle(use: ImageUse, path: string): boolean {
-  if (TEMPORARY.test(path)) return true;
+  if (isTemporary(path)) return true;
   // A database never ends, so a job with its image runs a client.
   if (use.isJob && usualVolumes(use).includes(path)) return true;
   const command = commandOf(use);

@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { type Image, unpackImage } from "../../mesos/image";
 import type { TaskInfo } from "../../mesos/task-info";
-import { taskEnvironment, USER_VARIABLE } from "../../mesos/task/task-command";
+import { containerStart } from "../../mesos/task/task-command";
 import { createMachineRoot } from "./machine-root";
 
 /** Number of a user or group that a task names. */
@@ -12,7 +12,7 @@ const ID = 1000;
 export function createStandInRoot(image: Image, root: string, task: TaskInfo): void {
   createMachineRoot(root, { name: task.container?.hostname ?? task.name, users: [] });
   unpackImage(image, root);
-  const [user = "", group = ""] = (taskEnvironment(task)[USER_VARIABLE] ?? "").split(":");
+  const [user = "", group = ""] = (containerStart(task)?.user ?? "").split(":");
   if (/\D/.test(user)) fs.appendFileSync(path.join(root, "etc/passwd"), `${user}:x:${ID}:${ID}::/:/bin/sh\n`);
   if (/\D/.test(group)) fs.appendFileSync(path.join(root, "etc/group"), `${group}:x:${ID}:\n`);
 }

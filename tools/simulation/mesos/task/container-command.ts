@@ -56,8 +56,7 @@ export function containerCommand(
   container: Container,
   { programs, files, launcherDir }: StartFolders,
 ): { readonly argv: Argv; readonly env: Readonly<Record<string, string>> } {
-  const { root, kind = "", sandbox, isolators, network, hostname } = container;
-  const program = launcherDir === undefined ? withoutFilter(container.program) : container.program;
+  const { root, kind = "", sandbox, isolators, network, hostname, program } = container;
   const own = (name: string) => path.posix.join(programs, name);
   // `exec` reads these flags of the executor, which Mesos takes from arguments or variables.
   const environment = JSON.stringify(environmentOf(program));
@@ -92,21 +91,13 @@ export function containerCommand(
       ...settingsOf(container.task),
       ...flags,
       ...(container.cgroup !== undefined && { CDKTF_MESOS_START_CGROUP: container.cgroup }),
-      CDKTF_MESOS_START_INFO: launchInfo(program, root, capabilities, container.cgroup),
+      CDKTF_MESOS_START_INFO: launchInfo(program, root, capabilities, container.cgroup, kind),
       PATH: SYSTEM_PATH,
     },
   };
 }
 
-/** A shell loads no seccomp filter. With this setting, `exec` would look for one among the agent's files, which may still be packed. */
-function withoutFilter(program: ContainerProgram): ContainerProgram {
-  const kept = Object.entries(program.env).filter(([name]) => name !== "CDKTF_MESOS_SECCOMP");
-  return { ...program, env: Object.fromEntries(kept) };
-}
-
-/** A real executor passes on all variables of the definition, but none of the image. Our agents read only these. */
+/** A real executor passes on all variables of the definition, but none of the image. Our agents read only those with a blank in their names. */
 function settingsOf(task: TaskInfo): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(taskEnvironment(task)).filter(([name]) => name.startsWith("CDKTF_MESOS_")),
-  );
+  return Object.fromEntries(Object.entries(taskEnvironment(task)).filter(([name]) => name.includes(" ")));
 }

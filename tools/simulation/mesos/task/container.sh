@@ -101,7 +101,7 @@ main() {
     if [[ -e $files/$file ]]; then bind_file "$files/$file" "/etc/$file"; fi
   done
   # only now an argument, because it has secrets and the processes above this one stay
-  if [[ -n $info ]]; then TASK_IMAGE=$kind exec "$@" launch "--launch_info=$info" --unshare_namespace_mnt; fi
+  if [[ -n $info ]]; then exec "$@" launch "--launch_info=$info" --unshare_namespace_mnt; fi
   # shellcheck disable=SC2016 # expanded by the shell inside
   PATH=$path exec /usr/sbin/chroot "$root" /bin/sh -c 'cd -- "$0" && exec "$@"' "$folder" "$@"
 }

@@ -1,8 +1,9 @@
+import { IMAGE_VARIABLE, type ImageSettings } from "../../../../lib/contracts/image-settings";
 import { findImage, type Image, repositoryOf, type RunnableImage } from "../image";
 import { MESSAGES } from "../messages";
 import type { CommandInfo, TaskInfo } from "../task-info";
 import { NOT_RUN } from "./not-run";
-import { type Argv, taskArgv, taskEnvironment } from "./task-command";
+import { type Argv, containerStart, taskArgv, taskEnvironment } from "./task-command";
 
 /** Beginning of the repositories of which every image has a stand-in. */
 const SOCK_SHOP = "weaveworksdemos/";
@@ -70,15 +71,16 @@ export function containerProgram(
   return { argv: taskArgv(command, image?.manifest), env, workdir };
 }
 
-/** The variables that an agent's curl adds to a real image, as far as the task needs them. A simulated image's check always passes. */
+/** The settings that an agent's curl adds to a real image, as far as the task needs them. A simulated image's check always passes. */
 function imageSettings(task: TaskInfo, { manifest, isPlaceholder }: RunnableImage): Record<string, string> {
-  const { CDKTF_MESOS_ARGS: args, CDKTF_MESOS_HEALTH_CHECK: check } = taskEnvironment(task);
-  const entrypoint = `${manifest.entrypoint?.length ?? 0}`;
-  return {
-    // a placeholder does not get the task's arguments
-    ...(args !== undefined && !isPlaceholder && { CDKTF_MESOS_IMAGE_ENTRYPOINT: entrypoint }),
-    ...(check !== undefined && check !== "watch" && { CDKTF_MESOS_IMAGE_CHECK: '["true"]' }),
+  const spec = containerStart(task);
+  if (spec === undefined) return {};
+  const settings: ImageSettings = {
+    // A placeholder does not get the task's arguments, and keeps its whole command.
+    Entrypoint: isPlaceholder ? taskArgv(placeholderCommand(task), manifest) : manifest.entrypoint,
+    Healthcheck: spec.healthCheck === "image" ? { Test: ["CMD", "true"] } : undefined,
   };
+  return { [IMAGE_VARIABLE]: JSON.stringify(settings) };
 }
 
 /** In place of an unknown image, a service only answers on its ports. A job succeeds, and a command of `run` fails; both say that nothing was run. */

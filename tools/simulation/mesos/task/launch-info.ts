@@ -8,6 +8,7 @@ import type { ContainerProgram } from "./container";
  * @param root the container's files; undefined without an image
  * @param capabilities all that the task may have, if the agent limits them
  * @param cgroup folder of the container's control group, which a task with an image sees as `/sys/fs/cgroup`
+ * @param kind that of its image
  * @see https://github.com/apache/mesos/blob/1.11.0/src/launcher/executor.cpp
  */
 export function launchInfo(
@@ -15,10 +16,13 @@ export function launchInfo(
   root?: string,
   capabilities?: readonly string[],
   cgroup?: string,
+  kind?: string,
 ): string {
   const info = {
     command: { shell: false, value: argv[0], arguments: argv },
     rootfs: root,
+    // Not of Mesos: for `run-in-image.py`.
+    image_kind: kind,
     mounts: root && cgroup && [{ source: cgroup, target: `${root}/sys/fs/cgroup` }],
     working_directory: workdir,
     environment: environmentOf({ env }),

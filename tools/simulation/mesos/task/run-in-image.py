@@ -125,7 +125,7 @@ def main():
     if changes_user and has_one_user():
         changes_user = False
         # a simulated image does not mind, and exec cannot follow into another user namespace
-        if os.environ["TASK_IMAGE"] == "whole":
+        if task.get("image_kind") == "whole":
             appear_as(user)
 
     os.chroot(task.get("rootfs", "/"))

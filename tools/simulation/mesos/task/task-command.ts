@@ -1,9 +1,7 @@
+import { type ContainerStart, startIn } from "../../../../lib/contracts/container-spec";
 import { ImageManifest } from "../image";
 import { MESSAGES } from "../messages";
 import { CommandInfo, TaskInfo } from "../task-info";
-
-/** Variable by which a task names its user to our `mesos-containerizer`. It is empty for the user of the image. */
-export const USER_VARIABLE = "CDKTF_MESOS_USER";
 
 /** A program and its arguments. */
 export type Argv = readonly [string, ...string[]];
@@ -40,6 +38,11 @@ export function taskEnvironment(task: TaskInfo, image?: ImageManifest): Record<s
     value ?? Buffer.from(secret?.value?.data ?? "", "base64").toString(),
   ]);
   return { ...image?.env, ...Object.fromEntries(own) };
+}
+
+/** The spec that a task has for our `mesos-containerizer`. */
+export function containerStart(task: TaskInfo): ContainerStart | undefined {
+  return startIn(taskEnvironment(task));
 }
 
 /** Seconds between SIGTERM and SIGKILL; three unless the task says otherwise. */

@@ -1,19 +1,19 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { startIn } from "../../../../lib/contracts/container-spec";
-import { IMAGE_HEALTH_FILE } from "../../../../lib/contracts/definition-format";
+import { type ContainerStart, START_VARIABLE } from "../../../../lib/contracts/container-spec";
+import { containerStart, taskEnvironment } from "../../mesos/task/task-command";
+import { IMAGE_HEALTH_FILE, WORD_PREFIX } from "../../../../lib/contracts/definition-format";
 import { removeTree } from "../../aws/account/remove-tree";
 import { kindOf, type RunnableImage } from "../../mesos/image";
 import { MESSAGES } from "../../mesos/messages";
 import { containerProgram, type ContainerProgram } from "../../mesos/task/container";
 import { containerCommand } from "../../mesos/task/container-command";
 import { removeConfig, writeConfig } from "../../mesos/task/container-config";
-import { taskEnvironment, USER_VARIABLE } from "../../mesos/task/task-command";
 import { type Mount, mountFirst, prepareVolumes } from "../../mesos/task/volumes";
 import { networksOf, type TaskInfo } from "../../mesos/task-info";
 import type { Machine } from "../machine";
 import type { MachineCommand } from "../machine-command";
-import { type NetworkMember, PROTECTED_VARIABLE } from "../task-network/agent-network";
+import type { NetworkMember } from "../task-network/agent-network";
 import { taskResolvConf } from "../task-network/resolv-conf";
 import type { TaskNetwork } from "../task-network/task-network";
 import { installRealStart, installStart, PROGRAMS, QUICK_START } from "./agent-programs";
@@ -26,10 +26,13 @@ export const WORK_DIRECTORY = "/var/lib/mesos/agent";
 const NETWORKS = ["weave", "weave-aliases"];
 
 /** Settings of nearly all tasks that make no difference to a simulated image: it has no `VOLUME`, and its health is not checked. */
-const WITHOUT_EFFECT = [
-  ...["GUARDS_VOLUMES", "UNKEPT_VOLUMES", "HEALTH_CHECK", "INIT", "SECCOMP", "ADDED_CAPABILITIES"],
-  ...["OWN_NETWORK", "CONTAINER_NAME", "NUMBERED_FROM"],
-].map((name) => `CDKTF_MESOS_${name}`);
+const WITHOUT_EFFECT: readonly (keyof ContainerStart)[] = [
+  "healthCheck",
+  "init",
+  "seccomp",
+  "addedCapabilities",
+  "identity",
+];
 
 /** A task that an agent launches. */
 export interface Launch extends NetworkMember {
@@ -173,20 +176,34 @@ async function startInImage(
   const etc = isAsOnAgent ? folder : `${folder}/rootfs/etc`;
   for (const [name, text] of Object.entries(files)) fs.writeFileSync(`${machine.root}${etc}/${name}`, text);
   // the agent's own program would write this
-  if (!isAsOnAgent && startIn(taskEnvironment(task))?.healthCheck === "watch")
+  if (!isAsOnAgent && containerStart(task)?.healthCheck === "watch")
     fs.writeFileSync(path.join(machine.root, provisioned.sandbox, IMAGE_HEALTH_FILE), "none\n");
   const { argv, env } = containerCommand(
     { ...provisioned, ...flags, task, root: `${folder}/rootfs`, kind: kindOf(image), hostname, network },
     { programs: PROGRAMS, files: folder, launcherDir },
   );
-  const users = isAsOnAgent && !machine.mode.hasAllUsers ? "one" : "all";
-  const start = [...entrance, "unshare", "--mount", installStart(machine), users];
+  const disabled = [
+    // The agent gives files to the task's user, who will be the only one.
+    ...(machine.mode.hasAllUsers ? [] : ["chown"]),
+    // It would refuse limits above those of this computer, which an agent allows.
+    "prlimit",
+  ];
+  const start = [
+    ...entrance,
+    "unshare",
+    "--mount",
+    installStart(machine),
+    isAsOnAgent ? disabled.join(" ") : "",
+  ];
   return machine.start([...start, ...argv], { env, cwd: provisioned.sandbox });
 }
 
 /** The rehearsal itself waits for the rules of a task, so the agent's scripts need not. */
 function withoutProtection(task: TaskInfo): TaskInfo {
-  const variables = task.command?.environment?.variables?.filter(({ name }) => name !== PROTECTED_VARIABLE);
+  const value = JSON.stringify({ ...containerStart(task), isProtected: undefined });
+  const variables = task.command?.environment?.variables?.map((one) =>
+    one.name === START_VARIABLE ? { ...one, value } : one,
+  );
   return variables === undefined
     ? task
     : { ...task, command: { ...task.command, environment: { variables } } };
@@ -194,7 +211,10 @@ function withoutProtection(task: TaskInfo): TaskInfo {
 
 /** Whether the agent's own program would change how a task of a simulated image starts. */
 function hasSettings(task: TaskInfo): boolean {
-  return Object.entries(taskEnvironment(task)).some(([name, value]) =>
-    name === USER_VARIABLE ? value !== "" : name.startsWith("CDKTF_MESOS_") && !WITHOUT_EFFECT.includes(name),
+  const { imageVolumes, ...spec } = containerStart(task) ?? {};
+  const names = Object.keys(spec) as (keyof ContainerStart)[];
+  const hasWords = Object.keys(taskEnvironment(task)).some((name) => name.startsWith(WORD_PREFIX));
+  return (
+    hasWords || imageVolumes?.undeclared !== undefined || names.some((name) => !WITHOUT_EFFECT.includes(name))
   );
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Starts the container of a task in a rehearsal, from its sandbox and with mounts of its own: start-task.sh USERS COMMAND…
+# Starts the container of a task in a rehearsal, from its sandbox and with mounts of its own: start-task.sh "PROGRAM…" COMMAND…
 #
-# USERS is "one" if the machine has no user id but that of root. The task waits for a line of input, which comes when it has its rules.
+# Each PROGRAM of the machine then does nothing. The task waits for a line of input, which comes when it has its rules.
 # A text in that line is the reason why it must not start.
 set -euo pipefail
 
@@ -11,7 +11,7 @@ disable() {
 }
 
 main() {
-  local users=$1 refusal
+  local programs=$1 program refusal
   shift
   read -r refusal
   # a program in an image may open its output by name, which needs a file
@@ -20,10 +20,7 @@ main() {
     echo "$refusal" >&2
     return 1
   fi
-  # The agent's programs give files to the task's user, who will be this one.
-  if [[ $users == one ]]; then disable chown; fi
-  # They would refuse limits above those of this computer, which an agent allows.
-  if [[ -n ${CDKTF_MESOS_ULIMITS:-} ]]; then disable prlimit; fi
+  for program in $programs; do disable "$program"; done
   exec "$@"
 }
 

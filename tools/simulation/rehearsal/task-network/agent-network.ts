@@ -4,7 +4,7 @@ import { APPLICATION_DNS } from "../../../../lib/contracts/ports";
 import { eventually } from "../../aws/account/eventually";
 import { DNS_DEFAULTS } from "../../mesos/dns/config";
 import { answerOverTcp, respond } from "../../mesos/dns/dns-server";
-import { taskEnvironment } from "../../mesos/task/task-command";
+import { containerStart } from "../../mesos/task/task-command";
 import { networksOf, type TaskInfo } from "../../mesos/task-info";
 import type { Machine } from "../machine";
 import { ALIASES, awaitRules, type Filters, GROUPS, NAMES, runsAgentProgram } from "./agent-program";
@@ -16,9 +16,6 @@ import { namesOf } from "./resolv-conf";
 
 /** Port on which an agent answers DNS queries. */
 export const DNS_PORT = 53;
-
-/** Variable with which the launcher has an agent wait for the rules of a task. */
-export const PROTECTED_VARIABLE = "CDKTF_MESOS_PROTECTED";
 
 /** Mesos has a folder there for each container with a network of its own. */
 const NETWORKS = "/var/lib/mesos/agent/isolators/network/cni";
@@ -86,7 +83,7 @@ export class AgentNetwork {
   /** Waits until a container has its rules. Returns why its task must not start, if so. */
   public async awaitRules({ container, task }: NetworkMember): Promise<string | undefined> {
     const [isProtected, hasProgram] = [
-      PROTECTED_VARIABLE in taskEnvironment(task),
+      containerStart(task)?.isProtected === true,
       runsAgentProgram(this.machine),
     ];
     if (isProtected && (!hasProgram || networksOf(task).length === 0)) this.unprotected.add(task.name);

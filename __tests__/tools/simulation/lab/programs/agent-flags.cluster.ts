@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { START_VARIABLE } from "../../../../../lib/contracts/container-spec";
 import { programText } from "../../../../../lib/machine/programs";
 import { makeCertificate } from "../../../../../tools/simulation/lab/certificate";
 import {
@@ -412,14 +413,15 @@ describe("mesos-agent", () => {
       mkdir /run/programs && cd /run/programs
       ln -s /usr/libexec/mesos-stand-in/bin real
       ln -s real/* . && ln -sf /opt/cdktf-mesos/images/bin/mesos-containerizer .`);
-    await agent.write("/opt/cdktf-mesos/lib/registry.js", programText("registry"));
+    for (const name of ["registry", "start"])
+      await agent.write(`/opt/cdktf-mesos/lib/${name}.js`, programText(name));
     const rights = JSON.stringify({ capabilities: ["CHOWN", "NET_BIND_SERVICE"] });
     startAgent(
       { launcher_dir: "/run/programs", bounding_capabilities: rights },
       { PATH: `/opt/cdktf-mesos/images/bin:${process.env.PATH}` },
     );
     await registered();
-    const environment = { variables: [{ name: "CDKTF_MESOS_USER", value: "" }] };
+    const environment = { variables: [{ name: START_VARIABLE, value: "{}" }] };
     const said = await runTask({ shell: false, user: "root", environment }, null, OWN_IMAGE);
     expect(said).toContain(OWN_IMAGE_SAYS);
     expect(said).toContain("TASK_FINISHED");

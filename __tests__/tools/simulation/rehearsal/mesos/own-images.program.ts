@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { START_VARIABLE } from "../../../../../lib/contracts/container-spec";
 import { nodeArchive } from "../../../../../lib/mesos/node/node-files";
 import { modesFor } from "../../../../../tools/simulation/aws/account/namespace";
 import { OwnImages } from "../../../../../tools/simulation/rehearsal/mesos/own-images";
@@ -56,7 +57,7 @@ describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name"
     check = {},
   ) {
     const variables = [
-      { name: "CDKTF_MESOS_USER", value: "" },
+      { name: START_VARIABLE, value: "{}" },
       { name: "SERVE", value: "yes" },
     ];
     const task = {
@@ -108,7 +109,7 @@ describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name"
   });
 
   it("passes its very first check as a Compose service, though that begins before it listens", async () => {
-    const settings = { CDKTF_MESOS_USER: "", CDKTF_MESOS_INIT: "none", SERVE: "yes" };
+    const settings = { [START_VARIABLE]: '{"init":"none"}', SERVE: "yes" };
     const environment = { variables: Object.entries(settings).map(([name, value]) => ({ name, value })) };
     const check = { ...launchedCheck(["", "check-port", "8080", "/file"]), grace_period_seconds: 0 };
     const { said } = await run(
@@ -163,8 +164,10 @@ describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name"
     const ping =
       'ping() { echo "$1 $(busybox ping -c 1 -w 1 "$1" 2>&1 | grep -Eo -m 1 "([0-9]+[.]){3}[0-9]+|bad address")"; }';
     const variables = [
-      { name: "CDKTF_MESOS_USER", value: "root" },
-      { name: "CDKTF_MESOS_EXTRA_HOSTS", value: "192.0.2.7 nas,::1 six" },
+      {
+        name: START_VARIABLE,
+        value: JSON.stringify({ user: "root", extraHosts: { nas: "192.0.2.7", six: "::1" } }),
+      },
     ];
     const program = { shell: true, value: `${ping}; ${script}`, environment: { variables } };
     await run("registry.example/me/web:1", "TASK_F", undefined, program, { name: "weave-aliases", labels });

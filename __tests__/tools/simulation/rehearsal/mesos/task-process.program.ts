@@ -1,7 +1,9 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { START_VARIABLE } from "../../../../../lib/contracts/container-spec";
+import { TestHost } from "../../../../launcher/support/test-host";
+import { forMesos } from "../../../../../launcher/services/container-start";
 import { HealthCheck, type MesosTaskProps, Protection } from "../../../../../lib";
-import { withUser } from "../../../../../launcher/model/docker-rules";
 import { nodeArchive } from "../../../../../lib/mesos/node/node-files";
 import { taskSpec } from "../../../../../lib/mesos/workloads/task-properties/task-spec";
 import { within } from "../../../../../tools/simulation/lab/within";
@@ -25,7 +27,7 @@ const IMAGES = {
     Cmd: ["id", "-un"],
     StopSignal: "SIGUSR1",
     Healthcheck: { Test: ["CMD-SHELL", 'test "$(id -un) $PWD $COLOR $OWN" = "app /data blue own"'] },
-    Env: ["COLOR=blue", "PATH=/bin", "CDKTF_MESOS_WORKING_DIRECTORY=/etc"],
+    Env: ["COLOR=blue", "PATH=/bin", `${START_VARIABLE}={"workingDirectory":"/etc"}`],
   },
   entry: { Entrypoint: ["busybox", "echo", "entry"], Cmd: ["command"] },
   bare: { Entrypoint: null },
@@ -78,8 +80,10 @@ describeAsRoot("the process of a task, started by the programs of an agent", () 
       fixedAddress: false,
       ...props,
     };
-    const task = withUser(taskInfo(taskSpec(stack, { cluster: importedCluster(stack), ...given }), id));
-    cluster.write(master, "/task.json", JSON.stringify(task));
+    const task = taskInfo(taskSpec(stack, { cluster: importedCluster(stack), ...given }), id);
+    // Only a Compose application may give a secret the name of a word.
+    const text = JSON.stringify(task).replace("WORD_1", "word 1");
+    cluster.write(master, "/task.json", forMesos(new TestHost(), "web", text).json);
     const execute = `exec mesos-execute --master=${master}:5050 --task=file:///task.json >/${id} 2>&1`;
     const command = cluster.instance(master).machine.start(["bash", "-c", execute]);
     const said = () => cluster.mustRun(master, `cat /${id} || true`);
@@ -148,9 +152,9 @@ describeAsRoot("the process of a task, started by the programs of an agent", () 
   });
 
   it("gets the secret words of its command and its check, but not their variables", async () => {
-    const environment = { CDKTF_MESOS_WORD_1: "a 'b' $c" };
-    const script = 'test "$0" = "a \'b\' \\$c" && ! env | grep WORD';
-    const words = (rest: string) => ["sh", "-c", script + rest, "$(CDKTF_MESOS_WORD_1)"];
+    const environment = { WORD_1: "a 'b' $c" };
+    const script = 'test "$0" = "a \'b\' \\$c" && ! env | grep ^word';
+    const words = (rest: string) => ["sh", "-c", script + rest, "$(word 1)"];
     const healthCheck = HealthCheck.exec(words(""), { intervalSec: 1 });
     const props = { args: words(" && echo yes && exec busybox sleep 99"), environment, healthCheck };
 

@@ -1,4 +1,4 @@
-import { posix } from "node:path";
+import { volumePaths } from "../../../../contracts/image-settings";
 
 /** The parts of an image's configuration that the plan needs. They include no variables, which may be secret. */
 export interface ImageConfiguration {
@@ -19,15 +19,14 @@ export function unread(cause: string): ImageConfiguration {
   return { volumes: [], ports: [], unread: cause };
 }
 
-/** A configuration from the words of `VOLUME` and `EXPOSE`. It has the paths that `image-settings.jq` gives to agents. */
+/** A configuration from the words of `VOLUME` and `EXPOSE`. */
 export function configurationOf(
   volumes: readonly string[],
   exposed: readonly (string | number)[],
 ): ImageConfiguration {
-  const paths = volumes.filter((path) => [...path].every((sign) => sign >= " "));
   const ports = exposed.map((word) => Number(/^(\d{1,5})(?:-\d+)?(?:\/tcp)?$/i.exec(`${word}`)?.[1]));
   return {
-    volumes: [...new Set(paths.map((path) => posix.resolve("/", path)))].sort(),
+    volumes: volumePaths(volumes),
     ports: [...new Set(ports.filter((port) => port > 0 && port < 65536))].sort((a, b) => a - b),
   };
 }

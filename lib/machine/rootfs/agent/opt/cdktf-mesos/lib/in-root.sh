@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Finds paths in an image or a volume, whose links must never lead out of it. Sourced; holds functions.
+# Finds paths in an image or a volume, whose links must never lead out of it. Sourced by fill-volumes; holds functions.
 #
 # ROOT is a folder whose own path has no links. PATH begins with a slash.
 

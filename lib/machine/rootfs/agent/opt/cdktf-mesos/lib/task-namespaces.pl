@@ -59,7 +59,7 @@ sub fork_isolated {
   my %how = read_settings();
   call('unshare', $NEW_MOUNTS | $NEW_CGROUP | $NEW_IPC | $NEW_PIDS);
   call('mount', 0, '/', 0, $RECURSIVE | $PRIVATE);
-  my @init = $how{INIT} eq 'none' ? () : start_init(@_, %how);
+  my @init = $how{init} eq 'none' ? () : start_init(@_, %how);
   my $main = new_process();
   return ($main, @init) if $main;
   mount_proc($how{root}) if !@init;

@@ -30,21 +30,22 @@ sub content {
   return <$file> // '';
 }
 
-# The content of a file that task-process.sh or supervise-task has written.
+# The content of a file that start.js or supervise-task has written.
 sub state_of {
   return content("/run/cdktf-mesos-task/$_[0]");
 }
 
-# The names in capitals are the task's settings CDKTF_MESOS_NAME.
+# The entries of `settingsFile` in agent/start/supervision.ts.
 sub read_settings {
-  my %how;
-  (@how{qw(root uid gid groups capabilities directory)}, my ($count, @rest)) = state_of('settings') =~ /([^\0]*)\0/g;
+  my %how = map { $_ => [] } qw(check words variables);
+  for (split /\0/, state_of('settings')) {
+    my ($key, $value) = split /=/, $_, 2;
+    if (ref $how{$key}) { push @{ $how{$key} }, $value } else { $how{$key} = $value }
+  }
   $how{root} or fail('entering the container: its settings are missing');
   # The machine of a rehearsal may have only one user.
   $how{uid} = 0 if content('/proc/self/uid_map') =~ /\A\s*0\s+\d+\s+1\n\z/;
-  $how{check} = [splice @rest, 0, $count];
-  $how{variables} = [grep { !/^CDKTF_MESOS_/ } @rest];
-  return (%how, map { /^CDKTF_MESOS_([A-Z0-9_]+)=(.*)/s } @rest);
+  return %how;
 }
 
 sub take_rights {
@@ -68,7 +69,7 @@ sub take_rights {
   my ($low, $high) = (unpack 'L6', $sets)[1, 4];
   ($low, $high) = $uid > 0 ? (0, 0) : ($low & $kept, $high & $kept >> 32);
   call('capset', $header, pack('L6', $low, $low, 0, $high, $high, 0));
-  Seccomp::load() if $how{SECCOMP};
+  Seccomp::load() if $how{seccomp};
 }
 
 1;
