@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import { isOlderSetting } from "./older-settings";
 import type { ImageKind } from "../image";
 import type { TaskInfo } from "../task-info";
 import type { ContainerProgram } from "./container";
@@ -97,7 +98,9 @@ export function containerCommand(
   };
 }
 
-/** A real executor passes on all variables of the definition, but none of the image. Our agents read only those with a blank in their names. */
+/** A real executor passes on all variables of the definition, but none of the image. Our agents read only these. */
 function settingsOf(task: TaskInfo): Record<string, string> {
-  return Object.fromEntries(Object.entries(taskEnvironment(task)).filter(([name]) => name.includes(" ")));
+  return Object.fromEntries(
+    Object.entries(taskEnvironment(task)).filter(([name]) => name.includes(" ") || isOlderSetting(name)),
+  );
 }

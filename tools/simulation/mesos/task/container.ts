@@ -1,9 +1,10 @@
+import { startIn } from "../../../../lib/contracts/container-spec";
 import { IMAGE_VARIABLE, type ImageSettings } from "../../../../lib/contracts/image-settings";
 import { findImage, type Image, repositoryOf, type RunnableImage } from "../image";
 import { MESSAGES } from "../messages";
 import type { CommandInfo, TaskInfo } from "../task-info";
 import { NOT_RUN } from "./not-run";
-import { type Argv, containerStart, taskArgv, taskEnvironment } from "./task-command";
+import { type Argv, taskArgv, taskEnvironment } from "./task-command";
 
 /** Beginning of the repositories of which every image has a stand-in. */
 const SOCK_SHOP = "weaveworksdemos/";
@@ -73,7 +74,7 @@ export function containerProgram(
 
 /** The settings that an agent's curl adds to a real image, as far as the task needs them. A simulated image's check always passes. */
 function imageSettings(task: TaskInfo, { manifest, isPlaceholder }: RunnableImage): Record<string, string> {
-  const spec = containerStart(task);
+  const spec = startIn(taskEnvironment(task));
   if (spec === undefined) return {};
   const settings: ImageSettings = {
     // A placeholder does not get the task's arguments, and keeps its whole command.

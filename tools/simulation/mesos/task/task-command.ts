@@ -1,3 +1,4 @@
+import { olderStart } from "./older-settings";
 import { type ContainerStart, startIn } from "../../../../lib/contracts/container-spec";
 import { ImageManifest } from "../image";
 import { MESSAGES } from "../messages";
@@ -42,7 +43,8 @@ export function taskEnvironment(task: TaskInfo, image?: ImageManifest): Record<s
 
 /** The spec that a task has for our `mesos-containerizer`. */
 export function containerStart(task: TaskInfo): ContainerStart | undefined {
-  return startIn(taskEnvironment(task));
+  const variables = taskEnvironment(task);
+  return startIn(variables) ?? olderStart(variables);
 }
 
 /** Seconds between SIGTERM and SIGKILL; three unless the task says otherwise. */

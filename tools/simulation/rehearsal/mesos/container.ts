@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { hasOlderSettings, OLDER_PROTECTION } from "../../mesos/task/older-settings";
 import { type ContainerStart, START_VARIABLE } from "../../../../lib/contracts/container-spec";
 import { containerStart, taskEnvironment } from "../../mesos/task/task-command";
 import { IMAGE_HEALTH_FILE, WORD_PREFIX } from "../../../../lib/contracts/definition-format";
@@ -201,9 +202,9 @@ async function startInImage(
 /** The rehearsal itself waits for the rules of a task, so the agent's scripts need not. */
 function withoutProtection(task: TaskInfo): TaskInfo {
   const value = JSON.stringify({ ...containerStart(task), isProtected: undefined });
-  const variables = task.command?.environment?.variables?.map((one) =>
-    one.name === START_VARIABLE ? { ...one, value } : one,
-  );
+  const variables = task.command?.environment?.variables
+    ?.filter(({ name }) => name !== OLDER_PROTECTION)
+    .map((one) => (one.name === START_VARIABLE ? { ...one, value } : one));
   return variables === undefined
     ? task
     : { ...task, command: { ...task.command, environment: { variables } } };
@@ -211,6 +212,7 @@ function withoutProtection(task: TaskInfo): TaskInfo {
 
 /** Whether the agent's own program would change how a task of a simulated image starts. */
 function hasSettings(task: TaskInfo): boolean {
+  if (hasOlderSettings(taskEnvironment(task))) return true;
   const { imageVolumes, ...spec } = containerStart(task) ?? {};
   const names = Object.keys(spec) as (keyof ContainerStart)[];
   const hasWords = Object.keys(taskEnvironment(task)).some((name) => name.startsWith(WORD_PREFIX));
