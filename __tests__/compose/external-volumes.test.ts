@@ -1,3 +1,4 @@
+import type { FilledMount, FillRequest } from "../../lib/contracts/fill-request";
 import { fillDefinition, volumeRefusal } from "../../launcher/services/volume-mounts";
 import type { TaskId } from "../../launcher/model/ids";
 import { type ComposeApplicationProps, ComposeMount } from "../../lib";
@@ -11,22 +12,25 @@ function definition(external: string, props: Partial<ComposeApplicationProps> = 
   return taskInfo(declare(yaml, {}, props).spec("db"), "db-1");
 }
 
-const fillWords = (info: ReturnType<typeof definition>) =>
-  fillDefinition({ id: "db-1-1", replica: "db-1" } as TaskId, info, "").command?.arguments?.slice(-2);
+function filled(info: ReturnType<typeof definition>): FilledMount | undefined {
+  const words = fillDefinition({ id: "db-1-1", replica: "db-1" } as TaskId, info).command?.arguments;
+  return (JSON.parse(words?.at(-1) ?? "") as FillRequest).mounts.at(-1);
+}
+const ROWS = { path: "/data", subPath: "volumes/rows", fill: "own" };
 
 describe("an external volume", () => {
   it.each(["true", '"true"', "{ name: old }"])("must exist on the agent with external: %s", (external) => {
-    expect(fillWords(definition(external))).toEqual(["volumes/rows", "existing:own"]);
+    expect(filled(definition(external))).toEqual({ ...ROWS, mustExist: true });
   });
 
   it.each(["false", '"false"'])("is an ordinary one with external: %s", (external) => {
-    expect(fillWords(definition(external))).toEqual(["volumes/rows", "own"]);
+    expect(filled(definition(external))).toEqual(ROWS);
   });
 
   it("may start empty for all services if one has consent", () => {
     const services = { other: { mounts: { "/data": ComposeMount.VOLUME } } };
 
-    expect(fillWords(definition("true", { services }))).toEqual(["volumes/rows", "own"]);
+    expect(filled(definition("true", { services }))).toEqual(ROWS);
   });
 
   it("fails the deploy with the command that copies its data", () => {

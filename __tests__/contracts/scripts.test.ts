@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { SEAL } from "../../lib/contracts/backup-format";
 import { TABLE_NAME } from "../../agent/addresses/rules";
 import { ROLES_FOLDER } from "../../agent/roles/renew-credentials";
-import { mainFileOf, MARKERS } from "../../lib/contracts/databases";
 import { HOST_KEYS_FOLDER, PUBLIC_KEYS_FOLDER } from "../../lib/contracts/file-paths";
 import { FORMAT, FORMAT_FILE, FORMAT_OPTION } from "../../lib/contracts/format";
 import { EXECUTE_ADDRESS, RECORD_SERVERS } from "../../lib/contracts/ports";
@@ -71,16 +70,6 @@ describe("a script that repeats a value of the TypeScript code", () => {
       .replace(/\\([${}])/g, "[$1]");
 
     expect(find(`${ROUTER}/extended.jq`, /def is_user:\s+test\("(.*)"\)/)).toBe(inJq);
-  });
-
-  it("recognizes the same databases and journals", () => {
-    const script = `${AGENT}/images/bin/sync-image-files`;
-    const names = Object.values(MARKERS).map(({ source }) =>
-      (source.startsWith("^") ? source : `.*${source}`).replace(/\(\?:|[)^$]/g, ""),
-    );
-
-    expect(find(script, /\$MARKER = qr\/\^\(([^)]*)\)/).replace(/\s/g, "")).toBe(names.join("|"));
-    expect(String(mainFileOf)).toContain(`(?:${find(script, /\$JOURNAL = qr\/\((.*)\)/)})`);
   });
 
   it("deletes the table of fixed addresses", () => {

@@ -4,7 +4,8 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 
-import { bundledLibrary } from "../../lib/machine/programs";
+import { fillCommand } from "./test-container";
+import { bundledLibrary, programText } from "../../lib/machine/programs";
 import { createQuickRepository, PASSWORD } from "../support/quick-repository";
 import { eventually, Sandbox, shipped } from "./sandbox";
 
@@ -86,9 +87,15 @@ describe("a scheduled backup", () => {
     expect(readdirSync(box.path("home"))).toEqual(["db"]);
   }, 120_000);
 
+  /** Runs the task that fills the volume before each start. */
+  function fill(subPath: string) {
+    box.write("start.js", programText("start"));
+    const command = fillCommand(false, { path: "/data", subPath, fill: "own" });
+    return box.run(box.write("fill", `cd ~; ln -sfn home/db volume-1; ${command}`), []);
+  }
+
   it("keeps the backups of an earlier release, and those from before the data was wiped", async () => {
-    const fill = box.write("fill", `cd ~; ln -sfn home/db volume-1; exec bash "$1" mesos /data '' own`);
-    const startTask = () => box.run(fill, [shipped("mesos/launcher/bin/fill-volumes")]);
+    const startTask = () => fill("");
     restic("backup", "--stdin", "--stdin-filename", "db.tar", "--host", "home", "--tag", "scheduled:nightly");
     await startTask();
     await backUp();
@@ -119,22 +126,12 @@ describe("a scheduled backup", () => {
         "my/mail",
       ];
       for (const file of [...files, "../filled"]) box.write(`home/db/data/${file}`, "");
-      cpSync(shipped("mesos/launcher/bin/fill-volumes"), box.path("fill-volumes"));
-      box.relocate("fill-volumes", "/opt/cdktf-mesos");
-      cpSync(shipped("machine/rootfs/agent/opt/cdktf-mesos/lib"), box.path("opt/cdktf-mesos/lib"), {
-        recursive: true,
-      });
-      const mounts = "mkdir -p image volume-1; mount --bind home/db volume-1";
-      const fill = box.write(
-        "fill",
-        `cd ~; unshare -rm sh -ec '${mounts}; bash fill-volumes wrapper /data "$0" own' "$1"`,
-      );
 
       await backUp();
       rmSync(box.path("home/db/data", lost), { recursive: true });
       await backUp();
       for (let round = 0; round < 2; round++) {
-        expect(await box.run(fill, [subPath])).toMatchObject({ code: 0, stderr: "" });
+        expect(await fill(subPath)).toMatchObject({ code: 0, stderr: "" });
         expect(await backUp()).toMatchObject({ code: 0, stderr: "" });
       }
 

@@ -3,7 +3,6 @@ import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { installPrograms, IS_ROOT, NAMESPACES } from "./test-container";
-import { shipped } from "./sandbox";
 
 /** The agent's steps for a task whose image is in "image", and whose volume has the folder $D. */
 const STEPS = `set -euo pipefail
@@ -11,7 +10,11 @@ umask 022
 PUID= data=$PWD/volume-1/data D=volume-1/data/d M=/m
 put() { mkdir -p "$(dirname "$1")"; echo "\${2:-x}" >"$1"; }
 upload() { for name; do put "$D/$name"; done; chgrp -R 65500 $D; }
-fill() { bash -c "$(sed "s,=/opt/,=$AGENT/opt/," "$FILL")" fill-volumes wrapper "$1" "$2" "$(printf '%s\\n' "\${@:3}")"; }
+fill() {
+  local except=''; for name in "\${@:5}"; do except+=\${except:+,}\\"$name\\"; done
+  $AGENT/mesos-containerizer fill-volumes "$(printf '{"image":"%s","followsLinks":true,"mounts":[{"path":"%s","subPath":"%s","fill":"%s","except":[%s]%s}]}' \\
+    "\${4:-}" "$1" "$2" "$3" "$except" "\${MUST_EXIST:+,\\"mustExist\\":true}")"
+}
 volume() { printf '{"path":"%s","folder":"%s","subPath":"/%s","isBind":true%s}' "$1" "$data" "\${2:-d}" "\${3:+,\\"isReadOnly\\":true}"; }
 launch() (
   info=$(printf '{"rootfs":"%s","command":{},"environment":{"variables":[{"name":"PUID","value":"%s"}]}}' "$PWD/image" "$PUID")
@@ -34,7 +37,6 @@ function run(script: string): string {
   const env = {
     PATH: process.env.PATH,
     AGENT: join(cwd, "agent"),
-    FILL: shipped("mesos/launcher/bin/fill-volumes"),
   };
   const command = [...NAMESPACES, "bash", "--norc", "-c", `${STEPS}\n${script}`];
   const { status, stdout, stderr } = spawnSync("unshare", command, { cwd, env, encoding: "utf8" });
@@ -44,7 +46,7 @@ function run(script: string): string {
 }
 
 it("an external volume is refused until its folder exists, and may then be empty", () => {
-  const start = "fill /app volumes/db existing:own || echo $?";
+  const start = "MUST_EXIST=1 fill /app volumes/db own || echo $?";
 
   expect(run(`put image/app/a; ${start}; ${start}; ls -A $data/volumes`)).toBe("33 33");
   expect(run(`put image/app/a; mkdir -p $data/volumes/db; ${start}; ls $data/volumes/db`)).toBe("a");
@@ -82,6 +84,11 @@ describe("a folder that follows the image", () => {
     const script = `for name in index.html server src/a lib/a out/a; do put image/m/$name; done; chmod +x image/m/server
       mkdir outside $D; ln -s $PWD/outside $D/out; fill /m d follow web:1 . src; ls $D; ls outside`;
     expect(run(script)).toBe("lib out server");
+  });
+
+  it("copies names that are not UTF-8, with their times", () => {
+    const script = `deploy 1 $'\\xff/é'; deploy 2 $'\\xff/é'; stat -c %Y $D/$'\\xff/é'; cat $D/*/*`;
+    expect(run(script)).toBe("2 2");
   });
 
   it("brings back nothing that the task has deleted, until the folder is empty", () => {

@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import type { FilledMount, FillRequest } from "../../lib/contracts/fill-request";
 import type { LaunchInfo } from "../../agent/start/launch-info";
 import { type ContainerStart, START_VARIABLE } from "../../lib/contracts/container-spec";
 import { IMAGE_VARIABLE, type ImageSettings } from "../../lib/contracts/image-settings";
@@ -108,3 +109,9 @@ export class TestContainer {
 }
 
 export const printed = (stdout: string) => ({ status: 0, stdout, stderr: "" });
+
+/** A line of shell that fills volumes in the current folder, with the agent's program in `start.js` there. */
+export function fillCommand(followsLinks: boolean, ...mounts: FilledMount[]): string {
+  const request: FillRequest = { image: "web", followsLinks, mounts };
+  return `'${process.execPath}' start.js fill-volumes '${JSON.stringify(request)}'`;
+}

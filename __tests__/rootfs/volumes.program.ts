@@ -12,6 +12,9 @@ import {
   symlinkSync,
 } from "node:fs";
 
+import { programText } from "../../lib/machine/programs";
+import type { FilledMount } from "../../lib/contracts/fill-request";
+import { fillCommand } from "./test-container";
 import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { NodeSandbox } from "./node-sandbox";
 import { Sandbox, shipped } from "./sandbox";
@@ -213,17 +216,23 @@ describe("volumes", () => {
 describe("scripts around volumes", () => {
   let sandbox: Sandbox;
 
-  beforeEach(() => (sandbox = new Sandbox()));
+  let runs = 0;
+
+  beforeEach(() => {
+    sandbox = new Sandbox();
+    sandbox.write("start.js", programText("start"));
+  });
   afterEach(() => sandbox.remove());
 
   const fill = (...paths: string[]) => fillAs("mesos", ...paths.map((path) => [path, "", "own"]));
 
   function fillAs(mounter: string, ...mounts: string[][]) {
     for (const index of mounts.keys()) mkdirSync(sandbox.path(`volume-${index + 1}`), { recursive: true });
-    const script = readFileSync(shipped("mesos/launcher/bin/fill-volumes"), "utf8");
-    const own = script.replace("/opt/", `${shipped("machine/rootfs/agent")}/opt/`);
-    const inSandbox = sandbox.write("run", 'cd "$HOME" && exec bash "$@"');
-    return sandbox.run(inSandbox, ["-c", own, "fill-volumes", mounter, ...mounts.flat()]);
+    const all = mounts.map(([path, subPath, fill]) => ({ path, subPath, fill }) as FilledMount);
+    return sandbox.run(
+      sandbox.write(`run-${++runs}`, `cd ~ && ${fillCommand(mounter === "wrapper", ...all)}`),
+      [],
+    );
   }
 
   it("fill-volumes fills those that are empty, with modes and links, and leaves data alone", async () => {

@@ -3,8 +3,12 @@
  *
  * It has none of the task's variables, and reads them from its input. It prepares the container, and writes lines to descriptor 3: the
  * launch info, and the words of the command that the script then becomes.
+ *
+ * `node start.js fill-volumes REQUEST` is the task that fills volumes.
  */
 import { readFileSync, writeFileSync } from "fs";
+import { fillVolumes } from "./system/fill-volumes";
+import { FILL_COMMAND, type FillRequest } from "../../lib/contracts/fill-request";
 import { taskCommand } from "./container-record";
 import { type LaunchInfo, variablesOf } from "./launch-info";
 import { withoutSecrets } from "./secrets";
@@ -38,8 +42,12 @@ function prepare(words: readonly string[]): Launch {
 }
 
 try {
+  // Each missing file is an error, whose stack would only cost time.
+  Error.stackTraceLimit = 0;
   process.umask(0o022);
-  const { info, command } = prepare(process.argv.slice(2));
+  const words = process.argv.slice(2);
+  if (words[0] === FILL_COMMAND[1]) process.exit(fillVolumes(JSON.parse(words[1] ?? "") as FillRequest));
+  const { info, command } = prepare(words);
   if (command.some((word) => !/^.+$/.test(word))) throw new Error("an argument is empty, or has a line end");
   writeFileSync(ANSWER, [JSON.stringify(info), ...command].join("\n"));
   process.exit(0);

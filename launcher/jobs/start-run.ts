@@ -9,7 +9,7 @@ import { readVolumeUse, type VolumeUse } from "../model/volume-use";
 import { pinned } from "../pins/pins";
 import { amendmentFile } from "../protection/policies";
 import { withStoredSecrets } from "../services/preparation";
-import { fillDefinition, fillScript, forAgent, volumeRefusal, withMounts } from "../services/volume-mounts";
+import { fillDefinition, forAgent, volumeRefusal, withMounts } from "../services/volume-mounts";
 import { notEnded, volumesObstacle } from "../services/volumes";
 import { isPaused, jobFile } from "./job-files";
 
@@ -87,7 +87,7 @@ async function prepareVolumes(
   const obstacle = await volumesObstacle(host, await launcher.refresh(), start.task, use);
   if (obstacle !== undefined) return refused(obstacle.why);
   // Without the labels, it is not mistaken for a run.
-  const fill = { ...fillDefinition(start.task, definition, fillScript(host)), labels: undefined };
+  const fill = { ...fillDefinition(start.task, definition), labels: undefined };
   const task: TaskId = { ...start.task, id: fillId(start.task), isFill: true };
   const result = await launcher.runToEnd(
     { ...start, task, line: undefined, definition: JSON.stringify(fill) },

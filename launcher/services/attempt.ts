@@ -11,7 +11,7 @@ import type { Recorder } from "./recorder";
 import { withNextTry } from "./backoff";
 import { withRetries } from "./check-retries";
 import { withOwnImageVolumes } from "./image-volumes";
-import { fillDefinition, fillScript, forAgent, volumeRefusal, withMounts } from "./volume-mounts";
+import { fillDefinition, forAgent, volumeRefusal, withMounts } from "./volume-mounts";
 import { notEnded, type Obstacle, volumesObstacle } from "./volumes";
 
 export type Outcome =
@@ -75,7 +75,7 @@ export class Attempt {
     const { host } = launcher;
     const before = await this.volumesObstacle(use, 1);
     if (before !== undefined) return { kind: "blocked", why: before.why };
-    const fill = JSON.stringify(fillDefinition(task, definition, fillScript(host)));
+    const fill = JSON.stringify(fillDefinition(task, definition));
     const request = { ...this.request(fill), task: { ...task, id: fillId(task), isFill: true } };
     const result = await launcher.runToEnd(request, host.periods.FILL_SEC);
     if (result.kind !== "finished") return this.handleFailedLaunch(result);

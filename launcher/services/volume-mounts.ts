@@ -1,10 +1,15 @@
 /** Describes the task that fills empty volumes, and the mounts that Mesos cannot make. */
+import {
+  FILL_COMMAND,
+  type FilledMount,
+  type FillRequest,
+  problemOf,
+} from "../../lib/contracts/fill-request";
 import type { VolumeMount } from "../../lib/contracts/container-spec";
-import { type Mount, type TaskInfo, volumeResources, needsWrapper } from "../model/definition";
+import { imageOf, type Mount, needsWrapper, type TaskInfo, volumeResources } from "../model/definition";
 import { needsFormat } from "../model/format";
 import { fillId, type TaskId } from "../model/ids";
 import { isOfVolume, type VolumeUse, withShares } from "../model/volume-use";
-import type { Host } from "../system/ports";
 
 /** Paths that are symbolic links in most images. */
 const LINKED = /^\/var\/(run|lock)(\/|$)/;
@@ -23,30 +28,28 @@ export function forAgent(definition: TaskInfo, use: VolumeUse): TaskInfo {
   };
 }
 
-/** The text of the script that fills volumes. It runs on the agent. */
-export function fillScript({ files, paths }: Pick<Host, "files" | "paths">): string {
-  return files.read(`${paths.root}/bin/fill-volumes`) ?? "exit 1";
-}
-
 /** A volume is filled before its folders are, as it would no longer be empty afterwards. */
 function inFillOrder({ container }: TaskInfo): Mount[] {
   return [...(container.volumes ?? [])].sort((a, b) => (a.sub_path?.length ?? 0) - (b.sub_path?.length ?? 0));
 }
 
 /** The task that checks the paths of another one's volumes, and fills empty ones. It has the same labels, so reports list it as an attempt. */
-export function fillDefinition(task: TaskId, definition: TaskInfo, script: string): Partial<TaskInfo> {
+export function fillDefinition(task: TaskId, definition: TaskInfo): Partial<TaskInfo> {
   const { agent_id, resources, labels, container } = definition;
   const volumes = inFillOrder(definition);
   const own = volumeResources(resources);
-  const use = ({ fill, except = [], host_path: folder }: Mount): string =>
-    fill === "follow"
-      ? [fill, container.mesos?.image?.docker.name, ...except].join("\n")
-      : (fill ?? (own.some((resource) => isOfVolume(folder, resource)) ? "own" : "shared"));
-  const mounts = volumes.flatMap((mount) => [
-    mount.container_path,
-    mount.sub_path ?? "",
-    `${mount.must_exist ? "existing:" : ""}${use(mount)}`,
-  ]);
+  const mounts = volumes.map((mount): FilledMount => ({
+    path: mount.container_path,
+    subPath: mount.sub_path ?? "",
+    fill: mount.fill ?? (own.some((resource) => isOfVolume(mount.host_path, resource)) ? "own" : "shared"),
+    except: mount.except,
+    mustExist: mount.must_exist,
+  }));
+  const request: FillRequest = {
+    image: imageOf(definition) ?? "",
+    followsLinks: needsWrapper(volumes),
+    mounts,
+  };
   return {
     name: "cdktf-mesos-fill",
     task_id: { value: fillId(task) },
@@ -56,15 +59,8 @@ export function fillDefinition(task: TaskId, definition: TaskInfo, script: strin
     command: {
       shell: false,
       user: "root",
-      value: "/bin/bash",
-      arguments: [
-        "bash",
-        "-c",
-        script,
-        "fill-volumes",
-        needsWrapper(volumes) ? "wrapper" : "mesos",
-        ...mounts,
-      ],
+      value: FILL_COMMAND[0],
+      arguments: [...FILL_COMMAND, JSON.stringify(request)],
     },
     container: {
       type: "MESOS",
@@ -80,21 +76,23 @@ export function fillDefinition(task: TaskId, definition: TaskInfo, script: strin
   };
 }
 
-/** Why that task has refused a volume, from the message of its last update. `fill-volumes` explains the exit codes. */
+/** Why that task has refused a volume, from the message of its last update. */
 export function volumeRefusal(definition: TaskInfo, message = ""): string | undefined {
   const code = Number(/^Command exited with status (\d+)$/.exec(message)?.[1]);
-  const volume = code > 32 && code <= 128 ? inFillOrder(definition)[(code - 33) % 32] : undefined;
-  if (volume === undefined) return undefined;
-  const problem = [
-    volume.must_exist
+  const refused = problemOf(code);
+  const volume = refused && inFillOrder(definition)[refused.index];
+  if (refused === undefined || volume === undefined) return undefined;
+  const problem = {
+    subPath: volume.must_exist
       ? `is external, and has no folder on the cluster yet; to start empty, remove 'external' from the file. Otherwise copy its data, and deploy again: ` +
         `npx cdktf-mesos cp --archive --volume FOLDER ${volume.host_path?.split("/").at(-2)}:/${volume.sub_path}`
       : `has a file or a symbolic link where its 'subPath' ${JSON.stringify(volume.sub_path)} needs a folder; remove that, or name another folder`,
-    volume.fill === "never" && volume.is_bind
-      ? "is a file in the image and a folder in the volume, or the reverse; a missing source becomes a folder, so create the file and deploy again"
-      : "is a file or a symbolic link in the image, or lies behind one; name the real folder",
-    `has lost its data or its disk, so its agent lacks ${volume.host_path}; see: npx cdktf-mesos status`,
-  ][Math.floor((code - 33) / 32)];
+    path:
+      volume.fill === "never" && volume.is_bind
+        ? "is a file in the image and a folder in the volume, or the reverse; a missing source becomes a folder, so create the file and deploy again"
+        : "is a file or a symbolic link in the image, or lies behind one; name the real folder",
+    lost: `has lost its data or its disk, so its agent lacks ${volume.host_path}; see: npx cdktf-mesos status`,
+  }[refused.problem];
   return `the volume at ${JSON.stringify(volume.container_path)} ${problem}`;
 }
 

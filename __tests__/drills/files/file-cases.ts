@@ -459,14 +459,12 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
         "images/bin/watch-health",
         ...["images/bin/check-port", "images/bin/task-init", "images/bin/run-attached"],
         ...["images/bin/follow-usage", "lib/task-namespaces.pl", "lib/task-rights.pl", "lib/seccomp.pl"],
-        "images/bin/sync-image-files",
         "images/bin/grant-access",
       ].map((file) => [
         `${OPT}/${file}`,
         "is only needed by tasks that the launcher starts, and this drill starts its own",
       ]),
     ),
-    [`${OPT}/lib/in-root.sh`]: "is only needed by tasks with mounts, and those of this drill have none",
     ...Object.fromEntries(
       [`${ETC}/cni/weave-aliases.conf`, `${OPT}/bin/weave-aliases`, `${SYSTEMD}/mesos-aliases@.service`].map(
         (file) => [file, "is only needed by tasks of an application, and this drill has none"],

@@ -50,7 +50,7 @@ describe("the launcher's bundle", () => {
     ["agent/main.ts", "process.title = 'changed';"],
     ["tools/cluster-client/steps/main.ts", "process.title = 'changed';"],
     [FORMAT, "Object.freeze(LABELS);"],
-    ["lib/mesos/launcher/bin/fill-volumes", "# changed"],
+    ["lib/mesos/launcher/lib/count-failures", "# changed"],
   ])("is built again when %s changes", async (file, line) => {
     const before = directoryHash(await build());
     appendFileSync(clone.path(file), `${line}\n`);

@@ -13,13 +13,7 @@ describe("install-launcher on a new master", () => {
       stderr: `install-launcher: installed in ${ROOT}\n`,
     });
 
-    expect(files.list(`${ROOT}/bin`)).toEqual([
-      "api",
-      "fetch-secrets",
-      "fill-volumes",
-      "status",
-      "stop-task",
-    ]);
+    expect(files.list(`${ROOT}/bin`)).toEqual(["api", "fetch-secrets", "status", "stop-task"]);
     expect(master.installed()).toMatchObject({
       [`${ROOT}/bin/status`]: `#!/bin/sh\nexec /usr/bin/node ${ROOT}/launcher.js status "$@"\n`,
       [`${ROOT}/bin/fetch-secrets`]: expect.stringContaining("\nexec /usr/bin/node "),

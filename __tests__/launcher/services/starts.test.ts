@@ -1,3 +1,4 @@
+import { FILL_COMMAND } from "../../../lib/contracts/fill-request";
 import { LABELS, type TaskInfo } from "../../../launcher/model/definition";
 import { MOVING_LABEL } from "../../../launcher/model/framework-info";
 import { parsePeriods } from "../../../launcher/model/periods";
@@ -425,7 +426,6 @@ describe("a task with a volume", () => {
   beforeEach(() => {
     const container: TaskInfo["container"] = { ...definitionOf(DB).container, volumes };
     host.install(definitionOf(DB, {}, { ...needs("volume-db", 1), container }));
-    host.files.put(`${host.paths.root}/bin/fill-volumes`, "the script");
     host.leadBy({ slaves: [agentJson(1, { resources: { cpus: 2, mem: 2048, "volume-db": 1 } })] });
     executors = [];
     host.mesos.agentState = async () => ({ id: "A-1", frameworks: [{ id: "F", executors }] });
@@ -449,7 +449,9 @@ describe("a task with a volume", () => {
     executors = [];
     await host.pass(2);
     expect(host.executes.at(-1)?.definition).toMatchObject({
-      command: { arguments: ["bash", "-c", "the script", "fill-volumes", "mesos", "/data", "", "own"] },
+      command: {
+        arguments: [...FILL_COMMAND, expect.stringContaining('{"path":"/data","subPath":"","fill":"own"}')],
+      },
       container: {
         volumes: [{ container_path: "image" }, { container_path: "volume-1", host_path: "/volumes/db" }],
       },

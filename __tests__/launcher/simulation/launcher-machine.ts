@@ -44,7 +44,6 @@ export class LauncherMachine {
     this.disk.put(`${PATHS.root}/etc/master`, `zk://${servers.join(",")}/mesos`);
     this.disk.put(`${PATHS.secrets}/launcher-secret`, "password");
     this.disk.put(PATHS.facts, "");
-    this.disk.put(`${PATHS.root}/bin/fill-volumes`, "true\n");
     durableFiles(this.disk, PATHS).makeFolder(PATHS.tasks, 0o700);
     cluster.completions.set(machine, () => this.disk.read(sharedFile(PATHS)));
     this.boot();

@@ -42,7 +42,15 @@ function moveInto(folder: Place, copy: Place): void {
 /** Moves an entry, unless its name is taken. */
 export function moveUnlessThere(from: Place, to: Place, name: Buffer): boolean {
   if (attempt(() => fs.lstatSync(to.entry(name))) !== undefined) return false;
-  fs.renameSync(from.entry(name), to.entry(name));
+  try {
+    fs.renameSync(from.entry(name), to.entry(name));
+  } catch (error) {
+    // The data may be on a disk of its own.
+    if ((error as NodeJS.ErrnoException).code !== "EXDEV") throw error;
+    const own = (place: Place) =>
+      `${fs.realpathSync("/proc/self")}/fd/${place.descriptor}/${name.toString()}`;
+    run(["mv", "--no-target-directory", own(from), own(to)]);
+  }
   return true;
 }
 

@@ -181,7 +181,7 @@ function filesIn(folder: string): string[] {
   return fs.existsSync(folder) ? fs.readdirSync(folder).map((name) => `${folder}/${name}`) : [];
 }
 
-/** Whether a volume waits for its disk or its data, as `fill-volumes` sees it. Files in it would let tasks start without that. */
+/** Whether a volume waits for its disk or its data, as `fill-volumes.ts` sees it. Files in it would let tasks start without that. */
 export function lacksData(folder: string): boolean {
   return !fs.existsSync(folder) || (fs.existsSync(`${folder}/filled`) && !fs.existsSync(`${folder}/data`));
 }

@@ -9,7 +9,7 @@ import { installLock, LAUNCHER_UNIT, writeFolderUnit, writeUnit } from "./units"
 const LOCK_SEC = 300;
 /** Time for which the command `ping` waits for the process. */
 export const START_SEC = 60;
-const SCRIPTS = ["bin/fetch-secrets", "bin/fill-volumes"];
+const SCRIPTS = ["bin/fetch-secrets"];
 const LIBRARIES = ["lib/count-failures", "lib/launcher.sh", "lib/mesos.sh", "lib/relay", "lib/sandbox.sh"];
 
 interface Installation {

@@ -7,7 +7,7 @@ import { NO_LEADER } from "../../model/view";
 import { isOfVolume, readVolumeUse } from "../../model/volume-use";
 import { pinned } from "../../pins/pins";
 import { withStoredSecrets } from "../../services/preparation";
-import { fillDefinition, fillScript, forAgent, withMounts } from "../../services/volume-mounts";
+import { fillDefinition, forAgent, withMounts } from "../../services/volume-mounts";
 import { volumesObstacle } from "../../services/volumes";
 import { type Command, Failure, requireName } from "../command";
 import { amendmentText, parseAmendment } from "../services/amendments";
@@ -60,7 +60,7 @@ export const oneOffTask: Command = {
     requireRoom(definition, agents);
     if (fills) {
       const { task_id, resources, limits, labels } = definition;
-      const fill = fillDefinition(task, placed, fillScript(context));
+      const fill = fillDefinition(task, placed);
       return context.print(JSON.stringify({ ...fill, task_id, resources, limits, labels }));
     }
     const fetched = await withStoredSecrets(context, id.replace(/\./g, "-"), withMounts(definition));

@@ -1,6 +1,7 @@
 import { posix } from "node:path";
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
+import { MOST_VOLUMES } from "../../../contracts/fill-request";
 import { ValidationError } from "../../../errors";
 import { validateKnown } from "../../../private/known-at-synth";
 import { validateKind } from "../../../private/property-kinds";
@@ -54,9 +55,6 @@ interface Replicated {
   readonly spread: boolean;
   readonly hostPorts: readonly number[];
 }
-
-/** Highest number of mounts of a task: `fill-volumes` of the launcher has an exit code for each. */
-const MOST_VOLUMES = 32;
 
 /** Paths that Mesos mounts in every container. */
 const MOUNTED = ["/dev", "/proc", "/sys", "/mnt/mesos", "/etc/hosts", "/etc/hostname", "/etc/resolv.conf"];

@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { FILL_COMMAND } from "../../../../lib/contracts/fill-request";
 import { hasOlderSettings, OLDER_PROTECTION } from "../../mesos/task/older-settings";
 import { type ContainerStart, START_VARIABLE } from "../../../../lib/contracts/container-spec";
 import { containerStart, taskEnvironment } from "../../mesos/task/task-command";
@@ -17,7 +18,7 @@ import type { MachineCommand } from "../machine-command";
 import type { NetworkMember } from "../task-network/agent-network";
 import { taskResolvConf } from "../task-network/resolv-conf";
 import type { TaskNetwork } from "../task-network/task-network";
-import { installRealStart, installStart, PROGRAMS, QUICK_START } from "./agent-programs";
+import { installFill, installRealStart, installStart, PROGRAMS, QUICK_START } from "./agent-programs";
 import { type OwnImages, OwnTask } from "./own-images";
 
 /** Work directory of an agent, which contains the sandboxes of its tasks. */
@@ -141,8 +142,8 @@ async function startOnMachine(
   { machine }: Launch,
   { sandbox, program, mounts, entrance }: Provisioned,
 ): Promise<MachineCommand> {
-  // the task that fills volumes uses the agent's scripts for the mounts that the agent's own program makes
-  if (program.argv.includes("wrapper")) await installRealStart(machine);
+  // the task that fills volumes needs the agent's programs
+  if (program.argv.includes(FILL_COMMAND[1])) await installFill(machine);
   const first = mounts.length === 0 ? [] : ["unshare", "--mount", ...mounts.flatMap(mountFirst)];
   const command = machine.start([...entrance, ...first, ...program.argv], {
     env: program.env,

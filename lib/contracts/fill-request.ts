@@ -1,0 +1,43 @@
+/** Before a task with volumes starts, a task without an image checks their paths and fills the empty ones. So the image needs no programs. */
+
+/** The command of that task. Its last argument is a `FillRequest` in JSON. */
+export const FILL_COMMAND = ["/run/cdktf-mesos-programs/mesos-containerizer", "fill-volumes"] as const;
+
+/** The sandbox has the image in `image`, and the folder of each mount's volume in `volume-1` and so on. */
+export interface FillRequest {
+  /** The name of the image. */
+  readonly image: string;
+  /** Whether our wrapper makes the mounts, which follows links within the image. Mesos would mount the volume on the agent. */
+  readonly followsLinks: boolean;
+  readonly mounts: readonly FilledMount[];
+}
+
+export interface FilledMount {
+  readonly path: string;
+  /** The folder within the volume, without a slash at its start; empty for all of it. */
+  readonly subPath: string;
+  /** `own` and `shared` are filled if they are empty. See `MountTraits` for the others. */
+  readonly fill: "own" | "shared" | "never" | "follow";
+  readonly except?: readonly string[];
+  /** Whether its `subPath` must not be created. */
+  readonly mustExist?: true;
+}
+
+/** Why a mount cannot be made: its `subPath` is no folder, its `path` in the image cannot be used, or its data is gone. */
+const PROBLEMS = ["subPath", "path", "lost"] as const;
+export type MountProblem = (typeof PROBLEMS)[number];
+
+/** The most mounts that a task may have. Mesos reports only an exit code, so there is one for each mount and problem. */
+export const MOST_VOLUMES = 32;
+
+export function exitCodeOf(index: number, problem: MountProblem): number {
+  return (PROBLEMS.indexOf(problem) + 1) * MOST_VOLUMES + index + 1;
+}
+
+/** The reverse of `exitCodeOf`; undefined for any other code. */
+export function problemOf(
+  code: number,
+): { readonly index: number; readonly problem: MountProblem } | undefined {
+  const problem = PROBLEMS[Math.floor((code - 1) / MOST_VOLUMES) - 1];
+  return problem && { index: (code - 1) % MOST_VOLUMES, problem };
+}
