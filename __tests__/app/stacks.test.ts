@@ -12,6 +12,7 @@ import { type IMesosCluster, MesosTask, TaskSecret } from "../../lib";
 import { SockShopStack, StateLocation } from "../../lib/app/index";
 import { readSettings } from "../../lib/app/settings/read-settings";
 import { networksIn } from "../../lib/app/variables/cidr-conditions";
+import { stepInput } from "../../tools/stacks/template";
 import { appStacks } from "../support/app";
 import { ROUTED_SHOP } from "../../development/package/declare-services";
 import { allResources, type Block, configurationOf, resourcesOf } from "../support/template";
@@ -482,7 +483,9 @@ describe("the stack sock-shop", () => {
 
   it("waits for machines and services as long as its variables say", () => {
     const resources: Block[] = resourcesOf(sockShop, NullResource);
-    const starts = JSON.stringify(resources).match(/start-service[^,]* \$\{var\.task_timeout_sec\}/g);
+    const starts = resources.filter((one) =>
+      JSON.stringify(stepInput(one, "start-service")?.limitSec)?.includes("var.task_timeout_sec"),
+    );
 
     expect(new Set(JSON.stringify(resources).match(/"timeout":"[^"]*"/g))).toEqual(
       new Set(['"timeout":"${var.ssh_timeout_sec}s"']),

@@ -1,7 +1,7 @@
 /** Our own checks, overlaps and reservations must not harm the services of a Compose file. */
+import { inputsIn } from "../support/step-inputs";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Testing } from "cdktf";
 import { type ComposeServiceOptions, HealthCheck, MesosJob, MesosTask, UpdateStrategy } from "../../lib";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import type { CompleteTask, TaskSettings } from "../../lib/mesos/workloads/task-properties/task-rules";
@@ -114,7 +114,8 @@ describe("depends_on", () => {
   const YAML = caseOf("started-is-not-healthy");
   const declared = (yaml: string): Declared => declare(yaml);
   /** For db, and then for init. */
-  const startIsEnough = ({ stack }: Declared) => Testing.synth(stack).match(/(?<="MESOS_STARTED": ")[^"]*/g);
+  const startIsEnough = ({ stack }: Declared) =>
+    inputsIn(stack, "start-service").map(({ application }) => application?.started.join());
 
   it.each([
     ["depends_on: [db]", "blog-db"],

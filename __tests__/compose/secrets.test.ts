@@ -5,6 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { App, Testing } from "cdktf";
 import { type ComposeServiceOptions } from "../../lib";
 import { TASK_DOMAIN } from "../../lib/contracts/task-domain";
+import { inputsIn } from "../support/step-inputs";
 import { declare, type Declared, inspect, web } from "./application";
 
 /** Synthesizes a stack, and returns its configuration and the contents of its secret files. */
@@ -195,9 +196,8 @@ describe("of the variables", () => {
 
     expect(configuration).not.toMatch(/canary|Y2FuYXJ5/);
     expect(secrets).toEqual(["1", ...Object.values(variables)]);
-    const [, list = ""] = /"SECRET_FILES": (".+")/.exec(configuration) ?? [];
-    const lines = (JSON.parse(list) as string).split("\n");
-    expect(lines.map((line) => JSON.parse(line.replace(/^\S+ /, "")) as string)).toEqual([...names, "ONE"]);
+    const [step] = inputsIn(JSON.parse(configuration) as object, "start-service", "install-job");
+    expect(step?.secretFiles.map(([name]) => JSON.parse(name) as string)).toEqual([...names, "ONE"]);
   });
 
   it("a value is secret where it is repeated, also in another service", () => {

@@ -4,6 +4,7 @@ import { stackPart } from "../../tools/deploy/part/stack-part";
 import { tasksOf } from "../../tools/deploy/summary/tasks";
 import type { Template } from "../../tools/stacks/template";
 import { testCluster, testStack } from "../support/stacks";
+import { inputsIn } from "../support/step-inputs";
 import { declare } from "./application";
 
 const YAML = `services:
@@ -14,6 +15,11 @@ const YAML = `services:
 const synth = (props: Partial<ComposeApplicationProps>, yaml = YAML): string =>
   Testing.synth(declare(yaml, {}, props).stack);
 
+const deploysIn = (template: Template): string[] =>
+  inputsIn(template, "start-service", "run-job", "end-update").map(
+    ({ application }) => `${application?.name} ${application?.deploy}`,
+  );
+
 it("the last step of an application follows all its services and the runs of its jobs", () => {
   const text = synth({});
 
@@ -23,28 +29,31 @@ it("the last step of an application follows all its services and the runs of its
       .match(/Blog_[a-z]+(?:_Run)?/g)
       ?.sort(),
   ).toEqual(["Blog_migrate_Run", "Blog_web", "Blog_worker"]);
-  expect(text.match(/"MESOS_APPLICATION": "blog \$\{plantimestamp\(\)\} \$\{local\./g)).toHaveLength(4);
+  expect(deploysIn(JSON.parse(text) as Template)).toEqual(Array(4).fill("blog ${plantimestamp()}"));
 });
 
 it("the masters learn that a deploy has only some of the services", () => {
   const { template } = stackPart(JSON.parse(synth({})) as Template, [], tasksOf([], [], new Map()), [], true);
 
-  expect(JSON.stringify(template).match(/"blog part-\$\{plantimestamp\(\)\} /g)).toHaveLength(4);
+  expect(deploysIn(template)).toEqual(Array(4).fill("blog part-${plantimestamp()}"));
 });
 
 it("the masters learn which declarations have changed", () => {
-  const versions = (yaml: string): string[] => synth({}, yaml).match(/blog-\w+=[0-9a-f]{16}/g) ?? [];
+  const versions = (yaml: string): string[] => synth({}, yaml).match(/blog-\w+": "[0-9a-f]{16}/g) ?? [];
   const changed = versions(YAML.replace("image: worker", "image: other"));
 
   expect(changed.filter((one) => !versions(YAML).includes(one))).toEqual([
-    expect.stringMatching(/^blog-worker=/),
+    expect.stringMatching(/^blog-worker"/),
   ]);
 });
 
 it("a service with its own startTimeoutSec gets all that time", () => {
-  expect(
-    synth({ services: { web: { startTimeoutSec: 300 } } }).match(/--limit=\d+ \S+blog(?: --gives-up)?/g),
-  ).toEqual(["--limit=300 --application=blog", "--limit=600 --application=blog --gives-up"]);
+  const { stack } = declare(YAML, {}, { services: { web: { startTimeoutSec: 300 } } });
+
+  expect(inputsIn(stack, "start-service")).toMatchObject([
+    { limitSec: 300, givesUp: false },
+    { limitSec: 600, givesUp: true },
+  ]);
 });
 
 it.each([
@@ -54,5 +63,5 @@ it.each([
   const stack = testStack();
   new MesosTask(stack, "Web", { cluster: testCluster(stack), taskName: "web", image: "web:1", ...props });
 
-  expect(Testing.synth(stack).includes("--gives-up")).toBe(givesUp);
+  expect(inputsIn(stack, "start-service")[0]?.givesUp).toBe(givesUp);
 });

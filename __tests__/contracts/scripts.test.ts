@@ -4,16 +4,10 @@ import { SEAL } from "../../lib/contracts/backup-format";
 import { TABLE_NAME } from "../../agent/addresses/rules";
 import { ROLES_FOLDER } from "../../agent/roles/renew-credentials";
 import { HOST_KEYS_FOLDER, PUBLIC_KEYS_FOLDER } from "../../lib/contracts/file-paths";
-import { FORMAT, FORMAT_FILE, FORMAT_OPTION } from "../../lib/contracts/format";
+import { FORMAT, FORMAT_OPTION } from "../../lib/contracts/format";
 import { EXECUTE_ADDRESS, RECORD_SERVERS } from "../../lib/contracts/ports";
 import { HTPASSWD_LINE, ROUTER_HEALTH_PATH, STATE_PATH } from "../../lib/contracts/router";
-import {
-  CHANGED_HOST_KEY,
-  FAILED_DEPENDENCY,
-  OLDEST_FORMAT,
-  ONLY_STARTED,
-  TOO_LITTLE_DISK,
-} from "../../lib/contracts/script-lines";
+import { CHANGED_HOST_KEY, OLDEST_FORMAT, TOO_LITTLE_DISK } from "../../lib/contracts/script-lines";
 import { BEGIN_LINE, TURN_MS } from "../../lib/contracts/ssh-sessions";
 import { DEFAULT_CAPABILITIES } from "../../lib/mesos/workloads/task-properties/limit-checks";
 import { LOOK_MS, MOST_HELD, RELEASE_MS } from "../../tools/simulation/rehearsal/router/holds";
@@ -36,14 +30,11 @@ describe("a script that repeats a value of the TypeScript code", () => {
   it.each([
     [`${LOCAL}/host-keys.sh`, `KNOWN_HOSTS=$HOME/${HOST_KEYS_FOLDER}\n`],
     [`${LOCAL}/format.sh`, `FORMAT_OPTION=${FORMAT_OPTION}\n`],
-    [`${LOCAL}/../bin/on-masters`, `$LAUNCHER_ROOT/${FORMAT_FILE}"`],
     ["lib/machine/rootfs/common/opt/cdktf-mesos/lib/node.sh", `NODE_FORMAT=${FORMAT}\n`],
     [`${ROUTER}/../bin/set-up-router`, `ROUTER_FORMAT=${FORMAT}\n`],
     [`${LOCAL}/agent-key.sh`, `"$HOME/${PUBLIC_KEYS_FOLDER}/`],
     [`${LOCAL}/login-shell.sh`, `LOGIN_SHELL_BEGIN='${BEGIN_LINE.trimEnd()}'`],
     [`${LOCAL}/turns.sh`, `TURN_SEC=${TURN_MS / 1000}\n`],
-    [`${LOCAL}/applications.sh`, `ONLY_STARTED=${ONLY_STARTED}\n`],
-    [`${LOCAL}/applications.sh`, `"${FAILED_DEPENDENCY}$service"`],
     ["lib/mesos/workloads/volumes/backups/bin/volume-data", `${TOO_LITTLE_DISK} ($((free >> 20)) MiB)`],
     ["lib/mesos/workloads/volumes/backups/bin/volume-data", `SEAL='${SEAL.trimEnd()}'\n`],
     [`${LOCAL}/host-keys.sh`, CHANGED_HOST_KEY],

@@ -200,7 +200,7 @@ describe("the cycle of a deployment", () => {
 
       expect({ code, tail: code === 0 ? "" : output.slice(-4000) }).toEqual({ code: 0, tail: "" });
       expect(plans(output)).toEqual([plan]);
-      const moved = /drain-agent: moving the tasks of ([\d.]+) to other agents/g;
+      const moved = /moving the tasks of ([\d.]+) to other agents/g;
       expect(
         new Set(
           [...output.split("\n").map(printable).join("\n").matchAll(moved)].map(([, address]) => address),

@@ -1,4 +1,3 @@
-import { declareAliases } from "../../launcher/commands/declare-aliases";
 import type { Launcher, Part } from "../../launcher/daemon/part";
 import type { TopicWriter } from "../../launcher/feed/topic-writer";
 import type { Rows } from "../../launcher/feed/table";
@@ -122,20 +121,11 @@ describe("declare-aliases", () => {
     host = new TestHost();
   });
 
-  function run(text: string) {
-    host.files.put("/home/me/upload.json", text);
-    return host.run("declare-aliases", declareAliases, ["/home/me/upload.json"]);
-  }
-
   it("replaces the aliases of its applications only", async () => {
-    await run('{"blog":["cache"],"wiki":["db"]}');
+    await host.request("declare-aliases", { aliases: { blog: ["cache"], wiki: ["db"] } });
+    await host.request("declare-aliases", { aliases: { blog: ["db", "my_db"] } });
 
-    expect(await run('{"blog":["db","my_db"]}')).toMatchObject({ code: 0, stderr: "" });
     const read = (name: string) => host.files.read(`${applicationsFolder(host.paths)}/${name}`);
     expect([read("blog"), read("wiki"), host.reloaded.length]).toEqual(["db my_db\n", "db\n", 2]);
-  });
-
-  it("fails on a damaged upload", async () => {
-    expect(await run('{"blog":["d')).toMatchObject({ code: 1, stderr: expect.stringContaining("damaged") });
   });
 });

@@ -3,6 +3,7 @@ import { MesosJob, MesosTask } from "../../lib";
 import { allResourcesOf, type Template } from "../../tools/stacks/template";
 import { targetsBesideAgentCheck } from "../../tools/terraform/agent-check";
 import type { Plan } from "../../tools/terraform/plan";
+import { stepInput } from "../../tools/stacks/template";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { configurationOf } from "../support/template";
 
@@ -34,11 +35,11 @@ describe("the check of the agents", () => {
     });
 
     const installing = () =>
-      found.all.filter(({ args }) => /bin\/(start-service|deploy-job)/.test(JSON.stringify(args)));
+      found.all.filter(({ args }) => stepInput(args, "start-service", "install-job", "run-job"));
 
     it("runs once for each format", () => {
       expect(found.check?.args.triggers).toEqual({ needs: "format-7" });
-      expect(JSON.stringify(found.check?.args.provisioner)).toContain("bin/check-agents");
+      expect(stepInput(found.check?.args, "check-agents")).toBeDefined();
     });
 
     it("comes after the launcher, and before every task", () => {

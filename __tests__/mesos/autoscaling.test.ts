@@ -71,7 +71,7 @@ test("services of the shop scale by load, unless they keep data", () => {
       services: { [name]: { autoscaling } },
     });
 
-  expect(textOf(shop("front-end"))).toContain("--autoscaling=");
+  expect(textOf(shop("front-end"))).toContain("minReplicas");
   expect(() => textOf(shop("carts-db"))).toThrow("'services.carts-db.autoscaling' must be left out");
 });
 

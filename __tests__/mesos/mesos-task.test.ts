@@ -1,13 +1,15 @@
 import { TerraformVariable, Token } from "cdktf";
 
 import type { IMesosCluster } from "../../lib";
+import type { DeclaredAccess } from "../../lib/contracts/step-access";
 import { exactSecret } from "../../lib/contracts/terraform-names";
 import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
 import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
 import { TaskSecret } from "../../lib/mesos/workloads/task-properties/task-secret";
 import { UpdateStrategy } from "../../lib/mesos/workloads/task-properties/update-strategy";
-import { connectingById, connectionTo, definitionsOf } from "../support/connecting";
+import { stepInput } from "../../tools/stacks/template";
+import { connectingById, definitionsOf } from "../support/connecting";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { type Block } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
@@ -40,16 +42,10 @@ function token(): string {
 
 const GENERATION = '${formatdate("YYYYMMDDhhmmss", plantimestamp())}';
 
-/** The command that starts it. */
-function startCommand(resource: Block): string {
-  return resource.provisioner.at(-1)["local-exec"].command;
-}
-
-const SUFFIX = /\.\$\{terraform_data\.\w+_Teardown_Launcher_\w+\.id\}/.source;
-const uploadOf = (extension: string) => expect.stringMatching(`^\\.cdktf-mesos/web${SUFFIX}\\.${extension}$`);
+const startOf = (resource: Block) => stepInput(resource, "start-service");
 
 describe("MesosTask", () => {
-  it("uploads its definition to every launcher, and then has all of them start it", () => {
+  it("has one step that starts it on all masters", () => {
     const resource = reconcile();
     expect(resource).toEqual({
       triggers: {
@@ -66,59 +62,44 @@ describe("MesosTask", () => {
         expect.stringContaining("null_resource.Cluster_Launcher_Master2_"),
         expect.stringContaining("null_resource.Cluster_Launcher_AgentCheck_"),
       ],
-      provisioner: [
-        {
-          "local-exec": {
-            command: expect.stringMatching(
-              /^TERRAFORM_PID=\$PPID bash .*\/bin\/start-service" web \$\{self\.triggers\.generation\} 600$/,
-            ),
-            environment: {
-              SSH_HOSTS: "198.51.100.1/i-1 198.51.100.2/i-2",
-              SSH_USER: "admin",
-              SSH_PORT: "22",
-              SSH_KEY_FILE: "/keys/demo",
-              SSH_BASTION: "",
-              SSH_BASTION_PORT: "22",
-              LAUNCHER_ROOT: "/opt/cdktf-mesos/launcher",
-              SSH_TIMEOUT_SEC: "900",
-              DEFINITIONS: expect.stringMatching(/^\{"name":"web",/),
-              ROUTES: "",
-              SECRET_FILES: "",
-              ONLY_DEFINITIONS: "yes",
-              UPLOAD_SUFFIX: expect.stringMatching(`^${SUFFIX}$`),
-              DEPLOY_OPTIONS: expect.stringMatching(
-                /^--owner=\$\{terraform_data\.\w+_Teardown_Launcher_\w+\.id\}\/\w+ --limit=600 --gives-up$/,
-              ),
-            },
-          },
-        },
-      ],
+      provisioner: [{ "local-exec": expect.anything() }],
+    });
+    expect(startOf(resource)).toMatchObject({
+      access: { machines: [1, 2].map((at) => ({ host: `198.51.100.${at}`, record: `i-${at}` })) },
+      root: "/opt/cdktf-mesos/launcher",
+      name: "web",
+      owner: { id: expect.stringMatching(/_Teardown_Launcher_\w+\.id\}$/), stack: "test" },
+      limitSec: 600,
     });
   });
 
-  it.each([
-    ["a Terraform value, which may be sensitive", () => ({ environment: { A: token() } })],
-    ["too much text for the environment", () => ({ replicas: 3, environment: { A: "a".repeat(30_000) } })],
-  ])("has Terraform upload definitions with %s", (_, props) => {
-    const [first, second, start] = reconcile(props()).provisioner;
-    const file = { content: expect.stringMatching(/^\{"name":"web",/), destination: uploadOf("json") };
+  it("passes a Terraform value so that a sensitive one does not hide the output of the step", () => {
+    const { definition } = startOf(reconcile({ environment: { A: token() } })) ?? {};
 
-    expect([first, second]).toEqual(
-      [1, 2].map((number) => ({ file: { ...file, connection: connectionTo(number) } })),
+    expect(definition).toContain("${nonsensitive(sensitive(jsonencode(var.value)))}");
+  });
+
+  it("spreads a large definition over variables that Linux allows", () => {
+    const [A, B] = ["a", "b"].map((letter) => letter.repeat(70_000)) as [string, string];
+    const resource = reconcile({ environment: { A, B } });
+    const sizes = Object.values<string>(resource.provisioner[0]["local-exec"].environment).map(
+      ({ length }) => length,
     );
-    expect(start["local-exec"].environment.DEFINITIONS).toBe("");
+
+    expect(Math.max(...sizes)).toBeLessThan(2 ** 17);
+    expect(definitionsOf(resource)).toContain(B);
   });
 
   it("is uploaded to every master of a cluster that the library creates", () => {
     const stack = testStack();
     const cluster = testCluster(stack, { masterCount: 3 });
     new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx" });
-    const { provisioner, triggers } = connectingById(stack).Web_3C8945DB;
+    const { triggers, ...resource } = connectingById(stack).Web_3C8945DB;
 
-    expect(provisioner.at(-1)["local-exec"].environment.SSH_HOSTS.split(" ")).toEqual(
+    expect((startOf(resource)?.access as DeclaredAccess).machines.map(({ host }) => host)).toEqual(
       [1, 2, 3].map((number) =>
         expect.stringMatching(
-          new RegExp(`^\\$\\{aws_eip\\.Cluster_Masters_Master${number}_Address_.*\\.public_ip\\}/`),
+          new RegExp(`^\\$\\{aws_eip\\.Cluster_Masters_Master${number}_Address_.*\\.public_ip\\}$`),
         ),
       ),
     );
@@ -169,20 +150,18 @@ describe("MesosTask", () => {
       },
       discovery: { ports: { ports: [{ number: 80 }, { number: 65535 }] } },
     });
-    expect(startCommand(reconcile(props))).toMatch(/ 1$/);
+    expect(startOf(reconcile(props))?.limitSec).toBe(1);
   });
 
   it("accepts a token as its start timeout", () => {
     const resource = reconcile({ startTimeoutSec: Token.asNumber(token()) });
 
-    expect(startCommand(resource)).toMatch(/ \$\{var\.value\}$/);
+    expect(startOf(resource)?.limitSec).toEqual({ $json: "${jsonencode(var.value)}" });
     expect(resource.triggers).toEqual(reconcile().triggers);
   });
 
   it("takes the launcher's directory from its cluster", () => {
-    const { provisioner } = reconcile({}, { directory: "/srv/m" });
-
-    expect(provisioner.at(-1)["local-exec"].environment.LAUNCHER_ROOT).toBe("/srv/m/launcher");
+    expect(startOf(reconcile({}, { directory: "/srv/m" }))?.root).toBe("/srv/m/launcher");
   });
 
   it("has a definition for each replica, one a line, which differ in their ids", () => {
@@ -539,18 +518,13 @@ describe("MesosTask with secrets", () => {
     return connectingById(stack).Web_3C8945DB;
   }
 
-  it("uploads them separately to every launcher, before the definition", () => {
-    const files = secret().provisioner.flatMap(({ file }: Block) =>
-      file?.destination.endsWith(".secrets") ? file : [],
+  it("sends them in a step of their own, before the definition", () => {
+    const parts = ["0, 100000", "100000, -1"].map(
+      (part) => `\${sensitive(substr(${exactSecret("var.password")}, ${part}))}`,
     );
 
-    expect(
-      files.map(({ connection, content, destination }: Block) => [connection.host, destination, content]),
-    ).toEqual(
-      ["198.51.100.1", "198.51.100.2"].flatMap((host) => [
-        [host, uploadOf("secrets"), `{"PASSWORD":"\${sensitive(${exactSecret("var.password")})}"}`],
-      ]),
-    );
+    expect(stepInput(secret(), "send-secrets")?.secrets).toEqual({ PASSWORD: parts });
+    expect(startOf(secret())?.hasHeldSecrets).toBe(true);
     expect(definitionsOf(secret())).toContain('{"name":"PASSWORD","type":"SECRET"}');
     expect(JSON.stringify(secret().provisioner.at(-1))).not.toContain("var.password");
   });

@@ -2,6 +2,7 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { TerraformVariable } from "cdktf";
 import { MesosJob, MesosTask, type MesosTaskProps } from "../../lib";
 import { jobSpec } from "../../lib/mesos/workloads/jobs/job-spec";
+import { stepInput } from "../../tools/stacks/template";
 import { importedCluster, testStack } from "../support/stacks";
 import { taskInfo, jobInfo } from "../support/task-info";
 import { testTask } from "../support/task-spec";
@@ -72,9 +73,10 @@ describe("the aliases of applications", () => {
     const waiting = all.filter(([, { depends_on: needs }]) => /Applications/.test(String(needs)));
     expect(waiting.map(([id]) => id.split("_")[0]).sort()).toEqual(["blog-db", "migrate", "web", "wiki-db"]);
     const [, { provisioner }] = all.find(([id]) => id.includes("Applications")) ?? [];
-    expect(provisioner[0]["local-exec"].environment.DEFINITIONS).toBe(
-      '{"blog":["db","job"],"wiki":["cache","db"]}',
-    );
+    expect(stepInput({ provisioner }, "declare-aliases")?.aliases).toEqual({
+      blog: ["db", "job"],
+      wiki: ["cache", "db"],
+    });
   });
 
   it("restart no other task when they change", () => {
@@ -93,18 +95,6 @@ describe("the aliases of applications", () => {
       `'localHostName' must differ from the aliases of other tasks in the application "blog", got "db"`,
     );
     expect(resourceOf([{ ...web, taskName: "db", localHostName: "own" }, db], "Applications")).toBeDefined();
-  });
-
-  it("have a limit of size", () => {
-    const long = (task: number) => (_: unknown, alias: number) =>
-      `${"a".repeat(60)}.`.repeat(4) + `${task}-${alias}`;
-    const tasks = Array.from({ length: 13 }, (_, index) => ({
-      ...web,
-      taskName: `t${index}`,
-      aliases: Array.from({ length: 32 }, long(index)),
-    }));
-
-    expect(() => resourceOf(tasks, "")).toThrow("'aliases' of all tasks must have at most 100000 characters");
   });
 });
 

@@ -12,6 +12,7 @@ import {
   type RouterOptions,
   type TaskRoute,
 } from "../../lib";
+import { stepInput } from "../../tools/stacks/template";
 import { definitionsOf } from "../support/connecting";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { allResources, type Block, configurationOf } from "../support/template";
@@ -49,8 +50,10 @@ function partsOf(stack: TerraformStack, prefix: string): Record<string, Block> {
 function uploadsOf({ provisioner }: Block): Record<string, string> {
   const files = (provisioner as Block[]).flatMap(({ file }) => (file?.content === undefined ? [] : [file]));
   const json = definitionsOf({ provisioner });
-  const routes = provisioner.at(-1)?.["local-exec"]?.environment?.ROUTES;
+  const routes = stepInput({ provisioner }, "start-service")?.routes?.join("");
+  const secrets = stepInput({ provisioner }, "send-secrets")?.secrets;
   return Object.fromEntries([
+    ...(secrets ? [["secrets", JSON.stringify(secrets)]] : []),
     ...(routes ? [["routes", routes]] : []),
     ...files.map(({ destination, content }) => [destination.replace(/^.*\/(?:web\..*\.)?/, ""), content]),
     ...(json === "" ? [] : [["json", json]]),

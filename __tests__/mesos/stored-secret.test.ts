@@ -105,7 +105,7 @@ describe("MesosTask with secrets that AWS keeps", () => {
     const arn = "${aws_db_instance.Db.master_user_secret[0].secret_arn}";
 
     expect(Object.values(resourcesById(stack, IamRolePolicy))[0]?.policy).toContain(`["${arn}"]`);
-    expect(connectingById(stack).Web_3C8945DB?.provisioner[0].file.content).toContain(
+    expect(definitionsOf(connectingById(stack).Web_3C8945DB)).toContain(
       `\${jsonencode("secretsmanager:${arn}")}`,
     );
   });
@@ -130,7 +130,7 @@ describe("MesosTask with secrets that AWS keeps", () => {
 
     expect(rights?.policy).toContain(':parameter/${trimprefix(var.name, "/")}"');
     expect(rights?.policy).toContain('"Resource":["${var.name}"]');
-    expect(connectingById(stack).Web_3C8945DB?.provisioner[0].file.content).toContain(
+    expect(definitionsOf(connectingById(stack).Web_3C8945DB)).toContain(
       '"reference":{"name":${jsonencode("ssm:${var.name}")}}',
     );
   });

@@ -8,6 +8,7 @@ import { MesosJob, MesosTask, type MesosTaskProps, TaskFile, TaskSecret, Volume 
 import { withMounts } from "../../lib/mesos/workloads/task-definitions/mount-info";
 import { FILE_LIMITS } from "../../lib/mesos/workloads/task-properties/file-source";
 import { taskSpec } from "../../lib/mesos/workloads/task-properties/task-spec";
+import { inputsIn } from "../support/step-inputs";
 import { importedCluster, testStack } from "../support/stacks";
 import { taskInfo } from "../support/task-info";
 
@@ -145,7 +146,7 @@ describe("the files of a task", () => {
     expect([...sources].map((source) => fs.statSync(join(directory, source)).mode & 0o777)).toEqual([
       0o600, 0o600,
     ]);
-    expect(text.match(/\.cdktf-mesos\/(?:web|job)\.\$\{terraform_data\.\w+\.id\}\.files/g)).toHaveLength(4);
+    expect(sources.size).toBe(2);
     expect(text).not.toMatch(/canary|Y2FuYXJ5/);
   });
 
@@ -159,8 +160,8 @@ describe("the files of a task", () => {
 
     const { text } = synthesized();
 
-    expect(text).toContain(
-      '{\\"file 1\\":\\"${sensitive(lookup(var.mesos_exact_secrets, base64encode(var.password), ',
+    expect(inputsIn(JSON.parse(text) as object, "send-secrets")[0]?.secrets["file 1"]?.[0]).toContain(
+      "base64encode(var.password)",
     );
     expect(text).toContain(":parameter/shop/key");
     expect(text).toContain('"spec.environment.file_3": "${var.url}"');

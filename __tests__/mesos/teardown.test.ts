@@ -1,19 +1,13 @@
-import { join } from "node:path";
-
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack, TerraformVariable } from "cdktf";
 
-import { bundledLibrary } from "../../lib/machine/programs";
-import { directoryHash } from "../../lib/machine/script-directory";
+import type { StepName } from "../../lib/contracts/step-inputs";
 import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
 import { MesosJob } from "../../lib/mesos/workloads/jobs/mesos-job";
 import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
+import { stepInput } from "../../tools/stacks/template";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { type Block, configurationOf } from "../support/template";
-
-const SCRIPTS = directoryHash(join(bundledLibrary(), "mesos/ssh/local-scripts"));
-
-const COMMAND = `TERRAFORM_PID=$PPID bash "\${path.module}/assets/MesosLocalScripts/${SCRIPTS}/bin/on-masters"`;
 
 function teardown(attributes: Partial<MesosClusterAttributes>, ...taskNames: string[]): Block {
   const stack = testStack();
@@ -26,29 +20,24 @@ function teardown(attributes: Partial<MesosClusterAttributes>, ...taskNames: str
   };
 }
 
-function destroyer(command: string, more: object = {}): object {
-  return {
-    "local-exec": {
-      when: "destroy",
-      command: `${COMMAND} ${command}`,
-      environment: {
-        SSH_HOSTS: "${self.output.hosts}",
-        SSH_USER: "${self.output.user}",
-        SSH_PORT: "${self.output.port}",
-        SSH_KEY_FILE: "${self.output.key_file}",
-        SSH_KEY_DECLARED: expect.stringMatching(/\/demo$/),
-        SSH_BASTION: "${self.output.bastion}",
-        SSH_BASTION_PORT: "${self.output.bastion_port}",
-        LAUNCHER_ROOT: "${self.output.root}",
-        ...more,
-      },
-    },
+/** Matches the provisioner that runs a step at a destroy, with the logins of the last deploy. */
+function destroyer(name: StepName, input: object): unknown {
+  const asymmetricMatch = (provisioner: Block) => {
+    expect(provisioner["local-exec"].when).toBe("destroy");
+    expect(stepInput({ provisioner }, name)).toMatchObject({
+      access: { stored: { hosts: "${self.output.hosts}" }, keyFile: expect.stringMatching(/\/demo$/) },
+      root: "${self.output.root}",
+      ...input,
+    });
+    return true;
   };
+  return { asymmetricMatch };
 }
 
-const STOPPER = destroyer('stop-service "${self.output.service}"', {
-  LAUNCHER_OWNER: '${try(self.output.owner, "")}/test',
-  TASKS_ELSEWHERE: "",
+const STOPPER = destroyer("remove-task", {
+  name: "${self.output.service}",
+  owner: { id: '${try(self.output.owner, "")}', stack: "test" },
+  elsewhere: [],
 });
 
 const INPUT = {
@@ -82,9 +71,9 @@ describe("Teardown", () => {
     const { provisioner } =
       configurationOf(stack).resource.terraform_data.Cluster_Launcher_Teardown_Services_305ADF24;
 
-    expect(provisioner[0]["local-exec"].environment).toMatchObject({
-      SSH_KEY_VARIABLE: "TF_VAR_key",
-      SSH_KEY_DECLARED: "~/.ssh/demo",
+    expect(stepInput({ provisioner }, "remove-task")?.access).toMatchObject({
+      keyVariable: "TF_VAR_key",
+      keyFile: "~/.ssh/demo",
     });
   });
 
@@ -93,13 +82,15 @@ describe("Teardown", () => {
       input: { ...INPUT, service: "" },
       triggers_replace: "created in format 7",
       lifecycle: { ignore_changes: ["triggers_replace"] },
-      provisioner: [destroyer("uninstall-launcher ${self.id}/test")],
+      provisioner: [
+        destroyer("remove-launcher", { owner: { id: "${self.id}", stack: "test" }, declared: [] }),
+      ],
     });
   });
 
   it("names its services, as the launcher stays while another stack uses it", () => {
     expect(teardown({}, "web", "db").launcher.provisioner).toEqual([
-      destroyer("uninstall-launcher ${self.id}/test web db"),
+      destroyer("remove-launcher", { declared: ["web", "db"] }),
     ]);
   });
 
@@ -135,7 +126,10 @@ describe("Teardown", () => {
     const { provisioner } =
       configurationOf(stack).resource.terraform_data.Cluster_Launcher_Teardown_Services_305ADF24;
 
-    expect(provisioner[0]["local-exec"].environment.TASKS_ELSEWHERE).toBe("db:service:a_b backup:job:a_b");
+    expect(stepInput({ provisioner }, "remove-task")?.elsewhere).toEqual([
+      { name: "db", isJob: false, stack: "a_b" },
+      { name: "backup", isJob: true, stack: "a_b" },
+    ]);
   });
 
   it("knows the bastion", () => {
@@ -201,11 +195,7 @@ describe("Teardown", () => {
       for_each: { 1: first, 2: second },
       triggers_replace: { instance: "${each.value.instance}" },
       input: { address: "${each.value.address}", root: "/opt/cdktf-mesos/launcher" },
-      provisioner: [
-        destroyer(
-          'drain-agent "${self.output.address}" || echo "its tasks end with the machine, and start elsewhere once Mesos notices that it is gone"',
-        ),
-      ],
+      provisioner: [destroyer("drain-agent", { address: "${self.output.address}" })],
       depends_on: [
         expect.stringContaining("null_resource.Cluster_Join_Ready_"),
         expect.stringContaining("terraform_data.Cluster_Volumes_Removal_"),

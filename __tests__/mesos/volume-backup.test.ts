@@ -11,6 +11,7 @@ import {
   type VolumeBackupProps,
 } from "../../lib";
 import type { TaskInfo } from "../../lib/contracts/definition-format";
+import { stepInput } from "../../tools/stacks/template";
 import { definitionsOf } from "../support/connecting";
 import { importedCluster, testApp } from "../support/stacks";
 import { withoutSecretHashes } from "../support/template";
@@ -94,7 +95,10 @@ describe("VolumeBackup", () => {
 
     expect(check?.depends_on).toEqual(["null_resource.early", "null_resource.b", "null_resource.late"]);
     expect(check?.triggers.version).toBe("${null_resource.b_Version.id}");
-    expect(JSON.stringify(check)).toMatch(/check-backup\\" backup-b .*"SSH_HOSTS":"192\S+ two\//);
+    expect(stepInput({ ...check }, "check-backup")).toMatchObject({
+      name: "backup-b",
+      agent: { machines: [{ host: "two" }] },
+    });
   });
 
   it.each([

@@ -1,3 +1,4 @@
+import { installCommand } from "../support/request-command";
 import { execFileSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import * as fs from "node:fs";
@@ -15,7 +16,7 @@ const CURL = execFileSync("which", ["curl"], { encoding: "utf8" }).trim();
 /** The port of masters is fixed, so each run takes addresses of its own on loopback. */
 const NETWORK = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`;
 const HOSTS = [`${NETWORK}.4`, `${NETWORK}.20`];
-const COMMANDS = ["install-service", "keep-images", "list-images", "set-image"];
+const COMMANDS = ["api", "keep-images", "list-images", "set-image"];
 const imageOf = (version: number): string => `cdktf-mesos.local/web:${`${version}`.repeat(16)}`;
 
 /** The computer that deploys with the real buildah, two masters and an agent. Servers on loopback stand for Mesos on the masters. */
@@ -118,7 +119,13 @@ describe("an image from a folder", () => {
       JSON.stringify({ name: "web", task_id: { value: "web-1" }, container, resources }),
     );
     expect(
-      await launcher(master, "install-service", "web", upload, `2026010${version}000000`, FORMAT_OPTION),
+      await master.run(
+        master.write(
+          "install",
+          installCommand("service", "web", upload, `2026010${version}000000`, master.path("launcher")),
+        ),
+        [],
+      ),
     ).toMatchObject({ code: 0 });
     // The launcher's process does this when the update is complete.
     const isLeft = (name: string) => name !== "web-1.wanted" && !name.includes(`2026010${version}`);

@@ -15,7 +15,6 @@ import {
 import { programText } from "../../lib/machine/programs";
 import type { FilledMount } from "../../lib/contracts/fill-request";
 import { fillCommand } from "./test-container";
-import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { NodeSandbox } from "./node-sandbox";
 import { Sandbox, shipped } from "./sandbox";
 
@@ -330,54 +329,5 @@ describe("scripts around volumes", () => {
     rmdirSync(sandbox.path("volume-1/data"));
 
     expect((await fill("/data")).code).toBe(97);
-  });
-
-  it("release-volume deletes only data that the current program allows it to, and fails only if that deletion fails", async () => {
-    const key = sandbox.write("key", makeKeyPair("").private, 0o600);
-    const release = (fate: string, env = {}) =>
-      sandbox.run(
-        shipped("mesos/ssh/local-scripts/bin/release-volume"),
-        ["volume-db@nas", "/volumes/db", fate],
-        {
-          SSH_HOSTS: "nas/nas",
-          SSH_USER: "me",
-          SSH_PORT: "22",
-          SSH_KEY_FILE: key,
-          LAUNCHER_ROOT: "/node",
-          ...env,
-        },
-      );
-    const kept = {
-      code: 0,
-      stderr: expect.stringContaining("To delete it, run there: sudo rm -r /volumes/db\n"),
-    };
-    sandbox.command("sudo", "");
-    sandbox.command("ssh", "exit 255");
-
-    expect((await release("delete", { GONE_HOSTS: "nas" })).code).toBe(0);
-    expect(sandbox.calls("ssh")).toEqual([]);
-    expect((await release("keep")).code).toBe(0);
-    expect((await release("delete", { ON_AWS: "true" })).code).toBe(0);
-    expect(await release("delete")).toMatchObject({
-      code: 1,
-      stderr: expect.stringContaining("was not deleted"),
-    });
-    sandbox.command("ssh", 'exec bash -c "${*: -1}"');
-    expect(await release("delete", { KEPT_VOLUMES: "other db" })).toMatchObject(kept);
-    expect((await release("delete", { KEPT_VOLUMES: "db-2" })).code).toBe(0);
-    expect(sandbox.calls("sudo")).toEqual(
-      ["keep", "delete"].map((fate) => [
-        "/node/bin/volumes",
-        "release",
-        "volume-db@nas",
-        "/volumes/db",
-        fate,
-      ]),
-    );
-    sandbox.command("sudo", "[[ ${*: -1} == old ]] && echo taken");
-    expect(await release("delete", { VOLUME_OWNER: "old" })).toMatchObject({
-      code: 0,
-      stderr: "The volume db on nas stays as it is, because another stack has taken it over.\n",
-    });
   });
 });

@@ -1,7 +1,7 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import type { TerraformStack } from "cdktf";
 
-import { stepsIn } from "../../tools/stacks/template";
+import { stepInput, stepsIn } from "../../tools/stacks/template";
 import { type Block, resourcesById } from "./template";
 
 /**
@@ -26,8 +26,9 @@ function checked(whole: Block): Block {
     ...block
   } = whole;
   // Terraform does not connect, and the script checks by itself.
-  if (provisioner.length === 0 && first["local-exec"].environment.ONLY_DEFINITIONS === "yes") return whole;
-  expect(stepsIn(whole)[0]?.name).toBe("check-host-keys");
+  const isCheck = stepsIn(whole)[0]?.name === "check-host-keys";
+  if (!isCheck && whole.provisioner.every((one: Block) => "local-exec" in one)) return whole;
+  expect(isCheck).toBe(true);
   expect([block.connection, first["local-exec"].connection]).toEqual([undefined, undefined]);
   return { ...block, provisioner };
 }
@@ -58,9 +59,8 @@ export function connectionTo(number: number | string): Block {
   };
 }
 
-/** The definitions that a resource installs, whether its script uploads them or Terraform does; empty if it has none. */
-export function definitionsOf({ provisioner = [] }: Block): string {
-  const own = provisioner.at(-1)?.["local-exec"]?.environment?.DEFINITIONS;
-  if (own !== "") return own ?? "";
-  return provisioner.find(({ file }: Block) => file?.destination.endsWith(".json")).file.content;
+/** The definitions that a resource installs; empty if it has none. */
+export function definitionsOf(block: Block): string {
+  const parts = stepInput(block, "start-service", "install-job", "check-backup")?.definition ?? [];
+  return parts.map((part) => part.replace(/^\$\{nonsensitive\(sensitive\((.*)\)\)\}$/s, "$${$1}")).join("");
 }

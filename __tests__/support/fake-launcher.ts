@@ -8,7 +8,7 @@ import { overSessions } from "../../tools/cluster-client/launcher/sessions";
 export function answerRequests(
   answer: (request: RequestName, params: Record<string, unknown>, host: string) => unknown,
 ): void {
-  current = (async (host, request, params) => answer(request, params, host)) as Ask;
+  current = (async (host, request, params) => answer(request, { ...params }, host)) as Ask;
   jest.mocked(overSessions).mockReturnValue((...call) => current(...call));
 }
 
@@ -28,6 +28,7 @@ answer() {
   case "$request $params" in
     ${cases}
     is-leading*) echo true ;;
+    await-service*) echo '{"outcome":"running"}' ;;
     faults*) echo '{"damaged":[],"behind":[]}' ;;
     images*) echo '{"earlier":[],"users":[],"failed":[],"same":[]}' ;;
     status* | jobs* | declarations* | pins* | dependents* | backup-jobs*) echo '[]' ;;

@@ -43,7 +43,7 @@ describeTerraform("hosts behind a bastion", () => {
 
     expect({ code, output }).toMatchObject({
       code: 0,
-      output: expect.stringContaining("uninstall-launcher: removed /opt/cdktf-mesos/launcher"),
+      output: expect.stringContaining("removed /opt/cdktf-mesos/launcher"),
     });
     expect(await launcher()).toBe("");
   });
@@ -56,7 +56,7 @@ describeTerraform("hosts behind a bastion", () => {
     expect(await stack().destroy()).toMatchObject({
       code: 1,
       output: expect.stringContaining(
-        `uninstall-launcher: none of the masters (${host.host}) could be reached.`,
+        `removing the launcher: none of the masters (${host.host}) could be reached.`,
       ),
     });
   });

@@ -84,7 +84,7 @@ describeTerraform("services", () => {
 
     expect(code).toBe(1);
     expect(output).toMatch(
-      /wait-service: broken: broken-1 is (not running|TASK_STAGING) after 20s, wanted TASK_RUNNING and healthy for 5s/,
+      /broken: broken-1 is (not running|TASK_STAGING) after 20s, wanted TASK_RUNNING and healthy for 5s/,
     );
     // what others say meanwhile stands between, and what Terraform itself says of one that takes long
     const ofBroken = output
@@ -229,7 +229,7 @@ describeTerraform("services", () => {
 
       expect(code).toBe(1);
       expect(output).toContain(
-        `stop-service web: none of the masters (${NOWHERE} ${NOWHERE} ${NOWHERE}) could be reached.`,
+        `stopping web: none of the masters (${NOWHERE} ${NOWHERE} ${NOWHERE}) could be reached.`,
       );
       expect(output).toContain("Is your address in admin_cidrs?");
       expect(output).toContain(
@@ -279,7 +279,7 @@ describeTerraform("services", () => {
         code: 0,
         output: expect.stringMatching(/web-1-\d{14} is stopped/),
       });
-      expect(output).toContain(`stop-service web: not reached: ${NOWHERE}`);
+      expect(output).toContain(`stopping web: not reached: ${NOWHERE}`);
       expect(await pids()).toEqual(["", "", "", ""]);
       const left =
         "ls -d /opt/cdktf-mesos/launcher /run/cdktf-mesos* /etc/systemd/system/mesos-{task@,jobs,launcher}.service 2>/dev/null || true";

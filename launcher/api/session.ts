@@ -1,6 +1,6 @@
 import { FORMAT } from "../../lib/contracts/format";
 import type { RequestName, Requests } from "../../lib/contracts/requests";
-import type { LauncherMessage, RequestMessage } from "../../lib/contracts/requests/messages";
+import type { LauncherMessage, LogTopic, RequestMessage } from "../../lib/contracts/requests/messages";
 import type { Context, LauncherClient } from "../commands/command";
 import { FORMAT_REFUSAL } from "../commands/format-guard";
 import { parseJson } from "../model/definition";
@@ -75,7 +75,7 @@ export class ApiSession implements Session {
 
   private contextOf(id: number): Context {
     const { host, launcher } = this;
-    const log = (text: string): void => this.send({ id, log: text.trimEnd() });
+    const log = (text: string, topic?: LogTopic): void => this.send({ id, log: text.trimEnd(), topic });
     return {
       ...host,
       launcher,

@@ -1,21 +1,15 @@
-import { parseJson } from "../model/definition";
+import type { Handler } from "../api/handler";
 import { applicationsFolder } from "../names/name-files";
-import { type Command, Failure, holding, requireName } from "./command";
-import { claimUpload } from "./upload";
+import { holding, requireName } from "./command";
 
-/** Keeps the aliases of applications, from a JSON object with a list for each. Other applications stay, as other stacks may have them. */
-export const declareAliases: Command = {
-  usage: "FILE",
-  accepts: (args) => args.length === 1,
-  async run(context, [file = ""]) {
-    const { files, paths } = context;
-    const declared = parseJson<Record<string, string[]>>(claimUpload(context, "aliases", file).definition);
-    if (declared === undefined) throw new Failure("the uploaded aliases are damaged; deploy again");
-    await holding(context, "aliases", async () => {
+export const declareAliases: Handler<"declare-aliases"> = {
+  isHosted: () => true,
+  run: (context, { aliases }) =>
+    holding(context, "aliases", async () => {
+      const { files, paths } = context;
       files.makeFolder(applicationsFolder(paths), 0o755);
-      for (const [application, aliases] of Object.entries(declared))
-        files.write(`${applicationsFolder(paths)}/${requireName(application)}`, `${aliases.join(" ")}\n`);
+      for (const [application, names] of Object.entries(aliases))
+        files.write(`${applicationsFolder(paths)}/${requireName(application)}`, `${names.join(" ")}\n`);
       await context.launcher.reload();
-    });
-  },
+    }),
 };

@@ -26,9 +26,9 @@ export async function endFrameworks(
 ): Promise<void> {
   if (frameworks.length === 0) return;
   const { leader } = await context.launcher.view(context.periods.VIEW_SEC, what);
-  for (const framework of frameworks) context.log(`ending framework ${framework} of ${what}`);
+  for (const framework of frameworks) context.log(`ending framework ${framework} of ${what}`, "routine");
   const failed = leader === undefined ? frameworks : await tearDown(context, leader, frameworks);
-  for (const framework of failed) context.log(`could not end framework ${framework}`);
+  for (const framework of failed) context.log(`could not end framework ${framework}`, "routine");
 }
 
 /**
@@ -162,10 +162,11 @@ async function endRemainders(
   if (view.leader === undefined || left.length === 0) return;
   // On the leading host this is the normal way in which a service stops.
   if (!leads(context, view))
-    for (const { framework, service } of left) context.log(`ending framework ${framework} of ${service}`);
+    for (const { framework, service } of left)
+      context.log(`ending framework ${framework} of ${service}`, "routine");
   const frameworks = left.map(({ framework }) => framework);
   for (const framework of await tearDown(context, view.leader, frameworks))
-    context.log(`could not end framework ${framework}`);
+    context.log(`could not end framework ${framework}`, "routine");
 }
 
 /** @returns the frameworks for which the call has failed */

@@ -9,20 +9,29 @@ export const FORMAT_REFUSAL =
   `this master has format ${FORMAT}, which your version of cdktf-mesos does not write, so nothing was changed; ` +
   "deploy with the version that has created or migrated the cluster";
 
-/** Each step of a deploy or a destroy that changes what a master has begins with one of these. */
-const DEPLOY_COMMANDS = [
-  ...["begin-update", "check-agents", "declare-aliases", "drop-former-links"],
-  ...["install-job", "install-service", "keep-images", "release-service", "uninstall-launcher"],
+/** The entry points that deploys call. Every request has a guard of its own. */
+const DEPLOY_COMMANDS = ["keep-images"];
+
+/** Each step of a deploy or a destroy of an older format begins with one of these. Without them, its destroy would call `stop-service`. */
+const OF_OLDER_DEPLOYS = [
+  ...["begin-update", "check-agents", "current-pin", "declare-aliases", "drop-former-links"],
+  ...["install-job", "install-service", "next-generation", "release-service", "uninstall-launcher"],
 ];
+
+const REFUSING: Command = {
+  usage: "",
+  accepts: () => true,
+  run: () => Promise.reject(new Failure(FORMAT_REFUSAL)),
+};
 
 /** Makes the commands of deploys refuse a caller that does not pass `FORMAT_OPTION`. */
 export function withFormatGuard(commands: Commands): Commands {
-  return Object.fromEntries(
-    Object.entries(commands).map(([name, one]) => [
-      name,
-      DEPLOY_COMMANDS.includes(name) ? guarded(one) : one,
-    ]),
-  );
+  return Object.fromEntries([
+    ...OF_OLDER_DEPLOYS.map((name) => [name, REFUSING] as const),
+    ...Object.entries(commands).map(
+      ([name, one]) => [name, DEPLOY_COMMANDS.includes(name) ? guarded(one) : one] as const,
+    ),
+  ]);
 }
 
 function guarded(command: Command): Command {

@@ -1,7 +1,5 @@
-import { UPDATE_COMMANDS } from "../updates/commands";
 import { AGENT_COMMANDS } from "./agents";
 import type { Commands } from "./command";
-import { declareAliases } from "./declare-aliases";
 import { fetchSecrets } from "./fetch-secrets";
 import { withFormatGuard } from "./format-guard";
 import { IMAGE_COMMANDS } from "./images";
@@ -15,7 +13,6 @@ import { SERVICE_COMMANDS } from "./services";
 /** All entry points by their names in `bin`. */
 export const COMMANDS: Commands = withFormatGuard({
   ...SERVICE_COMMANDS,
-  ...UPDATE_COMMANDS,
   ...JOB_COMMANDS,
   ...REPORT_COMMANDS,
   ...ROUTE_COMMANDS,
@@ -23,6 +20,5 @@ export const COMMANDS: Commands = withFormatGuard({
   ...IMAGE_COMMANDS,
   "fetch-secrets": fetchSecrets,
   "one-off-task": oneOffTask,
-  "declare-aliases": declareAliases,
   ...installCommands(() => COMMANDS),
 });

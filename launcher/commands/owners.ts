@@ -4,19 +4,12 @@
  * A stack adds its claim when it uploads an amendment, and becomes the only owner when it installs a definition. Any stack may stop
  * a task without claims. Change claims only with the lock of the service.
  */
+import type { Kind, Owner } from "../../lib/contracts/requests/deploys";
 import { parseJson } from "../model/definition";
 import type { Removed } from "../model/removals";
 import type { Host } from "../system/ports";
 
-/** A stack, from a word like `ID/STACK`. `lib/mesos/workloads/deployment/teardown.ts` makes it. */
-export interface Owner {
-  /** Identifies its Terraform state, also after the stack is renamed. Empty if that state has none. */
-  readonly id: string;
-  readonly stack: string;
-}
-
-/** A job and a service may follow each other under one name, but neither can take the other over. */
-export type Kind = "service" | "job";
+export type { Kind, Owner };
 
 export interface Claim extends Owner {
   readonly kind: Kind;
@@ -24,7 +17,7 @@ export interface Claim extends Owner {
   readonly hasLeft?: boolean;
 }
 
-/** Undefined if the word is no owner. */
+/** A stack from a word like `ID/STACK`; undefined if the word is none. */
 export function parseOwner(word = ""): Owner | undefined {
   const [, id, stack] = /^([\w-]*)\/([\w.-]+)$/.exec(word) ?? [];
   return id === undefined || stack === undefined ? undefined : { id, stack };

@@ -1,62 +1,71 @@
-/** The files that a deploy uploads for a service or a job. */
+/** What a deploy sends of a service or a job. */
 import { createHash } from "crypto";
+import type { Installation, Owner, Secrets, Upload } from "../../lib/contracts/requests/deploys";
+import type { Handler } from "../api/handler";
 import { parseJson, type TaskInfo, type Variable } from "../model/definition";
 import { storeArchive } from "../model/task-files";
 import type { Host } from "../system/ports";
-import { Failure } from "./command";
+import { changing, Failure, requireName } from "./command";
 
-export interface Upload {
-  /** Of a service: one definition a line, with the name of its replica as the id of its task. */
-  readonly definition: string;
-  /** The values of secrets in base64, as a JSON object. */
-  readonly secrets?: string;
-  readonly routes?: string;
-  /** The files that its tasks mount, as `task-files.ts` describes. */
-  readonly archive?: string;
+interface Sender {
+  readonly name: string;
+  readonly owner?: Owner;
 }
 
-/** The exit code for a secret without a value. */
-const NO_VALUE = 5;
-
-/** Reads an upload and removes its files. Call it before the lock: another deploy may upload to the same place while this one waits. */
-export function claimUpload({ files }: Pick<Host, "files">, name: string, path: string): Upload {
-  const claim = (file: string): string | undefined => {
-    const text = files.read(file);
-    files.remove(file);
-    return text;
-  };
-  const definition = claim(path);
-  if (definition === undefined)
-    throw new Failure(`${name}: ${path} is gone, another deploy took it; deploy again`);
-  const base = path.replace(/\.json$/, "");
-  return {
-    definition,
-    secrets: claim(`${base}.secrets`),
-    routes: claim(`${base}.routes`),
-    archive: claim(`${base}.files`),
-  };
+/** Two stacks may deploy the same task at once. */
+function heldFile({ paths }: Host, { name, owner }: Sender): string {
+  return `${paths.run}/${requireName(name)}.${sha256(owner?.id ?? "").slice(0, 16)}.held`;
 }
 
-/** Definitions from standard input. A last line `end` shows that the connection has not broken before. */
-export function pipedUpload(name: string, input: string): Upload {
-  const definition = input.replace(/\nend\n?$/, "");
-  if (definition === input) throw new Failure(`${name}: the uploaded definition is damaged; deploy again`);
-  return { definition };
+export const holdSecrets: Handler<"hold-secrets"> = {
+  isHosted: () => true,
+  async run(context, params) {
+    context.files.makeFolder(context.paths.run, 0o755);
+    context.files.write(heldFile(context, params), JSON.stringify(params.secrets), 0o600);
+  },
+};
+
+export function heldSecrets(host: Host, sender: Sender): Secrets | undefined {
+  return parseJson<Secrets>(host.files.read(heldFile(host, sender)));
+}
+
+/** An interrupted deploy may have left one. */
+export function dropHeldSecrets(host: Host, sender: Sender): void {
+  host.files.remove(heldFile(host, sender));
+}
+
+/** Runs an installation with the lock of its task. It gets a function that returns the whole upload. */
+export function withUpload(
+  host: Host,
+  installation: Installation & Sender,
+  install: (upload: () => Upload) => Promise<void>,
+): Promise<void> {
+  const { name, upload, hasHeldSecrets } = installation;
+  const whole = (): Upload => {
+    const held = hasHeldSecrets ? heldSecrets(host, installation) : {};
+    if (held === undefined)
+      throw new Failure(`${name}: this master has lost its secrets, as at a reboot; deploy again`);
+    return { ...upload, secrets: { ...upload.secrets, ...held } };
+  };
+  return changing(host, name, () => install(whole).finally(() => dropHeldSecrets(host, installation)));
+}
+
+export function requireGeneration(generation: number): number {
+  if (!/^\d{14}$/.test(`${generation}`))
+    throw new Failure(`a generation is a time like 20261224020000, got ${JSON.stringify(generation)}`);
+  return generation;
 }
 
 /** Gives a definition the uploaded values of its secrets. Secrets that AWS keeps remain references, which `fetch-secrets` resolves. */
 export function withSecrets(definition: TaskInfo, upload: Upload): TaskInfo {
   const { command } = definition;
   if (command?.environment?.variables === undefined) return definition;
-  const values = new Map(Object.entries(parseJson<Record<string, string>>(upload.secrets) ?? {}));
+  const values = new Map(Object.entries(upload.secrets ?? {}));
   const variables = command.environment.variables.map((variable): Variable => {
     if (variable.type !== "SECRET" || variable.secret !== undefined) return variable;
     const data = values.get(variable.name);
     if (typeof data !== "string")
-      throw new Failure(
-        `the deploy uploaded no value for the secret ${variable.name}; deploy again`,
-        NO_VALUE,
-      );
+      throw new Failure(`the deploy uploaded no value for the secret ${variable.name}; deploy again`);
     return { ...variable, secret: { type: "VALUE", value: { data } } };
   });
   return { ...definition, command: { ...command, environment: { ...command.environment, variables } } };

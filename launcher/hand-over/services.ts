@@ -1,8 +1,8 @@
 /** Passes the records of a service on, and takes them over. */
+import type { ServiceOptions } from "../../lib/contracts/requests/deploys";
 import type { Completion, HandOver } from "../../lib/contracts/hand-over-format";
 import type { Scale } from "../../lib/contracts/scale-format";
 import type { Context } from "../commands/command";
-import type { DeployOptions } from "../commands/deploy-options";
 import { pausedFile, unstartedFile } from "../commands/services/service-files";
 import type { DesiredTask } from "../commands/services/wanted";
 import { readCompletion, writeCompletion } from "../model/completion";
@@ -36,7 +36,7 @@ export async function keptState(
   context: Context,
   service: Service,
   declared: readonly DesiredTask[],
-  { autoscaling, staysStopped }: DeployOptions,
+  { autoscaling, staysStopped }: ServiceOptions,
 ): Promise<Kept | undefined> {
   const handed = readHandOver(context, service.name);
   if (handed === undefined || staysStopped) return undefined;

@@ -134,11 +134,21 @@ export function oneLine(message = ""): string {
 }
 
 /** The state or the result of a run, in words. */
-export function describeRun({ task, state, began, ended, message }: Run): string {
+export function describeRun(run: Run): string {
+  const { task, state, began, ended } = run;
   if (ended === 0) return `${task.id} is ${state}`;
-  if (message.includes("REASON_MAX_COMPLETION_TIME_REACHED"))
+  if (isAtLimit(run))
     return `${task.id} was ended at its time limit, after ${ended - began} s; if it needs longer, raise 'timeLimitSec'`;
-  return `${task.id} is ${state} after ${ended - began} s${message && `: ${message}`}`;
+  return `${task.id} is ${state} ${endingOf(run)}`;
+}
+
+export function isAtLimit({ message }: Run): boolean {
+  return message.includes("REASON_MAX_COMPLETION_TIME_REACHED");
+}
+
+/** How a run has ended; undefined if it has not. */
+export function endingOf({ began, ended, message }: Run): string | undefined {
+  return ended === 0 ? undefined : `after ${ended - began} s${message && `: ${message}`}`;
 }
 
 /** The end of the last success, or 0. */

@@ -1,4 +1,5 @@
 import { type Pin, pinWord } from "../../lib/contracts/pin-format";
+import type { Beginning } from "../../lib/contracts/requests/deploys";
 import { declaredJob } from "../commands/images/versions";
 import { readDefinition, readService, type Service } from "../model/declared";
 import type { TaskInfo } from "../model/definition";
@@ -35,4 +36,14 @@ export function pinOf(host: Host, name: string, definition: TaskInfo | undefined
   const tag = tagOf(definition);
   if (tag === undefined) return undefined;
   return { tag, digest: digestOf(host, name, definition), isPulled: pulledDigest(definition) !== undefined };
+}
+
+/** The pin of the version that this master wants, with its generation; undefined if it has no such service or job. */
+export function newestPin(host: Host, name: string): Beginning["pin"] {
+  const current = currentOf(host, name);
+  if (current === undefined) return undefined;
+  return {
+    generation: Number(current.generation),
+    word: pinWord(pinOf(host, name, current.definition) ?? { tag: "" }),
+  };
 }

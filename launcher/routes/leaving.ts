@@ -32,7 +32,7 @@ export async function leaveRoutes(context: Context, isLeaving: (task: Task) => b
     if (isFirst) {
       const replicas = tasks.flatMap(({ replica }, index) => (all[index] ? replica : [])).join(" ");
       const time = `${waits ? "at most " : ""}${Math.ceil(seconds)}s`;
-      context.printError(`leave-routes: the routers stop using ${replicas}, which takes ${time}\n`);
+      context.log(`the routers stop using ${replicas}, which takes ${time}`, "leaving-routes");
     }
     const pauseSec = nextLookSec(clock.elapsed() - began, ASK_SEC);
     if (waits === undefined || seconds <= pauseSec) return clock.sleep(seconds);

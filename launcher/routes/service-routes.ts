@@ -1,6 +1,6 @@
 /** The routes of services. `tasks/NAME.routes` has the line of one. It is no part of the definition, so other routes restart no task. */
+import type { Upload } from "../../lib/contracts/requests/deploys";
 import { Failure } from "../commands/command";
-import type { Upload } from "../commands/upload";
 import { isDamaged } from "../model/damage";
 import { LABELS } from "../model/definition";
 import { parseTaskId } from "../model/ids";
@@ -58,7 +58,7 @@ async function acceptRoutes(host: Host, name: string, upload: Upload): Promise<s
   files.makeFolder(folder, 0o700);
   try {
     files.write(`${folder}/routes`, upload.routes ?? "");
-    files.write(`${folder}/secrets`, upload.secrets ?? "{}");
+    files.write(`${folder}/secrets`, JSON.stringify(upload.secrets ?? {}));
     const { code, stdout, stderr } = await processes.run(
       `${paths.router}/bin/accept-routes`,
       [name, `${folder}/routes`, `${folder}/secrets`],

@@ -1,4 +1,5 @@
 /** Everything through which the launcher reaches the world. Machines have the real ones, and tests simulate them. */
+import type { LogTopic } from "../../lib/contracts/requests/messages";
 import type { AgentState, GetTasks, MasterState, SchedulerEvent } from "../model/mesos-json";
 import type { Paths } from "../model/paths";
 import type { Periods } from "../model/periods";
@@ -16,7 +17,7 @@ export interface Host {
   /** The address at which other machines reach this one, or an empty text. */
   readonly address: string;
   /** Writes a line to standard error. A command puts its name before it. */
-  log(line: string): void;
+  log(line: string, topic?: LogTopic): void;
 }
 
 /** All times and periods are in seconds, with fractions. */

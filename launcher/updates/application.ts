@@ -1,4 +1,5 @@
 /** Updates the services of an application as a whole. Each master does the same with its own files. */
+import type { ApplicationDeploy, Fate } from "../../lib/contracts/requests/deploys";
 import { PARTIAL_DEPLOY } from "../../lib/contracts/deploy-id";
 import { changing, type Context, Failure, holding } from "../commands/command";
 import { isJob, unstartedFile } from "../commands/services/service-files";
@@ -14,6 +15,7 @@ import {
   writeApplication,
   writeUpdate,
 } from "./records";
+import { rollbackObstacle } from "./rollback";
 import {
   continueUpdate,
   currentUpdate,
@@ -24,14 +26,6 @@ import {
   writesToVolume,
 } from "./service";
 import { SLOW_SEC, slowStarter } from "./slow-start";
-
-/** The fate of a service after a failure. */
-export interface Outcome {
-  readonly name: string;
-  readonly limitSec: number;
-  /** Why it keeps its new version; undefined if it rolls back. */
-  readonly obstacle?: string;
-}
 
 type Deploy = Pick<ApplicationUpdate, "deploy" | "versions">;
 
@@ -46,9 +40,8 @@ const changingApplication = <T>(host: Host, name: string, change: () => Promise<
  */
 export function beginDeploy(
   context: Context,
-  application: string,
-  { deploy, versions }: Deploy,
-  next: string,
+  { name: application, deploy, versions }: ApplicationDeploy,
+  next: string | undefined,
 ): Promise<void> {
   return changingApplication(context, application, async () => {
     const names = Object.keys(versions);
@@ -67,6 +60,7 @@ export function beginDeploy(
       whole = { deploy, versions, removed, jobs, added: whole?.added, deferred: whole?.deferred };
       writeApplication(context, application, whole);
     }
+    if (next === undefined) return;
     if (whole.deferred?.[next] !== undefined) {
       whole = { ...whole, deferred: { ...whole.deferred, [next]: undefined } };
       writeApplication(context, application, whole);
@@ -130,19 +124,22 @@ export function endDeploy(host: Host, application: string): Promise<void> {
 }
 
 /**
- * Rolls back the other services that a deploy has updated, where that is safe. It leaves the failed one to the caller. A script may
+ * Rolls back the other services that a deploy has updated, where that is safe. It leaves the failed one to the caller. A wait may
  * outlive its interrupted deploy, so nothing happens once another deploy has begun.
+ *
+ * @param verdict why the failed one keeps its new version, if another master has found that
  */
 export function undoDeploy(
   context: Context,
   application: string,
   failed: string,
   deploy: string | undefined,
-): Promise<Outcome[]> {
+  verdict?: string,
+): Promise<Fate[]> {
   return changingApplication(context, application, async () => {
     const whole = readApplication(context, application);
     if (whole === undefined || whole.deploy !== deploy) return [];
-    const own = await changing(context, failed, async () => giveUp(context, failed, whole));
+    const own = await changing(context, failed, () => giveUp(context, failed, whole, verdict));
     if (whole.failed !== undefined && whole.failed !== failed) return own;
     const common =
       own.length > 0
@@ -153,7 +150,7 @@ export function undoDeploy(
     const isLeft = own.length > 0 || !readUpdate(context, failed)?.isRepeated;
     const others = Object.keys(whole.versions).filter((name) => name !== failed || !isLeft);
     const returns = others.map((name) =>
-      changing(context, name, async (): Promise<Outcome[]> => {
+      changing(context, name, async (): Promise<Fate[]> => {
         const service = readService(context, name);
         const update = currentUpdate(context, service);
         if (update?.deploy !== whole.deploy || !update.hasServed) return [];
@@ -168,17 +165,19 @@ export function undoDeploy(
 }
 
 /** Terraform repeats the update of a service that has failed, so the masters must not. The result is empty unless it cannot roll back. */
-function giveUp(host: Host, name: string, { deploy }: ApplicationUpdate): Outcome[] {
-  const [service, update] = [readService(host, name), readUpdate(host, name)];
+async function giveUp(
+  context: Context,
+  name: string,
+  { deploy }: ApplicationUpdate,
+  verdict: string | undefined,
+): Promise<Fate[]> {
+  const [service, update] = [readService(context, name), readUpdate(context, name)];
   if (update?.deploy !== deploy) return [];
   if (update.undone !== undefined && !update.isRepeated)
-    writeUpdate(host, name, { ...update, undone: undefined });
-  if (currentUpdate(host, service) === undefined) return [];
-  const stays = (obstacle: string): Outcome[] => [{ name, limitSec: update.limitSec, obstacle }];
-  if (service.isPaused) return stays("it was stopped by hand");
-  if (!update.wasHealthy) return [];
-  const writes = writesToVolume(wantedDefinitions(host, service)[0]);
-  return stays(writes ? "that version was healthy on a writable volume" : "that version was healthy");
+    writeUpdate(context, name, { ...update, undone: undefined });
+  if (currentUpdate(context, service) === undefined) return [];
+  const obstacle = verdict ?? (await rollbackObstacle(context, service));
+  return obstacle === undefined ? [] : [{ name, limitSec: update.limitSec, obstacle }];
 }
 
 function commonObstacle(host: Host, whole: ApplicationUpdate, failed: string): string | undefined {

@@ -1,4 +1,5 @@
 /** The files with which masters undo an update: `tasks/NAME.update` for a service, and `updates/NAME` for an application. */
+import type { ApplicationDeploy } from "../../lib/contracts/requests/deploys";
 import { parseJson, type TaskInfo } from "../model/definition";
 import type { Host } from "../system/ports";
 
@@ -19,8 +20,12 @@ export interface ServiceUpdate {
   readonly needsImageCheck?: boolean;
   /** Whether a deploy has seen it succeed. The masters then never undo it by themselves. */
   readonly isConfirmed?: boolean;
-  /** Why it was undone, unless its own deploy did that. */
+  /** Why it was undone. */
   readonly cause?: string;
+  /** How it has failed itself, if it is undone for that. */
+  readonly failure?: string;
+  /** The time at which it is undone at the latest, while its deploy undoes the uploads first. */
+  readonly dueAt?: number;
   /** Only the services of an application that is updated as a whole have this and the rest. */
   readonly application?: string;
   readonly deploy?: string;
@@ -35,11 +40,7 @@ export interface ServiceUpdate {
 }
 
 /** The last deploy of an application. */
-export interface ApplicationUpdate {
-  /** Identifies the run of Terraform. It begins with `part-` if the user has named the services to deploy. */
-  readonly deploy: string;
-  /** For each service, the hash of its declaration. */
-  readonly versions: Readonly<Record<string, string>>;
+export interface ApplicationUpdate extends Omit<ApplicationDeploy, "name"> {
   /** The services that have been removed since the last deploy that succeeded. */
   readonly removed: readonly string[];
   /** The jobs that deploys have started since then, and the completed services that they have installed again. */
@@ -77,4 +78,24 @@ export function readApplication({ files, paths }: Store, name: string): Applicat
 export function writeApplication({ files, paths }: Store, name: string, update: ApplicationUpdate): void {
   files.makeFolder(`${paths.root}/updates`, 0o700);
   files.write(`${paths.root}/updates/${name}`, `${JSON.stringify(update)}\n`);
+}
+
+/** Seconds for which a mark holds. Its wait may have been killed. */
+const AWAITED_SEC = 10;
+
+export const awaitedFile = ({ paths }: Store, name: string): string => `${paths.run}/${name}.awaited`;
+
+/** Shows that a deploy waits for an update on this master, or is about to. That wait then finds a failure, because it can also report it. */
+export function markAwaited(host: Host, name: string): void {
+  if (markAge(host, name) < 1) return;
+  host.files.makeFolder(host.paths.run, 0o755);
+  host.files.write(awaitedFile(host, name), `${host.clock.now()}`);
+}
+
+export function isAwaited(host: Host, name: string): boolean {
+  return markAge(host, name) < AWAITED_SEC;
+}
+
+function markAge(host: Host, name: string): number {
+  return Math.abs(host.clock.now() - Number(host.files.read(awaitedFile(host, name)) ?? -Infinity));
 }

@@ -1,10 +1,10 @@
 /** Records, undoes and repeats the update of one service on this master. The caller holds the lock of the service. */
+import type { ServiceOptions } from "../../lib/contracts/requests/deploys";
 import { type Context, Failure } from "../commands/command";
-import type { DeployOptions } from "../commands/deploy-options";
 import { noteOutcome } from "../commands/images/failed-versions";
 import { amended, amendmentText, parseAmendment } from "../commands/services/amendments";
 import { keepPrevious, readPrevious } from "../commands/services/previous";
-import { switchTo } from "../commands/services/roll-back";
+import { switchTo } from "../commands/services/switch-to";
 import { previousFile } from "../commands/services/service-files";
 import { isDamaged } from "../model/damage";
 import { readDefinition, readService, type Service } from "../model/declared";
@@ -28,7 +28,12 @@ export function noteUpdate(
   service: Service,
   generation: number,
   hash: string | undefined,
-  { limitSec, givesUp, application, needsImageCheck }: DeployOptions & Pick<ServiceUpdate, "needsImageCheck">,
+  {
+    limitSec,
+    givesUp,
+    application,
+    needsImageCheck,
+  }: ServiceOptions & Pick<ServiceUpdate, "needsImageCheck">,
 ): void {
   const { name } = service;
   const whole = application === undefined ? undefined : readApplication(host, application);
@@ -70,7 +75,7 @@ export function writesToVolume(definition: TaskInfo | undefined): boolean {
   return definition?.container?.volumes?.some(({ mode }) => mode !== "RO") ?? false;
 }
 
-/** Returns to the version before the current update, with the generation that `roll-back` takes. The result is false if that is not possible. */
+/** Returns to the version before the current update, with the generation that `returnTo` takes. The result is false if that is not possible. */
 export async function undoUpdate(
   context: Context,
   service: Service,

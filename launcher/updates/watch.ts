@@ -6,19 +6,18 @@ import { inUse, readDefinition, readService, type Service } from "../model/decla
 import { labelOf } from "../model/definition";
 import { readRecord } from "../model/record";
 import { groupBy, isSettled, isSteady, type Task } from "../model/view";
-import { undoDeploy } from "./application";
-import { type ServiceUpdate, updateFile, writeUpdate } from "./records";
+import { judgeFailure } from "./failure";
+import { isAwaited, readUpdate, type ServiceUpdate, updateFile, writeUpdate } from "./records";
+import { DOES_NOT_START } from "./rollback";
 import { currentUpdate, undoUpdate, writesToVolume } from "./service";
 import { unhealthyWriter, slowStarter } from "./slow-start";
 
-/** Seconds for which a failure is left to the deploy, which also reports it and undoes its uploads. */
-const GRACE_SEC = 45;
+const FOLLOWED = "the leading master has rolled it back";
 
 /** The clock of an update, by `Clock.elapsed`. It begins again with each further replica that is healthy. */
 interface Progress {
   readonly healthy: number;
   readonly since: number;
-  failedAt?: number;
 }
 
 /** The parts of a `ServiceUpdate` that the rules need. The rest, with its secrets, stays on disk. */
@@ -28,11 +27,14 @@ interface Watched extends Pick<ServiceUpdate, "generation" | "limitSec" | "gives
   /** Whether one healthy replica rules out a return, because the old version might damage what that has written. */
   readonly guardsData: boolean;
   wasHealthy?: boolean;
+  dueAt?: number;
+  /** Whether it has failed, and keeps its new version. */
+  stays?: boolean;
   progress?: Progress;
   isBusy?: boolean;
 }
 
-/** Undoes a failed update whose deploy is gone. The leader decides, and the others follow when they see its tasks. */
+/** Finds the failure of an update for which no deploy waits. The leader judges it, and the others follow when they see its tasks. */
 export class UpdateWatch implements Part {
   private readonly watched = new Map<string, Watched>();
 
@@ -46,13 +48,16 @@ export class UpdateWatch implements Part {
     for (const name of changed === undefined ? services.keys() : [changed]) {
       const service = services.get(name);
       const update = service && currentUpdate(host, service);
-      if (update === undefined) this.watched.delete(name);
-      else if (this.watched.get(name)?.generation !== update.generation) {
-        const { generation, limitSec, givesUp, wasHealthy } = update;
+      const known = this.watched.get(name);
+      if (update === undefined) {
+        if (this.watched.delete(name)) this.noteRollback(name);
+      } else if (known?.generation === update.generation) known.dueAt = update.dueAt;
+      else {
+        const { generation, limitSec, givesUp, wasHealthy, dueAt } = update;
         const replaced = new Set(update.before.map((one) => labelOf(one, "definition")));
         const definition = readDefinition(host, service?.wanted[0]?.id ?? "");
         const guardsData = update.application !== undefined && writesToVolume(definition);
-        this.watched.set(name, { generation, limitSec, givesUp, wasHealthy, replaced, guardsData });
+        this.watched.set(name, { generation, limitSec, givesUp, wasHealthy, dueAt, replaced, guardsData });
       }
     }
   }
@@ -85,9 +90,11 @@ export class UpdateWatch implements Part {
       )
     )
       return this.change(service, (current, update) =>
-        undoUpdate(this.context, current, update, "the leading master has rolled it back"),
+        undoUpdate(this.context, current, { ...update, failure: FOLLOWED }, FOLLOWED),
       );
     if (watched.wasHealthy) return undefined;
+    if (watched.dueAt !== undefined && !watched.stays && !service.isPaused)
+      return now < watched.dueAt ? undefined : this.giveUp(service, watched);
     const used = inUse(service);
     const hashes = new Set(service.wanted.map(({ hash }) => hash));
     const updated = tasks.filter(({ hash, isHealthy }) => isHealthy && hashes.has(hash));
@@ -97,41 +104,44 @@ export class UpdateWatch implements Part {
       return (watched.progress = undefined);
     if (watched.progress === undefined || healthy > watched.progress.healthy)
       watched.progress = { healthy, since: host.clock.elapsed() };
+    if (watched.stays || isAwaited(host, service.name)) return undefined;
     const isFailed = this.hasFailed(used, watched, watched.progress, tasks);
     if (!isFailed || slowStarter(tasks, used.wanted, now) || unhealthyWriter(tasks, used.wanted, now))
       return undefined;
-    return updated.length === healthy ? this.giveUp(service) : undefined;
+    return updated.length === healthy ? this.giveUp(service, watched) : undefined;
   }
 
-  /** Whether `wait-service` would have failed at least `GRACE_SEC` ago. */
   private hasFailed(service: Service, update: Watched, progress: Progress, tasks: readonly Task[]): boolean {
     const { host } = this.launcher;
-    const now = host.clock.elapsed();
-    const waitedSec = now - progress.since;
+    const waitedSec = host.clock.elapsed() - progress.since;
     const running = new Set(tasks.map(({ replica, hash }) => `${replica} ${hash}`));
     const cannotStart = service.wanted.some((want) => {
       if (running.has(`${want.replica} ${want.hash}`)) return false;
       const record = readRecord(host, want.id);
       return record.refusal !== undefined || isHopeless(host, want, record, tasks, { ...update, waitedSec });
     });
-    if (cannotStart || waitedSec >= update.limitSec) progress.failedAt ??= now;
-    return now - (progress.failedAt ?? now) >= GRACE_SEC;
+    return cannotStart || waitedSec >= update.limitSec;
   }
 
-  private async giveUp(service: Service): Promise<void> {
+  private async giveUp(service: Service, watched: Watched): Promise<void> {
     const [{ context }, { name }] = [this, service];
-    const cause = "its new version does not start";
-    const undone = await this.change(service, async (current, update) =>
-      update.hasServed && !update.isConfirmed && (await undoUpdate(context, current, update, cause))
-        ? update
-        : undefined,
-    );
-    if (undone === undefined) return;
-    const reason = `${cause}, so the masters return to the previous one`;
-    context.log(`${name}: ${reason}`);
-    this.launcher.note({ time: context.clock.now(), kind: "failed", service: name, task: name, reason });
-    const { application, deploy } = undone;
-    if (application !== undefined) await undoDeploy(context, application, name, deploy);
+    const update = currentUpdate(context, service);
+    if (!update?.hasServed || update.isConfirmed) return;
+    const { generation, failure: reason = DOES_NOT_START } = update;
+    const verdict = await judgeFailure(context, { name, generation, reason });
+    if (verdict.kind !== "stays" || readService(context, name).isPaused) return;
+    watched.stays = true;
+    this.note(name, `its update has failed, and it keeps the new version, because ${verdict.obstacle}`);
+  }
+
+  private noteRollback(name: string): void {
+    if (this.launcher.leads && readUpdate(this.context, name)?.failure !== undefined)
+      this.note(name, `${DOES_NOT_START}, so the masters return to the previous one`);
+  }
+
+  private note(name: string, reason: string): void {
+    this.context.log(`${name}: ${reason}`);
+    this.launcher.note({ time: this.context.clock.now(), kind: "failed", service: name, task: name, reason });
   }
 
   private async accept(service: Service, watched: Watched): Promise<void> {

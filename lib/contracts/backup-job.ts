@@ -1,8 +1,5 @@
 /** The names that the library, the machines and the commands share for the job of a `VolumeBackup`. */
 
-/** Exit code of the launcher's command `job-room` if such a job has no room. */
-export const BACKUP_LACKS_ROOM = 4;
-
 /** The name of the resource that only such jobs ask for begins with this. */
 export const BACKUP_RESOURCE = "backups@";
 

@@ -206,24 +206,6 @@ export interface LoadPolicy {
   readonly downSec: number;
 }
 
-/** A policy as one word, for the option `--autoscaling` of `install-service`. A missing target is 0. */
-export function loadPolicyText({
-  minReplicas,
-  cpuPercent = 0,
-  requestsPerSec = 0,
-  upSec,
-  downSec,
-}: LoadPolicy): string {
-  return [minReplicas, cpuPercent, requestsPerSec, upSec, downSec].join();
-}
-
-/** The reverse of `loadPolicyText`; undefined without a text. */
-export function parseLoadPolicy(text: string | undefined): LoadPolicy | undefined {
-  if (!text) return undefined;
-  const [minReplicas = 1, cpu, requests, upSec = 0, downSec = 0] = text.split(",").map(Number);
-  return { minReplicas, cpuPercent: cpu || undefined, requestsPerSec: requests || undefined, upSec, downSec };
-}
-
 /** Prefix of all our labels. */
 export const LABEL_PREFIX = "cdktf-mesos:";
 

@@ -4,13 +4,15 @@
 export const EVENTS_VARIABLE = "CDKTF_MESOS_EVENTS";
 
 /** Every text that a step passes on is inside an event, so no task's output can begin a line with this. */
-const MARK = "cdktf-mesos-event ";
+const MARK = "cdktf-mesos-event:";
 
 export interface StepEvent {
   /** Lines for people. Programs must not read them. */
   readonly text?: string;
   /** Whether the text matters only in a full log, or after a failure. */
   readonly isRoutine?: boolean;
+  /** Whether the text is about a lost connection. */
+  readonly isOfConnection?: boolean;
   /** What the step does now, like `pulling the image`. */
   readonly step?: string;
   /** The last word once all is done, if it is not the planned one. */
@@ -19,9 +21,11 @@ export interface StepEvent {
   readonly running?: string;
   /** Whether a job lacks room. A later step may free it, so the command asks again at the end. */
   readonly lacksRoom?: boolean;
+  /** A host name that has no certificate yet. */
+  readonly uncertified?: { readonly host: string; readonly reason: string };
   readonly failure?: StepFailure;
-  /** Whether the text says what runs after the failure. */
-  readonly isAftermath?: boolean;
+  /** What runs after the failure, for the summary at the end. */
+  readonly aftermath?: string;
   /** Whether the service that has failed returns to its previous version. */
   readonly rollsBack?: boolean;
 }
@@ -35,15 +39,39 @@ export type StepFailure =
 
 /** The output for an event, with its line break; empty if there is nothing to print. */
 export function eventOutput(event: StepEvent, asJson: boolean): string {
-  if (asJson) return `${MARK}${JSON.stringify(event)}\n`;
+  // Without spaces, Terraform does not wrap it when an error repeats the output.
+  if (asJson) return `${MARK}${JSON.stringify(event).replace(/[^!-~]/g, escaped)}\n`;
   return event.text === undefined ? "" : `${event.text}\n`;
 }
 
-/** Undefined if the line is no event, as from a script of the user's. */
-export function eventIn(line: string): StepEvent | undefined {
+/**
+ * Undefined if the line is no event, as from a script of the user's.
+ *
+ * @param clean is applied to each line of its texts, which may come from a task
+ */
+export function eventIn(line: string, clean = (text: string): string => text): StepEvent | undefined {
+  const revive = (_: string, value: unknown): unknown =>
+    typeof value === "string"
+      ? value
+          .split("\n")
+          .map((one) => clean(one))
+          .join("\n")
+      : value;
   try {
-    return line.startsWith(MARK) ? (JSON.parse(line.slice(MARK.length)) as StepEvent) : undefined;
+    return line.startsWith(MARK) ? (JSON.parse(line.slice(MARK.length), revive) as StepEvent) : undefined;
   } catch {
     return undefined;
   }
+}
+
+/** Replaces the events in a line of Terraform by their texts. Each further line of a text gets the same prefix. */
+export function withEventTexts(line: string): string[] {
+  const at = line.indexOf(MARK);
+  const event = at < 0 ? undefined : eventIn(line.slice(at));
+  if (event === undefined) return [line];
+  return event.text?.split("\n").map((text) => `${line.slice(0, at)}${text}`) ?? [];
+}
+
+function escaped(unit: string): string {
+  return `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }

@@ -10,6 +10,12 @@ export type Step = {
 /** Prefix of all variables of a step. They may have secrets. */
 export const STEP_VARIABLE = "CDKTF_MESOS_STEP";
 
+/** Linux allows 128 KiB in a variable, so a longer JSON text continues in further ones. */
+const PART = /[^]{1,30000}/gu;
+
+const partVariable = (index: number): string =>
+  index === 0 ? STEP_VARIABLE : `${STEP_VARIABLE}_PART_${index}`;
+
 /** Takes the place of a value that only Terraform knows, and that is no text. It holds a template for that value in JSON. */
 export interface JsonTemplate {
   readonly $json: string;
@@ -25,7 +31,8 @@ export function stepEnvironment(step: { name: StepName; input: unknown }): Recor
     if (!templates.has(value)) templates.set(value, `${STEP_VARIABLE}_${templates.size}`);
     return { $text: templates.get(value) };
   });
-  return { [STEP_VARIABLE]: json, ...Object.fromEntries([...templates].map(([text, name]) => [name, text])) };
+  const parts = (json.match(PART) ?? []).map((part, index) => [part, partVariable(index)] as const);
+  return Object.fromEntries([...parts, ...templates].map(([text, name]) => [name, text]));
 }
 
 /**
@@ -37,8 +44,10 @@ export function stepIn(
   environment: Readonly<Record<string, unknown>>,
   source: "process" | "template",
 ): Step | undefined {
-  const json = environment[STEP_VARIABLE];
-  if (typeof json !== "string") return undefined;
+  let json = "";
+  for (let index = 0; typeof environment[partVariable(index)] === "string"; index++)
+    json += environment[partVariable(index)] as string;
+  if (json === "") return undefined;
   return JSON.parse(json, (_, value: { $text?: string; $json?: string } | null) => {
     if (value?.$text !== undefined) return environment[value.$text];
     return value?.$json !== undefined && source === "process" ? (JSON.parse(value.$json) as unknown) : value;

@@ -1,4 +1,5 @@
 /** The steps that provisioners run where Terraform runs, with their inputs. `tools/cluster-client/steps` has their code. */
+import type { DeployStepInputs } from "./deploy-steps";
 import type { DeclaredAccess, StepAccess } from "./step-access";
 
 /** A hash of a cluster's passwords. */
@@ -28,7 +29,7 @@ interface OnMachine {
   readonly root: string;
 }
 
-export interface StepInputs {
+export interface StepInputs extends DeployStepInputs {
   /** `others` are the keys that only some hosts or the bastion have. */
   "check-private-key": { readonly file: string; readonly others?: readonly string[] };
   "generate-secret": { readonly file: string; readonly isNeeded: boolean; readonly recordId: string };

@@ -1,4 +1,5 @@
 /** The digests at which services and jobs keep their tags. */
+import { PINS_VARIABLE } from "../../lib/contracts/deploy-steps";
 import { type ListedPin, pinWord } from "../../lib/contracts/pin-format";
 import type { DeployedCluster } from "./deployed-cluster";
 import { askEach } from "./launcher";
@@ -25,12 +26,12 @@ export function shortDigest(digest: string): string {
   return digest.replace("sha256:", "").slice(0, 12);
 }
 
-/** Gives these digests to the services and jobs that Terraform installs during some work: see `add_pin_options` in `masters.sh`. */
+/** Gives these digests to the services and jobs that Terraform installs during some work. */
 export async function withPins<T>(pins: readonly Pin[], work: () => Promise<T>): Promise<T> {
   const words = new Map<string, string[]>();
   for (const pin of pins)
     if (pin.digest !== undefined) words.set(pin.name, [...(words.get(pin.name) ?? []), pinWord(pin)]);
   if (words.size === 0) return work();
-  process.env.MESOS_PINS = [...words].map(([name, own]) => `${name}=${own.join(",")}`).join(" ");
-  return work().finally(() => delete process.env.MESOS_PINS);
+  process.env[PINS_VARIABLE] = JSON.stringify(Object.fromEntries(words));
+  return work().finally(() => Reflect.deleteProperty(process.env, PINS_VARIABLE));
 }

@@ -3,18 +3,15 @@ import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { askImages, chooseVersion } from "../cluster-client/image-versions";
 import { mastersOf } from "../cluster-client/launcher";
-import { launcherScript } from "../cluster-client/launcher-directory";
 import { askPins } from "../cluster-client/pins";
 import { replicasOf, isStopped } from "../cluster-client/replicas";
 import { becomesHealthy } from "../cluster-client/service-control";
 import { membersOf } from "../cluster-client/service-names";
-import { onEach } from "../cluster-client/ssh/run";
 import { applicationImages, chooseImages } from "../cluster-client/tag-versions";
 import { clusterHelp } from "../command-line/help";
 import { declarationsOn } from "../deploy/summary/masters";
 import { COMMAND } from "../terminal/command-name";
 import { print, progress, warn } from "../terminal/print";
-import { shellWord } from "../terminal/shell-word";
 
 const HELP = `${clusterHelp("all services run that version", "a service did not become healthy, and has returned to its last version; or a master was not reached")}
 
@@ -107,9 +104,9 @@ async function setImage(cluster: DeployedCluster, name: string, image: string): 
 
 /** The largest generation that a master proposes. This computer's clock may be wrong. */
 async function nextGeneration(cluster: DeployedCluster, name: string): Promise<string> {
-  const runs = await onEach(cluster, cluster.masters, launcherScript("next-generation", shellWord(name)));
-  const proposed = runs.flatMap(({ stdout }) => stdout.match(/^\d{14}$/gm) ?? []);
-  const generation = proposed.sort().pop();
-  if (generation === undefined) throw new Error(`no master answers; see: npx ${COMMAND} status`);
-  return generation;
+  const proposed = (await mastersOf(cluster).each("next-generation", { name })).flatMap(
+    ({ result }) => result ?? [],
+  );
+  if (proposed.length === 0) throw new Error(`no master answers; see: npx ${COMMAND} status`);
+  return `${Math.max(...proposed)}`;
 }

@@ -1,14 +1,9 @@
-import { FORMAT_OPTION } from "../../lib/contracts/format";
 import { Command, Option } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { mastersOf } from "../cluster-client/launcher";
-import { launcherScript } from "../cluster-client/launcher-directory";
-import { settled } from "../cluster-client/launcher/masters";
-import { LauncherError } from "../cluster-client/launcher/session";
 import { declaredReplicas } from "../cluster-client/replicas";
 import { serviceNames } from "../cluster-client/service-names";
-import { onEach } from "../cluster-client/ssh/run";
 import { clusterHelp } from "../command-line/help";
 import { dependentsFirst, readDeclared } from "../deploy/declared-services";
 import { declarationsOn } from "../deploy/summary/masters";
@@ -64,18 +59,10 @@ async function remove(cluster: DeployedCluster, name: string): Promise<void> {
         "to remove another one, delete it from your program and deploy",
     );
   // No stack is this owner, so a master spares the task if a stack has taken it over meanwhile.
-  const runs = await onEach(
-    cluster,
-    cluster.masters,
-    launcherScript("release-service", name, "nobody/nobody", FORMAT_OPTION),
-  );
-  const { missed } = settled(
-    runs.map(({ host, status, stderr }) =>
-      status === 0
-        ? { host, result: undefined }
-        : { host, error: new LauncherError(host, status === 255 ? "unreachable" : "failed", stderr) },
-    ),
-  );
+  const { missed } = await mastersOf(cluster).all("release-service", {
+    name,
+    owner: { id: "nobody", stack: "nobody" },
+  });
   print(`${name} is removed`);
   warnOfMissed(missed, name);
 }

@@ -3,6 +3,7 @@ import { createInterface } from "node:readline/promises";
 import { keepingCopy } from "../cluster-client/state-copy";
 import { print } from "../terminal/print";
 import { withConstructPaths } from "../stacks/construct-paths";
+import { stepEventIn } from "../terraform/apply-line";
 import { untilStopped } from "../terraform/safe-stop";
 import { startProgress } from "./progress";
 import { sendRawLine } from "./progress/raw-lines";
@@ -78,7 +79,11 @@ async function applyWithProgress(
       signal,
       onLine: (line) => {
         // the interrupt has ended ssh too, which is no news about the machine
-        if (signal.aborted && /could not be reached at |trying again in /.test(line)) return;
+        if (
+          signal.aborted &&
+          (stepEventIn(line)?.isOfConnection ?? /could not be reached at |trying again in /.test(line))
+        )
+          return;
         display.hear(line);
         sendRawLine(line);
         onLine?.(line);

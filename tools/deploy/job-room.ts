@@ -1,12 +1,10 @@
-import { BACKUP_LACKS_ROOM } from "../../lib/contracts/backup-job";
 import { clusterOf, type DeployedCluster } from "../cluster-client/deployed-cluster";
-import { launcherScript } from "../cluster-client/launcher-directory";
+import { mastersOf } from "../cluster-client/launcher";
 import { withKeyAgents } from "../cluster-client/ssh/key-agent";
-import { onEach } from "../cluster-client/ssh/run";
 import { progress } from "../terminal/print";
 import { printable } from "../terminal/printable";
+import { stepEventIn } from "../terraform/apply-line";
 import { deployedClusters } from "./deployed-clusters";
-import { NO_ROOM } from "./progress/script-reader";
 import { type DeployedStack, unchangedIn } from "./service-check";
 
 /** Warns at the end of a deploy of the jobs for which the services leave no room. Only the masters know all sizes, and all projects. */
@@ -17,7 +15,7 @@ export class JobRoom {
 
   /** Takes a line of the output of an apply. */
   public hear(line: string): void {
-    this.hasHeard ||= NO_ROOM.test(line);
+    this.hasHeard ||= stepEventIn(line)?.lacksRoom === true;
   }
 
   /** @throws Error if one of them is a scheduled backup. Masters that do not answer are no error, because the deploy has succeeded */
@@ -46,14 +44,11 @@ export class JobRoom {
 
   /** The lines of the first master that answers. */
   private async askMasters(cluster: DeployedCluster, signal: AbortSignal): Promise<string[]> {
-    for (const master of cluster.masters) {
-      signal.throwIfAborted();
-      const [run] = await onEach(cluster, [master], launcherScript("job-room"));
-      if (run?.status !== 0 && run?.status !== BACKUP_LACKS_ROOM) continue;
-      this.stopsBackup ||= run.status === BACKUP_LACKS_ROOM;
-      // a login shell may print lines of its own
-      return run.stdout.split("\n").filter((line) => line.startsWith("the job "));
-    }
-    return [];
+    signal.throwIfAborted();
+    const found = await mastersOf(cluster)
+      .any("job-room", {})
+      .catch(() => []);
+    this.stopsBackup ||= found.some(({ isBackup }) => isBackup);
+    return found.map(({ text }) => text);
   }
 }

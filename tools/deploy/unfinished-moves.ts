@@ -7,7 +7,7 @@ import { leftRemark } from "../cluster-client/left-tasks";
 import { ownOutputs, type StackOutputs } from "../cluster-client/outputs/cluster-outputs";
 import { outputsInLocalState } from "../stacks/local-state";
 import { hasStack, readStack, stackFolder } from "../stacks/stack-files";
-import { allResourcesOf, type Block, type Template } from "../stacks/template";
+import { allResourcesOf, type Block, type Template, stepInput } from "../stacks/template";
 import { progress } from "../terminal/print";
 import { shellWord } from "../terminal/shell-word";
 import { deployedClusters } from "./deployed-clusters";
@@ -166,4 +166,10 @@ function declares(
   name: string,
 ): boolean {
   return (resources ?? []).some((one) => one.cluster === cluster && one.metadata.installs?.name === name);
+}
+
+/** Whether a resource starts a service, installs or runs a job, ends an update, or uploads files to a volume. */
+export function isOfTask({ metadata, block }: Change): boolean {
+  const { installs, runs, endsUpdate } = metadata;
+  return (installs ?? runs ?? endsUpdate) !== undefined || stepInput(block, "upload-files") !== undefined;
 }

@@ -7,7 +7,7 @@ import { type DataMount, recordedServices, type ServiceData } from "../../lib/co
 import { IMAGE_VOLUMES_PATH, type TaskInfo } from "../../lib/contracts/definition-format";
 import { taskInfo } from "../../lib/contracts/task-info";
 import type { TaskSpec } from "../../lib/contracts/task-spec";
-import { scriptCall, uploadOf } from "../deploy/summary/changes";
+import { stepInput } from "../stacks/template";
 import { UNKNOWN } from "../deploy/summary/specs";
 import { type Job, tasksOf } from "../deploy/summary/tasks";
 import { resourcesOf } from "../deploy/unfinished-moves";
@@ -113,16 +113,11 @@ function mountsOf(summary: Task | undefined, { container }: Partial<TaskInfo>): 
     }));
 }
 
-/** A secret that the synth knows is in a file, which either the script or Terraform uploads. */
+/** A secret that the synth knows is in a file. */
 function valuesOf({ resource, spec }: Job, folder: string): Map<string, string | Buffer> {
-  const { environment } = scriptCall(resource, "start-service") ?? scriptCall(resource, "deploy-job") ?? {};
-  const files = [
-    ...(environment?.SECRET_FILES ?? "").matchAll(/^(?<file>\S+) "(?<name>.*)"$/gm),
-    ...(uploadOf(resource, ".secrets") ?? "").matchAll(
-      /"(?<name>[^"]+)":"[^"]*filebase64\("(?<file>[^"]+)"/g,
-    ),
-  ];
-  const secrets = files.flatMap(({ groups: { name = "", file = "" } = {} }) => {
+  const files = stepInput(resource.block, "start-service", "install-job")?.secretFiles ?? [];
+  const secrets = files.flatMap(([quoted, file]) => {
+    const name = JSON.parse(quoted) as string;
     const found = path.resolve(folder, file.replace("${path.module}", "."));
     return fs.existsSync(found) ? [[name, fs.readFileSync(found)] as const] : [];
   });

@@ -1,19 +1,17 @@
 /** The parts and the changed copies of a stack that the migration applies. */
 import { USER_DATA_TAG, userDataChecksum } from "../../lib/contracts/aws-tags";
 import { dependenciesOf, withDependents } from "../deploy/part/dependencies";
-import { type Change, scriptCall } from "../deploy/summary/changes";
-import { resourcesOf } from "../deploy/unfinished-moves";
+import type { Change } from "../deploy/summary/changes";
+import { isOfTask, resourcesOf } from "../deploy/unfinished-moves";
 import { constructPaths } from "../stacks/construct-paths";
 import { clusterSummaries } from "../stacks/cluster-summary";
 import { metadataOf } from "../stacks/resource-metadata";
-import { type Block, blocksOf, listOf, type Template, stepsIn } from "../stacks/template";
+import { changeSteps, type Block, blocksOf, listOf, type Template } from "../stacks/template";
 import { declaredUserData } from "../stacks/user-data";
 import type { Plan } from "../terraform/plan";
 import { imageIn } from "./definitions";
 import type { Pair } from "./differences";
 import type { ClusterPlan } from "./plan";
-
-const TASK_SCRIPTS = ["start-service", "deploy-job", "end-update"];
 
 /**
  * The scripts that have set up the machines, the launcher and the tasks of these clusters. A `null_resource` stands for nothing that
@@ -99,7 +97,7 @@ export function withUnstarted(whole: Template, services: readonly Pair[]): Templ
       const block = resource.block as Record<string, unknown>;
       block.depends_on = listOf(block.depends_on).filter((one) => !tasks.includes(String(one)));
       block.triggers = { ...(block.triggers as Block), unstarted: "yes" };
-      Object.assign(keepStopped(resource), { MESOS_UPLOADS: "" });
+      changeSteps(block, ["start-service"], () => ({ staysStopped: true, uploads: undefined }));
     }
   });
 }
@@ -121,17 +119,8 @@ export function withoutRepeats(
   });
 }
 
-function isOfTask(resource: Change): boolean {
-  return (
-    stepsIn(resource.block).some(({ name }) => name === "upload-files") ||
-    TASK_SCRIPTS.some((script) => scriptCall(resource, script) !== undefined)
-  );
-}
-
-/** @returns the variables of its script */
-function keepStopped(service: Change): object {
-  const { environment = {} } = scriptCall(service, "start-service") ?? {};
-  return Object.assign(environment, { DEPLOY_OPTIONS: `${environment.DEPLOY_OPTIONS} --no-start` });
+function keepStopped({ block }: Change): void {
+  changeSteps(block, ["start-service"], () => ({ staysStopped: true }));
 }
 
 function changed(whole: Template, change: (resources: readonly Change[]) => void): Template {

@@ -1,4 +1,5 @@
-import { type Step, stepIn } from "../../lib/contracts/step-format";
+import { type Step, STEP_VARIABLE, stepEnvironment, stepIn } from "../../lib/contracts/step-format";
+import type { StepInputs, StepName } from "../../lib/contracts/step-inputs";
 
 /** A block of a synthesized stack: its arguments by their names. */
 export type Block = Readonly<Record<string, unknown>>;
@@ -94,4 +95,31 @@ export function environmentsIn(block: Block): Partial<Record<string, string>>[] 
   return provisionersIn(block, "local-exec").flatMap(
     ({ environment }) => blocksOf(environment) as Record<string, string>[],
   );
+}
+
+/** The input of the first step with one of these names in the block of a resource. */
+export function stepInput<Name extends StepName>(
+  block: Block | undefined,
+  ...names: Name[]
+): StepInputs[Name] | undefined {
+  return stepsIn(block).find(({ name }) => names.includes(name as Name))?.input as
+    StepInputs[Name] | undefined;
+}
+
+/** Changes some fields in the input of each step with one of these names. */
+export function changeSteps<Name extends StepName>(
+  block: Block | undefined,
+  names: readonly Name[],
+  change: (input: StepInputs[Name]) => Partial<StepInputs[Name]>,
+): void {
+  for (const provisioner of provisionersIn(block, "local-exec")) {
+    const [environment = {}] = blocksOf(provisioner.environment);
+    const step = stepIn(environment, "template");
+    if (step === undefined || !names.includes(step.name as Name)) continue;
+    const input = { ...step.input, ...change(step.input as StepInputs[Name]) };
+    const others = Object.entries(environment).filter(([name]) => !name.startsWith(STEP_VARIABLE));
+    Object.assign(provisioner, {
+      environment: { ...Object.fromEntries(others), ...stepEnvironment({ name: step.name, input }) },
+    });
+  }
 }

@@ -1,3 +1,4 @@
+import { eventIn, type StepEvent } from "../../lib/contracts/step-events";
 import { printable } from "../terminal/printable";
 
 /** An action on a resource, as a plan names it. */
@@ -9,6 +10,7 @@ export type ApplyLine = { readonly address: string } & (
   /** `script` is the start of a provisioner, and `note` one of Terraform's other lines. */
   | { readonly kind: "script" | "note" }
   | { readonly kind: "output"; readonly text: string }
+  | { readonly kind: "event"; readonly event: StepEvent }
 );
 
 const NAME = String.raw`[\w-]+\.[\w-]+(?:\[(?:\d+|"(?:[^"\\]|\\.)*")\])?`;
@@ -28,10 +30,12 @@ const ACTIONS: readonly (readonly [Action, begun: string, ended: string])[] = [
 const NOTE =
   /^(?:Executing: |Connecting to |Connected!|Using configured (?:bastion|proxy) host|\(output suppressed due to | {2}(?:Host|User|Password|Private key|Certificate|SSH Agent|Checking Host Key|Target Platform): |$)/;
 
-/** Parses a line of `terraform apply`; undefined if it is not about a resource. The text is safe to print. */
+/** Parses a line of `terraform apply`; undefined if it is not about a resource. Its texts are safe to print. */
 export function applyLine(line: string): ApplyLine | undefined {
   const [, address, provisioner, text = ""] = LINE.exec(printable(line)) ?? [];
   if (address === undefined) return undefined;
+  const event = provisioner === undefined ? undefined : eventIn(text, printable);
+  if (event !== undefined) return { address, kind: "event", event };
   if (provisioner !== undefined)
     return NOTE.test(text) ? { address, kind: "note" } : { address, kind: "output", text };
   for (const [action, begun, ended] of ACTIONS) {
@@ -39,4 +43,10 @@ export function applyLine(line: string): ApplyLine | undefined {
     if (text.startsWith(ended)) return { address, kind: "ended", action };
   }
   return { address, kind: text.startsWith("Provisioning with ") ? "script" : "note" };
+}
+
+/** The event of a step in such a line, if it has one. */
+export function stepEventIn(line: string): StepEvent | undefined {
+  const parsed = applyLine(line);
+  return parsed?.kind === "event" ? parsed.event : undefined;
 }

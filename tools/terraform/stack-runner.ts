@@ -1,13 +1,14 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { EVENTS_VARIABLE } from "../../lib/contracts/step-events";
 import { ownPrompt } from "../ssh-keys/hold-key";
 import { synthesizeOnce } from "../stacks/current-stacks";
 import { isInitialized } from "../stacks/data-folder";
 import { useFolder } from "../stacks/folder-lock";
 import { hasStack, outputFolder, readStack, stackFolder } from "../stacks/stack-files";
 import { StackSnapshot } from "../stacks/stack-snapshot";
-import type { Template } from "../stacks/template";
+import { allResourcesOf, stepInput, type Template } from "../stacks/template";
 import { inVariantFolder } from "../stacks/variant-folder";
 import { progress } from "../terminal/print";
 import { CHANGED_BACKEND, UNSAVED_PLAN } from "./backend-errors";
@@ -122,7 +123,7 @@ export class StackRunner {
 
   /** Whether it has services, which new masters must get too. */
   public get hasServices(): boolean {
-    return JSON.stringify(this.template).includes("/bin/start-service");
+    return allResourcesOf(this.template).some(({ args }) => stepInput(args, "start-service") !== undefined);
   }
 
   /** The names of its sensitive variables whose values have decomposed letters. */
@@ -301,7 +302,7 @@ export class StackRunner {
       ({ address, change }) => /\bnull_resource\./.test(address) && change.actions[0] !== "no-op",
     );
     await this.unlockKeys({ resource_changes: changes });
-    const environment = { ...this.options.environment, ...this.agent };
+    const environment = { ...this.options.environment, ...this.agent, [EVENTS_VARIABLE]: "json" };
     // a plan does not store ephemeral variables
     await this.run(["apply", ...PLAIN, ...this.settings(scripts.length), this.planFile], {
       environment,

@@ -123,7 +123,7 @@ describe("drain-agent", () => {
     answer = (_, agent) => host.clock.elapsed() === 9 && forget(agent);
 
     expect((await drain()).stderr).toBe(
-      `${MOVING}leave-routes: the routers stop using web-1, which takes 9s\n`,
+      `${MOVING}drain-agent: the routers stop using web-1, which takes 9s\n`,
     );
     expect(calls).toEqual(["DRAIN_AGENT A-1"]);
   });

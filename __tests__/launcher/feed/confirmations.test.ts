@@ -6,6 +6,7 @@ import { LABELS } from "../../../launcher/model/definition";
 import { REPLICAS } from "../../../launcher/routes/tables";
 import { ProtectedAgent, SECRET_FILE } from "../../agent/protection/protected-agent";
 import { RunningLauncher } from "../daemon/running-launcher";
+import { AWAIT_ROUTES } from "../routes/awaited-routes";
 import { RoutedHost } from "../routes/routed-host";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 
@@ -56,7 +57,8 @@ async function secondsOf(work: Promise<unknown>): Promise<number> {
   return Math.round(host.clock.elapsed() - began);
 }
 
-const run = (name: string, ...args: string[]) => host.run(name, COMMANDS[name] as Command, args);
+const run = (name: string, ...args: string[]) =>
+  host.run(name, { ...COMMANDS, "await-routes": AWAIT_ROUTES }[name] as Command, args);
 
 describe.each([
   ["all routers confirm at once", 0.01, 0],
@@ -112,7 +114,7 @@ test("a deploy names the router that does not confirm", async () => {
   await start(0.01, 9999);
 
   expect(await run("await-routes", "web")).toMatchObject({
-    code: 6,
+    code: 1,
     stderr: expect.stringContaining("do not serve it: 10.0.1.2\n"),
   });
 });

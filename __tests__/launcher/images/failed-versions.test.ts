@@ -27,11 +27,14 @@ async function play(deploys: string, order: string[]): Promise<{ kept: string; c
     if (fate === "#") {
       master.files.put(`${master.paths.jobs}/migrate.job`, "hash 1\n");
       master.files.put(`${master.paths.jobs}/migrate.json`, JSON.stringify({ container }));
-      expect(await master.command("note-failure", ["migrate"])).toEqual(SILENT);
+      await master.request("report-failure", { name: "migrate" });
       master.files.remove(master.paths.jobs);
     }
     if (fate === "+" || fate === "!")
-      expect(await master.command("note-failure", ["web", generation])).toEqual(SILENT);
+      await master.request("report-failure", {
+        name: "web",
+        verdict: { kind: "returns", generation: Number(generation), others: [] },
+      });
     for (const name of fate === "?" || fate === "+" ? ["worker"] : order)
       for (const { id, hash } of readService(master, name).wanted) {
         running.set(name, { id, hash });

@@ -1,3 +1,4 @@
+import { requestCommand } from "../../support/request-command";
 import { cpSync, existsSync, mkdirSync, symlinkSync } from "node:fs";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -118,7 +119,12 @@ describe("the launcher on the oldest Node that it supports", () => {
 
       const status = await run(`${root}/bin/status`);
       expect(JSON.parse(status.stdout)).toMatchObject([{ task: TASK, mesos: [{ well: true }] }]);
-      expect(await run(`${root}/bin/uninstall-launcher`, "1/shop", "web", "--format=7")).toMatchObject({
+      const uninstall = requestCommand(
+        "uninstall-launcher",
+        { owner: { id: "1", stack: "shop" }, declared: ["web"] },
+        { root },
+      );
+      expect(await run(sandbox.write("uninstall", uninstall, 0o755))).toMatchObject({
         code: 0,
       });
       expect([leader.frameworks, existsSync(root)]).toEqual([[], false]);

@@ -64,14 +64,8 @@ function serveOutput(text: string): void {
 }
 
 it.each([
-  [
-    "install-job job file 2026",
-    2,
-    "usage: install-job JOB DEFINITION GENERATION [--owner=OWNER] [--clock=SECONDS]",
-  ],
+  ["install-job job file 2026", 1, "install-job: a generation is a time like 20261224020000, got 2026"],
   ["remove-job", 2, "usage: remove-job JOB | --unit"],
-  ["ask-run job twice", 2, "usage: ask-run JOB [once | TIME]"],
-  ["wait-run job", 2, "usage: wait-run JOB TIME"],
   ["job-log job x 1", 2, "usage: job-log JOB LINES RUNS [follow]"],
   ["remove-job ../job", 1, "remove-job: a task's name is a DNS label, got '../job'"],
   ["ask-run job", 1, "ask-run: this master has no job job; deploy it first"],

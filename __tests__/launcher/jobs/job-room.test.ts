@@ -2,7 +2,6 @@ import { readPage } from "../../../development/package/project";
 import { COMMANDS } from "../../../launcher/commands";
 import type { Command } from "../../../launcher/commands/command";
 import { LABELS, type Scalar } from "../../../launcher/model/definition";
-import { ScriptReader } from "../../../tools/deploy/progress/script-reader";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 import { asDeploy } from "../support/as-deploy";
@@ -81,7 +80,6 @@ it("warns when a service takes the room of an installed job, on the only agent w
     0,
     expect.stringContaining("10.0.1.1 has 500 of 1200 MiB left (big reserves 700). "),
   ]);
-  expect(new ScriptReader(undefined).read(line)).toEqual({});
   expect((await run("wait-service", "far", "60")).stderr).not.toContain("no room");
 });
 

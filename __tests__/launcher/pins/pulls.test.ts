@@ -72,9 +72,9 @@ it("a failed pull returns to the old digest, which the next deploy keeps", async
 
 it.each([false, true])("a new master installs the same as the others; after a pull: %s", async (isPulled) => {
   if (isPulled) await pulled(2);
-  const { stdout } = await master.command("current-pin", ["web"]);
+  const { result } = await master.request("begin-step", { name: "web" });
   const other = new PinningMaster();
-  await other.declare(3, { option: `--pin=${stdout.trim().split(" ")[2]}` });
+  await other.declare(3, { option: `--pin=${result.pin?.word}` });
 
   expect([other.wanted()[0]?.hash, other.digest()]).toEqual([master.wanted()[0]?.hash, master.digest()]);
 });

@@ -97,7 +97,7 @@ describe("the progress of web-1 and web-2", () => {
     const { lacks, runs: named, since, surplus } = progress(state);
     const words = [
       ...(named === "" ? [] : [`since ${since}`]),
-      ...[...lacks].map((lack) => lack.join(" ")),
+      ...[...lacks].map(([replica, { text }]) => `${replica} ${text}`),
       ...surplus.map(({ framework }) => `end ${framework}`),
     ];
 

@@ -1,4 +1,6 @@
-import { waitService } from "../../../launcher/commands/reports/wait-service";
+import { awaitService } from "../../../launcher/commands/reports/wait-service";
+import { ownContext } from "../../../launcher/commands/run-command";
+import { withoutLauncher } from "../../../launcher/system/control-socket";
 import { writeCompletion } from "../../../launcher/model/completion";
 import type { TaskInfo } from "../../../launcher/model/definition";
 import type { AgentJson, TaskJson } from "../../../launcher/model/mesos-json";
@@ -16,7 +18,7 @@ beforeEach(() => {
   host.install(definitionOf(TASK));
 });
 
-const wait = (timeout: number) => host.run("wait-service", waitService, ["web", String(timeout)]);
+const wait = (timeout: number) => host.short("wait-service", ["web", String(timeout)]);
 const report = async () => (await wait(0)).stderr;
 const runs = (...tasks: TaskJson[]) =>
   (host.state = masterState(tasks.map((task, at) => frameworkJson(`F-${at + 1}`, task))));
@@ -47,17 +49,10 @@ describe("wait-service", () => {
 
   it("takes no earlier view at first, which may show tasks that have been stopped since", async () => {
     const ages: number[] = [];
-    await host.run(
-      "wait-service",
-      {
-        ...waitService,
-        run: (context, args) => {
-          const view = (age: number, name?: string) => (ages.push(age), context.launcher.view(age, name));
-          return waitService.run({ ...context, launcher: { ...context.launcher, view } }, args);
-        },
-      },
-      ["web", "1"],
-    );
+    const launcher = withoutLauncher(host);
+    const view = (age: number, name?: string) => (ages.push(age), launcher.view(age, name));
+    const context = ownContext(host, { ...launcher, view });
+    await host.clock.until(awaitService(context, { name: "web", limitSec: 1 }, () => undefined));
 
     expect(ages).toEqual([0, 0.5, 0.5]);
   });
@@ -318,10 +313,8 @@ describe("wait-service", () => {
   it.each([
     [["other", "1"], 1, logged("other: this master has no definition of it; deploy again")],
     [["../x", "1"], 1, logged("a task's name is a DNS label, got '../x'")],
-    [["web"], 2, "usage: wait-service NAME TIMEOUT_SEC [--started]\n"],
-    [["web", "soon"], 2, "usage: wait-service NAME TIMEOUT_SEC [--started]\n"],
   ])("refuses %j", async (args, code, stderr) => {
-    expect(await host.run("wait-service", waitService, args)).toEqual({ code, stdout: "", stderr });
+    expect(await host.short("wait-service", args)).toEqual({ code, stdout: "", stderr });
   });
 });
 

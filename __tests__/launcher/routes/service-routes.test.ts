@@ -1,9 +1,8 @@
-import type { Command } from "../../../launcher/commands/command";
-import { ROUTE_COMMANDS } from "../../../launcher/commands/routes";
 import { askLeader } from "../../../launcher/feed/call";
 import { LABELS } from "../../../launcher/model/definition";
 import { installRoutes, prepareRoutes } from "../../../launcher/routes/service-routes";
 import { agentJson, definitionOf, masterState } from "../support/mesos-state";
+import { AWAIT_ROUTES } from "./awaited-routes";
 import { RoutedHost } from "./routed-host";
 
 jest.mock("../../../launcher/feed/call");
@@ -16,7 +15,8 @@ beforeEach(() => (host = new RoutedHost()));
 
 describe("the routes of an upload", () => {
   const definition = JSON.stringify(definitionOf("web-1", { [LABELS.routes]: "5 80" }));
-  const prepare = () => prepareRoutes(host, "web", { definition, routes: "ROUTES", secrets: "SECRETS" });
+  const prepare = () =>
+    prepareRoutes(host, "web", { definition, routes: "ROUTES", secrets: { KEY: "SECRET" } });
   const port80 = { name: "ports", type: "RANGES", ranges: { range: [{ begin: 80, end: 80 }] } } as const;
 
   it("are none without the label", async () => {
@@ -39,8 +39,8 @@ describe("the routes of an upload", () => {
     };
 
     expect(await prepare()).toBe("web NEW");
-    expect(seen).toEqual(["web", "ROUTES", 0o600, "SECRETS", 0o600, "api {}\n"]);
-    expect([...host.files.texts.values()]).not.toContain("SECRETS");
+    expect(seen).toEqual(["web", "ROUTES", 0o600, '{"KEY":"SECRET"}', 0o600, "api {}\n"]);
+    expect([...host.files.texts.values()]).not.toContain('{"KEY":"SECRET"}');
   });
 
   it.each<[string, () => void]>([
@@ -60,7 +60,7 @@ describe("the routes of an upload", () => {
     arrange();
 
     await expect(prepare()).rejects.toThrow(message);
-    expect([...host.files.texts.values()]).not.toContain("SECRETS");
+    expect([...host.files.texts.values()]).not.toContain('{"KEY":"SECRET"}');
   });
 
   it("leave no trace for a service that never had any", async () => {
@@ -74,7 +74,7 @@ describe("the routes of an upload", () => {
 
 describe("await-routes", () => {
   const SERVED = "await-routes: the routers serve web at web.org, web.org/api\n";
-  const run = () => host.run("await-routes", ROUTE_COMMANDS["await-routes"] as Command, ["web"]);
+  const run = () => host.run("await-routes", AWAIT_ROUTES, ["web"]);
 
   /** Only the router of the first agent confirms, after three seconds. */
   function answer(reasonAt: (seconds: number) => string | undefined = () => undefined): void {
@@ -107,15 +107,15 @@ describe("await-routes", () => {
   it.each([
     ["10.0.1.2", masterState([], { slaves: [agentJson(1), agentJson(2)] })],
     ["any agent", undefined],
-  ])("exits with 6 if the router of %s does not serve", async (late, state) => {
+  ])("fails if the router of %s does not serve", async (late, state) => {
     host.state = state;
     answer();
 
     const { code, stderr } = await run();
 
     expect([code, stderr.split("\n")[0]]).toEqual([
-      6,
-      `await-routes: web runs, but after 150s the routers of these agents do not serve it: ${late}`,
+      1,
+      `await-routes: it runs, but after 150s the routers of these agents do not serve it: ${late}`,
     ]);
   });
 

@@ -1,4 +1,3 @@
-import { INSTALL_JOB } from "../../../launcher/commands/jobs/install-job";
 import { readDefinition, readService } from "../../../launcher/model/declared";
 import { LABELS, type TaskInfo } from "../../../launcher/model/definition";
 import { sharersOf } from "../../../launcher/model/sharers";
@@ -138,7 +137,7 @@ it("a job that loses a volume shares it while its old version may run, and no lo
   const labels = { labels: [{ key: LABELS.job, value: "1 100 600 UTC" }] };
   const install = async (generation: string, more: object = {}): Promise<void> => {
     master.files.put(`${UPLOADS}/job.json`, uploaded("job", generation, { labels, ...more }));
-    await master.run("install-job", INSTALL_JOB, ["job", `${UPLOADS}/job.json`, generation]);
+    await master.short("install-job", ["job", `${UPLOADS}/job.json`, generation]);
   };
   await declare(["db", "job"]);
   await install(FIRST, MOUNTING);

@@ -10,16 +10,15 @@ let master: Master;
 beforeEach(() => void (master = new Master()));
 
 describe("install-service", () => {
-  it("installs a new service without a wait, and leaves nothing of the upload", async () => {
+  it("installs a new service without a wait", async () => {
     const asked = jest.spyOn(master.mesos, "state");
 
     expect(await master.deploy(FIRST, V1, uploaded("web-2"))).toEqual(SILENT);
 
     expect(master.read("web-1.wanted")).toBe(`${OLD} ${sha256(V1)} ${FIRST}\n`);
     expect(master.reloaded).toEqual(["web"]);
-    // That is a view, which a running launcher has at hand.
-    expect([asked.mock.calls.length, master.clock.elapsed()]).toEqual([1, 0]);
-    expect(master.files.list(UPLOADS)).toEqual([]);
+    // These are views, which a running launcher has at hand.
+    expect([asked.mock.calls.length, master.clock.elapsed()]).toEqual([2, 0]);
   });
 
   it("keeps an unchanged service, and starts it at once if it was stopped or has failed", async () => {
@@ -52,7 +51,7 @@ describe("install-service", () => {
     if (!isLeading) master.follow();
 
     expect((await master.deploy(SECOND, V1)).stderr).toBe(
-      `stop-task: web-2-${FIRST} is stopped\nstop-task: web-3-${FIRST} is stopped\n`,
+      `install-service: web-2-${FIRST} is stopped\ninstall-service: web-3-${FIRST} is stopped\n`,
     );
     expect([master.names(), master.tornDown]).toEqual([[`${OLD}.json`, "web-1.wanted"], ended]);
   });
@@ -123,32 +122,19 @@ describe("install-service", () => {
     expect(master.files.texts).toEqual(before);
   });
 
-  it("takes definitions from its input, but only if that is whole", async () => {
-    const piped = (input: string) => master.command("install-service", ["web", "-", FIRST], input);
-
-    expect(await piped(`${V1}\n`)).toMatchObject({ code: 1, stderr: expect.stringContaining("is damaged") });
-    expect(master.names()).toEqual([]);
-    expect([await piped(`${V1}\nend\n`), await piped(`${V1}\nend`)]).toEqual([SILENT, SILENT]);
-    expect(master.read("web-1.wanted")).toBe(`${OLD} ${sha256(V1)} ${FIRST}\n`);
-  });
-
-  it("succeeds without its upload if it has run before, as after a broken connection", async () => {
+  it("changes nothing when it is repeated, as after a broken connection", async () => {
     await master.deploy(FIRST, V1);
     const before = new Map(master.files.texts);
 
-    expect(await master.command("install-service", ["web", "/gone.json", FIRST])).toEqual(SILENT);
+    expect(await master.deploy(FIRST, V1)).toEqual(SILENT);
     expect(master.files.texts).toEqual(before);
   });
 
-  it("refuses an older generation, the name of a job, and an upload that is gone", async () => {
+  it("refuses an older generation, and the name of a job", async () => {
     await master.deploy(FIRST, V1);
     expect((await master.deploy("20251231235959", V2)).stderr).toContain("another deploy has changed it");
     master.files.put(`${master.paths.jobs}/web.job`, "");
     expect((await master.deploy(SECOND, V2)).stderr).toContain("web is a job on this cluster");
-    expect(await master.command("install-service", ["web", "/gone.json", SECOND])).toMatchObject({
-      code: 1,
-      stderr: "install-service: web: /gone.json is gone, another deploy took it; deploy again\n",
-    });
     expect(master.names()).toEqual([`${OLD}.json`, "web-1.wanted"]);
   });
 });
@@ -171,9 +157,30 @@ describe("the secrets of a service", () => {
     expect(master.files.modes.get(file)).toBe(0o600);
   });
 
+  it("may come before the definition, are then used once, and only by their own stack", async () => {
+    const secrets = { B: "b25l", C: "dHdv" };
+    const install = (id: string, generation: string) => {
+      const owner = { id, stack: "shop" };
+      return master.request("install-service", {
+        name: "web",
+        owner,
+        generation: Number(generation),
+        upload: { definition: line },
+        hasHeldSecrets: true,
+      });
+    };
+    await master.request("hold-secrets", { name: "web", owner: { id: "1", stack: "shop" }, secrets });
+    await expect(install("2", FIRST)).rejects.toThrow("lost its secrets");
+
+    await install("1", FIRST);
+    expect(master.filesWith(secrets.B)).toEqual([`${master.paths.tasks}/${OLD}.json`]);
+    await install("1", FIRST);
+    await expect(install("1", SECOND)).rejects.toThrow("lost its secrets");
+  });
+
   it("must all be uploaded", async () => {
     expect(await deploy(FIRST, { C: "b25l" })).toMatchObject({
-      code: 5,
+      code: 1,
       stderr: "install-service: the deploy uploaded no value for the secret B; deploy again\n",
     });
     expect([master.names(), master.filesWith("b25l")]).toEqual([[], []]);
@@ -358,7 +365,6 @@ describe("an update", () => {
 
     it.each<[string, () => string]>([
       ["no version was given", () => ""],
-      ["the previous version is damaged; deploy a good one", () => before + before.slice(0, 50)],
       ["the previous version is damaged; deploy a good one", () => before.replace(OLD, `db-1-${FIRST}`)],
     ])("fails if %s", async (message, input) => {
       expect(await rollBack(input())).toMatchObject({ code: 1, stderr: `roll-back: web: ${message}\n` });

@@ -9,7 +9,7 @@ const create = (generation: string, version = "1") =>
   master.command(
     "install-service",
     ["web", "-", generation, "--application=shop", "--no-start"],
-    `${uploaded("web-1", version)}\nend\n`,
+    `${uploaded("web-1", version)}`,
   );
 
 describe("install-service --no-start", () => {

@@ -5,7 +5,6 @@ import { readPolicy } from "../../../launcher/protection/policies";
 import { sha256 } from "../../../lib/private/hash";
 import { definitionOf } from "../support/mesos-state";
 import { FIRST, Master, SECOND, uploaded, UPLOADS } from "./master";
-import { asDeploy } from "../support/as-deploy";
 
 const [SHOP, BLOG] = ["1/shop", "2/blog"];
 const TASK = `web-1-${FIRST}`;
@@ -21,7 +20,7 @@ beforeEach(() => {
 });
 
 async function run(name: string, ...args: string[]): Promise<string> {
-  const { code, stderr } = await master.run(name, COMMANDS[name] as Command, asDeploy(name, args));
+  const { code, stderr } = await master.run(name, COMMANDS[name] as Command, args);
   if (code !== 0) throw new Error(stderr);
   return stderr;
 }

@@ -283,11 +283,8 @@ it.each([
 });
 
 it.each([
-  ["install-service", "NAME DEFINITIONS GENERATION [--owner=OWNER] [--no-start]"],
   ["stop-service", "NAME..."],
   ["stop-task", "TASK..."],
-  ["roll-back", "NAME GENERATION <DEFINITIONS"],
-  ["previous-version", "NAME GENERATION"],
   ["amend-services", "FILE [--owner=OWNER [JOB]...]"],
 ])("%s prints its usage", async (command, usage) => {
   expect(await master.command(command, [])).toEqual({

@@ -1,9 +1,12 @@
 /** An application is updated as a whole, in simulated time. */
 import { LISTENS_LABEL } from "../../../launcher/model/definition";
+import type { ApplicationStep } from "../../../lib/contracts/deploy-steps";
+import type { Launchers } from "../../../tools/cluster-client/steps/deploy/launchers";
+import { endUpdate, type ServiceStart, startService } from "../../../tools/cluster-client/steps/deploy/tasks";
+import { UpdateStep } from "../../../tools/cluster-client/steps/deploy/update";
+import { PATHS } from "./host-process";
 import { Story } from "./story";
-import { type ServiceSpec, SHARED } from "./workload";
-
-const OPTIONS = ["--limit=45", "--application=shop"];
+import { type ServiceSpec, serviceUpload, SHARED } from "./workload";
 
 const KINDS: Readonly<Record<string, Partial<ServiceSpec>>> = {
   db: { update: "STOP_FIRST", volume: "volume-db" },
@@ -12,37 +15,73 @@ const KINDS: Readonly<Record<string, Partial<ServiceSpec>>> = {
   media: { replicas: 2, volume: SHARED, isConcurrent: true },
 };
 
-/** One run of Terraform. It calls the masters as `start-service` does, and keeps what they say. */
+/** One run of Terraform. It runs the real steps, and keeps what they say. */
 class Deploy {
   public readonly said = new Set<string>();
-  private readonly id: string;
+  private readonly application: ApplicationStep;
 
   constructor(
     private readonly story: Story,
     private readonly versions: Readonly<Record<string, string>>,
     prefix: "part-" | "" = "",
   ) {
-    this.id = `${prefix}${story.world.time}`;
+    this.application = {
+      name: "shop",
+      deploy: `${prefix}${story.world.time}`,
+      versions,
+      awaited: [],
+      started: [],
+    };
   }
 
-  public begin(name: string): Promise<void> {
-    const words = Object.entries(this.versions).map((pair) => pair.join("="));
-    return this.onAll("begin-update", name, "shop", this.id, ...words);
+  public begin(name: string): Promise<boolean> {
+    return this.step((launchers) => new UpdateStep(launchers, name, this.application).begin());
   }
 
-  public fail(name: string): Promise<void> {
-    return this.onAll("fail-update", name, "shop", this.id);
+  /** As after a job or an installation that has failed. */
+  public fail(name: string): Promise<boolean> {
+    return this.step((launchers) =>
+      new UpdateStep(launchers, name, this.application).failOwn(name, { undoesUploads: false }),
+    );
   }
 
-  public async onAll(command: string, ...args: string[]): Promise<void> {
-    for (const { stdout, stderr } of await this.story.operator.onAll((one) => one.run(command, args)))
-      for (const line of `${stdout}${stderr}`.split("\n")) this.said.add(line);
+  public end(only?: string[]): Promise<boolean> {
+    return this.step((launchers) => endUpdate(launchers, this.application, only));
   }
 
-  /** Returns the generation, unless the masters refuse the service. */
-  public async install(name: string): Promise<string | undefined> {
-    const { operator } = this.story;
-    await this.begin(name);
+  /** The step of a service, killed before its wait. */
+  public install(name: string): Promise<boolean> {
+    return this.step(async (launchers) => {
+      const [{ generation = 0 } = {}] = await new UpdateStep(launchers, name, this.application).begin({
+        isService: true,
+      });
+      await launchers.all("install-service", { ...this.service(name), application: "shop", generation });
+    });
+  }
+
+  public run(
+    name: string,
+    more: Partial<ApplicationStep> = {},
+    own: Partial<ServiceStart> = {},
+  ): Promise<boolean> {
+    return this.step((launchers) =>
+      startService(launchers, {
+        ...this.service(name),
+        application: { ...this.application, ...more },
+        ...own,
+      }),
+    );
+  }
+
+  /** Runs the resources of these services, one after another. */
+  public async start(...names: string[]): Promise<this> {
+    for (const name of names) await this.run(name);
+    // A pull takes up to 40 seconds, and a shutdown up to 25.
+    await this.story.world.sleep(80);
+    return this;
+  }
+
+  private service(name: string) {
     const version = this.versions[name] ?? "";
     const spec: ServiceSpec = {
       name,
@@ -52,23 +91,19 @@ class Deploy {
       isChecked: true,
       ...KINDS[name],
     };
-    const generation = operator.nextGeneration();
-    return (await operator.install(spec, generation, OPTIONS))[0]?.code === 0 ? generation : undefined;
+    this.story.judge.declare(spec);
+    return { name, upload: { definition: serviceUpload(spec) }, limitSec: 45 };
   }
 
-  /** Runs the resources of these services, one after another. */
-  public async start(...names: string[]): Promise<this> {
-    for (const name of names) {
-      const generation = await this.install(name);
-      if (generation && (await this.story.master.run("wait-service", [name, "45"])).code === 0) continue;
-      await this.fail(name);
-      if (generation) await this.story.operator.rollBack(name, generation);
-    }
-    // A pull takes up to 40 seconds, and a shutdown up to 25.
-    await this.story.world.sleep(80);
-    return this;
+  private async step(work: (launchers: Launchers) => Promise<unknown>): Promise<boolean> {
+    const { hasSucceeded, events } = await this.story.runStep(work);
+    for (const { aftermath, text = "" } of events) this.said.add(aftermath ?? text);
+    return hasSucceeded;
   }
 }
+
+const RETURNS = "worker runs its previous version again, until the next deploy";
+const stays = (name: string, why: string): string => `${name} keeps its new version, because ${why}`;
 
 const deployAll = (story: Story, versions: Record<string, string>): Promise<Deploy> =>
   new Deploy(story, versions).start(...Object.keys(versions));
@@ -80,14 +115,15 @@ const AS_BEFORE = ["web-1:good-0", "worker-1:good-0"];
 it.each([1, 3])("the worker returns with web, and the next deploy updates it again (%d masters)", (masters) =>
   Story.play(async (story) => {
     await deployAll(story, OLD);
-    expect((await deployAll(story, BROKEN)).said).toContain("returns worker 45");
+    expect((await deployAll(story, BROKEN)).said).toContain(RETURNS);
     expect(story.running).toEqual(AS_BEFORE);
 
     await new Deploy(story, BROKEN).start("web");
     expect(story.running).toEqual(AS_BEFORE);
 
     const fixed = await new Deploy(story, { ...BROKEN, web: "good-2" }).start("web");
-    expect(fixed.said).toContain("repeated worker 45");
+    expect(await fixed.end()).toBe(true);
+    expect([...fixed.said].join()).toContain("worker was rolled back by the last deploy");
     expect(story.running).toEqual(["web-1:good-2", "worker-1:good-1"]);
   }, masters),
 );
@@ -105,14 +141,14 @@ it("a deploy of the old code starts no task after that", () =>
 it("a deploy cannot succeed while an update is undone, and waits for no stopped service", () =>
   Story.play(async (story) => {
     await deployAll(story, OLD);
-    await deployAll(story, BROKEN);
-    expect((await story.master.run("end-update", ["shop"])).stderr).toContain("worker was rolled back");
+    const broken = await deployAll(story, BROKEN);
+    expect(await broken.end()).toBe(false);
+    expect([...broken.said].join()).toContain("worker was rolled back");
 
     story.judge.allowFewer("worker", 0);
     await story.master.request("pause", { name: "worker" });
     const fixed = await new Deploy(story, { ...BROKEN, web: "good-2" }).start("web");
-    expect(fixed.said).not.toContain("repeated worker 45");
-    expect((await story.master.run("end-update", ["shop"])).code).toBe(0);
+    expect(await fixed.end()).toBe(true);
   }));
 
 it("a service or a job whose turn comes after the failure is not updated", () =>
@@ -130,13 +166,9 @@ it("the wait for a service that is still starting ends with the failure", () =>
   Story.play(async (story) => {
     await deployAll(story, OLD);
     const deploy = new Deploy(story, { ...BROKEN, worker: "unhealthy-1" });
-    await deploy.install("worker");
-    const [{ stderr }] = await Promise.all([
-      story.master.run("wait-service", ["worker", "600"]),
-      deploy.start("web"),
-    ]);
+    await Promise.all([deploy.run("worker", {}, { limitSec: 600 }), deploy.start("web")]);
 
-    expect(stderr).toContain("worker: it returns to its previous version, because web has failed");
+    expect(deploy.said).toContain("worker: it returns to its previous version, because web has failed");
   }));
 
 it("all masters undo it if the deploy is interrupted", () =>
@@ -159,7 +191,7 @@ it.each([[["web"]], [["worker", "web"]]])(
       await deployAll(story, OLD);
       await (await new Deploy(story, BROKEN).start("worker")).install("web");
 
-      expect((await new Deploy(story, BROKEN).start(...names)).said).toContain("returns worker 45");
+      expect((await new Deploy(story, BROKEN).start(...names)).said).toContain(RETURNS);
       expect(story.running).toEqual(AS_BEFORE);
 
       await new Deploy(story, { ...BROKEN, web: "good-2" }).start("web");
@@ -174,7 +206,7 @@ it("a deploy that begins during a rollback can roll back again", () =>
     await interrupted.install("web");
     await interrupted.fail("web");
 
-    expect((await deployAll(story, BROKEN)).said).toContain("returns worker 45");
+    expect((await deployAll(story, BROKEN)).said).toContain(RETURNS);
     expect(story.running).toEqual(AS_BEFORE);
   }));
 
@@ -197,13 +229,12 @@ it.each([
 ])("beside a service that %s (%s to %s), the worker is left with %s", (_, before, schema, worker) =>
   Story.play(async (story) => {
     const first = await deployAll(story, before === undefined ? OLD : { schema: before, ...OLD });
-    await first.onAll("end-update", "shop");
+    await first.end();
     const deploy = new Deploy(story, { schema, ...BROKEN });
     if (schema !== before) await deploy.start("schema");
     await deploy.start("worker", "web");
 
-    const outcome =
-      worker === OLD.worker ? "returns worker 45" : "stays worker schema may have migrated the data";
+    const outcome = worker === OLD.worker ? RETURNS : stays("worker", "schema may have migrated the data");
     expect(deploy.said).toContain(outcome);
   }),
 );
@@ -216,7 +247,7 @@ it("the job that has failed prevents no rollback", () =>
     await deploy.begin("migrate");
     await deploy.fail("migrate");
 
-    expect(deploy.said).toContain("returns worker 45");
+    expect(deploy.said).toContain(RETURNS);
   }));
 
 describe("a service keeps its new version", () => {
@@ -236,7 +267,7 @@ describe("a service keeps its new version", () => {
       await new Deploy(story, BROKEN).begin("migrate");
       const deploy = await deployAll(story, BROKEN);
 
-      expect(deploy.said).toContain("stays worker migrate may have migrated the data");
+      expect(deploy.said).toContain(stays("worker", "migrate may have migrated the data"));
       expect(story.running).toEqual(["web-1:good-0", "worker-1:good-1"]);
     }));
 
@@ -254,7 +285,7 @@ describe("a service keeps its new version", () => {
       await deployAll(story, { db: "good-0", ...OLD });
       const { said } = await deployAll(story, { db: "good-1", ...BROKEN });
 
-      expect(said).toContain("stays db that version may have written to its volume");
+      expect(said).toContain(stays("db", "that version may have written to its volume"));
       expect(story.running).toEqual(["db-1:good-1", ...AS_BEFORE]);
     }));
 
@@ -262,13 +293,13 @@ describe("a service keeps its new version", () => {
     Story.play(async (story) => {
       await deployAll(story, { worker: "good-0", media: "good-0" });
       const deploy = await new Deploy(story, { worker: "good-1", media: "good-1" }).start("worker");
-      const generation = await deploy.install("media");
+      await deploy.install("media");
       while (story.running.includes("media-1:good-0")) await story.world.sleep(0.2);
-      expect((await story.master.run("previous-version", ["media", generation ?? ""])).stdout).toBe("");
+      expect(story.master.disk.exists(`${PATHS.tasks}/media.previous`)).toBe(false);
       await deploy.fail("media");
 
-      expect(deploy.said).toContain("stays media that version was healthy on a writable volume");
-      expect(deploy.said).toContain("stays worker media cannot roll back");
+      expect(deploy.said).toContain(stays("media", "that version was healthy on a writable volume"));
+      expect(deploy.said).toContain(stays("worker", "media cannot roll back"));
     }));
 });
 
@@ -279,7 +310,7 @@ it("the failure of a worker does not end a service that may be migrating the dat
     await deploy.install("site");
     await deploy.start("worker");
 
-    expect(deploy.said).toContain("stays site site does not listen yet, and may be migrating the data");
+    expect(deploy.said).toContain(stays("site", "site does not listen yet, and may be migrating the data"));
     expect(story.running).toContain("site-1:slow-1");
   }));
 
@@ -287,50 +318,50 @@ it("a later step waits for a service that has only started, rolls it back, and t
   Story.play(async (story) => {
     await deployAll(story, { db: "good-0" });
     const deploy = new Deploy(story, { db: "slow-1" });
-    await deploy.install("db");
-    expect((await story.master.run("wait-service", ["db", "45", "--started"])).code).toBe(5);
-    await deploy.onAll("defer-wait", "db", "shop", "45");
-    await deploy.begin(".");
-    expect(deploy.said).toContain("deferred db 45");
-
-    await deploy.fail("db");
+    expect(await deploy.run("db", { started: ["db"] })).toBe(true);
+    expect(await deploy.end(["db"])).toBe(false);
+    expect(deploy.said).toContain("waiting until db is healthy");
     await story.world.sleep(40);
     expect(story.running).toEqual(["db-1:good-0"]);
 
     const next = new Deploy(story, { db: "slow-1" });
-    await next.begin(".");
+    await next.begin("other");
     // The shutdown, the offers and the pulls take random times.
     for (let waited = 0; waited < 120 && !story.running.includes("db-1:slow-1"); waited++)
       await story.world.sleep(1);
-    expect(next.said).toContain("deferred db 45");
     expect(story.running).toEqual(["db-1:slow-1"]);
   }));
+
+it.each([
+  ["starts if that start is enough", ["db"], true],
+  ["fails in its name if it needs its health", [], false],
+])("the step of a service that waits for one that has only started %s", (_, started, succeeds) =>
+  Story.play(async (story) => {
+    const deploy = new Deploy(story, { db: "slow-1", web: "good-1" });
+    await deploy.run("db", { started: ["db"] });
+
+    expect(await deploy.run("web", { awaited: ["db"], started })).toBe(succeeds);
+    expect(story.running.includes("web-1:good-1")).toBe(succeeds);
+  }),
+);
 
 it("the last step of a deploy of named services reports a rollback by the masters", () =>
   Story.play(async (story) => {
     await deployAll(story, { db: "good-0" });
     const deploy = new Deploy(story, { db: "slow-1" }, "part-");
-    await deploy.install("db");
-    expect((await story.master.run("wait-service", ["db", "45", "--started"])).code).toBe(5);
-    await deploy.onAll("defer-wait", "db", "shop", "45");
+    expect(await deploy.run("db", { started: ["db"] })).toBe(true);
     await story.world.sleep(120);
 
-    expect((await story.master.run("end-update", ["shop", "db"])).stderr).toContain("db was rolled back");
+    expect(await deploy.end(["db"])).toBe(false);
+    expect([...deploy.said].join()).toContain("db was rolled back");
   }));
 
 it("a new service that completes may be a migration, also after --no-start", () =>
   Story.play(async (story) => {
     await deployAll(story, OLD);
     const deploy = new Deploy(story, { ...BROKEN, schema: "ending-0" });
-    const spec = {
-      name: "schema",
-      version: "ending-0",
-      replicas: 1,
-      update: "START_FIRST",
-      ...KINDS.schema,
-    } as ServiceSpec;
-    await story.operator.install(spec, story.operator.nextGeneration(), [...OPTIONS, "--no-start"]);
+    await deploy.run("schema", {}, { staysStopped: true });
     await deploy.start("schema", "worker", "web");
 
-    expect(deploy.said).toContain("stays worker schema may have migrated the data");
+    expect(deploy.said).toContain(stays("worker", "schema may have migrated the data"));
   }));

@@ -10,6 +10,7 @@ import type { ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/req
 import type { Ask } from "../../../tools/cluster-client/launcher/masters";
 import { LauncherError, Session } from "../../../tools/cluster-client/launcher/session";
 import { channelTo } from "../support/in-process";
+import { hasShorthand, runShorthand } from "../support/shorthand";
 import { Disk, HostProcess, PATHS } from "./host-process";
 import type { Cluster } from "./mesos/cluster";
 import type { Machine } from "./world/machine";
@@ -66,6 +67,7 @@ export class LauncherMachine {
 
   /** Runs a command as by SSH. */
   public run(name: string, args: readonly string[], input = ""): Promise<Outcome> {
+    if (hasShorthand(name)) return runShorthand({ on: this.on, files: this.disk }, name, args, { input });
     const { machine } = this;
     if (!machine.isAwake || machine.isCutOff) return Promise.resolve(UNREACHED);
     const command = COMMANDS[name];

@@ -1,5 +1,6 @@
 import { generationAt } from "../../../lib/contracts/generation";
 import type { ScaleCheck } from "../../../lib/contracts/requests/by-hand";
+import { mastersAmong } from "../support/in-process";
 import type { Judge } from "./judge";
 import { type LauncherMachine, type Outcome, UNREACHED } from "./launcher-machine";
 import type { Agent } from "./mesos/agent";
@@ -8,6 +9,7 @@ import { amendmentsOf, type JobSpec, jobUpload, type ServiceSpec, serviceUpload 
 import { EPOCH, type World } from "./world/world";
 
 const START_TIMEOUT_SEC = 45;
+const DONE: Outcome = { code: 0, stdout: "", stderr: "" };
 
 /** Calls the commands of the masters as Terraform's provisioners do. */
 export class Operator {
@@ -26,25 +28,29 @@ export class Operator {
     this.world = cluster.world;
   }
 
-  /** Installs a service, waits for it, and goes back to the previous version if it does not start. */
+  /** Installs a service, waits for it, and brings the leader's verdict on a failure to all masters. */
   public async deploy(
     spec: ServiceSpec,
     isInterrupted: boolean,
     limitSec = START_TIMEOUT_SEC,
     options: readonly string[] = [],
   ): Promise<void> {
-    const generation = this.nextGeneration();
+    const [{ name }, generation] = [spec, this.nextGeneration()];
     await this.install(spec, generation, [`--limit=${limitSec}`, ...options]);
     if (isInterrupted) return;
-    const { code } = await this.onLeader("wait-service", [spec.name, String(limitSec)]);
-    if (code === 1) await this.rollBack(spec.name, generation);
-  }
-
-  public async rollBack(name: string, generation: string): Promise<void> {
-    const versions = await this.onAll((master) => master.run("previous-version", [name, generation]));
-    const previous = versions.find(({ stdout }) => stdout !== "")?.stdout;
-    if (previous !== undefined)
-      await this.onAll((master) => master.run("roll-back", [name, generation], previous));
+    const masters = mastersAmong(Object.fromEntries(this.leaderFirst().entries()));
+    const wait = { name, limitSec, generation: Number(generation) };
+    const { verdict } = await masters.any("await-update", wait).catch(() => ({ verdict: undefined }));
+    if (verdict?.kind !== "returns") return;
+    const kept = verdict.version ? [] : await masters.each("previous-version", wait);
+    const version = verdict.version ?? kept.find(({ result }) => result)?.result;
+    if (version !== undefined)
+      await this.onAll((master) =>
+        master.on("master", "report-failure", { name, verdict: { ...verdict, version } }).then(
+          () => DONE,
+          () => UNREACHED,
+        ),
+      );
   }
 
   public install(
@@ -162,10 +168,14 @@ export class Operator {
     return Promise.all(calls);
   }
 
+  private leaderFirst(): LauncherMachine[] {
+    const leads = ({ machine }: LauncherMachine): number => Number(machine === this.cluster.elected?.machine);
+    return [...this.masters].sort((a, b) => leads(b) - leads(a));
+  }
+
   /** Asks the leading master, and the others if that is not reached. */
   private async onLeader(command: string, args: readonly string[]): Promise<Outcome> {
-    const leads = ({ machine }: LauncherMachine): number => Number(machine === this.cluster.elected?.machine);
-    for (const master of [...this.masters].sort((a, b) => leads(b) - leads(a))) {
+    for (const master of this.leaderFirst()) {
       const outcome = await master.run(command, args);
       if (outcome.code !== UNREACHED.code) return outcome;
     }

@@ -237,7 +237,7 @@ it("two deploys of the same second leave one version on a volume, whichever mast
       Promise.all(
         masters.map((one) => {
           const upload = serviceUpload({ ...spec, version: one === leader ? onLeader : onOthers });
-          return one.run("install-service", ["cache", "-", generation], `${upload}end\n`);
+          return one.run("install-service", ["cache", "-", generation], upload);
         }),
       );
     // By their hashes.
@@ -248,7 +248,7 @@ it("two deploys of the same second leave one version on a volume, whichever mast
     while (!judge.tasks.some(({ id, version }) => version === loser && !id.isFill)) await world.sleep(0.1);
     await install(winner, loser);
     await world.sleep(60);
-    expect([story.running, (await wait).code]).toEqual([[`cache-1:${winner}`], 3]);
+    expect([story.running, (await wait).code]).toEqual([[`cache-1:${winner}`], 4]);
 
     leader.losePower();
     await world.sleep(60);

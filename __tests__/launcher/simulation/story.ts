@@ -1,4 +1,7 @@
 import type { ParamsOf, RequestName } from "../../../lib/contracts/requests";
+import type { Launchers } from "../../../tools/cluster-client/steps/deploy/launchers";
+import { mastersAmong } from "../support/in-process";
+import { runStep, type StepRun } from "../support/launchers";
 import { PATHS } from "./host-process";
 import { Judge } from "./judge";
 import { LauncherMachine } from "./launcher-machine";
@@ -6,7 +9,7 @@ import type { Agent } from "./mesos/agent";
 import { Cluster } from "./mesos/cluster";
 import { Operator } from "./operator";
 import { AGENTS } from "./workload";
-import { World } from "./world/world";
+import { EPOCH, World } from "./world/world";
 
 /** A cluster for a single sequence of faults. */
 export class Story {
@@ -49,6 +52,13 @@ export class Story {
     return tasks
       .flatMap(({ id, version, hasProcesses }) => (hasProcesses ? `${id.replica}:${version}` : []))
       .sort();
+  }
+
+  /** Runs the code of a provisioner's step against all masters. */
+  public runStep(step: (launchers: Launchers) => Promise<unknown>): Promise<StepRun> {
+    const { world } = this;
+    const time = { now: () => EPOCH + world.time, sleep: (seconds: number) => world.sleep(seconds) };
+    return runStep(mastersAmong(Object.fromEntries(this.masters.entries())), time, step);
   }
 
   /** Cuts the power of masters for half a minute, and gives them as long to come back. */

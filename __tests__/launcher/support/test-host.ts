@@ -14,6 +14,7 @@ import { channelTo } from "./in-process";
 import { MemoryFiles } from "./memory-files";
 import { MemoryNetwork } from "./memory-network";
 import { masterState, OWN_ADDRESS } from "./mesos-state";
+import { hasShorthand, runShorthand } from "./shorthand";
 import { SimulatedClock } from "./simulated-clock";
 
 /** One of three masters, in simulated time. A test changes `state`, and replaces the functions of `mesos` and `processes` that it needs. */
@@ -80,6 +81,7 @@ export class TestHost implements Host {
    * @param options `inputSec` is for how long standard input stays open
    */
   public async run(name: string, command: Command, args: string[], { input = "", inputSec = 0 } = {}) {
+    if (hasShorthand(name)) return this.short(name, args, input);
     const output = { stdout: "", stderr: "" };
     const closesAt = this.clock.elapsed() + inputSec;
     const context: Context = {
@@ -93,6 +95,11 @@ export class TestHost implements Host {
     };
     const code = await this.clock.until(runCommand(name, command, context, args));
     return { code, ...output };
+  }
+
+  /** Sends a request of a deploy in its short form. */
+  public short(name: string, args: readonly string[], input = "") {
+    return runShorthand(this, name, args, { input, prefix: `${name}: ` });
   }
 
   /** Answers a request through the real client, while the launcher's process does not run. See `mastersAmong`. */

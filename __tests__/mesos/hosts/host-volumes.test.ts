@@ -12,6 +12,7 @@ import {
 } from "../../../lib";
 import { Launcher } from "../../../lib/mesos/workloads/deployment/launcher";
 import type { TaskInfo } from "../../../lib/contracts/definition-format";
+import { stepInput } from "../../../tools/stacks/template";
 import { definitionsOf } from "../../support/connecting";
 import { testApp } from "../../support/stacks";
 
@@ -149,7 +150,7 @@ describe("a volume on a host of your own", () => {
       },
       input: { owner: "${each.value.owner}" },
     });
-    expect(JSON.stringify(all.Mesos_Volumes_Removal)).toContain('"KEPT_VOLUMES":"data"');
+    expect(stepInput(all.Mesos_Volumes_Removal, "release-volume")?.kept).toEqual(["data"]);
     expect(all.Mesos_Volumes_Kept?.for_each).toEqual({
       data: `The data of the volume data is kept on ${NAS}. To delete it, run there: sudo rm -r ${FOLDER}/data\n`,
       cache: "",

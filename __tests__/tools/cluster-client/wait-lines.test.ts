@@ -1,51 +1,41 @@
-import { plainWaitLines } from "../../../tools/cluster-client/wait-lines";
+import type { ReplicaState, WaitEvent } from "../../../lib/contracts/requests/waits";
+import { runLine, waitLines } from "../../../tools/cluster-client/wait-lines";
 
-async function shown(lines: readonly string[]): Promise<string[]> {
-  const all: string[] = [];
-  for await (const line of plainWaitLines(lines)) all.push(line);
-  return all;
-}
+const of = (replica: string, ...states: ReplicaState[]): WaitEvent[] =>
+  states.map((state) => ({ kind: "replica", replica, state, of: 2, text: `${replica} is ${state}` }));
 
-const waited = (...lines: string[]) => lines.map((line) => `wait-service: ${line}`);
+const shown = (...events: WaitEvent[]): string[] => events.map(waitLines()).flatMap((line) => line ?? []);
 
-it("shows the steps of the replica that starts, and nothing of those that run", async () => {
-  const lines = waited(
-    "web-1 runs as declared",
-    "web-2 is TASK_STAGING",
-    "web-1 is TASK_RUNNING",
-    "web-2 is TASK_RUNNING and not healthy",
-    "web-2 is TASK_RUNNING",
-    "web has been TASK_RUNNING for 2 s",
+it("shows the steps of the replica that starts, and nothing of those that run", () => {
+  const routed: WaitEvent = { kind: "routed", text: "the routers serve web" };
+
+  expect(shown(...of("web-1", "running"), ...of("web-2", "staging", "unhealthy", "running"), routed)).toEqual(
+    [
+      "  web-2: pulling the image",
+      "  web-2: waiting for the health check",
+      "  web-2: checking that it stays up",
+    ],
   );
-
-  expect(await shown([...lines, "await-routes: the routers serve web at example.com"])).toEqual([
-    "  web-2: pulling the image",
-    "  web-2: waiting for the health check",
-    "  web-2: checking that it stays up",
-  ]);
 });
 
-it("shows how the run of a job has ended", async () => {
-  const lines = ["backup-1-20260101000000 is TASK_FAILED after 3 s: exit 1", "backup has failed"];
-
-  expect(await shown(lines.map((line) => `wait-run: ${line}`))).toEqual([
-    "  backup-1: failed after 3 s: exit 1",
-    "backup has failed",
-  ]);
-});
-
-it("shows a crash, its cause, and every line that it does not know", async () => {
-  const lines = waited(
-    "web-1 is not running",
-    "web-1 is TASK_STARTING",
-    "web-1 is not running",
-    "web-1 stderr | no such file",
-  );
-
-  expect(await shown([...lines, "Connection closed"])).toEqual([
+it("shows a crash, and the text of a state that has no step", () => {
+  expect(shown(...of("web-1", "absent", "starting", "absent", "other"))).toEqual([
     "  web-1: starting",
     "  web-1: has ended",
-    "web-1 stderr | no such file",
-    "Connection closed",
+    "web-1 is other",
   ]);
+});
+
+it.each([
+  [false, "  backup-1: failed after 3 s: exit 1"],
+  [true, "the launcher's text"],
+])("shows how the run of a job has ended; at its time limit: %s", (isAtLimit, line) => {
+  const run = {
+    run: "backup-1",
+    state: "TASK_FAILED",
+    ending: "after 3 s: exit 1",
+    text: "the launcher's text",
+  };
+
+  expect(runLine({ kind: "try", ...run, isAtLimit })).toBe(line);
 });

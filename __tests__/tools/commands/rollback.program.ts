@@ -39,14 +39,15 @@ it("images lists only the images of the named service", async () => {
   expect((await sandbox.run(script, [])).stdout.match(/blog-\w+/g)).toEqual(["blog-web"]);
 });
 
+const GENERATION = "next-generation*) echo 20990101000001 ;;";
+
 it("rollback accepts the largest generation that a master proposes", async () => {
   // This ssh connects nowhere.
   sandbox.command(
     "ssh",
-    `${BEGINS}; host=\${*: -2:1}; ${servesApi()}
+    `${BEGINS}; host=\${*: -2:1}; ${servesApi('next-generation*) echo "2099010100000${host: -1}" ;;')}
     case $* in
       *list-images*) echo "earlier ${OLD} 20260101000000"; echo "job ${NEW} 20260201000000 report ${NEW}" ;;
-      *next-generation*) echo "2099010100000\${host: -1}" ;;
     esac`,
   );
 
@@ -69,9 +70,8 @@ it("rollback of an application leaves another one with the same image alone", as
   const uses = declared.map(({ name }) => `echo job ${NEW} 20260201000000 ${name} ${NEW}`);
   sandbox.command(
     "ssh",
-    `${BEGINS}; ${servesApi(`declarations*) echo '${JSON.stringify(declared)}' ;;`)}
+    `${BEGINS}; ${servesApi(`${GENERATION} declarations*) echo '${JSON.stringify(declared)}' ;;`)}
     case $* in
-      *next-generation*) echo 20990101000001 ;;
       *list-images*) echo earlier ${OLD} 20260101000000; ${uses.join("; ")} ;;
     esac`,
   );
@@ -83,10 +83,9 @@ it("rollback of an application leaves another one with the same image alone", as
 it("rollback exits with 1 if a master has missed it", async () => {
   sandbox.command(
     "ssh",
-    `${BEGINS}; [[ $* != *192.0.2.2* ]] || exit 255; ${servesApi()}
+    `${BEGINS}; [[ $* != *192.0.2.2* ]] || exit 255; ${servesApi(GENERATION)}
     case $* in
       *list-images*) echo "earlier ${OLD} 20260101000000"; echo "job ${NEW} 20260201000000 report ${NEW}" ;;
-      *next-generation*) echo 20990101000001 ;;
     esac`,
   );
 

@@ -1,4 +1,5 @@
 /** A deploy of one of two Compose applications. The real Terraform plans and applies it, without the scripts. */
+import { inputsIn } from "../../support/step-inputs";
 import { TerraformStack } from "cdktf";
 import { ComposeApplication, DefaultsVersion, HostCluster } from "../../../lib";
 import { choiceOf } from "../../../tools/deploy/chosen-services";
@@ -111,9 +112,11 @@ it("takes all changes of the application, and none of the other", async () => {
   ]);
   expect(summary.pending).toHaveLength(5);
   expect(changed(part)).not.toMatch(/Second|shop-live/);
-  expect(JSON.stringify(part.template).match(/"IMAGES":"[^"]*|"DEFINITIONS":"\{\\"shop[^}]*/g)).toEqual([
+  expect(JSON.stringify(part.template).match(/"IMAGES":"[^"]*/g)).toEqual([
     expect.not.stringContaining("shop-live"),
-    expect.not.stringContaining("shop-live"),
+  ]);
+  expect(inputsIn(part.template, "declare-aliases").map(({ aliases }) => Object.keys(aliases))).toEqual([
+    ["shop"],
   ]);
   expect(await project.stack("test").apply("test.plan")).toMatchObject({ code: 0 });
   expect(changed(await planVariant(template))).not.toMatch(/First|shop-(?!live)/);

@@ -16,7 +16,7 @@ import {
 } from "../../../lib";
 import { taskResourcesBesideMaster } from "../../../lib/machine/instance-type";
 import type { TaskInfo } from "../../../lib/contracts/definition-format";
-import { onEach } from "../../../tools/cluster-client/ssh/run";
+import { mastersOf } from "../../../tools/cluster-client/launcher";
 import { JobRoom } from "../../../tools/deploy/job-room";
 import { tasksOf } from "../../../tools/deploy/summary/tasks";
 import { resourcesOf } from "../../../tools/deploy/unfinished-moves";
@@ -32,10 +32,12 @@ import {
 } from "../../launcher/support/mesos-state";
 import { importedCluster } from "../../support/stacks";
 import { infoOf } from "../../support/task-info";
+import { mastersAmong } from "../../launcher/support/in-process";
+import { stepLine } from "./progress/step-lines";
 import { synthesized } from "./summary/plans";
 import { TestMaster } from "./summary/test-master";
 
-jest.mock("../../../tools/cluster-client/ssh/run", () => ({ onEach: jest.fn() }));
+jest.mock("../../../tools/cluster-client/launcher");
 jest.mock("../../../tools/cluster-client/ssh/key-agent", () => ({ withKeyAgents: (one: unknown) => one }));
 jest.mock("../../../tools/terminal/print");
 jest.mock("../../../tools/deploy/deployed-clusters", () => ({
@@ -120,11 +122,11 @@ function runOn({ cpus, memoryMiB }: typeof RENTED, template: Template): void {
     ),
     { slaves: [agentJson(1, { resources, used_resources: resources })] },
   );
-  jest.mocked(onEach).mockImplementation(async (_, [host = ""], line) => {
-    if (host !== "up") return [{ host, status: 255, stdout: "", stderr: "" }];
-    const run = await master.command(line.replace(/.*\//, ""));
-    return [{ host, status: run.code, ...run }];
-  });
+  jest
+    .mocked(mastersOf)
+    .mockImplementation(({ masters }) =>
+      mastersAmong(Object.fromEntries(masters.map((host) => [host, host === "up" ? master : undefined]))),
+    );
 }
 
 async function warnings(template: Template, room = new JobRoom()): Promise<string> {
@@ -145,7 +147,7 @@ it.each([
     runOn(offer, template);
 
     expect(await warnings(template)).toBe("");
-    expect(onEach).toHaveBeenCalledTimes(2);
+    expect(mastersOf).toHaveBeenCalledTimes(1);
     expect(definitionsIn(template).backup?.limits).toEqual({ mem: { value: 512 } });
   },
 );
@@ -167,7 +169,7 @@ it("a deploy fails for a larger backup, and a stack without jobs asks only if it
   expect(warning).toContain("Error: the changes are applied, but a scheduled backup has no room");
   expect(definitionsIn(template).backup?.limits).toBeUndefined();
   const room = new JobRoom();
-  room.hear(`null_resource.Web (local-exec): wait-service: ${warning.trim()}`);
+  room.hear(`null_resource.Web (local-exec): ${stepLine({ lacksRoom: true })}`);
   expect(await warnings(other, room)).toBe(warning);
 });
 
@@ -183,7 +185,9 @@ it("a smaller reservation of the monitoring makes room, and keeps its limit", as
 });
 
 it("a check that fails does not fail the deploy", async () => {
-  jest.mocked(onEach).mockRejectedValue(new Error("no ssh"));
+  jest.mocked(mastersOf).mockImplementation(() => {
+    throw new Error("no ssh");
+  });
 
   expect(await warnings(blog(onHost))).toContain("the room for jobs could not be checked: no ssh");
 });

@@ -1,12 +1,12 @@
-import { Testing } from "cdktf";
 import { DefaultsVersion } from "../../../lib";
+import type { StepName } from "../../../lib/contracts/step-inputs";
 import { dependenciesOf, withNeeds } from "../../../tools/deploy/part/dependencies";
 import { addLastSteps } from "../../../tools/deploy/part/last-steps";
 import { stackPart, withAwaited } from "../../../tools/deploy/part/stack-part";
-import { type Change, scriptCall } from "../../../tools/deploy/summary/changes";
+import type { Change } from "../../../tools/deploy/summary/changes";
 import { tasksOf } from "../../../tools/deploy/summary/tasks";
 import { resourcesOf } from "../../../tools/deploy/unfinished-moves";
-import type { Template } from "../../../tools/stacks/template";
+import { stepInput, type Template } from "../../../tools/stacks/template";
 import { declare } from "../../compose/application";
 
 const YAML = `services:
@@ -14,9 +14,9 @@ const YAML = `services:
   init: {image: init, depends_on: [db]}
   other: {image: other}`;
 
-const WHOLE = JSON.parse(
-  Testing.synth(declare(YAML, {}, { defaultsVersion: DefaultsVersion.V11 }).stack),
-) as Template;
+const { stack } = declare(YAML, {}, { defaultsVersion: DefaultsVersion.V11 });
+stack.prepareStack();
+const WHOLE = JSON.parse(JSON.stringify(stack.toTerraform())) as Template;
 
 /** @param triggers those that the edited services have in the state */
 function deploy(named: string, edited = "db|init|other", triggers = {}) {
@@ -38,13 +38,15 @@ function deploy(named: string, edited = "db|init|other", triggers = {}) {
   const part = stackPart(WHOLE, changes, tasks, included, true);
   const added = addLastSteps(part, changes, included, []);
   const all = withNeeds(dependenciesOf(part.template), [...part.targets, ...added]);
-  const calls = (script: string) =>
-    resourcesOf(part.template).flatMap((one) => (all.has(one.address) && scriptCall(one, script)) || []);
+  const inputs = <Name extends StepName>(name: Name) =>
+    resourcesOf(part.template).flatMap((one) =>
+      all.has(one.address) ? (stepInput(one.block, name) ?? []) : [],
+    );
   return {
     started: Object.fromEntries(
-      calls("start-service").map(({ args, environment }) => [args[0], environment.MESOS_STARTED]),
+      inputs("start-service").map(({ name, application }) => [name, application?.started.join()]),
     ),
-    last: calls("end-update").map(({ environment }) => environment.MESOS_AWAITED ?? "all"),
+    last: inputs("end-update").map(({ only }) => only?.join() ?? "all"),
   };
 }
 

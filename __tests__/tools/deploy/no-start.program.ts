@@ -1,4 +1,5 @@
 /** `deploy --no-start`. The real Terraform plans and applies it, without the scripts. The tests build on each other. */
+import type { StepName } from "../../../lib/contracts/step-inputs";
 import { TerraformStack } from "cdktf";
 import { ComposeApplication, DefaultsVersion, HostCluster } from "../../../lib";
 import { declaredIn } from "../../../tools/deploy/declared-services";
@@ -9,10 +10,10 @@ import { refuseMoreThanTasks } from "../../../tools/deploy/other-profiles";
 import { StackPlanner } from "../../../tools/deploy/plan-stack";
 import type { Session } from "../../../tools/deploy/session";
 import { type DeployPlan, summarize } from "../../../tools/deploy/summary";
-import { changesOf, scriptCall } from "../../../tools/deploy/summary/changes";
+import { changesOf } from "../../../tools/deploy/summary/changes";
 import type { Declaration } from "../../../tools/deploy/summary/declarations";
 import { readStack } from "../../../tools/stacks/stack-files";
-import { type Template, stepsIn } from "../../../tools/stacks/template";
+import { stepInput, type Template } from "../../../tools/stacks/template";
 import type { PlannedStack, PlanScope, StackRunner } from "../../../tools/terraform/stack-runner";
 import { withKnownImages } from "../../compose/known-images";
 import { writeProject } from "../../compose/projects";
@@ -86,8 +87,8 @@ function actions(planned: DeployPlan): string[] {
   return [...services, ...jobs].map(({ action, name }) => `${action} ${name.replace("shop-", "")}`);
 }
 
-const callsOf = ({ plan = {}, template }: DeployPlan, script: string) =>
-  changesOf(plan, template).flatMap((one) => (one.action && scriptCall(one, script)) ?? []);
+const callsOf = <Name extends StepName>({ plan = {}, template }: DeployPlan, name: Name) =>
+  changesOf(plan, template).flatMap((one) => (one.action && stepInput(one.block, name)) ?? []);
 
 const apply = async () => expect(await project.stack("test").apply("test.plan")).toMatchObject({ code: 0 });
 
@@ -101,8 +102,8 @@ it("sets up the cluster and installs everything, and leaves all starts to the ne
   const part = await withoutStart(await planVariant(first));
 
   expect(actions(part)).toEqual(["create db", "create web", "create worker1", "add migrate", "add nightly"]);
-  const stopped = [...callsOf(part, "start-service"), ...callsOf(part, "deploy-job")].map(({ environment }) =>
-    environment.DEPLOY_OPTIONS?.endsWith(" --no-start"),
+  const stopped = [...callsOf(part, "start-service"), ...callsOf(part, "install-job")].map(
+    ({ staysStopped = false }) => staysStopped,
   );
   expect(stopped).toEqual([true, true, true, false, true]);
   expect(callsOf(part, "end-update")).toEqual([]);
@@ -130,10 +131,7 @@ it("changes and removes nothing that runs, and adds a service of another profile
 
   expect(actions(all)).toEqual(["create db", "create queue", "create worker2", "add setup"]);
   expect(all.pending).toEqual(["shop-web", "shop-worker1"]);
-  const steps = changesOf(all.plan ?? {}, all.template).flatMap((one) =>
-    one.action ? stepsIn(one.block) : [],
-  );
-  expect([steps.filter(({ name }) => name === "upload-files"), all.notes]).toEqual([
+  expect([callsOf(all, "upload-files"), all.notes]).toEqual([
     [],
     [
       expect.stringContaining("site are left out"),

@@ -105,5 +105,5 @@ test("the progress of a renewal leaves out systemd's advice to reload", () => {
   const line =
     "Warning: The unit file, source configuration file or drop-ins of a.target changed on disk. Run";
 
-  expect(new ScriptReader(undefined).read(line)).toEqual({});
+  expect(new ScriptReader().read(line)).toEqual({});
 });

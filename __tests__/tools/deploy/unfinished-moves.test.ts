@@ -10,6 +10,7 @@ import { Tracker } from "../../../tools/deploy/progress/tracker";
 import { changesOf } from "../../../tools/deploy/summary/changes";
 import { abandoned, resourcesOf, toTakeBack } from "../../../tools/deploy/unfinished-moves";
 import { importedCluster } from "../../support/stacks";
+import { stepLine } from "./progress/step-lines";
 import { itemsOf, planOf, summaryOf, synthesized } from "./summary/plans";
 import { TestMaster } from "./summary/test-master";
 
@@ -120,7 +121,7 @@ test("the progress of a task that moves away neither stops nor removes it", () =
   const teardown = planned.plan.resource_changes?.find(({ address }) => address.endsWith('["web"]'));
   const texts = [
     ": Destroying... [id=1]",
-    " (local-exec): release-service: web keeps running; it now belongs to the stack other",
+    ` (local-exec): ${stepLine({ text: "web keeps running; it now belongs to the stack other", result: "moved to another stack" })}`,
     ": Destruction complete after 1s",
   ];
 

@@ -1,5 +1,5 @@
 /** A model of what the steps of a migration do to a cluster. Each step fails the test if it would lose something at that time. */
-import { scriptCall } from "../../../tools/deploy/summary/changes";
+import { stepInput } from "../../../tools/stacks/template";
 import { resourcesOf } from "../../../tools/deploy/unfinished-moves";
 import { archiveName, MIGRATION_FOLDER } from "../../../tools/migration/facts";
 import type { OldStack } from "../../../tools/migration/plan";
@@ -142,13 +142,13 @@ export class World {
         for (const resource of resourcesOf(
           withoutRepeats({ resource: { null_resource: tasksIn(template) } }, plans),
         )) {
-          const [verb, job = ""] = scriptCall(resource, "deploy-job")?.args ?? [];
-          const { args: [service] = [], environment } = scriptCall(resource, "start-service") ?? {};
-          if (verb === "run") this.ran.add(job);
+          const job = stepInput(resource.block, "run-job")?.name;
+          const { name: service, staysStopped } = stepInput(resource.block, "start-service") ?? {};
+          if (job !== undefined) this.ran.add(job);
           if (service === undefined || this.completed.has(service)) continue;
           // An installation returns to the declared number.
           this.scales.delete(service);
-          if (!environment?.DEPLOY_OPTIONS?.includes("--no-start")) this.started.add(service);
+          if (!staysStopped) this.started.add(service);
         }
       },
       recordFormat: async () => void this.recorded.add(name),

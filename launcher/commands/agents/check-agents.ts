@@ -1,22 +1,21 @@
+import type { Handler } from "../../api/handler";
 import { hasFormat, oldAgentsText } from "../../model/format";
 import { isSettled, type View } from "../../model/view";
-import { type Command, type Context, Failure } from "../command";
+import { type Context, Failure } from "../command";
 
-/** Names the agents that lack the present format, and fails if no other one could run tasks. */
-export const checkAgents: Command = {
-  usage: "",
-  accepts: (args) => args.length === 0,
+export const checkAgents: Handler<"check-agents"> = {
   isHosted: () => true,
   async run(context) {
     // An agent that does not answer may have been replaced.
     const agents = (await settledView(context)).agents.filter(({ isReachable }) => isReachable);
     const old = agents.filter((agent) => !hasFormat(agent));
-    if (old.length === 0) return;
-    if (old.length < agents.length) return context.log(`warning: ${oldAgentsText(old)}`);
-    throw new Failure(
-      `${oldAgentsText(old)}\n` +
-        "If cdktf-mesos did not set them up, pass plainMesos: true to MesosCluster.fromAttributes. No task was started or updated.",
-    );
+    if (old.length === 0) return {};
+    if (old.length === agents.length)
+      return {
+        refusal: `${oldAgentsText(old)}\nIf cdktf-mesos did not set them up, pass plainMesos: true to MesosCluster.fromAttributes. No task was started or updated.`,
+      };
+    context.log(`warning: ${oldAgentsText(old)}`);
+    return {};
   },
 };
 

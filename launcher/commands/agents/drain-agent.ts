@@ -15,7 +15,7 @@ export async function drainAgent(context: Context, address: string): Promise<voi
       `no master leads; the tasks on ${address} start elsewhere once a new leader has noticed that the agent is gone`,
     );
   for (const agent of agents) {
-    context.log(`moving the tasks of ${address} to other agents`);
+    context.log(`moving the tasks of ${address} to other agents`, "routine");
     await moveTasks(context, agent);
     await leaveRoutes(context, (task) => task.agent === agent);
     await removeAgent(context, address, agent);

@@ -1,7 +1,6 @@
 import type { AgentRequests } from "../../../lib/contracts/requests/by-hand";
 import type { Handlers } from "../../api/handler";
 import type { Command, Commands, Context } from "../command";
-import { checkAgents } from "./check-agents";
 import { drainAgent } from "./drain-agent";
 import { relieveAgent } from "./relieve-agent";
 import { reuseAgent } from "./reuse-agent";
@@ -15,7 +14,6 @@ function forAddress(run: (context: Context, address: string) => Promise<void>): 
 }
 
 export const AGENT_COMMANDS: Commands = {
-  "check-agents": checkAgents,
   "drain-agent": forAddress(drainAgent),
   "relieve-agent": forAddress(relieveAgent),
   "reuse-agent": forAddress(reuseAgent),

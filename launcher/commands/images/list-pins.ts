@@ -1,4 +1,4 @@
-import { type ListedPin, pinWord } from "../../../lib/contracts/pin-format";
+import type { ListedPin } from "../../../lib/contracts/pin-format";
 import type { Handler } from "../../api/handler";
 import { jobNames } from "../../jobs/job-files";
 import { readServices, type Service } from "../../model/declared";
@@ -6,21 +6,7 @@ import { groupBy, type Task, type View } from "../../model/view";
 import { currentOf, pinOf } from "../../pins/current";
 import { readHistory } from "../../pins/history";
 import { reportedDigest } from "../../pins/reported-digest";
-import { type Command, type Context, requireName } from "../command";
-
-/** Prints `pin GENERATION WORD` for a service or a job that this master has. A deploy passes the newest answer to all masters. */
-export const currentPin: Command = {
-  usage: "NAME",
-  accepts: (args) => args.length === 1,
-  isHosted: () => true,
-  async run(context, [given]) {
-    const name = requireName(given);
-    const current = currentOf(context, name);
-    if (current === undefined) return;
-    const pin = pinOf(context, name, current.definition) ?? { tag: "" };
-    context.print(`pin ${current.generation} ${pinWord(pin)}\n`);
-  },
-};
+import type { Context } from "../command";
 
 export const listPins: Handler<"pins"> = {
   async run(context) {

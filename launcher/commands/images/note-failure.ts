@@ -2,23 +2,16 @@ import { readService, readServices } from "../../model/declared";
 import { imageOf } from "../../model/definition";
 import { isFolderImage } from "../../../lib/contracts/pin-format";
 import type { Host } from "../../system/ports";
-import { type Command, requireName } from "../command";
-import { isTime } from "../jobs/planned";
 import { changeFailures, wantedImage } from "./failed-versions";
 import { declaredJob, repositoryOf } from "./versions";
 
 /** Marks the image of a failed job, or of a failed service without a previous version, so that `rollback` skips it. */
-export const noteFailure: Command = {
-  usage: "JOB | SERVICE GENERATION",
-  accepts: (args) => args.length === 1 || (args.length === 2 && isTime(args[1])),
-  async run(context, [given, generation]) {
-    const name = requireName(given);
-    await changeFailures(
-      context,
-      generation === undefined ? ofJob(context, name) : ofService(context, name, Number(generation)),
-    );
-  },
-};
+export function noteFailure(host: Host, name: string, generation?: number): Promise<void> {
+  return changeFailures(
+    host,
+    generation === undefined ? ofJob(host, name) : ofService(host, name, generation),
+  );
+}
 
 /** A rollback runs no job. So the version fails only for the services that have not got it. */
 function ofJob(host: Host, job: string): string[] {

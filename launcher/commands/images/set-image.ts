@@ -7,7 +7,7 @@ import { noteImage } from "../../pins/history";
 import { withImage } from "../../pins/other-image";
 import { isDigest, pinFile, tagOf } from "../../pins/pins";
 import { changing, type Context, Failure, requireName } from "../command";
-import { switchTo } from "../services/roll-back";
+import { switchTo } from "../services/switch-to";
 import { isJob, requireCurrent, requireUndamaged } from "../services/service-files";
 import { isChangedAfter } from "../services/wanted";
 

@@ -1,22 +1,20 @@
 import { FORMAT_OPTION } from "../../../lib/contracts/format";
+import type { Handler } from "../../api/handler";
 import { readServices } from "../../model/declared";
 import { uninstallRoutes } from "../../routes/service-routes";
 import type { Host } from "../../system/ports";
 import { unlinkAssets } from "../assets";
-import type { Command, Context } from "../command";
+import type { Context } from "../command";
 import { awaitAllGone, stillRuns } from "../ending";
 import { removeJob } from "../jobs/remove-job";
-import { namesOwnedBy, type Owner, parseOwner, readClaims } from "../owners";
+import { namesOwnedBy, type Owner, readClaims } from "../owners";
 import { release } from "../services/release-service";
 import { runInstalled } from "./programs";
 import { installLock, removeUnits } from "./units";
 
-/** Stops what is left of the services and jobs of a stack, and removes the launcher unless others use it. */
-export const uninstallLauncher: Command = {
-  usage: "OWNER [NAME]...",
-  accepts: ([owner]) => parseOwner(owner) !== undefined,
-  async run(context, [owner, ...names]) {
-    await stopOwn(context, parseOwner(owner) as Owner, names);
+export const uninstallLauncher: Handler<"uninstall-launcher"> = {
+  async run(context, { owner, declared }) {
+    await stopOwn(context, owner, declared);
     const others = declaredNames(context);
     if (others.length === 0) return remove(context);
     context.log(`${context.paths.root} stays for services of other stacks: ${others.join(", ")}`);
@@ -67,5 +65,5 @@ async function remove(context: Context): Promise<void> {
   for (const path of [installLock(context), paths.run, paths.root]) files.remove(path);
   const parent = paths.root.slice(0, paths.root.lastIndexOf("/"));
   await context.processes.run("rmdir", ["--ignore-fail-on-non-empty", parent]);
-  context.log(`removed ${paths.root}`);
+  context.log(`removed ${paths.root}`, "routine");
 }

@@ -1,25 +1,18 @@
 import { generationAt } from "../../../lib/contracts/generation";
+import type { Handler } from "../../api/handler";
 import { formerHashes, type Job, jobFile, statusFiles } from "../../jobs/job-files";
 import { Planner } from "../../jobs/planner";
 import type { Host } from "../../system/ports";
-import { changing, type Command } from "../command";
-import { isTime, requireJob } from "./planned";
+import { changing } from "../command";
+import { requireJob } from "./planned";
 
-/**
- * Asks for a run of a job, and prints its time.
- *
- * Call it on one master without a time, and then on the others with that time: whichever leads starts the run, once. With `once`, an
- * unfinished or successful run of the installed definition is enough, so a deploy continues the run of an interrupted one.
- */
-export const ASK_RUN: Command = {
-  usage: "JOB [once | TIME]",
-  accepts: (args) => args.length === 1 || (args.length === 2 && (args[1] === "once" || isTime(args[1]))),
-  async run(context, [given, which]) {
-    const { name } = requireJob(context, given);
-    await changing(context, name, async () => {
+/** With `isOnce`, a deploy continues the run of an interrupted one. */
+export const askRun: Handler<"ask-run"> = {
+  run(context, params) {
+    const { name } = requireJob(context, params.name);
+    return changing(context, name, async () => {
       const job = requireJob(context, name);
-      const named =
-        which === "once" ? earlierRun(context, job) : which === undefined ? undefined : Number(which);
+      const named = params.isOnce ? earlierRun(context, job) : params.time;
       // A second ahead, so that it is later than a run that is being started.
       const time = named ?? generationAt(context.clock.now() + 1);
       if (time > job.asked) {
@@ -28,7 +21,7 @@ export const ASK_RUN: Command = {
         context.files.remove(statusFiles(context).refusal(name));
       }
       await context.launcher.reload(name);
-      context.print(`${time}\n`);
+      return time;
     });
   },
 };

@@ -1,3 +1,5 @@
+import type { JobOptions, Upload } from "../../../lib/contracts/requests/deploys";
+import type { Handler } from "../../api/handler";
 import { handOverFile } from "../../hand-over/files";
 import { takeOverJob } from "../../hand-over/jobs";
 import { checkSchedule, localText, nextTime } from "../../jobs/calendar";
@@ -23,27 +25,23 @@ import { chosenPin, installPin, pulledImage } from "../../pins/installation";
 import { withImage } from "../../pins/other-image";
 import type { Host } from "../../system/ports";
 import { giveUpService } from "../change-of-kind";
-import { changing, type Command, type Context, Failure, requireName } from "../command";
-import { type DeployOptions, deployOptions, withoutOptions } from "../deploy-options";
+import { type Context, Failure, requireName } from "../command";
 import { noteJobVersion } from "../images/versions";
 import { isOwn, readClaims, takeOver } from "../owners";
-import { claimUpload, installFiles, sha256, type Upload, withSecrets } from "../upload";
-import { warnOfNoRoom } from "./job-room";
+import { installFiles, requireGeneration, sha256, withSecrets, withUpload } from "../upload";
+import { shortages } from "./job-room";
 import { serveMetrics } from "./metrics-asset";
-import { isTime } from "./planned";
 
 /** A smaller difference between two clocks may be the time that a command takes to arrive. */
 const SAME_CLOCK_SEC = 60;
 
-/** Installs the uploaded definition of a job on this master. A run of the old definition continues. */
-export const INSTALL_JOB: Command = {
-  usage: "JOB DEFINITION GENERATION [--owner=OWNER] [--clock=SECONDS]",
-  accepts: (args) => withoutOptions(args).length === 3 && isTime(args[2]),
-  async run(context, [name, path = "", generation = "", ...options]) {
-    const job = requireName(name);
-    const upload = claimUpload(context, job, path);
-    await changing(context, job, () => install(context, job, upload, generation, deployOptions(options)));
-    await warnOfNoRoom(context, { job });
+export const installJob: Handler<"install-job"> = {
+  async run(context, params) {
+    const job = requireName(params.name);
+    const generation = requireGeneration(params.generation);
+    await withUpload(context, params, (upload) => install(context, job, upload(), `${generation}`, params));
+    const found = await shortages(context, { job }).catch(() => []);
+    return { shortages: found.map(({ text }) => text) };
   },
 };
 
@@ -52,7 +50,7 @@ async function install(
   job: string,
   upload: Upload,
   generation: string,
-  options: DeployOptions,
+  options: JobOptions,
 ): Promise<void> {
   const { files, paths } = context;
   const uploaded = parseJson<TaskInfo>(upload.definition);
@@ -108,7 +106,7 @@ async function install(
 }
 
 /** Whether another stack has had the job so far. */
-function changesStack(host: Host, job: string, { owner }: DeployOptions): boolean {
+function changesStack(host: Host, job: string, { owner }: JobOptions): boolean {
   return owner !== undefined && readClaims(host, job).some((claim) => !isOwn(owner, claim));
 }
 
@@ -130,7 +128,7 @@ async function startOfSchedule(
  * The time of the deploy, by this master's clock. The generation is that time by the clock of the computer that deploys: a
  * fast one would hold runs back, and a slow one would make a run seem missed.
  */
-function timeOfDeploy({ clock }: Host, generation: string, options: DeployOptions): number {
+function timeOfDeploy({ clock }: Host, generation: string, options: JobOptions): number {
   const now = Math.floor(clock.now());
   const lag = now - (options.clock ?? now);
   return Math.min(now, secondsOf(Number(generation)) + (Math.abs(lag) < SAME_CLOCK_SEC ? 0 : lag));

@@ -1,12 +1,13 @@
-import { BACKUP_LACKS_ROOM, BACKUP_RESOURCE } from "../../../lib/contracts/backup-job";
+import { BACKUP_RESOURCE } from "../../../lib/contracts/backup-job";
+import type { Shortage } from "../../../lib/contracts/requests/waits";
 import { jobFile, jobNames } from "../../jobs/job-files";
 import { mayRun, occupiedAgents, shortageOf } from "../../jobs/shortage";
 import { readServices } from "../../model/declared";
 import { parseJson, type TaskInfo } from "../../model/definition";
 import { hasRoom } from "../../model/room";
-import { type Command, type Context, Failure, requireName } from "../command";
+import type { Context } from "../command";
 
-/** The commands of one deploy share a view of this age. */
+/** The requests of one deploy share a view of this age. */
 const AGE_SEC = 1;
 
 /** One job, or those that may run on the agents of one service. Neither means all. */
@@ -15,31 +16,8 @@ interface Choice {
   readonly beside?: string;
 }
 
-interface Shortage {
-  readonly line: string;
-  /** Whether it is a scheduled backup that nobody has stopped. */
-  readonly isBackup: boolean;
-}
-
-/** Prints a line for each job that fits on no agent beside the services. It fails if a backup is among them. */
-export const JOB_ROOM: Command = {
-  usage: "[JOB]",
-  accepts: (args) => args.length <= 1,
-  isHosted: () => true,
-  async run(context, [job]) {
-    const found = await shortages(context, { job: job && requireName(job) });
-    for (const { line } of found) context.print(`${line}\n`);
-    if (found.some(({ isBackup }) => isBackup)) throw new Failure("", BACKUP_LACKS_ROOM);
-  },
-};
-
-/** Logs those lines. `tools/deploy/progress/script-reader.ts` recognises them. */
-export async function warnOfNoRoom(context: Context, choice: Choice): Promise<void> {
-  // A failure here must not roll back a service that runs.
-  for (const { line } of await shortages(context, choice).catch(() => [])) context.log(`warning: ${line}`);
-}
-
-async function shortages(context: Context, { job, beside }: Choice): Promise<Shortage[]> {
+/** The jobs that fit on no agent beside the services. */
+export async function shortages(context: Context, { job, beside }: Choice): Promise<Shortage[]> {
   const { files, launcher } = context;
   const jobs = (job === undefined ? jobNames(context) : [job]).map((name) => ({
     name,
@@ -63,6 +41,6 @@ async function shortages(context: Context, { job, beside }: Choice): Promise<Sho
       const isBackup =
         needs.some((one) => one.name.startsWith(BACKUP_RESOURCE)) &&
         !files.exists(jobFile(context, name, "paused"));
-      return { line: `the job ${name} has no room to run: ${shortage}`, isBackup };
+      return { text: `the job ${name} has no room to run: ${shortage}`, isBackup };
     });
 }

@@ -42,7 +42,7 @@ export async function removeLockedJob(context: Context, job: string): Promise<vo
   for (const fileOf of [amendmentFile, formerSharersFile]) files.remove(fileOf(context, job));
   writeClaims(context, job, []);
   await removeJobFiles(context, job);
-  context.log(`${job} is removed`);
+  context.log(`${job} is removed`, "routine");
 }
 
 /** Afterwards, this master starts no more runs of a job. */

@@ -1,30 +1,31 @@
+import type { RunEvent, RunResult } from "../../../lib/contracts/requests/waits";
+import type { Handler } from "../../api/handler";
 import { type Job, readJob } from "../../jobs/job-files";
 import type { Plan } from "../../jobs/plan";
 import { Planner } from "../../jobs/planner";
-import { describeRun, hasSucceeded, type Run } from "../../jobs/runs";
+import { describeRun, endingOf, isAtLimit, hasSucceeded, type Run } from "../../jobs/runs";
 import { droppedOf } from "../../protection/refusals";
-import { type Command, type Context, Failure } from "../command";
+import { type Context, Failure } from "../command";
 import { TaskOutput } from "../reports/output";
-import { warnOfNoRoom } from "./job-room";
-import { hindranceOf, isTime, requireJob, sandboxOf } from "./planned";
+import { shortages } from "./job-room";
+import { hindranceOf, requireJob, sandboxOf } from "./planned";
 
 const LOOK_SEC = 0.5;
 
-/** Shows the output of a run that was asked for, and waits until it has succeeded, or fails when it has no try left. */
-export const WAIT_RUN: Command = {
-  usage: "JOB TIME",
-  accepts: (args) => args.length === 2 && isTime(args[1]),
-  async run(context, [given, time]) {
-    const { name } = requireJob(context, given);
-    await warnOfNoRoom(context, { job: name });
+export const awaitRun: Handler<"await-run"> = {
+  async run(context, params, emit) {
+    const { name } = requireJob(context, params.name);
+    for (const { text } of await shortages(context, { job: name }).catch(() => []))
+      context.log(`warning: ${text}`);
     const planner = new Planner(context);
-    const wait = new Wait(context, Number(time));
+    const wait = new Wait(context, params.time, emit);
     for (;;) {
       const job = readJob(context, name);
-      if (job === undefined) throw new Failure(`${name} was removed`);
+      if (job === undefined) return { hasSucceeded: false, reason: `${name} was removed` };
       await planner.ask(job);
-      if (await wait.hasSucceeded(job, planner.plan(job))) return;
-      await context.clock.sleep(LOOK_SEC);
+      const result = await wait.resultOf(job, planner.plan(job));
+      if (result !== undefined) return result;
+      if (!(await context.pause(LOOK_SEC))) throw new Failure("nobody waits for the run");
     }
   },
 };
@@ -41,30 +42,31 @@ class Wait {
   constructor(
     private readonly context: Context,
     private readonly time: number,
+    private readonly emit: (event: RunEvent) => void,
   ) {
-    this.output = new TaskOutput(context);
+    this.output = new TaskOutput({
+      ...context,
+      print: (text) => emit({ kind: "output", text: text.replace(/\n$/, "") }),
+    });
     this.hopefulAt = context.clock.elapsed();
   }
 
-  /** Reports changes, and fails if the run has no try left. */
-  public async hasSucceeded(job: Job, plan: Plan): Promise<boolean> {
+  /** Reports changes. The result is undefined while the run has a try left. */
+  public async resultOf(job: Job, plan: Plan): Promise<RunResult | undefined> {
     const tries = triesSince(job.runs, this.time);
     const [run] = tries;
-    if (run === undefined) {
-      this.explain(job, plan);
-      return false;
-    }
+    if (run === undefined) return this.explain(job, plan);
     // A quick try can begin and end between two checks.
     for (const one of tries.reverse()) if (!this.reported.has(one.task.id)) await this.show(one, one !== run);
-    if (run.ended === 0) return false;
-    if (tries.some(hasSucceeded)) return true;
+    if (run.ended === 0) return undefined;
+    if (tries.some(hasSucceeded)) return { hasSucceeded: true };
     if (plan.due?.task.generation !== run.task.generation) {
       for (const { text } of droppedOf(this.context, job.name)) this.say(text);
-      throw new Failure(`${job.name} has failed`);
+      return { hasSucceeded: false };
     }
     const why = hindranceOf(this.context, job, plan)?.why;
     this.say(`${job.name} is tried again${why === undefined ? "" : `, but ${why}`}`);
-    return false;
+    return undefined;
   }
 
   private async show(run: Run, isSuperseded: boolean): Promise<void> {
@@ -73,11 +75,21 @@ class Wait {
       this.output.flush();
       this.reported.add(run.task.id);
     }
-    this.say(describeRun(run));
+    const text = describeRun(run);
+    if (text !== this.lastLine)
+      this.emit({
+        kind: "try",
+        run: run.task.replica,
+        state: run.state,
+        ending: endingOf(run),
+        isAtLimit: isAtLimit(run),
+        text,
+      });
+    this.lastLine = text;
   }
 
-  /** Logs why the run has not begun, and fails once the masters have given it up. */
-  private explain(job: Job, plan: Plan): void {
+  /** Logs why the run has not begun, until the masters have given it up. */
+  private explain(job: Job, plan: Plan): RunResult | undefined {
     const { clock, periods } = this.context;
     const { running, due } = plan;
     const why =
@@ -91,7 +103,11 @@ class Wait {
       (due !== undefined && (due.task.generation === job.asked || due.task.number > 1));
     if (isQueued && job.asked >= this.time) this.hopefulAt = clock.elapsed();
     else if (clock.elapsed() - this.hopefulAt > 2 * periods.VIEW_SEC + periods.OFFER_SEC)
-      throw new Failure(`${job.name} has not started within its 'startTimeoutSec': ${this.reason}`);
+      return {
+        hasSucceeded: false,
+        reason: `${job.name} has not started within its 'startTimeoutSec': ${this.reason}`,
+      };
+    return undefined;
   }
 
   private say(line: string): void {

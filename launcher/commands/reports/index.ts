@@ -12,7 +12,6 @@ import { status, statusRequest } from "./status";
 import { taskLog } from "./task-log";
 import { tellStatus } from "./tell-status";
 import { unitLog } from "./unit-log";
-import { waitService } from "./wait-service";
 
 export const REPORT_COMMANDS: Commands = {
   events,
@@ -21,7 +20,6 @@ export const REPORT_COMMANDS: Commands = {
   "task-log": taskLog,
   "tell-status": tellStatus,
   "unit-log": unitLog,
-  "wait-service": waitService,
 };
 
 export const REPORT_HANDLERS: Handlers<ReportRequests> = {

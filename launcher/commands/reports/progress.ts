@@ -1,13 +1,28 @@
 /** Decides when a service counts as started. */
-import { NOT_RUNNING } from "../../../lib/contracts/script-lines";
+import type { ReplicaState } from "../../../lib/contracts/requests/waits";
 import type { Wanted } from "../../model/declared";
 import type { Periods } from "../../model/periods";
 import { groupBy, isSettled, type Task, type View } from "../../model/view";
 
+/** The state of a replica, with the words that follow its name. */
+export interface Standing {
+  readonly state: ReplicaState;
+  readonly text: string;
+}
+
+const UNKNOWN: Standing = { state: "unknown", text: "is unknown, as no leading master answers" };
+
+const STATES: Readonly<Record<string, ReplicaState>> = {
+  TASK_STAGING: "staging",
+  TASK_STARTING: "starting",
+  TASK_RUNNING: "unhealthy",
+  TASK_KILLING: "replacing",
+};
+
 /** The difference between the tasks of a service and the wanted ones. */
 export interface Progress {
   /** The problems, by replica. */
-  readonly lacks: ReadonlyMap<string, string>;
+  readonly lacks: ReadonlyMap<string, Standing>;
   /** Names the running tasks and the completed replicas; empty while any is missing. */
   readonly runs: string;
   /** When the last of them entered its state. */
@@ -32,12 +47,12 @@ export function progressOf(
   completed: ReadonlySet<string> = new Set(),
 ): Progress {
   const { leader } = view;
-  const lacks = new Map<string, string>();
+  const lacks = new Map<string, Standing>();
   if (leader !== undefined && !isSettled(view, now, periods))
-    lacks.set(
-      "the leading master",
-      `lacks ${leader.lacking} ${leader.lacking === 1 ? "agent" : "agents"}, which may come back with tasks it does not know`,
-    );
+    lacks.set("the leading master", {
+      state: "other",
+      text: `lacks ${leader.lacking} ${leader.lacking === 1 ? "agent" : "agents"}, which may come back with tasks it does not know`,
+    });
   const live = view.tasks.filter(({ isLive, isFill }) => isLive && !isFill);
   const tasksOf = groupBy(live, ({ replica }) => replica);
   const healthy: Task[] = [];
@@ -46,16 +61,18 @@ export function progressOf(
     tasksOf.delete(replica);
     if (completed.has(replica)) {
       const old = tasks.find((task) => task.hash !== hash);
-      if (old !== undefined) lacks.set(replica, `has completed, but ${old.id} is still there`);
+      if (old !== undefined)
+        lacks.set(replica, { state: "replacing", text: `has completed, but ${old.id} is still there` });
       continue;
     }
     const declared = tasks.filter((task) => task.hash === hash);
     const found = declared.find(({ isHealthy }) => isHealthy) ?? declared.pop();
     if (found?.isHealthy) healthy.push(found);
-    const lack = leader === undefined ? "is unknown, as no leading master answers" : lackOf(found, tasks);
+    const lack = leader === undefined ? UNKNOWN : lackOf(found, tasks);
     if (lack !== undefined) lacks.set(replica, lack);
   }
-  for (const replica of tasksOf.keys()) lacks.set(replica, "is still there, and not wanted");
+  for (const replica of tasksOf.keys())
+    lacks.set(replica, { state: "other", text: "is still there, and not wanted" });
   return {
     lacks,
     runs:
@@ -71,11 +88,13 @@ export function progressOf(
   };
 }
 
-function lackOf(found: Task | undefined, all: readonly Task[]): string | undefined {
-  if (found === undefined) return NOT_RUNNING;
-  if (!found.isHealthy) return `is ${found.state}${found.state === "TASK_RUNNING" ? " and not healthy" : ""}`;
+function lackOf(found: Task | undefined, all: readonly Task[]): Standing | undefined {
+  if (found === undefined) return { state: "absent", text: "is not running" };
+  const state = STATES[found.state] ?? "other";
+  if (!found.isHealthy)
+    return { state, text: `is ${found.state}${state === "unhealthy" ? " and not healthy" : ""}` };
   const other = all.find((task) => task !== found);
-  return other && `runs, but ${other.id} is still there`;
+  return other && { state: "replacing", text: `runs, but ${other.id} is still there` };
 }
 
 export type Verdict = "done" | "late" | "again";

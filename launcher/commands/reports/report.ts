@@ -1,4 +1,5 @@
 /** Reports why a replica of a service does not start. */
+import type { ReplicaReport } from "../../../lib/contracts/requests/waits";
 import { NO_SUCH_IMAGE } from "../../../lib/contracts/script-lines";
 import { plainLine } from "../../events/event";
 import { type Attempt, attemptsIn, reasonOf } from "../../model/attempts";
@@ -16,6 +17,11 @@ const WRITTEN_LINES = 15;
 const EARLY_LINES = 3;
 const STREAM_NAMES = { stdout: "standard output", stderr: "standard error" };
 
+const UNDER_WAY = ["TASK_STAGING", "TASK_STARTING", "TASK_RUNNING"];
+
+/** A line of Mesos' log at its lowest level. */
+const INFO_LINE = /^I\d{4} /;
+
 /** How Mesos reports a missing image on agents without our programs. */
 const MESOS_NOT_FOUND = "'404 Not Found' when trying to get the manifest";
 
@@ -24,16 +30,13 @@ export async function reportOn(
   host: Host,
   view: View,
   { id, service, replica, hash }: Wanted,
-): Promise<string> {
+): Promise<ReplicaReport> {
   const attempts = await lastAttempts(host, hash);
   const record = readRecord(host, id);
   const output = outputOf(record);
   const dropped = droppedOf(host, service).map(({ text }) => text);
-  const lines = [
-    ...part(`last attempts to run ${replica}:`, attempts.map(attemptLine)),
-    // Another master may run the replica. Then this one has no record.
-    ...(record.history.length > 0 ? part(`last states of ${id}:`, record.history.slice(-12)) : []),
-    ...(output.length > 0 ? part(`last output of mesos-execute for ${id}:`, output) : []),
+  const executeHeading = `last output of mesos-execute for ${id}:`;
+  const findings = [
     // There are no attempts without an offer.
     ...(attempts.length > 0
       ? await written(host, view, replica, attempts)
@@ -45,9 +48,27 @@ export async function reportOn(
       ? [record.decision.replace("wait", `${replica} waits:`)]
       : []),
     ...(dropped.length > 0 ? part(`connections of ${service} that were dropped:`, dropped) : []),
+  ];
+  const lines = [
+    ...part(
+      `last attempts to run ${replica}:`,
+      attempts.map((one) => `${one.task}: ${attemptText(one)}`),
+    ),
+    // Another master may run the replica. Then this one has no record.
+    ...(record.history.length > 0 ? part(`last states of ${id}:`, record.history.slice(-12)) : []),
+    ...(output.length > 0 ? part(executeHeading, output) : []),
+    ...findings,
     `to see more, on the master at ${view.leader?.address ?? "the address that leads"}: sudo journalctl -u mesos-launcher`,
   ];
-  return `${lines.join("\n")}\n`;
+  // A launch that is still going on explains less than the one that has failed.
+  const telling = attempts.filter((one) => !UNDER_WAY.includes(stateOf(one))).pop() ?? attempts.slice(-1)[0];
+  const problems = output.filter((line) => !INFO_LINE.test(line));
+  const last = telling
+    ? [`last attempt: ${attemptText(telling)}`]
+    : problems.length > 0
+      ? part(executeHeading, problems)
+      : [];
+  return { lines, brief: [...last, ...findings] };
 }
 
 /** Why the last run of a replica has ended, and its last lines; nothing if the leader knows no such run. */
@@ -103,10 +124,10 @@ function stateOf({ status, state }: Attempt): string {
   return status?.state ?? state;
 }
 
-function attemptLine(attempt: Attempt): string {
+function attemptText(attempt: Attempt): string {
   const { reason, message } = attempt.status ?? {};
   const words = [stateOf(attempt), reason, message?.replace(/\n/g, "\\n")];
-  return `${attempt.task}: ${words.filter(Boolean).join(", ")}`;
+  return words.filter(Boolean).join(", ");
 }
 
 function part(heading: string, lines: readonly string[]): string[] {

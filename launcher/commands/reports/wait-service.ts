@@ -1,4 +1,5 @@
-import { LEFT_DOWN, NOT_RUNNING, QUEUED } from "../../../lib/contracts/script-lines";
+import type { UpdateWait } from "../../../lib/contracts/requests/deploys";
+import type { ServiceWait, WaitEvent, WaitResult } from "../../../lib/contracts/requests/waits";
 import { runsElsewhere } from "../../completions/rules";
 import { leftDownFile } from "../../hand-over/files";
 import { readCompletion } from "../../model/completion";
@@ -10,20 +11,24 @@ import type { Task, View } from "../../model/view";
 import { droppedOf, targetOf } from "../../protection/refusals";
 import { routesFile } from "../../routes/service-routes";
 import { eagerSecOf } from "../../services/check-retries";
-import { AwaitedUpdate } from "../../updates/awaited";
+import type { Host } from "../../system/ports";
+import { AwaitedUpdate, WaitEnd } from "../../updates/awaited";
 import { imageCheckText } from "../../updates/slow-start";
-import { type Command, type Context, Failure, requireName } from "../command";
-import { withoutOptions } from "../deploy-options";
+import { type Context, Failure, requireName } from "../command";
 import { endFrameworks } from "../ending";
-import { warnOfNoRoom } from "../jobs/job-room";
+import { shortages } from "../jobs/job-room";
 import { awaitRoutes } from "../routes/await-routes";
 import { takeRestartMark } from "../services/restart-mark";
 import { requireCurrent } from "../services/service-files";
 import { isHopeless } from "./crash-loop";
-import { type Progress, progressOf, Stability } from "./progress";
+import { type Progress, progressOf, Stability, type Standing } from "./progress";
 import { lastEnd, missingImage, refusalOfImage, reportOn } from "./report";
 
-const COMPLETED = "has completed: it exited with 0, and does not start again";
+const COMPLETED: Standing = {
+  state: "completed",
+  text: "has completed: it exited with 0, and does not start again",
+};
+const QUEUED: Standing = { state: "queued", text: "waits for its turn" };
 
 const servesNothing = (name: string): string =>
   "it has exited with 0, so nothing serves its routes or published ports; keep it in the foreground, or remove those. " +
@@ -39,40 +44,68 @@ const NEAR_SEC = 0.2;
 /** Failures in a row after which the cause is shown. A single one is common while another service starts. */
 const TOLD_FAILURES = 2;
 
+type Emit = (event: WaitEvent) => void;
+
+/** The state of certificates belongs to another user. */
+export function waitIsHosted(host: Host, { name }: ServiceWait): boolean {
+  return !host.files.exists(routesFile(host, name));
+}
+
 /**
  * Waits until every replica of one service runs as this host wants it or has completed, whichever master launched it, or reports why it does not.
- * The time limit begins again with each further replica that does.
+ *
+ * @param onLook is called before each look at the tasks
  */
-export const waitService: Command = {
-  usage: "NAME TIMEOUT_SEC [--started]",
-  accepts: (args) => withoutOptions(args).length === 2 && /^\d+$/.test(args[1] ?? ""),
-  // The state of certificates belongs to another user.
-  isHosted: (host, [name = ""]) => !host.files.exists(routesFile(host, name)),
-  async run(context, args) {
-    const name = requireName(args[0]);
-    const service = readService(context, name);
-    const { wanted: all, scale } = service;
-    const wanted = all.slice(0, scale?.replicas);
-    if (all.length === 0) throw new Failure(`${name}: this master has no definition of it; deploy again`);
-    if (context.files.read(leftDownFile(context, name)) === `${all[0]?.declaredAt}`)
-      return context.log(`${name} ${LEFT_DOWN}`);
-    const update = new AwaitedUpdate(context, service, args.includes("--started"));
-    await new Wait(
-      context,
-      name,
-      all,
-      Number(args[1]),
-      update,
-      takeRestartMark(context, service),
-    ).untilStarted();
-    const isRouted = wanted.length > 0 && context.files.exists(routesFile(context, name));
-    if (isRouted && completedAmong(context, wanted).size === wanted.length)
-      throw new Failure(`${name}: ${servesNothing(name)}`);
-    await update.confirm();
-    await warnOfNoRoom(context, { beside: name });
-    if (isRouted) await awaitRoutes(context, name);
-  },
-};
+export async function awaitService(
+  context: Context,
+  wait: UpdateWait,
+  emit: Emit,
+  onLook = (): void => undefined,
+): Promise<WaitResult> {
+  requireName(wait.name);
+  try {
+    return { outcome: await untilServed(context, wait, emit, onLook) };
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    const { outcome, message, report } =
+      error instanceof WaitEnd ? error : new WaitEnd("failed", error.message);
+    return outcome === "started" ? { outcome, text: message } : { outcome, reason: message, report };
+  }
+}
+
+async function untilServed(
+  context: Context,
+  wait: UpdateWait,
+  emit: Emit,
+  onLook: () => void,
+): Promise<"running" | "left-down"> {
+  const { name } = wait;
+  const service = readService(context, name);
+  const { wanted: all, scale } = service;
+  const wanted = all.slice(0, scale?.replicas);
+  if (all.length === 0) throw new Failure("this master has no definition of it; deploy again");
+  if (context.files.read(leftDownFile(context, name)) === `${all[0]?.declaredAt}`) return "left-down";
+  const update = new AwaitedUpdate(context, service, wait);
+  const restarted = takeRestartMark(context, service);
+  const stableSec = await new Wait(context, name, all, wait.limitSec, update, restarted, emit).untilStarted(
+    onLook,
+  );
+  const isRouted = wanted.length > 0 && context.files.exists(routesFile(context, name));
+  if (stableSec !== undefined)
+    emit({
+      kind: "stable",
+      awaitsRouters: isRouted,
+      text: `${name} has been TASK_RUNNING for ${stableSec} s`,
+    });
+  if (isRouted && completedAmong(context, wanted).size === wanted.length)
+    throw new Failure(servesNothing(name));
+  await update.confirm();
+  // A failure here must not roll back a service that runs.
+  for (const { text } of await shortages(context, { beside: name }).catch(() => []))
+    emit({ kind: "no-room", text: `warning: ${text}` });
+  if (isRouted) await awaitRoutes(context, name, emit);
+  return "running";
+}
 
 /** @param tasks may show a restart of which only the leader knows so far */
 function completedAmong(
@@ -111,6 +144,7 @@ class Wait {
     private readonly update: AwaitedUpdate,
     /** The task that was healthy until its restart by hand, if this wait is for that. */
     private readonly restarted: string | undefined,
+    private readonly emit: Emit,
   ) {
     const { CHECKED_SEC, STABLE_SEC } = context.periods;
     const haveChecks = all.every(({ id }) => readDefinition(context, id)?.health_check !== undefined);
@@ -119,7 +153,8 @@ class Wait {
     this.isEager = first !== undefined && eagerSecOf(first) > 0;
   }
 
-  public async untilStarted(): Promise<void> {
+  /** Returns for how long it has watched the tasks run; undefined if they ran from the start. */
+  public async untilStarted(onLook: () => void): Promise<number | undefined> {
     const { context, name } = this;
     const { clock, launcher } = context;
     const stability = new Stability(this.stableSec);
@@ -128,12 +163,13 @@ class Wait {
     // An older view may show tasks that have been stopped since.
     let view = await launcher.view(0, name);
     for (let isFirst = true; ; isFirst = false) {
+      onLook();
       this.update.requireOngoing(this.restarted !== undefined);
       const scale = readScale(context, name);
       const wanted = (this.wanted = this.all.slice(0, scale?.replicas));
       const completed = completedAmong(context, wanted, view.tasks);
       const progress = progressOf(wanted, view, clock.now(), context.periods, completed);
-      if (wanted.length + progress.lacks.size === 0 && view.leader !== undefined) return;
+      if (wanted.length + progress.lacks.size === 0 && view.leader !== undefined) return undefined;
       const lacking = wanted.filter(({ replica }) => progress.lacks.has(replica));
       const running = wanted.length - lacking.length;
       if (running > mostRunning && lacking.length > 0)
@@ -147,11 +183,9 @@ class Wait {
         clock.now() - progress.since,
         stableSec,
       );
-      this.logChanges(lacks, completed, isFirst ? "runs as declared" : "is TASK_RUNNING");
-      // A service that ran from the start needs no further message.
-      if (verdict === "done" && !isFirst && completed.size < wanted.length)
-        context.log(`${name} has been TASK_RUNNING for ${Math.min(stableSec, this.stableSec)} s`);
-      if (verdict === "done") return;
+      this.emitChanges(lacks, completed, isFirst ? "runs as declared" : "is TASK_RUNNING");
+      if (verdict === "done")
+        return !isFirst && completed.size < wanted.length ? Math.min(stableSec, this.stableSec) : undefined;
       // The later version may have reached this master since the wait began.
       if (lacking.length > 0 && firstOvertaken(this.all, view.tasks, clock.now(), context.periods.STABLE_SEC))
         requireCurrent(context, readService(context, name).wanted, view);
@@ -181,23 +215,29 @@ class Wait {
   }
 
   /** Distinguishes the replicas that the update has not reached yet. */
-  private withQueued(lacks: ReadonlyMap<string, string>, lacking: readonly Wanted[]): Map<string, string> {
+  private withQueued(
+    lacks: ReadonlyMap<string, Standing>,
+    lacking: readonly Wanted[],
+  ): Map<string, Standing> {
     const marked = new Map(lacks);
-    for (const { id, replica } of lacking.filter((one) => lacks.get(one.replica) === NOT_RUNNING))
+    for (const { id, replica } of lacking.filter((one) => lacks.get(one.replica)?.state === "absent"))
       if (/^wait .* must be updated first$/.test(readRecord(this.context, id).decision))
         marked.set(replica, QUEUED);
     return marked;
   }
 
-  private logChanges(
-    lacks: ReadonlyMap<string, string>,
+  private emitChanges(
+    lacks: ReadonlyMap<string, Standing>,
     completed: ReadonlySet<string>,
     otherwise: string,
   ): void {
     for (const { replica } of this.wanted) {
-      const state = lacks.get(replica) ?? (completed.has(replica) ? COMPLETED : otherwise);
-      if (state !== this.logged.get(replica)) this.context.log(`${replica} ${state}`);
-      this.logged.set(replica, state);
+      const { state, text } =
+        lacks.get(replica) ??
+        (completed.has(replica) ? COMPLETED : { state: "running" as const, text: otherwise });
+      if (text !== this.logged.get(replica))
+        this.emit({ kind: "replica", replica, state, of: this.wanted.length, text: `${replica} ${text}` });
+      this.logged.set(replica, text);
     }
   }
 
@@ -229,7 +269,7 @@ class Wait {
     }
   }
 
-  /** Fails early if the new version keeps crashing, so that the deploy can return to the previous version. */
+  /** Fails early if the new version keeps crashing, so that the masters can return to the previous version. */
   private async failIfCrashing(view: View, records: Records, deadline: number): Promise<void> {
     const { context, timeoutSec } = this;
     if (view.leader === undefined) return;
@@ -257,12 +297,12 @@ class Wait {
   }
 
   /** Fails with all that is wrong, and a report on the first replica that is not as it should be. */
-  private failLate(view: View, lacks: ReadonlyMap<string, string>): Promise<never> {
+  private failLate(view: View, lacks: ReadonlyMap<string, Standing>): Promise<never> {
     const shown = this.wanted.find(({ replica }) => (lacks.get(replica) ?? QUEUED) !== QUEUED);
     const what = [...lacks]
       .filter(([, lack]) => lack !== QUEUED)
       .sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true }))
-      .map((words) => words.join(" "))
+      .map(([replica, { text }]) => `${replica} ${text}`)
       .join(", ");
     const goal = `wanted TASK_RUNNING and healthy for ${this.stableSec}s`;
     const unhealthy = view.tasks.find(({ imageCheck }) => imageCheck !== undefined);
@@ -279,7 +319,6 @@ class Wait {
   }
 
   private async fail(view: View, shown: Wanted | undefined, why: string): Promise<never> {
-    if (shown !== undefined) this.context.printError(await reportOn(this.context, view, shown));
-    throw new Failure(`${this.name}: ${why}`);
+    throw new WaitEnd("failed", why, shown && (await reportOn(this.context, view, shown)));
   }
 }

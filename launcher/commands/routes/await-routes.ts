@@ -1,27 +1,39 @@
+import type { WaitEvent } from "../../../lib/contracts/requests/waits";
 import { askLeader } from "../../feed/call";
 import { parseJson } from "../../model/definition";
 import { hostOf } from "../../model/mesos-json";
 import { queryRoutes, readShared, routersAmong } from "../../routes/router";
 import { routesFile } from "../../routes/service-routes";
-import { type Context, Failure } from "../command";
+import { WaitEnd } from "../../updates/awaited";
+import type { Context } from "../command";
 
-/** Not 1, because the task itself runs: its previous version would not help. A deploy goes on after `ONLY_STARTED`, so not that either. */
-const NOT_SERVED = 6;
 /** On a large cluster, a message names only some of the routers that have not confirmed. */
 const NAMED_ROUTERS = 20;
 
+interface Uncertified {
+  readonly host: string;
+  readonly reason: string;
+}
+
 interface RouterStatus {
-  readonly uncertified?: readonly { readonly host: string; readonly reason: string }[];
+  readonly uncertified?: readonly Uncertified[];
 }
 
 /** Waits until the routers serve the routes and replicas of a service, and reports on its certificates. */
-export async function awaitRoutes(context: Context, name: string): Promise<void> {
-  await awaitRouters(context, name);
+export async function awaitRoutes(
+  context: Context,
+  name: string,
+  emit: (event: WaitEvent) => void,
+): Promise<void> {
+  await awaitRouters(context);
   const line = context.files.read(routesFile(context, name)) ?? "";
   const titles = await queryRoutes(context, line, ".[] | title");
-  report(context, `the routers serve ${name} at ${[...titles, ...publishedPorts(line)].join(", ")}`);
+  emit({
+    kind: "routed",
+    text: `the routers serve ${name} at ${[...titles, ...publishedPorts(line)].join(", ")}`,
+  });
   if (readShared(context, "names")?.trim())
-    await reportCertificates(context, await queryRoutes(context, line, ".[].host // empty"));
+    await reportCertificates(context, await queryRoutes(context, line, ".[].host // empty"), emit);
 }
 
 /** The published ports in the line of a service, like `tcp 5432`. */
@@ -31,23 +43,19 @@ function publishedPorts(line: string): string[] {
   return ports.map(({ protocol, port }) => `${protocol} ${port}`);
 }
 
-/** The lines have the same name before them when `wait-service` prints them. */
-function report(context: Context, line: string): void {
-  context.printError(`await-routes: ${line}\n`);
-}
-
-async function awaitRouters(context: Context, name: string): Promise<void> {
+async function awaitRouters(context: Context): Promise<void> {
   const { clock, periods } = context;
   const begin = clock.elapsed();
   for (let late = await behind(context); late.length > 0; late = await behind(context)) {
     if (clock.elapsed() - begin >= periods.ROUTERS_SEC) {
       const after = `after ${periods.ROUTERS_SEC}s the routers of these agents do not serve it`;
-      report(context, `${name} runs, but ${after}: ${late.join(" ")}`);
-      report(
-        context,
-        "another program may use port 80 or 443; to see why, run there: sudo journalctl -n 20 -u 'mesos-router*'",
-      );
-      throw new Failure("", NOT_SERVED);
+      const advice =
+        "another program may use port 80 or 443; to see why, run there: sudo journalctl -n 20 -u 'mesos-router*'";
+      // The task itself runs, so its previous version would not help.
+      throw new WaitEnd("unfinished", `it runs, but ${after}: ${late.join(" ")}`, {
+        lines: [advice],
+        brief: [advice],
+      });
     }
     // The leader waits for confirmations itself, and a router that has just started is nearly there.
     await clock.sleep(clock.elapsed() - begin < 1 ? 0.125 : 1);
@@ -67,17 +75,25 @@ async function behind(context: Context): Promise<string[]> {
 }
 
 /** A name may point elsewhere for days, so a missing certificate fails nothing. */
-async function reportCertificates(context: Context, hosts: readonly string[]): Promise<void> {
+async function reportCertificates(
+  context: Context,
+  hosts: readonly string[],
+  emit: (event: WaitEvent) => void,
+): Promise<void> {
   const { clock, periods } = context;
   const begin = clock.elapsed();
   let lacking = await uncertified(context, hosts);
-  while (clock.elapsed() - begin < patienceFor(lacking.join("\n"), periods.CERTIFICATE_SEC)) {
+  while (
+    clock.elapsed() - begin <
+    patienceFor(lacking.map(({ reason }) => reason).join("\n"), periods.CERTIFICATE_SEC)
+  ) {
     await clock.sleep(2);
     lacking = await uncertified(context, hosts);
   }
   if (lacking.length === 0) return;
-  for (const line of lacking) report(context, line);
-  report(context, "the masters keep trying, and HTTP works meanwhile; for news, run: npx cdktf-mesos status");
+  for (const { host, reason } of lacking)
+    emit({ kind: "uncertified", host, reason, text: `${host} has no certificate yet: ${reason}` });
+  context.log("the masters keep trying, and HTTP works meanwhile; for news, run: npx cdktf-mesos status");
 }
 
 function patienceFor(reasons: string, orderSec: number): number {
@@ -87,9 +103,7 @@ function patienceFor(reasons: string, orderSec: number): number {
 }
 
 /** Those of these names that lack a certificate, each with the reason. */
-async function uncertified({ processes, paths }: Context, hosts: readonly string[]): Promise<string[]> {
+async function uncertified({ processes, paths }: Context, hosts: readonly string[]): Promise<Uncertified[]> {
   const { stdout } = await processes.run(`${paths.router}/bin/router-status`, []);
-  return (parseJson<RouterStatus>(stdout)?.uncertified ?? [])
-    .filter(({ host }) => hosts.includes(host))
-    .map(({ host, reason }) => `${host} has no certificate yet: ${reason}`);
+  return (parseJson<RouterStatus>(stdout)?.uncertified ?? []).filter(({ host }) => hosts.includes(host));
 }

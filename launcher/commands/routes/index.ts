@@ -1,13 +1,7 @@
 import { leaveRoutes } from "../../routes/leaving";
-import { type Commands, requireName } from "../command";
-import { awaitRoutes } from "./await-routes";
+import type { Commands } from "../command";
 
 export const ROUTE_COMMANDS: Commands = {
-  "await-routes": {
-    usage: "NAME",
-    accepts: (args) => args.length === 1,
-    run: (context, [name]) => awaitRoutes(context, requireName(name)),
-  },
   "leave-routes": {
     usage: "[TASK|FRAMEWORK|AGENT]…",
     accepts: () => true,

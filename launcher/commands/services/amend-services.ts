@@ -14,8 +14,7 @@ import { ALL_POLICIES } from "../../protection/publisher";
 import { linkAsset } from "../assets";
 import { ownsAs } from "../change-of-kind";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
-import { deployOptions, withoutOptions } from "../deploy-options";
-import { type Claim, readClaims, withClaim, writeClaims } from "../owners";
+import { parseOwner, type Claim, readClaims, withClaim, writeClaims } from "../owners";
 import { amended, amendmentText, parseAmendment } from "./amendments";
 import { definitionFile } from "./service-files";
 import { kindOf } from "./stop-service";
@@ -29,7 +28,8 @@ export const amendServices: Command = {
   usage: "FILE [--owner=OWNER [JOB]...]",
   accepts: (args) => args.length >= 1,
   async run(context, args) {
-    const [[file = "", ...jobs], { owner }] = [withoutOptions(args), deployOptions(args)];
+    const [file = "", option = "", ...jobs] = args;
+    const owner = parseOwner(option.slice("--owner=".length));
     const upload = context.files.read(file);
     if (upload === undefined) throw new Failure(`${file} is gone; deploy again`);
     const lines = upload.split("\n").filter((one) => one !== "");

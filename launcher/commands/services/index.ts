@@ -6,22 +6,11 @@ import type { Commands } from "../command";
 import { setImage } from "../images/set-image";
 import { amendServices } from "./amend-services";
 import { pauseService, restartReplica, resumeService } from "./by-hand";
-import { dropFormerLinks } from "./drop-former-links";
-import { installService } from "./install-service";
-import { nextGeneration } from "./next-generation";
-import { releaseService } from "./release-service";
-import { previousVersion, rollBack } from "./roll-back";
 import { stopService } from "./stop-service";
 import { stopTask } from "./stop-task";
 
 export const SERVICE_COMMANDS: Commands = {
   "amend-services": amendServices,
-  "drop-former-links": dropFormerLinks,
-  "install-service": installService,
-  "next-generation": nextGeneration,
-  "previous-version": previousVersion,
-  "release-service": releaseService,
-  "roll-back": rollBack,
   "stop-service": stopService,
   "stop-task": stopTask,
 };

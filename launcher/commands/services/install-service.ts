@@ -1,4 +1,6 @@
 import type { Amendment } from "../../../lib/contracts/amendment-format";
+import type { ServiceOptions, Upload } from "../../../lib/contracts/requests/deploys";
+import type { Handler } from "../../api/handler";
 import { handOverFile, leftDownFile } from "../../hand-over/files";
 import { keepState, keptState, staysDown } from "../../hand-over/services";
 import { readCompletion, writeCompletion } from "../../model/completion";
@@ -15,14 +17,15 @@ import { installRoutes, prepareRoutes } from "../../routes/service-routes";
 import { widenRoutes } from "../../scaling/apply";
 import { installPolicy, versionsInUse } from "../../scaling/installation";
 import { passesImageCheck } from "../../updates/image-checks";
+import { markAwaited } from "../../updates/records";
 import { noteUpdate, requireNoFailure } from "../../updates/service";
 import { giveUpJob } from "../change-of-kind";
-import { changing, type Command, type Context, Failure, requireName } from "../command";
-import { type DeployOptions, deployOptions, withoutOptions } from "../deploy-options";
+import { type Context, Failure, requireName } from "../command";
 import { noteOutcome } from "../images/failed-versions";
 import { noteVersion } from "../images/versions";
 import { takeOver } from "../owners";
-import { claimUpload, installFiles, pipedUpload, sha256, type Upload, withSecrets } from "../upload";
+import { leadsNow } from "../reports/is-leading";
+import { heldSecrets, installFiles, requireGeneration, sha256, withSecrets, withUpload } from "../upload";
 import { amended, amendmentText, parseAmendment } from "./amendments";
 import { keepPrevious, readPrevious } from "./previous";
 import { pausedFile, unstartedFile } from "./service-files";
@@ -33,42 +36,33 @@ import { installWanted, isOutranked, startTasks, taskFinder, type DesiredTask } 
 /** The first health check would mostly fail if it came at once, and the next one is seconds away. */
 const FIRST_CHECK_SEC = 2;
 
-/**
- * Installs the uploaded definitions of one service on this master. Replicas that run as declared continue. The launcher then updates
- * one replica after another. With `-`, the definitions come from standard input, and have no secrets, routes or files.
- */
-export const installService: Command = {
-  usage: "NAME DEFINITIONS GENERATION [--owner=OWNER] [--no-start]",
-  accepts: (args) => withoutOptions(args).length === 3 && /^\d{14}$/.test(args[2] ?? ""),
-  // The launcher's process cannot read the user's home, or change the links for jobs and scales in Mesos' own folder.
-  isHosted: (host, [name = "", path, ...options]) =>
-    path === "-" &&
-    kindOf(host, name) === "service" &&
-    !deployOptions(options).autoscaling &&
-    !host.files.exists(handOverFile(host, name)),
-  async run(context, [given, path = "", generation, ...options]) {
-    const name = requireName(given);
-    const isGone = path !== "-" && !context.files.exists(path);
-    if (isGone && (await hasInstalled(context, name, Number(generation)))) return;
-    const upload = path === "-" ? pipedUpload(name, await context.input()) : claimUpload(context, name, path);
-    await changing(context, name, async () => {
-      await install(context, name, upload, Number(generation), deployOptions(options));
+export const installService: Handler<"install-service"> = {
+  // The launcher's process can neither check routes, nor change the links for jobs and scales in Mesos' own folder.
+  isHosted: (host, params) =>
+    params.upload.routes === undefined &&
+    kindOf(host, params.name) === "service" &&
+    !params.autoscaling &&
+    !host.files.exists(handOverFile(host, params.name)),
+  async run(context, params) {
+    const [name, generation] = [requireName(params.name), requireGeneration(params.generation)];
+    await withUpload(context, params, async (upload) => {
+      // A deploy repeats the request if its connection breaks. A failure could then undo a good update.
+      const isGone = params.hasHeldSecrets && heldSecrets(context, params) === undefined;
+      if (isGone && readService(context, name).wanted[0]?.declaredAt === generation) return;
+      markAwaited(context, name);
+      await install(context, name, upload(), generation, params);
       context.files.remove(handOverFile(context, name));
     });
+    return { isLeading: await leadsNow(context) };
   },
 };
-
-/** A deploy repeats the command if its connection breaks. A failure could then undo a good update. */
-function hasInstalled(context: Context, name: string, generation: number): Promise<boolean> {
-  return changing(context, name, async () => readService(context, name).wanted[0]?.declaredAt === generation);
-}
 
 async function install(
   context: Context,
   name: string,
   upload: Upload,
   generation: number,
-  options: DeployOptions,
+  options: ServiceOptions,
 ): Promise<void> {
   await giveUpJob(context, name, options.owner);
   const service = readService(context, name);
@@ -141,7 +135,7 @@ async function keepOldVersion(
   service: Service,
   desired: readonly DesiredTask[],
   next: TaskInfo | undefined,
-  { autoscaling }: DeployOptions,
+  { autoscaling }: ServiceOptions,
 ): Promise<void> {
   const { name } = service;
   const hashes = new Set(desired.map(({ hash }) => hash));

@@ -3,32 +3,24 @@ import { readService, type Service } from "../../model/declared";
 import { secondsOf } from "../../model/ids";
 import { readRemovals } from "../../model/removals";
 import { isSettled, type View } from "../../model/view";
-import { type Command, type Context, requireName } from "../command";
+import type { Context } from "../command";
 
 /** A roll-back takes the generation right after that of its update, so the next change must leave that one out. */
 const GAP_SEC = 2;
 
-/**
- * Prints the generation for the next change of a service: the time on this master, unless the service has a later generation already.
- * The caller asks all masters and takes the largest answer. So no wrong clock can put changes in the wrong order.
- */
-export const nextGeneration: Command = {
-  usage: "NAME",
-  accepts: (args) => args.length === 1,
-  isHosted: () => true,
-  async run(context, [given]) {
-    const service = readService(context, requireName(given));
-    const { tasks } = await viewOf(context, service);
-    const known = [
-      ...service.wanted.map(({ declaredAt }) => declaredAt),
-      ...[...service.installed, ...tasks].map(({ generation }) => generation),
-      generationAt(service.scale?.at ?? 0),
-      readRemovals(context).get(service.name) ?? NaN,
-    ];
-    const after = known.map((generation) => secondsOf(generation) + GAP_SEC).filter(Number.isFinite);
-    context.print(`${generationAt(Math.max(context.clock.now(), ...after))}\n`);
-  },
-};
+/** The generation for the next change of a service: the time on this master, unless the service has a later generation already. */
+export async function nextGeneration(context: Context, name: string): Promise<number> {
+  const service = readService(context, name);
+  const { tasks } = await viewOf(context, service);
+  const known = [
+    ...service.wanted.map(({ declaredAt }) => declaredAt),
+    ...[...service.installed, ...tasks].map(({ generation }) => generation),
+    generationAt(service.scale?.at ?? 0),
+    readRemovals(context).get(name) ?? NaN,
+  ];
+  const after = known.map((generation) => secondsOf(generation) + GAP_SEC).filter(Number.isFinite);
+  return generationAt(Math.max(context.clock.now(), ...after));
+}
 
 /** A new master learns the generations of a service only from its tasks, so it waits a while for their agents. */
 async function viewOf({ launcher, clock, periods }: Context, { name, installed }: Service): Promise<View> {

@@ -1,32 +1,25 @@
+import type { Release, Successor } from "../../../lib/contracts/requests/deploys";
+import type { Handler } from "../../api/handler";
 import { REPAIR } from "../../model/damage";
-import { changing, type Command, type Context, Failure, requireName } from "../command";
+import { changing, type Context, Failure, requireName } from "../command";
 import { removeLockedJob } from "../jobs/remove-job";
-import {
-  hasDamagedClaims,
-  isOwn,
-  otherOwner,
-  type Owner,
-  parseOwner,
-  readClaims,
-  writeClaims,
-} from "../owners";
+import { hasDamagedClaims, isOwn, otherOwner, type Owner, readClaims, writeClaims } from "../owners";
+import { dropHeldSecrets } from "../upload";
 import { kindOf, stopServices } from "./stop-service";
 
-/**
- * Stops and removes a service or job for a stack that no longer has it, unless another stack has taken it over.
- *
- * The last argument names a stack of the same program that declares it now, and may not be deployed yet.
- */
-export const releaseService: Command = {
-  usage: "NAME OWNER [service|job:STACK]",
-  accepts: (args) => args.length <= 3 && parseOwner(args[1]) !== undefined,
+export const releaseService: Handler<"release-service"> = {
   // The last job takes a link in Mesos' own folder with it.
-  isHosted: (host, [name = ""]) => kindOf(host, name) === "service",
-  run: (context, [name, owner, successor]) =>
-    release(context, requireName(name), parseOwner(owner) as Owner, successor),
+  isHosted: (host, { name }) => kindOf(host, name) === "service",
+  run: (context, { name, owner, successor }) => release(context, requireName(name), owner, successor),
 };
 
-export function release(context: Context, name: string, owner: Owner, successor = ""): Promise<void> {
+export function release(
+  context: Context,
+  name: string,
+  owner: Owner,
+  successor?: Successor,
+): Promise<Release> {
+  dropHeldSecrets(context, { name, owner });
   return changing(context, name, async () => {
     if (hasDamagedClaims(context, name))
       throw new Failure(
@@ -38,12 +31,13 @@ export function release(context: Context, name: string, owner: Owner, successor 
     const other = otherOwner(claims, owner, kind);
     if (other !== undefined) {
       writeClaims(context, name, others);
-      context.log(`${name} keeps running; it now belongs to the stack ${other.stack}`);
-    } else if (successor.startsWith(`${kind}:`)) {
+      return { keptFor: { stack: other.stack, isDeployed: true } };
+    }
+    if (successor?.kind === kind) {
       writeClaims(context, name, [...others, { ...owner, kind, hasLeft: true }]);
-      context.log(
-        `${name} keeps running; it will belong to the stack ${successor.slice(kind.length + 1)} once that is deployed`,
-      );
-    } else await (kind === "job" ? removeLockedJob(context, name) : stopServices(context, [name]));
+      return { keptFor: { stack: successor.stack, isDeployed: false } };
+    }
+    await (kind === "job" ? removeLockedJob(context, name) : stopServices(context, [name]));
+    return {};
   });
 }

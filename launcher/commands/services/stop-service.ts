@@ -9,7 +9,7 @@ import { groupBy } from "../../model/view";
 import { amendmentFile } from "../../protection/policies";
 import { installRoutes } from "../../routes/service-routes";
 import type { Host } from "../../system/ports";
-import { updateFile } from "../../updates/records";
+import { awaitedFile, updateFile } from "../../updates/records";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { awaitAllGone, stillRuns } from "../ending";
 import { removeJob } from "../jobs/remove-job";
@@ -106,6 +106,7 @@ async function forget(context: Context, name: string): Promise<void> {
   await installRoutes(context, name);
   for (const fileOf of [
     amendmentFile,
+    awaitedFile,
     formerSharersFile,
     handOverFile,
     previousFile,

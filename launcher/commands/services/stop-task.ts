@@ -24,7 +24,7 @@ export const stopTask: Command = {
 };
 
 export function logStopped(context: Context, tasks: readonly string[]): void {
-  for (const task of tasks) context.printError(`stop-task: ${task} is stopped\n`);
+  for (const task of tasks) context.log(`${task} is stopped`, "routine");
 }
 
 /** @param selects decides whether to end a task of the service, given whether it runs one of these definitions */

@@ -15,12 +15,15 @@ export interface RequestMessage {
   readonly params: unknown;
 }
 
+/** What a line of the log is about, if a client need not show it as it is. */
+export type LogTopic = "routine" | "leaving-routes";
+
 export type LauncherMessage =
   /** Comes first, and again if another process takes the session over. The client then sends all requests that have no answer yet. */
   | { readonly ready: { readonly format: number } }
   | { readonly id: number; readonly event: unknown }
   /** A line for people. Programs must not read it. */
-  | { readonly id: number; readonly log: string }
+  | { readonly id: number; readonly log: string; readonly topic?: LogTopic }
   | { readonly id: number; readonly result: unknown }
   /** The id is null if the line was no request. */
   | { readonly id: number | null; readonly error: { readonly code: ErrorCode; readonly message: string } };

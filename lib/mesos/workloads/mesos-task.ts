@@ -6,6 +6,7 @@ import type { Forwarding } from "../../contracts/summary-format";
 import type { TaskSpec } from "../../contracts/task-spec";
 import { refuseUnknownProperties } from "../../private/unknown-properties";
 import { withMetadata } from "../../private/with-metadata";
+import { localStep } from "../ssh/step";
 import { ApplicationUpdate } from "./deployment/application-update";
 import {
   generationTrigger,
@@ -29,7 +30,7 @@ import { forwardings, listenedPorts } from "./task-properties/published-port";
 import type { CompleteTask } from "./task-properties/task-rules";
 import { taskSpec } from "./task-properties/task-spec";
 import { withImageVolumes } from "./image-volumes/task-store";
-import { useUploads } from "./volumes/uploads/upload-users";
+import { mountedUploads, useUploads } from "./volumes/uploads/upload-users";
 import { Launcher } from "./deployment/launcher";
 
 /** A container on Mesos, started by `mesos-execute` and kept running by the launchers on the masters. */
@@ -153,19 +154,16 @@ function installation(
   const { cluster, taskName, startTimeoutSec, archive } = spec;
   const secrets = { ...spec.secrets, ...routeSecrets(spec) };
   const whole = ApplicationUpdate.of(scope);
-  // A version that keeps crashing then fails early, even while the old one serves.
-  const givesUp = props.startTimeoutSec === undefined;
-  const uploads = {
-    secrets,
-    archive,
-    ...rendered,
-    options: ` --limit=${startTimeoutSec}${whole?.optionsOf(taskName) ?? (givesUp ? " --gives-up" : "")}`,
-    environment: whole?.environmentOf(spec),
+  const own = {
+    limitSec: startTimeoutSec,
+    givesUp: whole?.givesUp(taskName) ?? props.startTimeoutSec === undefined,
+    autoscaling: rendered.policy,
+    uploads: mountedUploads(spec),
   };
-  return installOnLaunchers(scope, Launcher.of(cluster), taskName, uploads, [
-    "start-service",
-    `${taskName} \${self.triggers.generation} ${startTimeoutSec}`,
-  ]);
+  const uploads = { secrets, archive, ...rendered };
+  return installOnLaunchers(scope, Launcher.of(cluster), taskName, uploads, (input) =>
+    localStep(scope, "start-service", () => ({ ...input, ...own, application: whole?.stepOf(spec) })),
+  );
 }
 
 /** A task with volumes stops while their host of your own is set up again, so that deploy waits until it runs again. */

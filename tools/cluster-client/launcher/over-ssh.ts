@@ -1,24 +1,15 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import type { Socket } from "node:net";
-import { LIGHT_OPTION } from "../../../lib/contracts/requests/messages";
 import { BEGIN_LINE } from "../../../lib/contracts/ssh-sessions";
 import type { DeployedCluster } from "../deployed-cluster";
 import { LAUNCHER_DIRECTORY } from "../launcher-directory";
 import { onHost } from "../ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../ssh/ssh-args";
+import { apiCommand, endOfChannel } from "./entry-point";
 import type { OpenChannel } from "./session";
 
-export interface ChannelOptions {
-  /** Whether the launcher's process should answer. Provisioners set this, because many of them run at once. */
-  readonly isLight?: boolean;
-}
-
-/** Exit code of a master without the entry point. */
-const NO_ENTRY_POINT = 127;
-
 /** Opens channels to `bin/api` on the masters of a cluster. */
-export function overSsh(cluster: DeployedCluster, { isLight }: ChannelOptions = {}): OpenChannel {
-  const command = `sudo sh -c 'test -e "$0" || exit ${NO_ENTRY_POINT}; exec "$0" "$@"' ${LAUNCHER_DIRECTORY}/bin/api`;
+export function overSsh(cluster: DeployedCluster): OpenChannel {
   return (host, to) => {
     let ssh: ChildProcessWithoutNullStreams | undefined;
     let [isHeld, isClosed] = [true, false];
@@ -32,11 +23,10 @@ export function overSsh(cluster: DeployedCluster, { isLight }: ChannelOptions = 
       apply();
       return readLines(started, to.line);
     };
-    onHost(cluster, host, isLight ? `${command} ${LIGHT_OPTION}` : command, { talk }).then(
+    onHost(cluster, host, apiCommand(LAUNCHER_DIRECTORY), { talk }).then(
       ({ status, stderr }) => {
         if (status === SSH_COULD_NOT_CONNECT) to.ended("unreachable", stderr || "Connection closed");
-        else if (status === NO_ENTRY_POINT && stderr === "") to.ended("no-launcher", "it has no launcher");
-        else to.ended("failed", stderr || endedText(status));
+        else to.ended(...endOfChannel(status, stderr));
       },
       (error: Error) => to.ended("unreachable", error.message),
     );
@@ -61,11 +51,4 @@ async function readLines(ssh: ChildProcessWithoutNullStreams, line: (text: strin
     }
   }
   return greeting + rest;
-}
-
-function endedText(status: number): string {
-  // An empty program succeeds.
-  return status === 0
-    ? "the launcher is damaged, and prints nothing; run: npx cdktf-mesos deploy --repair"
-    : `the launcher's interface has ended with ${status}`;
 }

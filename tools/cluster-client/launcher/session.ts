@@ -1,6 +1,11 @@
 import { FORMAT } from "../../../lib/contracts/format";
 import type { EventOf, ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/requests";
-import type { ErrorCode, LauncherMessage, RequestMessage } from "../../../lib/contracts/requests/messages";
+import type {
+  ErrorCode,
+  LauncherMessage,
+  LogTopic,
+  RequestMessage,
+} from "../../../lib/contracts/requests/messages";
 
 /** Why a request has no answer. */
 export type ConnectionFault =
@@ -29,7 +34,7 @@ export class LauncherError extends Error {
 export interface Listeners<Name extends RequestName> {
   readonly onEvent?: (event: EventOf<Name>, host: string) => void;
   /** Gets the lines that the launcher writes for people. */
-  readonly onLog?: (line: string, host: string) => void;
+  readonly onLog?: (line: string, host: string, topic?: LogTopic) => void;
 }
 
 /** The lines to and from `bin/api` on a master. */
@@ -116,7 +121,7 @@ export class Session {
     if (pending === undefined) return;
     try {
       if ("event" in message) return pending.listeners.onEvent?.(message.event as never, this.host);
-      if ("log" in message) return pending.listeners.onLog?.(message.log, this.host);
+      if ("log" in message) return pending.listeners.onLog?.(message.log, this.host, message.topic);
       if ("error" in message) throw new LauncherError(this.host, message.error.code, message.error.message);
       pending.resolve(message.result as never);
     } catch (error) {

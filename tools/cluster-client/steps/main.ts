@@ -7,6 +7,7 @@ import { checkHostKeys } from "./check-host-keys";
 import { checkPrivateKey } from "./check-private-key";
 import { cleanHost } from "./clean-host";
 import { generateSecret, reportSecret, saveSecret } from "./cluster-secret";
+import { DEPLOY_STEPS } from "./deploy";
 import { claimMasters, comparePasswords, keepSecret } from "./guard-masters";
 import { leaveMajority, returnToMajority } from "./keep-majority";
 import { markCopy } from "./mark-copy";
@@ -16,6 +17,7 @@ import { uploadFiles } from "./upload-files";
 
 /** A step fails by throwing an error, whose message is printed, or by setting `process.exitCode`. */
 const STEPS: { readonly [Name in StepName]: (input: StepInputs[Name]) => Promise<void> | void } = {
+  ...DEPLOY_STEPS,
   "check-private-key": checkPrivateKey,
   "generate-secret": generateSecret,
   "report-secret": reportSecret,

@@ -95,8 +95,7 @@ async function takeStep(
   before: readonly ReplicaStatus[],
 ): Promise<boolean> {
   const wasStopped = before.some(isStopped);
-  if (isAwaited)
-    return (!wasStopped && before.every(isHealthy)) || becomesHealthy(cluster, service, process.stderr);
+  if (isAwaited) return (!wasStopped && before.every(isHealthy)) || becomesHealthy(cluster, service);
   if (!wasStopped) return true;
   progress(`${service}: starting`);
   await resume(cluster, service);

@@ -1,17 +1,11 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
+import type { RunEvent } from "../../../lib/contracts/requests/waits";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { askJobs } from "../../cluster-client/jobs";
-import { launcherScript } from "../../cluster-client/launcher-directory";
-import { endingErrors } from "../../cluster-client/ssh/end-errors";
-import { loginShellLine } from "../../cluster-client/ssh/login-shell";
-import { onEach, onMaster } from "../../cluster-client/ssh/run";
-import { sshArgs } from "../../cluster-client/ssh/ssh-args";
-import { showSteps } from "../../cluster-client/wait-lines";
+import { mastersOf } from "../../cluster-client/launcher";
+import { LauncherError } from "../../cluster-client/launcher/session";
+import { runLine } from "../../cluster-client/wait-lines";
 import { NOT_RUN } from "../../simulation/mesos/task/not-run";
 import { COMMAND } from "../../terminal/command-name";
-
-const HEAD_BYTES = 4096;
+import { print, progress } from "../../terminal/print";
 
 /**
  * Runs a job now, prints its output, and returns 0, or 1 if the run fails. It goes on if this command is interrupted.
@@ -24,31 +18,26 @@ export async function runJob(
   name: string,
   { isDependency = false } = {},
 ): Promise<number> {
-  const { master = "" } = await askJobs(cluster);
-  const others = cluster.masters.filter((other) => other !== master);
-  const ask = launcherScript("ask-run", name, ...(isDependency ? ["once"] : []));
-  const time = onMaster({ ...cluster, masters: [master] }, ask).stdout.trim();
+  const masters = await mastersOf(cluster).leaderFirst();
+  const time = await masters.any("ask-run", { name, isOnce: isDependency });
   // so that the run also happens if the leader fails now
-  await onEach(cluster, others, launcherScript("ask-run", name, time));
-  const wait = loginShellLine(launcherScript("wait-run", name, time));
-  for (const host of [master, ...others]) {
-    const ssh = spawn("ssh", ["-n", ...sshArgs(cluster, host), wait], {
-      stdio: ["ignore", "pipe", "pipe"],
+  await masters.only(masters.hosts.slice(1)).each("ask-run", { name, time });
+  // In a rehearsal, a job that cannot run succeeds, so that deploys can go on.
+  let wasLeftOut = false;
+  const onEvent = (event: RunEvent): void => {
+    if (event.kind === "try") return progress(runLine(event));
+    wasLeftOut ||= event.text.includes(NOT_RUN);
+    (isDependency ? progress : print)(event.text);
+  };
+  const { hasSucceeded, reason = `${name} has failed` } = await masters
+    .any("await-run", { name, time }, { onEvent, onLog: (line) => progress(line) })
+    .catch((error: unknown) => {
+      if (!(error instanceof LauncherError && error.isMissed)) throw error;
+      throw new Error(
+        `no master has stayed until the end of the run, which goes on; see: npx ${COMMAND} logs ${name}`,
+      );
     });
-    endingErrors(ssh);
-    let head = "";
-    ssh.stdout
-      .on("data", (chunk: Buffer) => (head += chunk.toString("latin1", 0, HEAD_BYTES - head.length)))
-      .pipe(isDependency ? process.stderr : process.stdout);
-    const [[status]] = await Promise.all([
-      once(ssh, "close") as Promise<[number | null]>,
-      showSteps(ssh.stderr),
-    ]);
-    // In a rehearsal, such a job succeeds, so that deploys can go on.
-    if (status === 0 && head.includes(NOT_RUN)) return 2;
-    if (status === 0 || status === 1) return status;
-  }
-  throw new Error(
-    `no master has stayed until the end of the run, which goes on; see: npx ${COMMAND} logs ${name}`,
-  );
+  if (hasSucceeded) return wasLeftOut ? 2 : 0;
+  progress(reason);
+  return 1;
 }

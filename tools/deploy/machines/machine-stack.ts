@@ -1,5 +1,6 @@
+import { isOfTask, resourcesOf } from "../unfinished-moves";
 import { masterLosses } from "../../inspect/plan-guard";
-import { allResourcesOf, type Template, stepsIn } from "../../stacks/template";
+import type { Template } from "../../stacks/template";
 import { COMMAND } from "../../terminal/command-name";
 import { targetsBeside, targetsBesideAgentCheck } from "../../terraform/agent-check";
 import type { Plan } from "../../terraform/plan";
@@ -209,11 +210,7 @@ function refuseOtherChanges(plan: Plan, except: readonly string[]): void {
 
 /** Addresses of the resources that start services, install or run jobs, or upload files to volumes. */
 function taskResources(template: Template): string[] {
-  return allResourcesOf(template)
-    .filter(
-      ({ args }) =>
-        stepsIn(args).some(({ name }) => name === "upload-files") ||
-        /\/bin\/(?:start-service|deploy-job|end-update)\b/.test(JSON.stringify(args.provisioner ?? [])),
-    )
+  return resourcesOf(template)
+    .filter(isOfTask)
     .map(({ address }) => address);
 }

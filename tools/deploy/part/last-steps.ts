@@ -1,6 +1,6 @@
 /** A Compose service may leave the wait for its health to the last step of its application, which a part of a stack may lack. */
-import type { Block } from "../../stacks/template";
-import { type Change, isTainted, scriptCall } from "../summary/changes";
+import { type Block, changeSteps, stepInput } from "../../stacks/template";
+import { type Change, isTainted } from "../summary/changes";
 import { isInstalled, type Job } from "../summary/tasks";
 import { resourcesOf } from "../unfinished-moves";
 import type { StackPart } from "./stack-part";
@@ -20,21 +20,24 @@ export function addLastSteps(
   const copies = new Map(resourcesOf(template).map((one) => [one.address, one]));
   const steps = included.map((task) => {
     const copy = copies.get((task.run ?? task.resource).address) as Change;
-    const { environment = {} } = scriptCall(copy, "start-service") ?? scriptCall(copy, "deploy-job") ?? {};
-    const started = environment.MESOS_STARTED?.split(" ") ?? [];
-    return { ...task, id: `\${${copy.address}.id}`, environment, started };
+    const started = stepInput(copy.block, "start-service", "run-job")?.application?.started ?? [];
+    return { ...task, id: `\${${copy.address}.id}`, block: copy.block, started };
   });
   const deferring = steps.filter(({ name, started }) => started.includes(name));
   // If nothing here waits for its start, its own step can wait.
-  for (const { name, environment, started } of deferring)
+  for (const { name, block } of deferring)
     if (!steps.some((other) => other.name !== name && other.started.includes(name)))
-      Object.assign(environment, { MESOS_STARTED: started.filter((one) => one !== name).join(" ") });
+      changeSteps(block, ["start-service"], ({ application }) => ({
+        application: application && {
+          ...application,
+          started: application.started.filter((one) => one !== name),
+        },
+      }));
 
   return changes.flatMap((last) => {
     const copy = copies.get(last.address);
-    const call = copy && scriptCall(copy, "end-update");
-    if (call === undefined || targets.includes(last.address)) return [];
-    const triggers = copy?.block?.triggers as Block;
+    if (!copy?.metadata.endsUpdate || targets.includes(last.address)) return [];
+    const triggers = copy.block?.triggers as Block;
     const own = steps.filter(({ id }) => String(triggers.updated).includes(id));
     const awaited = own.filter((one) => deferring.includes(one));
     const isUnfinished = isTainted(last) || last.action === "create";
@@ -42,7 +45,7 @@ export function addLastSteps(
       return [];
     // With this trigger, the next deploy of all services runs the step again.
     Object.assign(triggers, { updated: ["part", ...own.map(({ id }) => id)].join(" ") });
-    Object.assign(call.environment, { MESOS_AWAITED: awaited.map(({ name }) => name).join(" ") });
+    changeSteps(copy.block, ["end-update"], () => ({ only: awaited.map(({ name }) => name) }));
     return last.address;
   });
 }

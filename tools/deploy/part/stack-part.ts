@@ -10,6 +10,8 @@ import { DEPLOY_ID, PARTIAL_DEPLOY } from "../../../lib/contracts/deploy-id";
 import type { BuiltImage, RelatedTasks } from "../../../lib/contracts/resource-metadata";
 import { metadataOf } from "../../stacks/resource-metadata";
 import {
+  changeSteps,
+  stepInput,
   allResourcesOf,
   type Block,
   environmentsIn,
@@ -165,11 +167,14 @@ function keepOutputs(template: Template, targets: readonly string[]): void {
 }
 
 function markAsPartial(block: Block): void {
-  for (const variables of environmentsIn(block))
-    variables.MESOS_APPLICATION &&= variables.MESOS_APPLICATION.replace(
-      ` ${DEPLOY_ID}`,
-      ` ${PARTIAL_DEPLOY}${DEPLOY_ID}`,
-    );
+  changeSteps(
+    block,
+    ["start-service", "run-job", "end-update"],
+    ({ application }) =>
+      ({
+        application: application && { ...application, deploy: `${PARTIAL_DEPLOY}${DEPLOY_ID}` },
+      }) as never,
+  );
 }
 
 /** Adds the tasks that share a volume with these, or restart them. Their amendments must change together. */
@@ -211,14 +216,12 @@ function limitBuilds(teardown: Block, images: readonly BuiltImage[]): void {
 
 /** Leaves the aliases of other applications as the masters have them. Another trigger makes the next deploy declare the rest. */
 function limitAliases(block: Block, included: readonly Job[]): void {
-  const [environment] = environmentsIn(block);
-  if (environment?.DEFINITIONS === undefined) return;
-  const own = Object.entries(JSON.parse(environment.DEFINITIONS) as object).filter(([name]) =>
+  const own = Object.entries(stepInput(block, "declare-aliases")?.aliases ?? {}).filter(([name]) =>
     included.some(({ spec }) => spec.application === name),
   );
-  const text = JSON.stringify(Object.fromEntries(own));
-  Object.assign(environment, { DEFINITIONS: text });
+  const aliases = Object.fromEntries(own);
+  changeSteps(block, ["declare-aliases"], () => ({ aliases }));
   Object.assign(block.triggers as Block, {
-    aliases: createHash("sha256").update(text).digest("hex"),
+    aliases: createHash("sha256").update(JSON.stringify(aliases)).digest("hex"),
   });
 }

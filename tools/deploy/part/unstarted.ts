@@ -3,8 +3,8 @@
  *
  * Their resources get a trigger that the program lacks. So the next deploy replaces them, which starts them, also with `cdktf deploy`.
  */
-import type { Block, Template } from "../../stacks/template";
-import { type Change, scriptCall, triggersOf } from "../summary/changes";
+import { type Block, changeSteps, type Template } from "../../stacks/template";
+import { type Change, triggersOf } from "../summary/changes";
 import type { Answers } from "../summary/declarations";
 import { changedTriggers, isInstalled, type Job, type Tasks } from "../summary/tasks";
 import { resourcesOf } from "../unfinished-moves";
@@ -55,16 +55,12 @@ export function withoutStarts(whole: Template, idle: readonly Job[], held: reado
     const copy = copies.get(task.resource.address) as Change;
     const block = copy.block as { depends_on: string[]; triggers: Block };
     block.depends_on = block.depends_on.filter((one) => !held.some(({ address }) => address === one));
-    const service = scriptCall(copy, "start-service");
     // A job without a schedule starts only through its resource `Run`.
-    if (!isInstalled(task) || (service === undefined && task.spec.job?.schedule === undefined)) continue;
-    const { environment = {} } = service ?? scriptCall(copy, "deploy-job") ?? {};
+    if (!isInstalled(task) || (task.spec.job !== undefined && task.spec.job.schedule === undefined)) continue;
     Object.assign(block.triggers, { unstarted: "yes" });
     if (held.length > 0) Object.assign(copy.metadata, { repeatsUploads: [] });
-    Object.assign(environment, {
-      DEPLOY_OPTIONS: `${environment.DEPLOY_OPTIONS} --no-start`,
-      ...(held.length > 0 && { MESOS_UPLOADS: "" }),
-    });
+    changeSteps(block, ["start-service", "install-job"], () => ({ staysStopped: true }));
+    if (held.length > 0) changeSteps(block, ["start-service"], () => ({ uploads: undefined }));
   }
   return template;
 }

@@ -1,3 +1,4 @@
+import { withEventTexts } from "../../../lib/contracts/step-events";
 import { print } from "../../terminal/print";
 import { printable } from "../../terminal/printable";
 import { withConstructPaths } from "../../stacks/construct-paths";
@@ -24,7 +25,11 @@ const TICK_MS = 250;
 export function startProgress(planned: PlannedStack, { verbose }: { readonly verbose: boolean }): Progress {
   if (verbose) {
     const named = withConstructPaths(planned.template);
-    return { hear: (line) => print(printable(named(line))), tell: print, end: () => undefined };
+    return {
+      hear: (line) => withEventTexts(line).forEach((one) => print(printable(named(one)))),
+      tell: print,
+      end: () => undefined,
+    };
   }
   const start = performance.now();
   const now = () => (performance.now() - start) / 1000;

@@ -9,6 +9,7 @@ import { hasStack, readStack, stackFolder } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
 import { print, progress } from "../../terminal/print";
 import { printable } from "../../terminal/printable";
+import { stepEventIn } from "../../terraform/apply-line";
 import { jsonIn, runTerraform } from "../../terraform/run-terraform";
 import type { Session } from "../session";
 import { checkUrls } from "../url-check";
@@ -63,8 +64,8 @@ export class Results {
 
   /** Takes a line of the output of an apply. */
   public readonly hear = (line: string): void => {
-    const [, host, reason = ""] = /await-routes: (\S+) has no certificate yet: (.*)/.exec(line) ?? [];
-    if (host !== undefined) this.uncertified.set(host, reason);
+    const lacking = stepEventIn(line)?.uncertified;
+    if (lacking !== undefined) this.uncertified.set(lacking.host, lacking.reason);
   };
 
   /** Reads the outputs of a stack again, after an apply. */

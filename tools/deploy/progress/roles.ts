@@ -1,7 +1,16 @@
 /** Finds the machine, service, job or image to which a resource belongs, by the ids of the library's constructs. */
 import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
+import type { StepName } from "../../../lib/contracts/step-inputs";
 import { clusterSummaries } from "../../stacks/cluster-summary";
-import { allResourcesOf, type Block, blocksOf, listOf, type Template, stepsIn } from "../../stacks/template";
+import {
+  allResourcesOf,
+  type Block,
+  listOf,
+  provisionersIn,
+  stepInput,
+  stepsIn,
+  type Template,
+} from "../../stacks/template";
 import { constructPaths } from "../../stacks/construct-paths";
 import { tagOf, type Values } from "../../terraform/plan";
 
@@ -55,14 +64,13 @@ const MACHINE_PARTS: readonly (readonly [RegExp, Steps])[] = [
   [/^AgentRemoval\["(.+)"\]$/, { delete: "cleaning the host", removes: true }],
 ];
 
-/** Resources of services, jobs and images, by the script that they run. The first group is the name. */
-const SCRIPTS: readonly (readonly [RegExp, Role["kind"], string, string?])[] = [
-  [/\/bin\/start-service"? (\S+)/, "service", "starting"],
-  [/\/bin\/deploy-job"? install (\S+)/, "job", "installing the job"],
-  [/\/bin\/check-backup"? (\S+)/, "job", "checking the backup"],
-  [/\/bin\/deploy-job"? run (\S+)/, "job", "running the job", "succeeded"],
-  [/\/bin\/(?:deploy|push)-image"? \S*\/([^/:\s]+):/, "image", "preparing the image"],
-];
+/** Resources of services and jobs, by their last step. */
+const TASK_STEPS: Readonly<Partial<Record<StepName, Omit<Role, "name">>>> = {
+  "start-service": { kind: "service", create: "starting" },
+  "install-job": { kind: "job", create: "installing the job" },
+  "check-backup": { kind: "job", create: "checking the backup" },
+  "run-job": { kind: "job", create: "running the job", result: "succeeded" },
+};
 
 /** The roles of a stack's resources. */
 export class Roles {
@@ -141,21 +149,23 @@ function mastersAmongAgents(template: Template, paths: ReadonlyMap<string, strin
   );
 }
 
-function scriptRole({ provisioner, triggers }: Block): Role | undefined {
-  const commands = blocksOf(provisioner).flatMap((one) =>
-    blocksOf(one["local-exec"]).map(({ command }) => String(command)),
-  );
-  if (stepsIn({ provisioner }).some((step) => step.name === "upload-files" && step.input.verb === "upload"))
-    return { kind: "upload", name: String((triggers as Block).upload), create: "uploading" };
-  for (const [pattern, kind, create, result] of SCRIPTS) {
-    const name = pattern.exec(commands.join("\n"))?.[1];
-    if (name === undefined) continue;
-    const isUnstarted = JSON.stringify(provisioner).includes(" --no-start");
-    return isUnstarted
-      ? { kind, name, create: "installing", result: "installed without a start" }
-      : { kind, name, create, result };
+function scriptRole(block: Block): Role | undefined {
+  for (const { name: step, input } of stepsIn(block)) {
+    const role = TASK_STEPS[step];
+    if (role === undefined || !("name" in input)) continue;
+    const unstarted = "staysStopped" in input && {
+      create: "installing",
+      result: "installed without a start",
+    };
+    return { ...role, name: input.name, ...unstarted };
   }
-  return undefined;
+  const commands = provisionersIn(block, "local-exec")
+    .map(({ command }) => String(command))
+    .join("\n");
+  if (stepInput(block, "upload-files")?.verb === "upload")
+    return { kind: "upload", name: String((block.triggers as Block).upload), create: "uploading" };
+  const image = /\/bin\/(?:deploy|push)-image"? \S*\/([^/:\s]+):/.exec(commands)?.[1];
+  return image === undefined ? undefined : { kind: "image", name: image, create: "preparing the image" };
 }
 
 /** @param path below the cluster */

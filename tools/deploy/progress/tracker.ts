@@ -1,4 +1,4 @@
-import { clusterSummaries, type Task } from "../../stacks/cluster-summary";
+import type { StepEvent } from "../../../lib/contracts/step-events";
 import { naturalOrder } from "../../terminal/natural-order";
 import { printable } from "../../terminal/printable";
 import type { ResourceChange, Values } from "../../terraform/plan";
@@ -71,7 +71,6 @@ export class Tracker {
   private readonly work = new Map<string, Work>();
   /** By address, while an action on it runs. */
   private readonly running = new Map<string, Work & { readonly reader: ScriptReader }>();
-  private readonly tasks: ReadonlyMap<string, Task>;
   private readonly told = new Set<string>();
 
   /** @param now seconds since the start */
@@ -81,8 +80,6 @@ export class Tracker {
     private readonly now: () => number,
   ) {
     this.roles = new Roles(template);
-    const tasks = clusterSummaries(template).flatMap(([, summary]) => summary.tasks ?? []);
-    this.tasks = new Map(tasks.map((task) => [task.name, task]));
     const moving = movingAway({ template, plan });
     for (const { address, change } of plan?.resource_changes ?? []) {
       const found = this.roles.of(address, change.before);
@@ -133,7 +130,9 @@ export class Tracker {
     const { address } = line;
     const work = this.running.get(address);
     if (work !== undefined) work.subject.heardAt = this.now();
-    if (line.kind === "output") return this.read(address, line.text);
+    if (line.kind === "event") return this.read(address, line.event);
+    if (line.kind === "output")
+      return this.read(address, (work?.reader ?? new ScriptReader()).read(line.text));
     if (line.kind === "begun") return this.begin(address, line.action);
     if (work === undefined || line.kind === "note") return;
     const { subject, step } = work;
@@ -151,22 +150,22 @@ export class Tracker {
     if (work === undefined) return;
     this.work.delete(`${action} ${address}`);
     const { subject, step } = work;
-    const { role, row, active } = subject;
-    this.running.set(address, { ...work, reader: new ScriptReader(role, this.tasks.get(role?.name ?? "")) });
+    const { row, active } = subject;
+    this.running.set(address, { ...work, reader: new ScriptReader() });
     subject.heardAt = this.now();
     row.began ??= subject.heardAt;
     active.set(address, step);
     this.update(subject);
   }
 
-  private read(address: string, text: string): void {
-    const { subject, reader = new ScriptReader(undefined) } = this.running.get(address) ?? {};
-    const { step, message, hasFailed, result } = reader.read(text);
+  private read(address: string, { text, isRoutine, step, failure, result }: StepEvent): void {
+    const { subject } = this.running.get(address) ?? {};
+    const message = isRoutine ? undefined : text;
     if (subject !== undefined && result !== undefined) subject.result = result;
     if (message !== undefined)
       this.tell(address, subject?.role === undefined ? undefined : subject.row.name, message);
     if (subject?.role === undefined || step === undefined) return;
-    if (hasFailed) subject.row.state = "failed";
+    if (failure !== undefined) subject.row.state = "failed";
     subject.active.set(address, step);
     this.update(subject, message !== undefined);
   }

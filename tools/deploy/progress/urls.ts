@@ -6,7 +6,7 @@ import {
 } from "../../cluster-client/outputs/cluster-outputs";
 import { frontsOf, isAwsInstance, type KnownRoute, proxySites, urlsOf } from "../../cluster-client/urls";
 import { clusterSummaries, type Task } from "../../stacks/cluster-summary";
-import { allResourcesOf, blocksOf, type Template } from "../../stacks/template";
+import { allResourcesOf, stepInput, type Template } from "../../stacks/template";
 import { givenUrl } from "../../terminal/cluster-url";
 import type { Site } from "../url-check/site";
 
@@ -86,17 +86,9 @@ function sitesOf({ name: task, publishedPorts = [] }: Task): DeclaredRoute[] {
   );
 }
 
-/** The routes of a service, whether its script uploads them or Terraform does. */
 function routesText(name: string, template: Template): string {
-  const steps = allResourcesOf(template).flatMap(({ args }) => blocksOf(args.provisioner));
-  const file = steps
-    .flatMap((one) => blocksOf(one.file))
-    .find(({ destination }) => new RegExp(`/${name}(\\..+)?\\.routes$`).test(String(destination)));
-  const own = steps
-    .flatMap((one) => blocksOf(one["local-exec"]))
-    .filter(({ command }) => String(command).includes(`/bin/start-service" ${name} `))
-    .map(({ environment }) => blocksOf(environment)[0]?.ROUTES);
-  return String(file?.content ?? own.find(Boolean));
+  const steps = allResourcesOf(template).map(({ args }) => stepInput(args, "start-service"));
+  return steps.find((one) => one?.name === name)?.routes?.join("") ?? "";
 }
 
 /** The kinds of certificates are only in the file that the masters get. It may contain expressions, so it need not be JSON. */

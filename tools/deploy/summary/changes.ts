@@ -134,19 +134,6 @@ export function provisionersOf({ block }: Change, type: "file" | "local-exec"): 
   return provisionersIn(block, type);
 }
 
-/** The call of one of the library's local scripts; undefined if the resource has none, as with `forget`, or was removed from the code. */
-export function scriptCall(
-  change: Change,
-  script: string,
-): { args: string[]; environment: Texts } | undefined {
-  const pattern = new RegExp(`/bin/${script}["']?(?: (.*))?$`);
-  for (const { command, environment = {} } of provisionersOf(change, "local-exec")) {
-    const match = pattern.exec(String(command));
-    if (match !== null) return { args: match[1]?.split(" ") ?? [], environment: environment as Texts };
-  }
-  return undefined;
-}
-
 /** The text that Terraform uploads to a file whose path has this ending. */
 export function uploadOf(change: Change, ending: string): string | undefined {
   const file = provisionersOf(change, "file").find(({ destination }) => String(destination).endsWith(ending));

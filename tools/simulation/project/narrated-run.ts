@@ -1,4 +1,5 @@
 import type { ChildProcess } from "node:child_process";
+import { withEventTexts } from "../../../lib/contracts/step-events";
 import type { Interrupt } from "../../terminal/interrupt";
 import type { CommandRun } from "./command-run";
 import type { SimulatedProject } from "./simulated-project";
@@ -67,7 +68,7 @@ export async function runNarrated(
     },
     onLine: (line) => print(line === "Next:" ? NEXT : line),
     onRawLine: (line) => {
-      raw.push(line);
+      raw.push(...withEventTexts(line));
       times.hear(line);
       if (child !== undefined) onLine?.(times.seconds.size, child);
     },

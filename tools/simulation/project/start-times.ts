@@ -14,8 +14,8 @@ export class StartTimes {
   public hear(text: string, now = performance.now()): void {
     const line = applyLine(text);
     if (line?.kind === "begun") this.begun.set(line.address, now);
-    if (line?.kind !== "output") return;
-    const replica = /^wait-service: (\S+) is TASK_RUNNING$/.exec(line.text)?.[1];
+    if (line?.kind !== "event") return;
+    const replica = line.event.running;
     if (replica === undefined || this.seconds.has(replica)) return;
     this.seconds.set(replica, Math.round((now - (this.begun.get(line.address) ?? now)) / 100) / 10);
   }

@@ -17,7 +17,7 @@ const LAUNCHER = "opt/cdktf-mesos/launcher";
  * outlives its client.
  */
 const SSH = `line=\${*: -1}
-[[ $line =~ volume-data[^a-z]+([a-z-]+) || $line =~ (wait-service) ]]; echo "\${BASH_REMATCH[1]:-other}" >>~/steps
+[[ $line =~ volume-data[^a-z]+([a-z-]+) ]]; echo "\${BASH_REMATCH[1]:-other}" >>~/steps
 for place in /etc /opt /var/lib; do line=\${line//$place\\/cdktf-mesos/$HOME$place/cdktf-mesos}; done
 exec perl -e '$| = 1; open REMOTE, "-|", @ARGV;
   while ($size = sysread REMOTE, $_, 1 << 16) {
@@ -79,6 +79,7 @@ export class Site extends Sandbox {
       apiScript(`
       status*) echo '[{"service": "postgres", "task": "p", "volumes": [{"name": "db"}]}]' ;;
       backup-jobs*) echo '${JSON.stringify([command])}' ;;
+      await-service*) echo wait-service >>~/steps; ~/${LAUNCHER}/bin/wait-service >/dev/null && echo '{"outcome":"running"}' ;;
       pause* | resume* | jobs*) echo "$request" >>~/steps; ~/${LAUNCHER}/bin/$request "$name" ;;`),
     );
     this.write("home/db/filled", "");

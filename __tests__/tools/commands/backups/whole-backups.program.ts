@@ -114,7 +114,7 @@ it("fails if it cannot find out which jobs to start again", async () => {
 describe("--undo", () => {
   /** Presses Ctrl-C while the service starts on its new data. */
   async function interrupt(line: string): Promise<void> {
-    site.launcherScript("wait-service", ": >~/waits; while echo; do sleep 0.05; done");
+    site.launcherScript("wait-service", ": >~/waits; while echo >&9; do sleep 0.05; done");
     const { pid, ended } = site.type(line);
     await eventually(() => site.has("waits"));
     process.kill(-pid, "SIGINT");

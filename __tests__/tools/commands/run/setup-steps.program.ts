@@ -48,6 +48,7 @@ const replicas = (unit: string, mesos: object[]) =>
 
 const SSH = `${BEGINS}
 ${servesApi(`resume*shop-db*) echo start >>calls ;;
+  await-service*shop-db*) echo await >>calls; echo '{"outcome":"running"}' ;;
   status*) [[ -s calls ]] && echo '${replicas("active", [{ state: "TASK_RUNNING" }])}' || echo '${replicas("inactive", [])}' ;;`)}case $* in
   */usr/bin/perl*) echo enter >>calls; echo output; exit 7 ;;
   *--service*)
@@ -57,7 +58,6 @@ ${servesApi(`resume*shop-db*) echo start >>calls ;;
       *) echo held F 10.0.1.4; cat >/dev/null ;;
     esac ;;
   *NODE_ADDRESS*) echo 10.0.1.4 ;;
-  *wait-service?shop-db*) echo await >>calls; echo waited ;;
 esac`;
 
 const { directory, remove } = temporaryDirectory();

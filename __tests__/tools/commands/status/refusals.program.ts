@@ -4,10 +4,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { events } from "../../../../launcher/commands/reports/events";
 import { status } from "../../../../launcher/commands/reports/status";
-import { waitService } from "../../../../launcher/commands/reports/wait-service";
 import type { Policy } from "../../../../launcher/protection/policies";
 import { protectionRemarks } from "../../../../tools/commands/status/protection";
-import { scriptCause } from "../../../../tools/deploy/failure/script-cause";
 import { RunningLauncher } from "../../../launcher/daemon/running-launcher";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../../../launcher/support/mesos-state";
 import { servesApi } from "../../../support/fake-launcher";
@@ -140,16 +138,12 @@ describe("refused connections", () => {
   }, 60_000);
 
   it("explain why a deploy fails, unless they are only reported", async () => {
-    const { stderr } = await master.run("wait-service", waitService, ["web", "0"]);
-    const cause = scriptCause(
-      { summary: "local-exec provisioner error", address: "web", detail: [] } as never,
-      new Map([["web", { isRemoval: false, lines: stderr.split("\n") }]]),
-      { of: () => ({ kind: "service", name: "web" }) } as never,
-      { hasSeveralClusters: false } as never,
-    );
+    const { result } = await master.request("await-service", { name: "web", limitSec: 0 });
 
-    expect(cause?.text).toMatch(/; its connections to db:5432 were dropped$/);
-    expect(cause?.details?.slice(-2)).toEqual(["connections of web that were dropped:", `  ${TO_DB}`]);
+    expect(result).toMatchObject({
+      reason: expect.stringMatching(/; its connections to db:5432 were dropped$/),
+      report: { brief: expect.arrayContaining(["connections of web that were dropped:", `  ${TO_DB}`]) },
+    });
   });
 
   it("leave status as soon as they are declared", async () => {

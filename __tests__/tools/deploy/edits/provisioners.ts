@@ -1,10 +1,17 @@
-/** Carries out the provisioners of a stack on simulated machines. It calls the launcher's commands as the scripts of the same names do. */
-import { stepIn } from "../../../../lib/contracts/step-format";
-import type { StepInputs } from "../../../../lib/contracts/step-inputs";
+/** Carries out the provisioners of a stack on simulated machines. The steps that talk to launchers are the real ones. */
+import type { VolumeRelease } from "../../../../lib/contracts/deploy-steps";
 import type { ParamsOf, RequestName } from "../../../../lib/contracts/requests";
+import { type Step, stepIn } from "../../../../lib/contracts/step-format";
+import type { StepInputs } from "../../../../lib/contracts/step-inputs";
+import type { Masters } from "../../../../tools/cluster-client/launcher/masters";
+import { WITH_LAUNCHERS } from "../../../../tools/cluster-client/steps/deploy";
+import { successorOf } from "../../../../tools/cluster-client/steps/deploy/removals";
 import type { Block } from "../../../../tools/stacks/template";
 import type { LauncherMachine, Outcome } from "../../../launcher/simulation/launcher-machine";
 import type { Cluster } from "../../../launcher/simulation/mesos/cluster";
+import { EPOCH } from "../../../launcher/simulation/world/world";
+import { mastersAmong } from "../../../launcher/support/in-process";
+import { runStep } from "../../../launcher/support/launchers";
 import type { Provision } from "./deployed-stack";
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -51,13 +58,12 @@ export class Provisioners {
   }
 
   public async nextGeneration(name: string): Promise<string> {
-    const answers = await this.onAll("next-generation", [name]);
-    return `${Math.max(...answers.map(({ stdout }) => Number(stdout)))}`;
+    const { results } = await this.launchers.all("next-generation", { name });
+    return `${Math.max(...results)}`;
   }
 
-  private onLeader(command: string, ...args: readonly string[]): Promise<Outcome> {
-    const leader = this.masters.find(({ machine }) => machine === this.cluster.elected?.machine);
-    return (leader as LauncherMachine).run(command, args);
+  private get launchers(): Masters {
+    return mastersAmong(Object.fromEntries(this.masters.entries()));
   }
 
   private async remote(line: string, master: LauncherMachine | undefined): Promise<void> {
@@ -78,25 +84,31 @@ export class Provisioners {
   }
 
   private async local({ command, environment = {} }: Block): Promise<boolean> {
-    const step = stepIn(environment as Block, "template");
-    if (step?.name === "on-node") return this.onNode(step.input);
-    if (step !== undefined && CHECK_STEPS.test(step.name)) return true;
-    const [, script = "", words = ""] = /\/bin\/([\w-]+)"(.*)/.exec(String(command)) ?? [];
-    const args = words.replaceAll('"', "").split(" ").filter(Boolean);
-    const variables = environment as Environment;
-    const options = variables.DEPLOY_OPTIONS?.split(" ") ?? [];
+    const step = stepIn(environment as Environment, "template");
+    if (step !== undefined) return this.runStep(step);
+    const script = /\/bin\/([\w-]+)"/.exec(String(command))?.[1] ?? "";
     if (CHECKS.includes(script) || String(command).startsWith("printf")) return true;
-    if (script === "start-service") return this.startService(args, variables, options);
-    if (script === "deploy-job") return this.deployJob(args, variables, options);
-    if (script === "drop-former-links") return succeeded(await this.onAll(script, options));
-    if (script === "release-volume") return this.releaseVolume(args, variables);
-    if (script !== "on-masters" || args[0] !== "stop-service") throw new Error(`no model of ${command}`);
-    const [, name = ""] = args;
-    const elsewhere = variables.TASKS_ELSEWHERE?.split(" ").find((word) => word.startsWith(`${name}:`));
-    const successor = elsewhere === undefined ? [] : [elsewhere.slice(name.length + 1)];
-    return succeeded(
-      await this.onAll("release-service", [name, variables.LAUNCHER_OWNER ?? "", ...successor]),
-    );
+    throw new Error(`no model of ${command}`);
+  }
+
+  private async runStep({ name, input }: Step): Promise<boolean> {
+    if (CHECKS.includes(name) || CHECK_STEPS.test(name)) return true;
+    if (name === "on-node") return this.onNode(input);
+    if (name === "release-volume") return this.releaseVolume(input);
+    const time = {
+      now: () => EPOCH + this.cluster.world.time,
+      sleep: (seconds: number) => this.cluster.world.sleep(seconds),
+    };
+    const run = await runStep(this.launchers, time, (launchers) => {
+      if (name in WITH_LAUNCHERS)
+        return WITH_LAUNCHERS[name as keyof typeof WITH_LAUNCHERS](launchers, input as never);
+      if (name !== "remove-task") throw new Error(`no model of ${name}`);
+      return launchers.all("release-service", {
+        ...input,
+        successor: successorOf(input.name, input.elsewhere),
+      });
+    });
+    return run.hasSucceeded;
   }
 
   private async onNode({ access, after }: StepInputs["on-node"]): Promise<boolean> {
@@ -105,53 +117,9 @@ export class Provisioners {
     return true;
   }
 
-  private install(
-    command: string,
-    name: string,
-    { DEFINITIONS: text, ROUTES: routes, UPLOAD_SUFFIX: suffix = "" }: Environment,
-    args: readonly string[],
-  ) {
-    const path = `${UPLOADS}/${name}${suffix}.json`;
-    if (text) for (const { disk } of this.masters) disk.put(path, text);
-    if (routes) for (const { disk } of this.masters) disk.put(path.replace(/json$/, "routes"), routes);
-    return this.onAll(command, [name, path, ...args]).then(succeeded);
-  }
-
-  private async startService(
-    [name = "", , timeout = ""]: string[],
-    variables: Environment,
-    options: string[],
-  ) {
-    const generation = await this.nextGeneration(name);
-    if (!(await this.install("install-service", name, variables, [generation, ...options]))) return false;
-    if ((await this.onLeader("wait-service", name, timeout)).code === 0) return true;
-    const previous = (await this.onAll("previous-version", [name, generation])).find(
-      ({ stdout }) => stdout !== "",
-    );
-    if (previous === undefined) return false;
-    await this.onAll("roll-back", [name, generation], previous.stdout);
-    await this.onLeader("wait-service", name, timeout);
-    return false;
-  }
-
-  private async deployJob(
-    [verb, name = "", generation = ""]: string[],
-    variables: Environment,
-    options: string[],
-  ) {
-    if (verb === "install") return this.install("install-job", name, variables, [generation, ...options]);
-    const time = (await this.onLeader("ask-run", name, "once")).stdout.trim();
-    await this.onAll("ask-run", [name, time]);
-    return (await this.onLeader("wait-run", name, time)).code === 0;
-  }
-
-  private releaseVolume([, folder = "", fate]: string[], { KEPT_VOLUMES: kept = "" }: Environment): boolean {
+  private releaseVolume({ folder, fate, kept }: VolumeRelease): boolean {
     const name = folder.replace(/.*\//, "");
-    if (fate === "delete" && !kept.split(" ").includes(name)) this.folders.delete(name);
+    if (fate === "delete" && !kept.includes(name)) this.folders.delete(name);
     return true;
   }
-}
-
-function succeeded(outcomes: readonly Outcome[]): boolean {
-  return outcomes.every(({ code }) => code === 0);
 }

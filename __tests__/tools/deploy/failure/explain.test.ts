@@ -1,7 +1,9 @@
+import type { StepEvent } from "../../../../lib/contracts/step-events";
 import { explain } from "../../../../tools/deploy/failure";
 import { TerraformFailure } from "../../../../tools/terraform/run-terraform";
 import type { Template } from "../../../../tools/stacks/template";
 import { addressIn, sampleStack } from "../progress/sample-stack";
+import { stepLine } from "../progress/step-lines";
 
 const sample = sampleStack();
 const at = (path: string) => addressIn(sample, path);
@@ -27,11 +29,11 @@ function error(summary: string, detail: string, address?: string): string {
   return `\nError: ${summary}\n\n${frame}\n    ├────────────────\n    │ var.size is 0\n\n${detail}\n`;
 }
 
-function script(address: string, ...lines: string[]): string[] {
+function script(address: string, ...lines: (string | StepEvent)[]): string[] {
   return [
     `${address}: Creating...`,
     `${address}: Provisioning with 'local-exec'...`,
-    ...lines.map((line) => `${address} (local-exec): ${line}`),
+    ...lines.map((line) => `${address} (local-exec): ${stepLine(line)}`),
   ];
 }
 
@@ -42,25 +44,16 @@ describe("the explanation of a failed script", () => {
   const web = at("Web/Resource");
 
   it("has the cause, the task's log and the next commands", () => {
+    const details = [
+      "last attempt: TASK_FAILED, Command exited with status 1",
+      ...["end of what web-1 wrote to its standard error:", "  \u001b[31mno database\u0007", "  Error: mine"],
+    ];
     const output = script(
       web,
-      "wait-service: web-1 is not running",
-      ...[
-        "last attempts to run web-1:",
-        "  web-1-2026: TASK_FAILED, Command exited with status 1",
-        "  web-1-2026: TASK_STAGING",
-      ],
-      ...[
-        "last states of web-1-2026:",
-        "  1798530484 TASK_FAILED",
-        "last output of mesos-execute for web-1-2026:",
-        "  Subscribed",
-      ],
-      ...["end of what web-1 wrote to its standard error:", "  \u001b[31mno database\u0007", "  Error: mine"],
-      "to see more, on the master at 10.0.0.4: sudo journalctl -u mesos-launcher",
-      "wait-service: web: web-1 is not running after 15s",
-      "web: the update has failed; going back to the previous version",
-      "web: the previous version runs on all replicas again, until the next deploy; see above why the new one has failed",
+      { text: "web-1 is not running", isRoutine: true },
+      { failure: { service: "web", reason: "web-1 is not running after 15s", details } },
+      { rollsBack: true },
+      { aftermath: "the previous version runs on all replicas again, until the next deploy" },
     );
 
     expect(explanation(error("local-exec provisioner error", LOCAL, web), output))
@@ -82,7 +75,7 @@ Next:
 
   it("names the service for which a step has waited, and not that step", () => {
     const run = at("Migrate/Run");
-    const output = script(run, "wait-service: web: web-1 is not healthy", "failed-dependency=web");
+    const output = script(run, { failure: { service: "web", reason: "web-1 is not healthy", details: [] } });
 
     expect(explanation(error("local-exec provisioner error", LOCAL, run), output)).toContain(
       "\n\nweb: web-1 is not healthy\n\nNext:\n  npx cdktf-mesos logs web\n",
@@ -93,10 +86,10 @@ Next:
     const run = at("Migrate/Run");
     const output = script(
       run,
-      "wait-run: migrate-1-2026 is TASK_RUNNING",
-      "migrate-1 stderr | no such column",
-      "wait-run: migrate-1-2026 is TASK_FAILED after 1 s: Command exited with status 3",
-      "wait-run: migrate has failed",
+      { text: "migrate-1-2026 is TASK_RUNNING", step: "running the job", isRoutine: true },
+      { text: "migrate-1 stderr | no such column", isRoutine: true },
+      { text: "migrate-1-2026 is TASK_FAILED after 1 s: Command exited with status 3" },
+      { text: "migrate has failed", failure: { job: "migrate" } },
     );
 
     expect(explanation(error("local-exec provisioner error", LOCAL, run), output))

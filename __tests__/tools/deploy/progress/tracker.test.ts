@@ -1,7 +1,11 @@
+import type { StepEvent } from "../../../../lib/contracts/step-events";
+import type { ReplicaState } from "../../../../lib/contracts/requests/waits";
+import { WaitProgress } from "../../../../tools/cluster-client/steps/deploy/wait-progress";
 import { applyLine } from "../../../../tools/terraform/apply-line";
 import { PlainLines } from "../../../../tools/deploy/progress/plain-lines";
 import { Tracker } from "../../../../tools/deploy/progress/tracker";
 import { addressIn, sampleStack } from "./sample-stack";
+import { stepLine } from "./step-lines";
 
 const template = sampleStack();
 const at = (path: string) => addressIn(template, path);
@@ -24,10 +28,18 @@ function track(actions: Record<string, string[]>, values: object = {}) {
   const hear = (address: string, ...texts: string[]) => {
     for (const line of texts.flatMap((text) => applyLine(`${address}${text}`) ?? [])) tracker.hear(line);
   };
-  const run = (address: string, ...lines: string[]) =>
-    hear(address, ": Creating...", ...lines.map((line) => ` (local-exec): ${line}`));
+  const run = (address: string, ...lines: (string | StepEvent)[]) =>
+    hear(address, ": Creating...", ...lines.map((line) => ` (local-exec): ${stepLine(line)}`));
   const rows = () => tracker.rows.map(({ name, step }) => `${name}: ${step}`);
   return { tracker, view, clock, printed, hear, run, rows };
+}
+
+/** The events of a step that waits for two replicas. */
+function replicas(...states: [string, ReplicaState][]): StepEvent[] {
+  const progress = new WaitProgress();
+  return states.map(([replica, state]) =>
+    progress.eventOf({ kind: "replica", replica, state, of: 2, text: state }),
+  );
 }
 
 describe("the progress of an apply", () => {
@@ -85,28 +97,31 @@ describe("the progress of an apply", () => {
     };
     const { run, printed } = track({ [WEB]: ["delete", "create"] }, values);
 
-    run(WEB, "wait-service: web-1 runs as declared");
+    run(WEB, ...replicas(["web-1", "running"], ["web-2", "running"]).slice(1));
 
-    expect(printed).toEqual([`web: ${step}`, `web: ${step} (1 of 2 replicas run)`]);
+    expect(printed).toEqual([`web: ${step}`, "web: checking that it stays up"]);
   });
 
   it("follows the replicas of a service, and its rollback", () => {
     const { run, printed, tracker, rows } = track({ [WEB]: ["create"] });
-    const states = [
-      "web-1 is not running",
-      "web-2 waits for its turn",
-      "web-1 is TASK_STAGING",
-      "web-1 is TASK_RUNNING",
-      "web-2 is TASK_RUNNING and not healthy",
-      "web-2 is not running",
-    ];
+    const failure = { service: "web", reason: "late", details: [] };
 
     run(
       WEB,
-      ...states.map((state) => `wait-service: ${state}`),
-      ...["last attempts to run web-2:", "  a log", "to see more, on the master at 10.0.0.4: …"],
-      "wait-service: web: web-2 is not running after 15s",
-      "web: the update has failed; going back to the previous version",
+      ...replicas(
+        ["web-1", "absent"],
+        ["web-2", "queued"],
+        ["web-1", "staging"],
+        ["web-1", "running"],
+        ["web-2", "unhealthy"],
+        ["web-2", "absent"],
+      ),
+      { text: "last attempts to run web-2:\n  a log", isRoutine: true },
+      { text: "web: web-2 is not running after 15s", step: "failed", failure },
+      {
+        text: "web: the update has failed; going back to the previous version",
+        step: "failed; going back to the previous version",
+      },
     );
     tracker.end("failed");
 

@@ -133,11 +133,12 @@ export function evaluated<T>(
   const variable = (name: string) => variables?.[name]?.[side];
   return map(value, (text) =>
     text
+      .replace(/^\$\{nonsensitive\(sensitive\((.*)\)\)\}$/, "$${$1}")
       .replace(/\$\{var\.(\w+)\}/g, (all, name) => variable(name) ?? all)
       .replace(/\$\{jsonencode\(var\.(\w+)\)\}/g, (all, name) => JSON.stringify(variable(name)) ?? all)
       .replace(/\$\{local\.\w*SecretsHash\w*\}/g, "0")
       .replace(/\$\{jsonencode\(local\.\w*SecretsHash\w*\)\}/g, '"0"')
-      .replace(/\$\{sensitive\(lookup\(var\.\w+, base64encode\(var\.(\w+)\), [^}]*\}/g, (_, name) =>
+      .replace(/\$\{sensitive\(substr\(lookup\(var\.\w+, base64encode\(var\.(\w+)\), [^}]*\}/g, (_, name) =>
         btoa(variable(name) ?? name),
       )
       .replace(/\$\{(?!self\.)(\w+)\.([\w-]+)\.([\w.]+)\}/g, (_, type, id, name) =>

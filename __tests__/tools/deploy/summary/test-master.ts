@@ -1,10 +1,9 @@
 import { COMMANDS } from "../../../../launcher/commands";
 import type { Command } from "../../../../launcher/commands/command";
 import { routesFile } from "../../../../launcher/routes/service-routes";
-import { FORMAT_OPTION } from "../../../../lib/contracts/format";
-import { changesOf, scriptCall, uploadOf } from "../../../../tools/deploy/summary/changes";
+import { changesOf, uploadOf } from "../../../../tools/deploy/summary/changes";
 import { agreed, type Answers } from "../../../../tools/deploy/summary/declarations";
-import type { Template } from "../../../../tools/stacks/template";
+import { stepInput, stepsIn, type Template } from "../../../../tools/stacks/template";
 import { TestHost } from "../../../launcher/support/test-host";
 import { evaluated, planOf, type PlanOptions } from "./plans";
 import { asDeploy } from "../../../launcher/support/as-deploy";
@@ -22,20 +21,18 @@ export class TestMaster extends TestHost {
     // It fails only at its last step, in which Mesos must serve the rules.
     await master.command("amend-services", "/up/amendments");
     for (const change of changes) {
-      const [service, job] = ["start-service", "deploy-job"].map((script) => scriptCall(change, script));
-      const name = service?.args[0] ?? (job?.args[0] === "install" ? job.args[1] : undefined);
-      if (name === undefined) continue;
-      const definitions = (service ?? job)?.environment.DEFINITIONS || uploadOf(change, ".json");
-      master.files.put(`/up/${name}.json`, definitions ?? "");
-      master.files.put(`/up/${name}.secrets`, uploadOf(change, ".secrets") ?? "{}");
-      const { code, stderr } = await master.command(
-        service ? "install-service" : "install-job",
-        name,
-        `/up/${name}.json`,
-        "20260101000000",
-        FORMAT_OPTION,
-      );
-      if (code !== 0) throw new Error(`${name} must be installed, got: ${stderr}`);
+      const step = stepsIn(change.block).at(-1);
+      if (step?.name !== "start-service" && step?.name !== "install-job") continue;
+      const { name, definition, secretFiles } = step.input;
+      const files = secretFiles.map(([key]) => [JSON.parse(key) as string, ""]);
+      const sent = Object.entries(stepInput(change.block, "send-secrets")?.secrets ?? {});
+      const held = sent.map(([key, [first]]) => [key, first]);
+      const upload = {
+        definition: definition.join(""),
+        secrets: Object.fromEntries([...files, ...held]),
+      };
+      const request = step.name === "install-job" ? step.name : "install-service";
+      await master.request(request, { name, generation: 20260101000000, upload });
     }
     return master;
   }

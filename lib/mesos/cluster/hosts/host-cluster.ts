@@ -153,10 +153,10 @@ export class HostCluster extends Construct implements IMesosCluster {
     return this.#volumes.add(volumeName, props);
   }
 
-  #createVolumes({ forget = false, gone = [] }: HostClusterProps, first: TerraformData): HostVolumes {
+  #createVolumes({ forget = false }: HostClusterProps, first: TerraformData): HostVolumes {
     const { clusterName, agents, ready } = this;
     const { ssh } = this.#plan;
-    return new HostVolumes(this, "Volumes", { clusterName, agents, ready, ssh, first, forget, gone });
+    return new HostVolumes(this, "Volumes", { clusterName, agents, ready, ssh, first, forget });
   }
 
   /**

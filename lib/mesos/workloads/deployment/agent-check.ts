@@ -2,8 +2,8 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import type { ITerraformDependable, TerraformResource } from "cdktf";
 import type { Construct } from "constructs";
 import { FORMAT_RESOURCE } from "../../../contracts/format";
-import { checkHostKeys } from "../../ssh/host-keys";
-import { type LauncherAccess, withLaunchers } from "./launcher-access";
+import { localStep } from "../../ssh/step";
+import { type LauncherAccess, onMasters } from "./launcher-access";
 import { waitFor } from "./preparations";
 
 /** The part of a `Launcher` that the check needs. */
@@ -34,10 +34,7 @@ export class AgentCheck {
     return new NullResource(launcher, "AgentCheck", {
       triggers: { needs: FORMAT_RESOURCE },
       dependsOn: launcher.upload(),
-      provisioners: [
-        checkHostKeys(launcher, launcher.ssh, launcher.hosts),
-        withLaunchers(launcher, launcher, "check-agents", ""),
-      ],
+      provisioners: [localStep(launcher, "check-agents", onMasters(launcher))],
     });
   }
 }

@@ -1,13 +1,16 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import { Lazy, TerraformLocal } from "cdktf";
+import { Lazy, TerraformLocal, Token } from "cdktf";
 import { Construct } from "constructs";
 import { DEPLOY_ID } from "../../../contracts/deploy-id";
 import { SPEC_TRIGGER } from "../../../contracts/spec-record";
 import { sha256 } from "../../../private/hash";
+import type { ApplicationStep } from "../../../contracts/deploy-steps";
+import type { ApplicationDeploy } from "../../../contracts/requests/deploys";
 import { withMetadata } from "../../../private/with-metadata";
+import { localStep } from "../../ssh/step";
 import { awaitedBy } from "../task-properties/task-link";
 import type { TaskSettings } from "../task-properties/task-rules";
-import { type LauncherAccess, withLaunchers } from "./launcher-access";
+import { type LauncherAccess, onMasters } from "./launcher-access";
 import type { TaskPolicies } from "./task-policies";
 
 const ID = "Whole update";
@@ -26,8 +29,7 @@ export class ApplicationUpdate extends Construct {
 
   private readonly services = new Map<string, NullResource>();
   private readonly steps: NullResource[] = [];
-  /** The variables that `applications.sh` reads. */
-  private readonly environment: Readonly<Record<string, string>>;
+  private readonly deploy: ApplicationDeploy;
 
   /**
    * @param patient the services whose `startTimeoutSec` the user has set
@@ -39,33 +41,28 @@ export class ApplicationUpdate extends Construct {
       readonly policies: TaskPolicies;
       waitingFor(taskName: string): string[];
     },
-    private readonly name: string,
+    name: string,
     private readonly patient: ReadonlySet<string>,
     private readonly afterStart: ReadonlyMap<string, readonly string[]>,
   ) {
     super(scope, ID);
-    const versions = Lazy.stringValue({ produce: () => this.versions() });
-    this.environment = {
-      MESOS_APPLICATION: `${name} ${DEPLOY_ID} ${new TerraformLocal(this, "Versions", versions).asString}`,
-      SSH_TIMEOUT_SEC: `${launcher.ssh.connectTimeoutSec}`,
-    };
+    // Every step has them all, so they are in the configuration only once.
+    const versions = new TerraformLocal(this, "Versions", Lazy.anyValue({ produce: () => this.versions() }));
+    this.deploy = { name, deploy: DEPLOY_ID, versions: Token.asStringMap(versions.expression) };
   }
 
-  /** The options of `install-service` for one of its services. */
-  public optionsOf(taskName: string): string {
-    return ` --application=${this.name}${this.patient.has(taskName) ? "" : " --gives-up"}`;
+  /** Whether a version of a service that keeps crashing fails early, even while the old one serves. */
+  public givesUp(taskName: string): boolean {
+    return !this.patient.has(taskName);
   }
 
-  /** The variables for the script that starts a service or runs a job. */
-  public environmentOf(spec: TaskSettings): Record<string, string> {
-    const started = (): string[] => [
-      ...(this.afterStart.get(spec.taskName) ?? []),
-      ...(this.defersHealth(spec) ? [spec.taskName] : []),
-    ];
+  /** The part of a service or a job in the update. Call it at synth, when all tasks are known. */
+  public stepOf(spec: TaskSettings): ApplicationStep {
+    const own = this.defersHealth(spec) ? [spec.taskName] : [];
     return {
-      ...this.environment,
-      MESOS_AWAITED: awaitedBy(spec).join(" "),
-      MESOS_STARTED: Lazy.stringValue({ produce: () => started().join(" ") }),
+      ...this.deploy,
+      awaited: awaitedBy(spec),
+      started: [...(this.afterStart.get(spec.taskName) ?? []), ...own],
     };
   }
 
@@ -78,11 +75,11 @@ export class ApplicationUpdate extends Construct {
   /** Registers a resource that may fail the update, such as the run of a job. */
   public addStep(resource: NullResource): void {
     if (this.steps.push(resource) > 1) return;
-    const run = withLaunchers(this, this.launcher, "end-update", "");
-    const own = { ...this.environment, ONLY_DEFINITIONS: "yes" };
     const last = new NullResource(this, "Resource", {
       triggers: { updated: Lazy.stringValue({ produce: () => this.steps.map(({ id }) => id).join(" ") }) },
-      provisioners: [{ ...run, environment: { ...run.environment, ...own } }],
+      provisioners: [
+        localStep(this, "end-update", { ...onMasters(this.launcher), application: this.deploy }),
+      ],
     });
     this.launcher.policies.keepLinksUntil(withMetadata(last, () => ({ endsUpdate: true })));
   }
@@ -94,11 +91,9 @@ export class ApplicationUpdate extends Construct {
     return !others.includes(undefined) && others.some((names) => names?.includes(taskName));
   }
 
-  private versions(): string {
-    return [...this.services]
-      .map(
-        ([name, { triggersInput }]) => `${name}=${sha256(triggersInput?.[SPEC_TRIGGER] ?? "").slice(0, 16)}`,
-      )
-      .join(" ");
+  private versions(): Record<string, string> {
+    const hashOf = ({ triggersInput }: NullResource) =>
+      sha256(triggersInput?.[SPEC_TRIGGER] ?? "").slice(0, 16);
+    return Object.fromEntries([...this.services].map(([name, resource]) => [name, hashOf(resource)]));
   }
 }

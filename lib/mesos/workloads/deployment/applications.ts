@@ -3,12 +3,10 @@ import { type ITerraformDependable, Lazy } from "cdktf";
 import { Construct } from "constructs";
 import { sha256 } from "../../../private/hash";
 import { withMetadata } from "../../../private/with-metadata";
-import { type LauncherAccess, launcherTriggers, withLaunchers } from "./launcher-access";
+import { localStep } from "../../ssh/step";
+import { type LauncherAccess, launcherTriggers, onMasters } from "./launcher-access";
 import { aliasesOf } from "../task-definitions/task-spec";
 import type { TaskSettings } from "../task-properties/task-rules";
-
-/** Linux allows 128 KiB in a variable of the environment, which takes the aliases to the script. */
-const LARGEST_TEXT = 100_000;
 
 /**
  * Declares the aliases of all applications on the masters before any of their tasks starts, so that an alias never finds another task of
@@ -21,22 +19,17 @@ export class Applications extends Construct {
   /** @param uploads the resources that install the launcher */
   constructor(scope: Construct, id: string, launcher: LauncherAccess, uploads: ITerraformDependable[]) {
     super(scope, id);
-    const run = withLaunchers(this, launcher, "declare-aliases", "");
-    const own = {
-      DEFINITIONS: Lazy.stringValue({ produce: () => this.text() }),
-      ONLY_DEFINITIONS: "yes",
-      SSH_TIMEOUT_SEC: `${launcher.ssh.connectTimeoutSec}`,
-    };
+    const masters = onMasters(launcher);
     this.resource = new NullResource(this, "Resource", {
       triggers: {
-        aliases: Lazy.stringValue({ produce: () => sha256(this.text()) }),
+        aliases: Lazy.stringValue({ produce: () => sha256(JSON.stringify(this.sorted())) }),
         ...launcherTriggers(launcher),
       },
       dependsOn: uploads,
-      provisioners: [{ ...run, environment: { ...run.environment, ...own } }],
+      provisioners: [localStep(this, "declare-aliases", () => ({ ...masters, aliases: this.sorted() }))],
     });
     withMetadata(this.resource, () => ({ declaresAliases: true }));
-    this.node.addValidation({ validate: () => [...this.hiddenAliases(), ...this.sizeProblems()] });
+    this.node.addValidation({ validate: () => this.hiddenAliases() });
   }
 
   /**
@@ -56,10 +49,10 @@ export class Applications extends Construct {
     return all;
   }
 
-  /** A JSON object with the aliases of each application. The order of the tasks does not change it. */
-  private text(): string {
+  /** The aliases of each application. The order of the tasks does not change them. */
+  private sorted(): Record<string, string[]> {
     const entries = [...this.aliases()].map(([name, aliases]) => [name, [...aliases].sort()] as const);
-    return JSON.stringify(Object.fromEntries(entries.sort()));
+    return Object.fromEntries(entries.sort()) as Record<string, string[]>;
   }
 
   /** A container finds itself by its host name, before it asks DNS. */
@@ -73,13 +66,5 @@ export class Applications extends Construct {
         "by which this task would reach itself; give it another 'localHostName'"
       );
     });
-  }
-
-  private sizeProblems(): string[] {
-    const { length } = this.text();
-    if (length <= LARGEST_TEXT) return [];
-    return [
-      `${this.node.path}: 'aliases' of all tasks must have at most ${LARGEST_TEXT} characters, got ${length}; use fewer or shorter ones`,
-    ];
   }
 }

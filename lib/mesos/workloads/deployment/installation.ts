@@ -1,4 +1,4 @@
-import { type FileProvisioner, Fn, type ITerraformDependable, type LocalExecProvisioner, Token } from "cdktf";
+import { Fn, type ITerraformDependable, type LocalExecProvisioner, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { taskInfo } from "../../../contracts/task-info";
 import { type TaskSpec, versionOf } from "../../../contracts/task-spec";
@@ -7,10 +7,9 @@ import { followProvider } from "../../../private/aws-provider";
 import { sha256 } from "../../../private/hash";
 import { markedSpec } from "../task-definitions/spec-record";
 import type { Launcher } from "./launcher";
-import { sshConnection, UPLOADS } from "../../ssh/connection";
-import { checkHostKeys } from "../../ssh/host-keys";
-import type { MesosHost } from "../../ssh/mesos-host";
-import { type LoadPolicy, loadPolicyText } from "../../../contracts/definition-format";
+import type { LoadPolicy } from "../../../contracts/definition-format";
+import type { TaskInstallation } from "../../../contracts/deploy-steps";
+import { localStep } from "../../ssh/step";
 import { FilesAsset } from "../task-definitions/files-asset";
 import { SecretRights } from "../task-definitions/secret-rights";
 import { definitionText } from "../task-definitions/task-definition";
@@ -18,7 +17,7 @@ import type { FilesArchive } from "../task-properties/files-archive";
 import { exactBase64 } from "../task-properties/secret-variable";
 import type { TaskSecret } from "../task-properties/task-secret";
 import type { CompleteTask } from "../task-properties/task-rules";
-import { withLaunchers } from "./launcher-access";
+import { onMasters } from "./launcher-access";
 
 /** The generation is the time of the plan. It always differs, so only the other triggers may replace a resource. */
 export const KEEP_GENERATION = { ignoreChanges: ['triggers["generation"]'] };
@@ -48,7 +47,7 @@ function secretRights(scope: Construct, launcher: Launcher, spec: CompleteTask):
   return [rights.policy];
 }
 
-/** The texts that a launcher needs to install a service or a job, by the extension of their file. */
+/** What a launcher needs to install a service or a job. */
 export interface Uploads {
   readonly secrets?: Record<string, TaskSecret>;
   readonly routes?: string;
@@ -56,103 +55,53 @@ export interface Uploads {
   readonly archive?: FilesArchive;
   /** The definitions. */
   readonly json: string;
-  /** Its `autoscaling`, which goes in an option and not in a file. */
   readonly policy?: LoadPolicy;
-  /** More options, each after a space, and more variables for the script. */
-  readonly options?: string;
-  readonly environment?: Readonly<Record<string, string>>;
 }
 
-/** Linux allows 128 KiB in a variable of the environment, and macOS little more in all together. */
-const LARGEST_VARIABLE = 64 * 1024;
-
-/** The text if a script can get it in a variable; otherwise empty. */
-function forScript(text = ""): string {
-  return Token.isUnresolved(text) || text.length > LARGEST_VARIABLE ? "" : text;
-}
+/** Linux allows 128 KiB in a variable, and base64 makes a secret of that size a third longer. */
+const SECRET_PART = 100_000;
 
 /**
- * Uploads files to every launcher, and then runs the script that has them installed. If one cannot be reached, nothing changes.
+ * The provisioners that install a task on every launcher. If one cannot be reached, nothing changes.
  *
- * Each of Terraform's uploads is a login, so the script uploads definitions, routes and secrets from files by its shared connections.
- * Terraform values are left to Terraform: it hides all output of a script that gets a sensitive one. If Terraform uploads nothing, the
- * script checks the host keys too.
+ * Terraform hides the output of a step that gets an ephemeral value, so a step of its own sends the secrets that only Terraform knows.
+ *
+ * @param step makes the last provisioner
  */
 export function installOnLaunchers(
   scope: Construct,
   launcher: Launcher,
   name: string,
-  { secrets = {}, routes, archive, json, policy, options = "", environment }: Uploads,
-  [script, args]: readonly [script: string, args: string],
-): (FileProvisioner | LocalExecProvisioner)[] {
-  const definitions = forScript(json);
-  const asset = archive && { source: new FilesAsset(scope, "Files", archive).path };
-  // The script uploads these only together with definitions.
-  const scriptRoutes = definitions && forScript(routes);
-  const secretFiles = definitions && forScript(secretFileList(secrets));
-  const files = {
-    secrets: secretFiles ? undefined : secretsText(scope, secrets),
-    routes: scriptRoutes ? undefined : routes,
-    files: asset,
-    json: definitions ? undefined : json,
-  };
-  const isAll = Object.values(files).every((file) => file === undefined);
-  const uploads = isAll ? [] : uploadToLaunchers(scope, launcher, `${name}${launcher.uploadSuffix}`, files);
-  const run = withLaunchers(scope, launcher, script, args);
-  // An empty value overrides one that the user's own environment may have.
-  const own = {
-    DEFINITIONS: definitions,
-    ROUTES: scriptRoutes,
-    SECRET_FILES: secretFiles,
-    ONLY_DEFINITIONS: isAll ? "yes" : "",
-    UPLOAD_SUFFIX: launcher.uploadSuffix,
-    DEPLOY_OPTIONS: `${launcher.ownerOption}${options}${policy ? ` --autoscaling=${loadPolicyText(policy)}` : ""}`,
-    SSH_TIMEOUT_SEC: `${launcher.ssh.connectTimeoutSec}`,
-  };
-  return [...uploads, { ...run, environment: { ...run.environment, ...own, ...environment } }];
-}
-
-/**
- * Checks the host keys, and has Terraform upload files to every launcher.
- *
- * @param uploads the texts or local files to upload, by the extension of their file on the launcher
- */
-export function uploadToLaunchers(
-  scope: Construct,
-  { ssh, hosts }: Launcher,
-  name: string,
-  uploads: Readonly<Record<string, string | { source: string } | undefined>>,
-): (FileProvisioner | LocalExecProvisioner)[] {
-  const files = Object.entries(uploads).flatMap(([extension, what]) => {
-    const destination = `${UPLOADS}/${name}.${extension}`;
-    return what === undefined
-      ? []
-      : [{ ...(typeof what === "string" ? { content: what } : what), destination }];
+  { secrets = {}, routes, archive, json }: Uploads,
+  step: (input: TaskInstallation) => LocalExecProvisioner,
+): LocalExecProvisioner[] {
+  const task = { ...onMasters(launcher), name, owner: launcher.owner };
+  const entries = Object.entries(secrets);
+  const values = entries.flatMap(([key, { _value, _file }]) => {
+    if (_value === undefined || _file !== undefined) return [];
+    const value = exactBase64(scope, _value);
+    const parts = [Fn.substr(value, 0, SECRET_PART), Fn.substr(value, SECRET_PART, -1)];
+    return [[key, parts.map((part) => Token.asString(Fn.sensitive(part)))] as const];
   });
-  const upload = (machine: MesosHost): FileProvisioner[] =>
-    files.map((file) => ({ type: "file", connection: sshConnection(ssh, machine), ...file }));
-  return [checkHostKeys(scope, ssh, hosts), ...hosts.flatMap(upload)];
-}
-
-/** The script starts a process for each secret, so a login is quicker for more than these. */
-const MOST_SECRET_FILES = 200;
-
-/** A line with the path and the name of each secret to upload, unless only Terraform knows one of them. */
-function secretFileList(secrets: Record<string, TaskSecret>): string | undefined {
-  const uploaded = Object.entries(secrets).filter(([, { _stored }]) => _stored === undefined);
-  if (uploaded.length > MOST_SECRET_FILES || uploaded.some(([, { _file }]) => _file === undefined))
-    return undefined;
-  return uploaded.map(([name, { _file }]) => `${_file} ${definitionText(name)}`).join("\n");
-}
-
-/** JSON object with the secrets whose values Terraform knows, by name. The values are in base64, as Mesos expects them. */
-function secretsText(scope: Construct, secrets: Record<string, TaskSecret>): string | undefined {
-  const members = Object.entries(secrets).flatMap(([name, { _value, _file }]) => {
-    // An application may have thousands of files, and each call of `Fn` records a stack trace.
-    if (_file !== undefined) return `${definitionText(name)}:"\${sensitive(filebase64("${_file}"))}"`;
-    return _value === undefined ? [] : `"${name}":"${Fn.sensitive(exactBase64(scope, _value))}"`;
+  const last = step({
+    ...task,
+    definition: partsOf(json),
+    routes: routes === undefined ? undefined : partsOf(routes),
+    secretFiles: entries.flatMap(([key, { _file }]) =>
+      _file === undefined ? [] : [[definitionText(key), _file] as const],
+    ),
+    archiveFile: archive && new FilesAsset(scope, "Files", archive).path,
+    hasHeldSecrets: values.length > 0 || undefined,
   });
-  return members.length === 0 ? undefined : `{${members.join(",")}}`;
+  if (values.length === 0) return [last];
+  return [localStep(scope, "send-secrets", { ...task, secrets: Object.fromEntries(values) }), last];
+}
+
+/** Cuts a text at its Terraform values. A sensitive one would hide the output of the step, which never prints it. */
+function partsOf(text: string): string[] {
+  return text
+    .split(/(\$\{TfToken\[[^\]]*\]\})/)
+    .map((part, index) => (index % 2 === 0 ? part : Token.asString(Fn.nonsensitive(Fn.sensitive(part)))));
 }
 
 /** The texts that the launchers get of a spec: the definition of each replica on a line, and the routes. */

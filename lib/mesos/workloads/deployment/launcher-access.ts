@@ -1,10 +1,12 @@
 import { type LocalExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
+import type { OnMasters } from "../../../contracts/deploy-steps";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { sshEnvironment } from "../../ssh/host-keys";
 import { sharingScript } from "../../ssh/local-scripts";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
+import { stepAccess } from "../../ssh/step";
 
 /** The part of a `Launcher` that a resource needs to run a script on the masters. */
 export interface LauncherAccess {
@@ -36,4 +38,9 @@ export function withLaunchers(
     command: `${sharingScript(scope, script)} ${args}`,
     environment: { ...sshEnvironment(ssh, hosts), LAUNCHER_ROOT: root },
   };
+}
+
+/** The input with which a step reaches the launchers during a deploy. */
+export function onMasters({ ssh, hosts, root }: LauncherAccess): OnMasters {
+  return { access: stepAccess(ssh, hosts), root };
 }

@@ -2,6 +2,7 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Aspects, type ITerraformDependable, Lazy, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { AMENDMENTS_FILE } from "../../../contracts/amendment-format";
+import type { Owner } from "../../../contracts/requests/deploys";
 import type { ClusterSummary } from "../../../contracts/summary-format";
 import { ValidationError } from "../../../errors";
 import { dropCircularWaits } from "../../../private/circular-waits";
@@ -320,16 +321,10 @@ export class Launcher extends Construct implements ClusterLauncher {
     return [this.applications.add(scope, spec)];
   }
 
-  /** The option that tells a command of the launcher which stack is being deployed. */
-  public get ownerOption(): string {
+  /** The stack, as the masters know it. */
+  public get owner(): Owner {
     this.upload();
-    return `--owner=${this.teardown.owner}`;
-  }
-
-  /** A suffix for the names of uploaded files, so that two stacks that deploy the same task at once do not mix up their files. */
-  public get uploadSuffix(): string {
-    this.upload();
-    return `.${this.teardown.ownerId}`;
+    return this.teardown.owner;
   }
 
   /** The launchers through which other stacks of the program use the same cluster: it has the same name and masters there. */
@@ -462,7 +457,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   private installation(folder: string): NodeStep[] {
     const upload = `${UPLOADS}/launcher`;
     const args = [this.root, this.hosts.length, ...nodeJsArguments(this.props.mirror)].join(" ");
-    const owner = `--owner=${this.teardown.owner}`;
+    const owner = `--owner=${this.teardown.owner.id}/${this.teardown.owner.stack}`;
     const jobs = Lazy.stringValue({ produce: () => ["", ...this.teardown.jobs].join(" ") });
     return [
       uploadDirectory(folder, upload, {

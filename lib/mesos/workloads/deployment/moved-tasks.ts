@@ -10,9 +10,6 @@ export interface StackTasks {
   readonly jobs: ReadonlySet<string>;
 }
 
-/** Linux allows 128 KiB in a variable of the environment. A task that does not fit is stopped, and then started by its new stack. */
-const LARGEST_TEXT = 100_000;
-
 const inApp = new WeakMap<IConstruct, StackTasks[]>();
 
 /**
@@ -25,17 +22,10 @@ export function registerTasks({ node: { root } }: IConstruct, own: StackTasks): 
   inApp.set(root, [...(inApp.get(root) ?? []), own]);
   return () => {
     const declared = new Set(own.names);
-    const others = (inApp.get(root) ?? [])
+    return (inApp.get(root) ?? [])
       .filter(({ cluster }) => cluster === own.cluster)
       .flatMap(({ stack, names, jobs }) =>
         names.filter((name) => !declared.has(name)).map((name) => ({ name, isJob: jobs.has(name), stack })),
       );
-    let length = 0;
-    return others.filter((one) => (length += wordOf(one).length + 1) <= LARGEST_TEXT);
   };
-}
-
-/** A task as the script that stops services gets it. */
-export function wordOf({ name, isJob, stack }: TaskElsewhere): string {
-  return `${name}:${isJob ? "job" : "service"}:${stack}`;
 }

@@ -1,8 +1,9 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Annotations, Aspects, dependable, type ITerraformDependable, Lazy, TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
-import { type LauncherAccess, withLaunchers } from "./launcher-access";
-import { checkHostKeys } from "../../ssh/host-keys";
+import { type LauncherAccess, onMasters } from "./launcher-access";
+import type { Owner } from "../../../contracts/requests/deploys";
+import { localStep } from "../../ssh/step";
 import type { Access, Origin, Policy, PolicyLink } from "../../../contracts/policy-format";
 import { ClusterAccess, Protection } from "../task-properties/protection-options";
 import { PortProtocol } from "../task-properties/published-port";
@@ -36,7 +37,7 @@ export class TaskPolicies {
   private readonly installs: ITerraformDependable[] = [];
   private lastStep?: NullResource;
 
-  constructor(private readonly launcher: Construct & LauncherAccess & { readonly ownerOption: string }) {
+  constructor(private readonly launcher: Construct & LauncherAccess & { readonly owner: Owner }) {
     Aspects.of(launcher).add({ visit: (node) => node === launcher && this.warn() });
   }
 
@@ -123,12 +124,10 @@ export class TaskPolicies {
       return [name, { mode, links, networks, access, isOffline }];
     };
     const policies = () => JSON.stringify([...this.specs.keys()].sort().map(recorded));
-    const run = withLaunchers(launcher, launcher, "drop-former-links", "");
     return new NullResource(launcher, "Links", {
       triggers: { policies: Lazy.stringValue({ produce: policies }) },
       provisioners: [
-        checkHostKeys(launcher, launcher.ssh, launcher.hosts),
-        { ...run, environment: { ...run.environment, DEPLOY_OPTIONS: launcher.ownerOption } },
+        localStep(launcher, "drop-former-links", { ...onMasters(launcher), owner: launcher.owner }),
       ],
     });
   }

@@ -1,12 +1,22 @@
-import { dependable, type ITerraformDependable, Lazy, TerraformStack, Token } from "cdktf";
+import {
+  dependable,
+  type ITerraformDependable,
+  Lazy,
+  type LocalExecProvisioner,
+  TerraformStack,
+  Token,
+} from "cdktf";
 import { Construct } from "constructs";
+import type { OnMasters } from "../../../contracts/deploy-steps";
+import type { Owner } from "../../../contracts/requests/deploys";
 import type { TerraformData } from "../../../private/terraform-data";
 import { withMetadata } from "../../../private/with-metadata";
 import type { AgentMember } from "../placement/agent-pool";
 import type { MesosHost } from "../../ssh/mesos-host";
-import { destroyStep, onDestroy, type OnDestroyProps } from "../../ssh/on-destroy";
+import { destroyStep, onDestroy, type OnDestroyProps, stored, storedAccess } from "../../ssh/on-destroy";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
-import { registerTasks, wordOf } from "./moved-tasks";
+import { localStep } from "../../ssh/step";
+import { registerTasks } from "./moved-tasks";
 
 /** Properties for `Teardown`. */
 export interface TeardownProps {
@@ -46,6 +56,7 @@ export class Teardown extends Construct {
   private readonly reach: readonly ITerraformDependable[];
   /** Name of the stack, as a word that needs no quotes. */
   private readonly stack = TerraformStack.of(this).node.id.replace(/[^\w.-]/g, "_");
+  private readonly masters: OnMasters;
   private launcher?: TerraformData;
 
   constructor(
@@ -54,16 +65,15 @@ export class Teardown extends Construct {
     private readonly props: TeardownProps,
   ) {
     super(scope, id);
+    this.masters = { access: storedAccess(this, props.ssh), root: stored("root") };
     this.reach = props.reach;
     if (props.agents.length > 0) this.reach = [...props.reach, this.moveTasks(props.agents)];
     const { stack, names, jobs } = this;
     const elsewhere = registerTasks(this, { cluster: clusterKey(props), stack, names, jobs });
-    this.services = this.create("Services", 'stop-service "${self.output.service}"', {
+    const owner = { id: '${try(self.output.owner, "")}', stack };
+    const removal = () => ({ ...this.masters, name: stored("service"), owner, elsewhere: elsewhere() });
+    this.services = this.create("Services", localStep(this, "remove-task", removal), {
       own: { service: "${each.key}" },
-      environment: {
-        LAUNCHER_OWNER: `\${try(self.output.owner, "")}/${stack}`,
-        TASKS_ELSEWHERE: Lazy.stringValue({ produce: () => elsewhere().map(wordOf).join(" ") }),
-      },
     });
     if (!props.forget)
       withMetadata(this.services, () => ({ removes: { kind: "tasks", stack, elsewhere: elsewhere() } }));
@@ -99,23 +109,21 @@ export class Teardown extends Construct {
     this.services.provisioners &&= [step, ...this.services.provisioners];
   }
 
-  /**
-   * The word by which the masters know this stack, once it has a launcher. It begins with the id of a resource, which a renamed stack
-   * keeps, and no stack of another program has.
-   */
-  public get owner(): string {
-    return `${this.ownerId}/${this.stack}`;
-  }
-
-  /** Identifies the stack's state. */
-  public get ownerId(): string {
-    return this.launcher?.getStringAttribute("id") ?? "";
+  /** The stack as the masters know it, once it has a launcher. A renamed stack keeps the id of that resource, which no other stack has. */
+  public get owner(): Owner {
+    return { id: this.launcher?.getStringAttribute("id") ?? "", stack: this.stack };
   }
 
   /** Creates the resource that removes the launcher's files after all services are stopped, unless other stacks use them. */
   public addLauncher(): TerraformData {
-    const words = () => ["uninstall-launcher", `\${self.id}/${this.stack}`, ...this.names].join(" ");
-    const launcher = this.create("Launcher", Lazy.stringValue({ produce: words }), { own: { service: "" } });
+    const removal = () => ({
+      ...this.masters,
+      owner: { id: "${self.id}", stack: this.stack },
+      declared: this.names,
+    });
+    const launcher = this.create("Launcher", localStep(this, "remove-launcher", removal), {
+      own: { service: "" },
+    });
     this.launcher = launcher;
     if (!this.props.forget) withMetadata(launcher, () => ({ removes: { kind: "launcher" } }));
     this.services.addOverride("input.owner", launcher.getStringAttribute("id"));
@@ -132,7 +140,7 @@ export class Teardown extends Construct {
   private moveTasks(agents: readonly AgentMember[]): TerraformData {
     const drain = this.create(
       "Agents",
-      'drain-agent "${self.output.address}" || echo "its tasks end with the machine, and start elsewhere once Mesos notices that it is gone"',
+      localStep(this, "drain-agent", { ...this.masters, address: stored("address") }),
       { own: { address: "${each.value.address}" }, triggersReplace: { instance: "${each.value.instance}" } },
     );
     const members = () =>
@@ -143,8 +151,8 @@ export class Teardown extends Construct {
 
   private create(
     id: string,
-    command: string,
-    more: Pick<OnDestroyProps, "own" | "triggersReplace" | "environment">,
+    step: LocalExecProvisioner,
+    more: Pick<OnDestroyProps, "own" | "triggersReplace">,
   ): TerraformData {
     const { hosts, ssh, launcherRoot: root, forget } = this.props;
     return onDestroy(this, id, {
@@ -153,8 +161,7 @@ export class Teardown extends Construct {
       root,
       forget,
       ...more,
-      command: `on-masters ${command}`,
-      sharesLogins: true,
+      steps: [step],
       dependsOn: this.reach,
     });
   }

@@ -11,14 +11,16 @@ import {
   renderSpec,
   type Uploads,
 } from "../deployment/installation";
-import { launcherTriggers, withLaunchers } from "../deployment/launcher-access";
-import { checkHostKeys, machineList } from "../../ssh/host-keys";
+import { launcherTriggers, onMasters } from "../deployment/launcher-access";
+import { localStep, stepAccess } from "../../ssh/step";
 import { markedSpec, specTriggers } from "../task-definitions/spec-record";
 import { awaitedBy } from "../task-properties/task-link";
-import { useUploads } from "../volumes/uploads/upload-users";
+import { mountedUploads, useUploads } from "../volumes/uploads/upload-users";
 import type { VolumeHost } from "../volumes/volume-host";
 import type { JobSpec } from "./job-spec";
 import { Launcher } from "../deployment/launcher";
+
+const GENERATION = "${self.triggers.generation}";
 
 /**
  * Creates the resources of a job. `Version` is replaced only when the spec changes, and `Run` with it. So a new master or a repair
@@ -47,10 +49,9 @@ export function installJob(scope: Construct, job: JobSpec, spec: TaskSpec, backu
       ...needsOf(scope, launcher, task),
       ...(backupAgent ? [backupAgent.offered] : []),
     ],
-    provisioners: installOnLaunchers(scope, launcher, name, texts, [
-      "deploy-job",
-      `install ${name} \${self.triggers.generation}`,
-    ]),
+    provisioners: installOnLaunchers(scope, launcher, name, texts, (input) =>
+      localStep(scope, "install-job", { ...input, generation: GENERATION }),
+    ),
   });
   withMetadata(installed, () => ({
     installs: { name, isJob: true, spec: markedSpec(spec).json, amendment: launcher.amendments.of(name) },
@@ -76,13 +77,15 @@ function createCheck(
   agent: VolumeHost,
 ): void {
   const [name, launcher] = [task.taskName, Launcher.of(task.cluster)];
-  const environment = { SSH_HOSTS: machineList([...launcher.hosts, agent.machine]) };
   const check = new NullResource(scope, "Check", {
     triggers: { version: version.id, generation: version.getStringAttribute("triggers.generation") },
-    provisioners: installOnLaunchers(scope, launcher, name, { ...texts, environment }, [
-      "check-backup",
-      `${name} \${self.triggers.generation}`,
-    ]),
+    provisioners: installOnLaunchers(scope, launcher, name, texts, (input) =>
+      localStep(scope, "check-backup", {
+        ...input,
+        generation: GENERATION,
+        agent: stepAccess(launcher.ssh, [agent.machine]),
+      }),
+    ),
   });
   launcher.startOrder.addLast(withMetadata(check, () => ({ checks: name })));
 }
@@ -94,12 +97,12 @@ function createRun(
   installed: NullResource,
 ): NullResource {
   const launcher = Launcher.of(task.cluster);
-  const script = withLaunchers(scope, launcher, "deploy-job", `run ${task.taskName}`);
-  const environment = { ...script.environment, ...ApplicationUpdate.of(scope)?.environmentOf(task) };
+  const input = { ...onMasters(launcher), name: task.taskName, uploads: mountedUploads(task) };
+  const whole = ApplicationUpdate.of(scope);
   const run = new NullResource(scope, "Run", {
     triggers: { version: version.id },
     dependsOn: [installed],
-    provisioners: [checkHostKeys(scope, launcher.ssh, launcher.hosts), { ...script, environment }],
+    provisioners: [localStep(scope, "run-job", () => ({ ...input, application: whole?.stepOf(task) }))],
   });
   return withMetadata(run, () => ({ runs: task.taskName }));
 }

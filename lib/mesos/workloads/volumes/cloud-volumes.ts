@@ -42,7 +42,7 @@ export class CloudVolumes extends Volumes {
     id: string,
     private readonly props: CloudVolumesProps,
   ) {
-    super(cluster, id, props, { ON_AWS: "true" });
+    super(cluster, id, props, { isOnAws: true });
     this.removal.addOverride("triggers_replace", "${each.value.mount}");
   }
 

@@ -11,8 +11,6 @@ import { firstData, type OwnVolumeOptions, Volumes, type VolumesProps } from "./
 /** Properties for `HostVolumes`. */
 export interface HostVolumesProps extends VolumesProps {
   readonly agents: readonly MesosHost[];
-  /** Addresses of hosts that do not come back. */
-  readonly gone: readonly string[];
 }
 
 /** The volumes of a cluster on hosts of your own: folders on its agents. */
@@ -23,8 +21,7 @@ export class HostVolumes extends Volumes {
     private readonly props: HostVolumesProps,
   ) {
     super(cluster, id, props, {
-      GONE_HOSTS: props.gone.join(" "),
-      VOLUME_OWNER: '${try(self.output.owner, "")}',
+      owner: '${try(self.output.owner, "")}',
     });
     this.removal.addOverride("input.owner", "${each.value.owner}");
   }

@@ -9,7 +9,9 @@ import { TerraformData } from "../../../private/terraform-data";
 import { withMetadata } from "../../../private/with-metadata";
 import { machineList } from "../../ssh/host-keys";
 import type { MesosHost } from "../../ssh/mesos-host";
-import { onDestroy } from "../../ssh/on-destroy";
+import { onDestroy, stored, storedAccess } from "../../ssh/on-destroy";
+import { localStep } from "../../ssh/step";
+import type { VolumeRelease } from "../../../contracts/deploy-steps";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import type { IVolume, VolumeOptions, VolumePlace } from "./volume";
 import { VolumeHost } from "./volume-host";
@@ -74,13 +76,12 @@ export abstract class Volumes extends Construct {
   public readonly report: TerraformData;
   private readonly volumes: RegisteredVolume[] = [];
 
-  /** @param environment more variables for the script `release-volume` */
+  /** @param place more input for the step `release-volume` */
   protected constructor(
     protected readonly cluster: Construct,
     id: string,
     private readonly common: VolumesProps,
-    private readonly environment:
-      { readonly GONE_HOSTS: string; readonly VOLUME_OWNER: string } | { readonly ON_AWS: string },
+    private readonly place: Pick<VolumeRelease, "owner" | "isOnAws">,
   ) {
     super(cluster, id);
     this.removal = this.createRemoval();
@@ -153,7 +154,7 @@ export abstract class Volumes extends Construct {
   protected agent(name: string, machine: MesosHost): VolumeHost {
     const id = `Host-${name}`;
     const found = this.node.tryFindChild(id) as VolumeHost | undefined;
-    const isOnAws = "ON_AWS" in this.environment;
+    const isOnAws = this.place.isOnAws === true;
     return found ?? new VolumeHost(this, id, { ...this.common, machine, isOnAws, removal: this.removal });
   }
 
@@ -173,17 +174,21 @@ export abstract class Volumes extends Construct {
     // A destroy keeps these also if no deploy has recorded that.
     const kept = () =>
       this.volumes.filter(({ fate }) => fate === "keep").map(({ volume }) => volume.volumeName);
+    const release = {
+      ...this.place,
+      access: storedAccess(this, ssh),
+      root: stored("root"),
+      resource: stored("resource"),
+      folder: stored("folder"),
+      fate: stored("fate"),
+    };
     const removal = onDestroy(this, "Removal", {
       ssh,
       forget,
       hosts: "${each.value.machine}",
       root: VolumeHost.ROOT,
-      command: 'release-volume "${self.output.resource}" "${self.output.folder}" "${self.output.fate}"',
+      steps: [localStep(this, "release-volume", () => ({ ...release, kept: kept() }))],
       own: { resource: "${each.value.resource}", folder: "${each.value.folder}", fate: "${each.value.fate}" },
-      environment: {
-        ...this.environment,
-        KEPT_VOLUMES: Lazy.stringValue({ produce: () => kept().join(" ") }),
-      },
       dependsOn: ready,
     });
     if (!forget)

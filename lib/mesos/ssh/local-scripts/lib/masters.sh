@@ -62,60 +62,6 @@ ask_any() { # COMMAND MACHINE…
   return "$status"
 }
 
-# The files that go with definitions: their extensions, and a line for each. They have secrets, so they must stay out of the environment.
-attached_kinds='' attached_lines=''
-
-# Sets these from ROUTES and SECRET_FILES, which has a line PATH "NAME" for each secret.
-attach_files() {
-  local secrets
-  if [[ -n ${ROUTES:-} ]]; then attached_kinds=routes attached_lines=$ROUTES$'\n'; fi
-  if [[ -z ${SECRET_FILES:-} ]]; then return; fi
-  # An exported SHELLOPTS may have switched these on.
-  set +o xtrace +o allexport
-  export -n attached_lines ssh_input
-  secrets=$(secret_members | tr -d '\r\n')
-  attached_kinds+=' secrets' attached_lines+="{${secrets#,}}"$'\n'
-}
-
-# Prints the secrets as members of a JSON object, each after a comma.
-secret_members() {
-  local path name
-  while read -r path name; do
-    printf ',%s:"' "$name"
-    base64 <"$path" || {
-      echo "the secret $name cannot be read; run the synth as the same user and on the same computer as the deploy" >&2
-      return 1
-    }
-    printf '"'
-  done <<<"$SECRET_FILES"
-}
-
-# Uploads DEFINITIONS and those files to all masters at once, unless Terraform has uploaded them. If that fails on one, none may install them.
-upload_everywhere() { # NAME
-  local machine uploading=() pid failed=0 ssh_input=${DEFINITIONS:-}
-  if [[ -z $ssh_input ]]; then return; fi
-  unset DEFINITIONS
-  ssh_input=$attached_lines$ssh_input
-  for machine in "${masters[@]}"; do
-    ask_patiently "$machine" "$(upload_command "$1")" &
-    uploading+=($!)
-  done
-  for pid in "${uploading[@]}"; do wait "$pid" || failed=1; done
-  return "$failed"
-}
-
-# Prints the command that saves its input as the attached files and the definitions.
-upload_command() { # NAME
-  local file=.cdktf-mesos/$1${UPLOAD_SUFFIX:-} kind others=''
-  printf 'umask 077; [ -d .cdktf-mesos ] || mkdir -p .cdktf-mesos; '
-  for kind in $attached_kinds; do
-    printf '%s' "IFS= read -r line && printf %s \"\$line\" >$file.$kind && "
-    others+=" $file.$kind"
-  done
-  # A loss of power could leave only the first replicas of a service, and the installation would stop the others.
-  printf '%s' "cat >$file.json && exec sync $file.json$others"
-}
-
 # Like Terraform's own uploads, it waits for a master that is rebooting.
 ask_patiently() { # MACHINE COMMAND
   local status tries=0 told=$scratch/upload.${1#*/} last='' SSH_REFUSED_SEC=0 until=$((SECONDS + SSH_TIMEOUT_SEC))
@@ -128,39 +74,6 @@ ask_patiently() { # MACHINE COMMAND
     tries=$((tries + 1))
     sleep "$((tries % 15 ? 2 : 31))" # some firewalls refuse all until there is a pause
   done
-}
-
-# Prints the options that follow the arguments of a command of the launcher, each after a blank.
-deploy_options() {
-  printf ' %s' ${DEPLOY_OPTIONS:+"${DEPLOY_OPTIONS# }"} "$FORMAT_OPTION"
-}
-
-# Adds the digest of a task's tag to DEPLOY_OPTIONS, so that a master that is new, or has missed a pull, installs the same as the others.
-# MESOS_PINS has a word NAME=PINS for each task to which the command cdktf-mesos gives another digest.
-add_pin_options() { # NAME FILE_WITH_ANSWERS
-  local newest given=" $1=([a-z0-9.:,]+) "
-  if [[ " ${MESOS_PINS:-} " =~ $given ]]; then DEPLOY_OPTIONS+=" --pull=${BASH_REMATCH[1]}"; fi
-  if ((${#masters[@]} > 1)) && newest=$(grep -Ex 'pin [0-9]{14} [a-z0-9.:]+' "$2" | LC_ALL=C sort | tail -n 1); then
-    DEPLOY_OPTIONS+=" --pin=${newest##* }"
-  fi
-}
-
-# Prints text for sh that asks a master for that digest.
-pin_question() { # NAME
-  echo "sudo $root/current-pin $1"
-}
-
-# Runs a command on all masters at once, and adds their answers to a file.
-ask_everywhere() { # COMMAND FILE
-  local ask=ask_machine machine asking=() pid failed=0
-  # Unless Terraform has just uploaded the definitions, this is the first step that needs the masters.
-  if [[ -n ${DEFINITIONS:-} ]]; then ask=ask_patiently; fi
-  for machine in "${masters[@]}"; do
-    "$ask" "$machine" "$1" >>"$2" &
-    asking+=($!)
-  done
-  for pid in "${asking[@]}"; do wait "$pid" || failed=1; done
-  return "$failed"
 }
 
 # Installs the definitions on all masters, and puts the leader first in $masters.
@@ -186,13 +99,6 @@ install_everywhere() { # COMMAND
   done
   if ((failed)); then return 1; fi
   masters=("${order[@]}")
-}
-
-# Runs upload-files for the uploads that the service or job mounts, if there are any.
-with_uploads() { # ensure|undo
-  if [[ -z ${MESOS_UPLOADS:-} ]]; then return; fi
-  # shellcheck disable=SC2086 # paths without blanks
-  SSH_HOSTS=$MESOS_UPLOADS_HOST SSH_BASTION=$LOGINS_BASTION bash "${BASH_SOURCE[0]%/*}/../bin/upload-files" "$1" $MESOS_UPLOADS
 }
 
 # The launcher's scripts as a word of sh, the masters as HOST/NAME, and a folder for temporary files.

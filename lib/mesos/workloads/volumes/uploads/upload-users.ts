@@ -1,6 +1,7 @@
 /** Connects services and jobs to the uploads that they mount. */
 import { dependable, type TerraformResource } from "cdktf";
 import { withMetadata } from "../../../../private/with-metadata";
+import type { MountedUploads } from "../../../../contracts/step-inputs";
 import type { IVolume } from "../volume";
 import { versionOf } from "./upload-entries";
 import { liesIn } from "../../../../contracts/upload-format";
@@ -47,7 +48,7 @@ export function withUploads<Task extends Mounting>(task: Task): Task {
 }
 
 /**
- * Makes a task wait for its uploads. Its last script gets the variables with which it undoes them after a failure.
+ * Makes a task wait for its uploads.
  *
  * @param installed the resource that installs its definition
  * @param updated the resource that waits until it runs, or has run
@@ -65,14 +66,11 @@ export function useUploads(
     installed.dependsOn = [...(installed.dependsOn ?? []), dependable(upload.uploaded)];
   }
   withMetadata(updated, () => ({ repeatsUploads: uploads.map(({ upload }) => upload.path) }));
+}
+
+/** The input with which the last step of a task repeats its uploads, or undoes them after a failure. */
+export function mountedUploads(task: Mounting): MountedUploads | undefined {
+  const uploads = uploadsOf(task).map(({ upload }) => upload);
   // All volumes of a task are on one agent.
-  const own = {
-    ...uploads[0].upload.environment,
-    MESOS_UPLOADS: uploads.map(({ upload }) => upload.path).join(" "),
-  };
-  updated.provisioners = updated.provisioners?.map((step, index, all) =>
-    step.type === "local-exec" && index === all.length - 1
-      ? { ...step, environment: { ...step.environment, ...own } }
-      : step,
-  );
+  return uploads[0] && { ...uploads[0].stepInput, folders: uploads.map(({ path }) => path) };
 }

@@ -1,0 +1,9 @@
+import type { Command } from "../../../launcher/commands/command";
+import { awaitRoutes } from "../../../launcher/commands/routes/await-routes";
+
+/** The last part of the wait for a service, on its own. */
+export const AWAIT_ROUTES: Command = {
+  usage: "NAME",
+  accepts: () => true,
+  run: (context, [name = ""]) => awaitRoutes(context, name, ({ text }) => context.log(text)),
+};

@@ -1,0 +1,41 @@
+/** Commands of sh with which a test sends a request on a master, as root. */
+import { FORMAT } from "../../lib/contracts/format";
+import type { ParamsOf, RequestName } from "../../lib/contracts/requests";
+import { shellWord } from "../../tools/terminal/shell-word";
+
+const ROOT = "/opt/cdktf-mesos/launcher";
+
+/** Prints the texts of events as errors, and then the result. It fails with an error, and with a wait that has not succeeded. */
+const ANSWER =
+  'if .error then .error.message + "\\n" | halt_error(1) ' +
+  'elif .log or .event then (.log // .event.text) + "\\n" | stderr | empty ' +
+  'elif .result.reason? or .result.hasSucceeded? == false then .result | tojson + "\\n" | halt_error(1) ' +
+  "else .result // empty end";
+
+/** @param file has the definition for the upload */
+export function requestCommand<Name extends RequestName>(
+  request: Name,
+  params: Omit<ParamsOf<Name>, "upload">,
+  { file, root = ROOT }: { readonly file?: string; readonly root?: string } = {},
+): string {
+  const message = shellWord(JSON.stringify({ id: 1, format: FORMAT, request, params }));
+  const line =
+    file === undefined
+      ? `echo ${message}`
+      : `jq -cn --argjson message ${message} --rawfile text ${file} '$message | .params.upload.definition = $text'`;
+  return `${line} | ${root}/bin/api | jq -c ${shellWord(ANSWER)}`;
+}
+
+export function installCommand(
+  kind: "service" | "job",
+  name: string,
+  file: string,
+  generation: number | string,
+  root?: string,
+): string {
+  return requestCommand(`install-${kind}`, { name, generation: Number(generation) }, { file, root });
+}
+
+export function waitCommand(name: string, limitSec: number): string {
+  return requestCommand("await-service", { name, limitSec });
+}

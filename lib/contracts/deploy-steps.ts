@@ -1,0 +1,104 @@
+/** The inputs of the steps that talk to launchers. */
+import type { ApplicationDeploy, Owner, ServiceOptions } from "./requests/deploys";
+import type { TaskElsewhere } from "./resource-metadata";
+import type { StepAccess } from "./step-access";
+import type { MountedUploads } from "./step-inputs";
+
+export interface DeployStepInputs {
+  /** Fails if no agent has the present format. */
+  "check-agents": OnMasters;
+  "declare-aliases": OnMasters & { readonly aliases: Readonly<Record<string, string[]>> };
+  "drop-former-links": OnMasters & { readonly owner: Owner };
+  /**
+   * Sends the secrets that only Terraform knows, for the step that follows. Terraform hides the output of a step that gets them. Each is
+   * in base64, and in parts that fit into a variable.
+   */
+  "send-secrets": OnMasters & {
+    readonly name: string;
+    readonly owner: Owner;
+    readonly secrets: Readonly<Record<string, readonly string[]>>;
+  };
+  /** Installs a service on all masters, and waits until it runs. */
+  "start-service": TaskInstallation &
+    Pick<ServiceOptions, "autoscaling" | "givesUp"> &
+    Update & { readonly limitSec: number };
+  "install-job": JobInstallation;
+  /** Runs a job to its end. */
+  "run-job": OnMasters & Update & { readonly name: string };
+  /** Installs the job of a `VolumeBackup` again, as a secret may have been corrected, and fails if it cannot work on its agent. */
+  "check-backup": JobInstallation & { readonly agent: StepAccess };
+  /** Completes the update of an application. With `only`, it waits for those services, because the changes of others stay pending. */
+  "end-update": OnMasters & { readonly application: ApplicationDeploy; readonly only?: readonly string[] };
+
+  /** Stops a service or a job, unless another stack has it, or is among those that declare it now. */
+  "remove-task": OnMasters & {
+    readonly name: string;
+    readonly owner: Owner;
+    readonly elsewhere: readonly TaskElsewhere[];
+  };
+  "remove-launcher": OnMasters & { readonly owner: Owner; readonly declared: readonly string[] };
+  /** Moves the tasks of an agent that is about to be removed. It never fails. */
+  "drain-agent": OnMasters & { readonly address: string };
+  /** Waits until the task of a removed volume has ended, and keeps or deletes the data. */
+  "release-volume": VolumeRelease;
+}
+
+export interface OnMasters {
+  readonly access: StepAccess;
+  /** The launcher's folder. */
+  readonly root: string;
+}
+
+export interface TaskInstallation extends OnMasters {
+  readonly name: string;
+  readonly owner: Owner;
+  /** JSON in parts, so that each value of Terraform gets a variable of its own. */
+  readonly definition: readonly string[];
+  readonly routes?: readonly string[];
+  /** The secrets that are in files. Each name is a text in JSON, because Terraform would normalize its Unicode. */
+  readonly secretFiles: readonly (readonly [name: string, path: string])[];
+  /** The archive with its `files`. */
+  readonly archiveFile?: string;
+  /** Whether `send-secrets` has come before. */
+  readonly hasHeldSecrets?: boolean;
+  /** For `deploy --no-start`. */
+  readonly staysStopped?: boolean;
+}
+
+export interface JobInstallation extends TaskInstallation {
+  /** The time of the plan that has brought this version. */
+  readonly generation: string;
+}
+
+/** What a step that may fail an update needs. */
+export interface Update {
+  readonly application?: ApplicationStep;
+  /** The uploads that the task mounts. A failure undoes them, and the next deploy repeats them. */
+  readonly uploads?: MountedUploads;
+}
+
+export interface ApplicationStep extends ApplicationDeploy {
+  /** The services after which the step starts. */
+  readonly awaited: readonly string[];
+  /** Those whose start is enough for it. It may include the step's own. */
+  readonly started: readonly string[];
+}
+
+export interface VolumeRelease {
+  readonly access: StepAccess;
+  /** The folder of our scripts on the agent. */
+  readonly root: string;
+  readonly resource: string;
+  readonly folder: string;
+  /** `keep` or `delete`, as it was last deployed. */
+  readonly fate: string;
+  /** The volumes that the program keeps now. */
+  readonly kept: readonly string[];
+  /** On a host of your own: the agent refuses if another resource has the volume now. */
+  readonly owner?: string;
+  /** If so, a machine that does not answer must not keep its disk or stop a destroy. */
+  readonly isOnAws?: boolean;
+}
+
+/** The command `cdktf-mesos` sets this variable to give tasks other digests: JSON with a list of pins for each name. */
+export const PINS_VARIABLE = "CDKTF_MESOS_PINS";

@@ -1,0 +1,209 @@
+/** The requests of provisioners. Each master keeps the definitions on its own, so most go to all of them. All are safe to repeat. */
+import type { LoadPolicy, TaskInfo } from "../definition-format";
+import type { None } from "./messages";
+import type { ServiceWait, WaitEvent, WaitResult } from "./waits";
+
+export interface DeployRequests {
+  /** Logs the agents that lack the present format. If no other one could run tasks, the result says so. */
+  "check-agents": { params: None; result: { readonly refusal?: string } };
+  /** Keeps the aliases of these applications. Those of others stay, as other stacks may have them. */
+  "declare-aliases": { params: { readonly aliases: Readonly<Record<string, string[]>> }; result: void };
+  /** Closes the links that a stack's deploy has removed. It comes last, when no replica of an earlier version needs them. */
+  "drop-former-links": { params: { readonly owner?: Owner }; result: void };
+
+  /**
+   * Comes before each step. In an application, it begins the deploy unless that has begun, and repeats the updates that an earlier one
+   * has undone. The last step has no name.
+   */
+  "begin-step": {
+    params: {
+      readonly name?: string;
+      readonly application?: ApplicationDeploy;
+      /** Whether the step installs a service, which needs a generation. */
+      readonly isService?: boolean;
+    };
+    result: Beginning;
+  };
+  /** The generation for the next change of a service. Take the largest answer, so that no wrong clock puts changes in the wrong order. */
+  "next-generation": { params: { readonly name: string }; result: number };
+  /** Keeps secrets in memory for the next installation. The step that has them can do no more, as Terraform hides its output. */
+  "hold-secrets": {
+    params: { readonly name: string; readonly owner?: Owner; readonly secrets: Secrets };
+    result: void;
+  };
+  /** Replicas that run as declared continue. The launcher updates the others one after another. */
+  "install-service": { params: Installation & ServiceOptions; result: { readonly isLeading: boolean } };
+  /** A run of the old definition continues. */
+  "install-job": { params: Installation & JobOptions; result: { readonly shortages: readonly string[] } };
+  /** The definition of a job as JSON, with the values of all its secrets. */
+  "job-with-secrets": { params: { readonly name: string }; result: string };
+
+  /** Like `await-service`. If the update fails, this master decides whether it rolls back, also when the client is gone. */
+  "await-update": {
+    params: UpdateWait;
+    result: WaitResult & { readonly verdict?: Verdict };
+    event: WaitEvent;
+  };
+  /** The version that served before an update, for a master that has none. */
+  "previous-version": {
+    params: { readonly name: string; readonly generation: number };
+    result: Version | undefined;
+  };
+  /** A step has failed. The master follows the verdict, and decides which other services of the application roll back. */
+  "report-failure": { params: FailureReport; result: Aftermath };
+  /** Leaves the wait for a service's health to later steps. */
+  "defer-wait": { params: ServiceWait & { readonly application: string }; result: void };
+  /** Completes the update of an application. With `only`, it checks those services, and the update goes on. */
+  "end-update": { params: { readonly application: string; readonly only?: readonly string[] }; result: void };
+
+  /** Stops and removes a service or job that a stack no longer has, unless another stack has taken it over. */
+  "release-service": {
+    params: { readonly name: string; readonly owner: Owner; readonly successor?: Successor };
+    result: Release;
+  };
+  /**
+   * Stops what is left of a stack's services and jobs, and removes the launcher unless others use it.
+   * `declared` are the tasks in its program, which it may never have deployed.
+   */
+  "uninstall-launcher": {
+    params: { readonly owner: Owner; readonly declared: readonly string[] };
+    result: void;
+  };
+}
+
+/** A stack. */
+export interface Owner {
+  /** Identifies its Terraform state, also after the stack is renamed. Empty if that state has none. */
+  readonly id: string;
+  readonly stack: string;
+}
+
+/** A job and a service may follow each other under one name, but neither can take the other over. */
+export type Kind = "service" | "job";
+
+/** Another stack of the same program that declares a task now. It may not be deployed yet. */
+export interface Successor {
+  readonly kind: Kind;
+  readonly stack: string;
+}
+
+export interface Release {
+  /** The stack for which the task keeps running. */
+  readonly keptFor?: { readonly stack: string; readonly isDeployed: boolean };
+}
+
+/** One run of Terraform on an application that is updated as a whole. */
+export interface ApplicationDeploy {
+  readonly name: string;
+  /** Identifies the run. It begins with `part-` if the user has named the services to deploy. */
+  readonly deploy: string;
+  /** For each service, the hash of its declaration. */
+  readonly versions: Readonly<Record<string, string>>;
+}
+
+export interface Beginning {
+  /** The services of the application for whose health no step has waited yet. */
+  readonly pending: readonly PendingService[];
+  readonly generation?: number;
+  /** The digest of the task's tag on this master. A deploy passes the newest one to all masters. */
+  readonly pin?: { readonly generation: number; readonly word: string };
+  readonly isLeading: boolean;
+}
+
+export interface PendingService extends ServiceWait {
+  /** Whether the masters have repeated its update, or its own step has waited only for its start. */
+  readonly why: "repeated" | "deferred";
+}
+
+/** The values of secrets in base64, by their names. */
+export type Secrets = Readonly<Record<string, string>>;
+
+/** What a deploy sends of a service or a job. */
+export interface Upload {
+  /** Of a service: one definition a line, with the name of its replica as the id of its task. */
+  readonly definition: string;
+  readonly secrets?: Secrets;
+  readonly routes?: string;
+  /** The files that its tasks mount, as `launcher/model/task-files.ts` describes. */
+  readonly archive?: string;
+}
+
+export interface Installation {
+  readonly name: string;
+  readonly generation: number;
+  readonly upload: Upload;
+  /** Whether `hold-secrets` has brought more secrets. */
+  readonly hasHeldSecrets?: boolean;
+}
+
+export interface DeployOptions {
+  /** The stack that is being deployed. */
+  readonly owner?: Owner;
+  /** The pin on the master that has the newest version of the task. */
+  readonly pin?: string;
+  /** Pins that take its place, as from `deploy --pull`. */
+  readonly pulls?: readonly string[];
+  /** Whether the service, or the schedule of the job, stays stopped. */
+  readonly staysStopped?: boolean;
+}
+
+export interface ServiceOptions extends DeployOptions {
+  readonly autoscaling?: LoadPolicy;
+  /** Its `startTimeoutSec`. Without that, the masters never undo the update by themselves. */
+  readonly limitSec?: number;
+  /** Whether a version that keeps crashing fails early, even while the old one serves. */
+  readonly givesUp?: boolean;
+  /** The application with whose other services it is updated. */
+  readonly application?: string;
+}
+
+export interface JobOptions extends DeployOptions {
+  /** The time on the computer that deploys, in seconds since 1970. */
+  readonly clock?: number;
+}
+
+export interface UpdateWait extends ServiceWait {
+  /** The one that the step has installed; by default, the wanted one. */
+  readonly generation?: number;
+  /** Whether other services wait only for its start, and may be needed for its health. */
+  readonly isStartEnough?: boolean;
+}
+
+/** A version of a service, with its secrets. */
+export interface Version {
+  readonly definitions: readonly TaskInfo[];
+  readonly archive?: string;
+}
+
+/** What a launcher has decided about an update that has failed. */
+export type Verdict = {
+  readonly generation: number;
+  /** The other services of its application that this has changed or spared. */
+  readonly others: readonly Fate[];
+} & (
+  | { readonly kind: "stays"; readonly obstacle: string }
+  /** Without a version, this master has none, and another one may. With new uploads, it waits for `report-failure`. */
+  | { readonly kind: "returns"; readonly version?: Version }
+  /** Another deploy has changed it, or it has returned because another service has failed. */
+  | { readonly kind: "overtaken" }
+);
+
+/** The fate of a service of an application after a failure. */
+export interface Fate extends ServiceWait {
+  /** Why it keeps its new version; undefined if it rolls back. */
+  readonly obstacle?: string;
+}
+
+export interface FailureReport {
+  /** The service or the job. */
+  readonly name: string;
+  readonly application?: Pick<ApplicationDeploy, "name" | "deploy">;
+  /** Only the wait for a service has one. */
+  readonly verdict?: Verdict;
+}
+
+export interface Aftermath {
+  /** Whether this master starts the previous version. It does not if the service was stopped, removed or deployed again meanwhile. */
+  readonly startsPrevious: boolean;
+  readonly others: readonly Fate[];
+}

@@ -1,0 +1,100 @@
+/** Requests that wait for a service or for the run of a job. */
+
+export interface WaitRequests {
+  /**
+   * Waits until every replica runs as this master wants it, or has completed. The time limit begins again with each further replica that
+   * does. Ask the leading master: only it sees why a task does not start.
+   */
+  "await-service": { params: ServiceWait; result: WaitResult; event: WaitEvent };
+  /**
+   * Asks for a run of a job, and returns its time. Ask one master without a time, and then the others with that time: whichever leads
+   * starts the run, once. With `isOnce`, an unfinished or successful run of the installed definition is enough.
+   */
+  "ask-run": {
+    params: { readonly name: string; readonly time?: number; readonly isOnce?: boolean };
+    result: number;
+  };
+  /** Waits until that run has succeeded, or has no try left. */
+  "await-run": {
+    params: { readonly name: string; readonly time: number };
+    result: RunResult;
+    event: RunEvent;
+  };
+  /** The jobs that fit on no agent beside the services: one job, or all. */
+  "job-room": { params: { readonly name?: string }; result: Shortage[] };
+}
+
+export interface ServiceWait {
+  readonly name: string;
+  readonly limitSec: number;
+}
+
+export type ReplicaState =
+  | "absent"
+  /** The update has not reached it yet. */
+  | "queued"
+  | "staging"
+  | "starting"
+  | "unhealthy"
+  /** Its old version is still there. */
+  | "replacing"
+  | "running"
+  | "completed"
+  /** No leading master answers. */
+  | "unknown"
+  | "other";
+
+/** Each has a text for people. */
+export type WaitEvent = { readonly text: string } & (
+  | {
+      readonly kind: "replica";
+      readonly replica: string;
+      readonly state: ReplicaState;
+      /** The number of replicas for which it waits. */
+      readonly of: number;
+    }
+  /** All replicas have run for long enough. */
+  | { readonly kind: "stable"; readonly awaitsRouters: boolean }
+  | { readonly kind: "routed" }
+  | { readonly kind: "uncertified"; readonly host: string; readonly reason: string }
+  | { readonly kind: "no-room" }
+);
+
+export type WaitResult =
+  /** With `left-down`, it stays stopped or failed, as it was before the master was replaced. */
+  | { readonly outcome: "running" | "left-down" }
+  /** It runs, and is not healthy yet. Only a deploy asks for that. */
+  | { readonly outcome: "started"; readonly text: string }
+  /** With `unfinished`, the previous version would not help: a replica may be migrating data, a router is late, or another deploy has won. */
+  | { readonly outcome: "failed" | "unfinished"; readonly reason: string; readonly report?: ReplicaReport };
+
+/** Why a replica does not start, for people. */
+export interface ReplicaReport {
+  readonly lines: readonly string[];
+  /** The same without what repeats the last attempt. */
+  readonly brief: readonly string[];
+}
+
+export type RunEvent =
+  /** A try has another state of Mesos, like `TASK_RUNNING`. */
+  | {
+      readonly kind: "try";
+      readonly run: string;
+      readonly state: string;
+      /** How it has ended, like `after 3 s`. */
+      readonly ending?: string;
+      /** Whether its time limit has ended it. */
+      readonly isAtLimit: boolean;
+      readonly text: string;
+    }
+  /** Lines that the job has written, each after a label. */
+  | { readonly kind: "output"; readonly text: string };
+
+/** There is a reason only if the run has not begun. */
+export type RunResult = { readonly hasSucceeded: boolean; readonly reason?: string };
+
+export interface Shortage {
+  readonly text: string;
+  /** Whether it is a scheduled backup that nobody has stopped. */
+  readonly isBackup: boolean;
+}

@@ -1,0 +1,28 @@
+/** Starts `bin/api` on a master. */
+import { LIGHT_OPTION } from "../../../lib/contracts/requests/messages";
+import { shellWord } from "../../terminal/shell-word";
+import type { ChannelListener } from "./session";
+
+/** Exit code of a master without the entry point. */
+const NO_ENTRY_POINT = 127;
+
+/** @param options `isLight` lets the launcher's process answer. Provisioners set it, because many of them run at once */
+export function apiCommand(root: string, { isLight = false } = {}): string {
+  const program = `${shellWord(`${root}/bin/api`)}${isLight ? ` ${LIGHT_OPTION}` : ""}`;
+  return `sudo sh -c 'test -e "$0" || exit ${NO_ENTRY_POINT}; exec "$0" "$@"' ${program}`;
+}
+
+/** Why that command has ended, if the connection is not at fault. */
+export function endOfChannel(
+  status: number,
+  stderr: string,
+  master = "it",
+): Parameters<ChannelListener["ended"]> {
+  if (status === NO_ENTRY_POINT && stderr === "") return ["no-launcher", `${master} has no launcher`];
+  // An empty program succeeds.
+  const why =
+    status === 0
+      ? "the launcher is damaged, and prints nothing; run: npx cdktf-mesos deploy --repair"
+      : `the launcher's interface has ended with ${status}`;
+  return ["failed", stderr || why];
+}

@@ -1,0 +1,37 @@
+/** Collects what a step sends of a service or a job. */
+import * as fs from "node:fs";
+import { PINS_VARIABLE, type TaskInstallation } from "../../../../lib/contracts/deploy-steps";
+import type { DeployOptions, Installation } from "../../../../lib/contracts/requests/deploys";
+
+export function installationOf(input: TaskInstallation): Omit<Installation, "generation"> & DeployOptions {
+  const { name, owner, archiveFile, secretFiles, hasHeldSecrets, staysStopped } = input;
+  const [definition, routes] = [input.definition.join(""), input.routes?.join("")];
+  const secrets = Object.fromEntries(
+    secretFiles.map(([quoted, file]) => [JSON.parse(quoted) as string, readSecret(quoted, file)]),
+  );
+  const archive = archiveFile === undefined ? undefined : readSynthesized(archiveFile);
+  const pulls = (JSON.parse(process.env[PINS_VARIABLE] || "{}") as Record<string, string[]>)[name];
+  return {
+    name,
+    owner,
+    upload: { definition, routes, secrets, archive },
+    hasHeldSecrets,
+    staysStopped,
+    pulls: Array.isArray(pulls) ? pulls : undefined,
+  };
+}
+
+function readSynthesized(file: string): string {
+  if (fs.existsSync(file)) return fs.readFileSync(file, "utf8");
+  throw new Error("another synth has changed the files of the task since this plan was made; deploy again");
+}
+
+function readSecret(name: string, file: string): string {
+  try {
+    return fs.readFileSync(file, "base64");
+  } catch {
+    throw new Error(
+      `the secret ${name} cannot be read; run the synth as the same user and on the same computer as the deploy`,
+    );
+  }
+}

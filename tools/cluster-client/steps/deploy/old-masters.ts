@@ -1,0 +1,38 @@
+/** The commands of a destroy for masters of the formats 1 to 6. They do nothing on one that was replaced, or never got a launcher. */
+import type { Owner, Successor } from "../../../../lib/contracts/requests/deploys";
+import { shellWord } from "../../../terminal/shell-word";
+
+/** Runs the first of some entry points that the master has. */
+function firstOf(root: string, ...calls: readonly (readonly string[])[]): string {
+  const branches = calls.map(([name, ...args]) => {
+    const script = shellWord(`${root}/bin/${name}`);
+    return `if [ -x ${script} ]; then sudo ${[script, ...args.map(shellWord)].join(" ")}; `;
+  });
+  return `${branches.join("el")}fi`;
+}
+
+const wordOf = ({ id, stack }: Owner): string => `${id}/${stack}`;
+
+/** The oldest launchers know no owners. */
+export function oldRelease(root: string, name: string, owner: Owner, successor?: Successor): string {
+  const release = [
+    "release-service",
+    name,
+    wordOf(owner),
+    ...(successor ? [`${successor.kind}:${successor.stack}`] : []),
+  ];
+  const stop = firstOf(root, release, ["stop-service", name]);
+  // Failed deploys have left these in the user's home. A successor may be uploading them.
+  const files = [name, `${name}.${owner.id}`].flatMap((base) =>
+    ["json", "secrets", "routes", "files"].map((kind) => shellWord(`.cdktf-mesos/${base}.${kind}`)),
+  );
+  return successor ? stop : `rm -f ${files.join(" ")}; ${stop}`;
+}
+
+export function oldUninstall(root: string, owner: Owner, declared: readonly string[]): string {
+  return firstOf(root, ["uninstall-launcher", wordOf(owner), ...declared]);
+}
+
+export function oldDrain(root: string, address: string): string {
+  return firstOf(root, ["drain-agent", address]);
+}
