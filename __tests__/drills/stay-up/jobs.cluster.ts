@@ -233,7 +233,8 @@ describeCluster({ ...stayUp("stay-up-jobs", 3), check: undefined }, (declare) =>
     await ask("last");
     await running("last");
 
-    await cluster.onMasters(`uninstall-launcher /drill last ${FORMAT_OPTION}`);
+    const jobs = await cluster.nodes.mustRun(leader(), `basename -s .json ${LAUNCHER}/jobs/*.json | xargs`);
+    await cluster.onMasters(`uninstall-launcher /drill ${jobs.trim()} ${FORMAT_OPTION}`);
 
     await until("the end of the run", () => cluster.nodes.state.frameworks.length === 0);
     const left =
