@@ -47,7 +47,6 @@ describe("a script that repeats a value of the TypeScript code", () => {
     [`${ROUTER}/copies.lua`, `LOOK_MS = ${LOOK_MS} `],
     [`${ROUTER}/copies.lua`, `GAP_MS = { least = ${RELEASE_MS},`],
     [`${AGENT}/lib/master-ports.nft`, `ip daddr ${EXECUTE_ADDRESS} `],
-    ["tools/cluster-client/bin/run-once", `LIBPROCESS_IP=${EXECUTE_ADDRESS}\n`],
     [`${UNITS}/mesos-dns.service`, RECORD_SERVERS.map((address) => `mesos-dns@${address}.service`).join(" ")],
     [`${UNITS}/mesos-agent.service`, `{"capabilities":${JSON.stringify(DEFAULT_CAPABILITIES)}}`],
   ])("%s has %j", (file, text) => {

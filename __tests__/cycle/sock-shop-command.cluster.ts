@@ -5,8 +5,6 @@ import { join } from "node:path";
 
 import { eventually } from "../../tools/simulation/aws/account/eventually";
 import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
-import { launcherScript } from "../../tools/cluster-client/launcher-directory";
-import { readableLine } from "../../tools/cluster-client/ssh/login-shell";
 import { servesApi } from "../support/fake-launcher";
 import { BEGINS } from "../support/login-shells";
 import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
@@ -524,10 +522,9 @@ describe("the command sock-shop", () => {
     const { status, stderr } = sockShop(folder, "logs", "carts", "--lines", "7");
 
     expect({ status, stderr }).toEqual({ status: 0, stderr: "sock-shop: 192.0.2.1: gone\n" });
-    const calls = readFileSync(join(folder, "calls"), "utf8");
-    for (const script of ["unit-log", "task-log"]) {
-      expect(calls).toContain(`ubuntu@192.0.2.2 ${readableLine(launcherScript(script, "carts", "7"))}\n`);
-    }
+    expect(readFileSync(join(folder, "requests"), "utf8").match(/^\S+-log .*/gm)).toEqual(
+      ["start", "service"].map((kind) => `${kind}-log {"services":["carts"],"lines":7}`),
+    );
   });
 
   /** A folder in which the agents answer like this when they are asked for kept logs. */
@@ -597,8 +594,8 @@ esac
   it.each([
     [["start", "carts"], "wait-service carts", 1, 1],
     [["console"], "-N -D", 255, 2],
-    [["logs", "carts", "--follow"], "task-log carts 10 follow", 255, 2],
-    [["logs", "carts"], "task-log carts 10", 1, 2],
+    [["logs", "carts", "--follow"], "service-log", 1, 2],
+    [["logs", "carts"], "service-log", 1, 2],
     [["stop", "carts"], "pause", 1, 2],
     [["ssh", "agent-1", "false"], "false", 1, 1],
   ])("for %j, if %j exits with %d, exits with %d", (args, words, code, status) => {

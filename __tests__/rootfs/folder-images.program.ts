@@ -16,7 +16,7 @@ const CURL = execFileSync("which", ["curl"], { encoding: "utf8" }).trim();
 /** The port of masters is fixed, so each run takes addresses of its own on loopback. */
 const NETWORK = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`;
 const HOSTS = [`${NETWORK}.4`, `${NETWORK}.20`];
-const COMMANDS = ["api", "keep-images", "list-images", "set-image"];
+const COMMANDS = ["api", "keep-images"];
 const imageOf = (version: number): string => `cdktf-mesos.local/web:${`${version}`.repeat(16)}`;
 
 /** The computer that deploys with the real buildah, two masters and an agent. Servers on loopback stand for Mesos on the masters. */
@@ -225,18 +225,41 @@ describe("an image from a folder", () => {
     };
     const declared = wanted();
 
-    expect(await launcher(master, "set-image", "web", imageOf(3), "20250101000000")).toMatchObject(
-      failed("try again"),
-    );
-    expect(await launcher(master, "set-image", "web", imageOf(3), "20260201000000")).toMatchObject({
+    expect(
+      await launcher(
+        master,
+        "api",
+        "set-image",
+        "name=web",
+        `image=${imageOf(3)}`,
+        "generation=20250101000000",
+      ),
+    ).toMatchObject(failed("try again"));
+    expect(
+      await launcher(
+        master,
+        "api",
+        "set-image",
+        "name=web",
+        `image=${imageOf(3)}`,
+        "generation=20260201000000",
+      ),
+    ).toMatchObject({
       code: 0,
     });
     expect(wanted().hash).not.toBe(declared.hash);
     expect([declared.spread, undefined]).not.toContain(wanted().spread);
-    expect((await launcher(master, "list-images")).stdout).toContain(
-      `earlier ${imageOf(2)} 20260102000000\nservice ${imageOf(3)} 20260201000000 web ${imageOf(6)}\n`,
+    expect(JSON.parse((await launcher(master, "api", "images")).stdout)).toMatchObject({
+      users: [{ name: "web", image: imageOf(3), generation: "20260201000000", declared: imageOf(6) }],
+    });
+    await launcher(
+      master,
+      "api",
+      "set-image",
+      "name=web",
+      `image=${imageOf(6)}`,
+      "generation=20260202000000",
     );
-    await launcher(master, "set-image", "web", imageOf(6), "20260202000000");
     expect(wanted()).toEqual(declared);
 
     await launcher(master, "keep-images", "remove", FORMAT_OPTION);

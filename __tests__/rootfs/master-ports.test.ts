@@ -11,5 +11,4 @@ it("master-ports.nft closes exactly the masters' ports of the table", () => {
 
 it("master-ports.nft closes the address of every mesos-execute", () => {
   expect(RULES).toContain(`ip daddr ${EXECUTE_ADDRESS} `);
-  expect(read("tools/cluster-client/bin/run-once")).toContain(`LIBPROCESS_IP=${EXECUTE_ADDRESS}\n`);
 });

@@ -1,14 +1,5 @@
 import { spawn } from "node:child_process";
-import {
-  appendFileSync,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
@@ -68,20 +59,13 @@ export class Sandbox {
     return lines.map((line) => line.split("\0"));
   }
 
-  /**
-   * A copy of the launcher's scripts that keeps what they keep below `/run` in the sandbox, as `/run` is root's, and looks for
-   * secrets there. No master of its answers.
-   */
+  /** A copy of the launcher's scripts. No master of its answers. */
   launcher(): string {
     const root = this.path("launcher");
     cpSync(join(LIB, "mesos/launcher"), root, { recursive: true });
     this.write("launcher/etc/master", "zk://10.0.0.4:2181/mesos");
     this.command("ip", "echo '192.0.2.1 via 10.0.0.1 dev ens5 src 10.0.0.4 uid 0 \\    cache'");
     this.command("curl", "exit 7");
-    appendFileSync(
-      join(root, "lib/launcher.sh"),
-      `\nLAUNCHER_RUN='${this.path("run")}'\nLAUNCHER_SECRETS='${this.path("secrets")}'\nLAUNCHER_FACTS='${this.path("facts.env")}'\n`,
-    );
     return root;
   }
 

@@ -54,7 +54,7 @@ it("removes no service while a build fails, and builds nothing for a known image
   computer.command("ssh", 'cd && exec sh -c "${*: -1}"');
   computer.command("sudo", 'exec "$@"');
   computer.command("stop-service", "");
-  computer.command("list-images", `echo service ${deployed}`);
+  computer.command("api", `echo service ${deployed}`);
   fs.cpSync(computer.path("bin"), computer.path("master/launcher/bin"), { recursive: true });
   expect(await terraform("apply")).toMatchObject({
     code: 0,

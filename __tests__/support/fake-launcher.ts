@@ -31,7 +31,7 @@ answer() {
     await-service*) echo '{"outcome":"running"}' ;;
     faults*) echo '{"damaged":[],"behind":[]}' ;;
     images*) echo '{"earlier":[],"users":[],"failed":[],"same":[]}' ;;
-    status* | jobs* | declarations* | pins* | dependents* | backup-jobs*) echo '[]' ;;
+    status* | jobs* | start-log* | declarations* | pins* | dependents* | backup-jobs*) echo '[]' ;;
   esac
 }
 while IFS= read -r line; do

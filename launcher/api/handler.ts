@@ -12,7 +12,7 @@ export interface Handler<Name extends RequestName> {
    * @default - it always runs in the session's own process
    */
   isHosted?(host: Host, params: ParamsOf<Name>): boolean;
-  /** It runs to its end even if the client is gone, which `context.pause` reports. `context.log` reaches the client. */
+  /** It runs to its end even if the client cancels it or is gone, which `context.pause` reports. `context.log` reaches the client. */
   run(
     context: Context,
     params: ParamsOf<Name>,
@@ -34,4 +34,9 @@ export class Refusal extends Failure {
   ) {
     super(message);
   }
+}
+
+export function requireCount(count: number): void {
+  if (!Number.isInteger(count) || count < 0)
+    throw new Refusal("bad-request", `a count must be a whole number, got ${JSON.stringify(count)}`);
 }

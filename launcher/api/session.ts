@@ -1,6 +1,11 @@
 import { FORMAT } from "../../lib/contracts/format";
 import type { RequestName, Requests } from "../../lib/contracts/requests";
-import type { LauncherMessage, LogTopic, RequestMessage } from "../../lib/contracts/requests/messages";
+import type {
+  CancelMessage,
+  LauncherMessage,
+  LogTopic,
+  RequestMessage,
+} from "../../lib/contracts/requests/messages";
 import type { Context, LauncherClient } from "../commands/command";
 import { FORMAT_REFUSAL } from "../commands/format-guard";
 import { parseJson } from "../model/definition";
@@ -11,7 +16,10 @@ import { type Handler, type Handlers, Refusal } from "./handler";
 export class ApiSession implements Session {
   private readonly seen = new Set<number>();
   private readonly running = new Set<Promise<void>>();
+  private readonly cancelled = new Set<number>();
   private isOpen = true;
+  /** When the last line came. */
+  private heardAt = 0;
 
   constructor(
     private readonly host: Host,
@@ -25,11 +33,13 @@ export class ApiSession implements Session {
   }
 
   public receive(line: string): void {
+    this.heardAt = this.host.clock.elapsed();
     if (!this.isOpen || line.trim() === "") return;
-    const message = parseJson<RequestMessage | null>(line);
+    const message = parseJson<RequestMessage | CancelMessage | null>(line);
     // The line may hold a secret, so it is not quoted.
     if (typeof message?.id !== "number")
       return this.send({ id: null, error: { code: "bad-request", message: "a line is no request" } });
+    if ("cancel" in message) return void this.cancelled.add(message.id);
     if (this.seen.has(message.id)) return;
     this.seen.add(message.id);
     const answered: Promise<void> = this.answer(message).then(() => void this.running.delete(answered));
@@ -55,7 +65,7 @@ export class ApiSession implements Session {
         this.isOpen = false;
         return this.peer.decline();
       }
-      const result = await handler.run(this.contextOf(id), params, (event) => this.send({ id, event }));
+      const result = await handler.run(this.contextOf(message), params, (event) => this.send({ id, event }));
       this.send({ id, result });
     } catch (error) {
       const code = error instanceof Refusal ? error.reason : "failed";
@@ -73,7 +83,7 @@ export class ApiSession implements Session {
     );
   }
 
-  private contextOf(id: number): Context {
+  private contextOf({ id, silenceSec = Infinity }: RequestMessage): Context {
     const { host, launcher } = this;
     const log = (text: string, topic?: LogTopic): void => this.send({ id, log: text.trimEnd(), topic });
     return {
@@ -83,7 +93,10 @@ export class ApiSession implements Session {
       print: log,
       printError: log,
       input: async () => "",
-      pause: (seconds) => host.clock.sleep(seconds).then(() => this.isOpen),
+      pause: async (seconds) => {
+        await host.clock.sleep(seconds);
+        return this.isOpen && !this.cancelled.has(id) && host.clock.elapsed() - this.heardAt < silenceSec;
+      },
     };
   }
 

@@ -5,7 +5,6 @@ import { withFormatGuard } from "./format-guard";
 import { IMAGE_COMMANDS } from "./images";
 import { installCommands } from "./install";
 import { JOB_COMMANDS } from "./jobs";
-import { oneOffTask } from "./one-off/one-off-task";
 import { REPORT_COMMANDS } from "./reports";
 import { ROUTE_COMMANDS } from "./routes";
 import { SERVICE_COMMANDS } from "./services";
@@ -19,6 +18,5 @@ export const COMMANDS: Commands = withFormatGuard({
   ...AGENT_COMMANDS,
   ...IMAGE_COMMANDS,
   "fetch-secrets": fetchSecrets,
-  "one-off-task": oneOffTask,
   ...installCommands(() => COMMANDS),
 });

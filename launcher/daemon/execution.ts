@@ -1,24 +1,9 @@
 import { forMesos } from "../services/container-start";
-import { EXECUTE_ADDRESS } from "../../lib/contracts/ports";
-import { isLive } from "../model/mesos-json";
 import type { View } from "../model/view";
 import type { Host, RunningProcess } from "../system/ports";
-import {
-  continuesUpdate,
-  DISCONNECTED,
-  isNoise,
-  parseUpdate,
-  SUBMITTED,
-  SUBSCRIBED,
-  UPDATE,
-} from "./execute-output";
+import { DISCONNECTED, type Status, SUBMITTED, SUBSCRIBED } from "./execute-output";
+import { startExecute, UPDATE_END_SEC } from "./mesos-execute";
 import type { LaunchRequest, LaunchResult, Update } from "./part";
-
-/** The lines of an update come at once, and nothing marks their end. */
-const UPDATE_END_SEC = 0.01;
-
-/** The last update has the reason of a failure, which must not be cut off on a busy machine. The process exits right after it. */
-const LAST_UPDATE_END_SEC = 1;
 
 export interface ExecutionListener {
   /** Called once, when it stops looking for an offer. */
@@ -33,14 +18,6 @@ export function startsFolder({ paths }: Pick<Host, "paths">): string {
   return `${paths.run}/starts`;
 }
 
-/** The variables with which Mesos' programs use TLS, in the format of systemd. A deploy can turn it on or off while the launcher runs. */
-function tlsSettings({ files, paths }: Host): Record<string, string> {
-  const lines = (files.read(`${paths.secrets}/tls.env`) ?? "").matchAll(
-    /^[ \t]*(\w+)[ \t]*=[ \t]*(["']?)(.*?)\2[ \t]*$/gm,
-  );
-  return Object.fromEntries([...lines].map(([, name = "", , value = ""]) => [name, value]));
-}
-
 /** One process of `mesos-execute`, from its start until the launcher takes its framework over. */
 export class Execution {
   private readonly file: string;
@@ -51,7 +28,6 @@ export class Execution {
   /** When the leader last knew its task, or it was submitted. */
   private knownAt?: number;
   private cancelLimit: () => void;
-  private update: string[] = [];
   private lastLine = "";
 
   constructor(
@@ -59,30 +35,23 @@ export class Execution {
     private readonly request: LaunchRequest,
     private readonly to: ExecutionListener,
   ) {
-    const { files, paths, periods, processes } = host;
-    const secret = `${paths.secrets}/launcher-secret`;
     this.file = `${startsFolder(host)}/${request.task.id}.json`;
-    files.makeFolder(startsFolder(host), 0o700);
     // Files are added only now, so that starts that wait for their turn hold no copy of them.
     const { json, hasFiles } = forMesos(host, request.task.service, request.definition);
-    files.write(this.file, json);
     // It gets the leader's address, not ZooKeeper's. If this machine is paused, it then cannot start what a later leader has started.
-    const args = [
-      ...[`--master=${request.leader.endpoint}`, `--task=file://${this.file}`],
-      ...["--checkpoint", "--no-partition_aware"],
-      ...(files.exists(secret) ? ["--principal=launcher", `--secret=file://${secret}`] : []),
-    ];
-    // Nothing connects to it. By default, it would wait for a random time before it connects to the master.
-    const environment = {
-      ...tlsSettings(host),
-      LIBPROCESS_IP: EXECUTE_ADDRESS,
-      MESOS_CONNECTION_DELAY_MAX: "1ms",
-      // It lives until the image is pulled. By default, glibc would keep the memory of all its copies of the files that long.
-      ...(hasFiles && { MALLOC_MMAP_THRESHOLD_: "131072" }),
+    const submission = {
+      json,
+      hasFiles,
+      file: this.file,
+      master: request.leader.endpoint,
+      isCheckpointed: true,
     };
-    const listener = { line: (text: string) => this.read(text), ended: (code: number) => this.finish(code) };
-    this.process = processes.start("mesos-execute", args, { environment }, listener);
-    this.cancelLimit = this.limit(periods.MASTER_SEC, "no-master");
+    this.process = startExecute(host, submission, {
+      line: (text) => this.read(text),
+      update: (status) => this.publish(status),
+      ended: (code) => this.finish(code),
+    });
+    this.cancelLimit = this.limit(host.periods.MASTER_SEC, "no-master");
   }
 
   /** Ends the process once it is useless. Otherwise it would look for a lost leader, or wait for a lost task, forever. */
@@ -121,20 +90,12 @@ export class Execution {
   }
 
   private read(line: string): void {
-    if (this.update.length > 0 && continuesUpdate(this.update, line)) return void this.update.push(line);
-    this.flush();
-    if (UPDATE.test(line)) {
-      const lines = (this.update = [line]);
-      const seconds = isLive(parseUpdate(lines).state) ? UPDATE_END_SEC : LAST_UPDATE_END_SEC;
-      this.host.clock.after(seconds, () => this.update === lines && this.flush());
-    } else if (!isNoise(line)) {
-      this.lastLine = line;
-      this.request.line?.(line);
-      if (!this.isDecided) this.follow(line);
-      // If the master is restarting, the process would subscribe again, and its task would end with it. Without a subscriber, the new
-      // leader keeps the task until the launcher takes it over.
-      else if (DISCONNECTED.test(line)) this.process.kill();
-    }
+    this.lastLine = line;
+    this.request.line?.(line);
+    if (!this.isDecided) this.follow(line);
+    // If the master is restarting, the process would subscribe again, and its task would end with it. Without a subscriber, the new
+    // leader keeps the task until the launcher takes it over.
+    else if (DISCONNECTED.test(line)) this.process.kill();
   }
 
   private follow(line: string): void {
@@ -154,15 +115,12 @@ export class Execution {
     }
   }
 
-  private flush(): void {
-    if (this.update.length === 0 || this.framework === undefined) return;
-    const status = parseUpdate(this.update);
-    this.update = [];
+  private publish(status: Status): void {
+    if (this.framework === undefined) return;
     this.to.update({ ...this.request.task, framework: this.framework, agent: this.agent, ...status });
   }
 
   private finish(code: number): void {
-    this.flush();
     this.decide({ kind: "ended", code, lastLine: this.lastLine });
     this.to.ended();
   }

@@ -1,4 +1,5 @@
 import { isLive } from "../model/mesos-json";
+import { offersLock } from "../model/paths";
 import type { Host } from "../system/ports";
 import { Execution } from "./execution";
 import type { Frameworks } from "./frameworks";
@@ -80,7 +81,7 @@ export class Launches {
   private async inTurn(request: LaunchRequest): Promise<LaunchResult> {
     const { files, paths } = this.host;
     while (this.isWanted(request)) {
-      const release = await files.lock(`${paths.run}/offers.lock`, LOCK_SEC);
+      const release = await files.lock(offersLock(paths), LOCK_SEC);
       if (release === undefined) continue;
       try {
         if (this.isWanted(request)) return await this.execute(request);

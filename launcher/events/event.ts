@@ -1,34 +1,7 @@
 import { withoutEscapes } from "../../lib/contracts/escapes";
+import type { ClusterEvent, TaskEventKind } from "../../lib/contracts/requests/logs";
 
-/** A line of the history of a cluster. `cdktf-mesos events` reads these keys. */
-export interface ClusterEvent {
-  /** In seconds since 1970. */
-  readonly time: number;
-  readonly kind:
-    | TaskEventKind
-    | "waiting"
-    | "refused"
-    | "scaled"
-    | "unmeasured"
-    | "damaged"
-    | "leader"
-    | "agent-lost"
-    | "agent-back"
-    | "agent-behind";
-  /** The name of the service or the job. */
-  readonly service?: string;
-  /** The id of the task. An event about a whole service has its name here. */
-  readonly task?: string;
-  /** Each start of a task has a framework of its own. */
-  readonly framework?: string;
-  /** The address of the agent, or that of the leader. */
-  readonly machine?: string;
-  /** The state in which a task has ended. */
-  readonly state?: string;
-  readonly reason?: string;
-}
-
-export type TaskEventKind = "started" | "healthy" | "unhealthy" | "moving" | "ended" | "failed";
+export type { ClusterEvent, TaskEventKind };
 
 const MOST_CHARACTERS = 300;
 

@@ -61,3 +61,8 @@ export function sessionsSocket({ run }: Paths): string {
 export function serviceLock({ run }: Paths, name: string): string {
   return `${run}/${name}.service.lock`;
 }
+
+/** The lock that allows one `mesos-execute` at a time to look for an offer. */
+export function offersLock({ run }: Paths): string {
+  return `${run}/offers.lock`;
+}

@@ -21,7 +21,10 @@ export interface TaskInfo {
   readonly container_spec?: ContainerStart;
   /** Not of Mesos: the spec from which this was derived. After a pull or a rollback, it still has the declared image. */
   readonly spec?: TaskVersion;
-  readonly health_check?: { readonly delay_seconds?: number };
+  readonly health_check?: {
+    readonly delay_seconds?: number;
+    readonly http?: { readonly port: number; readonly path?: string };
+  };
   readonly kill_policy?: object;
   readonly max_completion_time?: { readonly nanoseconds: number };
   readonly labels: { readonly labels: readonly Label[] };

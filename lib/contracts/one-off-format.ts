@@ -1,6 +1,6 @@
-/** The request and the exit codes of a one-off task. */
+/** The request and the name of a one-off task. */
 
-/** The request of `run SERVICE` to the launcher's `one-off-task`. It has no values of `--env`, which go straight to the agent. */
+/** The request of `run SERVICE`. It has no values of `--env`, which go straight to the agent. */
 export interface OneOffRequest {
   /** A job will do too. */
   readonly service: string;
@@ -19,12 +19,9 @@ export interface OneOffRequest {
   readonly writeVolumes?: boolean;
   /** Whether the agent only prepares the container, and leaves the start of the command to `enter-task`. */
   readonly isHeld: boolean;
-  /** `check` fails if the volumes may not have been filled from the image yet, and `now` asks for the task that fills them instead. */
+  /** `check` runs nothing if the volumes may not have been filled from the image yet, and `now` asks for the task that fills them instead. */
   readonly fill?: "check" | "now";
 }
-
-/** Exit code of `one-off-task` if the volumes must be filled first. */
-export const UNFILLED = 5;
 
 /** DNS name and host name of a one-off task. Under the name of its service, it would get that service's requests. */
 export const ONE_OFF_NAME = "cdktf-mesos-run";

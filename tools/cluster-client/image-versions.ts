@@ -1,6 +1,6 @@
+import type { KnownImages } from "../../lib/contracts/requests/reports";
 import type { DeployedCluster } from "./deployed-cluster";
-import { launcherScript } from "./launcher-directory";
-import { onEach } from "./ssh/run";
+import { askEach } from "./launcher";
 
 /** A service or a job, with the image that it should run now. */
 export interface ImageUser {
@@ -37,34 +37,29 @@ export interface FolderImage {
  * @throws Error if no master answers
  */
 export async function askImages(cluster: DeployedCluster): Promise<FolderImage[]> {
-  const runs = await onEach(cluster, cluster.masters, launcherScript("list-images"));
-  const answers = runs.filter(({ status }) => status === 0);
-  if (answers.length > 0) return readImages(answers.map(({ stdout }) => stdout).join(""));
-  if (runs.some(({ stderr }) => /list-images.*(not found|No such file)/.test(stderr))) return [];
-  throw new Error(
-    `no master could be queried: ${runs.map(({ host, stderr }) => `${host}: ${stderr}`).join("; ")}`,
-  );
+  return readImages(await askEach(cluster, "images", { earlier: [], users: [], failed: [], same: [] }));
 }
 
-/** Reads what the launchers' `list-images` prints. Where masters differ, the newest fact counts. */
-export function readImages(text: string): FolderImage[] {
-  const lines = text.split("\n");
-  const facts = lines.map((line) => line.split(" "));
+/** Combines the answers of the masters. Where they differ, the newest fact counts. */
+export function readImages(answers: readonly KnownImages[]): FolderImage[] {
   const users = new Map<string, ImageUser>();
   const generations = new Map<string, string | undefined>();
-  const byTime = facts.sort(([, , one = ""], [, , other = ""]) => one.localeCompare(other));
-  for (const [kind, image, generation, name, declared = image] of byTime) {
-    if (image === undefined || declared === undefined) continue;
-    if (name !== undefined) users.set(name, { name, isJob: kind === "job", image });
+  const byTime = answers
+    .flatMap((one) => [...one.earlier, ...one.users])
+    .sort((one, other) => one.generation.localeCompare(other.generation));
+  for (const fact of byTime) {
+    const { image, generation } = fact;
+    const { name, isJob = false, declared = image } = fact as Partial<KnownImages["users"][number]>;
+    if (name !== undefined) users.set(name, { name, isJob, image });
     if (image === declared) generations.set(image, generation);
-    else if (!generations.has(declared) || kind === "service") generations.set(declared, undefined);
+    else if (!generations.has(declared) || !isJob) generations.set(declared, undefined);
   }
   const versions = [...generations].map(([image, generation]) => ({
     image,
     tag: image.slice(-16),
     generation,
-    ...(lines.includes(`failed:${image}`) && { hasFailed: true }),
-    ...(lines.includes(`same:${image}`) && { isSame: true }),
+    ...(answers.some(({ failed }) => failed.includes(image)) && { hasFailed: true }),
+    ...(answers.some(({ same }) => same.includes(image)) && { isSame: true }),
   }));
   versions.sort(({ generation: one = "9" }, { generation: other = "9" }) => other.localeCompare(one));
   return [...new Set([...users.values()].map(repositoryOf))].sort().map((repository) => ({

@@ -1,34 +1,48 @@
-import { type ChildProcessByStdio, spawn } from "node:child_process";
-import * as fs from "node:fs";
-import * as path from "node:path";
-import type { Readable, Writable } from "node:stream";
-import { COMMAND } from "../terminal/command-name";
-import { shellWord } from "../terminal/shell-word";
+import type { LastStatus, RunEnding, RunEvent, RunOnce } from "../../lib/contracts/requests/run-once";
+import { warn } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
-import { LAUNCHER_DIRECTORY } from "./launcher-directory";
-import { loginShellLine } from "./ssh/login-shell";
-import { scriptCommand } from "./ssh/run";
-import { sshArgs } from "./ssh/ssh-args";
+import { mastersOf } from "./launcher";
+import { overSsh } from "./launcher/over-ssh";
+import { Session } from "./launcher/session";
 
-const SCRIPT = path.join(__dirname, "bin/run-once");
+/** After this silence, the master takes this computer for gone, and ends a container that has a service's volumes. */
+const SILENCE_SEC = 60;
+
+/** The leading master, whose tasks take turns at the offers. During an election, any will do. */
+export async function launchingMaster(cluster: DeployedCluster): Promise<string> {
+  const answers = await mastersOf(cluster).each("is-leading", {});
+  const found = answers.find(({ result }) => result) ?? answers.find(({ error }) => error === undefined);
+  if (found !== undefined) return found.host;
+  const reasons = answers.map(({ host, error }) =>
+    error?.code === "no-launcher"
+      ? `${host} has no launcher; deploy a task or a job first`
+      : `${host}: ${error?.message}`,
+  );
+  throw new Error(`no master can start it: ${reasons.join("; ")}`);
+}
 
 /**
- * Starts the script `run-once` on a master. Close its input to end the task.
+ * Runs a task on the cluster until it ends.
  *
- * @param line makes the command line for the login shell
+ * @param signal ends the task; the promise settles once that is done
+ * @throws LauncherError
  */
-export function startRunOnce(
+export function runOnce(
   cluster: DeployedCluster,
   master: string,
-  args: readonly string[],
-  line = loginShellLine,
-): ChildProcessByStdio<Writable, Readable, null> {
-  const command = `sudo env COMMAND_NAME=${COMMAND} ${scriptCommand([])} ${LAUNCHER_DIRECTORY} ${args.map(shellWord).join(" ")}`;
-  // detached and with its own login, so that Ctrl-C does not reach ssh before the script has ended the task
-  const child = spawn("ssh", [...sshArgs(cluster, master, "own"), line(command)], {
-    stdio: ["pipe", "pipe", "inherit"],
-    detached: true,
-  });
-  child.stdin.on("error", () => undefined).write(fs.readFileSync(SCRIPT));
-  return child;
+  task: RunOnce,
+  { onEvent, signal }: { readonly onEvent: (event: RunEvent) => void; readonly signal: AbortSignal },
+): Promise<RunEnding> {
+  // Ctrl-C must not reach this ssh before the master has ended the task.
+  const session = new Session(master, overSsh(cluster, { isDetached: true }));
+  const silenceSec = "service" in task ? SILENCE_SEC : undefined;
+  return session
+    .ask("run-once", task, { onEvent, onLog: (line) => warn(line), signal, silenceSec })
+    .finally(() => session.close());
+}
+
+/** Like `load-test-1: TASK_LOST after 12s, 'Agent removed'`. */
+export function statusText({ task, state, seconds, message }: LastStatus): string {
+  const details = message ? (state === undefined ? `\n${message}` : `, '${message}'`) : "";
+  return `${task}: ${state ?? "no state"} after ${seconds}s${details}`;
 }

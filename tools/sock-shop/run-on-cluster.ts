@@ -1,8 +1,8 @@
-import { once } from "node:events";
+import type { RunEvent } from "../../lib/contracts/requests/run-once";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
-import { startRunOnce } from "../cluster-client/run-once";
-import { firstToAnswer } from "../cluster-client/ssh/run";
+import { launchingMaster, runOnce, statusText } from "../cluster-client/run-once";
 import { COMMAND } from "../terminal/command-name";
+import { progress } from "../terminal/print";
 import { type LoadTestTask, loadTestTask } from "./load-test-task";
 import { verdictOf } from "./locust-verdict";
 
@@ -23,18 +23,18 @@ export async function runOnCluster(
   test: LoadTestTask,
   stop: AbortSignal,
 ): Promise<number> {
-  const master = firstToAnswer(cluster, cluster.masters);
-  const task = JSON.stringify(loadTestTask(`load-test-${Date.now()}`, test));
-  const child = startRunOnce(cluster, master, [task, String(TIMEOUT_SEC)]);
-  stop.addEventListener("abort", () => child.stdin.end());
+  const task = { definition: loadTestTask(`load-test-${Date.now()}`, test), limitSec: TIMEOUT_SEC };
   let output = "";
-  child.stdout.setEncoding("utf8").on("data", (text: string) => {
-    process.stdout.write(text);
-    output = (output + text).slice(-OUTPUT_LENGTH);
-  });
-  const [ended] = (await once(child, "close")) as [number | null];
-  if (ended !== 0 && ended !== 1) return 2;
-  const { code, reason } = verdictOf(ended, output);
+  const onEvent = (event: RunEvent): void => {
+    if (event.kind !== "stdout") return;
+    process.stdout.write(event.text);
+    output = (output + event.text).slice(-OUTPUT_LENGTH);
+  };
+  const ending = await runOnce(cluster, await launchingMaster(cluster), task, { onEvent, signal: stop });
+  if (ending.kind !== "ended") return (progress("the load test was stopped"), 2);
+  if (ending.state !== "TASK_FINISHED") progress(statusText(ending));
+  if (!ending.hasRun) return 2;
+  const { code, reason } = verdictOf(ending.state === "TASK_FINISHED" ? 0 : 1, output);
   if (reason !== undefined) process.stderr.write(`${COMMAND}: ${reason}\n`);
   return code;
 }

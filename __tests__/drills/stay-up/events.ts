@@ -308,7 +308,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
       await cluster.replaced(name, () => cluster.onMasters(`api restart-replica replica=${name}-1`));
       const events = await cluster.nodes.mustRun(
         cluster.nodes.leader as string,
-        `${LAUNCHER}/bin/events ${name}`,
+        `${LAUNCHER}/bin/api events service=${name}`,
       );
       expect(events).toContain("it was restarted by hand");
     },

@@ -135,8 +135,8 @@ describeCluster({ ...stayUp("stay-up-jobs", 3), check: undefined }, (declare) =>
       expect(huge?.code).toBe(1);
       expect(huge?.stderr).toContain("huge has not started within its 'startTimeoutSec'");
       expect(await stateOf("bad")).toMatchObject({ failed: true, next: null, last: { exitCode: 3 } });
-      expect((await script(leader(), "job-log bad 10 2")).stdout).toMatch(
-        /bad-1 stderr \| broken\n.*status 3\nbad-2 stderr/,
+      expect((await script(leader(), "api job-log job=bad lines=10 runs=2")).stdout).toMatch(
+        /"bad-1 stderr","lines":\["broken"\]\}\n.*status 3.*\n.*"bad-2 stderr"/,
       );
       expect(await cluster.nodes.mustRun(leader(), "cat /run/cdktf-mesos/jobs/metrics")).toMatch(
         /^mesos_job_failed\{.*"bad"\} 1$/m,

@@ -50,6 +50,17 @@ it("describe-task has the TCP ports, and the names of the variables that are no 
   expect(await host.failure("describe-task", { task: "../etc/master" })).toContain("DNS label");
 });
 
+it("health-checks has each service with a check over HTTP once, by its name in the cluster", async () => {
+  const check = { health_check: { http: { port: 80, path: "/up" } } };
+  for (const id of [TASK, "web-2-20260101000000"]) host.install(definitionOf(id, {}, check));
+  host.install(definitionOf("a-1-20260101000000", {}, { ...check, discovery: { name: "api" } }));
+  host.install(definitionOf("db-1-20260101000000", {}, { health_check: {} }));
+
+  expect((await host.request("health-checks", {})).result).toEqual(
+    ["api", "web"].map((service) => ({ service, port: 80, path: "/up" })),
+  );
+});
+
 describe("backup-jobs", () => {
   const commandOf = (folder: string, secret: object) => ({
     arguments: ["/bin/back-up-volume", folder, "volume-db", "nightly"],

@@ -1,4 +1,3 @@
-import { events } from "../../../launcher/commands/reports/events";
 import type { Launcher, Part, Update } from "../../../launcher/daemon/part";
 import type { ClusterEvent } from "../../../launcher/events/event";
 import { EventReader, EventWriter } from "../../../launcher/events/event-files";
@@ -302,21 +301,14 @@ describe("the files of events", () => {
     expect(await see(web())).toEqual(["started 10.0.1.1"]);
   });
 
-  it("are printed by events: all, or those of a service, and new ones until its input ends", async () => {
+  it("are sent by the request events: all, or those of a service, and new ones until its client leaves", async () => {
     const writer = new EventWriter(host);
-    const times = async (...args: string[]) =>
-      (await host.run("events", events, args, { inputSec: 3 })).stdout
-        .split("\n")
-        .slice(0, -1)
-        .map((line) => (JSON.parse(line) as ClusterEvent).time);
+    const times = async (params = {}) =>
+      (await host.request("events", params, { openSec: 3 })).events.flat().map(({ time }) => time);
     writer.write([waiting(2), waiting(3, "db")]);
     expect(await times()).toEqual([1, 2, 3]);
 
     host.clock.after(0.5, () => writer.write([waiting(4, "db"), waiting(5)]));
-    expect(await times("web", "--follow")).toEqual([2, 5]);
-    expect(await host.run("events", events, ["web", "db"])).toMatchObject({
-      code: 2,
-      stderr: "usage: events [--follow] [NAME]\n",
-    });
+    expect(await times({ service: "web", follow: true })).toEqual([2, 5]);
   });
 });

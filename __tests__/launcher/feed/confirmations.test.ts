@@ -126,7 +126,7 @@ test("the launcher names a router that hangs and an agent that does not connect,
   expect(host.files.read(laggardsFile(host.paths))).toBe(
     "10.0.1.1 mesos-network\n10.0.1.2 mesos-router-follow\n",
   );
-  expect((await run("events")).stdout).toContain("agent-behind");
+  expect(JSON.stringify((await host.request("events", {})).events)).toContain("agent-behind");
 
   new ProtectedAgent("10.0.1.1", host).start();
   await host.pass(300);
@@ -143,5 +143,7 @@ test("an old agent that has returned holds up no deploy and no update, and is na
   await host.clock.until(bringSuccessor());
   expect(await secondsOf(host.clock.pass(60, () => host.tornDown.length > 0))).toBe(DRAIN_SEC);
   expect(host.files.read(laggardsFile(host.paths))).toContain("10.0.1.2 format\n");
-  expect((await run("events")).stdout).toContain("get no tasks: 10.0.1.2; renew them");
+  expect(JSON.stringify((await host.request("events", {})).events)).toContain(
+    "get no tasks: 10.0.1.2; renew them",
+  );
 });

@@ -45,7 +45,7 @@ async function play(deploys: string, order: string[]): Promise<{ kept: string; c
       }
     master.runs(...running.values());
   }
-  const images = readImages((await master.command("list-images", [])).stdout);
+  const images = readImages([(await master.request("images", {})).result]);
   return {
     kept: images.flatMap(({ versions }) => versions.map(({ tag }) => tag[0]).sort()).join(""),
     chosen: images.map((one) => chooseVersion(one).tag[0]).join(),

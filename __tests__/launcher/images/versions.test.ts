@@ -12,7 +12,16 @@ const day = (version: number): string => `2026010${version}000000`;
 let master: Master;
 beforeEach(() => void (master = new Master()));
 
-const list = async () => (await master.command("list-images", [])).stdout.split("\n").slice(0, -1);
+const known = async () => (await master.request("images", {})).result;
+async function list(): Promise<string[]> {
+  const { earlier, users } = await known();
+  return [
+    ...earlier.map(({ image, generation }) => `earlier ${image} ${generation}`),
+    ...users.map(
+      (one) => `${one.isJob ? "job" : "service"} ${one.image} ${one.generation} ${one.name} ${one.declared}`,
+    ),
+  ];
+}
 const setImage = (name: string, version: number, generation: string = SECOND) =>
   master.failure("set-image", { name, image: imageOf(version), generation: Number(generation) });
 
@@ -41,7 +50,7 @@ it("lists versions in the order in which they ran, even if a fast clock has date
   master.files.put(`${master.paths.root}/etc/versions`, `20990101000000 ${imageOf(1)}\n`);
   for (const version of [2, 3]) await deploy(version);
 
-  const [folder] = readImages((await list()).join("\n"));
+  const [folder] = readImages([await known()]);
 
   expect(folder?.versions.map(({ image }) => image)).toEqual([3, 2, 1].map(imageOf));
 });
@@ -52,7 +61,7 @@ it("goes back past a version for which the builder made the same image", async (
     await deploy(index + 1);
   }
 
-  expect(readImages((await list()).join("\n")).map((one) => chooseVersion(one).image)).toEqual([imageOf(1)]);
+  expect(readImages([await known()]).map((one) => chooseVersion(one).image)).toEqual([imageOf(1)]);
 });
 
 it("sets the image of a stopped service, which stays stopped", async () => {

@@ -33,9 +33,7 @@ export class Master extends TestHost {
     super();
     this.files.remove(ROOT);
     for (const folder of [LINKS, "/run"]) this.files.makeFolder(folder, 0o755);
-    const libraries = ["launcher", "mesos", "sandbox"].map((name) => `lib/${name}.sh`);
-    for (const file of ["launcher.js", "etc/master", ...libraries])
-      this.files.put(`${UPLOAD}/${file}`, `new ${file}`);
+    for (const file of ["launcher.js", "etc/master"]) this.files.put(`${UPLOAD}/${file}`, `new ${file}`);
     for (const file of [...TEMPLATES, "bin/fetch-secrets"])
       this.files.put(
         `${UPLOAD}/${file}`,

@@ -4,6 +4,7 @@ import type { Command } from "../../../launcher/commands/command";
 import { JOB_COMMANDS } from "../../../launcher/commands/jobs";
 import { labelOf, LABELS, type TaskInfo } from "../../../launcher/model/definition";
 import { refusalsFile } from "../../../launcher/protection/refusals";
+import { logText } from "../../../lib/contracts/requests/logs";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { simpleCalendar } from "../support/simple-calendar";
 import { TestHost } from "../support/test-host";
@@ -66,7 +67,6 @@ function serveOutput(text: string): void {
 it.each([
   ["install-job job file 2026", 1, "install-job: a generation is a time like 20261224020000, got 2026"],
   ["remove-job", 2, "usage: remove-job JOB | --unit"],
-  ["job-log job x 1", 2, "usage: job-log JOB LINES RUNS [follow]"],
   ["remove-job ../job", 1, "remove-job: a task's name is a DNS label, got '../job'"],
   ["ask-run job", 1, "ask-run: this master has no job job; deploy it first"],
 ])("%s is refused", async (line, code, message) => {
@@ -293,9 +293,9 @@ I20261226 11:17:34.478781    11 process.cpp:935] Stopped the socket accept loop
     serveOutput(STDERR);
     const own = ["[", '  "of the job"', "]", "50 %", "terminated"].map((line) => `job-1 stderr | ${line}\n`);
 
-    expect((await run("job-log", "job", "50", "1")).stdout).toBe(
-      `${own.join("")}${RUN} is TASK_KILLED after 10 s\n`,
-    );
+    expect(
+      (await host.request("job-log", { job: "job", lines: 50, runs: 1 })).events.map(logText).join(""),
+    ).toBe(`${own.join("")}${RUN} is TASK_KILLED after 10 s\n`);
   });
 
   it("follows new runs until its input ends", async () => {
@@ -303,12 +303,12 @@ I20261226 11:17:34.478781    11 process.cpp:935] Stopped the socket accept loop
     host.clock.after(2, () => record([RUN, "RUNNING"]));
     host.clock.after(5, () => record([RUN, "FINISHED", 5]));
 
-    const { stdout } = await host.run(
+    const { events } = await host.request(
       "job-log",
-      JOB_COMMANDS["job-log"] as Command,
-      ["job", "5", "1", "follow"],
-      { inputSec: 10 },
+      { job: "job", lines: 5, runs: 1, follow: true },
+      { openSec: 10 },
     );
+    const stdout = events.map(logText).join("");
 
     expect(stdout).toBe(`job has not run yet\n${RUN} is TASK_RUNNING\n${RUN} is TASK_FINISHED after 5 s\n`);
   });

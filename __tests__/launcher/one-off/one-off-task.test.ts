@@ -1,5 +1,6 @@
+import type { Context } from "../../../launcher/commands/command";
 import { scalar } from "../../../launcher/commands/one-off/definition";
-import { BUSY, oneOffTask } from "../../../launcher/commands/one-off/one-off-task";
+import { oneOffTask } from "../../../launcher/commands/one-off/one-off-task";
 import {
   type CommandInfo,
   IMAGE_VOLUMES_PATH,
@@ -12,7 +13,7 @@ import { membersOf } from "../../../launcher/protection/members";
 import { servicesWithOneOffs, withOwnNetworks } from "../../../launcher/protection/one-offs";
 import { permissionsOf } from "../../../launcher/protection/permissions";
 import type { Policy } from "../../../launcher/protection/policies";
-import { type OneOffRequest, UNFILLED } from "../../../lib/contracts/one-off-format";
+import { type OneOffRequest } from "../../../lib/contracts/one-off-format";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 
@@ -48,13 +49,16 @@ function runOnAgent(...ids: string[]): void {
 
 const stop = () => host.files.put(`${host.paths.tasks}/web.paused`, "1");
 
-async function ask(request: Partial<OneOffRequest> = {}, when = "soon") {
-  const input = JSON.stringify({ service: "web", command: ["php", "-v"], isHeld: true, ...request });
-  const { code, stdout, stderr } = await host.run("one-off-task", oneOffTask, [when], { input });
-  const task = parseJson<TaskInfo>(stdout);
+async function ask(request: Partial<OneOffRequest> = {}, isPatient = true) {
+  let answer: Awaited<ReturnType<typeof oneOffTask>> | undefined;
+  const all = { service: "web", command: ["php", "-v"], isHeld: true, ...request };
+  const run = async (context: Context) => void (answer = await oneOffTask(context, all, isPatient));
+  const { code, stderr } = await host.run("run", { usage: "", accepts: () => true, run }, []);
+  const task = typeof answer === "object" ? parseJson<TaskInfo>(answer.json) : undefined;
   const modes = task?.container.volumes?.map(({ mode }) => mode).join();
   return {
     code,
+    answer,
     stderr,
     task,
     modes,
@@ -121,8 +125,8 @@ describe("a one-off task", () => {
   it.each([ID, "web.alone.1"])("does not write until %s has ended", async (other) => {
     stop();
     runOnAgent(other);
-    expect(await ask()).toMatchObject({ code: BUSY });
-    expect(await ask({}, "now")).toMatchObject({ modes: "RO", stderr: expect.stringContaining(other) });
+    expect(await ask()).toMatchObject({ answer: "busy" });
+    expect(await ask({}, false)).toMatchObject({ modes: "RO", stderr: expect.stringContaining(other) });
   });
 
   it("runs only on an agent with the format", async () => {
@@ -171,15 +175,15 @@ describe("a one-off task", () => {
 describe("the volumes of a one-off task", () => {
   it("are filled first only if its service has not started yet", async () => {
     stop();
-    expect(await ask({ fill: "check" })).toMatchObject({ code: 0 });
+    expect(await ask({ fill: "check" })).toMatchObject({ task: expect.anything() });
     host.files.put(`${host.paths.tasks}/web.unstarted`, "");
-    expect(await ask({ fill: "check" })).toMatchObject({ code: UNFILLED, stderr: "" });
+    expect(await ask({ fill: "check" })).toMatchObject({ answer: "unfilled", stderr: "" });
 
     const { task, claim } = await ask({ fill: "now", isHeld: false });
 
     expect([claim, task?.command.arguments?.slice(-3)]).toEqual([VOLUME, ["/data", "", "own"]]);
     runOnAgent(task?.task_id.value ?? "");
-    expect(await ask({}, "now")).toMatchObject({ code: BUSY });
+    expect(await ask({}, false)).toMatchObject({ answer: "busy" });
     runOnAgent();
     expect(await ask()).toMatchObject({ code: 0, modes: "RW" });
   });
@@ -188,9 +192,9 @@ describe("the volumes of a one-off task", () => {
     host.files.put(`${host.paths.jobs}/setup.json`, host.files.read(`${host.paths.tasks}/${ID}.json`) ?? "");
     host.files.put(`${host.paths.jobs}/setup.job`, "hash 1 1 60 60 UTC\n");
 
-    expect(await ask({ service: "setup", fill: "check" })).toMatchObject({ code: UNFILLED });
+    expect(await ask({ service: "setup", fill: "check" })).toMatchObject({ answer: "unfilled" });
     expect(await ask({ service: "setup" })).toMatchObject({ code: 0, modes: "RW" });
     runOnAgent("setup-1-20261224030000");
-    expect(await ask({ service: "setup", fill: "check" }, "now")).toMatchObject({ modes: "RO" });
+    expect(await ask({ service: "setup", fill: "check" }, false)).toMatchObject({ modes: "RO" });
   });
 });

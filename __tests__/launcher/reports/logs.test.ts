@@ -1,7 +1,6 @@
 import { ownLines } from "../../../launcher/commands/reports/sandbox";
-import { taskLog } from "../../../launcher/commands/reports/task-log";
-import { unitLog } from "../../../launcher/commands/reports/unit-log";
 import type { GetTasks } from "../../../launcher/model/mesos-json";
+import { logText } from "../../../lib/contracts/requests/logs";
 import { definitionOf } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 import { attempt, record, serveFiles, TASK } from "./support";
@@ -11,11 +10,18 @@ const CHECK = `I1123 01:57:48.870725  1401 checker_process.cpp:1154] HTTP health
 let host: TestHost;
 beforeEach(() => (host = new TestHost()));
 
-describe("task-log", () => {
+describe("service-log", () => {
   const run = (framework: string, timestamp = 10, id = TASK) =>
     attempt(framework, [{ state: "TASK_RUNNING", timestamp }], { id });
   const knows = (tasks: GetTasks | undefined) => (host.mesos.tasks = async () => tasks);
-  const log = (...args: string[]) => host.run("task-log", taskLog, args, { inputSec: 5 });
+  async function log(names: string, lines: number, follow = false) {
+    const answer = await host.request(
+      "service-log",
+      { services: names.split(","), lines, follow },
+      { openSec: 5 },
+    );
+    return { stdout: answer.events.map(logText).join(""), stderr: answer.log.join("\n") };
+  }
 
   it("prints the last lines of each replica, with an unterminated line at the end", async () => {
     knows({
@@ -28,13 +34,12 @@ describe("task-log", () => {
       "F3/stdout": "no\n",
     });
 
-    expect(await log("web", "2")).toEqual({
-      code: 0,
+    expect(await log("web", 2)).toEqual({
       stdout: "web-1 stdout | two\nweb-2 stderr | wrong\nweb-1 stdout | three\n",
       stderr: "",
     });
-    expect((await log("web", "0")).stdout).toBe("");
-    expect((await log("webs,web", "1")).stdout).toBe(
+    expect((await log("web", 0)).stdout).toBe("");
+    expect((await log("webs,web", 1)).stdout).toBe(
       "webs-1 stdout | no\nweb-2 stderr | wrong\nweb-1 stdout | three\n",
     );
   });
@@ -43,10 +48,9 @@ describe("task-log", () => {
     knows({ tasks: [run("F1")] });
     serveFiles(host, {});
 
-    expect(await log("web", "2")).toEqual({
-      code: 0,
+    expect(await log("web", 2)).toEqual({
       stdout: "",
-      stderr: `task-log: the agent of ${TASK} does not answer, or has no output of it\n`,
+      stderr: `the agent of ${TASK} does not answer, or has no output of it`,
     });
   });
 
@@ -58,7 +62,7 @@ describe("task-log", () => {
       "F1/stderr": `first\n${"second\n".repeat(9000)}wrong\n${checks}half${CHECK}\nI1123 01:57:48 mine\n${checks}`,
     });
 
-    expect((await log("web", "4")).stdout).toBe(
+    expect((await log("web", 4)).stdout).toBe(
       ["second", "wrong", "half", "I1123 01:57:48 mine"].map((line) => `web-1 stderr | ${line}\n`).join(""),
     );
   });
@@ -66,10 +70,10 @@ describe("task-log", () => {
   it("prefers a running task, and otherwise takes the one that ended last", async () => {
     serveFiles(host, { "F1/stdout": "of F1\n", "F2/stdout": "of F2\n", "F3/stdout": "of F3\n" });
     knows({ completed_tasks: [run("F1", 30), run("F2", 20)] });
-    expect((await log("web", "5")).stdout).toBe("web-1 stdout | of F1\n");
+    expect((await log("web", 5)).stdout).toBe("web-1 stdout | of F1\n");
 
     knows({ tasks: [run("F3", 10)], completed_tasks: [run("F1", 30)] });
-    expect((await log("web", "5")).stdout).toBe("web-1 stdout | of F3\n");
+    expect((await log("web", 5)).stdout).toBe("web-1 stdout | of F3\n");
   });
 
   it("follows new output and new tasks, and exits when its input ends", async () => {
@@ -83,14 +87,13 @@ describe("task-log", () => {
     host.clock.after(1.5, () => (files["F1/stdout"] += `f${CHECK}\n${CHECK}\n`));
     host.clock.after(2.5, () => knows({ tasks: [run("F2", 20)], completed_tasks: [run("F1", 30)] }));
 
-    expect(await log("web", "1", "follow")).toEqual({
-      code: 0,
+    expect(await log("web", 1, true)).toEqual({
       stdout: ["first", long, "half", "begin", "again"].map((line) => `web-1 stdout | ${line}\n`).join(""),
       stderr: "",
     });
   });
 
-  const followed = async () => (await log("web", "1", "follow")).stdout.replace(/^.* \| /gm, "");
+  const followed = async () => (await log("web", 1, true)).stdout.replace(/^.* \| /gm, "");
 
   it("follows a run to its last words, also one that begins and ends between two looks", async () => {
     const files = {
@@ -153,25 +156,18 @@ describe("task-log", () => {
     serveFiles(host, { "F1/stdout": "up\n", "F2/stdout": "crash\n" });
     knows({ tasks: [run("F1", 10, `web-1-${generation}`)], completed_tasks: [crash] });
 
-    expect((await log("web", "5")).stdout).toBe(`${failed}web-1 stdout | up\n`);
+    expect((await log("web", 5)).stdout).toBe(`${failed}web-1 stdout | up\n`);
   });
 
   it("prints nothing if Mesos knows no task of it, and fails if no leading master answers", async () => {
-    expect(await log("web", "5")).toEqual({ code: 0, stdout: "", stderr: "" });
+    expect(await log("web", 5)).toEqual({ stdout: "", stderr: "" });
 
     knows(undefined);
-    expect(await log("web", "5")).toEqual({
-      code: 1,
-      stdout: "",
-      stderr: "task-log: no leading master answers, so it is unknown where web runs\n",
-    });
+    await expect(log("web", 5)).rejects.toMatchObject({ code: "no-leader" });
   });
 
-  it.each(["web", "web x", "web 1 all"])("refuses %s", async (args) => {
-    expect(await log(...args.split(" "))).toMatchObject({
-      code: 2,
-      stderr: "usage: task-log NAME[,NAME…] LINES [follow]\n",
-    });
+  it.each([-1, 0.5, NaN])("refuses %d lines", async (lines) => {
+    await expect(log("web", lines)).rejects.toMatchObject({ code: "bad-request" });
   });
 });
 
@@ -191,7 +187,7 @@ it("the lines of the executor, and the processes that it kills, are left out", (
   expect(ownLines(lines)).toEqual(["one", "two", "]", ""]);
 });
 
-describe("unit-log", () => {
+describe("start-log", () => {
   it("prints the last lines of each record, each after its replica, unless the launcher stands by", async () => {
     const decisions = {
       "web-1": "go",
@@ -208,16 +204,13 @@ describe("unit-log", () => {
       });
     }
 
-    expect((await host.run("unit-log", unitLog, ["web", "2"])).stdout).toBe(
-      "web-1 unit   | two\nweb-1 unit   | three\nweb-3 unit   | three\nweb-3 unit   | wait no room\n",
-    );
-    expect((await host.run("unit-log", unitLog, ["web", "0"])).stdout).toBe("");
-  });
+    const log = async (lines: number) =>
+      (await host.request("start-log", { services: ["web"], lines })).result;
 
-  it.each(["web", "web x"])("refuses %s", async (args) => {
-    expect(await host.run("unit-log", unitLog, args.split(" "))).toMatchObject({
-      code: 2,
-      stderr: "usage: unit-log NAME LINES\n",
-    });
+    expect(await log(2)).toEqual([
+      { replica: "web-1", lines: ["two", "three"] },
+      { replica: "web-3", lines: ["three", "wait no room"] },
+    ]);
+    expect((await log(0)).flatMap(({ lines }) => lines)).toEqual([]);
   });
 });

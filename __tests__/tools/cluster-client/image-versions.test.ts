@@ -1,3 +1,4 @@
+import type { KnownImages } from "../../../lib/contracts/requests/reports";
 import { chooseVersion, readImages } from "../../../tools/cluster-client/image-versions";
 import { chooseImages } from "../../../tools/cluster-client/tag-versions";
 import { imageLines } from "../../../tools/commands/images";
@@ -7,12 +8,27 @@ const [A, B, C] = ["a", "b", "c"].map((digit) => `cdktf-mesos.local/site:${digit
   string,
   string,
 ];
-const EARLIER = `earlier ${B} 20260102000000\nearlier ${A} 20260101000000\n`;
-const DEPLOYED = `${EARLIER}service ${C} 20260103000000 web ${C}\njob ${C} 20260103000000 nightly ${C}\n`;
-const RETURNED = `${EARLIER}service ${B} 20260104000000 web ${C}\njob ${B} 20260103000000 nightly ${C}\n`;
+const NONE: KnownImages = { earlier: [], users: [], failed: [], same: [] };
+const earlier = [
+  { image: B, generation: "20260102000000" },
+  { image: A, generation: "20260101000000" },
+];
+const user = (name: string, image: string, generation: string, declared = image) => ({
+  name,
+  isJob: name === "nightly",
+  image,
+  generation,
+  declared,
+});
+const DEPLOYED = [
+  { ...NONE, earlier, users: [user("web", C, "20260103000000"), user("nightly", C, "20260103000000")] },
+];
+const RETURNED = [
+  { ...NONE, earlier, users: [user("web", B, "20260104000000", C), user("nightly", B, "20260103000000", C)] },
+];
 
-const target = (text: string, name?: string, tag?: string) =>
-  chooseImages(readImages(text), [], name)
+const target = (answers: KnownImages[], name?: string, tag?: string) =>
+  chooseImages(readImages(answers), [], name)
     .map((one) => chooseVersion(one, tag).image)
     .join();
 
@@ -20,7 +36,7 @@ it("goes back one version at a time, and forward by a tag, also if a master has 
   expect([
     target(DEPLOYED),
     target(RETURNED, "web"),
-    target(RETURNED + DEPLOYED, "nightly"),
+    target([...RETURNED, ...DEPLOYED], "nightly"),
     target(RETURNED, "site", "cc"),
   ]).toEqual([B, A, A, C]);
   expect(imageLines(readImages(RETURNED)).slice(0, 4)).toEqual([
@@ -34,17 +50,19 @@ it("goes back one version at a time, and forward by a tag, also if a master has 
 it("lists the choices for an unknown name", () => {
   expect(() => target(DEPLOYED, "db")).toThrow('IMAGE must be one of site, got "db"');
   expect(() => target(DEPLOYED, "web", "")).toThrow(`got ""; the cluster keeps ${"c".repeat(16)}, `);
-  expect(() => target(`service ${A} 20260101000000 web ${A}\n`)).toThrow(
+  expect(() => target([{ ...NONE, users: [user("web", A, "20260101000000")] }])).toThrow(
     "site has no version before the one that runs",
   );
-  expect(() => target(EARLIER)).toThrow("no service or job has an image from TaskImage.fromFolder");
+  expect(() => target([{ ...NONE, earlier }])).toThrow(
+    "no service or job has an image from TaskImage.fromFolder",
+  );
 });
 
 it.each([
-  ["was not updated", "20260102000000", ""],
-  ["has failed and restarted", "20260103000001", `failed:${C}\n`],
+  ["was not updated", "20260102000000", []],
+  ["has failed and restarted", "20260103000001", [C]],
 ])("returns a worker to the version of a service that %s", (_, generation, failed) => {
-  const users = `service ${B} ${generation} web ${B}\nservice ${C} 20260103000000 worker ${C}\n`;
+  const users = [user("web", B, generation), user("worker", C, "20260103000000")];
 
-  expect(target(EARLIER + users + failed)).toBe(B);
+  expect(target([{ ...NONE, earlier, users, failed }])).toBe(B);
 });

@@ -3,8 +3,9 @@ import { once } from "node:events";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { type ClusterEvent, eventLine, readEvent } from "../../../tools/commands/events/cluster-event";
+import { type ClusterEvent, eventLine, plainEvent } from "../../../tools/commands/events/cluster-event";
 import { MergedEvents } from "../../../tools/commands/events/merged-events";
+import { apiScript } from "../../support/fake-launcher";
 import { BEGINS } from "../../support/login-shells";
 import { temporaryDirectory } from "../simulation/rehearsal/support";
 
@@ -19,7 +20,7 @@ describe("the events of several masters", () => {
   }
 
   it("list an end once, with its reason and its earliest time, however late a master noticed it", () => {
-    const failed = { ...RUN, time: 12, kind: "failed", state: "TASK_FAILED", reason: "exit 1" };
+    const failed = { ...RUN, time: 12, kind: "failed", state: "TASK_FAILED", reason: "exit 1" } as const;
 
     expect(
       merge(
@@ -69,19 +70,15 @@ describe("an event", () => {
     ],
     [{ kind: "leader", machine: "10.0.0.2" }, "10.0.0.2 is the leading master"],
   ])("is a line of plain text: %j", (fields, words) => {
-    const event = readEvent(JSON.stringify({ ...fields, time: 1 }));
+    const event = plainEvent({ ...fields, time: 1 } as ClusterEvent);
 
-    expect(event && eventLine(event).replace(/^\S+ /, "")).toBe(words);
+    expect(eventLine(event).replace(/^\S+ /, "")).toBe(words);
   });
 
   it("shows its machine by name, if that is known", () => {
     expect(eventLine({ ...RUN, time: 1, kind: "started" }, new Map([[RUN.machine, "agent-2"]]))).toMatch(
       / web-1 started on agent-2$/,
     );
-  });
-
-  it.each(["", "null", "Welcome", '{"kind":"started"}'])("is not read from %j", (line) => {
-    expect(readEvent(line)).toBeUndefined();
   });
 });
 
@@ -95,24 +92,23 @@ describe("the command events", () => {
     agent_addresses: { value: ["192.0.2.7"] },
     exports: { value: "export KEY=key SSH_PORT=22" },
   };
-  const NO_LAUNCHER = "echo 'sudo: /opt/cdktf-mesos/launcher/bin/events: command not found' >&2; exit 1";
-  const QUOTED =
-    "echo 'env: ‘/opt/cdktf-mesos/launcher/bin/events’: No such file or directory' >&2; exit 127";
-  const started = { ...RUN, time: 60, kind: "started" };
-  const ended = { ...RUN, time: 7200, kind: "ended" };
-  const prints = (...all: ClusterEvent[]) => all.map((event) => `echo '${JSON.stringify(event)}'`).join("; ");
+  const NO_LAUNCHER = "exit 127";
+  const started = { ...RUN, time: 60, kind: "started" } as const;
+  const ended = { ...RUN, time: 7200, kind: "ended" } as const;
+  const prints = (...all: ClusterEvent[]) => `event '${JSON.stringify(all)}'`;
 
   /** Runs it with an `ssh` that connects nowhere, and answers for each master by a command. Interrupts it once a text is printed. */
   async function run(answers: string[], args: string[], until?: string) {
     const folder = mkdtempSync(join(directory, "project-"));
     const program = (file: string, text: string) =>
       writeFileSync(join(folder, file), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
-    const cases = MASTERS.map((host, at) => `*${host}*bin/events*) ${answers[at]} ;;`).join("\n");
+    const cases = MASTERS.map((host, at) =>
+      answers[at] === NO_LAUNCHER
+        ? `*${host}*) ${NO_LAUNCHER} ;;`
+        : `*${host}*) ${apiScript(`events*) ${answers[at]} ;; status*) echo '[{"service":"web"}]' ;;`)} ;;`,
+    ).join("\n");
     program("terraform", `echo '${JSON.stringify(OUTPUTS)}'`);
-    program(
-      "ssh",
-      `${BEGINS}\ncase "$*" in\n${cases}\n*bin/status*) echo '[{"service":"web"}]' ;;\n*) echo '[]' ;; esac`,
-    );
+    program("ssh", `${BEGINS}\ncase "$*" in\n${cases}\nesac`);
     const child = spawn(process.execPath, [COMMAND, "events", ...args], {
       cwd: folder,
       env: { ...process.env, HOME: folder, TZ: "UTC", PATH: `${folder}:${process.env.PATH}` },
@@ -154,7 +150,7 @@ describe("the command events", () => {
 
   it("follows all masters until Ctrl-C, and prints each event once", async () => {
     const follows = (event: ClusterEvent) =>
-      `${prints(started)}; if [[ $* == *--follow* ]]; then ${prints(event)}; exec cat; fi`;
+      `${prints(started)}; if [[ $params == *follow* ]]; then ${prints(event)}; while kill -0 $PPID; do sleep 0.1; done; fi`;
 
     expect(
       await run([follows(ended), follows({ ...ended, reason: "it is replaced" })], ["-f"], "ended"),
@@ -168,7 +164,6 @@ describe("the command events", () => {
 
   it.each([
     ["no master has it", NO_LAUNCHER, "web", /no master could be queried: .*deploy first\n$/],
-    ["no master has it, and the error quotes its path", QUOTED, "web", /no launcher; deploy first\n$/],
     [
       "the service is unknown",
       ":",

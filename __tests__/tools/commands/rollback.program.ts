@@ -12,6 +12,18 @@ const OUTPUTS = {
   exports: { value: "export KEY=key SSH_PORT=22" },
 };
 
+/** The launcher's answer to `images`, for jobs that have the new version. */
+const imagesOf = (...names: string[]) => {
+  const users = names.map((name) => ({
+    name,
+    isJob: true,
+    image: NEW,
+    declared: NEW,
+    generation: "20260201000000",
+  }));
+  return `images*) echo '${JSON.stringify({ earlier: [{ image: OLD, generation: "20260101000000" }], users, failed: [], same: [] })}' ;;`;
+};
+
 let sandbox: Sandbox;
 beforeEach(() => (sandbox = new Sandbox()));
 afterEach(() => sandbox.remove());
@@ -23,16 +35,14 @@ function commandScript(words: string): string {
 }
 
 it("images lists only the images of the named service", async () => {
-  const uses = ["report", "web"].map((name) => {
+  const users = ["report", "web"].map((name) => {
     const image = `cdktf-mesos.local/${name}:${"1".repeat(16)}`;
-    return `echo service ${image} 20260201000000 blog-${name} ${image}`;
+    return { name: `blog-${name}`, image, declared: image, generation: "20260201000000" };
   });
   sandbox.command(
     "ssh",
-    `${BEGINS}; ${servesApi(`status*) echo '[{"service":"blog-web"}]' ;;`)}
-    case $* in
-      *list-images*) ${uses.join("; ")} ;;
-    esac`,
+    `${BEGINS}; ${servesApi(`status*) echo '[{"service":"blog-web"}]' ;;
+      images*) echo '${JSON.stringify({ earlier: [], users, failed: [], same: [] })}' ;;`)}`,
   );
   const script = commandScript("images web");
 
@@ -45,10 +55,7 @@ it("rollback accepts the largest generation that a master proposes", async () =>
   // This ssh connects nowhere.
   sandbox.command(
     "ssh",
-    `${BEGINS}; host=\${*: -2:1}; ${servesApi('next-generation*) echo "2099010100000${host: -1}" ;;')}
-    case $* in
-      *list-images*) echo "earlier ${OLD} 20260101000000"; echo "job ${NEW} 20260201000000 report ${NEW}" ;;
-    esac`,
+    `${BEGINS}; ${servesApi(`${imagesOf("report")} next-generation*) echo "2099010100000\${host: -1}" ;;`)}`,
   );
 
   const script = commandScript("rollback");
@@ -67,13 +74,9 @@ it("rollback of an application leaves another one with the same image alone", as
     name: `${value}-report`,
     spec: { application: value },
   }));
-  const uses = declared.map(({ name }) => `echo job ${NEW} 20260201000000 ${name} ${NEW}`);
   sandbox.command(
     "ssh",
-    `${BEGINS}; ${servesApi(`${GENERATION} declarations*) echo '${JSON.stringify(declared)}' ;;`)}
-    case $* in
-      *list-images*) echo earlier ${OLD} 20260101000000; ${uses.join("; ")} ;;
-    esac`,
+    `${BEGINS}; ${servesApi(`${GENERATION} ${imagesOf(...declared.map(({ name }) => name))} declarations*) echo '${JSON.stringify(declared)}' ;;`)}`,
   );
   const script = commandScript("rollback staging");
 
@@ -83,10 +86,7 @@ it("rollback of an application leaves another one with the same image alone", as
 it("rollback exits with 1 if a master has missed it", async () => {
   sandbox.command(
     "ssh",
-    `${BEGINS}; [[ $* != *192.0.2.2* ]] || exit 255; ${servesApi(GENERATION)}
-    case $* in
-      *list-images*) echo "earlier ${OLD} 20260101000000"; echo "job ${NEW} 20260201000000 report ${NEW}" ;;
-    esac`,
+    `${BEGINS}; [[ $* != *192.0.2.2* ]] || exit 255; ${servesApi(GENERATION + imagesOf("report"))}`,
   );
 
   expect(await sandbox.run(commandScript("rollback"), [])).toMatchObject({

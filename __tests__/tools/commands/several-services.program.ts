@@ -66,11 +66,11 @@ beforeAll(() => {
     ${servesApi(`
       status*) echo '${JSON.stringify(REPLICAS)}' | sed "s/\\"F\\"/\\"F$(grep -c restart-replica requests)\\"/" ;;
       declarations*) echo '${JSON.stringify(DECLARATIONS)}' ;;
+      service-log*'["blog-db"],"lines":10'*) event '${JSON.stringify({ source: "blog-db-1 stdout", lines: Array.from({ length: 10 }, (_, index) => `${index + 1} | x`) })}' ;;
+      hold-starts*) sleep 0.2; echo HELD >>calls; event '"held"' ;;
       pause*) echo PAUSED >>calls ;;`)}
     case $* in
       *192.0.2.7*NODE_ADDRESS*) echo 'Permission denied' >&2; exit 255 ;;
-      *task-log?blog-db?10*) seq -f 'blog-db-1 stdout | %g | x' 10 ;;
-      *offers.lock*) sleep 0.2; echo HELD >>calls; echo held; cat; echo RELEASED >>calls ;;
       *kept-logs?blog-*) printf '%s\\n' '3 blog-web-1 stdout | third' '1 blog-web-1 stdout | first' '2 blog-db-1 stdout | second' ;;
     esac`,
   );
@@ -81,25 +81,22 @@ function start(program: string, args: readonly string[]): SpawnSyncReturns<strin
   return spawnSync(program, args, { cwd: directory, env, encoding: "utf8" });
 }
 
-/** Runs a command. `calls` gives the arguments with which it has run a script of the launcher. */
+/** Runs a command. */
 function run(...args: string[]): {
   status: number | null;
   stdout: string;
   stderr: string;
-  calls: (script: string) => string[];
   /** The values of the parameters of each such request. */
   asked: (request: string) => string[];
 } {
   for (const file of ["calls", "requests"]) writeFileSync(join(directory, file), "");
   const result = start(process.execPath, [PROGRAM, ...args]);
-  const recorded = readFileSync(join(directory, "calls"), "utf8");
   return {
     ...result,
     asked: (request) =>
       (
         readFileSync(join(directory, "requests"), "utf8").match(new RegExp(`(?<=^${request} ).*`, "gm")) ?? []
       ).map((params) => Object.values(JSON.parse(params) as object).join(" ")),
-    calls: (script) => recorded.match(new RegExp(`(?<=/bin/${script} )[\\w, -]*\\w`, "g")) ?? [],
   };
 }
 
@@ -125,9 +122,9 @@ describe("ps", () => {
 
 describe("logs", () => {
   it.each([[[]], [["blog"]]])("reads all services for no name, or their application: %j", (names) => {
-    expect(run("logs", ...names, "--tail", "5").calls("task-log")).toEqual(
-      ["cache", "db", "mail", "web"].map((name) => `blog-${name} 5`),
-    );
+    expect(run("logs", ...names, "--tail", "5").asked("service-log")).toEqual([
+      "blog-cache,blog-db,blog-mail,blog-web 5",
+    ]);
   });
 
   it("says on a terminal that it shows only 10 lines, unless you choose a number", () => {
@@ -139,17 +136,17 @@ describe("logs", () => {
   });
 
   it("prints only the text with --no-log-prefix, and reports a limit that was reached also in a pipe", () => {
-    const { stdout, stderr, calls } = run("logs", "--no-log-prefix", "db");
+    const { stdout, stderr, asked } = run("logs", "--no-log-prefix", "db");
 
-    expect([stdout.slice(0, 12), calls("unit-log")]).toEqual(["1 | x\n2 | x\n", []]);
+    expect([stdout.slice(0, 12), asked("start-log")]).toEqual(["1 | x\n2 | x\n", []]);
     expect(stderr).toContain("add --tail all");
     expect(run("logs", "--no-log-prefix", "-f", "db").stdout).toBe(stdout);
     expect(run("logs", "--no-log-prefix", "-t", "db").stdout).toMatch(/^[\dT:-]+ first\n/);
   });
 
   it("follows several services over one connection, and still takes --lines", () => {
-    expect(run("logs", "-f", "--lines", "3", "web", "db").calls("task-log")).toEqual([
-      "blog-web,blog-db 3 follow",
+    expect(run("logs", "-f", "--lines", "3", "web", "db").asked("service-log")).toEqual([
+      "blog-web,blog-db 3 true",
     ]);
   });
 
@@ -191,9 +188,9 @@ describe("kill", () => {
 
     expect(
       readFileSync(join(directory, "calls"), "utf8")
-        .match(/HELD|192\.0\.2\.7|PAUSED|RELEASED/g)
+        .match(/HELD|192\.0\.2\.7|PAUSED/g)
         ?.join(" "),
-    ).toMatch(/^HELD (192\S+ )+PAUSED RELEASED$/);
+    ).toMatch(/^HELD (192\S+ )+PAUSED$/);
   });
 
   it.each([

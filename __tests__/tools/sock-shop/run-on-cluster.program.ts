@@ -4,12 +4,15 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { shellWord } from "../../../tools/terminal/shell-word";
+import { servesApi } from "../../support/fake-launcher";
 import { SimulatedShop } from "../simulation/rehearsal/simulated-shop";
 import { BEGINS } from "../../support/login-shells";
 import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const TOOLS = join(__dirname, "../../../tools");
 const IMAGE = join(TOOLS, "simulation/images/weaveworksdemos/load-test");
+
+const FAILED = "load-test: TASK_FAILED after 1s\n";
 
 const OUTPUTS = {
   cluster: { value: { ssh_user: "ubuntu", masters: [{ host: "192.0.2.1" }] } },
@@ -29,8 +32,11 @@ beforeAll(async () => {
   program("terraform", `echo '${JSON.stringify(OUTPUTS)}'`);
   // on the master, the simulated Locust takes the place of the task
   const locust = `bash ${shellWord(IMAGE)}/usr/local/bin/locust --host=http://${shop.address("front-end")}`;
-  const test = `exec ${locust} --num-request=$REQUESTS ${shellWord(IMAGE)}/config/locustfile.py`;
-  program("ssh", `[[ $* != *load-test* ]] || ${test}\n${BEGINS}`);
+  const test = `${locust} --num-request=$REQUESTS ${shellWord(IMAGE)}/config/locustfile.py`;
+  const run = `${test} >output 2>&1 && state=FINISHED || state=FAILED
+    event "$(jq -cRs '{kind: "stdout", text: .}' output)"
+    jq -cn --arg state "TASK_$state" '{kind: "ended", task: "load-test", seconds: 1, hasRun: true, $state}'`;
+  program("ssh", `${BEGINS}; ${servesApi(`run-once*) ${run} ;;`)}`);
 });
 afterAll(() => {
   shop.close();
@@ -71,16 +77,16 @@ describe("the load test on the cluster", () => {
       stdout: expect.stringMatching(
         /^ Total +17 +1\(5\.88%\)\n(.*\n){3} 1 +POST \/orders: .*406 Client Error/m,
       ),
-      stderr: expect.stringMatching(/^sock-shop: passed: only orders above \$100 failed \(1\)/),
+      stderr: expect.stringMatching(/^sock-shop: passed: only orders above \$100 failed \(1\)/m),
     });
     expect(declined).toMatchObject({
       code: 1,
-      stderr: expect.stringMatching(/^sock-shop: no order succeeded: the shop answered 406 to all 1, /),
+      stderr: expect.stringMatching(/^sock-shop: no order succeeded: the shop answered 406 to all 1, /m),
     });
     expect(unpaid).toEqual({
       code: 1,
       stdout: expect.stringMatching(/ 2 +POST \/orders: .*500 Server Error/),
-      stderr: "",
+      stderr: FAILED,
     });
     expect(empty).toEqual({
       code: 1,

@@ -10,7 +10,7 @@ const LOCK_SEC = 300;
 /** Time for which the command `ping` waits for the process. */
 export const START_SEC = 60;
 const SCRIPTS = ["bin/fetch-secrets"];
-const LIBRARIES = ["lib/count-failures", "lib/launcher.sh", "lib/mesos.sh", "lib/relay", "lib/sandbox.sh"];
+const LIBRARIES = ["lib/count-failures", "lib/relay"];
 
 interface Installation {
   /** The folder that the deploy has uploaded. */

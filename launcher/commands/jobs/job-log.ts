@@ -1,28 +1,25 @@
+import { type Handler, requireCount } from "../../api/handler";
 import { readJob } from "../../jobs/job-files";
 import { describeRun, lineOf, type Run } from "../../jobs/runs";
-import type { Command } from "../command";
 import { TaskOutput } from "../reports/output";
 import { requireJob, sandboxOf } from "./planned";
 
-/** Prints the last lines that the last runs of a job wrote. With `follow`, also prints new ones until its standard input ends. */
-export const JOB_LOG: Command = {
-  usage: "JOB LINES RUNS [follow]",
-  accepts: ([, lines = "", count = "", follow = "follow"]) =>
-    /^\d+ \d+$/.test(`${lines} ${count}`) && follow === "follow",
-  async run(context, [given, lines, count, follow]) {
-    const { name, runs } = requireJob(context, given);
-    const output = new TaskOutput(context);
+export const JOB_LOG: Handler<"job-log"> = {
+  async run(context, { job, lines, runs: count, follow }, emit) {
+    [lines, count].forEach(requireCount);
+    const { name, runs } = requireJob(context, job);
+    const output = new TaskOutput(context, emit);
     let reported = "";
     const print = async (run: Run, lastLines?: number): Promise<void> => {
       await output.print(sandboxOf(run), lastLines);
       if (lineOf(run) === reported) return;
       reported = lineOf(run);
       output.flush();
-      context.print(`${describeRun(run)}\n`);
+      emit({ lines: [describeRun(run)] });
     };
-    if (runs.length === 0) context.print(`${name} has not run yet\n`);
-    for (const run of runs.slice(0, Number(count)).reverse()) await print(run, Number(lines));
-    while (follow !== undefined && (await context.pause(1))) {
+    if (runs.length === 0) emit({ lines: [`${name} has not run yet`] });
+    for (const run of runs.slice(0, count).reverse()) await print(run, lines);
+    while (follow && (await context.pause(1))) {
       const last = readJob(context, name)?.runs[0];
       if (last !== undefined) await print(last);
     }

@@ -2,7 +2,7 @@
 import type { BackupCommand } from "../../../lib/contracts/requests/reports";
 import type { Handler } from "../../api/handler";
 import { jobFile, jobNames } from "../../jobs/job-files";
-import { readDefinition, readService } from "../../model/declared";
+import { hasCompleted, inUse, readDefinition, readService, readServices } from "../../model/declared";
 import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
 import type { Host } from "../../system/ports";
 import { Failure, requireName } from "../command";
@@ -30,6 +30,18 @@ export const describeTask: Handler<"describe-task"> = {
       tcpPorts: [...new Set(ports.map(({ number }) => number))].sort((a, b) => a - b),
       variables: variables.map(({ name }) => name),
     };
+  },
+};
+
+export const healthChecks: Handler<"health-checks"> = {
+  async run(context) {
+    const services = [...readServices(context).values()].map(inUse);
+    const running = services.filter(({ installed }) => !installed.every(hasCompleted));
+    return running.flatMap(({ name, wanted, installed }) => {
+      const definition = readDefinition(context, (wanted[0] ?? installed[0])?.id ?? "");
+      const http = definition?.health_check?.http;
+      return http ? { service: definition.discovery?.name ?? name, port: http.port, path: http.path } : [];
+    });
   },
 };
 

@@ -1,25 +1,26 @@
+import type { LogRequests } from "../../../lib/contracts/requests/logs";
 import type { ReportRequests } from "../../../lib/contracts/requests/reports";
 import type { Handlers } from "../../api/handler";
 import type { Commands } from "../command";
+import { listImages } from "../images/list-images";
 import { listPins } from "../images/list-pins";
+import { JOB_LOG } from "../jobs/job-log";
 import { JOB_STATUS } from "../jobs/job-status";
-import { backupJobs, dependents, describeTask } from "./definitions";
+import { backupJobs, dependents, describeTask, healthChecks } from "./definitions";
 import { events } from "./events";
 import { faults } from "./faults";
 import { isLeading, leadsNow } from "./is-leading";
 import { listDeclarations } from "./list-declarations";
+import { startLog } from "./start-log";
 import { status, statusRequest } from "./status";
 import { taskLog } from "./task-log";
 import { tellStatus } from "./tell-status";
-import { unitLog } from "./unit-log";
+import { usage } from "./usage";
 
 export const REPORT_COMMANDS: Commands = {
-  events,
   "is-leading": isLeading,
   status,
-  "task-log": taskLog,
   "tell-status": tellStatus,
-  "unit-log": unitLog,
 };
 
 export const REPORT_HANDLERS: Handlers<ReportRequests> = {
@@ -32,5 +33,15 @@ export const REPORT_HANDLERS: Handlers<ReportRequests> = {
   dependents,
   "describe-task": describeTask,
   "backup-jobs": backupJobs,
+  "health-checks": healthChecks,
+  usage,
+  images: listImages,
   faults,
+};
+
+export const LOG_HANDLERS: Handlers<LogRequests> = {
+  "service-log": taskLog,
+  "job-log": JOB_LOG,
+  "start-log": startLog,
+  events,
 };

@@ -1,3 +1,4 @@
+import { type LogLines, logText } from "../../../lib/contracts/requests/logs";
 import { parseTaskId } from "../../model/ids";
 import type { Context } from "../command";
 import { keyOf, ownLines, PART_BYTES, type Run, SandboxFile, type Stream, STREAMS } from "./sandbox";
@@ -16,7 +17,10 @@ interface Followed {
 export class TaskOutput {
   private readonly followed = new Map<string, Followed>();
 
-  constructor(private readonly context: Context) {}
+  constructor(
+    private readonly context: Context,
+    private readonly emit = (lines: LogLines): void => context.print(logText(lines)),
+  ) {}
 
   /**
    * Prints what is new in both outputs of a run, or their last lines if that number is given.
@@ -80,6 +84,6 @@ export class TaskOutput {
     const lines = (output.unfinished + text).split("\n");
     output.unfinished = lines.pop() ?? "";
     const own = ownLines(lines);
-    if (own.length > 0) this.context.print(own.map((line) => `${output.label} | ${line}\n`).join(""));
+    if (own.length > 0) this.emit({ source: output.label, lines: own });
   }
 }

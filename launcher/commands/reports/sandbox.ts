@@ -74,11 +74,16 @@ export class SandboxFile {
     return (await this.ask("offset=-1"))?.offset;
   }
 
-  /** The text between two offsets. */
+  /** The text at an offset as it is. `length` is at most `PART_BYTES`. */
+  public async part(offset: number, length: number): Promise<string | undefined> {
+    return (await this.ask(`offset=${offset}&length=${length}`))?.data;
+  }
+
+  /** The text between two offsets, without NUL. */
   public async read(from: number, to: number): Promise<string | undefined> {
     let text = "";
     for (let at = from; at < to; at += PART_BYTES) {
-      const part = (await this.ask(`offset=${at}&length=${Math.min(PART_BYTES, to - at)}`))?.data;
+      const part = await this.part(at, Math.min(PART_BYTES, to - at));
       if (part === undefined) return undefined;
       text += part.split("\0").join("");
     }

@@ -1,41 +1,43 @@
+import { type Handler, Refusal, requireCount } from "../../api/handler";
 import { type Attempt, attemptsIn } from "../../model/attempts";
 import { readService, type Service } from "../../model/declared";
 import { parseTaskId } from "../../model/ids";
 import type { GetTasks } from "../../model/mesos-json";
 import { groupBy } from "../../model/view";
-import { type Command, type Context, Failure, requireName } from "../command";
+import { type Context, requireName } from "../command";
 import { TaskOutput } from "./output";
 import { keyOf, type Run } from "./sandbox";
 
 /** Number of times that an agent is asked for the rest of a run that has ended. */
 const MOST_TRIES = 3;
 
-/** Prints the last lines that the replicas of services wrote. With `follow`, also prints new ones until its standard input ends. */
-export const taskLog: Command = {
-  usage: "NAME[,NAME…] LINES [follow]",
-  accepts: ([, lines = "", follow = "follow"]) => /^\d+$/.test(lines) && follow === "follow",
-  async run(context, [given = "", lines, follow]) {
-    const services = given.split(",").map((name) => readService(context, requireName(name)));
+export const taskLog: Handler<"service-log"> = {
+  async run(context, { services: names, lines, follow }, emit) {
+    requireCount(lines);
+    const services = names.map((name) => readService(context, requireName(name)));
     const known = await context.mesos.tasks();
     if (known === undefined)
-      throw new Failure(`no leading master answers, so it is unknown where ${given} runs`);
+      throw new Refusal(
+        "no-leader",
+        `no leading master answers, so it is unknown where ${names.join(", ")} runs`,
+      );
     const attempts = attemptsOf(services, known);
     const byService = groupBy(attempts, ({ task }) => parseTaskId(task)?.service ?? "");
     const runs = services.flatMap((service) => lastRuns(byService.get(service.name) ?? [], service));
-    const output = new TaskOutput(context);
+    const output = new TaskOutput(context, emit);
     const unserved = new Map<string, number>();
     for (const { run, remark } of runs) {
-      if (await output.print(run, Number(lines), remark)) continue;
+      if (await output.print(run, lines, remark)) continue;
       context.log(`the agent of ${run.task} does not answer, or has no output of it`);
-      if (run.state === "TASK_RUNNING" || run.isCurrent !== true) unserved.set(keyOf(run), Number(lines));
+      if (run.state === "TASK_RUNNING" || run.isCurrent !== true) unserved.set(keyOf(run), lines);
     }
-    if (follow !== undefined) await followRuns(context, services, output, attempts, unserved);
+    if (follow) await followRuns(context, services, output, attempts, unserved);
     output.flush();
   },
 };
 
 /**
- * Prints new output until the input ends, also that of runs that have ended since the last look.
+ * Prints new output until it is cancelled, also that of runs that have ended since the last look.
  *
  * @param first the runs that were known at the beginning
  * @param unserved the number of last lines that are still to be printed, for those whose agents did not answer then

@@ -1,11 +1,19 @@
 /** All that commands and provisioners can ask of a launcher. Each topic has a table in a file of its own. */
 import type { AgentRequests, ByHandRequests } from "./by-hand";
 import type { DeployRequests } from "./deploys";
+import type { LogRequests } from "./logs";
 import type { ReportRequests } from "./reports";
+import type { RunOnceRequests } from "./run-once";
 import type { WaitRequests } from "./waits";
 
 /** The requests by their names. Each has `params`, a `result`, and optionally the `event` that it sends while it runs. */
-export type Requests = AgentRequests & ByHandRequests & DeployRequests & ReportRequests & WaitRequests;
+export type Requests = AgentRequests &
+  ByHandRequests &
+  DeployRequests &
+  LogRequests &
+  ReportRequests &
+  RunOnceRequests &
+  WaitRequests;
 
 export type RequestName = keyof Requests;
 export type ParamsOf<Name extends RequestName> = Requests[Name]["params"];

@@ -13,6 +13,14 @@ export interface RequestMessage {
   readonly format: number;
   readonly request: string;
   readonly params: unknown;
+  /** The request is cancelled if the client sends no line for this long. An empty one will do. */
+  readonly silenceSec?: number;
+}
+
+/** Ends a request that waits or follows. It is still answered. A change goes on. */
+export interface CancelMessage {
+  readonly id: number;
+  readonly cancel: true;
 }
 
 /** What a line of the log is about, if a client need not show it as it is. */

@@ -2,7 +2,7 @@
 import type { Declaration } from "../declaration-format";
 import type { ListedPin } from "../pin-format";
 import type { None } from "./messages";
-import type { JobState, ReplicaStatus } from "./status";
+import type { JobState, ReplicaStatus, TaskUsage } from "./status";
 
 export interface ReportRequests {
   ping: { params: None; result: undefined };
@@ -22,7 +22,30 @@ export interface ReportRequests {
   "describe-task": { params: { task: string }; result: { tcpPorts: number[]; variables: string[] } };
   /** The commands of the jobs that back up the volume in a folder, with the values of their secrets. */
   "backup-jobs": { params: { folder: string }; result: BackupCommand[] };
+  /** The HTTP health check of each service that has one and has not completed, by its name in the cluster. */
+  "health-checks": { params: None; result: { service: string; port: number; path?: string }[] };
+  /** Measures the tasks on all agents for two seconds. `silent` has the addresses of those that do not answer. */
+  usage: { params: None; result: { tasks: TaskUsage[]; silent: string[] } };
+  images: { params: None; result: KnownImages };
   faults: { params: None; result: MasterFaults };
+}
+
+/** What a master knows of images from folders. Generations are times in UTC, like `20261226120000`. */
+export interface KnownImages {
+  /** The versions that have served. */
+  readonly earlier: readonly { readonly image: string; readonly generation: string }[];
+  /** The definitions that are wanted now. After a rollback, `image` is not the declared one. */
+  readonly users: readonly {
+    readonly name: string;
+    readonly isJob: boolean;
+    readonly image: string;
+    readonly declared: string;
+    readonly generation: string;
+  }[];
+  /** The wanted versions with which another service has failed. */
+  readonly failed: readonly string[];
+  /** The earlier versions for which the builder made the same image as for a wanted one. */
+  readonly same: readonly string[];
 }
 
 export interface BackupCommand {

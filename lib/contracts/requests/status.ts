@@ -117,3 +117,16 @@ export interface JobRun {
   readonly exitCode: number | null;
   readonly message: string | null;
 }
+
+/** What a task uses, as its agent measures it. The fields have the same names in `status --usage --json`. */
+export interface TaskUsage {
+  readonly task?: string;
+  readonly framework: string;
+  /** Null if its agent does not measure it, like `memory_bytes`. */
+  readonly cpus: number | null;
+  readonly cpus_reserved: number;
+  readonly memory_bytes: number | null;
+  readonly memory_reserved_bytes: number;
+  /** Only if it may grow beyond its reservation. */
+  readonly memory_limit_bytes?: number;
+}

@@ -55,7 +55,7 @@ export async function askAny<Name extends RequestName>(
  * @param withoutLauncher the result of a master without one, as in a cluster without tasks
  * @throws Error if none answers
  */
-export async function askEach<Name extends "pins">(
+export async function askEach<Name extends "images" | "pins">(
   cluster: DeployedCluster,
   request: Name,
   withoutLauncher: ResultOf<Name>,

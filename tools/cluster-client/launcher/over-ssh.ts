@@ -8,8 +8,12 @@ import { SSH_COULD_NOT_CONNECT } from "../ssh/ssh-args";
 import { apiCommand, endOfChannel } from "./entry-point";
 import type { OpenChannel } from "./session";
 
-/** Opens channels to `bin/api` on the masters of a cluster. */
-export function overSsh(cluster: DeployedCluster): OpenChannel {
+/**
+ * Opens channels to `bin/api` on the masters of a cluster.
+ *
+ * @param options `isDetached` makes the connection survive Ctrl-C
+ */
+export function overSsh(cluster: DeployedCluster, { isDetached = false } = {}): OpenChannel {
   return (host, to) => {
     let ssh: ChildProcessWithoutNullStreams | undefined;
     let [isHeld, isClosed] = [true, false];
@@ -23,7 +27,7 @@ export function overSsh(cluster: DeployedCluster): OpenChannel {
       apply();
       return readLines(started, to.line);
     };
-    onHost(cluster, host, apiCommand(LAUNCHER_DIRECTORY), { talk }).then(
+    onHost(cluster, host, apiCommand(LAUNCHER_DIRECTORY), { talk, detached: isDetached }).then(
       ({ status, stderr }) => {
         if (status === SSH_COULD_NOT_CONNECT) to.ended("unreachable", stderr || "Connection closed");
         else to.ended(...endOfChannel(status, stderr));

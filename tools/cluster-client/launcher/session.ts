@@ -1,6 +1,7 @@
 import { FORMAT } from "../../../lib/contracts/format";
 import type { EventOf, ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/requests";
 import type {
+  CancelMessage,
   ErrorCode,
   LauncherMessage,
   LogTopic,
@@ -35,6 +36,10 @@ export interface Listeners<Name extends RequestName> {
   readonly onEvent?: (event: EventOf<Name>, host: string) => void;
   /** Gets the lines that the launcher writes for people. */
   readonly onLog?: (line: string, host: string, topic?: LogTopic) => void;
+  /** Cancels a request that waits or follows. The launcher still answers it. */
+  readonly signal?: AbortSignal;
+  /** Makes the launcher cancel it if this process is silent for that many seconds, as when its computer has lost the network. */
+  readonly silenceSec?: number;
 }
 
 /** The lines to and from `bin/api` on a master. */
@@ -55,7 +60,8 @@ export interface ChannelListener {
 export type OpenChannel = (host: string, to: ChannelListener) => Channel;
 
 interface Pending {
-  readonly line: string;
+  /** The request, and its cancellation. */
+  line: string;
   readonly listeners: Listeners<never>;
   readonly resolve: (result: never) => void;
   readonly reject: (error: unknown) => void;
@@ -93,12 +99,26 @@ export class Session {
     listeners: Listeners<Name> = {},
   ): Promise<ResultOf<Name>> {
     if (this.end !== undefined) return Promise.reject(this.end);
-    const message: RequestMessage = { id: ++this.lastId, format: FORMAT, request, params };
-    const line = `${JSON.stringify(message)}\n`;
-    return new Promise((resolve, reject) => {
-      this.pending.set(message.id, { line, listeners, resolve, reject });
-      this.channel.hold?.(true);
+    const { signal, silenceSec } = listeners;
+    const id = ++this.lastId;
+    const send = (message: RequestMessage | CancelMessage): void => {
+      const [pending, line] = [this.pending.get(id), `${JSON.stringify(message)}\n`];
+      if (pending === undefined) return;
+      pending.line += line;
       if (this.isReady) this.channel.write(line);
+    };
+    const answer = new Promise<ResultOf<Name>>((resolve, reject) =>
+      this.pending.set(id, { line: "", listeners, resolve, reject }),
+    );
+    this.channel.hold?.(true);
+    send({ id, format: FORMAT, request, params, silenceSec });
+    const cancel = (): void => send({ id, cancel: true });
+    if (signal?.aborted) cancel();
+    signal?.addEventListener("abort", cancel);
+    const beat = silenceSec && setInterval(() => this.channel.write("\n"), (silenceSec * 1000) / 6);
+    return answer.finally(() => {
+      clearInterval(beat);
+      signal?.removeEventListener("abort", cancel);
     });
   }
 

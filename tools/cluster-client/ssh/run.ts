@@ -90,12 +90,6 @@ export async function onHost(
   return attempt(login).finally(() => opening.delete(socket));
 }
 
-/** Waits until some work has opened its shared connection, or has ended. `onMaster` can then run beside it without a second login. */
-export async function afterLoginOf(work: Promise<unknown>): Promise<void> {
-  const ended = Promise.allSettled([work]);
-  while (![...opening].some(fs.existsSync)) if (await Promise.race([ended, sleep(POLL_MS, false)])) return;
-}
-
 /** Whether ssh has run nothing, because it could not create its socket, or because a proxy has failed whose reason it hides. */
 function needsOwnLogin(login: readonly string[], run: Run): boolean {
   if (run.status !== SSH_COULD_NOT_CONNECT || hasBegun(run)) return false;

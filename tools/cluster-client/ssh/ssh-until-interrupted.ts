@@ -1,28 +1,19 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { explainFailedSsh } from "./changed-host-key";
 import { SSH_COULD_NOT_CONNECT } from "./ssh-args";
 
 /** Ctrl-C reaches ssh too, and Node may report its end before our own signal. */
-const SIGNAL_MS = 100;
+export const SIGNAL_MS = 100;
 
 /**
  * Runs ssh until it ends or the user presses Ctrl-C, which is the normal way to end it.
  *
- * Its standard input stays open all the time, because the remote script stops when its input ends.
- *
- * @param onLine gets the lines of its output, which are otherwise printed
  * @returns the exit code: 0 after an interrupt or a success, 2 when ssh fails
  */
-export async function sshUntilInterrupted(
-  args: readonly string[],
-  onLine?: (line: string) => void,
-): Promise<number> {
-  const child = spawn("ssh", args, { stdio: ["pipe", onLine ? "pipe" : "inherit", "inherit"] });
-  if (onLine && child.stdout)
-    createInterface({ input: child.stdout, crlfDelay: Infinity }).on("line", onLine);
+export async function sshUntilInterrupted(args: readonly string[]): Promise<number> {
+  const child = spawn("ssh", args, { stdio: ["pipe", "inherit", "inherit"] });
   let interrupted = false;
   const interrupt = () => {
     interrupted = true;

@@ -1,35 +1,17 @@
 import { withoutEscapes } from "../../../lib/contracts/escapes";
+import type { ClusterEvent } from "../../../lib/contracts/requests/logs";
 import { localTime } from "../../terminal/past-time";
 
-/** Something that has happened on a cluster, as a master has recorded it. */
-export interface ClusterEvent {
-  /** In seconds since 1970. */
-  readonly time: number;
-  /** Such as `started`. A later release may have more kinds. */
-  readonly kind: string;
-  readonly service?: string;
-  readonly task?: string;
-  /** Each start of a task has a framework of its own. */
-  readonly framework?: string;
-  /** The address of the agent, or that of the leader. */
-  readonly machine?: string;
-  /** The state in which a task has ended. */
-  readonly state?: string;
-  readonly reason?: string;
-}
+export type { ClusterEvent };
 
-/** Reads a line that a master has printed; undefined if it is no event. Control characters are removed from its texts. */
-export function readEvent(line: string): ClusterEvent | undefined {
-  const plain = (_key: string, value: unknown) =>
+/** Removes control characters from the texts of an event. They can come from tasks and registries. */
+export function plainEvent(event: ClusterEvent): ClusterEvent {
+  const plain = (value: unknown) =>
     typeof value === "string" ? withoutEscapes(value).replace(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, " ") : value;
-  try {
-    const event = JSON.parse(line, plain) as Partial<ClusterEvent> | null;
-    return typeof event?.time === "number" && typeof event.kind === "string"
-      ? (event as ClusterEvent)
-      : undefined;
-  } catch {
-    return undefined;
-  }
+  return {
+    ...event,
+    ...Object.fromEntries(Object.entries(event).map(([key, value]) => [key, plain(value)])),
+  };
 }
 
 const WORDS: Readonly<Record<string, string>> = {

@@ -1,19 +1,18 @@
-import { createInterface } from "node:readline";
-import { Readable } from "node:stream";
+import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { deployedNames } from "../../cluster-client/deployed-names";
-import { launcherScript } from "../../cluster-client/launcher-directory";
+import { mastersOf } from "../../cluster-client/launcher";
+import type { LauncherError } from "../../cluster-client/launcher/session";
 import { namesByAddress } from "../../cluster-client/nodes";
-import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
-import { streamOn } from "../../cluster-client/ssh/stream";
+import { SIGNAL_MS } from "../../cluster-client/ssh/ssh-until-interrupted";
 import { WHERE_TO_RUN } from "../../command-line/help";
 import { pastTime } from "../../command-line/parsers";
 import { localTime } from "../../terminal/past-time";
 import { print, warn } from "../../terminal/print";
-import { type ClusterEvent, eventLine, readEvent } from "./cluster-event";
+import { type ClusterEvent, eventLine, plainEvent } from "./cluster-event";
 import { MergedEvents } from "./merged-events";
 
 /** Options of the `events` command. */
@@ -71,11 +70,11 @@ async function events(
   options: EventsOptions,
 ): Promise<void> {
   const { follow, since, json } = options;
-  // The launcher filters by one name, which becomes a part of a command.
+  // The launcher filters by one full name.
   if (typed.some((name) => !/^[a-z]([a-z0-9-]*[a-z0-9])?$/.test(name)))
     return events(cluster, await deployedNames(cluster, typed), options);
-  const command = launcherScript("events", ...(typed.length === 1 ? typed : []));
-  const merged = await askMasters(cluster, command);
+  const service = typed.length === 1 ? typed[0] : undefined;
+  const merged = await askMasters(cluster, service);
   const past = merged.take();
   // a service that was removed has events; a short name has none, and neither has a misspelt one
   const found = typed.filter((name) => past.some(({ service }) => service === name));
@@ -99,34 +98,35 @@ async function events(
     if (lines.length > 0) print(lines.join("\n"));
   };
   show(past);
-  if (follow === true) return followMasters(cluster, `${command} --follow`, merged, show);
+  if (follow === true) return followMasters(cluster, service, merged, show);
   if (!past.some(isShown)) warn(`no events${since === undefined ? "" : ` since ${localTime(since)}`}`);
 }
 
-async function askMasters(cluster: DeployedCluster, command: string): Promise<MergedEvents> {
-  const runs = await onEach(cluster, cluster.masters, command);
-  const failures = runs.filter(({ status }) => status !== 0).map(failureOf);
-  if (failures.length === runs.length) throw new Error(`no master could be queried: ${failures.join("; ")}`);
-  failures.forEach(warn);
+async function askMasters(cluster: DeployedCluster, service?: string): Promise<MergedEvents> {
   const merged = new MergedEvents();
-  for (const { host, stdout } of runs) for (const line of stdout.split("\n")) addLine(merged, host, line);
+  const onEvent = (some: readonly ClusterEvent[], master: string) => addAll(merged, master, some);
+  const answers = await mastersOf(cluster).each("events", { service }, { onEvent });
+  const failures = answers.flatMap(({ error }) => (error ? failureOf(error) : []));
+  if (failures.length === answers.length)
+    throw new Error(`no master could be queried: ${failures.join("; ")}`);
+  failures.forEach(warn);
   return merged;
 }
 
-function failureOf({ host, stderr }: RemoteRun): string {
-  if (!/bin\/events\W?: (command not found|No such file)/.test(stderr)) return `${host}: ${stderr}`;
-  return `${host} records no events, because it has no launcher; deploy first`;
+function failureOf({ host, code, message }: LauncherError): string {
+  return code === "no-launcher"
+    ? `${host} records no events, because it has no launcher; deploy first`
+    : `${host}: ${message}`;
 }
 
-function addLine(merged: MergedEvents, master: string, line: string): void {
-  const event = readEvent(line);
-  if (event !== undefined) merged.add(master, event);
+function addAll(merged: MergedEvents, master: string, events: readonly ClusterEvent[]): void {
+  for (const event of events) merged.add(master, plainEvent(event));
 }
 
 /** Prints new events until Ctrl-C, or until nobody reads them. */
 async function followMasters(
   cluster: DeployedCluster,
-  command: string,
+  service: string | undefined,
   merged: MergedEvents,
   show: (events: readonly ClusterEvent[]) => void,
 ): Promise<void> {
@@ -134,39 +134,37 @@ async function followMasters(
   const abort = () => end.abort();
   process.on("SIGINT", abort).on("SIGTERM", abort).stdout.on("error", abort);
   const printer = setInterval(() => show(merged.take(Date.now() - HOLD_MS)), HOLD_MS / 4);
-  await Promise.all(
-    cluster.masters.map((master) => followMaster(cluster, master, command, merged, end.signal)),
-  );
+  // A master that hangs must not delay the end.
+  for (const master of cluster.masters) void followMaster(cluster, master, service, merged, end.signal);
+  await once(end.signal, "abort");
   clearInterval(printer);
   show(merged.take());
+  process.stdout.write("", () => process.exit());
 }
 
 /** Follows one master, and reconnects if it reboots. It then sends the events that it recorded meanwhile. */
 async function followMaster(
   cluster: DeployedCluster,
   master: string,
-  command: string,
+  service: string | undefined,
   merged: MergedEvents,
   signal: AbortSignal,
 ): Promise<void> {
   let isReported = false;
+  const onEvent = (some: readonly ClusterEvent[]) => {
+    isReported = false;
+    addAll(merged, master, some);
+  };
   while (!signal.aborted) {
-    const stream = streamOn(cluster, master, command);
-    signal.addEventListener("abort", stream.kill);
     try {
-      for await (const line of createInterface({ input: Readable.from(stream.output) })) {
-        isReported = false;
-        addLine(merged, master, line);
-      }
-      await stream.ended;
+      await mastersOf(cluster).on(master, "events", { service, follow: true }, { onEvent, signal });
     } catch (error) {
       // Ctrl-C reaches ssh too, and may do so first.
-      await sleep(100);
+      await sleep(SIGNAL_MS);
       if (!signal.aborted && !isReported)
-        warn(`${(error as Error).message}; trying again every ${RETRY_MS / 1000} s`);
+        warn(`${failureOf(error as LauncherError)}; trying again every ${RETRY_MS / 1000} s`);
       isReported = true;
     }
-    signal.removeEventListener("abort", stream.kill);
     await sleep(RETRY_MS, undefined, { signal }).catch(() => undefined);
   }
 }

@@ -3,19 +3,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { LAUNCHER_DIRECTORY } from "../../cluster-client/launcher-directory";
-import { declaredReplicas, hasCompleted } from "../../cluster-client/replicas";
-import { firstToAnswer, onMaster, runScript } from "../../cluster-client/ssh/run";
+import { askAny } from "../../cluster-client/launcher";
+import { firstToAnswer, runScript } from "../../cluster-client/ssh/run";
 import { numberParser } from "../../command-line/parsers";
 import { printReport } from "../../terminal/print";
 import { healthAddresses, healthLines, healthOf, type ServiceHealth } from "./service-health";
 
 const ASK_HEALTH = path.join(__dirname, "bin/ask-health");
-
-/** Shell command that prints the names and the HTTP health check of each task definition on a master. */
-const DEFINITIONS =
-  'sudo sh -c \'jq --compact-output "{name, discovery, http: .health_check.http}" "$0"/tasks/*.json\' ' +
-  LAUNCHER_DIRECTORY;
 
 const HELP = `
 An agent requests the health check of each service by its name in the cluster,
@@ -37,23 +31,8 @@ export const command: Command = new Command("health")
   .addHelpText("after", HELP)
   .action(async ({ timeout }: { timeout: number }) => health(await cluster(), timeout));
 
-/** The services whose replicas have all completed. The others can be checked even if no master reports that. */
-async function completedServices(cluster: DeployedCluster): Promise<ReadonlySet<string>> {
-  try {
-    const replicas = await declaredReplicas(cluster);
-    const completed = new Set(replicas.map(({ service }) => service));
-    for (const replica of replicas) if (!hasCompleted(replica)) completed.delete(replica.service);
-    return completed;
-  } catch {
-    return new Set();
-  }
-}
-
 async function health(cluster: DeployedCluster, timeoutSec: number): Promise<void> {
-  const completed = await completedServices(cluster);
-  const addresses = healthAddresses(onMaster(cluster, DEFINITIONS).stdout).filter(
-    ({ service }) => !completed.has(service),
-  );
+  const addresses = healthAddresses(await askAny(cluster, "health-checks", {}));
   if (addresses.length === 0) throw new Error("the cluster has no service with an HTTP health check");
   const agent = firstToAnswer(cluster, cluster.agents);
   const found = new Map<string, ServiceHealth>();

@@ -1,3 +1,4 @@
+import type { ResultOf } from "../../../lib/contracts/requests";
 import { serviceHost } from "../../cluster-client/nodes";
 import { plural } from "../../terminal/plural";
 import { textTable } from "../../terminal/text-table";
@@ -8,13 +9,6 @@ export interface HealthAddress {
   readonly url: string;
 }
 
-/** The fields of a task's definition that are used here. */
-interface Definition {
-  readonly name: string;
-  readonly discovery: { readonly name?: string } | null;
-  readonly http: { readonly port: number; readonly path?: string } | null;
-}
-
 /** Health of a service. */
 export interface ServiceHealth {
   readonly service: string;
@@ -22,19 +16,14 @@ export interface ServiceHealth {
   readonly trouble: string;
 }
 
-/**
- * URLs of the health checks of all services that Mesos checks over HTTP, by their names inside the cluster.
- *
- * @param definitions definitions of tasks in JSON, one a line
- */
-export function healthAddresses(definitions: string): HealthAddress[] {
-  const found = new Map<string, string>();
-  for (const line of definitions.split("\n").filter((text) => text !== "")) {
-    const { name, discovery, http } = JSON.parse(line) as Definition;
-    const service = discovery?.name ?? name;
-    if (http !== null) found.set(service, `http://${serviceHost(service)}:${http.port}${http.path ?? "/"}`);
-  }
-  return [...found].map(([service, url]) => ({ service, url })).sort(byService);
+/** The URLs of health checks, by the names of their services inside the cluster. */
+export function healthAddresses(checks: ResultOf<"health-checks">): HealthAddress[] {
+  return checks
+    .map(({ service, port, path = "/" }) => ({
+      service,
+      url: `http://${serviceHost(service)}:${port}${path}`,
+    }))
+    .sort(byService);
 }
 
 /**

@@ -1,20 +1,20 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { Command, Option } from "commander";
+import { type LogLines, logText } from "../../../lib/contracts/requests/logs";
 import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { askJobs, jobNames } from "../../cluster-client/jobs";
-import { launcherScript } from "../../cluster-client/launcher-directory";
+import { askAny, mastersOf } from "../../cluster-client/launcher";
+import type { Listeners } from "../../cluster-client/launcher/session";
 import { declaredReplicas, isHealthy, type ReplicaStatus } from "../../cluster-client/replicas";
 import { serviceNames, expandedName } from "../../cluster-client/service-names";
-import { loginShellLine } from "../../cluster-client/ssh/login-shell";
-import { onEach, onMaster } from "../../cluster-client/ssh/run";
-import { sshArgs } from "../../cluster-client/ssh/ssh-args";
-import { sshUntilInterrupted } from "../../cluster-client/ssh/ssh-until-interrupted";
+import { SIGNAL_MS } from "../../cluster-client/ssh/ssh-until-interrupted";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { pastTime, wholeNumber } from "../../command-line/parsers";
 import { COMMAND } from "../../terminal/command-name";
 import { localTime } from "../../terminal/past-time";
 import { print, warn } from "../../terminal/print";
-import { longestLog, withoutPrefixes } from "./prefixes";
+import { withoutPrefixes } from "./prefixes";
 import { keptLines, lastOfEach } from "./search-by-time";
 
 /** Options of the `logs` command. */
@@ -156,29 +156,31 @@ async function printLast(
     throw new Error("--follow takes either services or one job");
   mentionLimit(false);
   for (const job of names.filter((name) => jobs.includes(name))) {
-    const command = launcherScript("job-log", job, String(lines), String(runs ?? 1));
-    await printLog({ ...cluster, masters: [master] }, command, options);
+    const params = { job, lines, runs: runs ?? 1, follow };
+    await printLog((to) => mastersOf(cluster).only([master]).any("job-log", params, to), options);
   }
   if (services.length === 0) return;
-  const forEach = (script: string, some = services) =>
-    some.map((name) => launcherScript(script, name, String(lines))).join(" && ");
   // The records of a healthy service only distract a reader, but scripts may rely on them.
   const explained = process.stdout.isTTY
     ? services.filter((name) => replicas.some((one) => one.service === name && !isHealthy(one)))
     : services;
-  const masters = logPrefix && explained.length > 0 ? cluster.masters : [];
-  const records = onEach(cluster, masters, forEach("unit-log", explained)).then((runs) => {
-    for (const { host, status, stdout, stderr } of runs) {
-      process.stdout.write(stdout);
-      if (status !== 0) warn(`${host}: ${stderr}`);
-    }
-  });
-  await printLog(
-    cluster,
-    follow ? launcherScript("task-log", services.join(","), String(lines)) : forEach("task-log"),
-    options,
-    records,
-  );
+  if (logPrefix && explained.length > 0) await printRecords(cluster, explained, lines);
+  await printLog((to) => askAny(cluster, "service-log", { services, lines, follow }, to), options);
+}
+
+async function printRecords(
+  cluster: DeployedCluster,
+  services: readonly string[],
+  count: number,
+): Promise<void> {
+  for (const { host, result = [], error } of await mastersOf(cluster).each("start-log", {
+    services,
+    lines: count,
+  })) {
+    for (const { replica, lines } of result)
+      process.stdout.write(logText({ source: `${replica} unit  `, lines }));
+    if (error) warn(`${host}: ${error.message}`);
+  }
 }
 
 function orAll(names: readonly string[], replicas: readonly ReplicaStatus[]): string[] {
@@ -187,21 +189,31 @@ function orAll(names: readonly string[], replicas: readonly ReplicaStatus[]): st
   return serviceNames([], replicas);
 }
 
-/** @param earlier output that is read meanwhile, and comes first, also before an error */
 async function printLog(
-  cluster: DeployedCluster,
-  command: string,
+  ask: (listeners: Listeners<"service-log">) => Promise<unknown>,
   { follow, logPrefix, mentionLimit }: Printing,
-  earlier?: Promise<void>,
 ): Promise<void> {
-  const read = async () => onMaster(cluster, follow ? "true" : command);
-  const { host, stdout } = await read().finally(() => earlier);
-  if (!follow) {
-    mentionLimit(longestLog(stdout) >= DEFAULT_LINES);
-    return void process.stdout.write(logPrefix ? stdout : withoutPrefixes(stdout));
+  const show = (part: LogLines) => process.stdout.write(logText(logPrefix ? part : { lines: part.lines }));
+  if (follow) {
+    // Ctrl-C is the normal way to end it.
+    const exit = () => process.exit(0);
+    process.on("SIGINT", exit).on("SIGTERM", exit);
+    return void (await ask({ onEvent: show, onLog: (line) => warn(line) }).catch(async (error: Error) => {
+      await sleep(SIGNAL_MS);
+      throw error;
+    }));
   }
-  process.exitCode = await sshUntilInterrupted(
-    [...sshArgs(cluster, host), loginShellLine(`${command} follow`)],
-    logPrefix ? undefined : (line) => print(withoutPrefixes(line)),
-  );
+  // If a master is lost, the next one begins again.
+  let [parts, from]: [LogLines[], string] = [[], ""];
+  await ask({
+    onEvent(part, host) {
+      if (host !== from) [parts, from] = [[], host];
+      parts.push(part);
+    },
+  });
+  const counts = new Map<string, number>();
+  for (const { source, lines } of parts)
+    if (source) counts.set(source, (counts.get(source) ?? 0) + lines.length);
+  mentionLimit([...counts.values()].some((count) => count >= DEFAULT_LINES));
+  parts.forEach(show);
 }

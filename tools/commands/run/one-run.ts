@@ -1,71 +1,85 @@
-import { once } from "node:events";
-import type { Readable } from "node:stream";
+import type { LastStatus, RunEnding, RunEvent, RunOnce } from "../../../lib/contracts/requests/run-once";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { LAUNCHER_DIRECTORY, launcherScript } from "../../cluster-client/launcher-directory";
-import { startRunOnce } from "../../cluster-client/run-once";
-import { outputLine } from "../../cluster-client/ssh/login-shell";
-import { printOutput } from "../../cluster-client/ssh/print-output";
-import { onEach } from "../../cluster-client/ssh/run";
+import type { LauncherError } from "../../cluster-client/launcher/session";
+import { runOnce, statusText } from "../../cluster-client/run-once";
 import { SSH_COULD_NOT_CONNECT } from "../../cluster-client/ssh/ssh-args";
+import { progress, warn } from "../../terminal/print";
 
 /** Exit code of a shell whose command got Ctrl-C. */
 export const INTERRUPTED = 130;
 
-/** Interval of the empty lines by which the master knows that this computer is still there, in milliseconds. */
-const HEARTBEAT_MS = 10_000;
+/** Exit code if the command did not run, or its end is unknown. */
+const NOT_RUN = 2;
 
-/** A container that the script `run-once` keeps on the cluster. Ctrl-C ends it. */
+/** Exit codes, by the reasons for which Mesos has ended a task. */
+const LIMITS: Readonly<Record<string, readonly [code: number, message: string]>> = {
+  REASON_MAX_COMPLETION_TIME_REACHED: [124, "the command was ended at its time limit"],
+  REASON_CONTAINER_LIMITATION_MEMORY: [137, "the command ran out of memory; give it more with --memory"],
+};
+
+/** Exit codes, by the names that Mesos has for signals. */
+const SIGNALS = { Aborted: 134, Killed: 137, "Segmentation fault": 139, Terminated: 143 };
+
+export type Held = Extract<RunEvent, { kind: "held" }>;
+
+/** A container on the cluster, whose output is printed. Ctrl-C ends it. */
 export class OneRun {
-  public readonly output: Readable;
-  /** The exit code of the script. */
+  /** Where an agent holds it; undefined if it ends before that. */
+  public readonly held: Promise<Held | undefined>;
+  /** Its exit code. The reason of a failure has been printed. */
   public readonly ended: Promise<number>;
   public isInterrupted = false;
-  private readonly ssh: ReturnType<typeof startRunOnce>;
+  /** Whether nothing has run, because its volumes must be filled first. */
+  public isUnfilled = false;
+  private readonly stop = new AbortController();
 
-  constructor(cluster: DeployedCluster, master: string, kind: "--command" | "--service", request: object) {
-    const ssh = (this.ssh = startRunOnce(cluster, master, [kind], outputLine));
-    this.output = ssh.stdout;
-    // not as an argument, which other users of the master could read
-    ssh.stdin.write(`${JSON.stringify(request)}\n`);
-    setInterval(() => ssh.stdin.writable && ssh.stdin.write("\n"), HEARTBEAT_MS).unref();
-    const interrupt = () => {
+  /** @param isQuiet whether to leave out its standard output */
+  constructor(cluster: DeployedCluster, master: string, task: RunOnce, isQuiet = false) {
+    let onHeld: (held?: Held) => void;
+    this.held = new Promise((done) => (onHeld = done));
+    const onEvent = (event: RunEvent): void => {
+      if (event.kind === "held") onHeld(event);
+      else if (!isQuiet || event.kind === "stderr") process[event.kind].write(event.text);
+    };
+    const interrupt = (): void => {
       // a second Ctrl-C does not wait for the master
-      if (this.isInterrupted) ssh.kill();
+      if (this.isInterrupted) process.exit(INTERRUPTED);
       this.isInterrupted = true;
-      ssh.stdin.end();
+      this.stop.abort();
     };
     process.on("SIGINT", interrupt).on("SIGTERM", interrupt);
-    this.ended = once(ssh, "close").then(([code]) =>
-      this.isInterrupted ? INTERRUPTED : ((code as number | null) ?? SSH_COULD_NOT_CONNECT),
-    );
+    const isHeld = "service" in task && task.service.isHeld;
+    this.ended = runOnce(cluster, master, task, { onEvent, signal: this.stop.signal })
+      .then(
+        (ending) => this.exitCode(ending, isHeld),
+        ({ message, isMissed }: LauncherError) => (warn(message), isMissed ? SSH_COULD_NOT_CONNECT : NOT_RUN),
+      )
+      .then((code) => (this.isInterrupted ? INTERRUPTED : code))
+      .finally(() => onHeld());
   }
 
-  /** Prints the output until the container ends, and returns the exit code. */
-  public async print(): Promise<number> {
-    const [status] = await Promise.all([this.ended, printOutput(this.ssh)]);
-    return status;
-  }
-
-  /** Ends the container, and waits for the script. */
+  /** Ends the container, and waits for the master. */
   public async end(): Promise<void> {
-    this.ssh.stdin.end();
+    this.stop.abort();
     await this.ended;
+  }
+
+  private exitCode(ending: RunEnding, isHeld: boolean): number {
+    this.isUnfilled = ending.kind === "unfilled";
+    return ending.kind === "ended" ? exitCodeOf(ending, isHeld) : NOT_RUN;
   }
 }
 
-/** Exit code of a master without a launcher. */
-const NO_LAUNCHER = 3;
-
-/** The leading master, whose tasks take turns at the offers. During an election, any will do. */
-export async function launchingMaster(cluster: DeployedCluster): Promise<string> {
-  const ask = `sudo test -e ${LAUNCHER_DIRECTORY}/lib/sandbox.sh || exit ${NO_LAUNCHER}; ${launcherScript("is-leading")} || exit 1`;
-  const runs = await onEach(cluster, cluster.masters, ask);
-  const found = runs.find(({ status }) => status === 0) ?? runs.find(({ status }) => status === 1);
-  if (found !== undefined) return found.host;
-  const reasons = runs.map(({ host, status, stderr }) =>
-    status === NO_LAUNCHER
-      ? `${host} has no launcher; deploy a task or a job first`
-      : `${host}: ${stderr || `ended with ${status}`}`,
-  );
-  throw new Error(`no master can start it: ${reasons.join("; ")}`);
+/** The exit code of the command, which Mesos reports only in words. The command in a held container reports its own. */
+export function exitCodeOf(status: LastStatus, isHeld: boolean): number {
+  const { state, reason = "", message = "" } = status;
+  if (state === "TASK_FINISHED") return 0;
+  const limit = LIMITS[reason];
+  if (limit !== undefined) return (warn(limit[1]), limit[0]);
+  const code = /^Command exited with status (\d+)$/.exec(message)?.[1];
+  const signal = Object.entries(SIGNALS).find(([name]) => message.includes(`with signal ${name}`));
+  if (!isHeld && code !== undefined) return Number(code);
+  if (!isHeld && signal !== undefined) return (warn(message), signal[1]);
+  progress(statusText(status));
+  return NOT_RUN;
 }

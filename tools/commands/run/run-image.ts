@@ -2,8 +2,9 @@ import { withStartVariable } from "../../../lib/contracts/start-variable";
 import type { Variable } from "../../../lib/contracts/definition-format";
 import { ONE_OFF_NAME } from "../../../lib/contracts/one-off-format";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { launchingMaster } from "../../cluster-client/run-once";
 import { visiting } from "../../cluster-client/visits";
-import { launchingMaster, OneRun } from "./one-run";
+import { OneRun } from "./one-run";
 
 /** A command to run once, in a container of its own. */
 export interface ImageRun {
@@ -24,7 +25,7 @@ export interface ImageRun {
 /** Runs an image on the cluster, prints its output, and returns its exit code. Ctrl-C ends it. */
 export async function runImage(cluster: DeployedCluster, run: ImageRun): Promise<number> {
   const task = imageTask(`${ONE_OFF_NAME}-${Date.now()}`, run);
-  return new OneRun(cluster, await launchingMaster(cluster), "--command", task).print();
+  return new OneRun(cluster, await launchingMaster(cluster), { definition: task }).ended;
 }
 
 /** The definition for Mesos, as the launcher would make it for a task. */

@@ -1,13 +1,13 @@
 import { fstatSync } from "node:fs";
-import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { findHost } from "../../cluster-client/nodes";
+import { launchingMaster } from "../../cluster-client/run-once";
 import { progress, warn } from "../../terminal/print";
 import { COMMAND } from "../../terminal/command-name";
 import { enterTask, type Entry } from "../exec/enter-task";
-import { type OneOffRequest, UNFILLED } from "../../../lib/contracts/one-off-format";
-import { launchingMaster, OneRun } from "./one-run";
+import type { OneOffRequest } from "../../../lib/contracts/one-off-format";
+import { OneRun } from "./one-run";
 import { StartLines } from "./start-lines";
 
 type Request = Omit<OneOffRequest, "isHeld" | "fill">;
@@ -25,16 +25,14 @@ export async function runService(
 ): Promise<number> {
   const master = await launchingMaster(cluster);
   const start = (more: Partial<OneOffRequest>) =>
-    new OneRun(cluster, master, "--service", { ...request, isHeld: false, ...more });
+    new OneRun(cluster, master, { service: { ...request, isHeld: false, ...more } }, more.fill === "now");
   let run = start({ isHeld: true, fill: "check" });
-  let held = await heldLine(run);
-  if (held === undefined && (await run.ended) === UNFILLED) {
+  if ((await run.held) === undefined && run.isUnfilled && !run.isInterrupted) {
     const status = await awaitFill(start({ fill: "now" }), request.service);
     if (status !== 0) return status;
     run = start({ isHeld: true });
-    held = await heldLine(run);
   }
-  const result = await attach(cluster, run, held, session);
+  const result = await attach(cluster, run, session);
   if (typeof result === "number") return result;
   const input = fstatSync(0);
   if (input.isFile() || input.isFIFO())
@@ -46,13 +44,12 @@ export async function runService(
       `--env does not work, because ${result}; if the value is no secret, begin the command with: env NAME=VALUE`,
     );
   warn(`the command gets no input and no terminal, and its output must be text, because ${result}`);
-  return start({}).print();
+  return start({}).ended;
 }
 
 /** Waits for the task that gives new volumes the files and owners of the image. Returns 0, or the exit code after Ctrl-C. */
 async function awaitFill(run: OneRun, service: string): Promise<number> {
   progress(`${service}: preparing its volumes`);
-  run.output.resume();
   const status = await run.ended;
   if (status === 0 || run.isInterrupted) return status;
   throw new Error(
@@ -62,14 +59,9 @@ async function awaitFill(run: OneRun, service: string): Promise<number> {
 }
 
 /** Starts the command in the container that an agent holds. Returns its exit code, or why this is impossible. */
-async function attach(
-  cluster: DeployedCluster,
-  run: OneRun,
-  held: string | undefined,
-  session: Session,
-): Promise<number | string> {
+async function attach(cluster: DeployedCluster, run: OneRun, session: Session): Promise<number | string> {
   try {
-    const [, framework, agent] = held?.split(" ") ?? [];
+    const { framework, agent } = (await run.held) ?? {};
     if (framework === undefined || agent === undefined) return (await run.ended) || 2;
     const host = await findHost(cluster, agent).catch((error: Error) => void warn(error.message));
     if (run.isInterrupted) return await run.ended;
@@ -85,13 +77,4 @@ async function attach(
   } finally {
     await run.end();
   }
-}
-
-/** The line `held FRAMEWORK AGENT` of `run-once`; undefined if that ends without one. */
-function heldLine({ output }: OneRun): Promise<string | undefined> {
-  return new Promise((done) => {
-    createInterface({ input: output })
-      .on("line", (line) => line.startsWith("held ") && done(line))
-      .on("close", () => done(undefined));
-  });
 }

@@ -1,14 +1,11 @@
-import { readFileSync } from "node:fs";
-import * as path from "node:path";
+import type { TaskUsage } from "../../../lib/contracts/requests/status";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { askAny } from "../../cluster-client/launcher";
+import { namesByAddress } from "../../cluster-client/nodes";
 import { replicaName, type ReplicaStatus } from "../../cluster-client/replicas";
-import { onEach } from "../../cluster-client/ssh/run";
 import { progress } from "../../terminal/print";
-import { shellWord } from "../../terminal/shell-word";
 import { textTable } from "../../terminal/text-table";
 import type { StatusWords } from "./words";
-
-const MEASURE_TASKS = path.join(__dirname, "bin/measure-tasks");
 
 const MIB = 2 ** 20;
 
@@ -18,18 +15,6 @@ const EXECUTOR = 32 * MIB;
 /** The reservation of a Compose service that states none. */
 const LEAST = 32 * MIB;
 
-/** What a task uses, as its agent measures it. The fields have the same names in `status --usage --json`. */
-export interface TaskUsage {
-  readonly framework: string;
-  /** Null if its agent does not measure it, like `memory_bytes`. */
-  readonly cpus: number | null;
-  readonly cpus_reserved: number;
-  readonly memory_bytes: number | null;
-  readonly memory_reserved_bytes: number;
-  /** Only if it may grow beyond its reservation. */
-  readonly memory_limit_bytes?: number;
-}
-
 /** A replica with the usage of its task, if that runs and its agent answers. In `--json`, its name is in the field `copy`. */
 export type ReplicaUsage = Partial<TaskUsage> & { readonly copy: string; readonly restarts: number };
 
@@ -38,18 +23,15 @@ export async function askUsage(
   cluster: DeployedCluster,
   replicas: readonly ReplicaStatus[],
 ): Promise<ReplicaUsage[]> {
-  // in base64, as some login shells take no line breaks
-  const command = `echo ${shellWord(readFileSync(MEASURE_TASKS, "base64"))} | base64 --decode | sudo bash`;
-  const runs = await onEach(cluster, cluster.agents, command);
-  for (const { host, stderr } of runs.filter(({ status }) => status !== 0))
-    progress(`the tasks of ${host} could not be measured: ${stderr}`);
-  return usageOf(replicas, runs.map(({ stdout }) => stdout).join("\n"));
+  const { tasks, silent } = await askAny(cluster, "usage", {});
+  for (const address of silent)
+    progress(
+      `the tasks of ${namesByAddress(cluster).get(address) ?? address} could not be measured: its Mesos agent does not answer`,
+    );
+  return usageOf(replicas, tasks);
 }
 
-/** @param output that of `measure-tasks` on the agents */
-export function usageOf(replicas: readonly ReplicaStatus[], output: string): ReplicaUsage[] {
-  const lines = output.split("\n").filter((line) => line.startsWith("{"));
-  const measured = lines.map((line) => JSON.parse(line) as TaskUsage);
+export function usageOf(replicas: readonly ReplicaStatus[], measured: readonly TaskUsage[]): ReplicaUsage[] {
   const names = [...new Set(replicas.map(replicaName))];
   return names.map((name) => {
     const { mesos, restarts } = replicas

@@ -26,7 +26,7 @@ export function fetchSecretsWith(script: string, folder: string): void {
   for (const asset of foldersIn(path.join(folder, "assets")).flatMap(foldersIn)) {
     const file = path.join(asset, SCRIPT);
     // A task's own files may have any name.
-    if (!fs.existsSync(file) || !fs.existsSync(path.join(asset, "lib/launcher.sh"))) continue;
+    if (!fs.existsSync(file) || !fs.existsSync(path.join(asset, "launcher.js"))) continue;
     // Another Terraform may be uploading it.
     fs.copyFileSync(script, `${asset}.new`);
     fs.renameSync(`${asset}.new`, file);

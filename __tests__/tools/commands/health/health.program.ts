@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
+import { servesApi } from "../../../support/fake-launcher";
 import { BEGINS } from "../../../support/login-shells";
 import { temporaryDirectory } from "../../simulation/rehearsal/support";
 
@@ -17,12 +18,10 @@ const OUTPUTS = {
   exports: { value: "export KEY=key SSH_PORT=22" },
 };
 
-const DEFINITIONS = ["carts", "user"].map((name) =>
-  JSON.stringify({ name, discovery: { name }, http: { port: 80, path: "/health" } }),
-);
+const CHECKS = JSON.stringify(["carts", "user"].map((service) => ({ service, port: 80, path: "/health" })));
 
 /**
- * A folder whose ssh reaches all machines but these, prints the task definitions when asked for them, and
+ * A folder whose ssh reaches all machines but these, lists the health checks when asked for them, and
  * runs any other command locally. The services' answers are what curl prints.
  */
 function project(name: string, { gone, curl }: { gone: string; curl: string }) {
@@ -31,13 +30,12 @@ function project(name: string, { gone, curl }: { gone: string; curl: string }) {
   const program = (file: string, text: string) =>
     writeFileSync(join(folder, file), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
   writeFileSync(join(folder, "outputs"), JSON.stringify(OUTPUTS));
-  writeFileSync(join(folder, "definitions"), DEFINITIONS.join("\n"));
   program("terraform", `cat '${folder}/outputs'`);
   program("curl", curl);
   program(
     "ssh",
     `if [[ $* == *@192.0.2.${gone}* ]]; then echo "no route" >&2; exit 255; fi\n` +
-      `if [[ $* == *"/tasks/*.json"* ]]; then ${BEGINS}; cat '${folder}/definitions'; exit; fi\n` +
+      `[[ $* != */bin/api* ]] || { ${BEGINS}; }; ${servesApi(`health-checks*) echo '${CHECKS}' ;;`)}` +
       'while [[ $1 != ubuntu@* ]]; do shift; done\nexec bash -c "$2"',
   );
   return folder;

@@ -1,28 +1,16 @@
 import { healthAddresses, healthLines, healthOf } from "../../../../tools/commands/health/service-health";
 
-const definition = (
-  name: string,
-  http: object | null = { port: 80, path: "/health" },
-  discovery: object | null = { name },
-) => JSON.stringify({ name, discovery, http });
-
 const url = (service: string) => `http://${service}.mesos-executeinstance.weave.local:80/health`;
 
 describe("healthAddresses", () => {
-  it("are those of the services that are checked over HTTP, each once, by their names in the cluster", () => {
-    const definitions = [
-      definition("user"),
-      definition("carts"),
-      definition("carts"),
-      definition("carts-db", null),
-      definition("front-end", { port: 8079 }),
-      definition("old", undefined, null),
-    ];
-
-    expect(healthAddresses(`${definitions.join("\n")}\n`)).toEqual([
-      { service: "carts", url: url("carts") },
+  it("are the names of the services in the cluster, in their order", () => {
+    expect(
+      healthAddresses([
+        { service: "user", port: 80, path: "/health" },
+        { service: "front-end", port: 8079 },
+      ]),
+    ).toEqual([
       { service: "front-end", url: "http://front-end.mesos-executeinstance.weave.local:8079/" },
-      { service: "old", url: url("old") },
       { service: "user", url: url("user") },
     ]);
   });

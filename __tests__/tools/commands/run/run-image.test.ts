@@ -3,11 +3,13 @@ import type { TaskInfo } from "../../../../lib/contracts/definition-format";
 import { OneRun } from "../../../../tools/commands/run/one-run";
 import { runImage } from "../../../../tools/commands/run/run-image";
 
+jest.mock("../../../../tools/cluster-client/run-once");
 jest.mock("../../../../tools/commands/run/one-run");
 
 async function variablesOfRun(variables: Record<string, string>) {
   await runImage({} as never, { image: "postgres:17", command: ["psql"], cpus: 1, memory: 64, variables });
-  return (jest.mocked(OneRun).mock.lastCall?.[3] as TaskInfo).command?.environment?.variables;
+  return (jest.mocked(OneRun).mock.lastCall?.[2] as { definition: TaskInfo }).definition.command?.environment
+    ?.variables;
 }
 
 it("passes the variables of an image as secrets, which Mesos does not show", async () => {

@@ -47,16 +47,13 @@ const replicas = (unit: string, mesos: object[]) =>
   ]);
 
 const SSH = `${BEGINS}
-${servesApi(`resume*shop-db*) echo start >>calls ;;
+${servesApi(`run-once*'"check"'*) echo '{"kind":"unfilled"}' ;;
+  run-once*'"now"'*) echo fill >>calls; echo '{"kind":"ended","state":"TASK_FINISHED"}' ;;
+  run-once*) event '{"kind":"held","framework":"F","agent":"10.0.1.4"}'; echo '{"kind":"cancelled"}' ;;
+  resume*shop-db*) echo start >>calls ;;
   await-service*shop-db*) echo await >>calls; echo '{"outcome":"running"}' ;;
   status*) [[ -s calls ]] && echo '${replicas("active", [{ state: "TASK_RUNNING" }])}' || echo '${replicas("inactive", [])}' ;;`)}case $* in
   */usr/bin/perl*) echo enter >>calls; echo output; exit 7 ;;
-  *--service*)
-    case $(grep -m 1 '^{"service"') in
-      *'"check"'*) exit 5 ;;
-      *'"now"'*) echo fill >>calls ;;
-      *) echo held F 10.0.1.4; cat >/dev/null ;;
-    esac ;;
   *NODE_ADDRESS*) echo 10.0.1.4 ;;
 esac`;
 

@@ -2,8 +2,6 @@
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { events } from "../../../../launcher/commands/reports/events";
-import { status } from "../../../../launcher/commands/reports/status";
 import type { Policy } from "../../../../launcher/protection/policies";
 import { protectionRemarks } from "../../../../tools/commands/status/protection";
 import { RunningLauncher } from "../../../launcher/daemon/running-launcher";
@@ -80,16 +78,16 @@ beforeAll(async () => {
       : undefined;
   await master.start(25);
 
-  // This ssh connects nowhere. It prints what the launcher's commands have printed.
-  for (const [name, command] of Object.entries({ status, events }))
-    writeFileSync(join(directory, `${name}.out`), (await master.run(name, command, [])).stdout);
+  // This ssh connects nowhere. It repeats the answers of the launcher.
+  writeFileSync(join(directory, "status.out"), JSON.stringify((await master.request("status", {})).result));
+  writeFileSync(
+    join(directory, "events.out"),
+    JSON.stringify((await master.request("events", {})).events.flat()),
+  );
   const program = (name: string, text: string) =>
     writeFileSync(join(directory, name), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
   program("terraform", `echo '${JSON.stringify(OUTPUTS)}'`);
-  program(
-    "ssh",
-    `${BEGINS}; ${servesApi("status*) jq -c . status.out ;;")} for one in events; do if [[ $* == */bin/$one* ]]; then cat ${directory}/$one.out; fi; done`,
-  );
+  program("ssh", `${BEGINS}; ${servesApi('status*) cat status.out ;; events*) event "$(<events.out)" ;;')}`);
 });
 
 function run(...args: string[]): string[] {
@@ -149,7 +147,7 @@ describe("refused connections", () => {
   it("leave status as soon as they are declared", async () => {
     amend("web", { ...POLICIES.web, links: [{ to: "db", protocol: "tcp", port: 5432 }] });
     await master.client?.reload();
-    const { stdout } = await master.run("status", status, []);
+    const stdout = JSON.stringify((await master.request("status", {})).result);
 
     expect(stdout.match(/web tried \w+/g)).toEqual(["web tried queue"]);
   });

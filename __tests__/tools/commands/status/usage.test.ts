@@ -1,13 +1,9 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-
 import type { ReplicaStatus } from "../../../../tools/cluster-client/replicas";
 import { usageLines, usageOf } from "../../../../tools/commands/status/usage";
 import { SCRIPT_WORDS, TERMINAL_WORDS } from "../../../../tools/commands/status/words";
 import { AGENT_STATE, statistics } from "../../../agent/metrics/agent-state";
-import { NodeSandbox } from "../../../rootfs/node-sandbox";
-
-const MEASURE_TASKS = join(__dirname, "../../../../tools/commands/status/bin/measure-tasks");
+import { agentJson, masterState } from "../../../launcher/support/mesos-state";
+import { TestHost } from "../../../launcher/support/test-host";
 
 const replica = (name: string, framework?: string) =>
   ({
@@ -17,20 +13,12 @@ const replica = (name: string, framework?: string) =>
   }) as unknown as ReplicaStatus;
 
 it("status --usage has the agents measure each replica, and says which needs other limits", async () => {
-  const agent = new NodeSandbox("agent");
-  agent.settings();
-  agent.write("measure-tasks", readFileSync(MEASURE_TASKS, "utf8"));
-  agent.relocate("measure-tasks", "/opt/cdktf-mesos");
-  agent.command("sleep", ': >"$HOME/later"');
-  const [state, first, second] = [AGENT_STATE, statistics(0), statistics(2)].map(
-    (page) => `echo '${JSON.stringify(page)}'`,
-  );
-  agent.command(
-    "curl",
-    `if [[ $* == */state ]]; then ${state}; elif [[ -e $HOME/later ]]; then ${second}; else ${first}; fi`,
-  );
-  const { stdout, stderr } = await agent.run(agent.path("measure-tasks"), []);
-  agent.remove();
+  const host = new TestHost();
+  host.state = masterState([], { slaves: [agentJson(1), agentJson(2)] });
+  host.mesos.agentState = async (endpoint) =>
+    endpoint.startsWith("10.0.1.1:") ? (AGENT_STATE as never) : undefined;
+  host.mesos.read = async () => JSON.stringify(statistics(host.clock.elapsed()));
+  const { tasks, silent } = (await host.request("usage", {})).result;
   const other = {
     framework: "F-9",
     cpus: 0.01,
@@ -45,10 +33,10 @@ it("status --usage has the agents measure each replica, and says which needs oth
     replica("stopped-1"),
   ];
 
-  expect(stderr).toBe("");
-  expect(usageOf(replicas, stdout).at(-1)).toEqual({ copy: "stopped-1", restarts: expect.any(Number) });
+  expect(silent).toEqual(["10.0.1.2"]);
+  expect(usageOf(replicas, tasks).at(-1)).toEqual({ copy: "stopped-1", restarts: expect.any(Number) });
   expect(usageLines(SCRIPT_WORDS, [])).toEqual(["copy  CPUs  MiB of memory  restarts"]);
-  expect(usageLines(TERMINAL_WORDS, usageOf(replicas, stdout + JSON.stringify(other)))).toEqual([
+  expect(usageLines(TERMINAL_WORDS, usageOf(replicas, [...tasks, other]))).toEqual([
     "replica    CPUs          MiB of memory  restarts",
     "my-web-2   0.25 of 0.50  50 of 512      3",
     "db-2       ? of 0.50     ? of 512       3",

@@ -244,12 +244,6 @@ describe("TLS between the parts of Mesos", () => {
       `mesos_answers ${at} && mesos_refuses_strangers ${at} && mesos_get ${at}/state | jq -r .slaves[].hostname`,
     );
     expect(says).toBe(agent.address);
-    const launcher = ["launcher", "mesos"].map((name) => `mesos/launcher/lib/${name}.sh`);
-    const masters = `mesos_masters() { echo ${at}; }`;
-    for (const principal of ["", "launcher"]) {
-      const ask = `${masters}; MESOS_AS=${principal} mesos_ask /slaves | jq -r .slaves[].id`;
-      expect(await ours(master, launcher, ask)).toMatch(/-S0$/);
-    }
   });
 
   it("refuses clients without TLS, or without a certificate of the cluster", async () => {
