@@ -7,7 +7,7 @@ import { HOST_KEYS_FOLDER, PUBLIC_KEYS_FOLDER } from "../../lib/contracts/file-p
 import { FORMAT, FORMAT_OPTION } from "../../lib/contracts/format";
 import { EXECUTE_ADDRESS, RECORD_SERVERS } from "../../lib/contracts/ports";
 import { HTPASSWD_LINE, ROUTER_HEALTH_PATH, STATE_PATH } from "../../lib/contracts/router";
-import { CHANGED_HOST_KEY, OLDEST_FORMAT, TOO_LITTLE_DISK } from "../../lib/contracts/script-lines";
+import { CHANGED_HOST_KEY, TOO_LITTLE_DISK } from "../../lib/contracts/script-lines";
 import { BEGIN_LINE, TURN_MS } from "../../lib/contracts/ssh-sessions";
 import { DEFAULT_CAPABILITIES } from "../../lib/mesos/workloads/task-properties/limit-checks";
 import { LOOK_MS, MOST_HELD, RELEASE_MS } from "../../tools/simulation/rehearsal/router/holds";
@@ -38,7 +38,6 @@ describe("a script that repeats a value of the TypeScript code", () => {
     ["lib/mesos/workloads/volumes/backups/bin/volume-data", `${TOO_LITTLE_DISK} ($((free >> 20)) MiB)`],
     ["lib/mesos/workloads/volumes/backups/bin/volume-data", `SEAL='${SEAL.trimEnd()}'\n`],
     [`${LOCAL}/host-keys.sh`, CHANGED_HOST_KEY],
-    ["tools/deploy/pull/bin/ask-registries", `echo "${OLDEST_FORMAT}"`],
     ["tools/commands/exec/bin/enter-task", `"${ROLES_FOLDER}/`],
     [`${UNITS}/mesos-network.service`, ROLES_FOLDER.replace("/run/", " ")],
     [`${ROUTER}/router.sh`, `ROUTER_HEALTH_PATH=${ROUTER_HEALTH_PATH}\n`],

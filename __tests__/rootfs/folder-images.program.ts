@@ -5,6 +5,7 @@ import * as fs from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { join } from "node:path";
 
+import { programText } from "../../lib/machine/programs";
 import { FORMAT_OPTION } from "../../lib/contracts/format";
 import { launcherFolder } from "../../lib/mesos/workloads/deployment/launcher-folder";
 import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
@@ -57,6 +58,7 @@ describe("an image from a folder", () => {
     });
     agent.settings({ MASTERS: ["10.0.0.36", ...HOSTS].join(" ") });
     agent.write("etc/cdktf-mesos/secrets/curl", "");
+    agent.write("opt/cdktf-mesos/lib/registry.js", programText("registry"));
     agent.command("curl", curl);
     const cases = masters.map(({ directory }, index) => `*@${HOSTS[index]}*) master=${directory} ;;`);
     computer.command(

@@ -1,6 +1,6 @@
-import { readdirSync, readFileSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { readdirSync, rmSync } from "node:fs";
 
+import { ASK_REGISTRIES, type TagAnswer } from "../../lib/contracts/image-manifest";
 import { IMAGE_VARIABLE } from "../../lib/contracts/image-settings";
 import { programText } from "../../lib/machine/programs";
 import { NodeSandbox } from "./node-sandbox";
@@ -115,20 +115,15 @@ describe("the curl of an agent", () => {
 
   /** The answers that `deploy --pull` gets for some tags. */
   async function askedForPull(...tags: string[]) {
-    const text = readFileSync(join(__dirname, "../../tools/deploy/pull/bin/ask-registries"), "utf8");
-    const script = sandbox.write(
-      "ask",
-      text.replace(/\/(?:opt|etc)\/cdktf-mesos/g, (path) => sandbox.path(path)),
-      0o755,
-    );
     const urls = tags.map((tag) => `http://${registry.host}/v2/org/app/manifests/${tag}`);
-    const lines = (await sandbox.run(script, urls)).stdout.split("\n");
-    return urls.map((url) =>
-      lines
-        .find((line) => line.startsWith(`${url} `))
-        ?.slice(url.length)
-        .trim(),
-    );
+    const { stdout } = await sandbox.run(sandbox.path(ASK_REGISTRIES), urls);
+    const answers = stdout
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line) as TagAnswer);
+    return urls
+      .flatMap((url) => answers.filter((one) => one.url === url))
+      .map((one) => one.digest ?? one.problem);
   }
 
   describe("with the tag latest", () => {

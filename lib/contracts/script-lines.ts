@@ -6,8 +6,5 @@ export const CHANGED_HOST_KEY = "has a different host key than the recorded one"
 /** `volume-data` prints this, and then `(N MiB)`, if the agent's disk has no room for a copy. */
 export const TOO_LITTLE_DISK = "which has less free";
 
-/** The answer of `ask-registries` for an image with a manifest of schema 1, whose digest cannot be computed. */
-export const OLDEST_FORMAT = "the image has Docker's oldest format";
-
 /** In the message of a task whose image its registry does not have. Some registries answer the same for a private image. */
 export const NO_SUCH_IMAGE = "has no such image";

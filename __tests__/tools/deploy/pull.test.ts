@@ -1,9 +1,10 @@
+import type { Found } from "../../../lib/contracts/image-manifest";
 import type { ListedPin } from "../../../lib/contracts/pin-format";
 import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
 import { chooseVersion } from "../../../tools/cluster-client/image-versions";
 import { chooseImages } from "../../../tools/cluster-client/tag-versions";
 import { newDigests, taggedTasks } from "../../../tools/deploy/pull/new-digests";
-import { type Found, manifestUrl } from "../../../tools/deploy/pull/registries";
+import { manifestUrl } from "../../../tools/deploy/pull/registries";
 import { tasksOf } from "../../../tools/deploy/summary/tasks";
 import { resourcesOf } from "../../../tools/deploy/unfinished-moves";
 import { importedCluster } from "../../support/stacks";

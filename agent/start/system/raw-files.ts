@@ -14,7 +14,8 @@ export const raw = (text: string): string => Buffer.from(text).toString("latin1"
 /** Such a path as Node takes it. */
 export const bytes = (path: string): Buffer => Buffer.from(path, "latin1");
 
-export const lstat = (path: string): fs.Stats | undefined => attempt(() => fs.lstatSync(bytes(path)));
+export const lstat = (path: string): fs.Stats | undefined =>
+  attempt(() => fs.lstatSync(bytes(path), { throwIfNoEntry: false }));
 
 /** The entries of a folder; none if it is no folder. */
 export const namesIn = (folder: string): string[] =>

@@ -1,11 +1,10 @@
 /** Decides which services and jobs a pull changes. */
+import type { Found } from "../../../lib/contracts/image-manifest";
 import { isTag, type ListedPin } from "../../../lib/contracts/pin-format";
-import { OLDEST_FORMAT } from "../../../lib/contracts/script-lines";
 import type { Pin } from "../../cluster-client/pins";
 import { UNKNOWN } from "../summary/specs";
 import type { Pull } from "../summary/summary";
 import { isInstalled, type Job } from "../summary/tasks";
-import type { Found } from "./registries";
 
 /** A service or a job whose image is a tag. */
 export interface Tagged {
@@ -52,9 +51,9 @@ export function newDigests(
   const problems: string[] = [];
   for (const { task, tag, listed } of tagged) {
     const { name, resource } = task;
-    const answer = found.get(tag) ?? { problem: "its registry was not asked" };
+    const answer: Found = found.get(tag) ?? { problem: "its registry was not asked" };
     if (answer.digest === undefined) {
-      if (listed === undefined || answer.problem.includes(OLDEST_FORMAT))
+      if (listed === undefined || answer.isOldestFormat)
         pulled.notes.push(`${name} is not pulled: ${answer.problem}`);
       else if (isSimulated && listed.digest === undefined)
         pulled.notes.push(`${name} is not pulled: this simulation has no registry with its image`);

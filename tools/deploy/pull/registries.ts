@@ -1,14 +1,10 @@
 /** Asks registries for the digests of tags. An agent does that, because it has the logins and the network with which it will pull. */
-import * as fs from "node:fs";
-import * as path from "node:path";
+import { ASK_REGISTRIES, type Found, type TagAnswer } from "../../../lib/contracts/image-manifest";
 import { DOCKER_HUB, parseImageName, repositoryUrl } from "../../../lib/contracts/image-name";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { onEach } from "../../cluster-client/ssh/run";
 import { shellWord } from "../../terminal/shell-word";
 import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
-
-/** The digest of a tag, or the reason why it is not known. */
-export type Found = { readonly digest: string } | { readonly digest?: undefined; readonly problem: string };
 
 /** Number of agents that try a tag. All try one in Amazon ECR, where each group of agents has its own rights. */
 const TRIES = 3;
@@ -30,18 +26,22 @@ export async function askRegistries(
     if (open.length === 0) break;
     const [run] = await onEach(cluster, [agent], question(open.map(manifestUrl)));
     signal.throwIfAborted();
+    const lines = (run?.stdout ?? "").split("\n").filter((line) => /^\{.*\}$/.test(line));
     const answers = new Map(
-      [...(run?.stdout ?? "").matchAll(/^(\S+) (.*?) *$/gm)].map(([, url, text]) => [url, text]),
+      lines.map((line) => JSON.parse(line) as TagAnswer).map(({ url, ...one }) => [url, one]),
     );
     if (answers.size === 0 && tries > 0) continue;
     if (answers.size > 0) tries++;
-    for (const tag of open) {
-      const text =
-        answers.get(manifestUrl(tag)) ?? `the agent ${agent} cannot ask the registry: ${run?.stderr}`;
-      found.set(tag, /^sha256:[0-9a-f]{64}$/.test(text) ? { digest: text } : { problem: text });
-    }
+    const problem = `the agent ${agent} cannot ask the registry: ${run?.stderr}`;
+    for (const tag of open) found.set(tag, checked(answers.get(manifestUrl(tag)) ?? { problem }));
   }
   return found;
+}
+
+/** The digest of a variant is a text from the registry. */
+function checked(found: Found): Found {
+  const isValid = found.digest === undefined || /^sha256:[0-9a-f]{64}$/.test(found.digest);
+  return isValid ? found : { problem: "its registry has named no valid digest" };
 }
 
 /** The URL that Mesos would ask. It also adds `library/` at a mirror whose name contains that of Docker Hub. */
@@ -53,7 +53,7 @@ export function manifestUrl(image: string): string {
 
 function question(urls: readonly string[]): string {
   // The curl in this folder leads to the registries of a rehearsal.
-  const simulated = process.env[SIMULATED_VARIABLE] ? "PATH=/run/registry:$PATH\n" : "";
-  const script = btoa(simulated + fs.readFileSync(path.join(__dirname, "bin/ask-registries"), "utf8"));
-  return `sudo bash -c "$(echo ${script} | base64 --decode)" ask-registries ${urls.map(shellWord).join(" ")}`;
+  const simulated = process.env[SIMULATED_VARIABLE] ? "PATH=/run/registry:$PATH " : "";
+  const script = `test -x "$0" || { echo it was not set up by this library >&2; exit 1; }; ${simulated}exec "$0" "$@"`;
+  return ["sudo sh -c", ...[script, ASK_REGISTRIES, ...urls].map(shellWord)].join(" ");
 }

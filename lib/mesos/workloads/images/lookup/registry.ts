@@ -1,4 +1,5 @@
 /** Asks a registry for the configuration of an image. It downloads no layers. */
+import { type Variant, variantOf } from "../../../../contracts/image-manifest";
 import { type Answer, type Dialogue, RegistryClient } from "../../../../contracts/registry-client";
 import {
   type ImageConfiguration,
@@ -47,22 +48,13 @@ export function* askRegistry(
 
   let answer = yield* get(`manifests/${image.reference}`);
   const { manifests } = parseObject(answer.body);
-  if (Array.isArray(manifests)) answer = yield* getPart("manifests", variantOf(manifests));
+  if (Array.isArray(manifests)) answer = yield* getPart("manifests", variantOf(manifests as Variant[]));
   if (answer.status === 200) answer = yield* getPart("blobs", parseObject(answer.body).config);
   const { status, problem, body } = answer;
   if (status !== 200)
     return unread(problem ?? REFUSALS[status] ?? `the registry answers with status ${status}`);
   const { config, rootfs } = parseObject(body);
   return (config ?? rootfs) ? readConfiguration(config) : unread(NO_IMAGE);
-}
-
-/** An index need not say for which machines its images are. */
-function variantOf(manifests: readonly unknown[]): unknown {
-  const variants = manifests.map(objectOf);
-  const fits = ({ os, architecture }: Record<string, unknown>) => os === "linux" && architecture === "amd64";
-  return (
-    variants.find(({ platform }) => fits(objectOf(platform))) ?? variants.find(({ platform }) => !platform)
-  );
 }
 
 /**

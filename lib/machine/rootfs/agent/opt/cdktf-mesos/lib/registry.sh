@@ -1,32 +1,16 @@
 # shellcheck shell=bash
-# Connects scripts to the registry client in registry.js, and finds its logins. Sourced; holds functions and the last answer.
-# `deploy --pull` calls registry_open and registry_get.
+# Runs the registry client in registry.js, which asks this file for logins. Sourced; holds functions and paths.
 
 REGISTRY_LOGINS=/etc/cdktf-mesos/secrets/docker.json
 REGISTRY_LOCKS=/run/cdktf-mesos-registries
+MASTER_OPTIONS=(--config /etc/cdktf-mesos/secrets/curl --noproxy '*')
 
-type='' body=''
-
-# Names the registry and the repository of all requests: registry_open HOST REPOSITORY
-registry_open() {
-  registry=$1 repository=$2 master_options=()
-  # How the last file was reached: its URL, the header with the login, and curl's option for IPv4.
-  location='' authorization='' family=''
-}
-
-# Sets `url` to a file of an image that a deploy has built: registry_find_on_masters manifests|blobs TAG_OR_DIGEST
-# Every master has all such images. Agents ask them in any order, to share the work.
-# shellcheck disable=SC2034 # url is for those who source this file
-registry_find_on_masters() {
-  local path=blobs/$2 master
-  if [[ $1 == manifests ]]; then path=manifests/$repository:$2; fi
-  master_options=(--config /etc/cdktf-mesos/secrets/curl --noproxy '*')
-  # shellcheck disable=SC2046 # a list
-  for master in $(shuf --echo $(sed -n 's/^MASTERS="\(.*\)"$/\1/p' /etc/cdktf-mesos/node.env)); do
-    url=$master:5050/assets/cdktf-mesos-images/$path
-    if curl "${master_options[@]}" --silent --fail --head --output /dev/null --connect-timeout 2 --max-time 10 "$url"; then return; fi
-  done
-  registry_fail "no master that answers has this version of $repository; run cdktf-mesos deploy --repair to upload it again"
+# See agent/registry/main.ts: registry_client STEP URL [URL_ON_MASTER]
+registry_client() {
+  local lib=${BASH_SOURCE[0]%/*} node=/run/cdktf-mesos-programs/node
+  # shellcheck source=/dev/null # of all nodes
+  [[ -x $node ]] || node=$(source "$lib/programs.sh" && find_node) || node=node
+  JOIN_SECRET=${JOIN_SECRET:-} "$node" --v8-pool-size=1 "$lib/registry.js" "$@" </dev/null
 }
 
 # Ends the script. Launchers keep only the first line of a message.
@@ -35,45 +19,39 @@ registry_fail() {
   exit 22
 }
 
-# Sets `body` to a text, and `type` to its format: registry_get URL [--header HEADER]
-registry_get() {
-  if ((${#master_options[@]} == 0)); then
-    registry_request "$@"
-  else
-    body=$(curl "${master_options[@]}" --silent --show-error --fail --connect-timeout 10 --max-time 60 --retry 2 --retry-connrefused "$1") \
-      || exit 22
-  fi
+# Prints the URL of a file of an image that a deploy has built: registry_on_master REPOSITORY manifests|blobs TAG_OR_DIGEST
+# Every master has all such images. Agents ask them in any order, to share the work.
+registry_on_master() {
+  local path=blobs/${3%.configuration} master url
+  if [[ $2 == manifests ]]; then path=manifests/$1:$3; fi
+  # shellcheck disable=SC2046 # a list
+  for master in $(shuf --echo $(sed -n 's/^MASTERS="\(.*\)"$/\1/p' /etc/cdktf-mesos/node.env)); do
+    url=$master:5050/assets/cdktf-mesos-images/$path
+    if curl "${MASTER_OPTIONS[@]}" --silent --fail --head --output /dev/null --connect-timeout 2 --max-time 10 "$url"; then
+      echo "$url"
+      return
+    fi
+  done
+  registry_fail "no master that answers has this version of $1; run cdktf-mesos deploy --repair to upload it again"
 }
 
-# Writes a layer to a file, and prints the status as Mesos expects it: registry_download URL FILE
+# Writes a layer to a file, and prints the status as Mesos expects it: registry_download HOST URL FILE [URL_ON_MASTER]
 registry_download() {
-  local lock=/dev/null
-  location=$1
-  if ((${#master_options[@]} == 0)); then
+  local lock=/dev/null options=("${MASTER_OPTIONS[@]}") location=${4:-} authorization='' access family
+  if [[ -z $location ]]; then
     # Mesos asks for all layers at once. To save memory, at most eight processes of Node log in to a registry at a time.
-    if mkdir -p "$REGISTRY_LOCKS" 2>/dev/null; then lock=$REGISTRY_LOCKS/$registry-$((RANDOM % 8)); fi
+    if mkdir -p "$REGISTRY_LOCKS" 2>/dev/null; then lock=$REGISTRY_LOCKS/$1-$((RANDOM % 8)); fi
     {
       flock --wait 60 9 || true
       # The request for the manifest has just renewed the logins.
-      JOIN_SECRET='' registry_request "$1" --head
+      access=$(JOIN_SECRET='' registry_client layer "$2")
     } 9>"$lock"
+    { read -r location && read -r authorization && read -r family; } < <(printf '%s\n\n\n' "$access")
+    options=(${family:+"$family"})
   fi
   # Mesos ends this process if nobody waits for the image any more. curl must end too.
-  exec curl "${master_options[@]}" ${family:+"$family"} --silent --show-error --location --connect-timeout 10 --speed-time 60 --retry 3 \
-    --header @<(printf %s "$authorization") --output "$2" --write-out '%{http_code}' "$location"
-}
-
-# Runs the client, which prints the reason if it fails. The dot keeps the line ends after a body, which count for its digest.
-# shellcheck disable=SC2034 # type and body are for those who source this file
-registry_request() {
-  local lib=${BASH_SOURCE[0]%/*} node answer field=$'([^\n]*)\n'
-  # shellcheck source=/dev/null # of all nodes
-  node=$(source "$lib/programs.sh" && find_node) || node=node
-  answer=$(printf '%s\n' "$location" "$authorization" "$family" \
-    | JOIN_SECRET=${JOIN_SECRET:-} "$node" --v8-pool-size=1 "$lib/registry.js" "$repository" "$@" && echo .) || exit 22
-  [[ $answer =~ ^$field$field$field$field ]]
-  location=${BASH_REMATCH[1]} authorization=${BASH_REMATCH[2]} family=${BASH_REMATCH[3]} type=${BASH_REMATCH[4]}
-  body=${answer:${#BASH_REMATCH[0]}:-1}
+  exec curl "${options[@]}" --silent --show-error --location --connect-timeout 10 --speed-time 60 --retry 3 \
+    --header @<(printf %s "$authorization") --output "$3" --write-out '%{http_code}' "$location"
 }
 
 # Prints the source of a registry's login, and then the login in the form of Basic authentication: registry_login HOST
