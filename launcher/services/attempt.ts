@@ -1,3 +1,4 @@
+import type { DataGuard } from "../../lib/contracts/fill-request";
 import type { Launcher, LaunchRequest, LaunchResult, RunResult } from "../daemon/part";
 import { type Installed, needsOf, readDefinition } from "../model/declared";
 import type { TaskInfo } from "../model/definition";
@@ -6,6 +7,7 @@ import { hasRoom } from "../model/room";
 import type { Leader } from "../model/view";
 import { readVolumeUse, type VolumeUse } from "../model/volume-use";
 import { pinned } from "../pins/pins";
+import { dataGuardOf } from "../updates/data-guard";
 import { withStoredSecrets } from "./preparation";
 import type { Recorder } from "./recorder";
 import { withNextTry } from "./backoff";
@@ -56,10 +58,13 @@ export class Attempt {
     const rival = launcher.claims.rivalOf(task, use);
     if (rival !== undefined) return { kind: "blocked", why: notEnded(rival) };
     const placed = forAgent(withOwnImageVolumes(definition, task), use);
+    const service = launcher.services.get(task.service);
+    const guard = service && dataGuardOf(host, service, task.number, installed);
     return launcher.claims.during(
       task,
       use,
-      async () => (await this.prepareVolumes(placed, use)) ?? this.launchWithSecrets(withMounts(placed)),
+      async () =>
+        (await this.prepareVolumes(placed, use, guard)) ?? this.launchWithSecrets(withMounts(placed)),
     );
   }
 
@@ -70,12 +75,16 @@ export class Attempt {
     return this.launch(fetched.definition);
   }
 
-  private async prepareVolumes(definition: TaskInfo, use: VolumeUse): Promise<Outcome | undefined> {
+  private async prepareVolumes(
+    definition: TaskInfo,
+    use: VolumeUse,
+    guard?: DataGuard,
+  ): Promise<Outcome | undefined> {
     const { launcher, task, recorder } = this;
     const { host } = launcher;
     const before = await this.volumesObstacle(use, 1);
     if (before !== undefined) return { kind: "blocked", why: before.why };
-    const fill = JSON.stringify(fillDefinition(task, definition));
+    const fill = JSON.stringify(fillDefinition(task, definition, guard));
     const request = { ...this.request(fill), task: { ...task, id: fillId(task), isFill: true } };
     const result = await launcher.runToEnd(request, host.periods.FILL_SEC);
     if (result.kind !== "finished") return this.handleFailedLaunch(result);

@@ -1,5 +1,7 @@
 /** Describes the task that fills empty volumes, and the mounts that Mesos cannot make. */
 import {
+  CHANGED_DATA,
+  type DataGuard,
   FILL_COMMAND,
   type FilledMount,
   type FillRequest,
@@ -10,6 +12,7 @@ import { imageOf, type Mount, needsWrapper, type TaskInfo, volumeResources } fro
 import { needsFormat } from "../model/format";
 import { fillId, type TaskId } from "../model/ids";
 import { isOfVolume, type VolumeUse, withShares } from "../model/volume-use";
+import { changedDataText } from "../updates/data-guard";
 
 /** Paths that are symbolic links in most images. */
 const LINKED = /^\/var\/(run|lock)(\/|$)/;
@@ -34,21 +37,26 @@ function inFillOrder({ container }: TaskInfo): Mount[] {
 }
 
 /** The task that checks the paths of another one's volumes, and fills empty ones. It has the same labels, so reports list it as an attempt. */
-export function fillDefinition(task: TaskId, definition: TaskInfo): Partial<TaskInfo> {
+export function fillDefinition(task: TaskId, definition: TaskInfo, guard?: DataGuard): Partial<TaskInfo> {
   const { agent_id, resources, labels, container } = definition;
   const volumes = inFillOrder(definition);
   const own = volumeResources(resources);
+  const isGuarded = ({ mode, container_path }: Mount): boolean =>
+    mode === "RW" &&
+    !definition.spec?.volumes?.some((one) => one.path === container_path && one.isConcurrent);
   const mounts = volumes.map((mount): FilledMount => ({
     path: mount.container_path,
     subPath: mount.sub_path ?? "",
     fill: mount.fill ?? (own.some((resource) => isOfVolume(mount.host_path, resource)) ? "own" : "shared"),
     except: mount.except,
     mustExist: mount.must_exist,
+    isGuarded: (guard && isGuarded(mount)) || undefined,
   }));
   const request: FillRequest = {
     image: imageOf(definition) ?? "",
     followsLinks: needsWrapper(volumes),
     mounts,
+    guard,
   };
   return {
     name: "cdktf-mesos-fill",
@@ -79,6 +87,7 @@ export function fillDefinition(task: TaskId, definition: TaskInfo): Partial<Task
 /** Why that task has refused a volume, from the message of its last update. */
 export function volumeRefusal(definition: TaskInfo, message = ""): string | undefined {
   const code = Number(/^Command exited with status (\d+)$/.exec(message)?.[1]);
+  if (code === CHANGED_DATA) return changedDataText(definition.name);
   const refused = problemOf(code);
   const volume = refused && inFillOrder(definition)[refused.index];
   if (refused === undefined || volume === undefined) return undefined;

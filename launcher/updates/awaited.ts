@@ -17,6 +17,7 @@ export class WaitEnd extends Failure {
     public readonly outcome: "started" | "failed" | "unfinished",
     message: string,
     public readonly report?: ReplicaReport,
+    public readonly isRefused?: true,
   ) {
     super(message);
   }

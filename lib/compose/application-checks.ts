@@ -75,6 +75,7 @@ const OF_TASKS = [
   "fixedAddress",
   "spread",
   "updateStrategy",
+  "rollBackOnChangedData",
 ] as const;
 
 const OPTIONS: Required<PropertyKinds<ComposeServiceOptions>> = {

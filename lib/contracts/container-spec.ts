@@ -43,6 +43,7 @@ export interface ContainerSpec {
   /** The hash of the archive with the task's files. */
   readonly archive?: string;
   readonly imageVolumes?: ImageVolumeRules;
+  readonly rollsBackOnChangedData?: true;
 }
 
 /** Process 1 is an init that `follows` the main process to another user, or `stays` with the task's. With `none`, it is the main process. */

@@ -10,7 +10,19 @@ export interface FillRequest {
   /** Whether our wrapper makes the mounts, which follows links within the image. Mesos would mount the volume on the agent. */
   readonly followsLinks: boolean;
   readonly mounts: readonly FilledMount[];
+  readonly guard?: DataGuard;
 }
+
+/** An update to another image marks the state of the data, and its rollback checks it. Any other start of the old version ends that. */
+export interface DataGuard {
+  readonly action: "mark" | "check" | "forget";
+  readonly replica: number;
+  /** The hash of the version before the update. A mark counts only for that version. */
+  readonly version: string;
+}
+
+/** The exit code if the data has changed since the mark. */
+export const CHANGED_DATA = 20;
 
 export interface FilledMount {
   readonly path: string;
@@ -21,6 +33,8 @@ export interface FilledMount {
   readonly except?: readonly string[];
   /** Whether its `subPath` must not be created. */
   readonly mustExist?: true;
+  /** Whether the task writes to it, and no other replica does. */
+  readonly isGuarded?: true;
 }
 
 /** Why a mount cannot be made: its `subPath` is no folder, its `path` in the image cannot be used, or its data is gone. */

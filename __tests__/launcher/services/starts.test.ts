@@ -450,7 +450,7 @@ describe("a task with a volume", () => {
     await host.pass(2);
     expect(host.executes.at(-1)?.definition).toMatchObject({
       command: {
-        arguments: [...FILL_COMMAND, expect.stringContaining('{"path":"/data","subPath":"","fill":"own"}')],
+        arguments: [...FILL_COMMAND, expect.stringContaining('{"path":"/data","subPath":"","fill":"own"')],
       },
       container: {
         volumes: [{ container_path: "image" }, { container_path: "volume-1", host_path: "/volumes/db" }],

@@ -25,6 +25,7 @@ export interface ServiceSpec {
   readonly labels?: Readonly<Record<string, string>>;
   readonly isSpread?: boolean;
   readonly mayComplete?: boolean;
+  readonly rollsBackOnChangedData?: true;
   /** Whether its agent runs the `HEALTHCHECK` of its image. */
   readonly watchesImage?: boolean;
   readonly volume?: string;
@@ -143,6 +144,7 @@ export function serviceUpload(spec: ServiceSpec): string {
     task_id: { value: `${name}-${index + 1}` },
     container_spec: {
       mayComplete: spec.mayComplete || undefined,
+      rollsBackOnChangedData: spec.rollsBackOnChangedData,
       healthCheck: spec.watchesImage ? "watch" : undefined,
     },
     resources: isSpread ? [...info.resources, spread] : info.resources,

@@ -2,14 +2,16 @@
 import * as fs from "fs";
 import { posix } from "path";
 import {
+  CHANGED_DATA,
   exitCodeOf,
   type FilledMount,
   type FillRequest,
   type MountProblem,
 } from "../../../lib/contracts/fill-request";
+import { changeOf, forgetMark, markData } from "./data-marks";
 import { completeCopy, isUntouched, md5, moveUnlessThere } from "./filling";
 import { followImage } from "./followed-files";
-import { lock, run } from "./programs";
+import { lock, run, say } from "./programs";
 import { attempt, Place, Root } from "./root";
 
 /** Files in the folder of a volume, beside its `data`. The script `volume-data` writes the last two. */
@@ -19,10 +21,17 @@ const [FILLED, IDENTITY, DATABASES] = ["filled", ".cdktf-mesos-identity", ".cdkt
 export function fillVolumes(request: FillRequest): number {
   const sandbox = process.cwd();
   const image = new Root(`${sandbox}/image`);
-  for (const [index, mount] of request.mounts.entries()) {
-    const problem = prepare(`${sandbox}/volume-${index + 1}`, mount, image, request);
+  const { guard } = request;
+  const all = request.mounts.map((mount, index) => ({ volume: `${sandbox}/volume-${index + 1}`, mount }));
+  const guarded = all.filter(({ mount }) => mount.isGuarded);
+  const changes = guard?.action === "check" ? guarded.flatMap((one) => changeOf(one, guard) ?? []) : [];
+  for (const change of changes) say(`since the new image has started, ${change}`);
+  if (changes.length > 0) return CHANGED_DATA;
+  for (const [index, { volume, mount }] of all.entries()) {
+    const problem = prepare(volume, mount, image, request);
     if (problem !== undefined) return exitCodeOf(index, problem);
   }
+  if (guard) for (const one of guarded) (guard.action === "mark" ? markData : forgetMark)(one, guard);
   return 0;
 }
 

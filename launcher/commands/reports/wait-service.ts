@@ -67,9 +67,11 @@ export async function awaitService(
     return { outcome: await untilServed(context, wait, emit, onLook) };
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
-    const { outcome, message, report } =
+    const { outcome, message, report, isRefused } =
       error instanceof WaitEnd ? error : new WaitEnd("failed", error.message);
-    return outcome === "started" ? { outcome, text: message } : { outcome, reason: message, report };
+    return outcome === "started"
+      ? { outcome, text: message }
+      : { outcome, reason: message, report, isRefused };
   }
 }
 
@@ -258,7 +260,8 @@ class Wait {
   private async failIfRefused(view: View, records: Records): Promise<void> {
     const { context } = this;
     for (const [want, { refusal, failures }] of records) {
-      if (refusal !== undefined) return this.fail(view, want, refusal);
+      if (refusal !== undefined)
+        throw new WaitEnd("failed", refusal, await reportOn(context, view, want), true);
       const earlier = Math.min(failures, this.earlierFailures.get(want.id) ?? failures);
       this.earlierFailures.set(want.id, earlier);
       if (failures === 0 || context.clock.elapsed() < this.searchAt) continue;

@@ -18,7 +18,7 @@ export function chosen(project: Tree, options: Options): Tree {
 /** The options that only a task can have. */
 const TASK_OPTIONS: readonly (keyof ComposeServiceOptions)[] = [
   ...(["routes", "publishedPorts", "healthCheck", "restartWhenUnhealthy", "replicas"] as const),
-  ...(["autoscaling", "fixedAddress", "spread", "updateStrategy"] as const),
+  ...(["autoscaling", "fixedAddress", "spread", "updateStrategy", "rollBackOnChangedData"] as const),
 ];
 
 /** Makes jobs of the services that are added for the command `run`. So they reserve no room, open no port, and `start` leaves them alone. */

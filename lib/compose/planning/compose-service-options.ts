@@ -233,6 +233,13 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
    */
   readonly updateStrategy?: UpdateStrategy;
   /**
+   * Whether a failed update to another image may roll back although that image has changed the data in a volume. Set it only if the old
+   * version can work with all that the new one writes.
+   *
+   * @default false
+   */
+  readonly rollBackOnChangedData?: boolean;
+  /**
    * When it runs, as for `MesosJob`. It makes the service a job.
    *
    * @default - none

@@ -66,7 +66,13 @@ export type WaitResult =
   /** It runs, and is not healthy yet. Only a deploy asks for that. */
   | { readonly outcome: "started"; readonly text: string }
   /** With `unfinished`, the previous version would not help: a replica may be migrating data, a router is late, or another deploy has won. */
-  | { readonly outcome: "failed" | "unfinished"; readonly reason: string; readonly report?: ReplicaReport };
+  | {
+      readonly outcome: "failed" | "unfinished";
+      readonly reason: string;
+      readonly report?: ReplicaReport;
+      /** Whether it cannot start until the user does what the reason says. */
+      readonly isRefused?: true;
+    };
 
 /** Why a replica does not start, for people. */
 export interface ReplicaReport {

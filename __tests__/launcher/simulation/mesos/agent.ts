@@ -23,6 +23,8 @@ export class Agent {
   /** By their frameworks. One is listed until its processes have ended and its last update is acknowledged. */
   public readonly executors = new Map<string, Executor>();
   public readonly completed: Executor[] = [];
+  /** By service: the version before the last update to another image, and whether its data has changed since. */
+  public readonly marks = new Map<string, { readonly version: string; isChanged?: true }>();
   public link?: Link;
   /** Until then, its process restarts. Its tasks keep running. */
   public downUntil = 0;

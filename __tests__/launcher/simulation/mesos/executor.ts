@@ -1,3 +1,4 @@
+import { CHANGED_DATA, type FillRequest } from "../../../../lib/contracts/fill-request";
 import * as model from "../../../../tools/simulation/mesos/cluster-state";
 import {
   healthUpdate,
@@ -124,13 +125,26 @@ export class Executor {
     task.hasBegun = task.hasProcesses = true;
     this.report({ state: "TASK_RUNNING" });
     const finish = (): void => this.finish();
-    if (task.id.isFill) this.next(random.period(0.05, 5), finish);
+    if (task.version.endsWith("-migrates"))
+      Object.assign(this.agent.marks.get(task.id.service) ?? {}, { isChanged: true });
+    if (task.id.isFill) this.next(random.period(0.05, 5), () => this.fill());
     else if (task.isRun) this.next(random.period(0.05, 40), finish);
     else if (task.version.startsWith("ending")) this.next(random.period(0.001, 8), finish);
     else if (task.version.startsWith("crashing")) this.next(random.period(0.05, 8), () => this.crash());
     else if (task.version.startsWith("unhealthy")) this.failChecks();
     else if (task.version.startsWith("slow")) this.next(300, () => this.serve());
     else this.next(task.info.health_check === undefined ? 0 : random.period(2, 10), () => this.serve());
+  }
+
+  private fill(): void {
+    const [{ id, info }, { marks }] = [this.task, this.agent];
+    const { guard } = JSON.parse(info.command.arguments?.at(-1) ?? "{}") as Partial<FillRequest>;
+    const mark = marks.get(id.service);
+    const isMarked = mark !== undefined && mark.version === guard?.version;
+    if (guard?.action === "check" && isMarked && mark.isChanged) return this.crash(CHANGED_DATA);
+    if (guard?.action === "mark" && !isMarked) marks.set(id.service, { version: guard.version });
+    else if (isMarked && guard.action !== "mark") marks.delete(id.service);
+    this.finish();
   }
 
   private serve(): void {

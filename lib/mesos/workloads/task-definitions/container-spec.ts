@@ -30,6 +30,7 @@ export function containerSpec(task: TaskSettings): ContainerSpec | undefined {
     mounts: unlessEmpty(container.mounts),
     archive: task.archive?.hash,
     imageVolumes: unlessEmpty(container.imageVolumes),
+    rollsBackOnChangedData: task.rollBackOnChangedData || undefined,
   };
   return Object.fromEntries(Object.entries(spec).filter(([, value]) => value !== undefined));
 }

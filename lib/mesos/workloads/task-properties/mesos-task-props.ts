@@ -104,6 +104,13 @@ export interface MesosTaskProps extends ContainerOptions {
    */
   readonly updateStrategy?: UpdateStrategy;
   /**
+   * Whether a failed update to another image may roll back although that image has changed the data in a volume. Set it only if the old
+   * version can work with all that the new one writes.
+   *
+   * @default false
+   */
+  readonly rollBackOnChangedData?: boolean;
+  /**
    * Time limit for the start of each replica, in seconds, including the pull of its image. A deploy fails if the replica does
    * not run by then, and an update goes back to the old version.
    *

@@ -183,10 +183,9 @@ export class UpdateStep {
     await launchers.findLeader();
     const result = await launchers.any("await-service", service, { onLog: () => undefined });
     if (!("reason" in result)) return true;
-    launchers.report({
-      text: [...(result.report?.lines ?? []), `${service.name}: ${result.reason}`].join("\n"),
-      isRoutine: true,
-    });
+    const why = result.isRefused ? [] : [`${service.name}: ${result.reason}`];
+    launchers.report({ text: [...(result.report?.lines ?? []), ...why].join("\n"), isRoutine: true });
+    if (result.isRefused) this.tell(service.name, result.reason);
     return false;
   }
 
