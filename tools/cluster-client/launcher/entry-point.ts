@@ -1,14 +1,16 @@
 /** Starts `bin/api` on a master. */
 import { LIGHT_OPTION } from "../../../lib/contracts/requests/messages";
-import { shellWord } from "../../terminal/shell-word";
 import type { ChannelListener } from "./session";
 
 /** Exit code of a master without the entry point. */
 const NO_ENTRY_POINT = 127;
 
-/** @param options `isLight` lets the launcher's process answer. Provisioners set it, because many of them run at once */
+/**
+ * @param root the launcher's folder, as a word for the shell
+ * @param options `isLight` lets the launcher's process answer. Provisioners set it, because many of them run at once
+ */
 export function apiCommand(root: string, { isLight = false } = {}): string {
-  const program = `${shellWord(`${root}/bin/api`)}${isLight ? ` ${LIGHT_OPTION}` : ""}`;
+  const program = `${root}/bin/api${isLight ? ` ${LIGHT_OPTION}` : ""}`;
   return `sudo sh -c 'test -e "$0" || exit ${NO_ENTRY_POINT}; exec "$0" "$@"' ${program}`;
 }
 

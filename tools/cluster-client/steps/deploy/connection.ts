@@ -2,6 +2,7 @@
 import { PassThrough } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { OnMasters } from "../../../../lib/contracts/deploy-steps";
+import { shellWord } from "../../../terminal/shell-word";
 import { type Ask, Masters } from "../../launcher/masters";
 import { apiCommand, endOfChannel } from "../../launcher/entry-point";
 import { LauncherError, type OpenChannel, Session } from "../../launcher/session";
@@ -34,7 +35,7 @@ export async function withLaunchers(
     // A deploy has pauses of its own.
     const options = { input, onLine: to.line, isQuiet: true, failsIfRefused: isDeploy, signal: end.signal };
     end.signal.addEventListener("abort", () => stream?.end());
-    const run = machine.run(apiCommand(root, { isLight: true }), options).then(
+    const run = machine.run(apiCommand(shellWord(root), { isLight: true }), options).then(
       (outcome) => {
         outcomes.set(record, outcome);
         const { failure, isLost, status } = outcome;
