@@ -1,7 +1,7 @@
 import { Testing } from "cdktf";
 
 import { MesosJob, type MesosJobProps, MesosTask, type MesosTaskProps } from "../../lib";
-import { definitionsOf } from "../support/connecting";
+import { definitionsOf, sentSpec } from "../support/connecting";
 import { importedCluster, testStack, warningsOf } from "../support/stacks";
 import type { Block } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
@@ -23,9 +23,15 @@ describe("MesosJob", () => {
   it("gives the launchers its schedule, and the agent its time limit", () => {
     const { Job, Job_Run } = declare({ ...NIGHTLY, tries: 2, timeLimitSec: 90 });
 
+    expect(sentSpec(Job).spec?.job).toEqual({
+      tries: 2,
+      timeLimitSec: 90,
+      startTimeoutSec: 600,
+      timeZone: "Europe/Berlin",
+      schedule: "03:00",
+    });
     expect(JSON.parse(readTemplate(definitionsOf(Job)))).toMatchObject({
       task_id: { value: "migrate" },
-      labels: { labels: [{ key: "cdktf-mesos:job", value: "2 90 600 Europe/Berlin 03:00" }] },
       max_completion_time: { nanoseconds: 90e9 },
     });
     expect(Job_Run).toBeUndefined();
@@ -60,9 +66,7 @@ describe("MesosJob", () => {
   ])("gives the launchers %j of cron as %j", (schedule, event) => {
     const { Job } = declare({ schedule, timeZone: "UTC" });
 
-    expect(JSON.parse(readTemplate(definitionsOf(Job))).labels.labels[0].value).toBe(
-      `1 3600 600 UTC ${event}`,
-    );
+    expect(sentSpec(Job).spec?.job?.schedule).toBe(event);
   });
 
   it.each<[string, unknown[]]>([

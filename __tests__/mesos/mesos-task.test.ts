@@ -74,9 +74,9 @@ describe("MesosTask", () => {
   });
 
   it("passes a Terraform value so that a sensitive one does not hide the output of the step", () => {
-    const { definition } = startOf(reconcile({ environment: { A: token() } })) ?? {};
+    const spec = startOf(reconcile({ environment: { A: token() } }))?.spec;
 
-    expect(definition).toContain("${nonsensitive(sensitive(jsonencode(var.value)))}");
+    expect(spec).toContain("${nonsensitive(sensitive(jsonencode(var.value)))}");
   });
 
   it("spreads a large definition over variables that Linux allows", () => {

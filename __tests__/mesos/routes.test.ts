@@ -13,7 +13,7 @@ import {
   type TaskRoute,
 } from "../../lib";
 import { stepInput } from "../../tools/stacks/template";
-import { definitionsOf } from "../support/connecting";
+import { definitionsOf, routesOf } from "../support/connecting";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { allResources, type Block, configurationOf } from "../support/template";
 
@@ -50,7 +50,7 @@ function partsOf(stack: TerraformStack, prefix: string): Record<string, Block> {
 function uploadsOf({ provisioner }: Block): Record<string, string> {
   const files = (provisioner as Block[]).flatMap(({ file }) => (file?.content === undefined ? [] : [file]));
   const json = definitionsOf({ provisioner });
-  const routes = stepInput({ provisioner }, "start-service")?.routes?.join("");
+  const routes = routesOf({ provisioner });
   const secrets = stepInput({ provisioner }, "send-secrets")?.secrets;
   return Object.fromEntries([
     ...(secrets ? [["secrets", JSON.stringify(secrets)]] : []),

@@ -10,7 +10,7 @@ import { testTask } from "../support/task-spec";
 type Props = Partial<MesosTaskProps>;
 
 const specOf = (props: Props) => serviceSpec(testTask(props));
-const triggersOf = (props: Props) => specTriggers(specOf(props));
+const triggersOf = (props: Props) => specTriggers(testStack(), specOf(props));
 const variable = () => new TerraformVariable(testStack(), "a", {}).stringValue;
 
 test("the state has the image, the replicas and plain settings as they are", () => {

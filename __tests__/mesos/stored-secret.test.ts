@@ -5,10 +5,15 @@ import { TerraformVariable } from "cdktf";
 
 import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import { TaskSecret } from "../../lib/mesos/workloads/task-properties/task-secret";
-import { connectingById, definitionsOf } from "../support/connecting";
+import { connectingById, definitionsOf, sentSpec } from "../support/connecting";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { type Block, resourcesById } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
+
+function secretsOf(resource: Parameters<typeof sentSpec>[0]): string {
+  const { spec, withExpressions } = sentSpec(resource);
+  return withExpressions(spec?.secrets);
+}
 
 describe("MesosTask with secrets that AWS keeps", () => {
   const ROLE = "arn:aws-cn:iam::123456789012:role/machines/demo-node-1";
@@ -105,8 +110,8 @@ describe("MesosTask with secrets that AWS keeps", () => {
     const arn = "${aws_db_instance.Db.master_user_secret[0].secret_arn}";
 
     expect(Object.values(resourcesById(stack, IamRolePolicy))[0]?.policy).toContain(`["${arn}"]`);
-    expect(definitionsOf(connectingById(stack).Web_3C8945DB)).toContain(
-      `\${jsonencode("secretsmanager:${arn}")}`,
+    expect(secretsOf(connectingById(stack).Web_3C8945DB)).toContain(
+      `"id":\${jsonencode(${arn.slice(2, -1)})}`,
     );
   });
 
@@ -130,8 +135,8 @@ describe("MesosTask with secrets that AWS keeps", () => {
 
     expect(rights?.policy).toContain(':parameter/${trimprefix(var.name, "/")}"');
     expect(rights?.policy).toContain('"Resource":["${var.name}"]');
-    expect(definitionsOf(connectingById(stack).Web_3C8945DB)).toContain(
-      '"reference":{"name":${jsonencode("ssm:${var.name}")}}',
+    expect(secretsOf(connectingById(stack).Web_3C8945DB)).toContain(
+      '{"from":"ssm","id":${jsonencode(var.name)}}',
     );
   });
 

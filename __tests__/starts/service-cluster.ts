@@ -1,5 +1,6 @@
 import { type ClusterState, liveTasks, type Task } from "../../tools/simulation/mesos/cluster-state";
 import { taskFromFlags } from "../../tools/simulation/mesos/task-info";
+import { installWords, shellTask } from "../support/hand-made-tasks";
 import { NodeCluster } from "../tools/simulation/rehearsal/node-cluster";
 import { installLauncher, LAUNCHER } from "../tools/simulation/rehearsal/shipped-launcher";
 
@@ -62,11 +63,8 @@ export class ServiceCluster {
   /** Installs the services side by side. */
   public async start(services: readonly string[], cpus: number): Promise<void> {
     const installs = services.map((service) => {
-      const file = this.upload(service, `${service}-1`, cpus);
-      return this.nodes.mustRun(
-        this.master,
-        `${LAUNCHER}/bin/install-service ${service} ${file} ${GENERATION} --format=7`,
-      );
+      const spec = shellTask(service, "exec sleep infinity", { cpus, replicas: 1 });
+      return this.nodes.mustRun(this.master, `${LAUNCHER}/bin/api ${installWords(spec, GENERATION)}`);
     });
     await Promise.all(installs);
   }

@@ -1,7 +1,10 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import type { TerraformStack } from "cdktf";
 
+import type { TaskSpec } from "../../lib/contracts/task-spec";
+import { definitionText } from "../../lib/mesos/workloads/task-definitions/task-definition";
 import { stepInput, stepsIn } from "../../tools/stacks/template";
+import { infoOf } from "./task-info";
 import { type Block, resourcesById } from "./template";
 
 /**
@@ -59,8 +62,31 @@ export function connectionTo(number: number | string): Block {
   };
 }
 
-/** The definitions that a resource installs; empty if it has none. */
+/** The spec that a resource sends to the masters, with `<N>` for each of its Terraform expressions. */
+export function sentSpec(block: Block): { spec?: TaskSpec; withExpressions(value: unknown): string } {
+  const parts = stepInput(block, "start-service", "install-job", "check-backup")?.spec ?? [];
+  const json = parts.map((part, at) => (at % 2 === 0 ? part : `"<${at}>"`)).join("");
+  const expression = (at: string) =>
+    parts[Number(at)]?.replace(/^\$\{nonsensitive\(sensitive\((.*)\)\)\}$/s, "$${$1}") ?? "";
+  return {
+    spec: json === "" ? undefined : (JSON.parse(json) as TaskSpec),
+    withExpressions: (value) =>
+      definitionText(value).replace(/"<(\d+)>"/g, (_, at: string) => expression(at)),
+  };
+}
+
+/** Its routes as the router gets them, as a template of Terraform. */
+export function routesOf(block: Block): string | undefined {
+  const { spec, withExpressions } = sentSpec(block);
+  return spec?.routing && withExpressions({ copies: spec.replicas, ...spec.routing, secretsHash: undefined });
+}
+
+/** The TaskInfo that the masters derive from it for each replica, one a line. */
 export function definitionsOf(block: Block): string {
-  const parts = stepInput(block, "start-service", "install-job", "check-backup")?.definition ?? [];
-  return parts.map((part) => part.replace(/^\$\{nonsensitive\(sensitive\((.*)\)\)\}$/s, "$${$1}")).join("");
+  const { spec, withExpressions } = sentSpec(block);
+  if (spec === undefined) return "";
+  const { name, replicas } = spec;
+  const ids =
+    replicas === undefined ? [name] : Array.from({ length: replicas }, (_, at) => `${name}-${at + 1}`);
+  return ids.map((id) => withExpressions(infoOf(spec, id))).join("\n");
 }

@@ -373,10 +373,11 @@ describeTerraform("a deploy with traceable secrets", () => {
     expect(found("", STORED_CANARIES)).toEqual([IN_MEMORY]);
   });
 
-  it("plans no change when only the value of a secret changes", async () => {
+  it("plans a change when only the value of a secret changes", async () => {
     const plan = await stack.plan("-detailed-exitcode", "-var", "task_secret=another canary");
 
-    expect(plan).toMatchObject({ code: 0 });
+    expect(plan).toMatchObject({ code: 2 });
+    expect(plan.output).not.toContain("canary");
   });
 
   it("prints no secret, and starts no process with one", () => {

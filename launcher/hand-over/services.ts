@@ -2,6 +2,7 @@
 import type { ServiceOptions } from "../../lib/contracts/requests/deploys";
 import type { Completion, HandOver } from "../../lib/contracts/hand-over-format";
 import type { Scale } from "../../lib/contracts/scale-format";
+import type { TaskSpec } from "../../lib/contracts/task-spec";
 import type { Context } from "../commands/command";
 import { pausedFile, unstartedFile } from "../commands/services/service-files";
 import type { DesiredTask } from "../commands/services/wanted";
@@ -36,7 +37,7 @@ export async function keptState(
   context: Context,
   service: Service,
   declared: readonly DesiredTask[],
-  { autoscaling, staysStopped }: ServiceOptions,
+  { autoscaling, staysStopped }: ServiceOptions & Pick<TaskSpec, "autoscaling">,
 ): Promise<Kept | undefined> {
   const handed = readHandOver(context, service.name);
   if (handed === undefined || staysStopped) return undefined;

@@ -102,7 +102,7 @@ export class Follower {
     if (job === undefined || (!hasAgentAnswered && run.ended !== 0)) return;
     const now = this.planner.now();
     const end = hasAgentAnswered
-      ? endOfForgotten(run, now - run.began - job.limitSec, this.host.periods)
+      ? endOfForgotten(run, now - run.began - job.timeLimitSec, this.host.periods)
       : endOfLost(run);
     this.store.learn([{ ...run, ...end, ended: now }]);
   }

@@ -1,8 +1,8 @@
 /**
  * The jobs that deploys have installed on this master. The folder `jobs` has:
  *
- * - `JOB.json`: its definition, with secrets.
- * - `JOB.job`: `HASH DECLARED TRIES LIMIT_SEC START_SEC ZONE [SCHEDULE]`.
+ * - `JOB.json`: its definition, with its spec and its secrets.
+ * - `JOB.job`: a `JobRecord`.
  * - `JOB.asked`: the time of the last run that a deploy or a person has asked for.
  * - `JOB.former`: the hashes that its definition had before it moved, one a line.
  * - `JOB.paused`: no run may start, while its volumes are restored or moved.
@@ -10,25 +10,30 @@
  *
  * For commands, the process also writes why runs do not start: see `statusFiles`.
  */
+import type { JobSettings } from "../../lib/contracts/task-spec";
+import { parseJson } from "../model/definition";
 import type { Host } from "../system/ports";
 import { parseRuns, type Run } from "./runs";
 
-/** The settings in the label of a job. */
-export interface Settings {
-  readonly tries: number;
-  readonly limitSec: number;
-  /** Time for which a requested run may wait. */
-  readonly startSec: number;
-  readonly zone: string;
-  /** Empty if it has none. */
-  readonly schedule: string;
-}
-
-export interface Job extends Settings {
-  readonly name: string;
+/** What the launcher needs to decide when a job runs. It has no secret. */
+export interface JobRecord extends JobSettings {
   readonly hash: string;
   /** The time of the deploy that changed it last, in seconds since 1970. */
   readonly declaredAt: number;
+}
+
+/** Stands for a damaged record. No run starts then. */
+const DAMAGED: JobRecord = {
+  hash: "-",
+  declaredAt: NaN,
+  tries: NaN,
+  timeLimitSec: NaN,
+  startTimeoutSec: NaN,
+  timeZone: "UTC",
+};
+
+export interface Job extends JobRecord {
+  readonly name: string;
   /** The time of the last run that was asked for, as in the id of a task, or 0. */
   readonly asked: number;
   /** The newest first. */
@@ -84,12 +89,6 @@ export function jobNames({ files, paths }: Reader): string[] {
   return names.map((file) => file.slice(0, -".job".length));
 }
 
-export function parseSettings(text: string): Settings {
-  const [tries, limitSec, startSec, zone = "UTC", ...schedule] = text.trim().split(" ");
-  const numbers = { tries: Number(tries), limitSec: Number(limitSec), startSec: Number(startSec) };
-  return { ...numbers, zone, schedule: schedule.join(" ") };
-}
-
 /**
  * Undefined if this master has no such job.
  *
@@ -98,13 +97,10 @@ export function parseSettings(text: string): Settings {
 export function readJob(host: Reader, name: string, runs?: readonly Run[]): Job | undefined {
   const line = host.files.read(jobFile(host, name, "job"));
   if (line === undefined) return undefined;
-  const [hash = "-", declaredAt, ...settings] = line.split(" ");
   const refusal = /^(\d+) (.*)/.exec(host.files.read(statusFiles(host).refusal(name)) ?? "");
   return {
-    ...parseSettings(settings.join(" ")),
+    ...(parseJson<JobRecord>(line) ?? DAMAGED),
     name,
-    hash,
-    declaredAt: Number(declaredAt),
     asked: Number(host.files.read(jobFile(host, name, "asked"))) || 0,
     runs: runs ?? parseRuns(host.files.read(jobFile(host, name, "runs"))),
     refusal: refusal === null ? undefined : { at: Number(refusal[1]), why: refusal[2] ?? "" },

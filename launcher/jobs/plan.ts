@@ -75,9 +75,9 @@ function lastTries({ runs }: Job): Run[] {
   return runs.filter(({ task }) => task.generation === runs[0]?.task.generation);
 }
 
-function unsureUntilOf({ limitSec }: Job, { state, began, ended }: Run, periods: Periods): number {
-  if (state === "TASK_UNREACHABLE") return began + limitSec;
-  return state === "TASK_UNREACHABLE_EARLY" ? ended + periods.PULL_SEC + limitSec : 0;
+function unsureUntilOf({ timeLimitSec }: Job, { state, began, ended }: Run, periods: Periods): number {
+  if (state === "TASK_UNREACHABLE") return began + timeLimitSec;
+  return state === "TASK_UNREACHABLE_EARLY" ? ended + periods.PULL_SEC + timeLimitSec : 0;
 }
 
 function nextTry(job: Job, failure: Run, freeAt: number, periods: Periods): Due | undefined {
@@ -96,14 +96,16 @@ function triesAfter({ tries }: Job, { state, message }: Run, periods: Periods): 
 }
 
 function askedRun(
-  { name, asked, startSec, runs: [last] }: Job,
+  { name, asked, startTimeoutSec, runs: [last] }: Job,
   freeAt: number,
   now: number,
 ): Due | undefined {
   if (asked <= (last?.task.generation ?? 0)) return undefined;
   const at = secondsOf(asked);
   // `ask-run` names the next second.
-  return now > Math.max(at, freeAt) + startSec ? undefined : { task: runId(name, 1, asked), at: at - 1 };
+  return now > Math.max(at, freeAt) + startTimeoutSec
+    ? undefined
+    : { task: runId(name, 1, asked), at: at - 1 };
 }
 
 function scheduledRun({ name }: Job, at: number | undefined): Due | undefined {

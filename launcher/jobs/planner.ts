@@ -23,15 +23,15 @@ export class Planner {
 
   /** Whether the calendar must be asked before the plan of a job has its next scheduled run. */
   public lacksAnswer(job: Job): boolean {
-    return job.schedule !== "" && this.answerFor(job) === undefined;
+    return job.schedule !== undefined && this.answerFor(job) === undefined;
   }
 
   public async ask(job: Job): Promise<void> {
-    if (!this.lacksAnswer(job)) return;
+    if (job.schedule === undefined || !this.lacksAnswer(job)) return;
     const { processes, clock, periods } = this.host;
     const question = questionOf(job);
     try {
-      const time = await nextTime(processes, job.schedule, job.zone, scheduleBase(job));
+      const time = await nextTime(processes, job.schedule, job.timeZone, scheduleBase(job));
       this.answers.set(job.name, { question, time, expiresAt: Infinity });
     } catch (error) {
       this.host.log(`cannot read the schedule of ${job.name}: ${(error as Error).message}`);
@@ -56,5 +56,5 @@ export class Planner {
 }
 
 function questionOf(job: Job): string {
-  return `${job.schedule} ${job.zone} ${scheduleBase(job)}`;
+  return `${job.schedule} ${job.timeZone} ${scheduleBase(job)}`;
 }

@@ -20,7 +20,7 @@ const IS_WHOLE: Readonly<Record<string, ((text: string) => boolean) | undefined>
   previous: (text) => text.trimEnd().split("\n").every(isObject),
   wanted: hasLines,
   routes: hasLines,
-  job: hasLines,
+  job: isObject,
   asked: hasLines,
   runs: hasLines,
 };

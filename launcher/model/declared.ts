@@ -1,7 +1,7 @@
 /**
  * The services that deploys have installed on this master. The folder `tasks` has:
  *
- * - `TASK.json`: a definition, with its secrets. During an update, a replica has several.
+ * - `TASK.json`: a definition, with its spec and its secrets. During an update, a replica has several.
  * - `TASK.completion`: its last run that has exited with 0, or has failed for good; see completion.ts.
  * - `REPLICA.wanted`: the task that should run the replica, the hash of its definition, and the generation that declared it.
  * - `NAME.paused`: the service was stopped by hand, at this time if the file is not empty.
@@ -16,7 +16,7 @@ import type { Scale } from "../../lib/contracts/scale-format";
 import type { Host } from "../system/ports";
 import { type Completion, readCompletion } from "./completion";
 import { isDamaged } from "./damage";
-import { IF_SERVED, labelOf, parseJson, RESTART_LABEL, type TaskInfo, valueIn } from "./definition";
+import { labelOf, parseJson, type TaskInfo } from "./definition";
 import { parseTaskId, type TaskId } from "./ids";
 import { readScale } from "./scale";
 import type { View } from "./view";
@@ -194,18 +194,18 @@ function guessedWanted({ paths }: Reader, path: string, installed: readonly Inst
 
 function installedOf(host: Reader, id: TaskId, definition: TaskInfo | undefined): Installed {
   const mayComplete = definition?.container_spec?.mayComplete;
-  const limit = valueIn(definition?.labels?.labels, RESTART_LABEL);
+  const { application, aliases = [], restart: limit, served, updateStrategy } = definition?.spec ?? {};
   return {
     ...id,
     hash: labelOf(definition, "definition") ?? "-",
-    stopsFirst: labelOf(definition, "update") === "STOP_FIRST",
+    stopsFirst: updateStrategy === "STOP_FIRST",
     hasVolumes: (definition?.container?.volumes ?? []).length > 0,
     resources: definition?.resources ?? [],
     restarts: labelOf(definition, "restarts")?.split(" ") ?? [],
-    names: labelOf(definition, "names")?.split(" "),
-    isRouted: labelOf(definition, "routes") !== undefined || undefined,
-    ...(limit !== undefined && { restartLimit: /^\d+$/.test(limit) ? Number(limit) : Infinity }),
-    ...(limit === IF_SERVED && { restartsIfServed: true }),
+    names: application === undefined ? undefined : [application, ...aliases],
+    isRouted: served && true,
+    ...(limit !== undefined && { restartLimit: typeof limit === "number" ? limit : Infinity }),
+    ...(limit === "if-served" && { restartsIfServed: true }),
     ...(mayComplete && { mayComplete, completion: readCompletion(host, id.id) }),
   };
 }

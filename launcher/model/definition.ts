@@ -1,4 +1,4 @@
-import { FOLLOWS_PREFIX, LABELS, type Label, type TaskInfo } from "../../lib/contracts/definition-format";
+import { LABELS, type Label, type TaskInfo } from "../../lib/contracts/definition-format";
 
 export * from "../../lib/contracts/lifecycle-format";
 export * from "../../lib/contracts/definition-format";
@@ -25,12 +25,6 @@ export function valueIn(labels: readonly Partial<Label>[] | undefined, key: stri
 
 export function labelOf(definition: TaskInfo | undefined, name: keyof typeof LABELS): string | undefined {
   return labelIn(definition?.labels?.labels, name);
-}
-
-/** The names in the `restartWith` of a task. */
-export function followedBy(definition: TaskInfo | undefined): string[] {
-  const keys = definition?.labels?.labels?.map(({ key }) => key) ?? [];
-  return keys.filter((key) => key.startsWith(FOLLOWS_PREFIX)).map((key) => key.slice(FOLLOWS_PREFIX.length));
 }
 
 export function imageOf(definition: TaskInfo | undefined): string | undefined {

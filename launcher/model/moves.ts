@@ -1,8 +1,5 @@
 /** Recognises a service or a job that has only moved, to another stack or with its volumes. The work that it has finished still counts. */
-import { LABELS, type TaskInfo, volumeResources } from "./definition";
-
-/** These hold hashes of the whole definition. */
-const HASH_LABELS: readonly string[] = [LABELS.definition, LABELS.declared];
+import { type TaskInfo, volumeResources, imageOf } from "./definition";
 
 /** Whether two installed definitions differ at most in the agents of their volumes. */
 export function isSameWork(old: TaskInfo | undefined, next: TaskInfo | undefined): boolean {
@@ -15,20 +12,11 @@ export function followsVolume(old: TaskInfo | undefined, next: TaskInfo | undefi
   return from !== to && isSameWork(old, next);
 }
 
-function workOf({ resources = [], labels, ...rest }: TaskInfo): string {
-  // The resource of a volume is `volume-NAME@AGENT`, also in a label.
-  const withoutAgents = (text: string): string => text.replace(/\b(volume-[^@ ]+)@\S+/g, "$1");
-  const work = {
-    ...rest,
-    task_id: undefined,
-    resources: resources.flatMap((one) =>
-      one.name === "spread" ? [] : { ...one, name: withoutAgents(one.name) },
-    ),
-    labels: labels?.labels
-      .flatMap(({ key, value }) => (HASH_LABELS.includes(key) ? [] : `${key}=${withoutAgents(value)}`))
-      .sort(),
-  };
-  return JSON.stringify(work, withSortedKeys);
+/** The image and the values of secrets are those that it has now. The resource of a volume is `volume-NAME@AGENT`. */
+function workOf(definition: TaskInfo): string {
+  const { spec, command } = definition;
+  const volumes = spec?.volumes?.map((one) => ({ ...one, resource: one.resource.split("@")[0] }));
+  return JSON.stringify([{ ...spec, volumes, image: imageOf(definition) }, command], withSortedKeys);
 }
 
 function withSortedKeys(_: string, value: unknown): unknown {

@@ -1,14 +1,8 @@
 /** How a task uses its volumes: alone, or beside the tasks that its stack declares with the same ones. */
 import type { ListedMount } from "../../lib/contracts/requests/status";
+import { concurrentResources } from "../../lib/contracts/task-spec";
 import type { Host } from "../system/ports";
-import {
-  IMAGE_VOLUMES_PATH,
-  labelOf,
-  type Mount,
-  type TaskInfo,
-  volumeResources,
-  sharedResource,
-} from "./definition";
+import { IMAGE_VOLUMES_PATH, type Mount, type TaskInfo, volumeResources, sharedResource } from "./definition";
 import type { Amounts } from "./mesos-json";
 import { readScale } from "./scale";
 import { sharersOf } from "./sharers";
@@ -39,10 +33,11 @@ export function readVolumeUse(
 }
 
 function isConcurrent(definition: TaskInfo, resource: string, replicas = 1): boolean {
-  if (labelOf(definition, "job") !== undefined) return false;
-  if (labelOf(definition, "concurrent")?.split(" ").includes(resource)) return true;
+  const { spec } = definition;
+  if (spec?.job !== undefined) return false;
+  if (spec !== undefined && concurrentResources(spec).includes(resource)) return true;
   const own = definition.container.volumes?.filter((one) => isOfVolume(one.host_path, resource));
-  // Each replica has its own folder for the volumes of its image. A definition for several replicas has the label for that.
+  // Each replica has its own folder for the volumes of its image. A spec with several replicas marks that mount as concurrent.
   const isSafe = ({ mode, container_path: path }: Mount): boolean =>
     mode === "RO" || (replicas > 1 && path === IMAGE_VOLUMES_PATH);
   return own !== undefined && own.length > 0 && own.every(isSafe);

@@ -1,13 +1,11 @@
 /** Definitions with another image than the declared one, after a pull or a rollback. */
-import { SPREAD_NUMBERS } from "../../lib/contracts/definition-format";
+import { spreadResource } from "../../lib/contracts/task-info";
 import { Failure } from "../commands/command";
 import { sha256 } from "../commands/upload";
-import { imageOf, labelOf, LABELS, type Ranges, type TaskInfo } from "../model/definition";
+import { LABELS, type TaskInfo } from "../model/definition";
+import { hashOf } from "../model/derivation";
 
-export const hashWithImage = (declaredHash: string, image: string): string =>
-  sha256(`${declaredHash} ${image}\n`);
-
-const isSpread = (resource: TaskInfo["resources"][number]): resource is Ranges => resource.name === "spread";
+const hashWithImage = (declaredHash: string, image: string): string => sha256(`${declaredHash} ${image}\n`);
 
 /**
  * Launchers distinguish versions of a service by hash, so it gets a new one. With `spread` it also needs another number of that
@@ -19,36 +17,16 @@ export function withImage(
   image: string,
   isService: boolean,
 ): TaskInfo {
-  const mesos = definition?.container?.mesos;
-  if (definition === undefined || mesos === undefined)
+  const [mesos, spec] = [definition?.container?.mesos, definition?.spec];
+  if (definition === undefined || mesos === undefined || spec === undefined)
     throw new Failure(`${name}: its definition on this master is damaged, or has no image; deploy again`);
-  const { container, resources, labels } = definition;
-  const declared = declaredOf(definition);
-  const [declaredImage, declaredHash = "-", declaredSpread] = declared.split(" ");
-  const isOther = image !== declaredImage;
-  const [hash, spread] =
-    isOther && isService
-      ? [
-          hashWithImage(declaredHash, image),
-          parseInt(sha256(`${declaredSpread} ${image}\n`).slice(0, 12), 16) % SPREAD_NUMBERS,
-        ]
-      : [declaredHash, Number(declaredSpread)];
-  const ranges = { range: [{ begin: spread, end: spread }] };
-  const kept = labels.labels
-    .filter(({ key }) => key !== LABELS.declared)
-    .map((label) => (label.key === LABELS.definition ? { ...label, value: hash } : label));
   const docker = { ...mesos.image.docker, name: image };
-  return {
-    ...definition,
-    container: { ...container, mesos: { ...mesos, image: { ...mesos.image, docker } } },
-    resources: resources?.map((resource) => (isSpread(resource) ? { ...resource, ranges } : resource)),
-    labels: { ...labels, labels: isOther ? [...kept, { key: LABELS.declared, value: declared }] : kept },
-  };
-}
-
-/** The image, the hash and the number of `spread` that the deploy has declared. */
-function declaredOf(definition: TaskInfo): string {
-  const spread = definition.resources?.find(isSpread)?.ranges.range[0]?.begin ?? 0;
-  const hash = labelOf(definition, "definition") ?? "-";
-  return labelOf(definition, "declared") ?? `${imageOf(definition)} ${hash} ${spread}`;
+  const container = { ...definition.container, mesos: { ...mesos, image: { ...mesos.image, docker } } };
+  if (!isService) return { ...definition, container };
+  const hash = image === spec.image ? hashOf(spec) : hashWithImage(hashOf(spec), image);
+  const labels = definition.labels.labels.map((one) =>
+    one.key === LABELS.definition ? { ...one, value: hash } : one,
+  );
+  const resources = definition.resources.map((one) => (one.name === "spread" ? spreadResource(hash) : one));
+  return { ...definition, container, resources, labels: { labels } };
 }

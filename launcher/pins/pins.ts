@@ -5,7 +5,7 @@
  * `pins/NAME/KEY` has the digest of a tag. For `latest`, it is empty if the agent has not reported one, as on a plain Mesos.
  */
 import { isTag, tagKey } from "../../lib/contracts/pin-format";
-import { imageOf, labelOf, type TaskInfo } from "../model/definition";
+import { imageOf, type TaskInfo } from "../model/definition";
 import type { View } from "../model/view";
 import type { Host } from "../system/ports";
 
@@ -25,8 +25,7 @@ export function isFloating(definition: TaskInfo | undefined): boolean {
 
 /** The image that a deploy has declared, if that is a tag. */
 export function tagOf(definition: TaskInfo | undefined): string | undefined {
-  const name = imageOf(definition) ?? "";
-  const image = labelOf(definition, "declared") === undefined ? name : name.replace(/@.*/, "");
+  const image = definition?.spec?.image ?? "";
   return isTag(image) ? image : undefined;
 }
 

@@ -2,7 +2,6 @@
 import type { Upload } from "../../lib/contracts/requests/deploys";
 import { Failure } from "../commands/command";
 import { isDamaged } from "../model/damage";
-import { LABELS } from "../model/definition";
 import { parseTaskId } from "../model/ids";
 import type { Host } from "../system/ports";
 import { idOf, queryRoutes, routerSecret, writeShared } from "./router";
@@ -28,7 +27,7 @@ export function routeLines({ files, paths }: Host, except = ""): string[] {
 
 /** The line for the routes of an upload, or undefined if it has none. Fails if they cannot work. It changes nothing. */
 export async function prepareRoutes(host: Host, name: string, upload: Upload): Promise<string | undefined> {
-  if (!upload.definition.includes(`{"key":"${LABELS.routes}","value":"`)) return undefined;
+  if (upload.spec.routing === undefined) return undefined;
   if (routerSecret(host) === undefined)
     throw new Failure(
       `${name} has routes, but this cluster has no router; set 'router' of the cluster, and deploy its stack first`,
@@ -53,11 +52,12 @@ function otherServiceOnPort80({ files, paths }: Host, name: string): string | un
 /** The caller holds the lock of the service, so no other command uses the folder. */
 async function acceptRoutes(host: Host, name: string, upload: Upload): Promise<string> {
   const { files, paths, processes } = host;
+  const { replicas, routing } = upload.spec;
   const folder = `${paths.run}/${name}.routes-upload`;
   files.makeFolder(paths.run, 0o755);
   files.makeFolder(folder, 0o700);
   try {
-    files.write(`${folder}/routes`, upload.routes ?? "");
+    files.write(`${folder}/routes`, JSON.stringify({ copies: replicas, ...routing, secretsHash: undefined }));
     files.write(`${folder}/secrets`, JSON.stringify(upload.secrets ?? {}));
     const { code, stdout, stderr } = await processes.run(
       `${paths.router}/bin/accept-routes`,

@@ -1,6 +1,6 @@
 /** The part of `install-service` that concerns scales. The caller holds the lock of the service. */
 import type { Context } from "../commands/command";
-import { inUse, type Service } from "../model/declared";
+import type { Service } from "../model/declared";
 import type { LoadPolicy } from "../model/definition";
 import { writeScale } from "../model/scale";
 import { deployedScale } from "./choices";
@@ -15,10 +15,4 @@ export async function installPolicy(
   await serveScales(context);
   const { tasks } = await context.launcher.view(context.periods.VIEW_SEC, service.name);
   writeScale(context, service.name, deployedScale(service, policy, most, tasks));
-}
-
-/** Each as `REPLICA HASH`. A new master knows them only from the tasks. */
-export async function versionsInUse({ launcher, periods }: Context, service: Service): Promise<Set<string>> {
-  const { tasks } = await launcher.view(periods.VIEW_SEC, service.name);
-  return new Set([...inUse(service).installed, ...tasks].map(({ replica, hash }) => `${replica} ${hash}`));
 }

@@ -2,7 +2,7 @@
  * Mesos checks at one fixed interval, and calls a task unhealthy after one failed check. The script `count-failures` notices at once when
  * a new task is ready, and waits for `retries` failures, as Docker does.
  */
-import { labelOf, RETRIES_LABEL, type TaskInfo, valueIn } from "../model/definition";
+import type { TaskInfo } from "../model/definition";
 import type { Host } from "../system/ports";
 
 /** A folder that only the task's executor sees; see `agent/start/supervision.ts`. */
@@ -28,10 +28,8 @@ interface Check {
 }
 
 const checksPort = ({ command }: Check): boolean => command?.arguments?.[1] === "check-port";
-const retriesOf = ({ labels }: TaskInfo): string | undefined => valueIn(labels?.labels, RETRIES_LABEL);
-
-/** With published ports only, the label has 0 in place of the routes' ports. */
-const hasRoutes = (definition: TaskInfo): boolean => / [1-9]/.test(labelOf(definition, "routes") ?? "");
+const retriesOf = ({ spec }: TaskInfo): number | undefined => spec?.healthCheck?.unhealthyAfter;
+const hasRoutes = ({ spec }: TaskInfo): boolean => (spec?.served?.http.length ?? 0) > 0;
 
 /**
  * For how long the first check keeps trying, or 0. A user's command is repeated only if web requests wait for it. It may be costly, and
@@ -47,7 +45,7 @@ export function eagerSecOf(definition: TaskInfo): number {
 /** The definition as Mesos gets it. */
 export function withRetries({ files, paths }: Pick<Host, "files" | "paths">, definition: TaskInfo): TaskInfo {
   const eagerSec = eagerSecOf(definition);
-  const retries = retriesOf(definition) ?? (eagerSec > 0 ? "1" : undefined);
+  const retries = retriesOf(definition) ?? (eagerSec > 0 ? 1 : undefined);
   const check: Check = definition.health_check ?? {};
   const { timeout_seconds: limit, command } = check;
   if (retries === undefined || limit === undefined || command?.arguments === undefined) return definition;
@@ -55,7 +53,7 @@ export function withRetries({ files, paths }: Pick<Host, "files" | "paths">, def
   const script = files.read(`${paths.root}/lib/count-failures`)?.replace(/^\s*(#.*\n)?/gm, "");
   if (!script) return definition;
   const words = [
-    ...[...SHELL, script, "count-failures", TASK_STATE, `${eagerSec}`, retries, `${limit}`],
+    ...[...SHELL, script, "count-failures", TASK_STATE, `${eagerSec}`, `${retries}`, `${limit}`],
     ...(checksPort(check) ? [...CHECK_PORT, ...command.arguments.slice(2)] : command.arguments),
   ];
   const counted: Check = {

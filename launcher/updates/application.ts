@@ -4,7 +4,6 @@ import { PARTIAL_DEPLOY } from "../../lib/contracts/deploy-id";
 import { changing, type Context, Failure, holding } from "../commands/command";
 import { isJob, unstartedFile } from "../commands/services/service-files";
 import { hasCompleted, readService, type Service } from "../model/declared";
-import { labelOf } from "../model/definition";
 import type { Host } from "../system/ports";
 import {
   type ApplicationUpdate,
@@ -211,6 +210,6 @@ function ownObstacle(host: Host, service: Service, { before }: ServiceUpdate): s
   const [definition] = wantedDefinitions(host, service);
   const doubt = service.hasPrevious ? "; it still rolls back if it fails itself" : "";
   if (writesToVolume(definition)) return `that version may have written to its volume${doubt}`;
-  const hasNewFiles = labelOf(before[0], "uploads") !== labelOf(definition, "uploads");
+  const hasNewFiles = before[0]?.spec?.uploads !== definition?.spec?.uploads;
   return hasNewFiles ? `it mounts uploaded files${doubt}` : undefined;
 }

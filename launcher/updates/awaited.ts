@@ -3,7 +3,6 @@ import type { ReplicaReport } from "../../lib/contracts/requests/waits";
 import { changing, Failure } from "../commands/command";
 import { pausedFile, previousFile, wantedFile } from "../commands/services/service-files";
 import type { Service } from "../model/declared";
-import { labelOf } from "../model/definition";
 import { readRecord } from "../model/record";
 import type { View } from "../model/view";
 import type { Host } from "../system/ports";
@@ -95,7 +94,7 @@ export class AwaitedUpdate {
   private hasNewUploads(): boolean {
     if (!this.update?.hasServed) return false;
     const [definition] = wantedDefinitions(this.host, this.service);
-    return labelOf(this.update.before[0], "uploads") !== labelOf(definition, "uploads");
+    return this.update.before[0]?.spec?.uploads !== definition?.spec?.uploads;
   }
 
   /** A deploy may report success a few seconds before the launcher forgets the previous version. */

@@ -4,7 +4,6 @@ import { changing, type Context } from "../commands/command";
 import { noteFailure } from "../commands/images/note-failure";
 import { isChangedAfter } from "../commands/services/wanted";
 import { readService } from "../model/declared";
-import { labelOf } from "../model/definition";
 import { readArchive } from "../model/task-files";
 import { undoDeploy } from "./application";
 import { readUpdate, writeUpdate } from "./records";
@@ -50,7 +49,7 @@ async function judgeService(context: Context, failed: FailedUpdate): Promise<Ver
 
   const [version, update] = [previousVersion(context, service, generation), currentUpdate(context, service)];
   if (version === undefined) return { ...common, kind: "returns" };
-  const hasNewUploads = labelOf(version.definitions[0], "uploads") !== labelOf(definitions[0], "uploads");
+  const hasNewUploads = version.definitions[0]?.spec?.uploads !== definitions[0]?.spec?.uploads;
   if (hasNewUploads && failed.hasDeploy && update !== undefined) {
     writeUpdate(context, name, { ...update, failure: reason, dueAt: context.clock.now() + UNDO_UPLOADS_SEC });
     await context.launcher.reload(name);

@@ -1,4 +1,4 @@
-/** The format of definitions, which the constructs write and the launcher reads. */
+/** The format of definitions, which the launcher derives from specs for Mesos. */
 import type { ContainerStart } from "./container-spec";
 import type { TaskVersion } from "./task-spec";
 
@@ -149,34 +149,25 @@ export interface Label {
   readonly value: string;
 }
 
-/** Our labels of a task. */
+/** Our labels of a task. Mesos' state has them, so masters and agents can read them without its spec. */
 export const LABELS = {
   /** The update strategy. */
   update: "cdktf-mesos:update",
-  /** The version of the secrets, so that the definition also changes when only secrets do. */
+  /** The `secretsVersion`, for people. */
   secrets: "cdktf-mesos:secrets",
   /** Of a task with routes or published ports: the seconds that its open requests get, and its ports. */
   routes: "cdktf-mesos:routes",
   /** Of a task in an application: the application and its aliases, with blanks between. */
   names: "cdktf-mesos:names",
-  /** The resources of the volumes to which several replicas may write at once. */
-  concurrent: "cdktf-mesos:concurrent",
-  /** Of a job: its tries, time limit, start timeout, time zone and schedule. */
+  /** Marks the run of a job. */
   job: "cdktf-mesos:job",
-  /** The version of the uploaded files that a task sees in its volumes. */
-  uploads: "cdktf-mesos:uploads",
-  /** The hash of the uploaded definition. The launcher adds this label and those below. */
+  /** The hash of its version. */
   definition: "cdktf-mesos:definition",
   /** The services that restart each time this one has started. */
   restarts: "cdktf-mesos:restarts",
   /** The task's user, or `image`. */
   user: "cdktf-mesos:user",
-  /** After `set-image`: the declared image, hash and number of the resource `spread`. */
-  declared: "cdktf-mesos:declared",
 } as const;
-
-/** Begins the label for each name in `restartWith`. Its value is the version of that task or job. */
-export const FOLLOWS_PREFIX = "cdktf-mesos:follows:";
 
 /** The file with the result of the check `watch`, in the sandbox. Its first line is `none`, `starting`, `passed` or `failed`. Any output follows. */
 export const IMAGE_HEALTH_FILE = "image-health";
@@ -198,7 +189,7 @@ export function wordReference(secret: string): string {
   return `$(${secret})`;
 }
 
-/** The `autoscaling` of a service as the launchers get it. Its maximum is the number of its definitions. */
+/** The `autoscaling` of a service as the launchers get it. Its maximum is the `replicas` of the spec. */
 export interface LoadPolicy {
   readonly minReplicas: number;
   /** The targets for the average replica. */

@@ -20,7 +20,7 @@ export interface DeployStepInputs {
   };
   /** Installs a service on all masters, and waits until it runs. */
   "start-service": TaskInstallation &
-    Pick<ServiceOptions, "autoscaling" | "givesUp"> &
+    Pick<ServiceOptions, "givesUp"> &
     Update & { readonly limitSec: number };
   "install-job": JobInstallation;
   /** Runs a job to its end. */
@@ -52,9 +52,8 @@ export interface OnMasters {
 export interface TaskInstallation extends OnMasters {
   readonly name: string;
   readonly owner: Owner;
-  /** JSON in parts, so that each value of Terraform gets a variable of its own. */
-  readonly definition: readonly string[];
-  readonly routes?: readonly string[];
+  /** Its `TaskSpec`, as JSON in parts, so that each value of Terraform gets a variable of its own. */
+  readonly spec: readonly string[];
   /** The secrets that are in files. Each name is a text in JSON, because Terraform would normalize its Unicode. */
   readonly secretFiles: readonly (readonly [name: string, path: string])[];
   /** The archive with its `files`. */

@@ -3,14 +3,8 @@
 /** Marks a TCP check that the user did not write. It only decides where requests go. The value is its port. */
 export const LISTENS_LABEL = "cdktf-mesos:listens";
 
-/** The number of failed checks in a row after which a healthy task is unhealthy. Mesos alone would say so after the first. */
-export const RETRIES_LABEL = "cdktf-mesos:retries";
-
-/** Marks a task that restarts at Docker's pace. The value is its greatest number of restarts after failures, `unlimited` or `IF_SERVED`. */
+/** Marks a task that restarts at Docker's pace. The value is its `RestartLimit`. */
 export const RESTART_LABEL = "cdktf-mesos:restart";
-
-/** It may be a one-time step or a server, so it restarts after a failure only if the service has run for a while before. */
-export const IF_SERVED = "if-served";
 
 /** How long routers hold the requests of a service that restarts, in seconds. A load balancer gives up after 60. */
 export const HOLD_SEC = 30;

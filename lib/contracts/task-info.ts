@@ -3,7 +3,6 @@ import {
   ALIAS_NETWORK_NAME,
   type CommandInfo,
   type ContainerInfo,
-  FOLLOWS_PREFIX,
   GROUP_NEEDED,
   groupResource,
   type Label,
@@ -18,10 +17,9 @@ import {
   WEAVE_NETWORK_NAME,
 } from "./definition-format";
 import { FORMAT_RESOURCE } from "./format";
-import { ENDLESS_FAILURES, LISTENS_LABEL, RESTART_LABEL, RETRIES_LABEL } from "./lifecycle-format";
+import { ENDLESS_FAILURES, LISTENS_LABEL, RESTART_LABEL } from "./lifecycle-format";
 import {
   type CheckSpec,
-  concurrentResources,
   type SecretSource,
   type ServedPorts,
   type TaskVersion,
@@ -39,7 +37,7 @@ const CHECKER = "/run/cdktf-mesos-programs/mesos-containerizer";
  * The TaskInfo of one task: a container of the Mesos containerizer, with the name of its service in DNS. The values of its secrets are
  * missing.
  *
- * @param hash of the version. It chooses the number that keeps replicas apart, so an update can start a new one beside an old one
+ * @param hash of the version, so that with `spread` an update can start a new replica beside an old one
  */
 export function taskInfo(spec: TaskVersion, id: string, hash: string): TaskInfo {
   const { name, ports = [], hostPorts = [], memoryLimitMiB, job } = spec;
@@ -75,8 +73,13 @@ function resourcesOf(spec: TaskVersion, hash: string): TaskInfo["resources"] {
     ...volumeResourcesOf(spec.volumes).map((name) => scalar(name, 1)),
     ...(spec.container === undefined ? [] : [scalar(FORMAT_RESOURCE, SLIVER)]),
     ...(agentResource === undefined ? [] : [scalar(agentResource, SLIVER)]),
-    ...(spec.spread ? [ranges("spread", [parseInt(hash.slice(0, 12), 16) % SPREAD_NUMBERS])] : []),
+    ...(spec.spread ? [spreadResource(hash)] : []),
   ];
+}
+
+/** The number that the replicas of a version need. An agent has each only once, so they run on different ones. */
+export function spreadResource(hash: string): Ranges {
+  return ranges("spread", [parseInt(hash.slice(0, 12), 16) % SPREAD_NUMBERS]);
 }
 
 function scalar(name: string, value: number): Scalar {
@@ -174,20 +177,15 @@ function checkerWords(check: CheckSpec, { container }: TaskVersion): string[] | 
 }
 
 function labelsOf(spec: TaskVersion): Label[] {
-  const { healthCheck: check, job, follows = {} } = spec;
+  const { healthCheck: check, job } = spec;
   const own = {
     [LABELS.update]: spec.updateStrategy,
-    [LABELS.job]:
-      job && [job.tries, job.timeLimitSec, job.startTimeoutSec, job.timeZone, job.schedule].join(" ").trim(),
+    [LABELS.job]: job && "yes",
     [LABELS.secrets]: spec.secretsVersion,
     [LABELS.names]: namesText(spec),
-    [LABELS.concurrent]: (job ? "" : concurrentResources(spec).join(" ")) || undefined,
     [LABELS.routes]: spec.served && servedText(spec.served),
-    [LABELS.uploads]: spec.uploads,
     [RESTART_LABEL]: spec.restart,
-    [RETRIES_LABEL]: check?.unhealthyAfter,
     [LISTENS_LABEL]: check?.kind === "tcp" && check.isImplied ? check.port : undefined,
-    ...Object.fromEntries(Object.entries(follows).map(([name, value]) => [FOLLOWS_PREFIX + name, value])),
   };
   return [...Object.entries(spec.labels ?? {}), ...Object.entries(own)].flatMap(([key, value]) =>
     value === undefined ? [] : { key, value: `${value}` },

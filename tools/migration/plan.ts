@@ -1,9 +1,8 @@
 /** The plan for one cluster: a pure function of what it has stored, and of the new program. */
 import { dataLosses, lossText, recordedServices, type ServiceData } from "../../lib/contracts/data-losses";
-import { IF_SERVED, RESTART_LABEL } from "../../lib/contracts/lifecycle-format";
 import { liveData, refuseUnset } from "../deploy/kept-data";
 import { type Copy, containerData } from "./container-data";
-import { graceIn, imageIn, labelIn, memoryIn, dataIn } from "./definitions";
+import { graceIn, imageIn, memoryIn, dataIn } from "./definitions";
 import {
   type Difference,
   differences,
@@ -119,12 +118,7 @@ export function planCluster(cluster: OldCluster): ClusterPlan {
     finished,
     repeated: once.filter((pair) => hasRun(pair, stacks) && !finished.includes(pair)).map(({ now }) => now),
     servers: once
-      .filter(
-        (pair) =>
-          labelIn(pair.now.definition, RESTART_LABEL) === IF_SERVED &&
-          !pair.old.isJob &&
-          !hasRun(pair, stacks),
-      )
+      .filter((pair) => pair.now.spec.restart === "if-served" && !pair.old.isJob && !hasRun(pair, stacks))
       .map(({ now }) => now),
     removed,
     foreign: left.filter((task) => !removed.includes(task)),

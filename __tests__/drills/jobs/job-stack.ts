@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { FORMAT_OPTION } from "../../../lib/contracts/format";
+import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import type { Lab, LabMachine } from "../../../tools/simulation/lab";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { within } from "../../../tools/simulation/lab/within";
@@ -34,13 +34,10 @@ export interface JobVariant {
   readonly tries?: number;
   readonly limitSec?: number;
   readonly startSec?: number;
-  /** A filter of jq for its definition. */
-  readonly change?: string;
+  readonly change?: Partial<TaskSpec>;
 }
 
-const COPY = `.name = $name | .task_id.value = $name | .max_completion_time.nanoseconds = $limit * 1e9
-  | .labels.labels = [{key: "cdktf-mesos:job", value: $settings}]
-  | .command.environment.variables |= map(.value = ($values[.name] // .value))`;
+const COPY = "{spec: (.spec | del(.job) | . * $change)}";
 
 /** The time, in seconds since 1970. */
 export function now(): number {
@@ -118,8 +115,8 @@ export class JobStack {
   }
 
   /**
-   * Installs a copy of the job `model` with the script that a deploy calls. That takes seconds, so it can be due at a chosen time, and its
-   * definition may be one that synth refuses.
+   * Installs a copy of the job `model` with the request that a deploy sends. That takes seconds, so it can be due at a chosen time, and its
+   * spec may be one that synth refuses.
    *
    * @returns its name, which ends with a new number so that a drill can be played again
    */
@@ -127,14 +124,17 @@ export class JobStack {
     const name = `${prefix}${this.installed.length}`;
     this.installed.push(name);
     const { schedule = "", workSec = 1, code = 0, tries = 1, limitSec = 900, startSec = 600 } = job;
-    const upload = `/run/${name}.json`;
+    const settings = { tries, timeLimitSec: limitSec, startTimeoutSec: startSec, timeZone: "UTC" };
+    const change = {
+      name,
+      environment: { WORK_SEC: String(workSec), CODE: String(code) },
+      job: { ...settings, schedule: schedule || undefined },
+      ...job.change,
+    };
     const generation = new Date().toISOString().replaceAll(/\D/g, "").slice(0, 14);
     await this.onMasters(
-      `jq --compact-output "$@" >${upload} && ${launcherScript("install-job", name, upload, generation, FORMAT_OPTION)}`,
-      ...["--arg", "name", name, "--argjson", "limit", String(limitSec)],
-      ...["--arg", "settings", `${tries} ${limitSec} ${startSec} UTC ${schedule}`.trim()],
-      ...["--argjson", "values", JSON.stringify({ WORK_SEC: String(workSec), CODE: String(code) })],
-      ...[`${COPY} | ${job.change ?? "."}`, `${LAUNCHER}/jobs/model.json`],
+      `${launcherScript("api", "install-job", `name=${name}`, `generation=${generation}`)} "upload=$(jq --compact-output "$@")"`,
+      ...["--argjson", "change", JSON.stringify(change), COPY, `${LAUNCHER}/jobs/model.json`],
     );
     return name;
   }

@@ -75,7 +75,7 @@ export function isTimedOut({ failed, last }: JobState): boolean {
 
 async function noImage(stack: JobStack, report: Report): Promise<void> {
   // With an unknown name, the simulated Mesos would run a placeholder instead of asking the registry.
-  const change = '.container.mesos.image.docker.name |= "registry.example/" + .';
+  const change = { image: "registry.example/missing:1" };
   const job = await stack.install("no-image", { change });
   await stack.ask(job);
   const { last } = await stack.reported(job, ({ failed }) => failed, { seconds: 480 });
@@ -87,7 +87,7 @@ async function noImage(stack: JobStack, report: Report): Promise<void> {
 }
 
 async function noRoom(stack: JobStack): Promise<void> {
-  const change = '(.resources[] | select(.name == "cpus").scalar.value) = 50';
+  const change = { cpus: 50 };
   const job = await stack.install("huge", { change, startSec: 60 });
   const command = await stack.sockShop("run", job);
   expectOutput(command, 1, /has not started within its 'startTimeoutSec': no agent has room/);
@@ -96,7 +96,7 @@ async function noRoom(stack: JobStack): Promise<void> {
 
 async function refused(stack: JobStack): Promise<void> {
   const job = await stack.install("refused", {
-    change: ".kill_policy.grace_period.nanoseconds = -1",
+    change: { killGraceSec: -1 },
     tries: 3,
   });
   await stack.ask(job);

@@ -2,13 +2,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { FORMAT_OPTION } from "../../../lib/contracts/format";
 import { eventually } from "../../../tools/simulation/aws/account/eventually";
 import { isLive, type Task } from "../../../tools/simulation/mesos/cluster-state";
-import { taskFromFlags } from "../../../tools/simulation/mesos/task-info";
 import type { JobState } from "../../../tools/cluster-client/jobs";
+import { installWords, shellTask } from "../../support/hand-made-tasks";
 import { LAUNCHER } from "../../tools/simulation/rehearsal/shipped-launcher";
 import { describeCluster } from "../harness";
 import { stayUp } from "./definition";
 import { END_PIPE } from "./service";
-import { type StayUpCluster, uploadOf } from "./stay-up-cluster";
+import type { StayUpCluster } from "./stay-up-cluster";
 
 /** How long anything may take on a busy machine, in milliseconds. */
 const WAIT_MS = 90_000;
@@ -33,16 +33,9 @@ const digitsOf = (ms: number) => new Date(ms).toISOString().replaceAll(/\D/g, ""
 
 async function install(name: string, job: Job): Promise<void> {
   const { command, tries = 1, limitSec = 600, startSec = 120, schedule = "", cpus = 0.1 } = job;
-  const definition = {
-    ...taskFromFlags({ name, shell: true, command, env: {}, resources: `cpus:${cpus};mem:32` }),
-    labels: {
-      labels: [{ key: "cdktf-mesos:job", value: `${tries} ${limitSec} ${startSec} UTC ${schedule}` }],
-    },
-    max_completion_time: { nanoseconds: limitSec * 1e9 },
-  };
-  for (const master of cluster.nodes.masters)
-    cluster.nodes.write(master, uploadOf(name), JSON.stringify(definition));
-  await cluster.onMasters(`install-job ${name} ${uploadOf(name)} ${digitsOf(Date.now())} ${FORMAT_OPTION}`);
+  const settings = { tries, timeLimitSec: limitSec, startTimeoutSec: startSec, timeZone: "UTC" };
+  const spec = shellTask(name, command, { cpus, job: { ...settings, schedule: schedule || undefined } });
+  await cluster.onMasters(`api ${installWords(spec, digitsOf(Date.now()))}`);
 }
 
 /** Asks all masters for a run, as a deploy does, and returns its time. */

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
-import { taskFromFlags, type TaskInfo } from "../../../tools/simulation/mesos/task-info";
+import { type TaskSpec, versionOf } from "../../../lib/contracts/task-spec";
+import { shellTask } from "../../support/hand-made-tasks";
 
 /** A service as it is declared. */
 export interface Service {
@@ -28,10 +29,10 @@ export function service(name: string, changes: Partial<Omit<Service, "name">> = 
   return { name, version: "1", replicas: 1, cpus: 0.1, stopFirst: false, checked: true, ...changes };
 }
 
-/** Its definitions by copy, each as it stands in the file that Terraform uploads. */
+/** The JSON of its version, by copy. */
 export function definitions(declared: Service): ReadonlyMap<string, string> {
   const copies = Array.from({ length: declared.replicas }, (_, index) => `${declared.name}-${index + 1}`);
-  return new Map(copies.map((copy) => [copy, JSON.stringify(definition(declared, copy))]));
+  return new Map(copies.map((copy) => [copy, JSON.stringify(versionOf(specOf(declared)))]));
 }
 
 /** By which launchers know a definition: it stands in a label of the task. */
@@ -39,22 +40,17 @@ export function hashOf(text: string): string {
   return createHash("sha256").update(text).digest("hex");
 }
 
-function definition(declared: Service, copy: string): TaskInfo {
-  const { name, version, cpus, stopFirst, checked, onPort, fault } = declared;
-  const info = taskFromFlags({
-    name,
-    shell: true,
-    command: fault === "fails" ? "echo this version fails >&2; exit 1" : COMMAND,
-    env: { VERSION: version },
-    resources: `cpus:${cpus};mem:32${onPort ? ";ports:[80-80]" : ""}`,
+/** What a deploy uploads of it. */
+export function specOf(declared: Service): TaskSpec {
+  const { name, version, replicas, cpus, stopFirst, checked, onPort, fault } = declared;
+  const timing = { intervalSec: 10, timeoutSec: 20, graceSec: 10, consecutiveFailures: 2 };
+  return shellTask(name, fault === "fails" ? "echo this version fails >&2; exit 1" : COMMAND, {
+    replicas,
+    cpus,
+    environment: { VERSION: version },
+    updateStrategy: stopFirst ? "STOP_FIRST" : "START_FIRST",
+    hostPorts: onPort ? [80] : undefined,
+    healthCheck: checked ? { kind: "tcp", port: 80, ...timing } : undefined,
+    image: fault === "image-missing" ? "weaveworksdemos/missing:1" : undefined,
   });
-  const image = { type: "DOCKER", docker: { name: "weaveworksdemos/missing:1" } } as const;
-  const update = { key: "cdktf-mesos:update", value: stopFirst ? "STOP_FIRST" : "START_FIRST" };
-  return {
-    ...info,
-    task_id: { value: copy },
-    labels: { labels: [update] },
-    ...(checked && { health_check: { type: "TCP", tcp: { port: 80 }, consecutive_failures: 2 } }),
-    ...(fault === "image-missing" && { container: { type: "MESOS", mesos: { image } } }),
-  };
 }

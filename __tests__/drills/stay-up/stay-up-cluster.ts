@@ -1,6 +1,5 @@
 import * as fs from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { FORMAT_OPTION } from "../../../lib/contracts/format";
 import { eventually } from "../../../tools/simulation/aws/account/eventually";
 import {
   type ClusterState,
@@ -9,6 +8,7 @@ import {
   type Task,
 } from "../../../tools/simulation/mesos/cluster-state";
 import { type Fault, type Faults, planFaults } from "../../../tools/simulation/rehearsal/mesos/faults";
+import { installWords } from "../../support/hand-made-tasks";
 import type { NodeCluster } from "../../tools/simulation/rehearsal/node-cluster";
 import { installLauncher, LAUNCHER } from "../../tools/simulation/rehearsal/shipped-launcher";
 import type { RehearsalPlace } from "../harness/rehearsal";
@@ -16,7 +16,7 @@ import { copyOf } from "./copy";
 import { differences } from "./declared-state";
 import { heldOn, journals } from "./held";
 import { LiveCopies } from "./live-copies";
-import { definitions, END_PIPE, hashOf, type Service } from "./service";
+import { definitions, END_PIPE, hashOf, type Service, specOf } from "./service";
 
 /** The number of agents with which each drill begins. */
 export const AGENTS = 3;
@@ -221,9 +221,7 @@ export class StayUpCluster {
     generation = this.nextGeneration(),
   ): Promise<Outcome> {
     this.declare(declared, masters);
-    const { name } = declared;
-    for (const master of masters) this.upload(master, declared);
-    const install = `${LAUNCHER}/bin/install-service ${name} ${uploadOf(name)} ${generation} ${FORMAT_OPTION}`;
+    const install = `${LAUNCHER}/bin/api ${installWords(specOf(declared), generation)}`;
     for (const master of masters) {
       const installed = await this.run(master, install);
       if (!installed.succeeded) return installed;
@@ -301,11 +299,6 @@ export class StayUpCluster {
       clearInterval(looking);
     }
     if (seen) throw new Error(`${name} was started\n${journals(this.nodes, [name])}`);
-  }
-
-  /** Puts the file of a service's definitions on a master. */
-  private upload(master: string, declared: Service): void {
-    this.nodes.write(master, uploadOf(declared.name), [...definitions(declared).values()].join("\n"));
   }
 
   /** Runs a launcher's script on the first of some masters that keeps its power until the end. */

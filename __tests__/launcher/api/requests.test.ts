@@ -3,7 +3,7 @@ import { LABELS } from "../../../launcher/model/definition";
 import { printDependents } from "../../../tools/cluster-client/service-control";
 import { print } from "../../../tools/terminal/print";
 import { answerRequests } from "../../support/fake-launcher";
-import { definitionOf } from "../support/mesos-state";
+import { definitionOf, jobRecord } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 
 jest.mock("../../../tools/cluster-client/launcher/sessions");
@@ -69,7 +69,7 @@ describe("backup-jobs", () => {
   const VALUE = { type: "VALUE", value: { data: "aHVudGVyMg==" } };
 
   function install(name: string, text: string): void {
-    host.files.put(`${host.paths.jobs}/${name}.job`, "h1 1 1 100 600 UTC\n");
+    host.files.put(`${host.paths.jobs}/${name}.job`, jobRecord("h1", 1));
     host.files.put(`${host.paths.jobs}/${name}.json`, text);
   }
 

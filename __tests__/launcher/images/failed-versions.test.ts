@@ -1,6 +1,8 @@
 import { readService } from "../../../launcher/model/declared";
+import { derive } from "../../../launcher/model/derivation";
 import { chooseVersion, readImages } from "../../../tools/cluster-client/image-versions";
-import { Master, SILENT, uploaded, UPLOADS } from "../services/master";
+import { Master, SILENT, uploaded, UPLOADS, withReplicas } from "../services/master";
+import { jobRecord, specOf } from "../support/mesos-state";
 
 /**
  * Plays deploys of one image. Web crashes with `b!` and returns. With `b?`, Ctrl-C comes before that. With `b#`, the migration fails for
@@ -11,11 +13,9 @@ async function play(deploys: string, order: string[]): Promise<{ kept: string; c
   const running = new Map<string, { id: string; hash: string }>();
   for (const [index, [version = "", fate]] of deploys.split(" ").entries()) {
     const generation = `2026010${index + 1}000000`;
-    const container = {
-      mesos: { image: { docker: { name: `cdktf-mesos.local/app:${version.repeat(16)}` } } },
-    };
+    const image = `cdktf-mesos.local/app:${version.repeat(16)}`;
     for (const name of fate === "-" || fate === "#" ? ["worker"] : order) {
-      master.files.put(`${UPLOADS}/${name}.json`, uploaded(`${name}-1`, "1", { name, container }));
+      master.files.put(`${UPLOADS}/${name}.json`, withReplicas(uploaded("1", { name, image })));
       expect(
         (await master.command("install-service", [name, `${UPLOADS}/${name}.json`, generation])).code,
       ).toBe(0);
@@ -25,8 +25,11 @@ async function play(deploys: string, order: string[]): Promise<{ kept: string; c
       expect(await master.command("roll-back", ["web", generation], stdout)).toEqual(SILENT);
     }
     if (fate === "#") {
-      master.files.put(`${master.paths.jobs}/migrate.job`, "hash 1\n");
-      master.files.put(`${master.paths.jobs}/migrate.json`, JSON.stringify({ container }));
+      master.files.put(`${master.paths.jobs}/migrate.job`, jobRecord("hash", 1));
+      master.files.put(
+        `${master.paths.jobs}/migrate.json`,
+        JSON.stringify(derive(specOf({ image }), "migrate", "hash")),
+      );
       await master.request("report-failure", { name: "migrate" });
       master.files.remove(master.paths.jobs);
     }

@@ -1,12 +1,11 @@
 import { noteJobVersion } from "../../../launcher/commands/images/versions";
+import { derive } from "../../../launcher/model/derivation";
 import { sha256 } from "../../../lib/private/hash";
 import { chooseVersion, readImages } from "../../../tools/cluster-client/image-versions";
 import { FIRST, Master, SECOND, uploaded } from "../services/master";
+import { jobRecord, specOf } from "../support/mesos-state";
 
 const imageOf = (version: number): string => `cdktf-mesos.local/web:${`${version}`.repeat(16)}`;
-const container = (version: number) => ({
-  container: { mesos: { image: { docker: { name: imageOf(version) } } } },
-});
 const day = (version: number): string => `2026010${version}000000`;
 
 let master: Master;
@@ -26,15 +25,17 @@ const setImage = (name: string, version: number, generation: string = SECOND) =>
   master.failure("set-image", { name, image: imageOf(version), generation: Number(generation) });
 
 async function deploy(version: number, serves = true): Promise<void> {
-  const line = uploaded("web-1", "1", container(version));
+  const line = uploaded("1", { image: imageOf(version) });
   await master.deploy(day(version), line);
   if (serves) master.runs({ id: `web-1-${day(version)}`, hash: sha256(line) });
 }
 
 function declareJob(version: number): void {
-  const labels = { labels: [{ key: "cdktf-mesos:definition", value: "h1" }] };
-  master.files.put(`${master.paths.jobs}/report.json`, JSON.stringify({ ...container(version), labels }));
-  master.files.put(`${master.paths.jobs}/report.job`, `h1 ${Date.UTC(2026, 0, 1) / 1000} 0\n`);
+  master.files.put(
+    `${master.paths.jobs}/report.json`,
+    JSON.stringify(derive(specOf({ image: imageOf(version) }), "report", "h1")),
+  );
+  master.files.put(`${master.paths.jobs}/report.job`, jobRecord("h1", Date.UTC(2026, 0, 1) / 1000));
 }
 
 it("lists the last three versions that have served, and the wanted one", async () => {

@@ -1,11 +1,20 @@
-import { spawnSync } from "node:child_process";
+import { readJob } from "../../../launcher/jobs/job-files";
 import { generationAt } from "../../../lib/contracts/generation";
 import type { Command } from "../../../launcher/commands/command";
 import { JOB_COMMANDS } from "../../../launcher/commands/jobs";
-import { labelOf, LABELS, type TaskInfo } from "../../../launcher/model/definition";
+import { labelOf, type TaskInfo } from "../../../launcher/model/definition";
 import { refusalsFile } from "../../../launcher/protection/refusals";
 import { logText } from "../../../lib/contracts/requests/logs";
-import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
+import { sha256 } from "../../../lib/private/hash";
+import {
+  definitionOf,
+  frameworkJson,
+  masterState,
+  taskJson,
+  jobRecord,
+  jobSettings,
+  specOf,
+} from "../support/mesos-state";
 import { simpleCalendar } from "../support/simple-calendar";
 import { TestHost } from "../support/test-host";
 
@@ -23,10 +32,7 @@ beforeEach(() => {
 
 const run = (name: string, ...args: string[]) => host.run(name, JOB_COMMANDS[name] as Command, args);
 const file = (kind: string) => `${host.paths.jobs}/job.${kind}`;
-const uploadOf = (settings: string) => {
-  const labels = { labels: [{ key: LABELS.job, value: settings }] };
-  return JSON.stringify(definitionOf("job", {}, { labels }));
-};
+const uploadOf = (settings: string) => JSON.stringify(specOf({ name: "job", job: jobSettings(settings) }));
 
 function install(settings = "1 100 60 UTC") {
   host.files.put("/upload/job.json", `${uploadOf(settings)}\n`);
@@ -35,7 +41,7 @@ function install(settings = "1 100 60 UTC") {
 
 /** Writes the record. Each run has its task, its state, and the seconds after the start at which it ended. */
 function record(...runs: [task: string, state: string, ended?: number, message?: string][]): void {
-  const [hash] = (host.files.read(file("job")) ?? "").split(" ");
+  const hash = readJob(host, "job")?.hash;
   const lines = runs.map(([task, state, ended, message = ""]) =>
     [
       task,
@@ -78,10 +84,7 @@ it.each([
 describe("install-job", () => {
   it("writes its files in the stored format, and has the launcher read them", async () => {
     const settings = "2 100 60 UTC hourly";
-    const script = 'sha256sum <<<"$0 $1"';
-    const hash = spawnSync("bash", ["-c", script, GENERATION, uploadOf(settings)])
-      .stdout.toString()
-      .slice(0, 64);
+    const hash = sha256(`${GENERATION} ${sha256(uploadOf(settings))}\n`);
     host.files.put(`${host.paths.run}/jobs/job/refusal`, "1 no\n");
 
     const { code, stderr } = await install(settings);
@@ -90,7 +93,7 @@ describe("install-job", () => {
       0,
       "install-job: job is due next at 2026-12-24 04:00:00 UTC",
     ]);
-    expect(host.files.read(file("job"))).toBe(`${hash} ${START} ${settings}\n`);
+    expect(host.files.read(file("job"))).toBe(jobRecord(hash, START, settings));
     expect(labelOf(JSON.parse(host.files.read(file("json")) ?? "") as TaskInfo, "definition")).toBe(hash);
     expect([host.files.modes.get(file("json")), host.reloaded]).toEqual([0o600, ["job"]]);
     expect(host.files.list(`${host.paths.run}/jobs/job`)).toEqual([]);
@@ -100,7 +103,7 @@ describe("install-job", () => {
     async function declaredAt(planned: number, clock: number): Promise<number> {
       host.files.put("/upload/job.json", uploadOf("1 100 60 UTC"));
       await run("install-job", "job", "/upload/job.json", `${generationAt(planned)}`, `--clock=${clock}`);
-      return Number(host.files.read(file("job"))?.split(" ")[1]);
+      return readJob(host, "job")?.declaredAt ?? NaN;
     }
 
     it.each([

@@ -6,7 +6,14 @@ import { leads } from "../../../launcher/model/declared";
 import { LABELS, type TaskInfo } from "../../../launcher/model/definition";
 import type { MasterState, StatusV1, TaskV1 } from "../../../launcher/model/mesos-json";
 import { type Task, type View, viewOf } from "../../../launcher/model/view";
-import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
+import {
+  agentJson,
+  definitionOf,
+  frameworkJson,
+  masterState,
+  taskJson,
+  jobRecord,
+} from "../support/mesos-state";
 import { simpleCalendar } from "../support/simple-calendar";
 import { TestHost } from "../support/test-host";
 
@@ -48,14 +55,14 @@ export class JobCluster {
     };
   }
 
-  /** @param settings as in the label of a job */
+  /** @param settings as for `jobSettings` */
   public install(name: string, settings = "1 100 600 UTC", more: Partial<TaskInfo> = {}): void {
     const { files, paths, clock } = this.host;
     files.put(
       `${paths.jobs}/${name}.json`,
       JSON.stringify(definitionOf(name, { [LABELS.job]: settings }, more)),
     );
-    files.put(`${paths.jobs}/${name}.job`, `h1 ${Math.floor(clock.now())} ${settings}\n`);
+    files.put(`${paths.jobs}/${name}.job`, jobRecord("h1", Math.floor(clock.now()), settings));
     this.launcher.reload(name);
   }
 

@@ -1,8 +1,17 @@
 import { readPage } from "../../../development/package/project";
 import { COMMANDS } from "../../../launcher/commands";
 import type { Command } from "../../../launcher/commands/command";
-import { LABELS, type Scalar } from "../../../launcher/model/definition";
-import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
+import type { Scalar } from "../../../launcher/model/definition";
+import {
+  agentJson,
+  definitionOf,
+  frameworkJson,
+  masterState,
+  taskJson,
+  jobSettings,
+  specOf,
+  volumeOf,
+} from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 import { asDeploy } from "../support/as-deploy";
 
@@ -42,12 +51,13 @@ function service(
   host.state = masterState([...(host.state?.frameworks ?? []), framework], { slaves: host.state?.slaves });
 }
 
-function job(amounts: Amounts) {
-  const definition = definitionOf(
-    "report",
-    { [LABELS.job]: "1 100 60 UTC" },
-    { resources: scalars(amounts) },
-  );
+function job({ cpus = 0.01, mem = 32, ...others }: Amounts) {
+  const [resource] = Object.keys(others);
+  const place = resource?.startsWith("volume-")
+    ? { volumes: [volumeOf(resource)] }
+    : { agentResource: resource };
+  const size = { cpus: Number(cpus), memoryMiB: Number(mem) };
+  const definition = specOf({ name: "report", ...size, ...place, job: jobSettings("1 100 60 UTC") });
   host.files.put("/up/report.json", JSON.stringify(definition));
   return run("install-job", "report", "/up/report.json", GENERATION);
 }

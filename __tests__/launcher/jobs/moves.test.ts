@@ -3,9 +3,8 @@ import { COMMANDS } from "../../../launcher/commands";
 import type { Command } from "../../../launcher/commands/command";
 import { jobFile, readJob } from "../../../launcher/jobs/job-files";
 import { readCompletion, writeCompletion } from "../../../launcher/model/completion";
-import { LABELS } from "../../../launcher/model/definition";
 import { asDeploy } from "../support/as-deploy";
-import { definitionOf } from "../support/mesos-state";
+import { jobSettings, specOf, volumeOf } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 
 interface Version {
@@ -35,12 +34,13 @@ async function install(
   { volume = "db@one", stack = "a", label = "" }: Version = {},
 ) {
   const generation = `2026122401000${++deploys}`;
-  const resources = [{ name: `volume-${volume}`, type: "SCALAR", scalar: { value: 1 } } as const];
-  const labels = [
-    { key: "own", value: label },
-    ...(kind === "job" ? [{ key: LABELS.job, value: "1 100 60 UTC" }] : []),
-  ];
-  const definition = { ...definitionOf("work-1"), resources, labels: { labels } };
+  const own = kind === "job" ? { job: jobSettings() } : { replicas: 1 };
+  const definition = specOf({
+    name: "work",
+    volumes: [volumeOf(`volume-${volume}`)],
+    labels: { label },
+    ...own,
+  });
   host.files.put("/up/work.json", `${JSON.stringify(definition)}\n`);
   await command(`install-${kind}`, "work", "/up/work.json", generation, `--owner=${stack}/${stack}`);
   return generation;

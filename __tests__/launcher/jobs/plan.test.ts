@@ -47,7 +47,7 @@ function recordOf(news: readonly News[]): readonly Run[] {
 }
 
 function jobOf({ runs = [], tries = 1, asked = 0, hash = "hash" }: Case): Job {
-  const settings = { tries, limitSec: 100, startSec: 600, zone: "UTC", schedule: "03:00" };
+  const settings = { tries, timeLimitSec: 100, startTimeoutSec: 600, timeZone: "UTC", schedule: "03:00" };
   return { ...settings, name: "job", hash, declaredAt: DAY, asked, runs: recordOf(runs) };
 }
 

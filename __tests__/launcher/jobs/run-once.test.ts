@@ -10,7 +10,14 @@ import { isRefusal, Starter } from "../../../launcher/jobs/starter";
 import { LABELS } from "../../../launcher/model/definition";
 import type { FrameworkJson, GetTasks, MasterState } from "../../../launcher/model/mesos-json";
 import { type Task, type View, viewOf } from "../../../launcher/model/view";
-import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
+import {
+  agentJson,
+  definitionOf,
+  frameworkJson,
+  masterState,
+  taskJson,
+  jobRecord,
+} from "../support/mesos-state";
 import { ScriptedLauncher } from "../support/scripted-launcher";
 import type { TestHost } from "../support/test-host";
 
@@ -36,7 +43,7 @@ beforeEach(() => {
   host.mesos.agentTasks = async (endpoint) => (asked.push(endpoint), answers[endpoint]);
   host.mesos.tasks = async () => (asked.push("leader"), {});
   put("job.json", JSON.stringify(definitionOf("job")));
-  put("job.job", "h1 0 1 100 600 UTC\n");
+  put("job.job", jobRecord());
   store.read("job");
 });
 
@@ -193,7 +200,7 @@ describe("the record of a job", () => {
     ["needs the leader while a lost agent may have its run", () => record("TASK_UNREACHABLE", { began: planner.now() - 96, ended: 1 }), {}, false, ["leader"]],
     ["needs no request after the time limit of that run", () => record("TASK_UNREACHABLE", { began: planner.now() - 97, ended: 1 }), {}, false, []],
   ])("%s", async (_, change, state, mustAsk, expected) => {
-    put("idle.job", "h1 0 1 100 600 UTC\n");
+    put("idle.job", jobRecord());
     store.read("idle");
     await follow(0);
     change();
@@ -343,7 +350,7 @@ describe("the start of a run", () => {
   it.each<[string, (request: LaunchRequest) => unknown, boolean]>([
     ["goes on while nothing changes", () => undefined, true],
     ["stops if the leader has changed", () => (mayStart = false), false],
-    ["stops if a deploy has changed the job", () => put("job.job", "h2 0 1 100 600 UTC"), false],
+    ["stops if a deploy has changed the job", () => put("job.job", jobRecord("h2")), false],
     ["stops if another master has started the run", () => record("TASK_RUNNING"), false],
     ["stops if another run is due instead", () => put("job.asked", `${RUN.generation + 1}`), false],
     ["stops if the job is removed", remove, false],

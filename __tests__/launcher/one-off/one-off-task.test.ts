@@ -13,8 +13,17 @@ import { membersOf } from "../../../launcher/protection/members";
 import { servicesWithOneOffs, withOwnNetworks } from "../../../launcher/protection/one-offs";
 import { permissionsOf } from "../../../launcher/protection/permissions";
 import type { Policy } from "../../../launcher/protection/policies";
-import { type OneOffRequest } from "../../../lib/contracts/one-off-format";
-import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
+import type { OneOffRequest } from "../../../lib/contracts/one-off-format";
+import type { TaskVersion } from "../../../lib/contracts/task-spec";
+import {
+  agentJson,
+  definitionOf,
+  frameworkJson,
+  masterState,
+  taskJson,
+  jobRecord,
+  sharing,
+} from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 
 const ID = "web-1-20261224030000";
@@ -24,8 +33,8 @@ const SECRET = { name: "KEY", type: "SECRET", secret: { type: "VALUE", value: { 
 
 let host: TestHost;
 
-function install(command: Partial<CommandInfo> = {}, labels: Record<string, string> = {}): void {
-  const base = definitionOf(ID, { [LABELS.names]: "blog web", [LABELS.routes]: "5 80", ...labels });
+function install(command: Partial<CommandInfo> = {}, spec: Partial<TaskVersion> = {}): void {
+  const base = definitionOf(ID, { [LABELS.names]: "blog web", [LABELS.routes]: "5 80" }, { spec });
   const mount = { host_path: "/volumes/data/data", mode: "RW" } as const;
   host.install({
     ...base,
@@ -113,7 +122,7 @@ describe("a one-off task", () => {
 
   it("writes beside the service if the user or the program allows it", async () => {
     expect(await ask({ writeVolumes: true })).toMatchObject({ modes: "RW", claim: SHARE, stderr: "" });
-    install({}, { [LABELS.concurrent]: VOLUME });
+    install({}, sharing(VOLUME));
     expect(await ask()).toMatchObject({ modes: "RW", claim: SHARE, stderr: "" });
   });
 
@@ -190,7 +199,7 @@ describe("the volumes of a one-off task", () => {
 
   it("are writable for a job, unless that is running", async () => {
     host.files.put(`${host.paths.jobs}/setup.json`, host.files.read(`${host.paths.tasks}/${ID}.json`) ?? "");
-    host.files.put(`${host.paths.jobs}/setup.job`, "hash 1 1 60 60 UTC\n");
+    host.files.put(`${host.paths.jobs}/setup.job`, jobRecord("hash", 1));
 
     expect(await ask({ service: "setup", fill: "check" })).toMatchObject({ answer: "unfilled" });
     expect(await ask({ service: "setup" })).toMatchObject({ code: 0, modes: "RW" });

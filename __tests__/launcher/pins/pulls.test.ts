@@ -3,7 +3,7 @@ import { currentOf } from "../../../launcher/pins/current";
 import { readHistory } from "../../../launcher/pins/history";
 import { digestOf, writePin } from "../../../launcher/pins/pins";
 import { pinWord } from "../../../lib/contracts/pin-format";
-import { Master, uploaded, UPLOADS } from "../services/master";
+import { Master, uploaded, UPLOADS, withReplicas } from "../services/master";
 
 const TAG = "postgres:17";
 const digest = (number: number): string => `sha256:${`${number}`.repeat(64)}`;
@@ -16,11 +16,7 @@ class PinningMaster extends Master {
     date: number,
     { tag = TAG, version = "1", replicas = 1, option = "--limit=600" } = {},
   ) {
-    const container = { mesos: { image: { docker: { name: tag } } } };
-    const lines = Array.from({ length: replicas }, (_, at) =>
-      uploaded(`web-${at + 1}`, version, { container }),
-    );
-    this.files.put(`${UPLOADS}/web.json`, lines.join("\n"));
+    this.files.put(`${UPLOADS}/web.json`, withReplicas(uploaded(version, { image: tag }), replicas));
     const run = await this.command("install-service", ["web", `${UPLOADS}/web.json`, day(date), option]);
     expect(run).toMatchObject({ code: 0 });
   }

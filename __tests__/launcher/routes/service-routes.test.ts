@@ -1,7 +1,6 @@
 import { askLeader } from "../../../launcher/feed/call";
-import { LABELS } from "../../../launcher/model/definition";
 import { installRoutes, prepareRoutes } from "../../../launcher/routes/service-routes";
-import { agentJson, definitionOf, masterState } from "../support/mesos-state";
+import { agentJson, definitionOf, masterState, specOf } from "../support/mesos-state";
 import { AWAIT_ROUTES } from "./awaited-routes";
 import { RoutedHost } from "./routed-host";
 
@@ -14,15 +13,12 @@ let host: RoutedHost;
 beforeEach(() => (host = new RoutedHost()));
 
 describe("the routes of an upload", () => {
-  const definition = JSON.stringify(definitionOf("web-1", { [LABELS.routes]: "5 80" }));
-  const prepare = () =>
-    prepareRoutes(host, "web", { definition, routes: "ROUTES", secrets: { KEY: "SECRET" } });
+  const spec = specOf({ replicas: 2, routing: { routes: [], secretsHash: "12345" } });
+  const prepare = () => prepareRoutes(host, "web", { spec, secrets: { KEY: "SECRET" } });
   const port80 = { name: "ports", type: "RANGES", ranges: { range: [{ begin: 80, end: 80 }] } } as const;
 
-  it("are none without the label", async () => {
-    expect(
-      await prepareRoutes(host, "web", { definition: JSON.stringify(definitionOf("web-1")) }),
-    ).toBeUndefined();
+  it("are none if its spec has none", async () => {
+    expect(await prepareRoutes(host, "web", { spec: specOf() })).toBeUndefined();
   });
 
   it("go to the router in private files, with the routes of the other services", async () => {
@@ -39,7 +35,7 @@ describe("the routes of an upload", () => {
     };
 
     expect(await prepare()).toBe("web NEW");
-    expect(seen).toEqual(["web", "ROUTES", 0o600, '{"KEY":"SECRET"}', 0o600, "api {}\n"]);
+    expect(seen).toEqual(["web", '{"copies":2,"routes":[]}', 0o600, '{"KEY":"SECRET"}', 0o600, "api {}\n"]);
     expect([...host.files.texts.values()]).not.toContain('{"KEY":"SECRET"}');
   });
 

@@ -1,9 +1,16 @@
 import { status } from "../../../launcher/commands/reports/status";
-import { LABELS, type TaskInfo } from "../../../launcher/model/definition";
+import type { TaskInfo } from "../../../launcher/model/definition";
 import { writeScale } from "../../../launcher/model/scale";
 import { routesFile } from "../../../launcher/routes/service-routes";
 import { parseRequest } from "../../../tools/commands/scale/requests";
-import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
+import {
+  agentJson,
+  definitionOf,
+  frameworkJson,
+  masterState,
+  taskJson,
+  sharing,
+} from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 
 const scalar = (name: string, value: number) => ({ name, type: "SCALAR", scalar: { value } }) as const;
@@ -12,10 +19,11 @@ const VOLUME = scalar("volume-data@a", 1);
 const TIME = 1800000000;
 
 /** Two agents with three CPUs. The first has a volume, and runs one replica each of `web` and `api`, which take a CPU. */
-function cluster(needs: TaskInfo["resources"] = [], labels = {}): TestHost {
+function cluster(needs: TaskInfo["resources"] = [], spec = {}): TestHost {
   const host = new TestHost();
   const ids = ["web", "api"].map((name) => `${name}-1-20260101000000`);
-  for (const id of ids) host.install(definitionOf(id, labels, { resources: [scalar("cpus", 1), ...needs] }));
+  for (const id of ids)
+    host.install(definitionOf(id, {}, { spec, resources: [scalar("cpus", 1), ...needs] }));
   const resources = { cpus: 3, ports: "[80-80]" };
   const first = {
     resources: { ...resources, [VOLUME.name]: 1, [`shared-${VOLUME.name}`]: 1 },
@@ -33,7 +41,7 @@ async function obstacles(host: TestHost, words: string): Promise<string> {
   return (await host.request("check-scale", { numbers })).result.obstacles.join("\n");
 }
 
-const SHARED = { [LABELS.concurrent]: VOLUME.name };
+const SHARED = sharing(VOLUME.name);
 
 test.each<[string, Parameters<typeof cluster>, RegExp]>([
   ["web=5", [], /^$/],

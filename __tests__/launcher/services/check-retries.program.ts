@@ -1,11 +1,10 @@
 /** Runs the command that Mesos gets for the check of a Compose service. */
 import { rmSync } from "node:fs";
-import { LABELS, RETRIES_LABEL } from "../../../launcher/model/definition";
 import { Sandbox } from "../../rootfs/sandbox";
 import { launchedCheck } from "../support/launched-check";
 
-const RETRIED = { [RETRIES_LABEL]: "3" };
-const ROUTED = { [RETRIES_LABEL]: "1", [LABELS.routes]: "5 80" };
+const RETRIED = { retries: 3 };
+const ROUTED = { retries: 1, routes: "5 80" };
 
 let sandbox: Sandbox;
 beforeEach(() => {
@@ -14,13 +13,8 @@ beforeEach(() => {
 });
 afterEach(() => sandbox.remove());
 
-function check(
-  words: string[],
-  timeoutSec = 60,
-  labels = RETRIED,
-  graceSec = 60,
-): ReturnType<Sandbox["run"]> {
-  const { command } = launchedCheck(words, labels, {
+function check(words: string[], timeoutSec = 60, task = RETRIED, graceSec = 60): ReturnType<Sandbox["run"]> {
+  const { command } = launchedCheck(words, task, {
     timeout_seconds: timeoutSec,
     grace_period_seconds: graceSec,
   });
@@ -73,12 +67,12 @@ it.each([
   ["check-port", {}, 2, 2, 60],
   ["check-task", ROUTED, 60, 0, 77],
   ["check-task", RETRIED, 60, 2, 65],
-  ["check-task", { ...RETRIED, [LABELS.routes]: "0 0,tcp/5432" }, 60, 2, 65],
-  ["check-task", { [LABELS.routes]: "5 80" }, 60, 2, 60],
+  ["check-task", { ...RETRIED, routes: "0 0,tcp/5432" }, 60, 2, 65],
+  ["check-task", { routes: "5 80" }, 60, 2, 60],
 ])(
   "%s with %j and a grace period of %i s begins after %i s, and may take %i s",
-  (kind, labels, grace, delay, limit) => {
-    expect(launchedCheck(["wrapper", kind], labels, { grace_period_seconds: grace })).toMatchObject({
+  (kind, task, grace, delay, limit) => {
+    expect(launchedCheck(["wrapper", kind], task, { grace_period_seconds: grace })).toMatchObject({
       delay_seconds: delay,
       timeout_seconds: limit,
     });

@@ -7,7 +7,7 @@ import { routeLines } from "../../../launcher/routes/service-routes";
 import { Broadcast } from "../../../launcher/feed/broadcast";
 import { POLICIES } from "../../../launcher/protection/tables";
 import { RunningLauncher } from "../daemon/running-launcher";
-import { definitionOf } from "../support/mesos-state";
+import { definitionOf, jobRecord } from "../support/mesos-state";
 import type { TestHost } from "../support/test-host";
 import { FIRST, Master, SECOND, uploaded } from "./master";
 
@@ -31,7 +31,7 @@ describe.each<[string, (text: string) => string]>([
     ["tasks/web.previous", '{"name":"web"}\n{"name":"web"}\n'],
     ["tasks/web.routes", 'web {"routes":[]}\n'],
     ["jobs/backup.json", '{"name":"backup"}\n'],
-    ["jobs/backup.job", "h1 1 1 100 600 UTC\n"],
+    ["jobs/backup.job", jobRecord()],
     ["jobs/backup.asked", `${FIRST}\n`],
     ["jobs/backup.runs", `backup-1-${FIRST}\tTASK_FINISHED\t1\t2\n`],
   ])("is reported: %s", async (file, text) => {
@@ -109,7 +109,7 @@ describe.each([`${TASK}.json`, "web-1.wanted"])("with a damaged %s", (file) => {
   let master: Master;
   beforeEach(async () => {
     master = new Master();
-    await master.deploy(FIRST, uploaded("web-1"));
+    await master.deploy(FIRST, uploaded());
     master.runs({ id: TASK, hash: readService(master, "web").wanted[0]?.hash, state: "TASK_STARTING" });
     master.put(file, "");
   });
@@ -119,7 +119,7 @@ describe.each([`${TASK}.json`, "web-1.wanted"])("with a damaged %s", (file) => {
     async (isSettled) => {
       if (!isSettled) master.lackAgent();
 
-      expect((await master.deploy(SECOND, uploaded("web-1"))).code).toBe(0);
+      expect((await master.deploy(SECOND, uploaded())).code).toBe(0);
       expect([damagedFiles(master), master.tornDown]).toEqual([[], []]);
     },
   );
@@ -135,7 +135,7 @@ describe.each([`${TASK}.json`, "web-1.wanted"])("with a damaged %s", (file) => {
 
 it("a master with a damaged previous version leaves the rollback to the others", async () => {
   const master = new Master();
-  await master.deploy(FIRST, uploaded("web-1"));
+  await master.deploy(FIRST, uploaded());
   master.put("web.previous", '{"name":"web"}\n{"na');
 
   expect((await master.command("previous-version", ["web", FIRST])).stdout).toBe("");
@@ -143,7 +143,7 @@ it("a master with a damaged previous version leaves the rollback to the others",
 
 it("no stack stops a service whose owner is unknown because of a damaged file", async () => {
   const master = new Master();
-  await master.deploy(FIRST, uploaded("web-1"));
+  await master.deploy(FIRST, uploaded());
   master.runs(TASK);
   master.files.put(`${ROOT}/owners/web`, "");
 

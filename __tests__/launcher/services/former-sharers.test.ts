@@ -1,16 +1,15 @@
 import { readDefinition, readService } from "../../../launcher/model/declared";
-import { LABELS, type TaskInfo } from "../../../launcher/model/definition";
+import type { TaskInfo } from "../../../launcher/model/definition";
 import { sharersOf } from "../../../launcher/model/sharers";
 import { viewOf } from "../../../launcher/model/view";
 import { readVolumeUse } from "../../../launcher/model/volume-use";
 import { volumesObstacle } from "../../../launcher/services/volumes";
-import { agentJson, masterState, taskJson } from "../support/mesos-state";
-import { VOLUME, WITH_VOLUME } from "../support/scripted-launcher";
+import { agentJson, masterState, taskJson, jobSettings, volumeOf } from "../support/mesos-state";
+import { VOLUME } from "../support/scripted-launcher";
 import { FIRST, Master, SECOND, SILENT, THIRD, uploaded, UPLOADS } from "./master";
 
 const LOGS = "volume-logs@a";
-const IMAGE = { mesos: { image: { docker: { name: "web:1" } } } };
-const MOUNTING = { ...WITH_VOLUME, container: { ...WITH_VOLUME.container, ...IMAGE } };
+const MOUNTING = { volumes: [volumeOf(VOLUME)] };
 
 let master: Master;
 beforeEach(() => {
@@ -46,12 +45,12 @@ function obstacleBeside(other: string): Promise<string | undefined> {
 describe("an update takes the volume from web, which shared it with db", () => {
   beforeEach(async () => {
     await declare(["db", "web"]);
-    await master.deploy(FIRST, uploaded("web-1", "1", MOUNTING));
+    await master.deploy(FIRST, uploaded("1", MOUNTING));
     master.runs({ id: `web-1-${FIRST}`, hash: readService(master, "web").wanted[0]?.hash });
   });
 
   async function updateAndGoBack(): Promise<void> {
-    await master.deploy(SECOND, uploaded("web-1", "2"));
+    await master.deploy(SECOND, uploaded("2"));
     const { stdout } = await master.command("previous-version", ["web", SECOND]);
     expect(await master.command("roll-back", ["web", SECOND], stdout)).toEqual(SILENT);
   }
@@ -65,10 +64,10 @@ describe("an update takes the volume from web, which shared it with db", () => {
 
   it("and is undone after two tries, of which the first has ended the old version", async () => {
     await declare(["db"], ["web"]);
-    await master.deploy(SECOND, uploaded("web-1", "2"));
+    await master.deploy(SECOND, uploaded("2"));
     master.files.remove(`${master.paths.tasks}/web-1-${FIRST}.json`);
     master.runs();
-    await master.deploy(THIRD, uploaded("web-1", "3"));
+    await master.deploy(THIRD, uploaded("3"));
 
     expect(sharers("db", "web")).toEqual([["web"], ["db"]]);
   });
@@ -95,10 +94,10 @@ describe("an update takes the volume from web, which shared it with db", () => {
 
   it("for good: they no longer share it when web mounts it from another stack", async () => {
     await declare(["db"], ["web"]);
-    await master.deploy(SECOND, uploaded("web-1", "2"));
+    await master.deploy(SECOND, uploaded("2"));
     for (const file of [`web-1-${FIRST}.json`, "web.previous"])
       master.files.remove(`${master.paths.tasks}/${file}`);
-    await master.deploy(THIRD, uploaded("web-1", "3", MOUNTING));
+    await master.deploy(THIRD, uploaded("3", MOUNTING));
 
     expect(sharers("db", "web")).toEqual([[], []]);
     expect(master.names()).not.toContain("web.sharers");
@@ -134,9 +133,11 @@ describe("an update takes the volume from web, which shared it with db", () => {
 });
 
 it("a job that loses a volume shares it while its old version may run, and no longer", async () => {
-  const labels = { labels: [{ key: LABELS.job, value: "1 100 600 UTC" }] };
   const install = async (generation: string, more: object = {}): Promise<void> => {
-    master.files.put(`${UPLOADS}/job.json`, uploaded("job", generation, { labels, ...more }));
+    master.files.put(
+      `${UPLOADS}/job.json`,
+      uploaded(generation, { name: "job", job: jobSettings(), ...more }),
+    );
     await master.short("install-job", ["job", `${UPLOADS}/job.json`, generation]);
   };
   await declare(["db", "job"]);

@@ -1,10 +1,11 @@
 import { serviceLock } from "../../../launcher/model/paths";
+import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { sha256 } from "../../../lib/private/hash";
 import { agentJson, frameworkJson, masterState, taskJson } from "../support/mesos-state";
-import { FIRST, Master, SECOND, SILENT, THIRD, uploaded, UPLOADS } from "./master";
+import { FIRST, Master, SECOND, SILENT, THIRD, uploaded, UPLOADS, withReplicas } from "./master";
 
 const [OLD, NEW] = [`web-1-${FIRST}`, `web-1-${SECOND}`];
-const [V1, V2, V3] = [uploaded("web-1"), uploaded("web-1", "2"), uploaded("web-1", "3")];
+const [V1, V2, V3] = [uploaded(), uploaded("2"), uploaded("3")];
 
 let master: Master;
 beforeEach(() => void (master = new Master()));
@@ -13,12 +14,12 @@ describe("install-service", () => {
   it("installs a new service without a wait", async () => {
     const asked = jest.spyOn(master.mesos, "state");
 
-    expect(await master.deploy(FIRST, V1, uploaded("web-2"))).toEqual(SILENT);
+    expect(await master.deploy(FIRST, V1, 2)).toEqual(SILENT);
 
     expect(master.read("web-1.wanted")).toBe(`${OLD} ${sha256(V1)} ${FIRST}\n`);
     expect(master.reloaded).toEqual(["web"]);
     // These are views, which a running launcher has at hand.
-    expect([asked.mock.calls.length, master.clock.elapsed()]).toEqual([2, 0]);
+    expect([asked.mock.calls.length, master.clock.elapsed()]).toEqual([1, 0]);
   });
 
   it("keeps an unchanged service, and starts it at once if it was stopped or has failed", async () => {
@@ -35,10 +36,10 @@ describe("install-service", () => {
 
   it("adds only the new replicas", async () => {
     await master.deploy(FIRST, V1);
-    await master.deploy(SECOND, V1, uploaded("web-2"), uploaded("web-10"));
+    await master.deploy(SECOND, V1, 3);
 
     expect(master.names().filter((file) => file.endsWith(".json"))).toEqual(
-      [OLD, `web-10-${SECOND}`, `web-2-${SECOND}`].map((task) => `${task}.json`),
+      [OLD, `web-2-${SECOND}`, `web-3-${SECOND}`].map((task) => `${task}.json`),
     );
   });
 
@@ -46,7 +47,7 @@ describe("install-service", () => {
     ["ends", true, ["F-2", "F-3"]],
     ["leaves to the leading host", false, []],
   ])("%s the removed replicas, whatever their health", async (_, isLeading, ended) => {
-    await master.deploy(FIRST, V1, uploaded("web-2"), uploaded("web-3"));
+    await master.deploy(FIRST, V1, 3);
     master.runs(OLD, `web-2-${FIRST}`, `web-3-${FIRST}`);
     if (!isLeading) master.follow();
 
@@ -67,9 +68,9 @@ describe("install-service", () => {
   it("touches no other service whose name looks like a replica's", async () => {
     const others = [`web-1-1-${FIRST}.json`, "web-1-1.wanted", `web-db-1-${FIRST}.json`, "web-db-1.wanted"];
     for (const other of others) master.put(other, "{}");
-    await master.deploy(SECOND, uploaded("web-2"));
+    await master.deploy(SECOND, V1);
 
-    expect(master.names()).toEqual([...others, `web-2-${SECOND}.json`, "web-2.wanted"].sort());
+    expect(master.names()).toEqual([...others, `web-1-${SECOND}.json`, "web-1.wanted"].sort());
   });
 
   it("waits for another change of the service, and has claimed its upload by then", async () => {
@@ -85,8 +86,8 @@ describe("install-service", () => {
   });
 
   it.each([0, 1, 2, 3, 4])("can be repeated if it is killed after %i writes", async (writes) => {
-    await master.deploy(FIRST, V1, uploaded("web-2"));
-    const hashes = [V1, uploaded("web-2")].map((line) => sha256(line));
+    await master.deploy(FIRST, V1, 2);
+    const hashes = [sha256(V1), sha256(V1)];
     master.runs({ id: OLD, hash: hashes[0] }, { id: `web-2-${FIRST}`, hash: hashes[1] });
     const before = master.read(`${OLD}.json`) + master.read(`web-2-${FIRST}.json`);
     const write = master.files.write.bind(master.files);
@@ -97,27 +98,26 @@ describe("install-service", () => {
     });
     const wanted = () => ["web-1", "web-2"].map((one) => master.read(`${one}.wanted`).split(" ")[0]);
 
-    expect((await master.deploy(SECOND, V2, uploaded("web-2", "2"))).code).toBe(1);
+    expect((await master.deploy(SECOND, V2, 2)).code).toBe(1);
     expect(wanted().filter((task) => master.read(`${task}.json`) === "")).toEqual([]);
 
     killed.mockRestore();
-    expect(await master.deploy(SECOND, V2, uploaded("web-2", "2"))).toEqual(SILENT);
+    expect(await master.deploy(SECOND, V2, 2)).toEqual(SILENT);
     expect(wanted()).toEqual([NEW, `web-2-${SECOND}`]);
     expect([master.read("web.previous"), master.tornDown]).toEqual([before, []]);
   });
 
   it.each([
-    [uploaded("../web"), "a task's name is a DNS label, got '../web'"],
-    [uploaded("db-1"), "web: the upload has a definition of db-1; deploy again"],
-    [V2.slice(0, -5), "web: the uploaded definition is damaged; deploy again"],
-    ["", "web: the uploaded definition is damaged; deploy again"],
-  ])("refuses %s, and changes nothing", async (line, message) => {
+    ["another service", uploaded("2", { name: "db" }), 1],
+    ["no replica", V2, 0],
+    ["too many replicas", V2, 1001],
+  ])("refuses the spec of %s, and changes nothing", async (_, version, replicas) => {
     await master.deploy(FIRST, V1);
     const before = new Map(master.files.texts);
 
-    expect(await master.deploy(FIRST, line)).toMatchObject({
+    expect(await master.deploy(FIRST, version, replicas)).toMatchObject({
       code: 1,
-      stderr: `install-service: ${message}\n`,
+      stderr: expect.stringContaining("not the spec of this service"),
     });
     expect(master.files.texts).toEqual(before);
   });
@@ -140,8 +140,8 @@ describe("install-service", () => {
 });
 
 describe("the secrets of a service", () => {
-  const line = uploaded("web-1", "1", {
-    command: { environment: { variables: [{ name: "B", type: "SECRET" }] } },
+  const line = uploaded("1", {
+    secrets: { B: { from: "upload" } },
   });
   const deploy = (generation: string, values: object) => {
     master.files.put(`${UPLOADS}/web.secrets`, JSON.stringify(values));
@@ -165,7 +165,7 @@ describe("the secrets of a service", () => {
         name: "web",
         owner,
         generation: Number(generation),
-        upload: { definition: line },
+        upload: { spec: JSON.parse(withReplicas(line)) as TaskSpec },
         hasHeldSecrets: true,
       });
     };
@@ -188,8 +188,8 @@ describe("the secrets of a service", () => {
 });
 
 describe("an installed definition", () => {
-  async function installed(more: object) {
-    await master.deploy(FIRST, uploaded("web-1", "1", more));
+  async function installed(more: Partial<TaskSpec>) {
+    await master.deploy(FIRST, uploaded("1", more));
     return JSON.parse(master.read(`${OLD}.json`));
   }
 
@@ -197,7 +197,7 @@ describe("an installed definition", () => {
     [undefined, "image"],
     ["app", "app"],
   ])("with the user %j has the label %j", async (user, label) => {
-    const { labels } = await installed({ container_spec: { user } });
+    const { labels } = await installed({ container: { user } });
 
     expect(labels.labels).toContainEqual({ key: "cdktf-mesos:user", value: label });
   });
@@ -205,18 +205,17 @@ describe("an installed definition", () => {
   it.each([
     ["web", false],
     ["registry:5000/web:latest", false],
-    ["web:1", undefined],
+    ["web:1", true],
   ])("has agents take %s from their cache: %s", async (name, cached) => {
-    const { container } = await installed({ container: { mesos: { image: { docker: { name } } } } });
+    const { container } = await installed({ image: name });
 
     expect(container.mesos.image.cached).toBe(cached);
   });
 
-  it.each([
-    [0, 2],
-    [15, 15],
-  ])("delays a first health check of %d seconds to %d", async (delay_seconds, expected) => {
-    expect((await installed({ health_check: { delay_seconds } })).health_check.delay_seconds).toBe(expected);
+  it("waits a little before its first health check", async () => {
+    const healthCheck = { kind: "tcp", port: 80, intervalSec: 5, timeoutSec: 5, graceSec: 60 } as const;
+
+    expect((await installed({ healthCheck })).health_check.delay_seconds).toBe(2);
   });
 });
 
@@ -284,8 +283,7 @@ describe("an update", () => {
     ["ended the old task", () => master.runs()],
   ])("can be undone if its uploaded files have already %s", async (_, arrange) => {
     arrange();
-    const labels = { labels: [{ key: "cdktf-mesos:uploads", value: "abcdef" }] };
-    await master.deploy(SECOND, JSON.stringify({ ...JSON.parse(V1), labels }));
+    await master.deploy(SECOND, uploaded("1", { uploads: "abcdef" }));
 
     expect(await previous(SECOND)).toBe(before);
   });
@@ -412,14 +410,14 @@ describe("amend-services", () => {
 describe("two deploys at once", () => {
   const REFUSED =
     "install-service: web: another deploy has changed it meanwhile, and its version stays; to replace that, deploy again\n";
-  type Deploy = [generation: string, ...lines: string[]];
+  type Deploy = [generation: string, version: string, replicas?: number];
 
   it.each<[string, Deploy, Deploy]>([
-    ["two generations", [SECOND, V2], [THIRD, uploaded("web-1", "3")]],
-    ["the same generation", [SECOND, V2], [SECOND, uploaded("web-1", "3")]],
+    ["two generations", [SECOND, V2], [THIRD, uploaded("3")]],
+    ["the same generation", [SECOND, V2], [SECOND, uploaded("3")]],
     ["the running version in the earlier one", [SECOND, V1], [THIRD, V2]],
     ["the running version in the later one", [SECOND, V2], [THIRD, V1]],
-    ["different numbers of replicas", [SECOND, V1], [SECOND, V1, uploaded("web-2")]],
+    ["different numbers of replicas", [SECOND, V1], [SECOND, V1, 2]],
   ])("with %s leave the same version in either order", async (_, one, other) => {
     const errors: string[] = [];
     async function wantedAfter(...deploys: Deploy[]) {

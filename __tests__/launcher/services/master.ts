@@ -2,7 +2,8 @@ import type { Command } from "../../../launcher/commands/command";
 import { IMAGE_COMMANDS } from "../../../launcher/commands/images";
 import { SERVICE_COMMANDS } from "../../../launcher/commands/services";
 import { NEW_RECORD, readRecord, recordFile } from "../../../launcher/model/record";
-import { frameworkJson, masterState, taskJson, type TaskOptions } from "../support/mesos-state";
+import type { TaskSpec } from "../../../lib/contracts/task-spec";
+import { frameworkJson, masterState, taskJson, type TaskOptions, specOf } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 
 export const [FIRST, SECOND, THIRD] = ["20260101000000", "20260201000000", "20260301000000"] as const;
@@ -11,10 +12,14 @@ export const SILENT = { code: 0, stdout: "", stderr: "" };
 
 const COMMANDS = { ...SERVICE_COMMANDS, ...IMAGE_COMMANDS };
 
-/** A line of an upload. */
-export function uploaded(replica: string, version = "1", more: object = {}): string {
-  const labels = { labels: [{ key: "cdktf-mesos:update", value: "START_FIRST" }] };
-  return JSON.stringify({ name: "web", task_id: { value: replica }, labels, version, ...more });
+/** A version of the service `web` as JSON. Its SHA-256 is the hash that launchers give it. */
+export function uploaded(version = "1", more: Partial<TaskSpec> = {}): string {
+  return JSON.stringify(specOf({ labels: { version }, ...more }));
+}
+
+/** The spec of a service with this version. */
+export function withReplicas(version: string, replicas = 1): string {
+  return JSON.stringify({ ...(JSON.parse(version) as object), replicas });
 }
 
 /** A master on which tests change the service `web`. It leads, unless they say otherwise. */
@@ -30,8 +35,8 @@ export class Master extends TestHost {
     return this.run(name, COMMANDS[name] as Command, args, { input });
   }
 
-  public deploy(generation: string, ...lines: string[]) {
-    this.files.put(`${UPLOADS}/web.json`, lines.join("\n"));
+  public deploy(generation: string, version: string, replicas = 1) {
+    this.files.put(`${UPLOADS}/web.json`, withReplicas(version, replicas));
     return this.command("install-service", ["web", `${UPLOADS}/web.json`, generation]);
   }
 

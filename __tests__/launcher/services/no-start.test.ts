@@ -1,6 +1,6 @@
 import { readService } from "../../../launcher/model/declared";
 import { writeApplication } from "../../../launcher/updates/records";
-import { FIRST, Master, SECOND, SILENT, uploaded } from "./master";
+import { FIRST, Master, SECOND, SILENT, uploaded, withReplicas } from "./master";
 
 let master: Master;
 beforeEach(() => (master = new Master()));
@@ -9,7 +9,7 @@ const create = (generation: string, version = "1") =>
   master.command(
     "install-service",
     ["web", "-", generation, "--application=shop", "--no-start"],
-    `${uploaded("web-1", version)}`,
+    withReplicas(uploaded(version)),
   );
 
 describe("install-service --no-start", () => {
@@ -17,13 +17,13 @@ describe("install-service --no-start", () => {
     expect(await create(FIRST)).toEqual(SILENT);
     expect(readService(master, "web")).toMatchObject({ isPaused: true, wanted: [{ replica: "web-1" }] });
 
-    await master.deploy(SECOND, uploaded("web-1"));
+    await master.deploy(SECOND, uploaded());
 
     expect(master.names().sort()).toEqual([`web-1-${FIRST}.json`, "web-1.wanted"]);
   });
 
   it("refuses a service that was started after the plan", async () => {
-    await master.deploy(FIRST, uploaded("web-1"));
+    await master.deploy(FIRST, uploaded());
     const before = readService(master, "web");
 
     expect(await create(SECOND, "2")).toMatchObject({ code: 1 });
@@ -31,7 +31,7 @@ describe("install-service --no-start", () => {
   });
 
   it("installs the fix for a stopped service after a deploy that has failed", async () => {
-    await master.deploy(FIRST, uploaded("web-1"));
+    await master.deploy(FIRST, uploaded());
     master.put("web.paused", "");
     writeApplication(master, "shop", { deploy: "1", versions: {}, removed: [], jobs: [], failed: "web" });
 
@@ -40,7 +40,7 @@ describe("install-service --no-start", () => {
 
   it("leaves no version for a rollback, because it has never served", async () => {
     await create(FIRST);
-    await master.deploy(SECOND, uploaded("web-1", "2"));
+    await master.deploy(SECOND, uploaded("2"));
 
     expect(master.names()).not.toContain("web.previous");
   });

@@ -1,17 +1,14 @@
 import { COMMANDS } from "../../../launcher/commands";
 import type { Command } from "../../../launcher/commands/command";
-import { LABELS } from "../../../launcher/model/definition";
 import { readPolicy } from "../../../launcher/protection/policies";
 import { sha256 } from "../../../lib/private/hash";
-import { definitionOf } from "../support/mesos-state";
-import { FIRST, Master, SECOND, uploaded, UPLOADS } from "./master";
+import { jobSettings } from "../support/mesos-state";
+import { FIRST, Master, SECOND, uploaded, UPLOADS, withReplicas } from "./master";
 
 const [SHOP, BLOG] = ["1/shop", "2/blog"];
 const TASK = `web-1-${FIRST}`;
-const LINE = uploaded("web-1");
-const JOB = JSON.stringify(
-  definitionOf("web", {}, { labels: { labels: [{ key: LABELS.job, value: "1 100 60 UTC" }] } }),
-);
+const LINE = withReplicas(uploaded());
+const JOB = uploaded("1", { job: jobSettings() });
 
 let master: Master;
 beforeEach(() => {

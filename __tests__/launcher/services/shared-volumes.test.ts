@@ -1,9 +1,9 @@
 import { startIn } from "../../../lib/contracts/container-spec";
-import { LABELS, type Mount, type TaskInfo } from "../../../launcher/model/definition";
+import type { Mount, TaskInfo } from "../../../launcher/model/definition";
 import type { Amounts, Executor } from "../../../launcher/model/mesos-json";
 import { volumeRefusal } from "../../../launcher/services/volume-mounts";
 import { RunningLauncher } from "../daemon/running-launcher";
-import { agentJson, definitionOf, taskJson } from "../support/mesos-state";
+import { agentJson, definitionOf, taskJson, sharing } from "../support/mesos-state";
 
 const id = (replica: string): string => `${replica}-20261224020000`;
 const [WHOLE, SHARES] = ["volume-site@a", "shared-volume-site@a"];
@@ -24,20 +24,18 @@ function offer(more: Amounts, used: Amounts = {}): void {
   });
 }
 
-function definition(name: string, volumes: readonly Mount[], labels = {}): TaskInfo {
-  const plain = definitionOf(id(`${name}-1`));
-  const more = Object.entries<string>(labels).map(([key, value]) => ({ key, value }));
+function definition(name: string, volumes: readonly Mount[], spec = {}): TaskInfo {
+  const plain = definitionOf(id(`${name}-1`), {}, { spec });
   return {
     ...plain,
     resources: [{ name: WHOLE, type: "SCALAR", scalar: { value: 1 } }],
     container_spec: {},
     container: { ...plain.container, volumes },
-    labels: { labels: [...plain.labels.labels, ...more] },
   };
 }
 
-function install(name: string, sharers: string[], volumes = [MOUNT], labels = {}): void {
-  host.install(definition(name, volumes, labels));
+function install(name: string, sharers: string[], volumes = [MOUNT], spec = {}): void {
+  host.install(definition(name, volumes, spec));
   host.files.put(`${host.paths.tasks}/${name}.amendment`, JSON.stringify({ sharers: { [WHOLE]: sharers } }));
 }
 
@@ -81,9 +79,9 @@ describe("a task with a shared volume", () => {
 
   it.each<[string, Mount, object]>([
     ["it only reads", { ...MOUNT, mode: "RO" }, {}],
-    ["they may write at once", MOUNT, { [LABELS.concurrent]: WHOLE }],
-  ])("runs beside its other replicas if %s", async (_, mount, labels) => {
-    install("web", [], [mount], labels);
+    ["they may write at once", MOUNT, sharing(WHOLE)],
+  ])("runs beside its other replicas if %s", async (_, mount, spec) => {
+    install("web", [], [mount], spec);
     runs("web-2", SHARES);
 
     expect((await started())?.task_id.value).toBe(id("web-1"));

@@ -1,6 +1,6 @@
 import { serviceLock } from "../../../launcher/model/paths";
 import { recordFile } from "../../../launcher/model/record";
-import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
+import { definitionOf, frameworkJson, masterState, taskJson, jobRecord } from "../support/mesos-state";
 import { FIRST, Master, SECOND, SILENT } from "./master";
 
 const [OLD, NEW, OTHER] = [`web-1-${FIRST}`, `web-1-${SECOND}`, `web-2-${FIRST}`];
@@ -168,7 +168,7 @@ describe("stop-service", () => {
 
   it("removes a job", async () => {
     master.files.put(`${master.paths.jobs}/report.json`, "{}");
-    master.files.put(`${master.paths.jobs}/report.job`, "hash 1 1\n");
+    master.files.put(`${master.paths.jobs}/report.job`, jobRecord());
 
     expect((await stop("report")).code).toBe(0);
     expect(master.files.exists(`${master.paths.jobs}/report.job`)).toBe(false);

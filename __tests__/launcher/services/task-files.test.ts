@@ -1,10 +1,11 @@
 import { gzipSync } from "node:zlib";
 import type { Command } from "../../../launcher/commands/command";
 import { JOB_COMMANDS } from "../../../launcher/commands/jobs";
-import { LABELS } from "../../../launcher/model/definition";
 import { withFiles } from "../../../launcher/model/task-files";
 import { shortHash } from "../../../lib/contracts/short-hash";
+import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { sha256 } from "../../../lib/private/hash";
+import { jobSettings } from "../support/mesos-state";
 import { FIRST, Master, SECOND, SILENT, THIRD, uploaded, UPLOADS } from "./master";
 
 const base64 = (bytes: string | Buffer) => Buffer.from(bytes).toString("base64");
@@ -13,23 +14,19 @@ const hashOf = (content: string) => shortHash(sha256(content), "web");
 const stored = (on: Master) => on.files.list(`${on.paths.root}/files/web`);
 const hashes = (...contents: string[]) => contents.map(hashOf).sort();
 
-function definition(replica: string, content: string, more: object[] = [], fields: object = {}): string {
-  return uploaded(replica, "1", {
-    command: { environment: { variables: more } },
-    container_spec: { archive: hashOf(content) },
-    ...fields,
-  });
+function definition(content: string, more: Partial<TaskSpec> = {}): string {
+  return uploaded("1", { container: { archive: hashOf(content) }, ...more });
 }
 
-function deploy(on: Master, generation: string, content: string, ...more: object[]) {
+function deploy(on: Master, generation: string, content: string, more?: Partial<TaskSpec>) {
   on.files.put(`${UPLOADS}/web.files`, archiveOf(content));
-  return on.deploy(generation, ...["web-1", "web-2"].map((replica) => definition(replica, content, more)));
+  return on.deploy(generation, definition(content, more), 2);
 }
 
 function runFirst(): void {
   const taskOf = (replica: string) => ({
     id: `${replica}-${FIRST}`,
-    hash: sha256(definition(replica, "one")),
+    hash: sha256(definition("one")),
   });
   master.runs(taskOf("web-1"), taskOf("web-2"));
 }
@@ -51,7 +48,7 @@ describe("the files of a task", () => {
     async (upload) => {
       if (upload !== undefined) master.files.put(`${UPLOADS}/web.files`, upload);
 
-      expect(await master.deploy(FIRST, definition("web-1", "one"))).toMatchObject({
+      expect(await master.deploy(FIRST, definition("one"))).toMatchObject({
         code: 1,
         stderr: expect.stringContaining("web: the uploaded files are missing or damaged; deploy again"),
       });
@@ -83,7 +80,10 @@ describe("the files of a task", () => {
 
   it("go to Mesos only as data, with their secrets and Terraform values", async () => {
     master.files.put(`${UPLOADS}/web.secrets`, JSON.stringify({ "file 2": base64("a\0b") }));
-    await deploy(master, FIRST, "one", { name: "file 1", value: "é" }, { name: "file 2", type: "SECRET" });
+    await deploy(master, FIRST, "one", {
+      environment: { "file 1": "é" },
+      secrets: { "file 2": { from: "upload" } },
+    });
 
     const {
       command,
@@ -107,10 +107,9 @@ describe("the files of a task", () => {
 
   it("of a job are kept for its last two definitions, until it is removed", async () => {
     const run = (name: string, ...args: string[]) => master.run(name, JOB_COMMANDS[name] as Command, args);
-    const labels = { labels: [{ key: LABELS.job, value: "1 100 60 UTC" }] };
     for (const content of ["one", "two", "three"]) {
       master.files.put(`${UPLOADS}/web.files`, archiveOf(content));
-      master.files.put(`${UPLOADS}/web.json`, definition("web", content, [], { labels }));
+      master.files.put(`${UPLOADS}/web.json`, definition(content, { job: jobSettings() }));
       await run("install-job", "web", `${UPLOADS}/web.json`, FIRST);
     }
     expect(stored(master)).toEqual(hashes("two", "three"));

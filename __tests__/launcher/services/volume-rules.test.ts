@@ -1,5 +1,5 @@
 import { VolumeClaims } from "../../../launcher/daemon/volume-claims";
-import { IMAGE_VOLUMES_PATH, LABELS, type Mount, type TaskInfo } from "../../../launcher/model/definition";
+import { IMAGE_VOLUMES_PATH, type Mount, type TaskInfo } from "../../../launcher/model/definition";
 import { parseTaskId, type TaskId } from "../../../launcher/model/ids";
 import type { AgentJson, AgentState, Executor, TaskJson } from "../../../launcher/model/mesos-json";
 import { viewOf } from "../../../launcher/model/view";
@@ -12,7 +12,16 @@ import {
   withShares,
 } from "../../../launcher/model/volume-use";
 import { volumesObstacle } from "../../../launcher/services/volumes";
-import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
+import type { TaskVersion } from "../../../lib/contracts/task-spec";
+import {
+  agentJson,
+  definitionOf,
+  frameworkJson,
+  masterState,
+  taskJson,
+  jobSettings,
+  sharing,
+} from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 
 const [SITE, LOGS] = ["volume-site@a", "volume-logs@a"];
@@ -29,33 +38,33 @@ const mount = (mode: Mount["mode"], name = "site"): Mount => ({
 /** The use of the volume "site" beside these services. */
 const beside = (...sharers: string[]): VolumeUse => new Map([[SITE, sharers]]);
 
-function definition(volumes: Mount[] | undefined, labels: Record<string, string> = {}): TaskInfo {
+function definition(volumes: Mount[] | undefined, spec: Partial<TaskVersion> = {}): TaskInfo {
   const container = { type: "MESOS", volumes } as const;
-  return definitionOf(id("web-1"), labels, { resources: [scalar("cpus"), scalar(SITE)], container });
+  return definitionOf(id("web-1"), {}, { spec, resources: [scalar("cpus"), scalar(SITE)], container });
 }
 
 describe("a volume of the service web is shared", () => {
   const WITH_DB = JSON.stringify({ sharers: { [SITE]: ["db"] } });
 
   // prettier-ignore
-  it.each<[string, Mount[] | undefined, Record<string, string>, string | undefined, string[]]>([
+  it.each<[string, Mount[] | undefined, Partial<TaskVersion>, string | undefined, string[]]>([
     ["with nobody if it writes", [mount("RW")], {}, undefined, []],
     ["with nobody if its amendment is damaged", [mount("RW")], {}, "{", []],
     ["with nobody if its amendment has no sharers", [mount("RW")], {}, "{}", []],
     ["with those that its amendment names", [mount("RW")], {}, WITH_DB, ["db"]],
     ["with its replicas too if it only reads", [mount("RO")], {}, WITH_DB, ["db", "web"]],
     ["with its replicas if it writes only to another volume", [mount("RO"), mount("RW", "logs")], {}, undefined, ["web"]],
-    ["with its replicas if they may write at once", [mount("RW")], { [LABELS.concurrent]: `${LOGS} ${SITE}` }, undefined, ["web"]],
-    ["not with its replicas if they may write at once to another volume", [mount("RW")], { [LABELS.concurrent]: LOGS }, undefined, []],
+    ["with its replicas if they may write at once", [mount("RW")], sharing(LOGS, SITE), undefined, ["web"]],
+    ["not with its replicas if they may write at once to another volume", [mount("RW")], sharing(LOGS), undefined, []],
     ["not with its replicas if one of two mounts writes", [mount("RO"), mount("RW")], {}, undefined, []],
     ["not with its replicas if it reads only another volume", [mount("RO", "logs")], {}, undefined, []],
     ["not with its replicas if it has no mounts", undefined, {}, undefined, []],
-    ["not with its other runs if it is a job", [mount("RO")], { [LABELS.job]: "1 100 600 UTC" }, undefined, []],
-  ])("%s", (_, volumes, labels, amendment, sharers) => {
+    ["not with its other runs if it is a job", [mount("RO")], { job: jobSettings() }, undefined, []],
+  ])("%s", (_, volumes, spec, amendment, sharers) => {
     const host = new TestHost();
     if (amendment !== undefined) host.files.put(`${host.paths.tasks}/web.amendment`, amendment);
 
-    expect(readVolumeUse(host, "web", definition(volumes, labels))).toEqual(beside(...sharers));
+    expect(readVolumeUse(host, "web", definition(volumes, spec))).toEqual(beside(...sharers));
   });
 });
 

@@ -1,5 +1,4 @@
 /** An application is updated as a whole, in simulated time. */
-import { LISTENS_LABEL } from "../../../launcher/model/definition";
 import type { ApplicationStep } from "../../../lib/contracts/deploy-steps";
 import type { Launchers } from "../../../tools/cluster-client/steps/deploy/launchers";
 import { endUpdate, type ServiceStart, startService } from "../../../tools/cluster-client/steps/deploy/tasks";
@@ -10,7 +9,7 @@ import { type ServiceSpec, serviceUpload, SHARED } from "./workload";
 
 const KINDS: Readonly<Record<string, Partial<ServiceSpec>>> = {
   db: { update: "STOP_FIRST", volume: "volume-db" },
-  site: { labels: { [LISTENS_LABEL]: "8000" } },
+  site: { isCheckImplied: true },
   schema: { mayComplete: true, isChecked: false },
   media: { replicas: 2, volume: SHARED, isConcurrent: true },
 };
@@ -92,7 +91,7 @@ class Deploy {
       ...KINDS[name],
     };
     this.story.judge.declare(spec);
-    return { name, upload: { definition: serviceUpload(spec) }, limitSec: 45 };
+    return { name, upload: { spec: serviceUpload(spec) }, limitSec: 45 };
   }
 
   private async step(work: (launchers: Launchers) => Promise<unknown>): Promise<boolean> {

@@ -17,7 +17,7 @@ function deploy(story: Story, version: string, more: Partial<ServiceSpec> = {}):
     ...more,
   };
   story.judge.declare(spec);
-  const service = { name: "db", upload: { definition: serviceUpload(spec) }, limitSec: 200 };
+  const service = { name: "db", upload: { spec: serviceUpload(spec) }, limitSec: 200 };
   return story.runStep((launchers) => startService(launchers, service));
 }
 

@@ -1,5 +1,4 @@
 /** The step that starts a service, against three masters in simulated time. */
-import { LABELS } from "../../../launcher/model/definition";
 import { type ServiceStart, startService } from "../../../tools/cluster-client/steps/deploy/tasks";
 import type { StepRun } from "../support/launchers";
 import { PATHS } from "./host-process";
@@ -22,7 +21,7 @@ function deploy(
 ): Promise<StepRun> {
   const spec = { ...WEB, ...changed };
   story.judge.declare(spec);
-  const service = { name: "web", upload: { definition: serviceUpload(spec) }, limitSec: 100, ...more };
+  const service = { name: "web", upload: { spec: serviceUpload(spec) }, limitSec: 100, ...more };
   return story.runStep((launchers) => startService(launchers, service));
 }
 
@@ -141,7 +140,7 @@ it("with --no-start, the step neither starts the service nor waits", () =>
   }, 3));
 
 describe("a version with new uploads", () => {
-  const BROKEN = { version: "crashing-1", labels: { [LABELS.uploads]: "2" } };
+  const BROKEN = { version: "crashing-1", uploads: "2" };
 
   it("returns only after the step has undone them", () =>
     play(async (story) => {

@@ -1,10 +1,10 @@
-import { labelOf } from "../../../launcher/model/definition";
+import { labelOf, valueIn } from "../../../launcher/model/definition";
 import { isLive } from "../../../launcher/model/mesos-json";
 import { DEFAULT_PERIODS } from "../../../launcher/model/periods";
 import type { Cluster } from "./mesos/cluster";
 import { MesosExecute } from "./mesos/mesos-execute";
 import type { Listed, Task, Witness } from "./mesos/task";
-import { type JobSpec, REMOVABLE, RENAMED, type ServiceSpec, SHARED } from "./workload";
+import { type JobSpec, REMOVABLE, RENAMED, type ServiceSpec, SHARED, CONCURRENT_LABEL } from "./workload";
 import type { World } from "./world/world";
 
 /** Mesos has no teardown on a condition, so a launcher can end a task of whose recovery the leader has learnt only so many seconds ago. */
@@ -198,7 +198,7 @@ function mayShare(task: Task, other: Task, volume: string): boolean {
   // It writes only to an empty volume, under a lock.
   if (task.id.isFill || other.id.isFill) return true;
   const names = [task.id.service, other.id.service];
-  if (names[0] === names[1]) return labelOf(task.info, "concurrent") === SHARED;
+  if (names[0] === names[1]) return valueIn(task.info.labels.labels, CONCURRENT_LABEL) === SHARED;
   return !names.every((name) => RENAMED.includes(name));
 }
 

@@ -1,5 +1,4 @@
 /** Slow starts and restart policies, in simulated time. A `slow` version listens after 300 seconds. */
-import { LISTENS_LABEL, RESTART_LABEL } from "../../../launcher/model/definition";
 import { Story } from "./story";
 import type { ServiceSpec } from "./workload";
 
@@ -10,7 +9,7 @@ const WEB: ServiceSpec = {
   update: "STOP_FIRST",
   isChecked: true,
 };
-const IMPLIED = { [LISTENS_LABEL]: "8000" };
+const IMPLIED = { isCheckImplied: true } as const;
 
 /** The longest pull of an image by a simulated agent. */
 const PULL_SEC = 40;
@@ -23,10 +22,10 @@ it.each([
   ["our own check", IMPLIED, "STOP_FIRST", "slow-1"],
   ["our own check", IMPLIED, "START_FIRST", "slow-1"],
   ["the user's check", {}, "STOP_FIRST", "good-0"],
-] as const)("a slow update with %s (%j, %s) ends in %s", (_, labels, update, version) =>
+] as const)("a slow update with %s (%j, %s) ends in %s", (_, more, update, version) =>
   Story.play(async (story) => {
-    await story.operator.deploy({ ...WEB, labels, update }, false);
-    await story.operator.deploy({ ...WEB, labels, update, version: "slow-1" }, false);
+    await story.operator.deploy({ ...WEB, ...more, update }, false);
+    await story.operator.deploy({ ...WEB, ...more, update, version: "slow-1" }, false);
     await story.world.sleep(300);
 
     expect(story.running).toEqual([`web-1:${version}`]);
@@ -37,7 +36,7 @@ it.each([
 it("the deploy names the port, and the masters roll back if the slow version then crashes", () =>
   Story.play(async (story) => {
     await story.operator.deploy(WEB, false);
-    await story.operator.deploy({ ...WEB, labels: IMPLIED, version: "slow-1" }, true);
+    await story.operator.deploy({ ...WEB, ...IMPLIED, version: "slow-1" }, true);
     expect(await story.master.run("wait-service", ["web", "120"])).toMatchObject({
       code: 4,
       stderr: expect.stringContaining("web: web-1 does not listen on port 8000 yet"),
@@ -50,9 +49,9 @@ it("the deploy names the port, and the masters roll back if the slow version the
 
 it("an update that keeps crashing is still undone early", () =>
   Story.play(async (story) => {
-    const labels = { ...IMPLIED, [RESTART_LABEL]: "unlimited" };
+    const more = { ...IMPLIED, restart: "unlimited" } as const;
     await story.operator.deploy(WEB, false);
-    await story.operator.deploy({ ...WEB, labels, version: "crashing-1" }, true, 600);
+    await story.operator.deploy({ ...WEB, ...more, version: "crashing-1" }, true, 600);
     await story.world.sleep(220);
 
     expect(story.running).toEqual(["web-1:good-0"]);
@@ -60,23 +59,26 @@ it("an update that keeps crashing is still undone early", () =>
 
 it.each([
   ["unlimited", [1, 1, 1, 1]],
-  ["2", [1, 1, 0]],
-  ["0", [0]],
-])("with %s restarts, %j tasks run soon after each crash, and one after a start by hand", (limit, counts) =>
-  Story.play(async (story) => {
-    await story.operator.deploy({ ...WEB, labels: { [RESTART_LABEL]: limit } }, false);
-    for (const count of counts) {
-      crash(story);
-      await story.world.sleep(count === 0 ? 100 : 15);
-      expect(story.cluster.agents.flatMap(({ executors }) => [...executors])).toHaveLength(count);
-      await story.world.sleep(PULL_SEC);
-      expect(story.running).toHaveLength(count);
-    }
-    for (const request of ["pause", "resume"] as const) await story.master.request(request, { name: "web" });
-    await story.world.sleep(20 + PULL_SEC);
+  [2, [1, 1, 0]],
+  [0, [0]],
+] as const)(
+  "with %s restarts, %j tasks run soon after each crash, and one after a start by hand",
+  (limit, counts) =>
+    Story.play(async (story) => {
+      await story.operator.deploy({ ...WEB, restart: limit }, false);
+      for (const count of counts) {
+        crash(story);
+        await story.world.sleep(count === 0 ? 100 : 15);
+        expect(story.cluster.agents.flatMap(({ executors }) => [...executors])).toHaveLength(count);
+        await story.world.sleep(PULL_SEC);
+        expect(story.running).toHaveLength(count);
+      }
+      for (const request of ["pause", "resume"] as const)
+        await story.master.request(request, { name: "web" });
+      await story.world.sleep(20 + PULL_SEC);
 
-    expect(story.running).toHaveLength(1);
-  }),
+      expect(story.running).toHaveLength(1);
+    }),
 );
 
 it("any other service that takes a minute to shut down has ended when stop returns", () =>
@@ -89,17 +91,17 @@ it("any other service that takes a minute to shut down has ended when stop retur
   }));
 
 describe("a Compose service that takes a minute to shut down", () => {
-  const labels = { [RESTART_LABEL]: "unlimited" };
+  const more = { restart: "unlimited" } as const;
   const play = (steps: (story: Story) => Promise<void>): Promise<void> =>
     Story.play(async (story) => {
-      await story.operator.deploy({ ...WEB, labels }, false);
+      await story.operator.deploy({ ...WEB, ...more }, false);
       for (const executor of story.agentOf("web-1").executors.values()) executor.graceSec = () => 60;
       await steps(story);
     });
 
   it("ends before its successor starts", () =>
     play(async (story) => {
-      await story.operator.deploy({ ...WEB, labels, version: "good-1" }, true, 600);
+      await story.operator.deploy({ ...WEB, ...more, version: "good-1" }, true, 600);
       await story.world.sleep(50);
       expect(story.running).toEqual(["web-1:good-0"]);
       await story.world.sleep(30 + PULL_SEC);
@@ -114,7 +116,7 @@ describe("a Compose service that takes a minute to shut down", () => {
 
   it("holds nothing up once its agent is lost", () =>
     play(async (story) => {
-      await story.operator.deploy({ ...WEB, labels, version: "good-1" }, true, 600);
+      await story.operator.deploy({ ...WEB, ...more, version: "good-1" }, true, 600);
       await story.world.sleep(20);
       story.agentOf("web-1").switchOff();
       await story.world.sleep(300);

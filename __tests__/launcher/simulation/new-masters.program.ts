@@ -1,5 +1,4 @@
 /** What outlasts the replacement of a master, in simulated time. */
-import { IF_SERVED, RESTART_LABEL } from "../../../launcher/model/definition";
 import { PATHS } from "./host-process";
 import type { LauncherMachine } from "./launcher-machine";
 import { Story } from "./story";
@@ -12,7 +11,7 @@ const WEB: ServiceSpec = {
   update: "STOP_FIRST",
   isChecked: false,
 };
-const STEP = { ...WEB, mayComplete: true, labels: { [RESTART_LABEL]: IF_SERVED } };
+const STEP = { ...WEB, mayComplete: true, restart: "if-served" } as const;
 const REPORT: JobSpec = { name: "report", tries: 1, isScheduled: true };
 
 const onAll = ({ masters }: Story, command: string, ...args: string[]) =>

@@ -1,16 +1,16 @@
 /** Compose services that must not run again after a failure, in simulated time. A `crashing` version exits with 1 within 8 seconds. */
-import { IF_SERVED, RESTART_LABEL } from "../../../launcher/model/definition";
+import type { RestartLimit } from "../../../lib/contracts/task-spec";
 import { Story } from "./story";
 import type { ServiceSpec } from "./workload";
 
-const stepWith = (policy: string, version = "crashing-0"): ServiceSpec => ({
+const stepWith = (policy: RestartLimit, version = "crashing-0"): ServiceSpec => ({
   name: "step",
   replicas: 1,
   version,
   update: "STOP_FIRST",
   isChecked: false,
   mayComplete: true,
-  labels: { [RESTART_LABEL]: policy },
+  restart: policy,
 });
 
 /** The number of tasks that were launched, a while later. */
@@ -28,10 +28,10 @@ async function untilItRuns(story: Story): Promise<void> {
 }
 
 it.each([
-  [IF_SERVED, 1],
-  ["0", 1],
-  ["2", 3],
-])(
+  ["if-served", 1],
+  [0, 1],
+  [2, 3],
+] as const)(
   "with the policy %s, a step that fails has %i runs, whichever master leads, until it is started by hand",
   (policy, count) =>
     Story.play(async (story) => {
@@ -56,7 +56,7 @@ it.each([
 
 it("a step that fails after half a minute runs once", () =>
   Story.play(async (story) => {
-    await story.operator.install(stepWith(IF_SERVED, "good-0"));
+    await story.operator.install(stepWith("if-served", "good-0"));
     await untilItRuns(story);
     await story.world.sleep(30);
     crash(story);
@@ -66,7 +66,7 @@ it("a step that fails after half a minute runs once", () =>
 
 it("one that is killed from outside starts again", () =>
   Story.play(async (story) => {
-    await story.operator.install(stepWith(IF_SERVED, "good-0"));
+    await story.operator.install(stepWith("if-served", "good-0"));
     await untilItRuns(story);
     crash(story, 137);
 
@@ -75,10 +75,10 @@ it("one that is killed from outside starts again", () =>
 
 it("a service that has served restarts after quick failures too, under another leader and in another version", () =>
   Story.play(async (story) => {
-    await story.operator.deploy(stepWith(IF_SERVED, "good-0"), false);
+    await story.operator.deploy(stepWith("if-served", "good-0"), false);
     await story.world.sleep(90);
     await story.reboot(story.master);
-    await story.operator.install(stepWith(IF_SERVED, "good-1"));
+    await story.operator.install(stepWith("if-served", "good-1"));
     while (story.running[0] !== "step-1:good-1") await story.world.sleep(0.5);
     for (let round = 0; round < 2; round++) {
       crash(story);
@@ -97,7 +97,7 @@ it("a master whose disk cannot take the mark of a server goes on restarting othe
       if (path.includes(".served")) throw new Error("ENOSPC");
       write(path, ...rest);
     };
-    await story.operator.deploy(stepWith(IF_SERVED, "good-0"), false);
+    await story.operator.deploy(stepWith("if-served", "good-0"), false);
     await story.operator.deploy({ ...stepWith("unlimited", "good-0"), name: "web" }, false);
     await story.world.sleep(90);
     const web = [...story.agentOf("web-1").executors.values()].find(({ task }) => task.id.service === "web");
@@ -108,11 +108,11 @@ it("a master whose disk cannot take the mark of a server goes on restarting othe
 
 it("a long step that has completed does not count as a server", () =>
   Story.play(async (story) => {
-    await story.operator.deploy(stepWith(IF_SERVED, "good-0"), false);
+    await story.operator.deploy(stepWith("if-served", "good-0"), false);
     await story.world.sleep(90);
     for (const executor of story.agentOf("step-1").executors.values()) executor.finish();
     await story.world.sleep(10);
-    await story.operator.install(stepWith(IF_SERVED, "crashing-1"));
+    await story.operator.install(stepWith("if-served", "crashing-1"));
     await story.reboot(story.master);
 
     expect(await runs(story)).toBe(2);

@@ -1,5 +1,6 @@
 import { generationAt } from "../../../lib/contracts/generation";
 import type { ScaleCheck } from "../../../lib/contracts/requests/by-hand";
+import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { mastersAmong } from "../support/in-process";
 import type { Judge } from "./judge";
 import { type LauncherMachine, type Outcome, UNREACHED } from "./launcher-machine";
@@ -61,8 +62,7 @@ export class Operator {
     this.world.note("operator", `deploys ${spec.replicas} of ${spec.name}:${spec.version} as ${generation}`);
     this.judge.declare(spec);
     this.removed.delete(spec.name);
-    const options = spec.autoscaling === undefined ? [] : [`--autoscaling=${spec.autoscaling}`];
-    return this.upload("install-service", spec.name, serviceUpload(spec), generation, ...options, ...more);
+    return this.upload("install-service", spec.name, serviceUpload(spec), generation, ...more);
   }
 
   /** Does what the command `scale` does, apart from its wait. */
@@ -148,10 +148,10 @@ export class Operator {
     return String(generationAt(this.lastDeploy));
   }
 
-  private upload(command: string, name: string, text: string, ...args: string[]): Promise<Outcome[]> {
+  private upload(command: string, name: string, spec: TaskSpec, ...args: string[]): Promise<Outcome[]> {
     const path = `/home/admin/${name}.json`;
     return this.onAll((master) => {
-      master.disk.put(path, text);
+      master.disk.put(path, JSON.stringify(spec));
       return master.run(command, [name, path, ...args]);
     });
   }

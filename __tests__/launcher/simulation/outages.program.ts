@@ -1,5 +1,6 @@
 /** Interruptions and races after which the masters must recover without another command. */
 import { sharedFile } from "../../../launcher/completions/shared-file";
+import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
 import { leadAfterMissing } from "./faults";
 import { PATHS } from "./host-process";
 import type { Executor } from "./mesos/executor";
@@ -82,7 +83,7 @@ describe("a service with a volume", () => {
     await operator.install(DB);
     await world.sleep(30);
     expect(serving()).toEqual([true, true, true, true]);
-    cluster.addAgent({ cpus: 8, mem: 8192 });
+    cluster.addAgent({ cpus: 8, mem: 8192, [FORMAT_RESOURCE]: 1 });
     await world.sleep(60);
     return serving();
   }
@@ -105,7 +106,7 @@ describe("a service with a volume", () => {
     await story.operator.install(DB);
     amend(story, "web", { mayMove: true, policy });
     amend(story, "db", { policy });
-    const { executors } = story.cluster.addAgent({ cpus: 8, mem: 8192 });
+    const { executors } = story.cluster.addAgent({ cpus: 8, mem: 8192, [FORMAT_RESOURCE]: 1 });
     for (;;) {
       const [successor] = executors.values();
       if (successor?.task.hasProcesses) return successor;
@@ -152,7 +153,7 @@ describe("a service with a volume", () => {
       await operator.deploy({ ...LARGE, replicas: 8, cpus: 4 }, false);
       await operator.install({ ...DB, cpus: 4 });
       amend(story, "web", { mayMove: true });
-      const { executors } = cluster.addAgent({ cpus: 16, mem: 8192 });
+      const { executors } = cluster.addAgent({ cpus: 16, mem: 8192, [FORMAT_RESOURCE]: 1 });
       while (executors.size === 0) await world.sleep(0.1);
       void master.run("relieve-agent", [cluster.agents[0]?.machine.address ?? ""]);
       const second = () => [...executors.values()][1];
@@ -214,7 +215,7 @@ it("masters share the removal of a job only until a repair brings it back", () =
     const [path, generation] = ["/home/admin/report.json", operator.nextGeneration()];
     const install = () =>
       operator.onAll((one) => {
-        one.disk.put(path, jobUpload({ name: "report", tries: 1, isScheduled: false }));
+        one.disk.put(path, JSON.stringify(jobUpload({ name: "report", tries: 1, isScheduled: false })));
         return one.run("install-job", ["report", path, generation]);
       });
     const remove = () => operator.remove("report");
@@ -236,7 +237,9 @@ it("two deploys of the same second leave one version on a volume, whichever mast
     const install = (onLeader: string, onOthers: string) =>
       Promise.all(
         masters.map((one) => {
-          const upload = serviceUpload({ ...spec, version: one === leader ? onLeader : onOthers });
+          const upload = JSON.stringify(
+            serviceUpload({ ...spec, version: one === leader ? onLeader : onOthers }),
+          );
           return one.run("install-service", ["cache", "-", generation], upload);
         }),
       );

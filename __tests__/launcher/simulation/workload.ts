@@ -1,12 +1,8 @@
 /** The services and jobs that a simulation deploys. */
-import {
-  LABELS,
-  type Ranges,
-  type Scalar,
-  type TaskInfo,
-  sharedResource,
-} from "../../../launcher/model/definition";
-import { definitionOf } from "../support/mesos-state";
+import { sharedResource } from "../../../launcher/model/definition";
+import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
+import type { RestartLimit, TaskSpec, VolumeSpec } from "../../../lib/contracts/task-spec";
+import { jobSettings, specOf } from "../support/mesos-state";
 import type { Random } from "./world/random";
 
 export const SCHEDULE_SEC = 60;
@@ -18,11 +14,13 @@ export interface ServiceSpec {
   readonly version: string;
   readonly update: "START_FIRST" | "STOP_FIRST";
   readonly isChecked: boolean;
-  /** The value of the option `--autoscaling`. `replicas` is the maximum then. */
+  /** `MIN,CPU,REQUESTS,UP_SEC,DOWN_SEC`, with 0 for no target. `replicas` is the maximum then. */
   readonly autoscaling?: string;
   /** @default 1 */
   readonly cpus?: number;
-  readonly labels?: Readonly<Record<string, string>>;
+  readonly isCheckImplied?: true;
+  readonly restart?: RestartLimit;
+  readonly uploads?: string;
   readonly isSpread?: boolean;
   readonly mayComplete?: boolean;
   readonly rollsBackOnChangedData?: true;
@@ -56,6 +54,9 @@ export const SHARED = "volume-site";
 /** The two names of a service with that volume. A deploy may replace one by the other, and they must never run at once. */
 export const RENAMED = ["store", "archive"];
 
+/** Shows the judge that replicas may write at once. */
+export const CONCURRENT_LABEL = "concurrent";
+
 const TIME_LIMIT_SEC = 60;
 
 /** The resources of the agents. Three hold all services during an update, and two without one. */
@@ -63,6 +64,7 @@ export const AGENTS = [["volume-db"], ["volume-files", SHARED], []].map((volumes
   cpus: volumes.includes(SHARED) ? 16 : 8,
   mem: 8192,
   spread: "[0-999999]",
+  [FORMAT_RESOURCE]: 1,
   ...Object.fromEntries(volumes.flatMap((name) => [name, sharedResource(name)]).map((name) => [name, 1])),
 }));
 
@@ -123,69 +125,61 @@ export function amendmentsOf(specs: readonly (ServiceSpec | JobSpec)[]): string 
   return names.length === 0 ? "" : specs.map(lineOf).join("");
 }
 
-/** What a deploy uploads: a definition for each replica. */
-export function serviceUpload(spec: ServiceSpec): string {
-  const { name, version, isSpread, isChecked } = spec;
-  const number = Number(version.split("-")[1]);
-  const spread: Ranges = {
-    name: "spread",
-    type: "RANGES",
-    ranges: { range: [{ begin: number, end: number }] },
-  };
-  const labels = { [LABELS.update]: spec.update, ...(spec.isConcurrent && { [LABELS.concurrent]: SHARED }) };
-  const info = infoOf(name, version, { ...labels, ...spec.labels }, spec.volume, spec.cpus);
-  const volumes = info.container.volumes?.flatMap(
-    (mount) =>
-      spec.subPaths?.map((path) => ({ ...mount, container_path: `/${path}`, sub_path: path })) ?? [mount],
-  );
-  const lines = Array.from({ length: spec.replicas }, (_, index) => ({
-    ...info,
-    container: { ...info.container, volumes },
-    task_id: { value: `${name}-${index + 1}` },
-    container_spec: {
-      mayComplete: spec.mayComplete || undefined,
-      rollsBackOnChangedData: spec.rollsBackOnChangedData,
-      healthCheck: spec.watchesImage ? "watch" : undefined,
-    },
-    resources: isSpread ? [...info.resources, spread] : info.resources,
-    health_check: isChecked ? { type: "TCP", delay_seconds: 0 } : undefined,
-  }));
-  return lines.map((line) => `${JSON.stringify(line)}\n`).join("");
-}
-
-export function jobUpload({ name, tries, isScheduled, volume }: JobSpec): string {
-  const settings = `${tries} ${TIME_LIMIT_SEC} 3600 UTC${isScheduled ? " *-*-* *:*:00" : ""}`;
-  const info = infoOf(name, "good-0", { [LABELS.update]: "START_FIRST", [LABELS.job]: settings }, volume);
-  return `${JSON.stringify({ ...info, max_completion_time: { nanoseconds: TIME_LIMIT_SEC * 1e9 } })}\n`;
-}
-
-function infoOf(
-  name: string,
-  version: string,
-  labels: Record<string, string>,
-  volume?: string,
-  cpus = 1,
-): TaskInfo {
-  const scalar = (resource: string, value: number): Scalar => ({
-    name: resource,
-    type: "SCALAR",
-    scalar: { value },
+/** The spec that a deploy uploads. */
+export function serviceUpload(spec: ServiceSpec): TaskSpec {
+  const { name, version, volume, isConcurrent, subPaths = [undefined] } = spec;
+  const [minReplicas, cpuPercent, requestsPerSec, upSec = 0, downSec = 0] =
+    spec.autoscaling?.split(",").map(Number) ?? [];
+  const timing = { intervalSec: 5, timeoutSec: 5, graceSec: 60 };
+  const mountOf = (resource: string, subPath?: string): VolumeSpec => ({
+    ...volumeAt(resource),
+    ...(subPath !== undefined && { path: `/${subPath}`, subPath }),
+    ...(isConcurrent && { isConcurrent }),
   });
-  return definitionOf(name, undefined, {
-    resources: [
-      scalar("cpus", cpus),
-      scalar("mem", 256),
-      ...(volume === undefined ? [] : [scalar(volume, 1)]),
-    ],
+  return specOf({
+    name,
+    image: `${name}:${version}`,
+    cpus: spec.cpus ?? 1,
+    memoryMiB: 256,
+    updateStrategy: spec.update,
+    spread: spec.isSpread || undefined,
+    volumes: volume === undefined ? undefined : subPaths.map((subPath) => mountOf(volume, subPath)),
+    labels: isConcurrent ? { [CONCURRENT_LABEL]: SHARED } : undefined,
+    healthCheck: spec.isChecked
+      ? { kind: "tcp", port: 8000, ...timing, isImplied: spec.isCheckImplied }
+      : undefined,
+    restart: spec.restart,
+    uploads: spec.uploads,
     container: {
-      type: "MESOS",
-      mesos: { image: { type: "DOCKER", cached: true, docker: { name: `${name}:${version}` } } },
-      volumes:
-        volume === undefined
-          ? undefined
-          : [{ container_path: "/data", host_path: `/srv/${volume}/data`, mode: "RW" }],
+      ...(spec.mayComplete && { mayComplete: true }),
+      rollsBackOnChangedData: spec.rollsBackOnChangedData,
+      ...(spec.watchesImage && { healthCheck: "watch" }),
     },
-    discovery: { visibility: "CLUSTER" },
-    labels: { labels: Object.entries(labels).map(([key, value]) => ({ key, value })) },
+    replicas: spec.replicas,
+    autoscaling:
+      minReplicas === undefined
+        ? undefined
+        : {
+            minReplicas,
+            cpuPercent: cpuPercent || undefined,
+            requestsPerSec: requestsPerSec || undefined,
+            upSec,
+            downSec,
+          },
   });
+}
+
+export function jobUpload({ name, tries, isScheduled, volume }: JobSpec): TaskSpec {
+  return specOf({
+    name,
+    image: `${name}:good-0`,
+    cpus: 1,
+    memoryMiB: 256,
+    volumes: volume === undefined ? undefined : [volumeAt(volume)],
+    job: jobSettings(`${tries} ${TIME_LIMIT_SEC} 3600 UTC${isScheduled ? " *-*-* *:*:00" : ""}`),
+  });
+}
+
+function volumeAt(resource: string): VolumeSpec {
+  return { path: "/data", resource, folder: `/srv/${resource}` };
 }

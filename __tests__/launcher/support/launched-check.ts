@@ -1,11 +1,18 @@
 import { readFileSync } from "node:fs";
+import { LABELS } from "../../../launcher/model/definition";
 import { withRetries } from "../../../launcher/services/check-retries";
 import { shipped } from "../../rootfs/sandbox";
 import { definitionOf } from "./mesos-state";
 import { TestHost } from "./test-host";
 
+export interface CheckedTask {
+  readonly retries?: number;
+  /** The value of its label. */
+  readonly routes?: string;
+}
+
 /** A health check with a command, as Mesos gets it from the launcher. */
-export function launchedCheck(words: string[], labels: Record<string, string> = {}, timing: object = {}) {
+export function launchedCheck(words: string[], { retries, routes }: CheckedTask = {}, timing: object = {}) {
   const host = new TestHost();
   const script = readFileSync(shipped("mesos/launcher/lib/count-failures"), "utf8");
   host.files.put(`${host.paths.root}/lib/count-failures`, script);
@@ -17,5 +24,9 @@ export function launchedCheck(words: string[], labels: Record<string, string> = 
     ...timing,
     command: { shell: false, value: "", arguments: words },
   };
-  return withRetries(host, definitionOf("web", labels, { health_check: given })).health_check as typeof given;
+  const times = { intervalSec: 5, timeoutSec: given.timeout_seconds, graceSec: given.grace_period_seconds };
+  const spec = { healthCheck: { kind: "exec", words, ...times, unhealthyAfter: retries } } as const;
+  const labels = routes === undefined ? undefined : { [LABELS.routes]: routes };
+  return withRetries(host, definitionOf("web", labels, { health_check: given, spec }))
+    .health_check as typeof given;
 }

@@ -4,6 +4,7 @@ import { FAILOVER_SEC, FRAMEWORK_NAME } from "../../../launcher/model/framework-
 import { parseTaskId } from "../../../launcher/model/ids";
 import type { AgentJson, FrameworkJson, MasterState, TaskJson } from "../../../launcher/model/mesos-json";
 import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
+import type { JobSettings, TaskSpec, TaskVersion, VolumeSpec } from "../../../lib/contracts/task-spec";
 
 export const OWN_ADDRESS = "10.0.0.1";
 
@@ -59,7 +60,7 @@ export function masterState(frameworks: FrameworkJson[] = [], more: Partial<Mast
 export function definitionOf(
   id: string,
   labels: Readonly<Record<string, string>> = {},
-  more: Partial<TaskInfo> = {},
+  more: Partial<Omit<TaskInfo, "spec">> & { readonly spec?: Partial<TaskVersion> } = {},
 ): TaskInfo {
   const all = { [LABELS.update]: "START_FIRST", [LABELS.definition]: "h1", ...labels };
   return {
@@ -78,5 +79,59 @@ export function definitionOf(
     labels: { labels: Object.entries(all).map(([key, value]) => ({ key, value })) },
     discovery: {},
     ...more,
+    spec: specOf({
+      name: parseTaskId(id)?.service ?? id,
+      ...(more.container && { image: more.container.mesos?.image.docker.name }),
+      ...specBehind(all),
+      ...more.spec,
+    }),
+  };
+}
+
+/** The spec of the service `web`. */
+export function specOf(more: Partial<TaskSpec> = {}): TaskSpec {
+  return {
+    name: "web",
+    image: "web:1",
+    cpus: 0.1,
+    memoryMiB: 64,
+    killGraceSec: 10,
+    updateStrategy: "START_FIRST",
+    ...more,
+  };
+}
+
+/** The settings of a job, from the words `TRIES LIMIT_SEC START_SEC ZONE [SCHEDULE]`. */
+export function jobSettings(words = "1 100 600 UTC"): JobSettings {
+  const [tries, limit, start, timeZone = "UTC", ...schedule] = words.split(" ");
+  const numbers = { tries: Number(tries), timeLimitSec: Number(limit), startTimeoutSec: Number(start) };
+  return { ...numbers, timeZone, schedule: schedule.join(" ") || undefined };
+}
+
+/** The content of `JOB.job`. */
+export function jobRecord(hash = "h1", declaredAt = 0, settings?: string): string {
+  return `${JSON.stringify({ hash, declaredAt, ...jobSettings(settings) })}\n`;
+}
+
+/** The mount of the volume with this resource. */
+export function volumeOf(resource: string, more: Partial<VolumeSpec> = {}): VolumeSpec {
+  return { path: "/data", resource, folder: `/volumes/${resource.replace(/^volume-|@.*/g, "")}`, ...more };
+}
+
+/** The part of a spec with which several replicas may write to these volumes. */
+export function sharing(...resources: string[]): Partial<TaskVersion> {
+  return { volumes: resources.map((resource) => volumeOf(resource, { isConcurrent: true })) };
+}
+
+/** Tests give the same labels to a definition and to its task in Mesos. */
+function specBehind(labels: Readonly<Record<string, string | undefined>>): Partial<TaskVersion> {
+  const [application, ...aliases] = labels[LABELS.names]?.split(" ") ?? [];
+  const [drainSec, ports] = labels[LABELS.routes]?.split(" ") ?? [];
+  const http = ports?.split(",").map(Number).filter(Boolean);
+  return {
+    updateStrategy: labels[LABELS.update] as TaskVersion["updateStrategy"],
+    ...(application && { application, aliases }),
+    ...(http && { served: { drainSec: Number(drainSec), http, tcp: [], udp: [] } }),
+    ...(labels[LABELS.job] !== undefined && { job: jobSettings() }),
   };
 }

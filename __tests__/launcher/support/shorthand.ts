@@ -44,20 +44,17 @@ class Call {
   }
 
   public installation([name = "", path = "", generation]: readonly string[]) {
-    const [definition = "", secrets, routes, archive] = ["json", "secrets", "routes", "files"].map((kind) => {
+    const [spec = "{}", secrets, archive] = ["json", "secrets", "files"].map((kind) => {
       const file = path.replace(/json$/, kind);
       const text = this.master.files.read(file);
       this.master.files.remove(file);
       return text;
     });
     const upload: Upload = {
-      definition: path === "-" ? this.input : definition,
-      routes,
+      spec: JSON.parse(path === "-" ? this.input : spec) as Upload["spec"],
       archive,
       secrets: JSON.parse(secrets ?? "{}") as Upload["secrets"],
     };
-    const [minReplicas, cpu, requests, upSec = 0, downSec = 0] =
-      this.option("autoscaling")?.split(",").map(Number) ?? [];
     return {
       name,
       upload,
@@ -70,16 +67,6 @@ class Call {
       givesUp: this.option("gives-up") !== undefined,
       limitSec: Number(this.option("limit")) || undefined,
       clock: Number(this.option("clock")) || undefined,
-      autoscaling:
-        minReplicas === undefined
-          ? undefined
-          : {
-              minReplicas,
-              cpuPercent: cpu || undefined,
-              requestsPerSec: requests || undefined,
-              upSec,
-              downSec,
-            },
     };
   }
 }

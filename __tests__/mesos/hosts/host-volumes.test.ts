@@ -10,10 +10,11 @@ import {
   SockShop,
   UpdateStrategy,
 } from "../../../lib";
+import { concurrentResources, type TaskSpec } from "../../../lib/contracts/task-spec";
 import { Launcher } from "../../../lib/mesos/workloads/deployment/launcher";
 import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import { stepInput } from "../../../tools/stacks/template";
-import { definitionsOf } from "../../support/connecting";
+import { definitionsOf, sentSpec } from "../../support/connecting";
 import { testApp } from "../../support/stacks";
 
 const [NAS, OTHER] = ["nas.home.arpa", "192.168.1.12"];
@@ -114,10 +115,9 @@ describe("a volume on a host of your own", () => {
 
     expect(definition.resources.filter(({ name }) => name.includes("volume-"))).toHaveLength(1);
     expect(definition.container.volumes?.map((mount) => mount.sub_path)).toEqual([undefined, "uploads"]);
-    expect(definition.labels.labels).toContainEqual({
-      key: "cdktf-mesos:concurrent",
-      value: `volume-data@${NAS}`,
-    });
+    expect(concurrentResources(sentSpec(all.Db ?? {}).spec as TaskSpec)).toEqual([
+      "volume-data@nas.home.arpa",
+    ]);
   });
 
   it("is refused for two databases of Sock Shop", () => {

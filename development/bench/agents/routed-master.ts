@@ -6,7 +6,7 @@ import { pathsOf } from "../../../launcher/model/paths";
 import type { Policy } from "../../../launcher/protection/policies";
 import { share } from "../../../launcher/routes/router";
 import { nodeDisk } from "../../../launcher/system/node-disk";
-import { FORMAT_OPTION } from "../../../lib/contracts/format";
+import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { AmendingMaster } from "../isolation/amending-master";
 import { GENERATION, type Labels, PORT, taskInfo } from "../large-cluster";
 import { SCRIPTS } from "../launcher/launchers";
@@ -18,6 +18,26 @@ const SECRET = "bench";
 const PATHS = /\/(?:opt|etc|run|var\/lib)\/(?:cdktf-mesos|mesos-route)/g;
 
 const hostOf = (name: string): string => `${name}.example.com`;
+
+/** @param labels those of the service's tasks in Mesos */
+function specOf(name: string, { names }: Labels, path?: string): TaskSpec {
+  const [application, ...aliases] = names?.split(" ") ?? [];
+  return {
+    name,
+    image: `example/${name}:1.0.0`,
+    cpus: 0.2,
+    memoryMiB: 256,
+    killGraceSec: 3,
+    ports: [PORT],
+    application,
+    aliases,
+    served: { drainSec: 5, http: [PORT], tcp: [], udp: [] },
+    healthCheck: { kind: "http", port: PORT, path: "/health", intervalSec: 5, timeoutSec: 5, graceSec: 60 },
+    updateStrategy: "START_FIRST",
+    replicas: 1,
+    routing: JSON.parse(routesOf(name, path)) as TaskSpec["routing"],
+  };
+}
 
 function routesOf(name: string, path = ""): string {
   const route = { host: hostOf(name), path, port: PORT, certificate: "automatic", isPublic: true };
@@ -35,10 +55,10 @@ export function installRouter(machine: MachineFolder, library: string): void {
 /** A master whose services each have a route with a certificate, an alias, three enforced links and, in our version, a fixed address. */
 export class RoutedMaster extends AmendingMaster {
   readonly host = { files: nodeDisk, paths: pathsOf(this.root, this.folder) };
-  private options: string[] = [];
+  private isOurs = true;
 
   launch({ library, launcher, isOurs }: Trial, names: readonly string[]): void {
-    this.options = isOurs ? [FORMAT_OPTION] : [];
+    this.isOurs = isOurs;
     installRouter(this, library);
     this.write(
       `${ROUTER}/lib/router.sh`,
@@ -66,6 +86,17 @@ export class RoutedMaster extends AmendingMaster {
 
   /** Deploys the second version of a service. If it has that already, only the path of its route changes. */
   async deploy(name: string, labels: Labels, path?: string): Promise<void> {
+    const generation = Number(GENERATION) + 1;
+    if (this.isOurs) {
+      const upload = JSON.stringify({ spec: specOf(name, labels, path) });
+      return this.command(
+        "api",
+        "install-service",
+        `name=${name}`,
+        `generation=${generation}`,
+        `upload=${upload}`,
+      );
+    }
     const info = taskInfo(name, "", labels);
     const resources = Object.entries({ cpus: 0.2, mem: 256 }).map(([kind, value]) => ({
       name: kind,
@@ -83,13 +114,7 @@ export class RoutedMaster extends AmendingMaster {
     };
     this.write("upload.json", JSON.stringify(definition));
     this.write("upload.routes", routesOf(name, path));
-    await this.command(
-      "install-service",
-      name,
-      this.path("upload.json"),
-      String(Number(GENERATION) + 1),
-      ...this.options,
-    );
+    await this.command("install-service", name, this.path("upload.json"), String(generation));
   }
 
   /** All names get the same certificate, which HAProxy loads once for each of them. */

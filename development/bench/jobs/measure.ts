@@ -16,7 +16,7 @@ import { plainCensusSec } from "./plain-census";
 const [folder = ""] = process.argv.slice(2);
 
 const [FOLLOWER, WITHOUT_JOBS] = ["127.0.0.3", "127.0.0.4"];
-const SETTINGS = "1 60 600 UTC minutely";
+const SETTINGS = { tries: 1, timeLimitSec: 60, startTimeoutSec: 600, timeZone: "UTC", schedule: "minutely" };
 const NAMES = Array.from({ length: JOBS }, (_, number) => `job${number}`);
 
 /** A folder with the files of a master, and its launcher. */
@@ -31,13 +31,16 @@ class Master extends MachineFolder {
     this.write("launcher/etc/launchers", "3\n");
     this.write("etc/cdktf-mesos/facts.env", `NODE_ADDRESS="${address}"\n`);
     const labels = [
-      { key: LABELS.job, value: SETTINGS },
+      { key: LABELS.job, value: "yes" },
       { key: LABELS.definition, value: "hash" },
     ];
     for (const name of jobs) {
       const definition = { name, task_id: { value: name }, resources: [], labels: { labels } };
       this.write(`launcher/jobs/${name}.json`, `${JSON.stringify(definition)}\n`);
-      this.write(`launcher/jobs/${name}.job`, `hash ${declared} ${SETTINGS}\n`);
+      this.write(
+        `launcher/jobs/${name}.job`,
+        `${JSON.stringify({ hash: "hash", declaredAt: declared, ...SETTINGS })}\n`,
+      );
     }
     this.process = spawn(process.execPath, [this.path("launcher/launcher.js"), "serve"], {
       // a session of its own, like a service of a real machine

@@ -2,7 +2,7 @@ import { isFolderImage } from "../../../lib/contracts/pin-format";
 import type { KnownImages } from "../../../lib/contracts/requests/reports";
 import type { Handler } from "../../api/handler";
 import { readDefinition, readServices } from "../../model/declared";
-import { imageOf, labelOf, type TaskInfo } from "../../model/definition";
+import { imageOf, type TaskInfo } from "../../model/definition";
 import type { Host } from "../../system/ports";
 import { hasFailed } from "./failed-versions";
 import { imagesFolder } from "./image-store";
@@ -13,7 +13,7 @@ export const listImages: Handler<"images"> = {
     const users: KnownImages["users"][number][] = [];
     const list = (isJob: boolean, name: string, generation: unknown, definition?: TaskInfo): void => {
       const image = imageOf(definition) ?? "";
-      const declared = labelOf(definition, "declared")?.split(" ")[0] ?? image;
+      const declared = definition?.spec?.image ?? image;
       if (!isFolderImage(image)) return;
       const listed = laterThanEarlier(context, { generation: String(generation), image });
       users.push({ name, isJob, image, declared, generation: String(listed) });

@@ -6,7 +6,8 @@
  */
 import { generationAt } from "../../../lib/contracts/generation";
 import { isFolderImage } from "../../../lib/contracts/pin-format";
-import { imageOf, labelOf, parseJson, type TaskInfo } from "../../model/definition";
+import type { JobRecord } from "../../jobs/job-files";
+import { imageOf, parseJson, type TaskInfo } from "../../model/definition";
 import type { Host } from "../../system/ports";
 import { holding } from "../command";
 import { hasFailed, isUnproven } from "./failed-versions";
@@ -63,7 +64,7 @@ function newest(versions: Version[]): Version[] {
 /** Notes the image of a definition that has served, if a deploy has declared it, and not `set-image`. */
 export async function noteVersion(host: Host, definition: TaskInfo, generation: string): Promise<void> {
   const image = imageOf(definition) ?? "";
-  if (!isFolderImage(image) || labelOf(definition, "declared") !== undefined) return;
+  if (!isFolderImage(image) || image !== definition.spec?.image) return;
   // In this order, because another service's installation may turn the first into the second meanwhile.
   if (!isUnproven(host, image) && !hasFailed(host, image))
     await addVersions(host, [{ generation: laterThanEarlier(host, { generation, image }), image }]);
@@ -97,8 +98,8 @@ export function declaredJob(
   { files, paths }: Host,
   job: string,
 ): { definition: TaskInfo; generation: string } | undefined {
-  const seconds = Number(files.read(`${paths.jobs}/${job}.job`)?.trim().split(/\s+/)[1]);
+  const seconds = parseJson<JobRecord>(files.read(`${paths.jobs}/${job}.job`))?.declaredAt;
   const definition = parseJson<TaskInfo>(files.read(`${paths.jobs}/${job}.json`));
-  if (Number.isNaN(seconds) || definition === undefined) return undefined;
+  if (seconds === undefined || definition === undefined) return undefined;
   return { definition, generation: String(generationAt(seconds)) };
 }

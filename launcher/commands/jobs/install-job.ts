@@ -1,4 +1,5 @@
 import type { JobOptions, Upload } from "../../../lib/contracts/requests/deploys";
+import type { JobSettings } from "../../../lib/contracts/task-spec";
 import type { Handler } from "../../api/handler";
 import { handOverFile } from "../../hand-over/files";
 import { takeOverJob } from "../../hand-over/jobs";
@@ -6,17 +7,16 @@ import { checkSchedule, localText, nextTime } from "../../jobs/calendar";
 import {
   formerHashes,
   type Job,
+  type JobRecord,
   jobFile,
-  parseSettings,
   readJob,
-  type Settings,
   statusFiles,
   writeFormerHashes,
 } from "../../jobs/job-files";
 import { askForJobs } from "../../jobs/shared-runs";
 import { isDamaged } from "../../model/damage";
-import { labelOf, LABELS, parseJson, type TaskInfo, volumeResources } from "../../model/definition";
-import { asksForLatest, withUser } from "../../model/docker-rules";
+import { parseJson, type TaskInfo, volumeResources } from "../../model/definition";
+import { derive, hashOf } from "../../model/derivation";
 import { secondsOf } from "../../model/ids";
 import { followsVolume, isSameWork } from "../../model/moves";
 import { dropFormerSharers } from "../../model/sharers";
@@ -53,17 +53,13 @@ async function install(
   options: JobOptions,
 ): Promise<void> {
   const { files, paths } = context;
-  const uploaded = parseJson<TaskInfo>(upload.definition);
-  const label = labelOf(uploaded, "job");
-  if (uploaded === undefined || label === undefined)
-    throw new Failure(`${job}: the upload is not the definition of a job; deploy again`);
-  const settings = parseSettings(label);
-  if (settings.schedule !== "") await requireSchedule(context, job, settings);
+  const { spec } = upload;
+  if (spec?.name !== job || spec.job === undefined)
+    throw new Failure(`${job}: the upload is not the spec of this job; deploy again`);
+  await checkScheduleOf(context, job, spec.job);
   // The generation keeps a job that was removed and declared again from adopting the runs of the old one.
-  const hash = sha256(`${generation} ${upload.definition.replace(/\n+$/, "")}\n`);
-  const adapted = asksForLatest(withUser(uploaded));
-  const labels = [...adapted.labels.labels, { key: LABELS.definition, value: hash }];
-  const declared = withSecrets({ ...adapted, labels: { labels } }, upload);
+  const hash = sha256(`${generation} ${hashOf(spec)}\n`);
+  const declared = withSecrets(derive(spec, job, hash), upload);
   const pin = chosenPin(context, job, declared, options);
   const image = pulledImage(pin);
   const definition = image === undefined ? declared : withImage(job, declared, image, false);
@@ -94,7 +90,10 @@ async function install(
   const pausedAt = options.staysStopped ? context.clock.now() : kept?.pausedAt;
   if (pausedAt !== undefined) files.write(jobFile(context, job, "paused"), `${pausedAt}\n`);
   files.write(jobFile(context, job, "json"), `${JSON.stringify(definition)}\n`);
-  files.write(jobFile(context, job, "job"), `${hash} ${declaredAt} ${label}\n`);
+  files.write(
+    jobFile(context, job, "job"),
+    `${JSON.stringify({ hash, declaredAt, ...spec.job } satisfies JobRecord)}\n`,
+  );
   // The old claim shows the move to a deploy that repeats this.
   takeOver(context, job, "job", options.owner);
   if (pausedAt === undefined) files.remove(jobFile(context, job, "paused"));
@@ -135,7 +134,12 @@ function timeOfDeploy({ clock }: Host, generation: string, options: JobOptions):
 }
 
 /** Fails if a schedule cannot work on this host. */
-async function requireSchedule(host: Host, job: string, { schedule, zone }: Settings): Promise<void> {
+async function checkScheduleOf(
+  host: Host,
+  job: string,
+  { schedule, timeZone: zone }: JobSettings,
+): Promise<void> {
+  if (schedule === undefined) return;
   const { processes, files, clock } = host;
   const verdict = await checkSchedule(processes, schedule);
   if (verdict === "no-systemd")

@@ -32,8 +32,8 @@ function stateOf(host: Host, job: Job, plan: Plan, now: number): JobState {
   const [last] = job.runs;
   return {
     job: job.name,
-    schedule: job.schedule || null,
-    timeZone: job.schedule === "" ? null : job.zone,
+    schedule: job.schedule ?? null,
+    timeZone: job.schedule === undefined ? null : job.timeZone,
     next: plan.due?.at ?? null,
     failed: plan.hasFailed,
     late: plan.isLate,

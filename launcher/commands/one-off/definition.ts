@@ -5,7 +5,6 @@ import {
   ALIAS_NETWORK_NAME,
   type CommandInfo,
   IMAGE_VOLUMES_PATH,
-  labelOf,
   LABELS,
   type NetworkInfo,
   type Scalar,
@@ -103,7 +102,7 @@ function programOf(
 
 /** Also for a service with `hostPorts`: on its agent's network, the task could take the service's port. */
 function networkOf(service: TaskInfo): NetworkInfo {
-  const application = labelOf(service, "names")?.split(" ")[0];
+  const application = service.spec?.application;
   if (application === undefined) return { name: "weave" };
   return { name: ALIAS_NETWORK_NAME, labels: { labels: [{ key: LABELS.names, value: application }] } };
 }

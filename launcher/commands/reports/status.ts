@@ -11,7 +11,7 @@ import {
   readServices,
   type Service,
 } from "../../model/declared";
-import { followedBy, imageOf, labelOf } from "../../model/definition";
+import { imageOf } from "../../model/definition";
 import type { MasterState } from "../../model/mesos-json";
 import { readRecord, type TaskRecord } from "../../model/record";
 import { groupBy, NO_LEADER, type View, viewOf } from "../../model/view";
@@ -103,11 +103,11 @@ function knownHere(
 ): Omit<ReplicaStatus, "mesos"> {
   const definition = readDefinition(host, task.id);
   const isComplete = hasCompleted(task) && mesos.length === 0;
-  const followed = followedBy(definition);
+  const followed = Object.keys(definition?.spec?.follows ?? {});
   return {
     task: task.id,
     service: service.name,
-    application: labelOf(definition, "names")?.split(" ")[0],
+    application: definition?.spec?.application,
     image: imageOf(definition) ?? null,
     unit: service.isPaused || isComplete ? "inactive" : record.isGivenUp ? "failed" : "active",
     restarts: Math.max(0, record.tries - 1),

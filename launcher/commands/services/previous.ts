@@ -41,7 +41,7 @@ export function keepPrevious(
   // New files reach the running tasks first, and may have broken them by now.
   const hasNewFiles = service.wanted
     .slice(0, 1)
-    .some(({ id }) => labelOf(readDefinition(host, id), "uploads") !== labelOf(next, "uploads"));
+    .some(({ id }) => readDefinition(host, id)?.spec?.uploads !== next?.spec?.uploads);
   const serves = [...stages.values()].includes("done");
   const mayServe =
     serves || service.isPaused || isRestored(host, service) || hasNewFiles || view.leader?.lacking !== 0;

@@ -1,5 +1,6 @@
 /** The requests of provisioners. Each master keeps the definitions on its own, so most go to all of them. All are safe to repeat. */
-import type { LoadPolicy, TaskInfo } from "../definition-format";
+import type { TaskInfo } from "../definition-format";
+import type { TaskSpec } from "../task-spec";
 import type { None } from "./messages";
 import type { ServiceWait, WaitEvent, WaitResult } from "./waits";
 
@@ -120,10 +121,8 @@ export type Secrets = Readonly<Record<string, string>>;
 
 /** What a deploy sends of a service or a job. */
 export interface Upload {
-  /** Of a service: one definition a line, with the name of its replica as the id of its task. */
-  readonly definition: string;
+  readonly spec: TaskSpec;
   readonly secrets?: Secrets;
-  readonly routes?: string;
   /** The files that its tasks mount, as `launcher/model/task-files.ts` describes. */
   readonly archive?: string;
 }
@@ -148,7 +147,6 @@ export interface DeployOptions {
 }
 
 export interface ServiceOptions extends DeployOptions {
-  readonly autoscaling?: LoadPolicy;
   /** Its `startTimeoutSec`. Without that, the masters never undo the update by themselves. */
   readonly limitSec?: number;
   /** Whether a version that keeps crashing fails early, even while the old one serves. */

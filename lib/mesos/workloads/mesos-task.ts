@@ -8,13 +8,7 @@ import { refuseUnknownProperties } from "../../private/unknown-properties";
 import { withMetadata } from "../../private/with-metadata";
 import { localStep } from "../ssh/step";
 import { ApplicationUpdate } from "./deployment/application-update";
-import {
-  generationTrigger,
-  installOnLaunchers,
-  KEEP_GENERATION,
-  needsOf,
-  renderSpec,
-} from "./deployment/installation";
+import { generationTrigger, installOnLaunchers, KEEP_GENERATION, needsOf } from "./deployment/installation";
 import { launcherTriggers } from "./deployment/launcher-access";
 import { withMounts } from "./task-definitions/mount-info";
 import { withSecretHashes } from "./task-definitions/secret-hashes";
@@ -63,7 +57,6 @@ export class MesosTask extends Construct {
     warnOfLittleMemory(this, spec);
     const launcher = Launcher.of(props.cluster);
     this.#spec = specOf(this, spec);
-    const rendered = renderSpec(this, this.#spec);
     this.taskName = props.taskName;
     this.hostName = `${props.taskName}.${TASK_DOMAIN}`;
     this._image = spec.image;
@@ -72,14 +65,14 @@ export class MesosTask extends Construct {
 
     const resource = new NullResource(this, "Resource", {
       triggers: {
-        ...specTriggers(this.#spec),
+        ...specTriggers(this, this.#spec),
         ...launcherTriggers(launcher),
         ...generationTrigger(),
         ...volumeTriggers(spec),
       },
       lifecycle: KEEP_GENERATION,
       dependsOn: [...launcher.addService(this, spec), ...needsOf(this, launcher, spec)],
-      provisioners: installation(this, props, spec, rendered),
+      provisioners: installation(this, props, spec, this.#spec),
     });
     withMetadata(resource, () => ({
       installs: {
@@ -120,14 +113,13 @@ export class MesosTask extends Construct {
   public _redefine(props: MesosTaskProps): void {
     const spec = completed(this, props);
     this.#spec = specOf(this, spec);
-    const rendered = renderSpec(this, this.#spec);
     const resource = this.node.defaultChild as NullResource;
     const others = Object.entries(resource.triggersInput ?? {}).filter(
       ([name]) => !name.startsWith(VALUE_PREFIX),
     );
-    resource.triggers = { ...Object.fromEntries(others), ...specTriggers(this.#spec) };
+    resource.triggers = { ...Object.fromEntries(others), ...specTriggers(this, this.#spec) };
     Launcher.of(props.cluster).followed.add(this.#spec, resource);
-    resource.provisioners = installation(this, props, spec, rendered);
+    resource.provisioners = installation(this, props, spec, this.#spec);
   }
 }
 
@@ -149,7 +141,7 @@ function installation(
   scope: Construct,
   props: MesosTaskProps,
   spec: CompleteTask,
-  rendered: ReturnType<typeof renderSpec>,
+  declared: TaskSpec,
 ): ReturnType<typeof installOnLaunchers> {
   const { cluster, taskName, startTimeoutSec, archive } = spec;
   const secrets = { ...spec.secrets, ...routeSecrets(spec) };
@@ -157,10 +149,9 @@ function installation(
   const own = {
     limitSec: startTimeoutSec,
     givesUp: whole?.givesUp(taskName) ?? props.startTimeoutSec === undefined,
-    autoscaling: rendered.policy,
     uploads: mountedUploads(spec),
   };
-  const uploads = { secrets, archive, ...rendered };
+  const uploads = { secrets, archive, spec: declared };
   return installOnLaunchers(scope, Launcher.of(cluster), taskName, uploads, (input) =>
     localStep(scope, "start-service", () => ({ ...input, ...own, application: whole?.stepOf(spec) })),
   );

@@ -6,8 +6,10 @@ import {
 } from "../../cluster-client/outputs/cluster-outputs";
 import { frontsOf, isAwsInstance, type KnownRoute, proxySites, urlsOf } from "../../cluster-client/urls";
 import { clusterSummaries, type Task } from "../../stacks/cluster-summary";
-import { allResourcesOf, stepInput, type Template } from "../../stacks/template";
+import { metadataOf } from "../../stacks/resource-metadata";
+import type { Template } from "../../stacks/template";
 import { givenUrl } from "../../terminal/cluster-url";
+import { isKnown, specIn } from "../summary/specs";
 import type { Site } from "../url-check/site";
 
 /** A synthesized stack. */
@@ -86,27 +88,19 @@ function sitesOf({ name: task, publishedPorts = [] }: Task): DeclaredRoute[] {
   );
 }
 
-function routesText(name: string, template: Template): string {
-  const steps = allResourcesOf(template).map(({ args }) => stepInput(args, "start-service"));
-  return steps.find((one) => one?.name === name)?.routes?.join("") ?? "";
-}
-
-/** The kinds of certificates are only in the file that the masters get. It may contain expressions, so it need not be JSON. */
 function routesOf({ name, routes = [] }: Task, template: Template): DeclaredRoute[] {
   if (routes.length === 0) return [];
-  const text = routesText(name, template);
-  const values = (pattern: RegExp) => [...text.matchAll(pattern)].map((match) => match[1]);
-  const [kinds, arePublic] = [values(/"certificate":"(\w+)"/g), values(/"isPublic":(\w+)/g)];
-  // a route's networks come before its `isPublic`
-  const parts = text.split(/"isPublic":\w/);
+  const installed = [...metadataOf(template).values()].find(
+    ({ installs }) => installs?.name === name,
+  )?.installs;
+  const declared = specIn(installed?.spec, {})?.routing?.routes ?? [];
   return routes.map((route, index) => {
-    const cidrs = literalCidrs(/"cidrs":\["(.*?)"\]/.exec(parts[index] ?? "")?.[1]?.split('","'));
-    const kind = kinds[index] ?? "none";
+    const { cidrs, certificate = "none", isPublic } = declared[index] ?? {};
     return {
       route,
       task: name,
-      cidrs,
-      certificate: kind === "automatic" && arePublic[index] !== "true" ? "none" : kind,
+      cidrs: isKnown(cidrs) ? literalCidrs(cidrs) : undefined,
+      certificate: certificate === "automatic" && !isPublic ? "none" : certificate,
     };
   });
 }

@@ -1,4 +1,5 @@
 /** Lists the settings of a spec by the names that a plan gives them. */
+import { isObject } from "../../../lib/contracts/amendment-format";
 import {
   type ContainerSpec,
   type Init,
@@ -43,64 +44,61 @@ const CONTAINER = "Docker-like container";
 /** The values of the key `init` in a Compose file. */
 const INITS: Readonly<Record<Init, string>> = { follows: "default", stays: "true", none: "false" };
 
-/** The settings whose change restarts a task. What follows from others is left out. */
+/** The settings whose change restarts a task. A field that is not named here appears under its own name. */
 export function settingsOf(spec: TaskVersion): Settings {
-  const { shellCommand, command, args, served, job, container = {} } = spec;
-  const listed = (...lists: (readonly (number | string)[] | undefined)[]) =>
-    lists.flatMap((list) => list ?? []).join(" ") || undefined;
-  const udp = served?.udp.map((port) => `${port}/udp`);
-  const each = <Value>(
-    record: Readonly<Record<string, Value>> = {},
-    entry: (key: string, value: Value) => Entry,
-  ) => Object.entries(record).map(([key, value]) => entry(key, value));
+  const { name: _, image, volumes = [], shellCommand, command, args, environment, secrets, ...second } = spec;
+  const { secretsVersion, secretsHash, terraformSecretsHash, labels, uploads, follows, ...third } = second;
+  const { served, aliases, healthCheck, restart, job, container = {}, ...others } = third;
+  const published = served && [
+    ...served.tcp.map((port) => `${port}/tcp`),
+    ...served.udp.map((port) => `${port}/udp`),
+  ];
   return settings([
-    ["image", "name", spec.image],
-    ...(spec.volumes ?? []).map((volume) => member(volumeText(volume))),
-    ["cpus", "number", spec.cpus],
-    ["memoryMiB", "number", spec.memoryMiB],
-    ["memoryLimitMiB", "number", spec.memoryLimitMiB],
-    ["agentGroup", "name", spec.agentGroup],
-    member("spread", spec.spread === true),
-    ["hostPorts", "number", listed(spec.hostPorts)],
-    ["ports", "number", listed(spec.ports, udp)],
+    ["image", "name", image],
+    ...volumes.map((volume) => member(volumeText(volume))),
+    member("allowConcurrentWriters", concurrentResources(spec).length > 0),
+    ...fieldEntries({
+      ...others,
+      aliases: aliases?.filter((alias) => !alias.startsWith(REPLICAS_PREFIX)),
+      ...job,
+    }),
     ["shellCommand", "text", shellCommand],
     ["command", "text", command?.join(" ")],
     ["args", "text", args?.join(" ")],
-    ...each(
-      spec.environment,
-      (name, value) => fileEntry(name, value) ?? [`environment.${name}`, "text", value],
-    ),
-    ...each(spec.secrets, (name, source) => {
+    ...each(environment, (key, value) => fileEntry(key, value) ?? [`environment.${key}`, "text", value]),
+    ...each(secrets, (key, source) => {
       const value = Object.values(source).join(" ");
-      return fileEntry(name, value) ?? [`secrets.${name}`, "hidden", value];
+      return fileEntry(key, value) ?? [`secrets.${key}`, "hidden", value];
     }),
     ...containerEntries(container),
-    ...(spec.healthCheck ? checkEntries(spec.healthCheck) : []),
-    ["killGraceSec", "number", spec.killGraceSec],
-    ["localHostName", "name", spec.localHostName],
-    ...each(spec.labels, (key, value) => [`labels.${key}`, "text", value]),
-    ["restart policy", "name", spec.restart === undefined ? undefined : restartText(spec.restart)],
-    ["uploaded files", "hidden", spec.uploads],
-    ...each(spec.follows, (name, hash) => [`${name} (restartWith)`, "hidden", hash]),
-    ["updateStrategy", "name", spec.updateStrategy],
-    ["secretsVersion", "hidden", spec.secretsVersion],
-    [SECRET_VALUES, "hidden", listed([spec.secretsHash ?? [], spec.terraformSecretsHash ?? []].flat())],
-    ["application", "name", spec.application],
-    ["aliases", "name", listed(spec.aliases?.filter((alias) => !alias.startsWith(REPLICAS_PREFIX)))],
-    member("allowConcurrentWriters", concurrentResources(spec).length > 0),
-    [
-      "routed ports",
-      "number",
-      served &&
-        listed(
-          served.http,
-          served.tcp.map((port) => `${port}/tcp`),
-          udp,
-        ),
-    ],
+    ...(healthCheck ? checkEntries(healthCheck) : []),
+    ...each(labels, (key, value) => [`labels.${key}`, "text", value]),
+    ["restart policy", "name", restart === undefined ? undefined : restartText(restart)],
+    ["uploaded files", "hidden", uploads],
+    ...each(follows, (key, hash) => [`${key} (restartWith)`, "hidden", hash]),
+    ["secretsVersion", "hidden", secretsVersion],
+    [SECRET_VALUES, "hidden", [secretsHash, terraformSecretsHash].join("") || undefined],
+    ["routed ports", "number", served && [served.http, published].flat().join(" ")],
     ["routed ports: drainSec", "number", served?.drainSec],
-    ...Object.entries(job ?? {}).map(([name, value]): Entry => [name, "name", value as string | number]),
   ]);
+}
+
+function each<Value>(
+  record: Readonly<Record<string, Value>> = {},
+  entry: (key: string, value: Value) => Entry,
+): Entry[] {
+  return Object.entries(record).map(([key, value]) => entry(key, value));
+}
+
+/** The entries of fields that hold no free text. Those of an object get its name in front. */
+function fieldEntries(fields: object, prefix = ""): Entry[] {
+  return Object.entries(fields).flatMap(([key, value]: [string, unknown]): Entry[] => {
+    const name = `${prefix}${key}`;
+    if (typeof value === "boolean") return [member(name, value)];
+    if (typeof value === "number") return [[name, "number", value === UNLIMITED ? "unlimited" : value]];
+    if (Array.isArray(value)) return [[name, "name", value.join(" ") || undefined]];
+    return isObject(value) ? fieldEntries(value, `${name}.`) : [[name, "name", value as string | undefined]];
+  });
 }
 
 /** The properties of routes and published ports. */
@@ -156,37 +154,17 @@ function restartText(limit: RestartLimit): string {
   return limit === "unlimited" ? "without a limit" : `with at most ${limit} retries`;
 }
 
+/** It leaves out what follows from other properties. */
 function containerEntries(spec: ContainerSpec): Entry[] {
-  const { init, imageVolumes, extraHosts = {}, ulimits = {} } = spec;
-  const limit = (value: number) => (value === UNLIMITED ? "unlimited" : value);
-  const limits = Object.entries(ulimits).map(
-    ([name, { soft, hard }]) => `${name}=${limit(soft)}:${limit(hard)}`,
-  );
-  const hosts = Object.entries(extraHosts).map(([name, address]) => `${address} ${name}`);
-  const flags = {
-    [CONTAINER]: init,
-    "seccomp filter": spec.seccomp,
-    "check for image volumes that are not kept": imageVolumes?.isGuarded,
-    mayComplete: spec.mayComplete,
-    readOnlyRoot: spec.readOnlyRoot,
-  };
-  const names = {
-    [`${CONTAINER}: init`]: init && INITS[init],
-    [`${CONTAINER}: capabilities`]: spec.addedCapabilities?.join(" "),
-    [`${CONTAINER}: name`]: spec.identity?.containerName,
-    "dropped capabilities": spec.droppedCapabilities?.join(" "),
-    "image volumes that are not kept": imageVolumes?.unkept?.join(" "),
-    keptVolume: imageVolumes?.undeclared,
-    ulimits: limits.join(" ") || undefined,
-    extraHosts: hosts.join() || undefined,
-  };
-  const plain = ["user", "workingDirectory", "stopSignal", "role", "cpuLimit", "processLimit"] as const;
+  const { argumentCount: _, healthCheck, init, identity, archive, mounts = [], ...others } = spec;
   return [
-    ...Object.entries(flags).flatMap(([name, isSet]) => (isSet ? [member(name)] : [])),
-    ...Object.entries(names).map(([name, value]): Entry => [name, "name", value]),
-    ...plain.map((name): Entry => [name, "name", spec[name]]),
-    ["files", "hidden", spec.archive],
-    ...(spec.mounts ?? []).flatMap(mountEntries),
+    member(CONTAINER, init !== undefined),
+    [`${CONTAINER}: init`, "name", init && INITS[init]],
+    [`${CONTAINER}: name`, "name", identity?.containerName],
+    member("the image's HEALTHCHECK for updates", healthCheck === "watch"),
+    ...fieldEntries(others),
+    ["files", "hidden", archive],
+    ...mounts.flatMap(mountEntries),
   ];
 }
 

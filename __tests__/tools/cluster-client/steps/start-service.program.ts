@@ -45,7 +45,7 @@ function start(more: Partial<StepInputs["start-service"]> = {}, env: Record<stri
   const task = {
     name: "web",
     owner: { id: "1", stack: "shop" },
-    definition: ["of ", "web"],
+    spec: ['{"args":', '["$HOME \' "]}'],
     secretFiles: [],
   };
   return runStep(
@@ -68,7 +68,7 @@ it("sends all that belongs to a service in one session, and none of it in a comm
     ['"file 1"', sandbox.write("one", secret)],
     ['"a\\"b"', sandbox.write("two", "")],
   ] as const;
-  const more = { routes: ['{"page":"$HOME \' "}'], secretFiles, archiveFile: sandbox.write("files", "H4sI") };
+  const more = { secretFiles, archiveFile: sandbox.write("files", "H4sI") };
 
   const run = await start(more, { [PINS_VARIABLE]: '{"my-web":["a.1"],"web":["a.2"]}' });
 
@@ -76,12 +76,7 @@ it("sends all that belongs to a service in one session, and none of it in a comm
   expect(installed()).toMatchObject({
     generation: 20300101000000,
     pulls: ["a.2"],
-    upload: {
-      definition: "of web",
-      routes: more.routes[0],
-      archive: "H4sI",
-      secrets: { "file 1": btoa(secret), 'a"b': "" },
-    },
+    upload: { spec: { args: ["$HOME ' "] }, archive: "H4sI", secrets: { "file 1": btoa(secret), 'a"b': "" } },
   });
   expect(commands.filter((command) => !command.includes("ssh_host_"))).toEqual([
     expect.not.stringContaining("web"),

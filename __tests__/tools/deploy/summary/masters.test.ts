@@ -80,6 +80,11 @@ test.each<[Props, Props, string]>([
     { healthCheck: HealthCheck.tcp(80, { graceSec: 9 }) },
     "healthCheck graceSec from 60 to 9",
   ],
+  [
+    { ulimits: { nofile: { soft: 1, hard: 9 } } },
+    { ulimits: { nofile: { soft: 2, hard: 9 } } },
+    "ulimits.nofile.soft from 1 to 2",
+  ],
   [{}, { tmpfs: [{ path: "/tmp" }] }, "adds tmpfs /tmp (mode=1777)"],
   [
     { healthCheck: HealthCheck.exec(["a", "b"]) },

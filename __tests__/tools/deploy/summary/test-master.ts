@@ -1,6 +1,7 @@
 import { COMMANDS } from "../../../../launcher/commands";
 import type { Command } from "../../../../launcher/commands/command";
 import { routesFile } from "../../../../launcher/routes/service-routes";
+import type { TaskSpec } from "../../../../lib/contracts/task-spec";
 import { changesOf, uploadOf } from "../../../../tools/deploy/summary/changes";
 import { agreed, type Answers } from "../../../../tools/deploy/summary/declarations";
 import { stepInput, stepsIn, type Template } from "../../../../tools/stacks/template";
@@ -23,12 +24,13 @@ export class TestMaster extends TestHost {
     for (const change of changes) {
       const step = stepsIn(change.block).at(-1);
       if (step?.name !== "start-service" && step?.name !== "install-job") continue;
-      const { name, definition, secretFiles } = step.input;
+      const { name, spec, secretFiles } = step.input;
       const files = secretFiles.map(([key]) => [JSON.parse(key) as string, ""]);
       const sent = Object.entries(stepInput(change.block, "send-secrets")?.secrets ?? {});
       const held = sent.map(([key, [first]]) => [key, first]);
       const upload = {
-        definition: definition.join(""),
+        // Only a router can check routes.
+        spec: { ...(JSON.parse(spec.join("")) as TaskSpec), routing: undefined, autoscaling: undefined },
         secrets: Object.fromEntries([...files, ...held]),
       };
       const request = step.name === "install-job" ? step.name : "install-service";

@@ -7,7 +7,7 @@ import { type Rehearsal, startRehearsal } from "../../../../tools/simulation/reh
 import type { Machine } from "../../../../tools/simulation/rehearsal/machine";
 import { hostPath } from "../../../../tools/simulation/rehearsal/machine-path";
 import { serviceStatus } from "../../../../tools/simulation/rehearsal/service-status";
-import { taskFromFlags } from "../../../../tools/simulation/mesos/task-info";
+import { installWords, shellTask } from "../../../support/hand-made-tasks";
 import { LAUNCHER } from "./shipped-launcher";
 import { expectEventually, temporaryDirectory } from "./support";
 
@@ -56,13 +56,8 @@ describe("serviceStatus", () => {
   }
 
   async function installService(id: string, name: string, cpus: number): Promise<void> {
-    const resources = `cpus:${cpus};mem:32`;
-    const info = taskFromFlags({ name, shell: true, command: "sleep 600", env: {}, resources });
-    write(id, `/opt/upload/${name}.json`, JSON.stringify({ ...info, task_id: { value: `${name}-1` } }));
-    await run(
-      id,
-      `${LAUNCHER}/bin/install-service ${name} /opt/upload/${name}.json ${GENERATION} --format=7`,
-    );
+    const spec = shellTask(name, "sleep 600", { cpus, replicas: 1 });
+    await run(id, `${LAUNCHER}/bin/api ${installWords(spec, GENERATION)}`);
   }
 
   it("is empty if nothing is launched", async () => {

@@ -1,13 +1,8 @@
 import { Fn, type ITerraformDependable, type LocalExecProvisioner, Token } from "cdktf";
 import type { Construct } from "constructs";
-import { taskInfo } from "../../../contracts/task-info";
-import { type TaskSpec, versionOf } from "../../../contracts/task-spec";
-import { ValidationError } from "../../../errors";
+import type { TaskSpec } from "../../../contracts/task-spec";
 import { followProvider } from "../../../private/aws-provider";
-import { sha256 } from "../../../private/hash";
-import { markedSpec } from "../task-definitions/spec-record";
 import type { Launcher } from "./launcher";
-import type { LoadPolicy } from "../../../contracts/definition-format";
 import type { TaskInstallation } from "../../../contracts/deploy-steps";
 import { localStep } from "../../ssh/step";
 import { FilesAsset } from "../task-definitions/files-asset";
@@ -49,13 +44,10 @@ function secretRights(scope: Construct, launcher: Launcher, spec: CompleteTask):
 
 /** What a launcher needs to install a service or a job. */
 export interface Uploads {
+  readonly spec: TaskSpec;
   readonly secrets?: Record<string, TaskSecret>;
-  readonly routes?: string;
   /** The content of its `files`. */
   readonly archive?: FilesArchive;
-  /** The definitions. */
-  readonly json: string;
-  readonly policy?: LoadPolicy;
 }
 
 /** Linux allows 128 KiB in a variable, and base64 makes a secret of that size a third longer. */
@@ -72,7 +64,7 @@ export function installOnLaunchers(
   scope: Construct,
   launcher: Launcher,
   name: string,
-  { secrets = {}, routes, archive, json }: Uploads,
+  { spec, secrets = {}, archive }: Uploads,
   step: (input: TaskInstallation) => LocalExecProvisioner,
 ): LocalExecProvisioner[] {
   const task = { ...onMasters(launcher), name, owner: launcher.owner };
@@ -85,8 +77,7 @@ export function installOnLaunchers(
   });
   const last = step({
     ...task,
-    definition: partsOf(json),
-    routes: routes === undefined ? undefined : partsOf(routes),
+    spec: partsOf(definitionText(spec)),
     secretFiles: entries.flatMap(([key, { _file }]) =>
       _file === undefined ? [] : [[definitionText(key), _file] as const],
     ),
@@ -102,23 +93,4 @@ function partsOf(text: string): string[] {
   return text
     .split(/(\$\{TfToken\[[^\]]*\]\})/)
     .map((part, index) => (index % 2 === 0 ? part : Token.asString(Fn.nonsensitive(Fn.sensitive(part)))));
-}
-
-/** The texts that the launchers get of a spec: the definition of each replica on a line, and the routes. */
-export function renderSpec(scope: Construct, spec: TaskSpec): Pick<Uploads, "json" | "routes" | "policy"> {
-  const { name, replicas, routing, autoscaling: policy } = spec;
-  const ids =
-    replicas === undefined ? [name] : Array.from({ length: replicas }, (_, at) => `${name}-${at + 1}`);
-  try {
-    const version = versionOf(spec);
-    const hash = sha256(markedSpec(version).json);
-    const lines = ids.map((id) => definitionText({ ...taskInfo(version, id, hash), spec: version }));
-    return {
-      json: lines.join("\n"),
-      routes: routing && definitionText({ copies: replicas, ...routing, secretsHash: undefined }),
-      policy,
-    };
-  } catch (error) {
-    throw new ValidationError(scope, (error as Error).message);
-  }
 }

@@ -8,7 +8,6 @@ import {
   installOnLaunchers,
   KEEP_GENERATION,
   needsOf,
-  renderSpec,
   type Uploads,
 } from "../deployment/installation";
 import { launcherTriggers, onMasters } from "../deployment/launcher-access";
@@ -32,12 +31,11 @@ export function installJob(scope: Construct, job: JobSpec, spec: TaskSpec, backu
   const { task, runOnDeploy } = job;
   const name = task.taskName;
   const launcher = Launcher.of(task.cluster);
-  const rendered = renderSpec(scope, spec);
   const version = new NullResource(scope, "Version", {
-    triggers: { ...specTriggers(spec), ...generationTrigger() },
+    triggers: { ...specTriggers(scope, spec), ...generationTrigger() },
     lifecycle: KEEP_GENERATION,
   });
-  const texts = { secrets: task.secrets, archive: task.archive, ...rendered };
+  const texts = { secrets: task.secrets, archive: task.archive, spec };
   const installed = new NullResource(scope, "Resource", {
     triggers: {
       version: version.id,

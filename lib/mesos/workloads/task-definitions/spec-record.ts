@@ -1,10 +1,11 @@
 /** Records a spec in triggers, as `lib/contracts/spec-record.ts` describes. */
 import { Token } from "cdktf";
+import type { Construct } from "constructs";
 import { isPlainText } from "../../../contracts/plain-text";
 import { HIDDEN_MARK, SPEC_TRIGGER, valueMark } from "../../../contracts/spec-record";
 import type { TaskSpec } from "../../../contracts/task-spec";
 import { sha256 } from "../../../private/hash";
-import { definitionText } from "./task-definition";
+import { checkedText, definitionText } from "./task-definition";
 
 /** A spec whose Terraform values are apart from it. */
 export interface MarkedSpec {
@@ -26,8 +27,13 @@ export function markedSpec(spec: TaskSpec): MarkedSpec {
   return marked(spec, () => undefined);
 }
 
-/** The triggers that change with a spec. They have only a hash of each text that may be a password, so Terraform does not print it. */
-export function specTriggers(spec: TaskSpec): Record<string, string> {
+/**
+ * The triggers that change with a spec. They have only a hash of each text that may be a password, so Terraform does not print it.
+ *
+ * @throws ValidationError if a text cannot pass through Terraform
+ */
+export function specTriggers(scope: Construct, spec: TaskSpec): Record<string, string> {
+  checkedText(scope, spec);
   const { json, values } = marked(spec, (texts, path) => {
     const [name, text] = [path.replace(/^spec\./, ""), texts.join(" ")];
     if (!FREE_TEXT.test(path) || (text.length <= LONGEST_TEXT && isPlainText(name, text))) return undefined;

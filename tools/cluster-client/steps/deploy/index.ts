@@ -30,9 +30,9 @@ export const WITH_LAUNCHERS: {
     return launchers.all("hold-secrets", { name, owner, secrets: Object.fromEntries(whole) });
   },
   "start-service"(launchers, input) {
-    const { limitSec, givesUp, autoscaling, application } = input;
+    const { limitSec, givesUp, application } = input;
     const update = { application, uploads: uploadsOf(input) };
-    return startService(launchers, { ...installationOf(input), limitSec, givesUp, autoscaling, ...update });
+    return startService(launchers, { ...installationOf(input), limitSec, givesUp, ...update });
   },
   "install-job": install,
   "run-job": (launchers, input) => runJob(launchers, { ...input, uploads: uploadsOf(input) }),

@@ -2,10 +2,11 @@
 import * as fs from "node:fs";
 import { PINS_VARIABLE, type TaskInstallation } from "../../../../lib/contracts/deploy-steps";
 import type { DeployOptions, Installation } from "../../../../lib/contracts/requests/deploys";
+import type { TaskSpec } from "../../../../lib/contracts/task-spec";
 
 export function installationOf(input: TaskInstallation): Omit<Installation, "generation"> & DeployOptions {
   const { name, owner, archiveFile, secretFiles, hasHeldSecrets, staysStopped } = input;
-  const [definition, routes] = [input.definition.join(""), input.routes?.join("")];
+  const spec = JSON.parse(input.spec.join("")) as TaskSpec;
   const secrets = Object.fromEntries(
     secretFiles.map(([quoted, file]) => [JSON.parse(quoted) as string, readSecret(quoted, file)]),
   );
@@ -14,7 +15,7 @@ export function installationOf(input: TaskInstallation): Omit<Installation, "gen
   return {
     name,
     owner,
-    upload: { definition, routes, secrets, archive },
+    upload: { spec, secrets, archive },
     hasHeldSecrets,
     staysStopped,
     pulls: Array.isArray(pulls) ? pulls : undefined,

@@ -1,8 +1,10 @@
+import type { TaskSpec } from "../../../../../lib/contracts/task-spec";
 import { nodeArchive } from "../../../../../lib/mesos/node/node-files";
 import { NODE_SECRETS } from "../../../../../lib/mesos/node/node-secrets";
 import { modesFor } from "../../../../../tools/simulation/aws/account/namespace";
 import { within } from "../../../../../tools/simulation/lab/within";
 import { runningAnywhere } from "../../../../../tools/simulation/mesos/cluster-state";
+import { installWords } from "../../../../support/hand-made-tasks";
 import { NodeCluster, type NodeClusterOptions } from "../node-cluster";
 import { installLauncher, LAUNCHER } from "../shipped-launcher";
 
@@ -41,10 +43,9 @@ function protectedServices(options: Partial<NodeClusterOptions>) {
   async function install(name: string, links: readonly object[]): Promise<void> {
     const amendment = { address: {}, policy: { mode: "enforce", links, isOffline: true } };
     nodes.write(master, `${UPLOADS}/amendment`, `${name} ${JSON.stringify(amendment)}\n`);
-    nodes.write(master, `${UPLOADS}/${name}-1.json`, JSON.stringify(definitionOf(name)));
     await nodes.mustRun(
       master,
-      `${LAUNCHER}/bin/amend-services ${UPLOADS}/amendment && ${LAUNCHER}/bin/install-service ${name} ${UPLOADS}/${name}-1.json 20260101000000 --format=7`,
+      `${LAUNCHER}/bin/amend-services ${UPLOADS}/amendment && ${LAUNCHER}/bin/api ${installWords(specOf(name), 20260101000000)}`,
     );
   }
 
@@ -87,21 +88,15 @@ function protectedServices(options: Partial<NodeClusterOptions>) {
   return { nodes, master, replicaOf, asWeb, ask, untilDbAnswers, resolve };
 }
 
-function definitionOf(name: string): object {
-  const labels = { labels: [{ key: "cdktf-mesos:names", value: `blog ${name}-alias` }] };
+function specOf(name: string): TaskSpec {
+  const size = { cpus: 0.6, memoryMiB: 32, killGraceSec: 3, replicas: 1 };
   return {
     name,
-    labels,
-    task_id: { value: `${name}-1` },
-    agent_id: { value: "" },
-    command: { shell: false },
-    resources: [{ name: "cpus", type: "SCALAR", scalar: { value: 0.6 } }],
-    container: {
-      type: "MESOS",
-      mesos: { image: { type: "DOCKER", docker: { name: `example/${name}:1` } } },
-      network_infos: [{ name: "weave-aliases", labels }],
-    },
-    discovery: { visibility: "CLUSTER", name, ports: { ports: [{ number: 80 }, { number: 81 }] } },
+    ...size,
+    image: `example/${name}:1`,
+    ports: [80, 81],
+    application: "blog",
+    aliases: [`${name}-alias`],
   };
 }
 
