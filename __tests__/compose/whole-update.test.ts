@@ -33,7 +33,7 @@ it("the last step of an application follows all its services and the runs of its
 });
 
 it("the masters learn that a deploy has only some of the services", () => {
-  const { template } = stackPart(JSON.parse(synth({})) as Template, [], tasksOf([], [], new Map()), [], true);
+  const { template } = stackPart(JSON.parse(synth({})) as Template, [], tasksOf([]), [], true);
 
   expect(deploysIn(template)).toEqual(Array(4).fill("blog part-${plantimestamp()}"));
 });

@@ -57,7 +57,7 @@ describe("the metadata of resources", () => {
 
   it("limits a deploy of one service to its image and its sharers", () => {
     const changes = resourcesOf(current).map((one): Change => ({ ...one, action: "create" }));
-    const tasks = tasksOf(changes, [], new Map());
+    const tasks = tasksOf(changes);
     const web = tasks.services.filter(({ name }) => name === "blog-web");
     const leaving = changes
       .filter(({ address }) => address.includes("Teardown_Services"))

@@ -99,6 +99,7 @@ export type CheckQuestion =
   | { readonly kind: "exec"; readonly words: readonly string[] }
   | { readonly kind: "image" };
 
+/** A health check with its timing. */
 export type CheckSpec = CheckQuestion & {
   readonly intervalSec: number;
   readonly timeoutSec: number;
@@ -117,6 +118,7 @@ export type CheckSpec = CheckQuestion & {
  */
 export type RestartLimit = number | "unlimited" | "if-served";
 
+/** When a job runs, and for how long. */
 export interface JobSettings {
   readonly tries: number;
   readonly timeLimitSec: number;
@@ -134,6 +136,7 @@ export interface Routing {
   readonly secretsHash?: string;
 }
 
+/** One route, without its secrets. */
 export interface RouteSpec {
   readonly host?: string;
   readonly path: string;

@@ -97,7 +97,7 @@ export function refuseApplication(name: string): void {
 }
 
 function declaredIn(stack: string, template: Template): Declared[] {
-  const { services, jobs } = tasksOf(resourcesOf(template), [], new Map());
+  const { services, jobs } = tasksOf(resourcesOf(template));
   return [...services, ...jobs].map(({ name, spec }) => ({
     stack,
     service: name,

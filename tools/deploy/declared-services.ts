@@ -23,7 +23,7 @@ export function readDeclared(): Declared[] {
 /** Those of one stack. */
 export function declaredIn(stack: string, template: Template): Declared[] {
   const ofCompose = composeServices(template).map((one) => ({ ...one, stack, isFromCompose: true }));
-  const { services, jobs } = tasksOf(resourcesOf(template), [], new Map());
+  const { services, jobs } = tasksOf(resourcesOf(template));
   const all: Job[] = [...services, ...jobs];
   const names = new Map(all.map(({ name, run, resource }) => [(run ?? resource).address, name]));
   const others = all

@@ -1,6 +1,5 @@
 /** The plan of one stack for `deploy` and `diff`, with all that the state alone does not show. */
 import { clustersWithoutSecret } from "../cluster-client/state-copy";
-import { clusterSummaries } from "../stacks/cluster-summary";
 import { type Block, type Template, stepsIn } from "../stacks/template";
 import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 import type { Choice } from "./chosen-services";
@@ -64,11 +63,7 @@ export class StackPlanner {
     const { session } = this;
     const { plan, template } = planned;
     const changes = plan === undefined ? resourcesOf(template) : changesOf(plan, template);
-    const tasks = tasksOf(
-      changes,
-      clusterSummaries(template).map(([, cluster]) => cluster),
-      new Map(),
-    );
+    const tasks = tasksOf(changes);
     const names = this.choice.services.get(runner.name);
     const named = [...tasks.services, ...tasks.jobs].filter(({ name }) => names?.includes(name) ?? true);
     let included = withAwaited(tasks, named);

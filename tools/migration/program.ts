@@ -7,13 +7,12 @@ import { type DataMount, recordedServices, type ServiceData } from "../../lib/co
 import { IMAGE_VOLUMES_PATH, type TaskInfo } from "../../lib/contracts/definition-format";
 import { taskInfo } from "../../lib/contracts/task-info";
 import type { TaskSpec } from "../../lib/contracts/task-spec";
-import { stepInput } from "../stacks/template";
+import { stepInput, type Template } from "../stacks/template";
 import { UNKNOWN } from "../deploy/summary/specs";
 import { type Job, tasksOf } from "../deploy/summary/tasks";
 import { resourcesOf } from "../deploy/unfinished-moves";
 import { clusterSummaries, type Task } from "../stacks/cluster-summary";
 import { metadataOf } from "../stacks/resource-metadata";
-import type { Template } from "../stacks/template";
 import { mentionedHosts } from "./mentioned-hosts";
 
 /** A synthesized stack. */
@@ -66,7 +65,7 @@ export function declaredTasks(stack: ProgramStack, cluster: string): DeclaredTas
   const images = resources.flatMap(
     (one) => (one.cluster === cluster && metadata.get(one.address)?.image) || [],
   );
-  const { services, jobs } = tasksOf(resources, [], new Map());
+  const { services, jobs } = tasksOf(resources);
   const read = (task: Job, isJob: boolean): DeclaredTask[] => {
     const { name, resource, spec, amendment, run } = task;
     if (resource.cluster !== cluster) return [];

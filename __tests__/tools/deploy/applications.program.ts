@@ -76,7 +76,7 @@ async function planVariant(template: Template, { targets = [] }: PlanScope = {})
 it("takes all changes of the application, and none of the other", async () => {
   const old = program("old");
   expect(await withoutScripts(old).apply()).toMatchObject({ code: 0 });
-  const { services, jobs } = tasksOf(resourcesOf(old), [], new Map());
+  const { services, jobs } = tasksOf(resourcesOf(old));
   mockDeployed = new Map(
     [...services, ...jobs].map(({ name, spec }) => [
       name,

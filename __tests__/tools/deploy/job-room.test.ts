@@ -99,7 +99,7 @@ function blog(
 }
 
 function definitionsIn(template: Template): Record<string, TaskInfo> {
-  const { services, jobs } = tasksOf(resourcesOf(template), [], new Map());
+  const { services, jobs } = tasksOf(resourcesOf(template));
   return Object.fromEntries([...services, ...jobs].map(({ name, spec }) => [name, infoOf(spec)]));
 }
 

@@ -30,7 +30,7 @@ function deploy(named: string, edited = "db|init|other", triggers = {}) {
         }
       : { ...one, action: undefined },
   );
-  const tasks = tasksOf(changes, [], new Map());
+  const tasks = tasksOf(changes);
   const included = withAwaited(
     tasks,
     tasks.services.filter(({ name }) => new RegExp(named).test(name)),

@@ -54,7 +54,7 @@ const SHOP = shop();
 async function deployWeb(before: Template | undefined, after: Template) {
   const planned = { name: "test", folder: ".", lines: [], ...planOf(before, after) };
   const changes = changesOf(planned.plan, after);
-  const tasks = tasksOf(changes, [], new Map());
+  const tasks = tasksOf(changes);
   const included = withAwaited(
     tasks,
     tasks.services.filter(({ name }) => name === "shop-web"),

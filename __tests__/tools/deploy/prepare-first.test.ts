@@ -80,7 +80,7 @@ it("applies a plan at once if it removes nothing, or if the images need a new ma
 
 it("builds only its own image in a deploy of one service", () => {
   const changes = changesOf(planOf(LIVE, EDITED).plan, EDITED);
-  const tasks = tasksOf(changes, [], new Map());
+  const tasks = tasksOf(changes);
   const { targets } = stackPart(EDITED, changes, tasks, tasks.services.slice(0, 1), true);
 
   expect(

@@ -88,7 +88,7 @@ test("a pull repeats the jobs that run on deploy and follow it, also through a s
     new MesosJob(stack, "Manual", { ...after("db"), jobName: "manual", runOnDeploy: false });
     new MesosJob(stack, "Other", { ...common, jobName: "other" });
   });
-  const { services, jobs } = tasksOf(resourcesOf(template), [], new Map());
+  const { services, jobs } = tasksOf(resourcesOf(template));
   const repeated = (...pulled: string[]) =>
     followingJobs([...services, ...jobs], pulled).map(({ name }) => name);
 

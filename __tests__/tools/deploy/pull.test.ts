@@ -19,7 +19,7 @@ const WEB = synthesized(
 );
 
 function pull(listed: Partial<ListedPin>, found: Found = { digest: NEW }) {
-  const { services } = tasksOf(resourcesOf(WEB), [], new Map());
+  const { services } = tasksOf(resourcesOf(WEB));
   return newDigests(taggedTasks(services, [{ ...LISTED, ...listed }]), new Map([[TAG, found]]));
 }
 

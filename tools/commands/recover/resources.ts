@@ -141,7 +141,7 @@ export function exceedsRecovery({ plan = {}, template }: Pick<PlannedStack, "pla
 }
 
 function tasksIn(template: Template): Task[] {
-  const { services, jobs } = tasksOf(resourcesOf(template), [], new Map());
+  const { services, jobs } = tasksOf(resourcesOf(template));
   return [...services, ...jobs];
 }
 

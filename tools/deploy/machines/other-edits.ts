@@ -1,6 +1,5 @@
 /** A plan of `renew`, `replace` or `move-data` also has the user's undeployed edits, and these commands do not ask. */
 import { VALUE_PREFIX } from "../../../lib/contracts/spec-record";
-import { clusterSummaries } from "../../stacks/cluster-summary";
 import { COMMAND } from "../../terminal/command-name";
 import type { PlannedStack } from "../../terraform/stack-runner";
 import { type Summary, summaryLines } from "../summary";
@@ -52,8 +51,7 @@ export function refuseEdits(
     );
   if (withEdits) return;
   refuseEndedRollbacks({ plan, template }, answers, "--with-edits");
-  const clusters = clusterSummaries(template).map(([, cluster]) => cluster);
-  const tasks = tasksOf(changes, clusters, answers);
+  const tasks = tasksOf(changes, answers);
   const edited = [
     ...tasks.services.filter((one) => !intended.includes(one.name) && isEdited(one, tasks)),
     ...tasks.jobs.filter((one) => isEdited(one, tasks)),

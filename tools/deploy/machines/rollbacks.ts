@@ -1,5 +1,4 @@
 /** A new master gets the image that the folder has now, so it would end a rollback. A rollback of a tag is a pin, which it takes over. */
-import { clusterSummaries } from "../../stacks/cluster-summary";
 import { COMMAND } from "../../terminal/command-name";
 import type { PlannedStack } from "../../terraform/stack-runner";
 import { changesOf } from "../summary/changes";
@@ -18,8 +17,7 @@ export function refuseEndedRollbacks(
   answers: Answers,
   consent?: string,
 ): void {
-  const clusters = clusterSummaries(template).map(([, cluster]) => cluster);
-  const { services, jobs } = tasksOf(changesOf(plan, template), clusters, answers);
+  const { services, jobs } = tasksOf(changesOf(plan, template), answers);
   const ended = [...services, ...jobs]
     .filter(isInstalled)
     .filter(({ name, resource }) => isRolledBack(answers.get(resource.cluster)?.get(name)));

@@ -122,7 +122,7 @@ export function unchangedIn({
       startTimeoutSec,
     };
   };
-  const { services, jobs } = tasksOf(resources, [], new Map());
+  const { services, jobs } = tasksOf(resources);
   return [...services, ...jobs].filter(({ name }) => only?.includes(name) ?? true).flatMap(expected);
 }
 

@@ -50,7 +50,7 @@ export function summarize(
   const clusters = clusterSummaries(template).map(([, cluster]) => cluster);
   const machines = machinesOf(changes);
   const volumes = volumesOf(changes, machines);
-  const tasks = { ...tasksOf(changes, clusters, answers), pulls };
+  const tasks = { ...tasksOf(changes, answers), pulls };
   const services = serviceChanges(tasks, { changes, volumes, clusters });
   const { uploads, conflicts, warnings, notes } = uploadSummary(changes, asked);
   const items = {

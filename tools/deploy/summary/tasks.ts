@@ -3,7 +3,6 @@ import type { Amendment } from "../../../lib/contracts/amendment-format";
 import type { InstalledTask } from "../../../lib/contracts/resource-metadata";
 import { SPEC_TRIGGER, VALUE_PREFIX } from "../../../lib/contracts/spec-record";
 import { type TaskSpec, type TaskVersion, versionOf } from "../../../lib/contracts/task-spec";
-import type { ClusterSummary } from "../../stacks/cluster-summary";
 import { type Change, inputOf, type Texts, triggersOf } from "./changes";
 import type { Answers, Declarations } from "./declarations";
 import { declaredElsewhere, formerResources, isDestroy, otherOwners } from "./moves";
@@ -59,11 +58,7 @@ export interface Tasks {
 }
 
 /** Finds the services and jobs of a plan. */
-export function tasksOf(
-  changes: readonly Change[],
-  _clusters: readonly ClusterSummary[],
-  answers: Answers,
-): Tasks {
+export function tasksOf(changes: readonly Change[], answers: Answers = new Map()): Tasks {
   const { services, jobs } = declaredIn(changes);
   const teardowns = changes.flatMap((teardown) => {
     const name = stoppedBy(teardown);

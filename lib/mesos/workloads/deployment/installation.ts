@@ -88,9 +88,12 @@ export function installOnLaunchers(
   return [localStep(scope, "send-secrets", { ...task, secrets: Object.fromEntries(values) }), last];
 }
 
-/** Cuts a text at its Terraform values. A sensitive one would hide the output of the step, which never prints it. */
+/**
+ * Cuts a text at its Terraform values. A sensitive one would hide the output of the step, which never prints it. With `Fn` around them,
+ * cdktf would warn of each value that has text around it.
+ */
 function partsOf(text: string): string[] {
   return text
     .split(/(\$\{TfToken\[[^\]]*\]\})/)
-    .map((part, index) => (index % 2 === 0 ? part : Token.asString(Fn.nonsensitive(Fn.sensitive(part)))));
+    .map((part, index) => (index % 2 === 0 ? part : `\${nonsensitive(sensitive(${part}))}`));
 }
