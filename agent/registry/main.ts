@@ -10,7 +10,7 @@ import { join, resolve } from "path";
 import type { Found, TagAnswer } from "../../lib/contracts/image-manifest";
 import type { Run } from "./curl";
 import { configurationFor, currentDigest, manifestFor, type Source } from "./image";
-import { keptParts } from "./kept-parts";
+import { keptParts } from "./system/kept-parts";
 import { type Access, type Agent, requestFile } from "./request-file";
 
 const run: Run = ([program, ...args], input) => {

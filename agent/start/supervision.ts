@@ -1,5 +1,4 @@
 /** Chooses the programs that stay beside a task, and tells them how it runs. They are in Perl, for its system calls and its small size. */
-import { constants } from "os";
 import type { ContainerStart, Init } from "../../lib/contracts/container-spec";
 import type { Image } from "./image";
 import { type LaunchInfo, variablesOf } from "./launch-info";
@@ -11,6 +10,11 @@ export const TASK_STATE = "/run/cdktf-mesos-task";
 
 /** These reap zombies themselves, and fail or warn unless they are process 1. */
 const INITS = /^\/init$|(^|\/)(tini|tini-static|dumb-init|catatonit|s6-svscan|my_init)$/;
+
+/** By their numbers in Linux, from 1 on. */
+const SIGNALS =
+  `HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ
+  VTALRM PROF WINCH IO PWR SYS`.split(/\s+/);
 
 const [FIRST_REALTIME, LAST_REALTIME] = [34, 64];
 
@@ -35,7 +39,7 @@ export function signalNumber(signal: string): number | undefined {
   const name = signal.toUpperCase().replace(/^SIG/, "");
   const [, end, offset = 0] = /^RT(MIN|MAX)([+-]\d+)?$/.exec(name) ?? [];
   const realtime = end && (end === "MIN" ? FIRST_REALTIME : LAST_REALTIME) + Number(offset);
-  const named = realtime || constants.signals[`SIG${name}` as NodeJS.Signals];
+  const named = realtime || SIGNALS.indexOf(name) + 1;
   const number = /^\d+$/.test(signal) ? Number(signal) : named;
   return number >= 1 && number <= LAST_REALTIME ? number : undefined;
 }

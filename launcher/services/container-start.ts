@@ -22,8 +22,8 @@ export function forMesos(
       json: definition?.spec ? JSON.stringify({ ...definition, spec: undefined }) : text,
       hasFiles: false,
     };
-  const { container_spec: spec, spec: _, ...info } = withFiles(host, name, definition);
+  const { container_spec: spec, ...info } = withFiles(host, name, definition);
   const isProtected = readPolicy(host, name)?.mode === "enforce" || undefined;
   const command = withStartVariable(info.command, { ...spec, isProtected });
-  return { json: JSON.stringify({ ...info, command }), hasFiles: info.data !== undefined };
+  return { json: JSON.stringify({ ...info, spec: undefined, command }), hasFiles: info.data !== undefined };
 }

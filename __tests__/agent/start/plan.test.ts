@@ -215,14 +215,21 @@ describe("the limits of a task", () => {
 
 describe("the supervisor of a task", () => {
   const taskOf = (spec: ContainerStart, program = "app"): Task => ({
-    ...{ spec, program, info: INFO, image: image({}), user: userOf("0", ACCOUNTS) },
-    ...{ words: new Map(), stopSignal: 15 },
+    spec,
+    program,
+    info: INFO,
+    image: image({}),
+    user: userOf("0", ACCOUNTS),
+    words: new Map(),
+    stopSignal: 15,
   });
 
   it.each([
     ["SIGRTMIN+3", 37],
     ["RTMAX", 64],
     ["quit", 3],
+    ["SIGWINCH", 28],
+    ["SYS", 31],
     ["28", 28],
     ["-l", undefined],
     ["65", undefined],

@@ -2,7 +2,7 @@ import "../../../lib/app/plain-packages";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { App } from "cdktf";
-import { CONTAINER } from "../../../lib/mesos/workloads/task-properties/task-rules";
+import { CONTAINER, type WithContainer } from "../../../lib/mesos/workloads/task-properties/task-rules";
 import { HealthCheck, MesosTask, RouteCertificate } from "../../../lib";
 import { addHostCluster, type HostAddresses } from "../hosts/host-stack";
 import { pullName } from "../images/image-layout";
@@ -42,12 +42,13 @@ function main(): void {
     healthCheck: HealthCheck.http(WEB_PORT, "/health", CHECKS),
   });
   const host = server("host", HOST_PORT);
+  // As for a Compose service with `cpus` and `pids_limit`.
+  const limits: WithContainer = { [CONTAINER]: { cpuLimit: 1.5, processLimit: 300 } };
   new MesosTask(cluster, "Host", {
     ...host,
     hostPorts: [HOST_PORT],
     memoryLimitMiB: HOST_LIMIT_MIB,
-    // As for a Compose service with `cpus` and `pids_limit`.
-    ...{ [CONTAINER]: { cpuLimit: 1.5, processLimit: 300 } },
+    ...limits,
   });
   new MesosTask(cluster, "Small", {
     cluster,

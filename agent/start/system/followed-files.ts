@@ -49,7 +49,6 @@ function copying(path: string, step: () => void): void {
   try {
     step();
   } catch (error) {
-    // eslint-disable-next-line preserve-caught-error -- Node 12 has no cause
     throw new Error(
       `copying ${bytes(path).toString()} from the image: ${(error as Error).message.split(",")[0]}`,
     );

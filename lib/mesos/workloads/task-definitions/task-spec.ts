@@ -15,7 +15,7 @@ import type { TaskSettings } from "../task-properties/task-rules";
 import type { TaskSecret } from "../task-properties/task-secret";
 import type { TaskVolume } from "../task-properties/task-volume";
 import { UpdateStrategy } from "../task-properties/update-strategy";
-import { containerSpec, unlessEmpty } from "./container-spec";
+import { containerSpec, unlessEmpty } from "../task-properties/container-spec";
 import { isRouted, routingOf } from "./routing";
 
 /** Key of the traits of a mount. It is a symbol, because they are no public property. */

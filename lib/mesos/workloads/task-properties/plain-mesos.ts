@@ -1,5 +1,6 @@
 /** The properties of a task that only agents of this library carry out. */
 import type { Construct } from "constructs";
+import { containerSpec } from "./container-spec";
 import { ValidationError } from "../../../errors";
 import { capabilityName, DEFAULT_CAPABILITIES } from "./limit-checks";
 import { Protection } from "./protection-options";
@@ -9,7 +10,7 @@ const LEAVE_OUT = "leave it out";
 
 const hasEntries = (value: object = {}): boolean => Object.keys(value).length > 0;
 
-/** For each such property, whether a task uses it, and what to do instead. */
+/** For each such property, whether a task uses it, and what to do instead. Any other that is a field of the container's spec must be left out. */
 const USES: { readonly [Name in keyof TaskSettings]?: readonly [(task: TaskSettings) => boolean, string?] } =
   {
     protection: [({ protection }) => protection !== Protection.OFF, "use Protection.OFF"],
@@ -20,7 +21,6 @@ const USES: { readonly [Name in keyof TaskSettings]?: readonly [(task: TaskSetti
       "change the user in the task's command",
     ],
     workingDirectory: [({ workingDirectory }) => workingDirectory !== undefined, "use cd in 'shellCommand'"],
-    stopSignal: [({ stopSignal }) => stopSignal !== undefined],
     healthCheck: [
       ({ healthCheck }) => healthCheck?._source(true) !== undefined,
       "use HealthCheck.command, .http or .tcp",
@@ -28,24 +28,20 @@ const USES: { readonly [Name in keyof TaskSettings]?: readonly [(task: TaskSetti
     mayComplete: [({ mayComplete = false }) => mayComplete, "use a MesosJob"],
     role: [({ role }) => role !== undefined, "put an access key into 'secrets'"],
     memoryLimitMiB: [({ memoryLimitMiB = 0, memoryMiB }) => memoryLimitMiB > memoryMiB, "raise 'memoryMiB'"],
-    ulimits: [({ ulimits }) => hasEntries(ulimits)],
     capabilities: [
       ({ capabilities = DEFAULT_CAPABILITIES }) =>
         DEFAULT_CAPABILITIES.some((name) => !capabilities.map(capabilityName).includes(name)),
     ],
-    seccomp: [({ seccomp = false }) => seccomp],
     spread: [
       ({ spread }) => spread,
       "leave it out, or the 'monitoring' and 'copies' of a SockShop, which use it",
     ],
     agentGroup: [({ agentGroup }) => agentGroup !== undefined],
     application: [({ application }) => application !== undefined],
-    extraHosts: [({ extraHosts }) => hasEntries(extraHosts)],
     volumes: [({ volumes }) => hasEntries(volumes)],
     files: [({ files }) => hasEntries(files), "put the files into the image"],
     tmpfs: [({ tmpfs }) => hasEntries(tmpfs)],
     sharedMemoryMiB: [({ sharedMemoryMiB }) => sharedMemoryMiB !== undefined],
-    readOnlyRoot: [({ readOnlyRoot = false }) => readOnlyRoot],
     routes: [({ routes }) => hasEntries(routes), "use 'hostPorts'"],
     publishedPorts: [({ publishedPorts }) => hasEntries(publishedPorts), "use 'hostPorts'"],
   };
@@ -55,6 +51,9 @@ export function validatePlainMesosUse(scope: Construct, task: TaskSettings): voi
   for (const [property, [isUsed, fix = LEAVE_OUT]] of Object.entries(USES)) {
     if (isUsed(task)) throw plainMesosRefusal(scope, property, fix);
   }
+  const container = containerSpec({ ...task, isPlainMesos: false, seccomp: task.seccomp ?? false });
+  const ignored = Object.keys(container ?? {}).find((field) => field in task && !(field in USES));
+  if (ignored !== undefined) throw plainMesosRefusal(scope, ignored, LEAVE_OUT);
 }
 
 /** The error for a property that needs our agents. */

@@ -1,7 +1,5 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { FILL_COMMAND } from "../../../../lib/contracts/fill-request";
-import { programText } from "../../../../lib/machine/programs";
 import { type Container, TASK_PROGRAMS } from "../../mesos/task/container-command";
 import type { Machine } from "../machine";
 
@@ -64,14 +62,6 @@ export async function installRealStart(machine: Machine): Promise<StartFlags> {
   const current = known?.time === time ? known : { time, flags: unpack(machine) };
   unpacked.set(machine, current);
   return current.flags;
-}
-
-/** Gives an agent the program that fills volumes, also if it has no files of ours. */
-export async function installFill(machine: Machine): Promise<void> {
-  await installRealStart(machine);
-  const file = `${machine.root}${FILL_COMMAND[0]}`;
-  if (isOurAgent(machine) || fs.existsSync(file)) return;
-  fs.writeFileSync(file, `#!/usr/bin/env node\n${programText("start")}`, { mode: 0o755 });
 }
 
 async function unpack(machine: Machine): Promise<StartFlags> {

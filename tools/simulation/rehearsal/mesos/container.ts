@@ -18,7 +18,7 @@ import type { MachineCommand } from "../machine-command";
 import type { NetworkMember } from "../task-network/agent-network";
 import { taskResolvConf } from "../task-network/resolv-conf";
 import type { TaskNetwork } from "../task-network/task-network";
-import { installFill, installRealStart, installStart, PROGRAMS, QUICK_START } from "./agent-programs";
+import { installRealStart, installStart, PROGRAMS, QUICK_START } from "./agent-programs";
 import { type OwnImages, OwnTask } from "./own-images";
 
 /** Work directory of an agent, which contains the sandboxes of its tasks. */
@@ -143,7 +143,7 @@ async function startOnMachine(
   { sandbox, program, mounts, entrance }: Provisioned,
 ): Promise<MachineCommand> {
   // the task that fills volumes needs the agent's programs
-  if (program.argv.includes(FILL_COMMAND[1])) await installFill(machine);
+  if (program.argv.includes(FILL_COMMAND[1])) await installRealStart(machine);
   const first = mounts.length === 0 ? [] : ["unshare", "--mount", ...mounts.flatMap(mountFirst)];
   const command = machine.start([...entrance, ...first, ...program.argv], {
     env: program.env,

@@ -1,8 +1,8 @@
 /** Makes the container's part of a task's spec. */
 import { containerNameIn } from "../../../contracts/container-format";
 import type { ContainerSpec, Identity } from "../../../contracts/container-spec";
-import { capabilityName, DEFAULT_CAPABILITIES } from "../task-properties/limit-checks";
-import type { TaskSettings } from "../task-properties/task-rules";
+import { capabilityName, DEFAULT_CAPABILITIES } from "./limit-checks";
+import type { TaskSettings } from "./task-rules";
 
 /** The spec of a task on our agents; undefined on a plain Mesos. Neither the order nor the spelling of its limits changes it. */
 export function containerSpec(task: TaskSettings): ContainerSpec | undefined {

@@ -1,6 +1,6 @@
 /** Keeps the manifests and configurations of images, by their digests. */
 import * as fs from "fs";
-import { digestOf, type Source } from "./image";
+import { digestOf, type Source } from "../image";
 
 /** Each has a few KiB. Mesos removes the layers when the disk fills up. */
 const MOST_FILES = 2000;
