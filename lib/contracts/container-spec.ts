@@ -49,6 +49,7 @@ export interface ContainerSpec {
 /** Process 1 is an init that `follows` the main process to another user, or `stays` with the task's. With `none`, it is the main process. */
 export type Init = "follows" | "stays" | "none";
 
+/** The names that the agent gives a replica. */
 export interface Identity {
   /** Each replica also has the name `NAME-NUMBER`. By default, `NAME` is that of the service. */
   readonly containerName?: string;
@@ -56,6 +57,7 @@ export interface Identity {
   readonly numberedFrom?: number;
 }
 
+/** A limit on a resource, as `setrlimit` takes it. */
 export interface Ulimit {
   readonly soft: number;
   readonly hard: number;
@@ -64,6 +66,7 @@ export interface Ulimit {
 /** The value of a `Ulimit` that means no limit. */
 export const UNLIMITED = -1;
 
+/** One mount that the agent makes after the volumes. */
 export type MountStep = FileMount | TmpfsMount | HiddenVolume;
 
 /** A file or a folder from the task's archive. */
@@ -76,6 +79,7 @@ export interface FileMount {
   readonly owner?: string;
 }
 
+/** A folder in memory. */
 export interface TmpfsMount {
   readonly kind: "tmpfs";
   readonly path: string;
@@ -124,6 +128,7 @@ export interface ContainerStart extends ContainerSpec {
   readonly isHeld?: true;
 }
 
+/** A volume that the agent mounts itself. */
 export interface VolumeMount {
   readonly path: string;
   /** The folder of the agent with the volume's data. */
@@ -135,6 +140,7 @@ export interface VolumeMount {
   readonly isBind?: true;
 }
 
+/** The layout of a task's files in the field `data`. */
 export interface FileData {
   /** The random text after which the data begins. The agent searches for it in a file that also has texts of the image. */
   readonly mark: string;

@@ -24,6 +24,7 @@ export interface DataGuard {
 /** The exit code if the data has changed since the mark. */
 export const CHANGED_DATA = 20;
 
+/** A mount, and what it gets from the image. */
 export interface FilledMount {
   readonly path: string;
   /** The folder within the volume, without a slash at its start; empty for all of it. */
@@ -37,13 +38,15 @@ export interface FilledMount {
   readonly isGuarded?: true;
 }
 
-/** Why a mount cannot be made: its `subPath` is no folder, its `path` in the image cannot be used, or its data is gone. */
 const PROBLEMS = ["subPath", "path", "lost"] as const;
+
+/** Why a mount cannot be made: its `subPath` is no folder, its `path` in the image cannot be used, or its data is gone. */
 export type MountProblem = (typeof PROBLEMS)[number];
 
 /** The most mounts that a task may have. Mesos reports only an exit code, so there is one for each mount and problem. */
 export const MOST_VOLUMES = 32;
 
+/** The exit code for a problem of the mount with this index. */
 export function exitCodeOf(index: number, problem: MountProblem): number {
   return (PROBLEMS.indexOf(problem) + 1) * MOST_VOLUMES + index + 1;
 }

@@ -6,6 +6,7 @@ export interface Variant {
   readonly platform?: Platform | null;
 }
 
+/** The kind of machine for which an image is built. */
 export interface Platform {
   readonly os?: string;
   readonly architecture?: string;
@@ -41,4 +42,5 @@ export type Found =
       readonly isOldestFormat?: true;
     };
 
+/** The answer for the URL of a manifest. */
 export type TagAnswer = Found & { readonly url: string };

@@ -196,6 +196,7 @@ export const CONTAINER = Symbol("container");
 /** The same for the other parts of its spec. */
 export const SPEC = Symbol("spec");
 
+/** Props that may have that key. */
 export interface WithContainer {
   readonly [SPEC]?: Pick<TaskVersion, "restart" | "secretsHash">;
   readonly [CONTAINER]?: ContainerSpec;
