@@ -18,7 +18,6 @@ const PROGRAMS = {
   registry: "agent/registry/main.ts",
 };
 const SOURCES = ["launcher", "agent", SCRIPTS, "lib/contracts", "tsconfig.json"];
-const LOCAL_SCRIPTS = "lib/mesos/ssh/local-scripts";
 const STEP_SOURCES = [
   ...["cluster-client", "ssh-keys", "system", "terminal"].map((folder) => `tools/${folder}`),
   "lib/contracts",
@@ -40,7 +39,7 @@ const STEPS = { name: "the steps", sources: STEP_SOURCES, target: "node20.9" };
 const KEEP_MS = 24 * 3600 * 1000;
 
 /**
- * A folder like `lib` with only the bundles and the scripts beside them. It is built once for each state of the sources.
+ * A folder like `lib` with only the bundles and the launcher's scripts. It is built once for each state of the sources.
  *
  * @returns {string}
  */
@@ -54,7 +53,6 @@ function builtFolder() {
   try {
     const launcher = join(draft, "mesos/launcher");
     fs.cpSync(join(REPOSITORY, SCRIPTS), launcher, { recursive: true });
-    fs.cpSync(join(REPOSITORY, LOCAL_SCRIPTS), join(draft, "mesos/ssh/local-scripts"), { recursive: true });
     // In a process of its own, because esbuild leaves a thread and a child behind.
     const { status, stderr } = spawnSync(process.execPath, [__filename, launcher], { encoding: "utf8" });
     if (status !== 0) throw new Error(`the launcher cannot be built: ${stderr.trim()}`);
@@ -98,7 +96,7 @@ function removeOld(cache) {
 function sourcesHash() {
   const hash = createHash("sha256").update(fs.readFileSync(ESBUILD_MANIFEST));
   for (const file of [
-    ...new Set([...SOURCES, ...STEP_SOURCES, LOCAL_SCRIPTS, ...Object.values(STEP_SCRIPTS).flat()]),
+    ...new Set([...SOURCES, ...STEP_SOURCES, ...Object.values(STEP_SCRIPTS).flat()]),
   ].flatMap(filesOf))
     hash.update(`\0${file}\0`).update(fs.readFileSync(join(REPOSITORY, file)));
   return hash.digest("hex").slice(0, 32);
@@ -158,7 +156,7 @@ if (require.main === module) {
       true,
     );
     bundle({ backup: "agent/backups/main.ts" }, join(folder, "../../machine/backup-bundle"), true);
-    const local = join(folder, "../ssh/local-scripts");
+    const local = join(folder, "../ssh/step-bundle");
     bundle({ main: "tools/cluster-client/steps/main.ts" }, join(local, "steps"), false, STEPS);
     // The project around the stack's folder may declare its files to be ES modules.
     fs.writeFileSync(join(local, "steps/package.json"), '{ "type": "commonjs" }\n');

@@ -75,7 +75,9 @@ describe("context.hosts", () => {
     const { output } = configurationOf(mesos);
 
     for (const text of [mesos, shop].map((stack) => JSON.stringify(configurationOf(stack)))) {
-      expect(text).toContain('"SSH_DECLARED_HOSTS":"boss/192.168.1.11/ops/2201/~/ops%20key"');
+      expect(text.replaceAll("\\", "")).toContain(
+        '"hosts":[{"host":"192.168.1.11","name":"boss","user":"ops","port":"2201","keyFile":"~/ops key"}',
+      );
       expect(text.replaceAll("\\", "")).toMatch(
         /"bastion":\{"host":"203.0.113.20","port":"\d+","user":"jumper","keyFile":"\/jump"/,
       );

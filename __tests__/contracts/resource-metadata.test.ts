@@ -4,7 +4,13 @@ import type { Change } from "../../tools/deploy/summary/changes";
 import { tasksOf } from "../../tools/deploy/summary/tasks";
 import { resourcesOf } from "../../tools/deploy/unfinished-moves";
 import { metadataOf } from "../../tools/stacks/resource-metadata";
-import { allResourcesOf, environmentsIn, provisionersIn, type Template } from "../../tools/stacks/template";
+import {
+  allResourcesOf,
+  stepInput,
+  provisionersIn,
+  type Template,
+  allStepsOf,
+} from "../../tools/stacks/template";
 import { declare } from "../compose/application";
 
 const YAML = `services:
@@ -30,18 +36,19 @@ function entriesOf(template: Template, key: keyof ResourceMetadata): object {
 describe("the metadata of resources", () => {
   it("has what the provisioners use", () => {
     const values = (key: keyof ResourceMetadata) => Object.values(entriesOf(current, key));
-    const commands = JSON.stringify(allResourcesOf(current).map(({ args }) => args.provisioner));
+    const inputs = allStepsOf(current).map(({ input }) => input);
     const [folder] = values("uploadFolder");
 
     expect(values("uploadFolder")).toHaveLength(1);
-    expect(commands).toContain(` upload ${folder}`);
+    expect(inputs).toContainEqual(expect.objectContaining({ verb: "upload", folders: [folder] }));
     expect(values("image")).toEqual(
       ["blog-web", "blog-other"].map((name) => ({
-        build: expect.stringMatching(`^${name}:`),
+        build: expect.objectContaining({ name }),
         tasks: [name],
       })),
     );
-    for (const { build } of values("image")) expect(commands).toContain(build);
+    for (const { build } of values("image"))
+      expect(inputs).toContainEqual(expect.objectContaining({ build }));
     expect(values("amendments").flat()).toContainEqual({
       task: "blog-web",
       related: expect.arrayContaining(["blog-worker"]),
@@ -70,8 +77,8 @@ describe("the metadata of resources", () => {
       .flatMap((block) => provisionersIn(block, "file"))
       .find(({ destination }) => String(destination).endsWith("/amendments"));
     expect([...needed].filter((one) => one.includes("_Images_"))).toEqual([expect.stringContaining("web")]);
-    expect(blocks.flatMap(environmentsIn).flatMap(({ IMAGES }) => IMAGES ?? [])).toEqual([
-      expect.stringMatching(/^blog-web:\S+$/),
+    expect(blocks.flatMap((block) => stepInput(block, "try-builds")?.builds ?? [])).toMatchObject([
+      { name: "blog-web" },
     ]);
     expect(String(amendments?.content).match(/^\S+/gm)).toEqual(["blog-web", "blog-worker"]);
   });

@@ -3,16 +3,13 @@ import { join } from "node:path";
 import { SEAL } from "../../lib/contracts/backup-format";
 import { TABLE_NAME } from "../../agent/addresses/rules";
 import { ROLES_FOLDER } from "../../agent/roles/renew-credentials";
-import { HOST_KEYS_FOLDER, PUBLIC_KEYS_FOLDER } from "../../lib/contracts/file-paths";
-import { FORMAT, FORMAT_OPTION } from "../../lib/contracts/format";
+import { FORMAT } from "../../lib/contracts/format";
 import { EXECUTE_ADDRESS, RECORD_SERVERS } from "../../lib/contracts/ports";
 import { HTPASSWD_LINE, ROUTER_HEALTH_PATH, STATE_PATH } from "../../lib/contracts/router";
-import { CHANGED_HOST_KEY, TOO_LITTLE_DISK } from "../../lib/contracts/script-lines";
-import { BEGIN_LINE, TURN_MS } from "../../lib/contracts/ssh-sessions";
+import { TOO_LITTLE_DISK } from "../../lib/contracts/script-lines";
 import { DEFAULT_CAPABILITIES } from "../../lib/mesos/workloads/task-properties/limit-checks";
 import { LOOK_MS, MOST_HELD, RELEASE_MS } from "../../tools/simulation/rehearsal/router/holds";
 
-const LOCAL = "lib/mesos/ssh/local-scripts/lib";
 const ROUTER = "lib/mesos/access/routes/node/lib";
 const AGENT = "lib/machine/rootfs/agent/opt/cdktf-mesos";
 const UNITS = "lib/machine/rootfs/agent/etc/systemd/system";
@@ -28,16 +25,10 @@ function find(file: string, pattern: RegExp): string {
 
 describe("a script that repeats a value of the TypeScript code", () => {
   it.each([
-    [`${LOCAL}/host-keys.sh`, `KNOWN_HOSTS=$HOME/${HOST_KEYS_FOLDER}\n`],
-    [`${LOCAL}/format.sh`, `FORMAT_OPTION=${FORMAT_OPTION}\n`],
     ["lib/machine/rootfs/common/opt/cdktf-mesos/lib/node.sh", `NODE_FORMAT=${FORMAT}\n`],
     [`${ROUTER}/../bin/set-up-router`, `ROUTER_FORMAT=${FORMAT}\n`],
-    [`${LOCAL}/agent-key.sh`, `"$HOME/${PUBLIC_KEYS_FOLDER}/`],
-    [`${LOCAL}/login-shell.sh`, `LOGIN_SHELL_BEGIN='${BEGIN_LINE.trimEnd()}'`],
-    [`${LOCAL}/turns.sh`, `TURN_SEC=${TURN_MS / 1000}\n`],
     ["lib/mesos/workloads/volumes/backups/bin/volume-data", `${TOO_LITTLE_DISK} ($((free >> 20)) MiB)`],
     ["lib/mesos/workloads/volumes/backups/bin/volume-data", `SEAL='${SEAL.trimEnd()}'\n`],
-    [`${LOCAL}/host-keys.sh`, CHANGED_HOST_KEY],
     ["tools/commands/exec/bin/enter-task", `"${ROLES_FOLDER}/`],
     [`${UNITS}/mesos-network.service`, ROLES_FOLDER.replace("/run/", " ")],
     [`${ROUTER}/router.sh`, `ROUTER_HEALTH_PATH=${ROUTER_HEALTH_PATH}\n`],

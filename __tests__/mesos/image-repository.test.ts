@@ -18,6 +18,7 @@ import {
 import { keepImagesOnMasters } from "../../tools/simulation/terraform/ecr-images";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { allResources, type Block, configurationOf, resourcesById, resourcesOf } from "../support/template";
+import { runsStep } from "../support/steps";
 
 const folder = mkdtempSync(join(tmpdir(), "cdktf-mesos-test-"));
 writeFileSync(join(folder, "Dockerfile"), "FROM scratch\n");
@@ -49,10 +50,15 @@ describe("ImageStore.ECR", () => {
       { name: "demo/web", force_delete: true, image_tag_mutability: "IMMUTABLE" },
     ]);
     expect(triggers.image.replace(/:[0-9a-f]{16}$/, "")).toBe(at("repository_url"));
-    expect(provisioner.at(-1)["local-exec"]).toMatchObject({
-      command: expect.stringContaining(`/bin/push-image" ${triggers.image} `),
-      environment: { ECR_ACCOUNT: at("registry_id"), ECR_REGION: at("region"), ECR_PROFILE: "team" },
-    });
+    const ecr = {
+      url: at("repository_url"),
+      account: at("registry_id"),
+      region: at("region"),
+      profile: "team",
+    };
+    expect(provisioner).toEqual([
+      runsStep("deploy-image", { ecr, build: { tag: triggers.image.slice(-16) } }),
+    ]);
     expect(resourcesOf(stack, IamRolePolicy)).toMatchObject([
       { policy: expect.stringContaining(triggers.image) },
     ]);
@@ -70,8 +76,8 @@ describe("ImageStore.ECR", () => {
     const { null_resource: scripts, aws_ecr_repository: repositories } = template.resource;
     const text = JSON.stringify([scripts, template.locals]);
 
-    expect(text).not.toMatch(/push-image|repository_url/);
-    expect(text).toMatch(/deploy-image\\" cdktf-mesos\.local\/web:[0-9a-f]{16} /);
+    expect(text).not.toMatch(/repository_url/);
+    expect(text).toMatch(/"image":"cdktf-mesos\.local\/web:[0-9a-f]{16}"/);
     expect(repositories).toMatchObject(configurationOf(stack).resource.aws_ecr_repository);
   });
 

@@ -11,7 +11,10 @@ import { launcherFolder } from "../../lib/mesos/workloads/deployment/launcher-fo
 import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { assetAnswer, WEBUI_DIR } from "../../tools/simulation/mesos/http/assets";
 import { NodeSandbox } from "./node-sandbox";
-import { type Run, Sandbox, shipped } from "./sandbox";
+import { type Run, Sandbox } from "./sandbox";
+import { HOST_KEYS_FOLDER } from "../../lib/contracts/file-paths";
+import { ALL_KEYS_AT } from "../../tools/cluster-client/ssh/records";
+import { accessTo, runStep } from "../tools/cluster-client/steps/support";
 
 const CURL = execFileSync("which", ["curl"], { encoding: "utf8" }).trim();
 /** The port of masters is fixed, so each run takes addresses of its own on loopback. */
@@ -50,7 +53,11 @@ describe("an image from a folder", () => {
       );
       const start = `CDKTF_MESOS_SYSTEM_FOLDER=${master.directory} exec ${process.execPath} ${bundle}`;
       for (const name of COMMANDS)
-        master.write(`launcher/bin/${name}`, `#!/bin/sh\n${start} ${name} "$@"\n`, 0o755);
+        master.write(
+          `launcher/bin/${name}`,
+          `#!/bin/sh\n[ "$1" != --light ] || shift\n${start} ${name} "$@"\n`,
+          0o755,
+        );
       master.write("launcher/etc/master", `zk://${HOSTS.join(":2181,")}:2181/mesos`);
       master.write("etc/cdktf-mesos/facts.env", `NODE_ADDRESS="${HOSTS[index]}"`);
       fs.mkdirSync(master.path("launcher/tasks"));
@@ -68,6 +75,7 @@ describe("an image from a folder", () => {
        exec sh -c "\${command//\\/ROOT/$master/launcher}"`,
     );
     computer.command("docker", "echo 'Cannot connect to the Docker daemon' >&2; exit 1");
+    for (const host of HOSTS) computer.write(`${HOST_KEYS_FOLDER}/${host}`, `${ALL_KEYS_AT}${host}\n`);
     computer.write("key", makeKeyPair("").private, 0o600);
     computer.write(
       "storage.conf",
@@ -87,19 +95,9 @@ describe("an image from a folder", () => {
   function deploy(version: number, { builder = "buildah", dockerfile = DOCKERFILE } = {}): Promise<Run> {
     computer.write("files/Dockerfile", dockerfile);
     computer.write("files/context/version", `version ${version}`);
-    return computer.run(
-      shipped("mesos/ssh/local-scripts/bin/deploy-image"),
-      [imageOf(version), computer.path("files")],
-      {
-        SSH_HOSTS: HOSTS.map((host) => `${host}/${host}`).join(" "),
-        SSH_USER: "me",
-        SSH_PORT: "22",
-        SSH_KEY_FILE: computer.path("key"),
-        LAUNCHER_ROOT: "/ROOT",
-        CDKTF_MESOS_BUILDER: builder,
-        CONTAINERS_STORAGE_CONF: computer.path("storage.conf"),
-      },
-    );
+    const build = { name: "web", tag: imageOf(version).slice(-16), files: "files" };
+    const env = { CDKTF_MESOS_BUILDER: builder, CONTAINERS_STORAGE_CONF: computer.path("storage.conf") };
+    return runStep(computer, "deploy-image", { access: accessTo("~/key", HOSTS), root: "/ROOT", build }, env);
   }
 
   const failed = (text: string) => ({ code: 1, stderr: expect.stringContaining(text) as string });

@@ -26,7 +26,7 @@ function run(command: string, ...args: string[]) {
 }
 
 describe("scripts", () => {
-  it("are those of machines, of masters that launch tasks, and of the computer that runs Terraform", () => {
+  it("are those of machines, and of masters that launch tasks", () => {
     const folders = new Set(scripts.map((path) => path.replace(/\/(?:bin|lib)\/[^/]+$/, "")));
 
     expect([...folders].sort()).toEqual([
@@ -38,7 +38,6 @@ describe("scripts", () => {
       "lib/mesos/cluster/aws/node",
       "lib/mesos/cluster/hosts/node",
       "lib/mesos/launcher",
-      "lib/mesos/ssh/local-scripts",
       "lib/mesos/workloads/volumes/agent",
       "lib/mesos/workloads/volumes/backups",
     ]);

@@ -156,7 +156,7 @@ describeTerraform(
 
     it("Terraform alone asks for the machine's key in the agent, if the bastion's is there", async () => {
       expect((await run(APPLY, { ...agent(), ...keys("readable", "jump.pub") })).output).toContain(
-        `run: ssh-add '${at("readable")}'`,
+        `run: ssh-add ${at("readable")}`,
       );
     });
 

@@ -214,7 +214,7 @@ describeTerraform("the variables", () => {
       expect({ code, output: output.replace(/\s+/g, " ") }).toMatchObject({
         code: 1,
         output: expect.stringContaining(
-          `the private key file ${inHome("ecdsa")} can be read by others (-rw-r--r--); run: chmod 600 '${inHome("ecdsa")}'`,
+          `the private key file ${inHome("ecdsa")} can be read by others (mode 644); run: chmod 600 '${inHome("ecdsa")}'`,
         ),
       });
       expect(project.cloud.objects()).toEqual([]);

@@ -24,7 +24,7 @@ const THOROUGH = [
   "rootfs/install-node.program.ts",
   "rootfs/node-status.program.ts",
   "rootfs/router/certificates.program.ts",
-  "rootfs/shared-logins.program.ts",
+  "tools/cluster-client/steps/logins.program.ts",
   "rootfs/signatures.program.ts",
   "terraform/other-zlib.program.ts",
   "tools/cluster-client/state-copy/copies.program.ts",

@@ -1,5 +1,6 @@
 /** The library describes some resources for the commands, in their comment `//`. Terraform ignores comments, so no plan depends on them. */
 import type { Amendment } from "./amendment-format";
+import type { ImageBuild } from "./image-build";
 
 /** Key of the `ResourceMetadata` in that comment. */
 export const METADATA_KEY = "mesos_resource";
@@ -66,8 +67,7 @@ export interface TaskElsewhere {
 
 /** An image from a folder. */
 export interface BuiltImage {
-  /** Its word in the variable `IMAGES` of the script `try-builds`. */
-  readonly build?: string;
+  readonly build?: ImageBuild;
   /** Names of the services and jobs that run it. */
   readonly tasks: readonly string[];
 }

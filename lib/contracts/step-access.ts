@@ -54,6 +54,7 @@ export interface StoredAccess {
   readonly gone?: DeclaredAccess["gone"];
 }
 
+/** The logins of a step during a deploy, or at a destroy. */
 export type StepAccess = DeclaredAccess | StoredAccess;
 
 /** Reads a list in a state. It has ADDRESS/RECORD or ADDRESS/RECORD/NAME/USER/PORT/KEY for each machine, with blanks in between. */

@@ -1,6 +1,7 @@
 /** The steps that provisioners run where Terraform runs, with their inputs. `tools/cluster-client/steps` has their code. */
 import type { DeployStepInputs } from "./deploy-steps";
 import type { DeclaredAccess, StepAccess } from "./step-access";
+import type { EcrRepository, ImageBuild } from "./image-build";
 
 /** A hash of a cluster's passwords. */
 export interface Passwords {
@@ -29,6 +30,7 @@ interface OnMachine {
   readonly root: string;
 }
 
+/** The inputs of the steps, by their names. */
 export interface StepInputs extends DeployStepInputs {
   /** `others` are the keys that only some hosts or the bastion have. */
   "check-private-key": { readonly file: string; readonly others?: readonly string[] };
@@ -51,6 +53,9 @@ export interface StepInputs extends DeployStepInputs {
     readonly after: readonly string[];
   };
   "upload-files": MountedUploads & { readonly verb: "upload" | "settle" };
+  /** Without a repository, the masters keep the image. */
+  "deploy-image": OnMachine & { readonly build: ImageBuild; readonly ecr?: EcrRepository };
+  "try-builds": OnMachine & { readonly service: string; readonly builds: readonly ImageBuild[] };
   "leave-majority": { readonly cluster: string; readonly master: string; readonly masterCount: number };
   "return-to-majority": { readonly cluster: string; readonly master: string };
   "restore-certificates": OnMachine & { readonly cluster: string };
@@ -64,4 +69,5 @@ export interface StepInputs extends DeployStepInputs {
   "check-host-keys": { readonly access: DeclaredAccess };
 }
 
+/** The name of a step. */
 export type StepName = keyof StepInputs;

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
+import { SIMULATED_VARIABLE } from "../../lib/contracts/simulated-shell";
 import { shellWord } from "../terminal/shell-word";
-import { awsEnvironment, SIMULATED_VARIABLE } from "../terraform/aws-environment";
 import type { AwsKeys, ProviderSettings } from "../terraform/provider-settings";
 
 /** @throws Error in a rehearsal */
@@ -31,7 +31,7 @@ export function aws(place: AwsPlace, ...args: string[]): unknown {
   try {
     const env = loginEnvironment(place);
     const own = account && accountOf(env, region);
-    if (own === account) return run(env, region, args);
+    if (own === account) return runAws(env, region, args);
     throw new Error(
       `the cluster is in the AWS account ${account}, but your credentials are for ${own}; use those that deployed it`,
     );
@@ -59,7 +59,7 @@ export function loginEnvironment({ region, provider = { roles: [] } }: AwsPlace)
   };
   try {
     for (const role of roles) {
-      const answer = run(env, region, ["sts", "assume-role", "--cli-input-json", JSON.stringify(role)]);
+      const answer = runAws(env, region, ["sts", "assume-role", "--cli-input-json", JSON.stringify(role)]);
       env = { ...env, ...keyVariables((answer as { readonly Credentials: AwsKeys }).Credentials) };
     }
   } catch (error) {
@@ -92,10 +92,11 @@ function keyVariables(keys: AwsKeys | undefined): NodeJS.ProcessEnv {
 }
 
 function accountOf(env: NodeJS.ProcessEnv, region: string | undefined): string {
-  return (run(env, region, ["sts", "get-caller-identity"]) as { readonly Account: string }).Account;
+  return (runAws(env, region, ["sts", "get-caller-identity"]) as { readonly Account: string }).Account;
 }
 
-function run(env: NodeJS.ProcessEnv, region: string | undefined, args: readonly string[]): unknown {
+/** Runs the AWS CLI with these credentials, and returns what it prints. */
+export function runAws(env: NodeJS.ProcessEnv, region: string | undefined, args: readonly string[]): unknown {
   refuseInRehearsal(`aws ${args.slice(0, 2).join(" ")}`);
   const { error, status, stdout, stderr } = spawnSync(
     "aws",
@@ -112,4 +113,20 @@ function run(env: NodeJS.ProcessEnv, region: string | undefined, args: readonly 
     throw new Error(`aws ${args.slice(0, 2).join(" ")} failed: ${error?.message ?? stderr.trim()}`);
   }
   return JSON.parse(stdout);
+}
+
+/**
+ * Environment for programs of AWS: they get the keys with which the demo shop deploys. Without such keys, they find credentials as every
+ * AWS tool does.
+ */
+function awsEnvironment(): NodeJS.ProcessEnv {
+  const { TF_VAR_access_key: key, TF_VAR_secret_key: secret, TF_VAR_session_token: token } = process.env;
+  if (!key || !secret) return process.env;
+  return {
+    ...process.env,
+    AWS_ACCESS_KEY_ID: key,
+    AWS_SECRET_ACCESS_KEY: secret,
+    // AWS would refuse a session token that belongs to other keys
+    AWS_SESSION_TOKEN: token || undefined,
+  };
 }

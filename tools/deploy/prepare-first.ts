@@ -64,7 +64,7 @@ function preparationsOf({ plan = {}, template }: PlannedStack): string[] {
   const isEntangled = (one: Change): boolean =>
     one.planned.previous_address !== undefined ||
     (needed.has(blockOf(one.address)) && (removesSomething(one) || /^aws_(?!ecr_)/.test(one.type)));
-  // Then the script try-builds protects the services.
+  // Then the step try-builds protects the services.
   return changes.some(isEntangled) ? checksBeforeRemovals(plan) : all;
 }
 

@@ -84,7 +84,9 @@ export function declaredTasks(stack: ProgramStack, cluster: string): DeclaredTas
         spec,
         definition,
         replicas: spec.autoscaling?.minReplicas ?? spec.replicas ?? 0,
-        build: images.find((image) => image.tasks.includes(name))?.build?.split("=")[0],
+        build: images.flatMap(({ tasks, build }) =>
+          build && tasks.includes(name) ? `${build.name}:${build.tag}` : [],
+        )[0],
         amendment,
         ports: summary?.ports ?? [],
         routes: summary?.routes ?? [],

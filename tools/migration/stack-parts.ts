@@ -12,6 +12,7 @@ import type { Plan } from "../terraform/plan";
 import { imageIn } from "./definitions";
 import type { Pair } from "./differences";
 import type { ClusterPlan } from "./plan";
+import type { ImageBuild } from "../../lib/contracts/image-build";
 
 /**
  * The scripts that have set up the machines, the launcher and the tasks of these clusters. A `null_resource` stands for nothing that
@@ -35,16 +36,16 @@ export function setUpScripts(
     .map(({ address }) => address);
 }
 
-/** A word `NAME:TAG=FILES` for each image from a folder that tasks on these clusters get, and none has had. */
+/** The images from folders that tasks on these clusters get, and none has had. */
 export function newImages(
   template: Template,
   plans: readonly Pick<ClusterPlan, "facts" | "declared">[],
-): string[] {
+): ImageBuild[] {
   const stored = plans.flatMap(({ facts }) => facts.tasks.map(({ definition }) => imageIn(definition)));
   const names = plans.flatMap(({ declared }) => declared.map(({ name }) => name));
   return [...metadataOf(template).values()]
     .flatMap(({ image }) => (image?.tasks.some((name) => names.includes(name)) && image.build) || [])
-    .filter((word) => !stored.some((image) => image.endsWith(`/${word.split("=")[0]}`)));
+    .filter(({ name, tag }) => !stored.some((image) => image.endsWith(`/${name}:${tag}`)));
 }
 
 /**

@@ -1,6 +1,4 @@
 /** The migration's work with Terraform on a stack. */
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
@@ -27,6 +25,7 @@ import {
 } from "./stack-parts";
 import { instancesIn } from "./state";
 import type { StackWork } from "./steps";
+import { Builder } from "../cluster-client/steps/builder";
 
 /** Properties for `Stack`. */
 export interface StackProps {
@@ -54,17 +53,15 @@ export class Stack implements StackWork {
   /** Builds the images that these clusters lack, on this computer only. */
   public async tryBuilds(plans: readonly ClusterPlan[]): Promise<void> {
     const { template, folder } = this.runner;
-    const words = newImages(template, plans);
-    if (words.length === 0) return;
-    const script = spawn("bash", [path.join(__dirname, "bin/try-builds"), ...words], {
-      cwd: folder,
-      stdio: ["ignore", 2, 2],
-    });
-    const [code] = (await once(script, "exit")) as [number | null];
-    if (code !== 0)
+    const builds = newImages(template, plans);
+    try {
+      for (const build of builds)
+        await Builder.choose().try({ ...build, files: path.join(folder, build.files) });
+    } catch (error) {
       throw new Error(
-        "an image could not be built, so the cluster was not stopped; fix the build, and deploy again",
+        `${(error as Error).message}\nan image could not be built, so the cluster was not stopped; fix the build, and deploy again`,
       );
+    }
   }
 
   /** A later run keeps the copy of the first. */

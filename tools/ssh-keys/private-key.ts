@@ -4,7 +4,7 @@ const KEY = /(-----BEGIN [A-Z ]*PRIVATE KEY-----)([A-Za-z0-9+/=\s]+)(-----END [A
 
 /**
  * The private key in a file, in a form that every ssh-add can read: without byte-order mark, Windows line ends, blanks and other
- * text. `lib/mesos/ssh/local-scripts/lib/private-key.sh` does the same where Terraform runs.
+ * text.
  *
  * @returns undefined if the file holds no key, or one with a passphrase in PEM form
  */

@@ -90,13 +90,6 @@ export function allStepsOf(template: Template): Step[] {
   return allResourcesOf(template).flatMap(({ args }) => stepsIn(args));
 }
 
-/** The variables of each local script in the block of a resource. A change to them changes the block. */
-export function environmentsIn(block: Block): Partial<Record<string, string>>[] {
-  return provisionersIn(block, "local-exec").flatMap(
-    ({ environment }) => blocksOf(environment) as Record<string, string>[],
-  );
-}
-
 /** The input of the first step with one of these names in the block of a resource. */
 export function stepInput<Name extends StepName>(
   block: Block | undefined,

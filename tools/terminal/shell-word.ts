@@ -1,8 +1,6 @@
 /**
  * Quotes any text as one word that sh, bash, zsh, fish and csh read alike: in quotes, fish has escapes, and csh a history. A text with
  * line breaks is not for csh.
- *
- * `shell_word` in `lib/mesos/ssh/local-scripts/lib/login-shell.sh` does the same.
  */
 export function shellWord(text: string): string {
   if (/^[\w/.-][\w/.:,@=+-]*$/.test(text)) return text;

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
-import { keepImages } from "../../../launcher/commands/images/keep-images";
+import { imageStoreHandlers, keepImages } from "../../../launcher/commands/images/keep-images";
 import { runCommand } from "../../../launcher/commands/run-command";
 import { pathsOf } from "../../../launcher/model/paths";
 import { withoutLauncher } from "../../../launcher/system/control-socket";
@@ -13,6 +13,9 @@ import { nodeProcesses } from "../../../launcher/system/node-processes";
 import type { Host } from "../../../launcher/system/ports";
 import { sha256 } from "../../../lib/private/hash";
 import { TestHost } from "../support/test-host";
+import type { Handler } from "../../../launcher/api/handler";
+import type { ParamsOf } from "../../../lib/contracts/requests";
+import type { ImageStoreRequests } from "../../../lib/contracts/requests/image-store";
 
 const digestOf = (content: string): string => `sha256:${sha256(content)}`;
 const imageOf = (tag: string): string => `cdktf-mesos.local/web:${tag}`;
@@ -38,6 +41,31 @@ class Disk {
   public list = (part: string): string[] => nodeDisk.list(join(this.images, part));
 
   public async run(args: string[], input: string | Buffer = "") {
+    const { large, context, output } = this.surroundings(input);
+    return { code: await runCommand("keep-images", keepImages(large), context, args), ...output };
+  }
+
+  public async ask<Name extends keyof ImageStoreRequests>(name: Name, params: ParamsOf<Name>) {
+    const { large, context, output } = this.surroundings("");
+    const result = await (imageStoreHandlers(large)[name] as Handler<Name>).run(
+      context,
+      params,
+      () => undefined,
+    );
+    return { result, log: output.stderr };
+  }
+
+  public find = async (tag: string) => (await this.ask("find-image", { image: imageOf(tag) })).result;
+  public missing = async (layers: string[], architecture?: string) =>
+    (await this.ask("missing-layers", { configuration: configurationOf(layers, architecture) })).result;
+  /** @param earlier tags, the oldest first */
+  public keep = (tag: string, ...earlier: string[]) =>
+    this.ask("keep-image", {
+      image: imageOf(tag),
+      versions: earlier.map((one, index) => ({ generation: `${index + 1}`, image: imageOf(one) })),
+    });
+
+  private surroundings(input: string | Buffer) {
     const output = { stdout: "", stderr: "" };
     const host: Host = {
       ...(this.simulated as Host),
@@ -61,12 +89,12 @@ class Disk {
       input: async () => String(input),
       pause: async () => true,
     };
-    return { code: await runCommand("keep-images", keepImages(large), context, args), ...output };
+    return { large, context, output };
   }
 
   public async add(tag: string, ...layers: string[]): Promise<void> {
     for (const layer of layers) await this.run(["receive", digestOf(layer)], gzipSync(layer));
-    expect(await this.run(["add", imageOf(tag)], configurationOf(layers))).toMatchObject({ code: 0 });
+    await this.ask("add-image", { image: imageOf(tag), configuration: configurationOf(layers) });
   }
 
   private readonly download: LargeFiles["download"] = async (_, endpoint, url, path) => {
@@ -91,11 +119,12 @@ describe("keep-images", () => {
     await disk.add("a", "base");
     const layers = ["base", "new", "new"];
 
-    expect((await disk.run(["missing"], configurationOf(layers))).stdout).toBe(`2=${digestOf("new")}\n`);
-    expect([
-      (await disk.run(["ask", imageOf("a")])).stdout,
-      (await disk.run(["ask", imageOf("b")])).stdout,
-    ]).toEqual(["has\n", ""]);
+    expect(await disk.missing(layers)).toEqual([{ number: 2, digest: digestOf("new") }]);
+    expect([await disk.find("a"), await disk.find("b")]).toMatchObject([
+      { isStored: true },
+      { isStored: false },
+    ]);
+    expect((await disk.ask("known-images", {})).result).toEqual([imageOf("a")]);
     const [type, configuration] = ["application/vnd.docker", configurationOf(["base"])];
     expect(JSON.parse(fs.readFileSync(join(disk.images, "manifests/web:a"), "utf8"))).toEqual({
       schemaVersion: 2,
@@ -121,23 +150,32 @@ describe("keep-images", () => {
       await disk.add("a", "base");
       fs.truncateSync(join(disk.images, file));
 
-      expect((await disk.run(["ask", imageOf("a")])).stdout).toBe("");
-      expect((await disk.run(["missing"], configurationOf(["base"]))).stdout).toBe(
-        file.startsWith("blobs") ? `1=${digestOf("base")}\n` : "",
-      );
+      expect(await disk.find("a")).toMatchObject({ isStored: false });
+      expect(await disk.missing(["base"])).toHaveLength(file.startsWith("blobs") ? 1 : 0);
     },
   );
 
-  it.each<[string, string[], string | Buffer]>([
-    ["has arrived damaged", ["receive", digestOf("layer")], gzipSync("layer").subarray(0, -4)],
-    ["has arrived damaged", ["receive", digestOf("layer")], gzipSync("another")],
-    ["has arrived damaged", ["receive", digestOf("layer")], ""],
-    ["has arrived damaged", ["add", imageOf("a")], configurationOf([]).slice(0, -1)],
-    ["a layer of web:a is missing", ["add", imageOf("a")], configurationOf(["layer"])],
-    ["the image must be for amd64, got arm64", ["missing"], configurationOf([], "arm64")],
-    ["no other master gives the image web:a at port 5050", ["keep", imageOf("a")], ""],
-  ])("fails with '%s', and leaves no file", async (message, args, input) => {
-    expect(await disk.run(args, input)).toMatchObject(failure(message));
+  it.each([gzipSync("layer").subarray(0, -4), gzipSync("another"), ""])(
+    "refuses a damaged layer, and leaves no file: %#",
+    async (input) => {
+      expect(await disk.run(["receive", digestOf("layer")], input)).toMatchObject(
+        failure("has arrived damaged"),
+      );
+      expect(fs.readdirSync(disk.images, { recursive: true }).sort()).toEqual(["blobs", "manifests"]);
+    },
+  );
+
+  const add = (configuration: string, image = imageOf("a")) =>
+    disk.ask("add-image", { image, configuration });
+
+  it.each<[string, () => Promise<unknown>]>([
+    ["has arrived damaged", () => add(configurationOf([]).slice(0, -1))],
+    ["a layer of web:a is missing", () => add(configurationOf(["layer"]))],
+    ["the image must be cdktf-mesos.local/NAME:TAG", () => add(configurationOf([]), "docker.io/web:a")],
+    ["the image must be for amd64, got arm64", () => disk.missing([], "arm64")],
+    ["no other master gives the image web:a at port 5050", () => disk.keep("a")],
+  ])("fails with '%s', and leaves no file", async (message, request) => {
+    await expect(request()).rejects.toThrow(message);
     expect(fs.readdirSync(disk.images, { recursive: true }).sort()).toEqual(["blobs", "manifests"]);
   });
 
@@ -146,27 +184,24 @@ describe("keep-images", () => {
     disk.simulated.mesos.read = async () => undefined;
 
     expect(await disk.run(["receive", digestOf("")], gzipSync(""))).toMatchObject(failure("got 1023 MiB"));
-    expect(await disk.run(["ask", imageOf("a")])).toMatchObject(failure("so it cannot serve images"));
+    await expect(disk.find("a")).rejects.toThrow("so it cannot serve images");
   });
 
-  it.each([[[]], [["receive", "../x"]], [["ask", "docker.io/web:a"]], [["missing", "x"]]])(
-    "prints its usage for %j",
-    async (args) => expect((await disk.run(args)).code).toBe(2),
+  it.each([[[]], [["receive", "../x"]], [["remove", "x"]]])("prints its usage for %j", async (args) =>
+    expect((await disk.run(args)).code).toBe(2),
   );
 
   it("copies an image and its earlier versions from the master that has them, each whole or not at all", async () => {
     for (const tag of ["a", "b", "c"]) await disk.add(tag, "base", tag);
-    await disk.run(["ask", imageOf("c")]);
+    await disk.find("c");
     fs.rmSync(join(disk.images, "blobs", digestOf("a")));
 
-    expect(await other.run(["keep", imageOf("c")], `1 ${imageOf("a")}\n2 ${imageOf("b")}\n`)).toMatchObject({
-      code: 0,
-      stderr: "no master has the earlier version web:a any more\n",
-    });
+    expect((await other.keep("c", "a", "b")).log).toBe("no master has the earlier version web:a any more\n");
     expect(other.list("manifests")).toEqual(["web:b", "web:c"]);
-    expect((await other.run(["ask", imageOf("c")])).stdout).toBe(
-      `has\n2 ${imageOf("b")}\n1 ${imageOf("a")}\n`,
-    );
+    expect(await other.find("c")).toMatchObject({
+      isStored: true,
+      versions: [{ image: imageOf("b") }, { image: imageOf("a") }],
+    });
   });
 
   it("removes after two hours the files that no definition, deploy or earlier version needs", async () => {
@@ -175,7 +210,7 @@ describe("keep-images", () => {
     const previous = join(disk.folder, "launcher/tasks/web.previous");
     fs.writeFileSync(previous, "");
     fs.writeFileSync(join(disk.images, "part.left"), "");
-    const keep = () => disk.run(["keep", imageOf("d")], `1 ${imageOf("b")}\n`);
+    const keep = () => disk.keep("d", "b");
 
     await keep();
     expect([disk.list("manifests").length, disk.list("").length]).toEqual([4, 3]);
@@ -196,13 +231,13 @@ describe("keep-images", () => {
 
   it("keeps the last version of an image that no task names for 30 days", async () => {
     await disk.add("a", "layer");
-    await disk.run(["keep", imageOf("a")]);
+    await disk.keep("a");
     const keptAfter = async (days: number) => {
       const time = Date.now() / 1000 - days * 86400;
       for (const file of ["images/manifests/web:a", "etc/deployed/web"])
         fs.utimesSync(join(disk.folder, "launcher", file), time, time);
-      await disk.run(["add", "cdktf-mesos.local/db:b"], configurationOf(["layer"]));
-      await disk.run(["keep", "cdktf-mesos.local/db:b"]);
+      await add(configurationOf(["layer"]), "cdktf-mesos.local/db:b");
+      await disk.ask("keep-image", { image: "cdktf-mesos.local/db:b", versions: [] });
       return disk.list("manifests");
     };
 
@@ -214,7 +249,7 @@ describe("keep-images", () => {
     ["but not a web UI", true],
   ])("removes its files and its link, %s", async (_, hasWebUi) => {
     if (hasWebUi) fs.mkdirSync(join(disk.folder, "usr/webui/assets"), { recursive: true });
-    await disk.run(["ask", imageOf("a")]);
+    await disk.find("a");
 
     expect((await disk.run(["remove"])).code).toBe(0);
     expect([fs.existsSync(disk.images), fs.existsSync(join(disk.folder, "usr"))]).toEqual([false, hasWebUi]);

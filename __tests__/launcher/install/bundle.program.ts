@@ -20,7 +20,7 @@ describe("the launcher's bundle", () => {
       "launcher",
       "agent",
       "lib/mesos/launcher",
-      "lib/mesos/ssh/local-scripts",
+      "lib/machine/rootfs",
       "lib/contracts",
       "tools",
       "tsconfig.json",

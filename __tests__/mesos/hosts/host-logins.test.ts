@@ -5,6 +5,7 @@ import { HostCluster, type HostClusterProps, MesosTask } from "../../../lib";
 import { connectionsIn } from "../../../tools/simulation/terraform/connections";
 import { allResourcesOf, type Template } from "../../../tools/stacks/template";
 import { testApp } from "../../support/stacks";
+import { allStepsOf } from "../../../tools/stacks/template";
 
 const SSH = { privateKeyFile: "/keys/all", user: "me" };
 
@@ -76,7 +77,10 @@ describe("hosts with names and logins of their own", () => {
       host_key: expect.stringContaining('"192.168.1.12", 2222,'),
     });
     expect(to("192.168.1.11")).not.toHaveProperty("bastion_user");
-    expect(JSON.stringify(stack)).toContain('"OTHER_KEY_FILES":"/keys/ops"');
+    expect(allStepsOf(stack)).toContainEqual({
+      name: "check-private-key",
+      input: expect.objectContaining({ others: ["/keys/ops"] }),
+    });
   });
 
   const at = (port: number, name?: string) => ({ host: "203.0.113.7", port, name });

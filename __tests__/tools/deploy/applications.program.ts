@@ -10,7 +10,7 @@ import type { Declarations } from "../../../tools/deploy/summary/declarations";
 import { tasksOf } from "../../../tools/deploy/summary/tasks";
 import { resourcesOf } from "../../../tools/deploy/unfinished-moves";
 import { readStack } from "../../../tools/stacks/stack-files";
-import type { Template } from "../../../tools/stacks/template";
+import { type Template, allStepsOf } from "../../../tools/stacks/template";
 import type { PlannedStack, PlanScope, StackRunner } from "../../../tools/terraform/stack-runner";
 import { withKnownImages } from "../../compose/known-images";
 import { writeProject } from "../../compose/projects";
@@ -112,9 +112,10 @@ it("takes all changes of the application, and none of the other", async () => {
   ]);
   expect(summary.pending).toHaveLength(5);
   expect(changed(part)).not.toMatch(/Second|shop-live/);
-  expect(JSON.stringify(part.template).match(/"IMAGES":"[^"]*/g)).toEqual([
-    expect.not.stringContaining("shop-live"),
-  ]);
+  const builds = allStepsOf(part.template).flatMap((step) =>
+    step.name === "try-builds" ? [JSON.stringify(step.input.builds)] : [],
+  );
+  expect(builds).toEqual([expect.not.stringContaining("shop-live")]);
   expect(inputsIn(part.template, "declare-aliases").map(({ aliases }) => Object.keys(aliases))).toEqual([
     ["shop"],
   ]);

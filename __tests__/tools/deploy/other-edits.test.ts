@@ -4,7 +4,7 @@ import { MesosJob } from "../../../lib/mesos/workloads/jobs/mesos-job";
 import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
 import { applyKeepingMachines } from "../../../tools/deploy/machines/machine-stack";
 import { type EditOptions, effectLines, refuseEdits } from "../../../tools/deploy/machines/other-edits";
-import { ScriptReader } from "../../../tools/deploy/progress/script-reader";
+import { scriptEvent } from "../../../tools/deploy/progress/script-reader";
 import type { Template } from "../../../tools/stacks/template";
 import type { StackRunner } from "../../../tools/terraform/stack-runner";
 import { importedCluster, testCluster } from "../../support/stacks";
@@ -105,5 +105,5 @@ test("the progress of a renewal leaves out systemd's advice to reload", () => {
   const line =
     "Warning: The unit file, source configuration file or drop-ins of a.target changed on disk. Run";
 
-  expect(new ScriptReader().read(line)).toEqual({});
+  expect(scriptEvent(line)).toEqual({});
 });

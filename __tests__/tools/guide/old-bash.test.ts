@@ -1,5 +1,4 @@
 import { mkdirSync, writeFileSync } from "node:fs";
-import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 
 import { withChecks } from "../../../tools/guide/old-bash";
@@ -7,8 +6,6 @@ import type { Step } from "../../../tools/guide/parse-guide";
 import { StepShell } from "../../../tools/guide/step-shell";
 import { findProgram } from "../../../tools/terminal/find-program";
 import { temporaryDirectory } from "../simulation/rehearsal/support";
-
-const ON_EXIT = join(__dirname, "../../../lib/mesos/ssh/local-scripts/lib/on-exit.sh");
 
 /** Like bash 3.2, it exits with 0 after an unset variable or a syntax error. To try a real one, put it first on `PATH`. */
 const OLD_BASH = `#!/bin/sh
@@ -118,27 +115,5 @@ describe("withChecks", () => {
     "case $a in\n(b)\n  c ;;\nesac",
   ])("leaves %j alone", (commands) => {
     expect(withChecks(commands)).toBe(commands);
-  });
-});
-
-describe("on_exit of the scripts that Terraform runs", () => {
-  it.each([
-    ["true", 0],
-    ["exit 0", 0],
-    ["return 3", 3],
-    ["echo $unset", 1],
-    // This ends a function with 0 and without a command named exit, as an unset variable does in bash 3.2.
-    ["builtin exit 0", 1],
-  ])("cleans up after %j, and exits with %d", (command, status) => {
-    const script = join(directory, "script");
-    writeFileSync(
-      script,
-      `set -eu\nsource '${ON_EXIT}'\nmain() { ${command}; }\non_exit 'echo cleaned'\nmain\n`,
-    );
-
-    expect(spawnSync("bash", [script], { encoding: "utf8", env: process.env })).toMatchObject({
-      status,
-      stdout: "cleaned\n",
-    });
   });
 });

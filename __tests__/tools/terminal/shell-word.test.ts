@@ -1,10 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { join } from "node:path";
 
 import { shellWord } from "../../../tools/terminal/shell-word";
 import { inEachLoginShell } from "../../support/login-shells";
-
-const LOGIN_SHELL = join(__dirname, "../../../lib/mesos/ssh/local-scripts/lib/login-shell.sh");
 
 const TEXTS = [
   ...[
@@ -33,13 +30,6 @@ describe("shellWord", () => {
 
   it("quotes line breaks too, except for csh", () => {
     expect(spawnSync("bash", ["-c", `printf %s ${shellWord("a\nb")}`]).stdout.toString()).toBe("a\nb");
-  });
-
-  it("does the same as the scripts of a deploy", () => {
-    const script = `set -o pipefail; source '${LOGIN_SHELL}'; for text; do echo "$(shell_word "$text")"; done`;
-    const { stdout } = spawnSync("bash", ["-c", script, "words", ...TEXTS], { encoding: "utf8" });
-
-    expect(stdout.trimEnd().split("\n")).toEqual(TEXTS.map(shellWord));
   });
 
   it("leaves words unchanged that need no quotes", () => {

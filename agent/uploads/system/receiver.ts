@@ -17,6 +17,7 @@ import { type Merge, merge, plain, type Uploaded } from "../three-way";
 import { IDLE_MS, Input } from "./input";
 import { type Earlier, KEEP_DAYS, lacksData, UploadStore } from "./upload-store";
 import { VolumeTree } from "./volume-tree";
+import { eventOutput } from "../../../lib/contracts/step-events";
 
 /** Bytes that an upload leaves free for the tasks, and bytes that a file takes beyond its size. */
 const [SPARE, BLOCK] = [64e6, 4096];
@@ -178,7 +179,9 @@ class Receiver {
       for (let at = part.offset; at < size;) {
         if (Date.now() - reportedAt >= PROGRESS_MS) {
           reportedAt = Date.now();
-          this.say(`uploading, ${sizeText(done)} of ${sizeText(total)}`);
+          const step = `uploading, ${sizeText(done)} of ${sizeText(total)}`;
+          const { name, asEvents = false } = this.request;
+          process.stderr.write(eventOutput({ text: `${name}: ${step}`, step, isRoutine: true }, asEvents));
         }
         const chunk = await this.input.take(size - at);
         for (let written = 0; written < chunk.length;)

@@ -10,6 +10,7 @@ import { createGzip } from "zlib";
 import { lineage, sizeOf, type UploadEntry, type UploadManifest } from "../../../lib/contracts/upload-format";
 import { shownPath } from "../report";
 import type { Part, Request } from "../request";
+import { EVENTS_VARIABLE } from "../../../lib/contracts/step-events";
 
 const CHUNK = 1 << 18;
 
@@ -35,7 +36,8 @@ export async function send(
   if (parts.some(({ path, content }) => sizeOf(content) === undefined || listed.get(path) !== content))
     throw new Error(`the agent has asked for a file that is no part of ${manifest.name}`);
   const run = process.env.MESOS_UPLOADS_RUN ?? "";
-  const request: Request = { ...upload, verb, run, entries, computer, overwrite, parts };
+  const asEvents = Boolean(process.env[EVENTS_VARIABLE]);
+  const request: Request = { ...upload, verb, run, asEvents, entries, computer, overwrite, parts };
   process.stdout.write(fs.readFileSync(program));
   await promisify(pipeline)(
     Readable.from(body(request, source)),

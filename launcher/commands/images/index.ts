@@ -1,7 +1,9 @@
 import { nodeLargeFiles } from "../../system/large-files";
 import type { Commands } from "../command";
-import { keepImages } from "./keep-images";
+import { imageStoreHandlers, keepImages } from "./keep-images";
 
 export const IMAGE_COMMANDS: Commands = {
   "keep-images": keepImages(nodeLargeFiles()),
 };
+
+export const IMAGE_STORE_HANDLERS = imageStoreHandlers(nodeLargeFiles());

@@ -1,60 +1,95 @@
+import { FOLDER_REGISTRY } from "../../../lib/contracts/image-build";
+import { isFolderImage } from "../../../lib/contracts/pin-format";
+import type { ImageStoreRequests } from "../../../lib/contracts/requests/image-store";
+import type { Handlers } from "../../api/handler";
 import { isDamaged } from "../../model/damage";
 import type { LargeFiles } from "../../system/large-files";
 import { linkAsset, MASTER_PORT, unlinkAsset } from "../assets";
 import { type Command, type Context, Failure, holding } from "../command";
+import { leadsNow } from "../reports/is-leading";
 import { ASSET, imagesFolder, ImageStore, isDigest } from "./image-store";
-import { addVersions, formatVersions, parseVersions, readVersions, repositoryOf } from "./versions";
+import { addVersions, formatVersions, readVersions, repositoryOf } from "./versions";
 
-const REGISTRY = "cdktf-mesos.local/";
+const REGISTRY = `${FOLDER_REGISTRY}/`;
 const IMAGE = "cdktf-mesos\\.local/[a-z0-9-]+:[0-9a-f]+";
 /** Time for which the last version is kept although no task names it: its deploy may have failed before the first task. */
 const UNUSED_SEC = 30 * 86400;
 
-/** Keeps the images that deploys have built. */
+/** Receives a layer, which is too large for a request, or removes all images. */
 export function keepImages(large: LargeFiles): Command {
   return {
-    usage:
-      "ask IMAGE | missing <CONFIGURATION | receive DIGEST <LAYER | add IMAGE <CONFIGURATION | keep IMAGE <VERSIONS | remove",
-    accepts([verb = "", what = "", ...more]) {
-      if (more.length > 0) return false;
-      if (verb === "receive") return isDigest(what);
-      if (["ask", "add", "keep"].includes(verb)) return new RegExp(`^${IMAGE}$`).test(what);
-      return ["missing", "remove"].includes(verb) && what === "";
-    },
+    usage: "receive DIGEST <LAYER | remove",
+    accepts: ([verb, what = "", ...more]) =>
+      more.length === 0 && (verb === "receive" ? isDigest(what) : verb === "remove" && what === ""),
     async run(context, [verb, what = ""]) {
-      if (verb === "remove") {
-        await unlinkAsset(context, ASSET);
-        return context.files.remove(imagesFolder(context));
-      }
-      const store = new ImageStore(context, large);
       // Without the lock: an upload may be slow, and nothing removes a fresh file.
-      if (verb === "receive") return store.receive(what);
-      const image = what.slice(REGISTRY.length);
-      await holding(context, "images", async () => {
-        if (verb === "ask") return ask(context, store, image);
-        const input = await context.input();
-        if (verb === "add") return store.add(image, input);
-        if (verb === "missing")
-          return store.missing(input).forEach((number, digest) => context.print(`${number}=${digest}\n`));
-        await addVersions(context, parseVersions(input));
-        await keep(context, store, image);
-        // A damaged definition may need any image.
-        if (!definitionFiles(context).some((file) => isDamaged(context, file)))
-          store.keepOnly(neededImages(context, large));
-      });
+      if (verb === "receive") return new ImageStore(context, large).receive(what);
+      await unlinkAsset(context, ASSET);
+      context.files.remove(imagesFolder(context));
     },
   };
 }
 
-/** Prints `has` if the image is here, and the earlier versions of all images. */
-async function ask(context: Context, store: ImageStore, image: string): Promise<void> {
-  if (!(await linkAsset(context, ASSET, store.folder)))
-    throw new Failure(
-      "Mesos does not answer on this master, so it cannot serve images; see: sudo systemctl status mesos-master",
-    );
-  store.dropDamaged();
-  if (store.has(image)) context.print("has\n");
-  context.print(formatVersions(readVersions(context)));
+/** Keeps the images that deploys have built. */
+export function imageStoreHandlers(large: LargeFiles): Handlers<ImageStoreRequests> {
+  const withStore = <Params, Result>(
+    run: (context: Context, store: ImageStore, params: Params) => Promise<Result>,
+  ) => ({
+    run: (context: Context, params: Params) =>
+      holding(context, "images", () => run(context, new ImageStore(context, large), params)),
+  });
+  return {
+    "find-image": withStore(async (context, store, { image }) => {
+      const name = storedName(image);
+      if (!(await linkAsset(context, ASSET, store.folder)))
+        throw new Failure(
+          "Mesos does not answer on this master, so it cannot serve images; see: sudo systemctl status mesos-master",
+        );
+      store.dropDamaged();
+      return {
+        isStored: store.has(name),
+        versions: readVersions(context),
+        isLeading: await leadsNow(context),
+      };
+    }),
+    "missing-layers": withStore(async (_, store, { configuration }) =>
+      [...store.missing(configuration)].map(([digest, number]) => ({ number, digest })),
+    ),
+    "add-image": withStore(async (_, store, { image, configuration }) => {
+      await store.add(storedName(image), configuration);
+      return null;
+    }),
+    "keep-image": withStore(async (context, store, { image, versions }) => {
+      await addVersions(context, versions);
+      await keep(context, store, storedName(image));
+      // A damaged definition may need any image.
+      if (!definitionFiles(context).some((file) => isDamaged(context, file)))
+        store.keepOnly(neededImages(context, large));
+      return null;
+    }),
+    "known-images": { run: async (context) => knownImages(context) },
+  };
+}
+
+/** The name and the tag of an image, which also name its file. */
+function storedName(image: string): string {
+  if (new RegExp(`^${IMAGE}$`).test(image)) return image.slice(REGISTRY.length);
+  throw new Failure(`the image must be ${REGISTRY}NAME:TAG, got ${JSON.stringify(image)}`);
+}
+
+function knownImages(context: Context): string[] {
+  const { files } = context;
+  const stored = files.list(`${imagesFolder(context)}/manifests`).map((name) => `${REGISTRY}${name}`);
+  const named = definitionFiles(context).flatMap(
+    (file) => files.read(file)?.match(/[\w./-]+:[0-9a-f]{16}\b/g) ?? [],
+  );
+  return [
+    ...new Set([
+      ...stored,
+      ...named.filter(isFolderImage),
+      ...readVersions(context).map(({ image }) => image),
+    ]),
+  ];
 }
 
 /** For each name, the version of the last deploy, which may still wait for its tasks. */

@@ -2,6 +2,7 @@
 import type { AgentRequests, ByHandRequests } from "./by-hand";
 import type { DeployRequests } from "./deploys";
 import type { LogRequests } from "./logs";
+import type { ImageStoreRequests } from "./image-store";
 import type { ReportRequests } from "./reports";
 import type { RunOnceRequests } from "./run-once";
 import type { WaitRequests } from "./waits";
@@ -13,6 +14,7 @@ export type Requests = AgentRequests &
   LogRequests &
   ReportRequests &
   RunOnceRequests &
+  ImageStoreRequests &
   WaitRequests;
 
 export type RequestName = keyof Requests;

@@ -1,14 +1,15 @@
 import { type IResolveContext, Lazy, TerraformStack, TerraformVariable, Token } from "cdktf";
 import type { Construct } from "constructs";
+import type { StoredAccess } from "../../contracts/step-access";
 
 /**
- * Environment in which a destroy-time provisioner finds the private key on this computer, for `ssh.sh`. The state has the path of the
+ * The input by which a destroy-time step finds the private key on this computer. The state has the path of the
  * last deploy, which may have run on another one.
  *
  * Such a provisioner cannot refer to a variable. So it gets the variable's default, and the name of the environment variable that sets it.
  */
-export function declaredKey(scope: Construct, file: string): Record<string, string> {
-  if (!Token.isUnresolved(file)) return { SSH_KEY_DECLARED: file };
+export function declaredKey(scope: Construct, file: string): Pick<StoredAccess, "keyFile" | "keyVariable"> {
+  if (!Token.isUnresolved(file)) return { keyFile: file };
   let variable: TerraformVariable | undefined;
   const ofVariable = (read: (variable: TerraformVariable) => string) =>
     Lazy.stringValue({
@@ -18,10 +19,8 @@ export function declaredKey(scope: Construct, file: string): Record<string, stri
       },
     });
   return {
-    SSH_KEY_VARIABLE: ofVariable(({ friendlyUniqueId }) => `TF_VAR_${friendlyUniqueId}`),
-    SSH_KEY_DECLARED: ofVariable(({ default: path }) =>
-      typeof path === "string" && !/[$%]/.test(path) ? path : "",
-    ),
+    keyVariable: ofVariable(({ friendlyUniqueId }) => `TF_VAR_${friendlyUniqueId}`),
+    keyFile: ofVariable(({ default: path }) => (typeof path === "string" && !/[$%]/.test(path) ? path : "")),
   };
 }
 

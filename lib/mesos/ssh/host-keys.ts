@@ -21,28 +21,16 @@ function recordName(machine: MesosHost): string {
   return instanceIdOf(machine).replace(/\//g, "_");
 }
 
-/** List of machines in the format of our scripts, which `logins.sh` describes. */
+/** List of machines as states keep it, for `storedMachines`. */
 export function machineList(machines: readonly MesosHost[]): string {
   const own = (machine: MesosHost) => (hasOwnLogin(machine) ? `/${nameOf(machine)}/${login(machine)}` : "");
   return machines.map((machine) => `${machine.host}/${recordName(machine)}${own(machine)}`).join(" ");
 }
 
-/** The bastion in the format of our scripts; empty if there is none. */
+/** The bastion as states keep it; empty if there is none. */
 export function bastionEntry(ssh: ResolvedSshAccess): string {
   const { bastionHost = "", bastionUser: user = "", bastionPrivateKeyFile: key = "" } = ssh;
   return user === "" && key === "" ? bastionHost : `${bastionHost}/${user}/${withoutBlanks(key)}`;
-}
-
-/**
- * Environment in which a destroy-time provisioner finds hosts that have moved or got another login since the last deploy. It can refer to
- * nothing, so hosts with values that only Terraform knows are left out.
- */
-export function declaredHosts({ hosts = [] }: ResolvedSshAccess): Record<string, string> {
-  const entries = hosts
-    .filter(hasOwnLogin)
-    .map((machine) => `${nameOf(machine)}/${machine.host}/${login(machine)}`)
-    .filter((entry) => !Token.isUnresolved(entry));
-  return entries.length === 0 ? {} : { SSH_DECLARED_HOSTS: entries.join(" ") };
 }
 
 function login({ user = "", port, privateKeyFile = "" }: MesosHost): string {
@@ -64,21 +52,6 @@ export function checkHostKeys(
   machines: readonly MesosHost[],
 ): LocalExecProvisioner {
   return localStep(scope, "check-host-keys", { access: stepAccess(ssh, machines) });
-}
-
-/** Environment in which our scripts log in to machines. */
-export function sshEnvironment(
-  ssh: ResolvedSshAccess,
-  machines: readonly MesosHost[],
-): Record<string, string> {
-  return {
-    SSH_HOSTS: machineList(machines),
-    SSH_USER: ssh.user,
-    SSH_PORT: `${ssh.port}`,
-    SSH_KEY_FILE: ssh.privateKeyFile,
-    SSH_BASTION: bastionEntry(ssh),
-    SSH_BASTION_PORT: `${ssh.bastionPort}`,
-  };
 }
 
 /**

@@ -3,41 +3,34 @@ import type { Construct } from "constructs";
 import type { StoredAccess } from "../../contracts/step-access";
 import { TerraformData } from "../../private/terraform-data";
 import { declaredKey } from "./declared-key";
-import { bastionEntry, declaredHosts, machineList } from "./host-keys";
-import { localScript, sharingScript } from "./local-scripts";
+import { bastionEntry, machineList } from "./host-keys";
 import { hasOwnLogin, type MesosHost } from "./mesos-host";
 import type { ResolvedSshAccess } from "./ssh-access";
 import { machineAccess } from "./step";
 
 /** Properties for `onDestroy`. */
 export interface OnDestroyProps {
-  /** Machines on which the script runs, or an expression for their list. */
+  /** Machines on which the steps run, or an expression for their list. */
   readonly hosts: readonly MesosHost[] | string;
   readonly ssh: ResolvedSshAccess;
   /** Directory on the machines with the scripts to run there, in its folder `bin`. */
   readonly root: string;
-  /** The local script that logs in to the machines, and its arguments. */
-  readonly command?: string;
-  /** Takes the place of `command`: `localStep`s with `storedAccess` and `stored` in their input. */
-  readonly steps?: readonly LocalExecProvisioner[];
-  /** Whether that script shares its logins with other steps. */
-  readonly sharesLogins?: boolean;
-  /** More environment of that script. */
-  readonly environment?: Readonly<Record<string, string>>;
-  /** More values that the command can read from `self.output`. */
+  /** `localStep`s with `storedAccess` and `stored` in their input. */
+  readonly steps: readonly LocalExecProvisioner[];
+  /** More values that the steps can read by `stored`. */
   readonly own?: Record<string, string>;
-  /** A changed value runs the script too. */
+  /** A changed value runs the steps too. */
   readonly triggersReplace?: Record<string, string>;
-  /** Resources that must still exist when the script runs. */
+  /** Resources that must still exist when the steps run. */
   readonly dependsOn?: readonly ITerraformDependable[];
-  /** Provisioners that run before the script. */
+  /** Provisioners that run before the steps. */
   readonly before?: readonly LocalExecProvisioner[];
   /** Whether the machines are gone for good. If so, nothing runs. */
   readonly forget: boolean;
 }
 
 /**
- * Creates a resource that runs a script on machines when it is destroyed. Its input keeps the login, because a provisioner
+ * Creates a resource that runs steps on machines when it is destroyed. Its input keeps the login, because a provisioner
  * can then read nothing else.
  */
 export function onDestroy(scope: Construct, id: string, props: OnDestroyProps): TerraformData {
@@ -55,9 +48,7 @@ export function onDestroy(scope: Construct, id: string, props: OnDestroyProps): 
       root: props.root,
     },
     dependsOn: [...(props.dependsOn ?? [])],
-    provisioners: props.forget
-      ? undefined
-      : [...before, ...(props.steps?.map(atDestroy) ?? [destroyStep(scope, props)])],
+    provisioners: props.forget ? undefined : [...before, ...props.steps.map(atDestroy)],
   });
 }
 
@@ -73,7 +64,6 @@ export function stored(name: string): string {
 
 /** The input with which a step of such a resource logs in. */
 export function storedAccess(scope: Construct, ssh: ResolvedSshAccess): StoredAccess {
-  const key = declaredKey(scope, ssh.privateKeyFile);
   const hosts = ssh.hosts
     ?.filter(hasOwnLogin)
     .map((machine) => ({ ...machineAccess(machine), record: undefined }))
@@ -87,39 +77,8 @@ export function storedAccess(scope: Construct, ssh: ResolvedSshAccess): StoredAc
       bastion: stored("bastion"),
       bastion_port: stored("bastion_port"),
     },
-    keyFile: key.SSH_KEY_DECLARED,
-    keyVariable: key.SSH_KEY_VARIABLE,
+    ...declaredKey(scope, ssh.privateKeyFile),
     hosts,
     gone: ssh.gone,
   };
-}
-
-type StepProps = Pick<OnDestroyProps, "ssh" | "command" | "sharesLogins" | "environment">;
-
-/** A provisioner for such a resource, which logs in with its input. */
-export function destroyStep(scope: Construct, props: StepProps): LocalExecProvisioner {
-  const { ssh } = props;
-  return {
-    type: "local-exec",
-    when: "destroy",
-    command: localCommand(scope, props),
-    environment: {
-      ...(ssh.gone?.length ? { GONE_HOSTS: ssh.gone.join(" ") } : {}),
-      ...props.environment,
-      SSH_HOSTS: "${self.output.hosts}",
-      SSH_USER: "${self.output.user}",
-      SSH_PORT: "${self.output.port}",
-      SSH_KEY_FILE: "${self.output.key_file}",
-      ...declaredKey(scope, ssh.privateKeyFile),
-      ...declaredHosts(ssh),
-      SSH_BASTION: "${self.output.bastion}",
-      SSH_BASTION_PORT: "${self.output.bastion_port}",
-      LAUNCHER_ROOT: "${self.output.root}",
-    },
-  };
-}
-
-function localCommand(scope: Construct, { command = "", sharesLogins }: StepProps): string {
-  const [script = "", ...args] = command.split(" ");
-  return [(sharesLogins ? sharingScript : localScript)(scope, script), ...args].join(" ");
 }

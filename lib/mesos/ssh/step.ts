@@ -3,7 +3,7 @@ import type { Construct } from "constructs";
 import type { DeclaredAccess, MachineAccess } from "../../contracts/step-access";
 import { type JsonTemplate, stepEnvironment } from "../../contracts/step-format";
 import type { StepInputs, StepName } from "../../contracts/step-inputs";
-import { localFile } from "./local-scripts";
+import { stepProgram } from "./step-files";
 import { instanceIdOf, type MesosHost } from "./mesos-host";
 import type { ResolvedSshAccess } from "./ssh-access";
 
@@ -23,7 +23,7 @@ export function localStep<Name extends StepName>(
   const environment = (known: unknown) => stepEnvironment({ name, input: withTemplates(known) });
   return {
     type: "local-exec",
-    command: `${NODE} "\${path.module}/${localFile(scope, "steps/main.js")}" ${name}`,
+    command: `${NODE} "\${path.module}/${stepProgram(scope)}" ${name}`,
     environment:
       typeof input === "function"
         ? (Lazy.anyValue({ produce: () => environment(input()) }) as unknown as Record<string, string>)

@@ -52,6 +52,13 @@ export class Seat {
     return new Seat(folder, Math.floor(seat / STEPS_PER_CONNECTION));
   }
 
+  /** Does some work while no other step of the run does work of this name. */
+  public async inTurn<T>(name: string, work: () => Promise<T>): Promise<T> {
+    const file = path.join(this.folder, `${name}.turn`);
+    while (fs.existsSync(this.folder) && !claim(file)) await sleep(5 * POLL_MS);
+    return work().finally(() => fs.rmSync(file, { force: true }));
+  }
+
   /** The connection for a route. While another step opens it, this waits: many begin at once, and each would log in. */
   public async connection(route: Route): Promise<SharedConnection | undefined> {
     if (!fs.existsSync(this.folder)) return undefined;
@@ -60,8 +67,10 @@ export class Seat {
     // The route has the name of the record, so a machine that replaces another at its address gets its own connection.
     const hash = createHash("sha256").update(JSON.stringify(route)).digest("hex").slice(0, 12);
     const socket = path.join(this.folder, `${hash}-${this.group}.socket`);
-    if (!fs.existsSync(socket) && !claim(`${socket}.opener`))
-      while (!fs.existsSync(socket) && isClaimed(`${socket}.opener`)) await sleep(POLL_MS);
+    const opener = `${socket}.opener`;
+    // A session of this step may stay open until the next one has ended.
+    if (!fs.existsSync(socket) && !claim(opener) && holderOf(opener) !== process.pid)
+      while (!fs.existsSync(socket) && isClaimed(opener)) await sleep(POLL_MS);
     return { socket, options: [...OPENING, `ControlPath=${socket}`] };
   }
 }
@@ -101,12 +110,15 @@ function ownFile(file: string): fs.Stats | undefined {
   return found?.uid === process.getuid?.() ? found : undefined;
 }
 
-/** Writes the id of this process to a file, unless a living one has. Two may get a file at once, which costs a login at worst. */
+/** Writes the id of this process to a file, unless a living one has. Two may get the file of one that has ended at once. */
 function claim(file: string): boolean {
   if (isClaimed(file)) return false;
-  return succeeds(() =>
-    fs.writeFileSync(file, `${process.pid}\n`, { flag: textOf(file) === "" ? "wx" : "w" }),
-  );
+  if (fs.existsSync(file)) return succeeds(() => fs.writeFileSync(file, `${process.pid}\n`));
+  // A link appears with its content, and only if the name is free.
+  const draft = path.join(path.dirname(file), `.${process.pid}`);
+  const isMine = succeeds(() => (fs.writeFileSync(draft, `${process.pid}\n`), fs.linkSync(draft, file)));
+  fs.rmSync(draft, { force: true });
+  return isMine;
 }
 
 function isClaimed(file: string): boolean {

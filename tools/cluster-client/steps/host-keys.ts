@@ -1,7 +1,6 @@
 /** Waits for machines that boot, and checks or records their host keys. Terraform would wait as long for one that shows another key. */
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { progress } from "../../terminal/print";
 import { type Machine, type Outcome, reasonOf, TURNED_AWAY } from "../ssh/machine";
 import {
   keysIn,
@@ -17,6 +16,7 @@ import {
 import { knownHostsOf } from "../ssh/ssh-args";
 import { ASK_LIMIT, LIMITS, noteLimit } from "../ssh/turns";
 import type { Machines } from "./machines";
+import { routine } from "./report";
 
 /** A machine that was seen within this time is not asked again, in milliseconds. */
 const FRESH_MS = 10 * 60_000;
@@ -77,7 +77,8 @@ async function awaitKeys(machine: Machine, { bastion, scratch, timeoutSec }: Mac
     const waiting = pause();
     if (waiting === undefined)
       throw new Error(`${record} could not be reached at ${place} within ${timeoutSec} s: ${reason}`);
-    if (reason !== last) progress(`waiting for ${record} at ${place}: ${reason}`);
+    if (reason !== last)
+      routine(`waiting for ${record} at ${place}: ${reason}`, `waiting for SSH: ${reason}`);
     last = reason;
     await waiting;
   }

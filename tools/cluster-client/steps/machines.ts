@@ -1,7 +1,5 @@
 /** Turns the input of a step into machines. */
 import * as fs from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
 import {
   type DeclaredAccess,
   type StepAccess,
@@ -12,9 +10,8 @@ import { expandHome } from "../../ssh-keys/read-key";
 import type { KeyAgent } from "../deployed-cluster";
 import type { Login } from "../ssh/login";
 import { Machine, type MachineContext } from "../ssh/machine";
-import { Seat } from "../ssh/run-sharing";
 import { agentWith } from "./keys";
-import { terraformPid } from "./terraform-run";
+import { ownSeat, scratchFolder, terraformPid } from "./terraform-run";
 
 /** The machines of an access, which can log in once `loadKeys` has resolved. */
 export interface Machines {
@@ -28,17 +25,14 @@ export interface Machines {
   loadKeys(): Promise<void>;
 }
 
-let seat: { readonly taken?: Seat } | undefined;
-
 /** @param shares whether they open connections for the other steps of this run, and use theirs */
 export function machinesOf(access: StepAccess, { shares }: { readonly shares: boolean }): Machines {
   const declared = declaredOf(access);
   const { gone = [] } = declared;
   const agents = new Map<string, KeyAgent>();
-  const own = shares ? (seat ??= { taken: Seat.take(terraformPid()) }).taken : undefined;
+  const own = shares ? ownSeat() : undefined;
   // The folder of the run is removed even if this process is killed.
-  const scratch = fs.mkdtempSync(path.join(own?.folder ?? os.tmpdir(), "cdktf-mesos-step-"));
-  process.once("exit", () => fs.rmSync(scratch, { recursive: true, force: true }));
+  const scratch = scratchFolder(own?.folder);
   const timeoutSec = Number(declared.timeoutSec);
   const context: MachineContext = { agents, scratch, seat: own, timeoutSec, terraformPid: terraformPid() };
   const loginOf = (one: DeclaredAccess["machines"][number]): Login => ({

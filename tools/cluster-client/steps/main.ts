@@ -14,6 +14,8 @@ import { markCopy } from "./mark-copy";
 import { onNode } from "./on-node";
 import { removeRouter, restoreCertificates } from "./routers";
 import { uploadFiles } from "./upload-files";
+import { deployImage } from "./deploy-image";
+import { tryBuilds } from "./try-builds";
 
 /** A step fails by throwing an error, whose message is printed, or by setting `process.exitCode`. */
 const STEPS: { readonly [Name in StepName]: (input: StepInputs[Name]) => Promise<void> | void } = {
@@ -28,6 +30,8 @@ const STEPS: { readonly [Name in StepName]: (input: StepInputs[Name]) => Promise
   "mark-copy": markCopy,
   "on-node": onNode,
   "upload-files": uploadFiles,
+  "deploy-image": deployImage,
+  "try-builds": tryBuilds,
   "leave-majority": leaveMajority,
   "return-to-majority": returnToMajority,
   "restore-certificates": restoreCertificates,

@@ -4,3 +4,8 @@ import { eventOutput, EVENTS_VARIABLE, type StepEvent } from "../../../lib/contr
 export function report(event: StepEvent): void {
   process.stderr.write(eventOutput(event, Boolean(process.env[EVENTS_VARIABLE])));
 }
+
+/** Reports a line that matters only in a full log, or after a failure. @param step what the step does from now on */
+export function routine(text: string, step?: string): void {
+  report({ text, step, isRoutine: true });
+}

@@ -1,9 +1,43 @@
 /** The run of Terraform that has started this step. */
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import { textOf } from "../../ssh-keys/read-key";
+import { Seat } from "../ssh/run-sharing";
 
 export function terraformPid(): number {
   return Number(process.env.TERRAFORM_PID) || process.ppid;
+}
+
+let seat: { readonly taken?: Seat } | undefined;
+
+/** This step's seat among those of the run, unless they can share nothing. */
+export function ownSeat(): Seat | undefined {
+  return (seat ??= { taken: Seat.take(terraformPid()) }).taken;
+}
+
+/** A private folder until this step ends. */
+export function scratchFolder(parent = os.tmpdir()): string {
+  const folder = fs.mkdtempSync(path.join(parent, "cdktf-mesos-step-"));
+  process.once("exit", () => fs.rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+/** Does some work while no other step of the run does work of this name. */
+export function inTurn<T>(name: string, work: () => Promise<T>): Promise<T> {
+  return ownSeat()?.inTurn(name, work) ?? work();
+}
+
+/** The first step of the run that asks a question finds the answer for all. */
+export function oncePerRun(name: string, question: () => Promise<boolean>): Promise<boolean> {
+  const folder = ownSeat()?.folder;
+  if (folder === undefined) return question();
+  const file = path.join(folder, `${name}.answer`);
+  return inTurn(name, async () => {
+    if (textOf(file) === "") fs.writeFileSync(file, `${await question()}`);
+    return textOf(file) === "true";
+  });
 }
 
 /** Whether Terraform may be creating nothing: by its arguments, or by the saved plan that it applies. In doubt, it is true. */

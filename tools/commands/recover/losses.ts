@@ -7,6 +7,7 @@ import { type Change, inputOf } from "../../deploy/summary/changes";
 import { isHostRemoval } from "../../deploy/summary/hosts";
 import { referenceOf } from "../../stacks/template";
 import { COMMAND } from "../../terminal/command-name";
+import { storedMachines } from "../../../lib/contracts/step-access";
 
 /** The folder of a volume on its host. No task can use a `blocked` one until it gets data. */
 export type Content = "data" | "empty" | "blocked" | "missing";
@@ -98,10 +99,10 @@ export function lossesOf(
   return { blank, gone, left, lost, adopted };
 }
 
-/** `lib/mesos/ssh/local-scripts/lib/logins.sh` describes the format. */
 function recordedHost({ planned }: Change): RecordedHost {
   const input = inputOf(planned.change.before);
-  const [address = "", id = "", name = address, user, port] = input.hosts?.split("/") ?? [];
+  const [machine] = storedMachines(input.hosts ?? "");
+  const { host: address = "", record: id = "", name = address, user, port } = machine ?? {};
   return { name, address, id, user: user || `${input.user}`, port: port || `${input.port}` };
 }
 

@@ -1,19 +1,13 @@
 /** Finds the resources of a stack that a recovery must create again, and those that come before the restore. */
 import { HISTORY_VOLUME } from "../../../lib/contracts/monitoring-names";
 import type { VolumeSpec } from "../../../lib/contracts/task-spec";
+import { storedMachines } from "../../../lib/contracts/step-access";
 import { machinesIn } from "../../../lib/contracts/step-format";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { ownOutputs } from "../../cluster-client/outputs/cluster-outputs";
 import type { DeployedVolume } from "../../cluster-client/volumes/deployed-volumes";
 import { declaredUploads } from "../../cluster-client/volumes/uploads";
-import {
-  type Change,
-  changesOf,
-  inputOf,
-  isDeleted,
-  provisionersOf,
-  type Texts,
-} from "../../deploy/summary/changes";
+import { type Change, changesOf, inputOf, isDeleted, type Texts } from "../../deploy/summary/changes";
 import { type Task, tasksOf } from "../../deploy/summary/tasks";
 import { resourcesOf } from "../../deploy/unfinished-moves";
 import { referenceOf, stepsIn, type Template } from "../../stacks/template";
@@ -83,12 +77,7 @@ function entriesOf({ output = {} }: Template, cluster: DeployedCluster, hosts: r
 function logsInTo(resource: Change, entries: readonly string[]): boolean {
   // Each host that joins compares its passwords with those of all masters.
   const steps = stepsIn(resource.block).filter(({ input }) => !("passwords" in input || "isNew" in input));
-  if (steps.flatMap(machinesIn).some(({ host, record }) => entries.includes(`${host}/${record}`)))
-    return true;
-  return provisionersOf(resource, "local-exec").some(({ environment }) => {
-    const list = ` ${(environment as Texts | undefined)?.SSH_HOSTS} `;
-    return entries.some((entry) => list.includes(` ${entry} `) || list.includes(` ${entry}/`));
-  });
+  return steps.flatMap(machinesIn).some(({ host, record }) => entries.includes(`${host}/${record}`));
 }
 
 /** Whether the destroy of a resource would log in only to hosts that are gone, or move the tasks of one. */
@@ -99,7 +88,7 @@ function cleansUpOnGone(resource: Change, cluster: DeployedCluster, { gone }: Lo
   if (root === undefined || hosts === undefined) return false;
   const drained = (before?.triggers_replace as Texts | null | undefined)?.instance;
   if (gone.some(({ name, id }) => id === drained || id === `${name}_${drained}`)) return true;
-  return hosts.split(" ").every((entry) => gone.some(({ id }) => id === entry.split("/")[1]));
+  return storedMachines(hosts).every(({ record }) => gone.some(({ id }) => id === record));
 }
 
 /** The targets that make all hosts nodes with their volumes. They start no task. */

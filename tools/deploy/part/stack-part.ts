@@ -14,7 +14,6 @@ import {
   stepInput,
   allResourcesOf,
   type Block,
-  environmentsIn,
   listOf,
   provisionersIn,
   type Template,
@@ -23,6 +22,7 @@ import { type Change, isTainted, triggersOf } from "../summary/changes";
 import { changedTriggers, type Job, type Leaving, stoppedBy, type Tasks } from "../summary/tasks";
 import { blockOf, dependenciesOf, withDependents, withNeeds } from "./dependencies";
 import { limitDataRecord } from "./records";
+import type { ImageBuild } from "../../../lib/contracts/image-build";
 
 /** Resources through which clients reach a service, although it does not wait for them. */
 const FRONT = /^aws_(?:lb|route53_record|acm_|(?:vpc_)?security_group)/;
@@ -207,11 +207,8 @@ function limitTeardown(block: Block, change: Change, names: readonly string[]): 
 
 /** Makes a removal wait only for the builds of these images. */
 function limitBuilds(teardown: Block, images: readonly BuiltImage[]): void {
-  const environment = environmentsIn(teardown).find((variables) => "IMAGES" in variables);
-  if (environment?.IMAGES === undefined) return;
-  const words = environment.IMAGES.split(" ").filter((word) => images.some(({ build }) => build === word));
-  // The script refuses an empty variable.
-  Object.assign(environment, { IMAGES: words.join(" ") || " " });
+  const isNeeded = ({ files }: ImageBuild) => images.some(({ build }) => build?.files === files);
+  changeSteps(teardown, ["try-builds"], ({ builds }) => ({ builds: builds.filter(isNeeded) }));
 }
 
 /** Leaves the aliases of other applications as the masters have them. Another trigger makes the next deploy declare the rest. */

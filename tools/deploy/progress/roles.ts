@@ -2,15 +2,7 @@
 import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
 import type { StepName } from "../../../lib/contracts/step-inputs";
 import { clusterSummaries } from "../../stacks/cluster-summary";
-import {
-  allResourcesOf,
-  type Block,
-  listOf,
-  provisionersIn,
-  stepInput,
-  stepsIn,
-  type Template,
-} from "../../stacks/template";
+import { allResourcesOf, type Block, listOf, stepInput, stepsIn, type Template } from "../../stacks/template";
 import { constructPaths } from "../../stacks/construct-paths";
 import { tagOf, type Values } from "../../terraform/plan";
 
@@ -159,12 +151,9 @@ function scriptRole(block: Block): Role | undefined {
     };
     return { ...role, name: input.name, ...unstarted };
   }
-  const commands = provisionersIn(block, "local-exec")
-    .map(({ command }) => String(command))
-    .join("\n");
   if (stepInput(block, "upload-files")?.verb === "upload")
     return { kind: "upload", name: String((block.triggers as Block).upload), create: "uploading" };
-  const image = /\/bin\/(?:deploy|push)-image"? \S*\/([^/:\s]+):/.exec(commands)?.[1];
+  const image = stepInput(block, "deploy-image")?.build.name;
   return image === undefined ? undefined : { kind: "image", name: image, create: "preparing the image" };
 }
 

@@ -7,29 +7,7 @@ const ROUTINE =
 /** Our scripts reload systemd when that is needed. Newer versions of systemctl also print this after each `enable --no-reload`. */
 const RELOAD_ADVICE = /^Warning: The unit file, .* changed on disk\./;
 
-/** Lines of the local scripts that are no steps yet. `$1` is the pattern's group. */
-const STEPS: readonly (readonly [RegExp, string])[] = [
-  [/^waiting for \S+ at \S+(?: port \d+)?: (.*)$/, "waiting for SSH: $1"],
-  [/^\S+: (uploading layer \d+, .*)$/, "$1"],
-  [/^.+: (uploading, \S+ \w+ of \S+ \w+)$/, "$1"],
-];
-const IMAGE_ROUTINE =
-  /^\S+: (?:\d+ of \d+ layers were new|a master has it, |Amazon ECR has it, |pushed to Amazon ECR)/;
-
-/** Follows the lines of one resource that are no events. One that it does not know is a message, so that no warning is lost. */
-export class ScriptReader {
-  /** Set during the output of a build, which is shown only after a failure. */
-  private quietUntil?: string;
-
-  public read(text: string): StepEvent {
-    if (this.quietUntil !== undefined && !text.startsWith(this.quietUntil)) return {};
-    this.quietUntil = undefined;
-    const step = STEPS.find(([pattern]) => pattern.test(text));
-    if (step !== undefined) return { step: text.replace(...step) };
-    if ([ROUTINE, RELOAD_ADVICE, IMAGE_ROUTINE].some((pattern) => pattern.test(text))) return {};
-    const [, image, builder] = /^(\S+): building with (\S+)$/.exec(text) ?? [];
-    if (image === undefined) return { text };
-    this.quietUntil = `${image}: `;
-    return { step: `building with ${builder}` };
-  }
+/** The event for a line that is none. One that is not known is a message, so that no warning is lost. */
+export function scriptEvent(text: string): StepEvent {
+  return ROUTINE.test(text) || RELOAD_ADVICE.test(text) ? {} : { text };
 }

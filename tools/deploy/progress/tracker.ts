@@ -8,7 +8,7 @@ import { declaredElsewhere, isDestroy } from "../summary/moves";
 import { stoppedBy } from "../summary/tasks";
 import type { Action, ApplyLine } from "../../terraform/apply-line";
 import { KINDS, type Role, Roles } from "./roles";
-import { ScriptReader } from "./script-reader";
+import { scriptEvent } from "./script-reader";
 
 /** A line of progress. */
 export interface Row {
@@ -70,7 +70,7 @@ export class Tracker {
   /** By action and address. */
   private readonly work = new Map<string, Work>();
   /** By address, while an action on it runs. */
-  private readonly running = new Map<string, Work & { readonly reader: ScriptReader }>();
+  private readonly running = new Map<string, Work>();
   private readonly told = new Set<string>();
 
   /** @param now seconds since the start */
@@ -131,8 +131,7 @@ export class Tracker {
     const work = this.running.get(address);
     if (work !== undefined) work.subject.heardAt = this.now();
     if (line.kind === "event") return this.read(address, line.event);
-    if (line.kind === "output")
-      return this.read(address, (work?.reader ?? new ScriptReader()).read(line.text));
+    if (line.kind === "output") return this.read(address, scriptEvent(line.text));
     if (line.kind === "begun") return this.begin(address, line.action);
     if (work === undefined || line.kind === "note") return;
     const { subject, step } = work;
@@ -151,7 +150,7 @@ export class Tracker {
     this.work.delete(`${action} ${address}`);
     const { subject, step } = work;
     const { row, active } = subject;
-    this.running.set(address, { ...work, reader: new ScriptReader() });
+    this.running.set(address, work);
     subject.heardAt = this.now();
     row.began ??= subject.heardAt;
     active.set(address, step);

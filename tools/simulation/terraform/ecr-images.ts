@@ -1,7 +1,5 @@
-import { type Block, blocksOf, resourcesOf, type Template } from "../../stacks/template";
-
-const PUSH = '/bin/push-image"';
-const UPLOAD = '/bin/deploy-image"';
+import { FOLDER_REGISTRY } from "../../../lib/contracts/image-build";
+import { changeSteps, resourcesOf, stepsIn, type Template } from "../../stacks/template";
 
 /**
  * Lets the masters keep the images that a stack would push to Amazon ECR, because the simulated AWS has no registry. The repositories
@@ -11,17 +9,12 @@ const UPLOAD = '/bin/deploy-image"';
  */
 export function keepImagesOnMasters(stack: Template): void {
   for (const { args } of resourcesOf(stack, "null_resource")) {
-    const commands = blocksOf(args.provisioner).map(
-      (one) => (one["local-exec"] as Block | undefined)?.command,
-    );
-    if (!commands.some((command) => String(command).includes(PUSH))) continue;
-    const { image } = args.triggers as { readonly image: string };
-    // The resource is at …/Images/NAME/Resource.
-    const name = (args["//"] as { metadata: { path: string } }).metadata.path.split("/").at(-2);
-    const onMasters = `cdktf-mesos.local/${name}${image.slice(image.lastIndexOf(":"))}`;
-    replaceIn(stack.resource?.null_resource, image, onMasters);
-    replaceIn(stack.locals, image, onMasters);
-    replaceIn(args, PUSH, UPLOAD);
+    const [step] = stepsIn(args);
+    if (step?.name !== "deploy-image" || step.input.ecr === undefined) continue;
+    const { build, ecr } = step.input;
+    changeSteps(args, ["deploy-image"], () => ({ ecr: undefined }));
+    for (const part of [stack.resource?.null_resource, stack.locals])
+      replaceIn(part, `${ecr.url}:${build.tag}`, `${FOLDER_REGISTRY}/${build.name}:${build.tag}`);
   }
 }
 

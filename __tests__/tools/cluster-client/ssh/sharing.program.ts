@@ -10,10 +10,7 @@ const REPOSITORY = join(__dirname, "../../../..");
 
 test.each([
   ["the end of a command", 'bash tools/cluster-client/bin/close-logins "$1" </dev/null'],
-  [
-    "the end of Terraform",
-    "source lib/mesos/ssh/local-scripts/lib/sharing.sh; TERRAFORM_PID=none sharing_folder=$1 sharing_keep",
-  ],
+  ["the end of Terraform", 'bash tools/cluster-client/bin/close-logins "$1" none'],
   [
     "the check of a connection",
     `node -r tsx/cjs -e 'require("./tools/cluster-client/ssh/sharing").isClosed(process.argv[1])' "$1/0.socket"`,

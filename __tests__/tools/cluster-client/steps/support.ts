@@ -12,7 +12,7 @@ import type { Run, Sandbox } from "../../../rootfs/sandbox";
 export const SLEEP_COMMAND = ["--require", join(__dirname, "sleep-command.js")];
 
 export function stepBundle(): string {
-  return join(bundledLibrary(), "mesos/ssh/local-scripts/steps/main.js");
+  return join(bundledLibrary(), "mesos/ssh/step-bundle/steps/main.js");
 }
 
 export function environmentFor<Name extends StepName>(

@@ -86,8 +86,7 @@ export class Provisioners {
   private async local({ command, environment = {} }: Block): Promise<boolean> {
     const step = stepIn(environment as Environment, "template");
     if (step !== undefined) return this.runStep(step);
-    const script = /\/bin\/([\w-]+)"/.exec(String(command))?.[1] ?? "";
-    if (CHECKS.includes(script) || String(command).startsWith("printf")) return true;
+    if (String(command).startsWith("printf")) return true;
     throw new Error(`no model of ${command}`);
   }
 

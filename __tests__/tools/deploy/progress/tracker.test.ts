@@ -162,7 +162,13 @@ describe("the progress of an apply", () => {
     const image = at("Cluster/Launcher/Images/web/Resource");
     const { run, printed } = track({ [image]: ["create"] });
 
-    run(image, "web:1f: building with docker", "STEP 1/2", "web:1f: uploading layer 1, 5 kB", "a warning");
+    run(
+      image,
+      { text: "web:1f: building", step: "building with docker", isRoutine: true },
+      { text: "STEP 1/2", isRoutine: true },
+      { step: "uploading layer 1, 5 kB" },
+      "a warning",
+    );
 
     expect(printed.slice(1)).toEqual([
       "image web: building with docker",

@@ -4,6 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { FolderImages } from "../../../../tools/simulation/project/folder-images/folder-images";
+import { stepEnvironment } from "../../../../lib/contracts/step-format";
+import type { Template } from "../../../../tools/stacks/template";
 
 /** It has no image "gone", and each build fails. */
 const BUILDER = `#!/usr/bin/env bash
@@ -15,9 +17,10 @@ esac
 `;
 
 const IMAGES = ["cdktf-mesos.local/web:1", "postgres:17", "given:1", "ghcr.io/me/gone:1", "own.example/a:1"];
-const STACK = {
+const environment = stepEnvironment({ name: "deploy-image", input: {} });
+const STACK: Template = {
+  resource: { null_resource: { Image: { provisioner: [{ "local-exec": { environment } }] } } },
   locals: {
-    command: "bash ./assets/bin/deploy-image",
     tasks: JSON.stringify(IMAGES.map((name) => ({ docker: { name } }))),
   },
 };
@@ -90,7 +93,7 @@ describe("images from folders", () => {
 
   it("do not make the builder log in to Amazon ECR", async () => {
     const name = "123456789012.dkr.ecr.eu-west-1.amazonaws.com/web:1";
-    const stack = { locals: { ...STACK.locals, tasks: JSON.stringify({ docker: { name } }) } };
+    const stack = { ...STACK, locals: { tasks: JSON.stringify({ docker: { name } }) } };
 
     expect((await prepare({ stack })).slice(2)).toEqual([
       expect.stringContaining("a rehearsal does not log in to Amazon ECR"),
@@ -114,7 +117,7 @@ describe("images from folders", () => {
   });
 
   it("change nothing for stacks without any", async () => {
-    expect(await prepare({ stack: { locals: { ...STACK.locals, command: "" } } })).toEqual([]);
+    expect(await prepare({ stack: { locals: STACK.locals } })).toEqual([]);
     expect(fs.readdirSync(directory)).toEqual(["podman"]);
   });
 });

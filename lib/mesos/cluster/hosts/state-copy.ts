@@ -3,7 +3,7 @@ import { App, Aspects, TerraformElement, TerraformStack, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { localBackendOf, WORKSPACES } from "../../../private/local-state";
 import { machineList } from "../../ssh/host-keys";
-import { writeCopySettings } from "../../ssh/local-scripts";
+import { writeCopySettings } from "../../ssh/step-files";
 import { instanceIdOf, type MesosHost } from "../../ssh/mesos-host";
 import { machineAccess } from "../../ssh/step";
 import { Launcher } from "../../workloads/deployment/launcher";
@@ -54,12 +54,7 @@ export class StateCopy extends TerraformElement {
       clusters: launchers.map(({ clusterName }) => clusterName),
       masters: isKnown ? this.masters.map(machineAccess) : undefined,
     };
-    writeCopySettings(stack, settings, [
-      settings.stateFile,
-      settings.workspaces,
-      settings.clusters.join(),
-      isKnown ? masters : "",
-    ]);
+    writeCopySettings(stack, settings);
   }
 }
 

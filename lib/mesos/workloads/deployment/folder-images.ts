@@ -1,6 +1,7 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { dependable, type ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
+import { FOLDER_REGISTRY, type ImageBuild } from "../../../contracts/image-build";
 import { ValidationError } from "../../../errors";
 import { withMetadata } from "../../../private/with-metadata";
 import { BuildFiles } from "../images/build-files";
@@ -9,11 +10,8 @@ import { ImageRepository } from "../images/image-repository";
 import { ImageStore } from "../images/image-store";
 import type { ImageFolder } from "../images/task-image";
 import { plainMesosRefusal } from "../task-properties/plain-mesos";
-import { type LauncherAccess, launcherTriggers, withLaunchers } from "./launcher-access";
-import { checkHostKeys } from "../../ssh/host-keys";
-
-/** Stands for the masters in the name of an image. No registry has this name, and the scripts of masters and agents know it. */
-const MASTERS = "cdktf-mesos.local";
+import { type LauncherAccess, launcherTriggers, onMasters } from "./launcher-access";
+import { localStep } from "../../ssh/step";
 
 /** An image, and the resource that builds it and uploads it to the cluster. */
 export interface DeployedImage {
@@ -21,8 +19,7 @@ export interface DeployedImage {
   readonly image: string;
   readonly resource: ITerraformDependable;
   readonly plan: ImagePlan;
-  /** The folder for its build, relative to that of the stack. */
-  readonly files: string;
+  readonly build: ImageBuild;
   readonly users: ImageUsers;
   /** Names of the services and jobs that run it. */
   readonly tasks: string[];
@@ -32,14 +29,6 @@ export interface DeployedImage {
 export interface ImageUsers {
   readonly services: NullResource[];
   readonly jobs: NullResource[];
-}
-
-/** The location of an image, and the script that builds the image and uploads it there. */
-interface Store {
-  /** Name of the image, without a tag. */
-  readonly url: string;
-  readonly script: string;
-  readonly environment?: Readonly<Record<string, string>>;
 }
 
 /** The part of a `Launcher` that images need. */
@@ -120,9 +109,9 @@ export class FolderImages extends Construct {
     for (const job of jobs) job.dependsOn = [...(job.dependsOn ?? []), ...services.map(dependable)];
   }
 
-  /** A word `NAME:TAG=FILES` for each image. */
-  public get builds(): string {
-    return [...this.byName.values()].map(({ plan, files }) => buildWord(plan, files)).join(" ");
+  /** The builds of all images. */
+  public get builds(): ImageBuild[] {
+    return [...this.byName.values()].map(({ build }) => build);
   }
 
   private find(image: string): DeployedImage | undefined {
@@ -133,31 +122,22 @@ export class FolderImages extends Construct {
   private deploy(plan: ImagePlan): DeployedImage {
     const { launcher } = this;
     const scope = new Construct(this, plan.name);
-    const files = new BuildFiles(scope, "Files", plan);
-    const { script, url, environment } = this.storeFor(scope, plan);
-    const image = `${url}:${plan.tag}`;
-    const run = withLaunchers(scope, launcher, script, `${image} "\${path.module}/${files.path}"`);
+    const build = { name: plan.name, tag: plan.tag, files: new BuildFiles(scope, "Files", plan).path };
+    const ecr =
+      plan.store === ImageStore.MASTERS
+        ? undefined
+        : new ImageRepository(scope, "Repository", {
+            clusterName: launcher.clusterName,
+            imageName: plan.name,
+          }).stepInput;
+    const image = `${ecr?.url ?? `${FOLDER_REGISTRY}/${plan.name}`}:${plan.tag}`;
     const resource = new NullResource(scope, "Resource", {
       triggers: { image, ...launcherTriggers(launcher) },
       dependsOn: launcher.upload(),
-      provisioners: [
-        checkHostKeys(scope, launcher.ssh, launcher.hosts),
-        { ...run, environment: { ...run.environment, ...environment } },
-      ],
+      provisioners: [localStep(scope, "deploy-image", { ...onMasters(launcher), build, ecr })],
     });
     const tasks: string[] = [];
-    withMetadata(resource, () => ({ image: { build: buildWord(plan, files.path), tasks } }));
-    return { image, resource, plan, tasks, files: files.path, users: { services: [], jobs: [] } };
+    withMetadata(resource, () => ({ image: { build, tasks } }));
+    return { image, resource, plan, tasks, build, users: { services: [], jobs: [] } };
   }
-
-  private storeFor(scope: Construct, { name, store }: ImagePlan): Store {
-    if (store === ImageStore.MASTERS) return { script: "deploy-image", url: `${MASTERS}/${name}` };
-    const { clusterName } = this.launcher;
-    const { url, environment } = new ImageRepository(scope, "Repository", { clusterName, imageName: name });
-    return { script: "push-image", url, environment };
-  }
-}
-
-function buildWord({ name, tag }: ImagePlan, files: string): string {
-  return `${name}:${tag}=${files}`;
 }

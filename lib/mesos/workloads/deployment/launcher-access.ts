@@ -1,14 +1,10 @@
-import { type LocalExecProvisioner } from "cdktf";
-import type { Construct } from "constructs";
 import type { OnMasters } from "../../../contracts/deploy-steps";
 import { terraformLiteral } from "../../../private/terraform-literal";
-import { sshEnvironment } from "../../ssh/host-keys";
-import { sharingScript } from "../../ssh/local-scripts";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { stepAccess } from "../../ssh/step";
 
-/** The part of a `Launcher` that a resource needs to run a script on the masters. */
+/** The part of a `Launcher` that a resource needs to run a step on the masters. */
 export interface LauncherAccess {
   readonly ssh: ResolvedSshAccess;
   readonly hosts: MesosHost[];
@@ -23,20 +19,6 @@ export function launcherTriggers({ hosts, repair }: LauncherAccess): Record<stri
   return {
     ...Object.fromEntries(instances.map((instanceId, index) => [`master_${index + 1}`, instanceId])),
     repair: terraformLiteral(repair),
-  };
-}
-
-/** Runs one of our scripts that log in to the launchers, where Terraform runs. */
-export function withLaunchers(
-  scope: Construct,
-  { ssh, hosts, root }: LauncherAccess,
-  script: string,
-  args: string,
-): LocalExecProvisioner {
-  return {
-    type: "local-exec",
-    command: `${sharingScript(scope, script)} ${args}`,
-    environment: { ...sshEnvironment(ssh, hosts), LAUNCHER_ROOT: root },
   };
 }
 

@@ -9,11 +9,12 @@ import {
 import { Construct } from "constructs";
 import type { OnMasters } from "../../../contracts/deploy-steps";
 import type { Owner } from "../../../contracts/requests/deploys";
+import type { ImageBuild } from "../../../contracts/image-build";
 import type { TerraformData } from "../../../private/terraform-data";
 import { withMetadata } from "../../../private/with-metadata";
 import type { AgentMember } from "../placement/agent-pool";
 import type { MesosHost } from "../../ssh/mesos-host";
-import { destroyStep, onDestroy, type OnDestroyProps, stored, storedAccess } from "../../ssh/on-destroy";
+import { atDestroy, onDestroy, type OnDestroyProps, stored, storedAccess } from "../../ssh/on-destroy";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { localStep } from "../../ssh/step";
 import { registerTasks } from "./moved-tasks";
@@ -94,18 +95,12 @@ export class Teardown extends Construct {
     this.jobs.add(job);
   }
 
-  /**
-   * Lets a deploy remove a service only if its images can be built.
-   *
-   * @param images gives the variable `IMAGES` of the script `try-builds`
-   */
-  public requireBuilds(images: () => string): void {
-    const step = destroyStep(this, {
-      ssh: this.props.ssh,
-      command: 'try-builds "${self.output.service}"',
-      sharesLogins: true,
-      environment: { IMAGES: Lazy.stringValue({ produce: images }) },
-    });
+  /** Lets a deploy remove a service only if these images can be built. */
+  public requireBuilds(builds: () => ImageBuild[]): void {
+    const masters = { access: storedAccess(this, this.props.ssh), root: stored("root") };
+    const step = atDestroy(
+      localStep(this, "try-builds", () => ({ ...masters, service: stored("service"), builds: builds() })),
+    );
     this.services.provisioners &&= [step, ...this.services.provisioners];
   }
 

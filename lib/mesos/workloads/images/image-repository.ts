@@ -1,8 +1,8 @@
 import { EcrRepository as AwsRepository } from "@cdktf/provider-aws/lib/ecr-repository";
-import type { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { Construct } from "constructs";
 import { awsProviderOf } from "../../../private/aws-provider";
 import { tags } from "../../../private/tags";
+import type { EcrRepository } from "../../../contracts/image-build";
 
 /** Properties for `ImageRepository`. */
 export interface ImageRepositoryProps {
@@ -12,10 +12,8 @@ export interface ImageRepositoryProps {
 
 /** A private repository in Amazon ECR for the versions of one image. A destroy removes it with its images. */
 export class ImageRepository extends Construct {
-  /** Name of its images, without a tag. */
-  public readonly url: string;
-  /** Variables by which `push-image` finds it. */
-  public readonly environment: Readonly<Record<string, string>>;
+  /** The input by which a step finds it. */
+  public readonly stepInput: EcrRepository;
 
   constructor(scope: Construct, id: string, { clusterName, imageName }: ImageRepositoryProps) {
     super(scope, id);
@@ -27,28 +25,20 @@ export class ImageRepository extends Construct {
       forceDelete: true,
       tags: tags(clusterName, imageName),
     });
-    this.url = repository.repositoryUrl;
-    this.environment = {
-      ECR_ACCOUNT: repository.registryId,
-      ECR_REGION: repository.region,
-      ECR_REPOSITORY: repository.name,
-      ...loginOf(awsProviderOf(this)),
+    const provider = awsProviderOf(this);
+    const roles = Array.isArray(provider?.assumeRole) ? provider.assumeRole : [];
+    this.stepInput = {
+      url: repository.repositoryUrl,
+      account: repository.registryId,
+      region: repository.region,
+      name: repository.name,
+      profile: provider?.profile,
+      roles: roles.map(({ roleArn: arn, sessionName, externalId, sourceIdentity }) => ({
+        arn,
+        sessionName,
+        externalId,
+        sourceIdentity,
+      })),
     };
   }
-}
-
-/** The profile and the roles of a provider, as `ecr.sh` reads them. Its keys stay out, because they are secret. */
-function loginOf(provider: AwsProvider | undefined): Record<string, string> {
-  const roles = Array.isArray(provider?.assumeRole) ? provider.assumeRole : [];
-  const variables = [
-    ["ECR_PROFILE", provider?.profile],
-    ["ECR_ROLES", roles.length === 0 ? undefined : String(roles.length)],
-    ...roles.flatMap((role, index) => [
-      [`ECR_ROLE_${index}`, role.roleArn],
-      [`ECR_SESSION_${index}`, role.sessionName],
-      [`ECR_EXTERNAL_ID_${index}`, role.externalId],
-      [`ECR_SOURCE_IDENTITY_${index}`, role.sourceIdentity],
-    ]),
-  ];
-  return Object.fromEntries(variables.filter(([, value]) => value !== undefined));
 }

@@ -12,7 +12,6 @@ import { BACKUP_RESOURCE } from "../../../contracts/backup-job";
 import { bundledLibrary } from "../../../machine/programs";
 import { scriptDirectory } from "../../../machine/script-directory";
 import { onNode, uploadDirectory, UPLOADS } from "../../ssh/connection";
-import { sshEnvironment } from "../../ssh/host-keys";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 
@@ -91,11 +90,6 @@ export class VolumeHost extends Construct {
   /** Whether `renew` and `replace` delete its root disk. */
   public get isOnAws(): boolean {
     return this.props.isOnAws;
-  }
-
-  /** Environment in which our local scripts log in to it. */
-  public get environment(): Record<string, string> {
-    return { ...sshEnvironment(this.ssh, [this.machine]), LAUNCHER_ROOT: VolumeHost.ROOT };
   }
 
   /** The login to its machine. */

@@ -84,6 +84,17 @@ export class Launchers {
     return answer.result;
   }
 
+  /**
+   * Asks one master, and gives it the time for a reboot.
+   *
+   * @throws LauncherError
+   */
+  public async at<Name extends RequestName>(host: string, ...call: Call<Name>): Promise<ResultOf<Name>> {
+    const answer = await this.insist([host], this.rounds(), call);
+    if (answer.error !== undefined) throw answer.error;
+    return answer.result;
+  }
+
   public get count(): number {
     return this.hosts.length;
   }

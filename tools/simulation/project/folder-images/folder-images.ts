@@ -3,7 +3,7 @@ import * as path from "node:path";
 import type { ImageHost } from "../../aws/account/simulated-account";
 import { findImage, repositoryOf } from "../../mesos/image";
 import { isFolderImage } from "../../mesos/registry/image-name";
-import type { Template } from "../../../stacks/template";
+import { type Template, allStepsOf } from "../../../stacks/template";
 import { findBuilder, offerBuilder, offerSimulatedBuilder, saveImage } from "./builder";
 
 /** Options for the images that a project builds from folders. */
@@ -41,11 +41,10 @@ export class FolderImages {
 
   /** Call this before Terraform works on stacks. It does nothing unless one of them builds an image. */
   public async prepare(stacks: readonly Template[]): Promise<void> {
-    const text = JSON.stringify(stacks);
-    if (!text.includes("/bin/deploy-image")) return;
+    if (!stacks.flatMap(allStepsOf).some(({ name }) => name === "deploy-image")) return;
     const builder = await (this.builder ??= this.start());
     if (builder === undefined || this.host.lacks !== undefined) return;
-    for (const image of registryImages(text)) {
+    for (const image of registryImages(JSON.stringify(stacks))) {
       if (!this.tried.has(image) && !this.host.has(image)) await this.bring(builder, image);
       this.tried.add(image);
     }

@@ -1,12 +1,14 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 
-import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
-import { BEGINS } from "../support/login-shells";
-import { eventually, type Run, Sandbox, shipped } from "./sandbox";
-import { testWith } from "./test-with";
-
-const SCRIPT = shipped("mesos/ssh/local-scripts/bin/push-image");
+import { ALL_KEYS_AT } from "../../../../tools/cluster-client/ssh/records";
+import { makeKeyPair } from "../../../../tools/simulation/aws/account/key-pair";
+import { eventually, type Run, Sandbox } from "../../../rootfs/sandbox";
+import { testWith } from "../../../rootfs/test-with";
+import { servesApi } from "../../../support/fake-launcher";
+import { BEGINS } from "../../../support/login-shells";
+import { accessTo, runStep } from "./support";
+import type { EcrRepository } from "../../../../lib/contracts/image-build";
 
 const PASSWORD = "ecr-password-for-tests";
 /** The password as the registry's htpasswd has it. */
@@ -15,7 +17,7 @@ const LOGIN = Buffer.from(`AWS:${PASSWORD}`).toString("base64");
 
 const tag = (digit: number): string => String(digit).repeat(16);
 
-describe("push-image", () => {
+describe("an image for Amazon ECR", () => {
   let sandbox: Sandbox;
   let server: ChildProcess | undefined;
   let registry: string;
@@ -29,16 +31,18 @@ describe("push-image", () => {
     sandbox.write("files/arguments", "");
     sandbox.write("tmp/.keep", "");
     sandbox.write("password", `${PASSWORD}\n`);
-    sandbox.write("old-tags", "");
-    sandbox.command("ssh", `${BEGINS}; cat ~/known`);
+    sandbox.write("old-tags", "[]");
+    sandbox.write(".cdktf-mesos/known_hosts.d/i-4", `${ALL_KEYS_AT}10.0.0.4\n`);
+    sandbox.command("ssh", `${BEGINS}\n${servesApi("known-images*) cat ~/known ;;")}`);
     sandbox.command(
       "aws",
-      `echo "\${AWS_ACCESS_KEY_ID-}" >~/access-key
+      `echo "\${AWS_ACCESS_KEY_ID-}/\${AWS_PROFILE-}" >>~/logins
       case "$*" in
-        *assume-role*) printf 'ASIA\\tsecret\\ttoken\\n' ;;
-        *get-login-password*) cat ~/password ;;
+        *assume-role*) echo '{"Credentials":{"AccessKeyId":"ASIA","SecretAccessKey":"secret"}}' ;;
+        *get-authorization-token*) printf '{"authorizationData":[{"authorizationToken":"%s"}]}' "$(printf AWS:%s "$(<~/password)" | base64)" ;;
         *--query*) cat ~/old-tags ;;
-        *describe-images*) [[ -e ~/has ]] || { cat ~/error >&2; exit 254; } ;;
+        *describe-images*) [[ -e ~/has ]] && echo {} || { cat ~/error >&2; exit 254; } ;;
+        *) echo {} ;;
       esac`,
     );
     sandbox.write("error", "An error occurred (ImageNotFoundException)");
@@ -48,19 +52,24 @@ describe("push-image", () => {
     sandbox.remove();
   });
 
-  const push = (env: Record<string, string>): Promise<Run> =>
-    sandbox.run(SCRIPT, [`${registry}/demo/web:${tag(9)}`, sandbox.path("files")], {
-      SSH_HOSTS: "10.0.0.4/i-4",
-      SSH_USER: "ubuntu",
-      SSH_PORT: "22",
-      SSH_KEY_FILE: sandbox.path("key"),
-      ECR_ACCOUNT: "123456789012",
-      ECR_REGION: "eu-west-1",
-      ECR_REPOSITORY: "demo/web",
-      LAUNCHER_ROOT: "/opt/launcher",
-      TMPDIR: sandbox.path("tmp"),
-      ...env,
-    });
+  function push(env: Record<string, string>, login: Partial<EcrRepository> = {}): Promise<Run> {
+    const ecr = {
+      url: `${registry}/demo/web`,
+      account: "123456789012",
+      region: "eu-west-1",
+      name: "demo/web",
+      roles: [],
+      ...login,
+    };
+    const build = { name: "web", tag: tag(9), files: "files" };
+    const access = accessTo("~/key", ["10.0.0.4/i-4"]);
+    return runStep(
+      sandbox,
+      "deploy-image",
+      { access, root: "/opt/launcher", build, ecr },
+      { TMPDIR: sandbox.path("tmp"), ...env },
+    );
+  }
   const deleted = (): string[] =>
     sandbox
       .calls("aws")
@@ -102,7 +111,7 @@ describe("push-image", () => {
         "registry/docker/registry/v2/repositories/demo/web/_manifests/tags",
         tag(9),
       );
-      sandbox.write("known", "");
+      sandbox.write("known", "[]");
 
       sandbox.write("password", "expired");
       expect(await push(env)).toMatchObject({
@@ -131,48 +140,44 @@ describe("push-image", () => {
       "docker",
       'case $1 in context) echo desktop ;; push) ls "$DOCKER_CONFIG/contexts/meta" && cp "$DOCKER_CONFIG/config.json" ~/used ;; esac',
     );
-    sandbox.write("old-tags", `${[1, 2, 3, 4].map(tag).join("\t")}\tmine\n`);
+    sandbox.write("old-tags", JSON.stringify([...[1, 2, 3, 4].map(tag), "mine"]));
 
     // a master that does not answer, and one that is new
     expect((await push(env)).stderr).toContain("old versions stay in Amazon ECR");
-    sandbox.write("known", "");
+    sandbox.write("known", "[]");
     expect(await push(env)).toMatchObject({ code: 0 });
     expect(deleted()).toEqual([]);
 
-    sandbox.write("known", `earlier ${image(1)} 2026\nservice ${image(3)} 2027 web ${image(3)}\n`);
+    sandbox.write("known", JSON.stringify([image(1), image(3), `other:${tag(2)}`]));
     expect(await push(env)).toMatchObject({ code: 0 });
     expect(deleted()).toEqual([`imageTag=${tag(2)}`, `imageTag=${tag(4)}`]);
     expect(JSON.parse(sandbox.read("used"))).toEqual({
       auths: { [registry]: { auth: LOGIN } },
       currentContext: "desktop",
     });
-    expect(sandbox.read("access-key")).toBe("AKIA\n");
+    expect(sandbox.read("logins")).toMatch(/^(?:AKIA\/\n)+$/);
   });
 
   it("assumes the provider's role with its profile", async () => {
     sandbox.write("has", "");
-    const env = { ECR_PROFILE: "team", ECR_ROLES: "1", ECR_ROLE_0: "arn:role", ECR_EXTERNAL_ID_0: "a b" };
+    const login = { profile: "team", roles: [{ arn: "arn:role", externalId: "a b" }] };
 
-    expect(await push(env)).toMatchObject({ code: 0 });
-    expect(sandbox.calls("aws")).toEqual([
-      expect.arrayContaining(["--role-arn=arn:role", "--external-id=a b", "team"]),
-      expect.not.arrayContaining(["--profile"]),
-    ]);
-    expect(sandbox.read("access-key")).toBe("ASIA\n");
+    expect(await push({}, login)).toMatchObject({ code: 0 });
+    expect(sandbox.calls("aws")[0]?.join()).toMatch(/assume-role.*"arn:role".*"a b"/);
+    expect(sandbox.read("logins")).toMatch(/^\/team\nASIA\//);
   });
 
   it("builds nothing if the tag exists, or the repository cannot be read", async () => {
-    const env = { CDKTF_MESOS_BUILDER: "docker", ECR_PROFILE: "my team" };
+    const env = { CDKTF_MESOS_BUILDER: "docker" };
     sandbox.command("docker", "");
     sandbox.write("error", "Unable to locate credentials");
     expect(await push(env)).toMatchObject({
       code: 1,
-      stderr: expect.stringMatching(/credentials for the account 123456789012.*\nUnable to locate/),
+      stderr: expect.stringMatching(/credentials for the account 123456789012.*\n.*Unable to locate/),
     });
 
     sandbox.write("has", "");
     expect(await push(env)).toMatchObject({ code: 0, stderr: expect.stringContaining("nothing is built") });
     expect(sandbox.calls("docker")).toEqual([]);
-    expect(sandbox.calls("aws")[0]?.slice(-2)).toEqual(["--profile", "my team"]);
   });
 });

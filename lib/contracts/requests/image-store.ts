@@ -1,0 +1,34 @@
+/** The images from folders that masters keep. Layers are large, so they go to `bin/keep-images receive` instead. */
+
+/** An earlier version of an image, to which users can roll back. */
+export interface StoredVersion {
+  readonly generation: string;
+  readonly image: string;
+}
+
+/** The requests with which a deploy brings an image to the masters. */
+export interface ImageStoreRequests {
+  /** Makes the master serve images. `versions` are those of all images. */
+  "find-image": {
+    params: { readonly image: string };
+    result: {
+      readonly isStored: boolean;
+      readonly versions: readonly StoredVersion[];
+      readonly isLeading: boolean;
+    };
+  };
+  /** Takes the configuration of an image. Its layers are numbered from 1. */
+  "missing-layers": {
+    params: { readonly configuration: string };
+    result: readonly { readonly number: number; readonly digest: string }[];
+  };
+  /** Stores an image whose layers have arrived. */
+  "add-image": { params: { readonly image: string; readonly configuration: string }; result: null };
+  /** Copies an image and its earlier versions from other masters, and removes the images that nothing needs. */
+  "keep-image": {
+    params: { readonly image: string; readonly versions: readonly StoredVersion[] };
+    result: null;
+  };
+  /** The images from folders that the master stores, and those that tasks have or can return to, which may be in Amazon ECR. */
+  "known-images": { params: Record<string, never>; result: readonly string[] };
+}

@@ -1,0 +1,43 @@
+import { createHash } from "node:crypto";
+import type { StepInputs } from "../../../lib/contracts/step-inputs";
+import { progress } from "../../terminal/print";
+import { Builder } from "./builder";
+import { withLaunchers } from "./deploy/connection";
+import { inBuildTurn } from "./deploy-image";
+import { mayBeDestroy, oncePerRun } from "./terraform-run";
+
+/**
+ * Fails the removal of a service unless all new images of its stack can be built. Terraform removes resources without waiting for those
+ * that it creates, so a renamed service would stop before its build has failed. A destroy builds nothing.
+ */
+export async function tryBuilds({ service, ...input }: StepInputs["try-builds"]): Promise<void> {
+  const hash = createHash("sha256").update(JSON.stringify(input)).digest("hex").slice(0, 16);
+  const passes = async () => {
+    try {
+      if (input.builds.length > 0 && !mayBeDestroy()) await buildNewImages(input);
+      return true;
+    } catch (error) {
+      progress((error as Error).message);
+      return false;
+    }
+  };
+  if (!(await oncePerRun(`builds-${hash}`, passes)))
+    throw new Error(
+      `${service} was not removed, because an image could not be built; fix the build, and deploy again`,
+    );
+}
+
+async function buildNewImages({
+  builds,
+  ...masters
+}: Omit<StepInputs["try-builds"], "service">): Promise<void> {
+  let known: string[] = [];
+  await withLaunchers(masters, async ({ launchers }) => {
+    known = (await launchers.each({ waits: false }, "known-images", {})).flatMap(({ result = [] }) => result);
+  });
+  for (const build of builds) {
+    if (known.some((image) => image.endsWith(`/${build.name}:${build.tag}`))) continue;
+    const builder = Builder.choose();
+    await inBuildTurn(build, () => builder.try(build));
+  }
+}
