@@ -1,8 +1,7 @@
 /** The inputs of the steps that talk to launchers. */
 import type { ApplicationDeploy, Owner, ServiceOptions } from "./requests/deploys";
 import type { TaskElsewhere } from "./resource-metadata";
-import type { StepAccess } from "./step-access";
-import type { MountedUploads } from "./step-inputs";
+import type { MountedUploads, StepAccess } from "./step-access";
 
 export interface DeployStepInputs {
   /** Fails if no agent has the present format. */

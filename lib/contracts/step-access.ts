@@ -74,3 +74,12 @@ export function storedBastion({ bastion, bastion_port: port }: StoredLogins): De
 function storedPath(parts: readonly string[]): string {
   return parts.join("/").replace(/%20/g, " ");
 }
+
+/** Uploads into the volumes of one agent. */
+export interface MountedUploads {
+  readonly access: DeclaredAccess;
+  /** Their folders in the stack's folder. */
+  readonly folders: readonly string[];
+  /** Identifies the deploy. */
+  readonly run: string;
+}

@@ -1,6 +1,6 @@
 /** The steps that provisioners run where Terraform runs, with their inputs. `tools/cluster-client/steps` has their code. */
 import type { DeployStepInputs } from "./deploy-steps";
-import type { DeclaredAccess, StepAccess } from "./step-access";
+import type { DeclaredAccess, MountedUploads, StepAccess } from "./step-access";
 import type { EcrRepository, ImageBuild } from "./image-build";
 
 /** A hash of a cluster's passwords. */
@@ -8,15 +8,6 @@ export interface Passwords {
   readonly hash: string;
   /** The file that gets it once a master agrees, and with which later plans compare theirs. */
   readonly hashFile?: string;
-}
-
-/** Uploads into the volumes of one agent. */
-export interface MountedUploads {
-  readonly access: DeclaredAccess;
-  /** Their folders in the stack's folder. */
-  readonly folders: readonly string[];
-  /** Identifies the deploy. */
-  readonly run: string;
 }
 
 interface OnMasters {

@@ -2,7 +2,8 @@
 import { execFileSync, spawn } from "node:child_process";
 import * as fs from "node:fs";
 import { PassThrough, type Readable } from "node:stream";
-import type { MountedUploads, StepInputs } from "../../../lib/contracts/step-inputs";
+import type { MountedUploads } from "../../../lib/contracts/step-access";
+import type { StepInputs } from "../../../lib/contracts/step-inputs";
 import { type Outcome, outputOf } from "../ssh/machine";
 import { connectOne } from "./connect";
 import { whileRebooting } from "./reboots";

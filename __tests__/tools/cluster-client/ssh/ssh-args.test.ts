@@ -6,6 +6,7 @@ import type { Bastion } from "../../../../tools/cluster-client/ssh/bastion";
 import { recordsFolder } from "../../../../tools/cluster-client/ssh/records";
 import { sshArgs } from "../../../../tools/cluster-client/ssh/ssh-args";
 import { temporaryDirectory } from "../../simulation/rehearsal/support";
+import { makeKeyPair } from "../../../../tools/simulation/aws/account/key-pair";
 
 jest.mock("node:os", () => ({ ...jest.requireActual<object>("node:os"), homedir: jest.fn() }));
 
@@ -40,4 +41,24 @@ it.each<[string, string, string, Partial<Bastion>]>([
   ["no recorded host key", "192.0.2.1", "new", {}],
 ])("a login goes through the bastion to a machine with %s", (_, host, record, bastion) => {
   expect(usesBastion(host, record, bastion)).toBe(true);
+});
+
+it("a command demands the key that ~/.ssh/known_hosts has for a host without a record", () => {
+  jest.mocked(os.homedir).mockReturnValue(directory);
+  const key = makeKeyPair("").public.trim();
+  fs.mkdirSync(join(directory, ".ssh"));
+  fs.writeFileSync(join(directory, ".ssh/known_hosts"), `nas.example,192.0.2.7 ${key}\n`);
+  const cluster: Partial<DeployedCluster> = {
+    user: "me",
+    sshPort: "22",
+    privateKeyFile: "key",
+    instanceIds: new Map(),
+  };
+
+  const args = sshArgs(cluster as DeployedCluster, "192.0.2.7", "own").join(" ");
+
+  expect(args).toContain("StrictHostKeyChecking=yes");
+  expect(fs.readFileSync(/UserKnownHostsFile="(.*?)"/.exec(args)?.[1] ?? "", "utf8")).toBe(
+    `192.0.2.7 ${key}\n`,
+  );
 });

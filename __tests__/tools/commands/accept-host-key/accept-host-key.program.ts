@@ -141,7 +141,7 @@ describe("accept-host-key, with the real ssh and no deployed cluster", () => {
 
       expect(await checkWeb()).toMatchObject({ code: 0 });
     } finally {
-      fs.rmSync(known);
+      for (const file of [known, records(".accepted")]) fs.rmSync(file, { recursive: true, force: true });
     }
   });
 
@@ -183,6 +183,19 @@ describe("accept-host-key, with the real ssh and no deployed cluster", () => {
       `got ${fingerprint("jump")}, which none has shown`,
     );
     expect([recorded(), host.logins]).toEqual([line("other"), []]);
+
+    // It also asks about a new host whose key differs from the user's.
+    fs.rmSync(records("web"));
+    fs.mkdirSync(join(home, ".ssh"), { recursive: true });
+    fs.writeFileSync(join(home, ".ssh/known_hosts"), line("old").replace("web", `[127.0.0.1]:${host.port}`));
+    const { output } = await recover();
+    await recover("new", "jump");
+    fs.rmSync(join(home, ".ssh/known_hosts"));
+    expect([output, recorded(), host.logins]).toEqual([
+      expect.stringContaining(`old: ${fingerprint("old")}`),
+      line("new"),
+      [],
+    ]);
   });
 
   it("refuses a name that leads out of the folder of records", async () => {

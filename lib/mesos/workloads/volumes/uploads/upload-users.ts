@@ -1,7 +1,7 @@
 /** Connects services and jobs to the uploads that they mount. */
 import { dependable, type TerraformResource } from "cdktf";
 import { withMetadata } from "../../../../private/with-metadata";
-import type { MountedUploads } from "../../../../contracts/step-inputs";
+import type { MountedUploads } from "../../../../contracts/step-access";
 import type { IVolume } from "../volume";
 import { versionOf } from "./upload-entries";
 import { liesIn } from "../../../../contracts/upload-format";

@@ -21,7 +21,7 @@ import { terraformLiteral } from "../../../../private/terraform-literal";
 import { withMetadata } from "../../../../private/with-metadata";
 import { machineList } from "../../../ssh/host-keys";
 import { localStep, stepAccess } from "../../../ssh/step";
-import type { MountedUploads } from "../../../../contracts/step-inputs";
+import type { MountedUploads } from "../../../../contracts/step-access";
 import { instanceIdOf } from "../../../ssh/mesos-host";
 import type { IVolume } from "../volume";
 import type { VolumeHost } from "../volume-host";
