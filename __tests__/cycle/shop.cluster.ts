@@ -89,7 +89,7 @@ const LOAD_TEST = "load-test http://203.0.113.8 --duration 5";
 /** Stops a service, or starts it again, and does not wait until it runs. */
 async function control(verb: "pause" | "resume", service: string): Promise<void> {
   const master = project.account.machines().find(({ name }) => name.includes("master"));
-  const script = `/opt/cdktf-mesos/launcher/bin/${verb}-service ${service}`;
+  const script = `/opt/cdktf-mesos/launcher/bin/api ${verb} name=${service}`;
   const result = await project.account.machine(master?.id ?? "")?.run(["/bin/bash", "-c", script]);
   expect(result).toMatchObject({ code: 0 });
 }

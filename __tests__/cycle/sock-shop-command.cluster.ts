@@ -296,7 +296,7 @@ ${answerOf(folder)}`,
 
     const calls = readFileSync(join(folder, "calls"), "utf8").trimEnd().split("\n");
     const known = (call: string) =>
-      /StrictHostKeyChecking=(\S+) .* HostKeyAlias=(\S+) ubuntu@(\S+)/.exec(call)?.slice(1);
+      /StrictHostKeyChecking=(\S+) .* HostKeyAlias=(\S+) .*ubuntu@(\S+)/.exec(call)?.slice(1);
     expect(calls.map(known)).toEqual([
       ["yes", "i-0a", "192.0.2.2"],
       ["accept-new", "i-0b", "192.0.2.7"],
@@ -455,10 +455,7 @@ describe("the command sock-shop", () => {
     const before = copy("user-db-1", [{ ...running, framework: "F-1" }]);
     writeFileSync(join(folder, "copies"), JSON.stringify([before]));
     const cases = `restart-replica*) sed -i s/F-1/F-2/ copies ;; dependents*) echo '["user","api"]' ;;`;
-    writeFileSync(
-      join(folder, "ssh"),
-      `#!/bin/bash\n[[ $* != *wait-service* ]] || exit 0\n${answerOf(folder, cases)}`,
-    );
+    writeFileSync(join(folder, "ssh"), `#!/bin/bash\n${answerOf(folder, cases)}`);
 
     expect(sockShop(folder, "restart", "user-db")).toEqual({
       status: 0,
@@ -591,8 +588,20 @@ esac
     return folder;
   }
 
+  it("start exits with 1 if the service does not become healthy", () => {
+    const folder = project(OUTPUTS, [copy("carts-1", [])]);
+    const cases = `await-service*) echo '{"outcome":"failed","reason":"it is late"}' ;;`;
+    writeFileSync(join(folder, "ssh"), `#!/bin/bash\n${answerOf(folder, cases)}\n`);
+
+    expect(sockShop(folder, "start", "carts")).toEqual({
+      status: 1,
+      stdout: "",
+      stderr: "carts: it is late\n",
+    });
+  });
+
   it.each([
-    [["start", "carts"], "wait-service carts", 1, 1],
+    [["start", "carts"], "await-service", 1, 2],
     [["console"], "-N -D", 255, 2],
     [["logs", "carts", "--follow"], "service-log", 1, 2],
     [["logs", "carts"], "service-log", 1, 2],

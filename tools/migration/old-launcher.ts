@@ -39,6 +39,12 @@ const SCRIPTS: Scripts = {
     ),
   pause: async (run, { name }) => void (await run(launcherScript("pause-service", shellWord(name)))),
   resume: async (run, { name }) => void (await run(launcherScript("resume-service", shellWord(name)))),
+  async "await-service"(run, { name, limitSec }) {
+    const wait = launcherScript("wait-service", shellWord(name), `${limitSec}`);
+    const lines = linesOf(await run(`${wait} 2>&1; echo; echo $?`));
+    if (lines.pop() === "0") return { outcome: "running" };
+    return { outcome: "failed", reason: "it is not healthy", report: { lines, brief: lines } };
+  },
   async dependents(run, { service }) {
     const label = `"${LABELS.restarts}","value":"`;
     const search = `grep --no-filename --only-matching '${label}[^"]*' "$0"-1-${"?".repeat(14)}.json || true`;

@@ -74,11 +74,12 @@ export class Site extends Sandbox {
       arguments: ["/bin/back-up-volume", this.folder, "volume-db", "nightly"],
       environment: { variables: variables.map(([name, value]) => ({ name, value })) },
     };
+    this.write(`${LAUNCHER}/jobs/nightly.json`, JSON.stringify(command));
     this.launcherScript(
       "api",
       apiScript(`
       status*) echo '[{"service": "postgres", "task": "p", "volumes": [{"name": "db"}]}]' ;;
-      backup-jobs*) echo '${JSON.stringify([command])}' ;;
+      backup-jobs*) jq -cs . ~/${LAUNCHER}/jobs/*.json ;;
       await-service*) echo wait-service >>~/steps; ~/${LAUNCHER}/bin/wait-service >/dev/null && echo '{"outcome":"running"}' ;;
       pause* | resume* | jobs*) echo "$request" >>~/steps; ~/${LAUNCHER}/bin/$request "$name" ;;`),
     );

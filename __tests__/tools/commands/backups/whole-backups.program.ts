@@ -205,7 +205,7 @@ it.each([
 ])("starts the services that a killed %s has left stopped", async (line, content) => {
   site.storeUnsealed();
   site.lose();
-  site.launcherScript("resume", "if mkdir ~/tried; then sleep 1; else rm ~/stopped-$1; fi");
+  site.launcherScript("resume", "if mkdir ~/tried 2>/dev/null; then sleep 1; else rm ~/stopped-$1; fi");
   const { pid, ended } = site.type(line);
   await eventually(() => site.has("tried"));
   process.kill(pid, "SIGKILL");
