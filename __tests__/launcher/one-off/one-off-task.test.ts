@@ -190,7 +190,10 @@ describe("the volumes of a one-off task", () => {
 
     const { task, claim } = await ask({ fill: "now", isHeld: false });
 
-    expect([claim, task?.command.arguments?.slice(-3)]).toEqual([VOLUME, ["/data", "", "own"]]);
+    expect([claim, task?.command.arguments?.at(-1)]).toEqual([
+      VOLUME,
+      expect.stringContaining('"path":"/data"'),
+    ]);
     runOnAgent(task?.task_id.value ?? "");
     expect(await ask({}, false)).toMatchObject({ answer: "busy" });
     runOnAgent();

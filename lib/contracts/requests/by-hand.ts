@@ -1,6 +1,7 @@
 /** The changes that users make outside a deploy. Those of a service or a job go to all masters. */
 import type { HandOver } from "../hand-over-format";
 
+/** Each goes to all masters. */
 export interface ByHandRequests {
   /**
    * Stops every replica of a service, until `resume` or a deploy starts it. A reboot does not. It also ends the run of a job, and holds
@@ -41,6 +42,7 @@ export const MOST_REPLICAS = 1000;
 /** By the names of their services. */
 export type ReplicaNumbers = Readonly<Record<string, number>>;
 
+/** The answer to `check-scale`. */
 export interface ScaleCheck {
   /** For this change, in seconds since 1970. It is later than all changes that the master knows of. */
   readonly time: number;
@@ -48,6 +50,7 @@ export interface ScaleCheck {
   readonly obstacles: readonly string[];
 }
 
+/** A service before it is scaled. */
 export interface CheckedService {
   readonly name: string;
   /** The current number, and that of the last deploy. */

@@ -15,7 +15,11 @@ export type Requests = AgentRequests &
   RunOnceRequests &
   WaitRequests;
 
+/** The name of a request. */
 export type RequestName = keyof Requests;
+/** What the client sends. */
 export type ParamsOf<Name extends RequestName> = Requests[Name]["params"];
+/** What the launcher answers at the end. */
 export type ResultOf<Name extends RequestName> = Requests[Name]["result"];
+/** What the launcher sends meanwhile. */
 export type EventOf<Name extends RequestName> = Requests[Name] extends { event: infer Event } ? Event : never;

@@ -26,6 +26,7 @@ export interface LogRequests {
   };
 }
 
+/** Whole lines of one output, without their ends. */
 export interface LogLines {
   /** Like `web-1 stdout`. */
   readonly source?: string;
@@ -65,4 +66,5 @@ export interface ClusterEvent {
   readonly reason?: string;
 }
 
+/** The events in the life of one task. */
 export type TaskEventKind = "started" | "healthy" | "unhealthy" | "moving" | "ended" | "failed";

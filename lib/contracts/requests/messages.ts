@@ -6,6 +6,7 @@ export type None = Record<string, never>;
 /** With this argument, the launcher's process serves the session for as long as it can, which saves the master a Node. */
 export const LIGHT_OPTION = "--light";
 
+/** A request of the client. */
 export interface RequestMessage {
   /** Unique in the session. A repeated one is ignored. */
   readonly id: number;
@@ -26,6 +27,7 @@ export interface CancelMessage {
 /** What a line of the log is about, if a client need not show it as it is. */
 export type LogTopic = "routine" | "leaving-routes";
 
+/** A line from the launcher. `id` is that of its request. */
 export type LauncherMessage =
   /** Comes first, and again if another process takes the session over. The client then sends all requests that have no answer yet. */
   | { readonly ready: { readonly format: number } }

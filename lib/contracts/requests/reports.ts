@@ -4,6 +4,7 @@ import type { ListedPin } from "../pin-format";
 import type { None } from "./messages";
 import type { JobState, ReplicaStatus, TaskUsage } from "./status";
 
+/** Any master can answer these. */
 export interface ReportRequests {
   ping: { params: None; result: undefined };
   /** The leading master starts tasks, so it knows why one does not start. */
@@ -48,6 +49,7 @@ export interface KnownImages {
   readonly same: readonly string[];
 }
 
+/** The command of a backup job. */
 export interface BackupCommand {
   /** Those of the script `back-up-volume`, after its path. */
   readonly arguments: readonly string[];
@@ -56,12 +58,14 @@ export interface BackupCommand {
   readonly hasRole: boolean;
 }
 
+/** A variable of that command. The value of a secret is in base64. */
 export interface BackupVariable {
   readonly name: string;
   readonly value?: string;
   readonly secret?: { readonly value: { readonly data: string } };
 }
 
+/** What a launcher knows to be wrong with its master and the agents. */
 export interface MasterFaults {
   /** The paths of this master's damaged files. */
   readonly damaged: readonly string[];

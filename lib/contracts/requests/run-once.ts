@@ -1,6 +1,7 @@
 /** Tasks that a user runs by hand. No launcher restarts them. */
 import type { OneOffRequest } from "../one-off-format";
 
+/** Both take the lock that the launcher needs for each start. */
 export interface RunOnceRequests {
   /** Runs a task until it ends, or the request is cancelled. It fails if no master leads, or no agent has room. */
   "run-once": { params: RunOnce; event: RunEvent; result: RunEnding };
@@ -14,11 +15,13 @@ export type RunOnce = ({ readonly service: OneOffRequest } | { readonly definiti
   readonly limitSec?: number;
 };
 
+/** Output of the task, or the place of its container. */
 export type RunEvent =
   | { readonly kind: "stdout" | "stderr"; readonly text: string }
   /** The agent at this address holds the container. Such a task has no output. */
   | { readonly kind: "held"; readonly framework: string; readonly agent: string };
 
+/** Why `run-once` has ended. */
 export type RunEnding =
   /** Nothing has run, because the volumes must be filled first. */
   { readonly kind: "unfilled" } | { readonly kind: "cancelled" } | ({ readonly kind: "ended" } & LastStatus);
