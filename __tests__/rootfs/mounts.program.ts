@@ -153,3 +153,12 @@ it("folders of volumes are mounted within each other, and no link leads out of t
   });
   expect([fs.readdirSync(path("source/my $files")), fs.readdirSync(outside)]).toEqual([["a", "b"], []]);
 });
+
+it("a variable named like an earlier setting of ours reaches the task as it is, and sets nothing", () => {
+  const environment = { CDKTF_MESOS_MOUNTS: "tmpfs\t-\tmode=1777\t/var", CDKTF_MESOS_ULIMITS: "x" };
+  const script = `jq -c '(.environment.variables | from_entries), .rlimits' <<<"$info"; ls var`;
+
+  expect(start({ environment }, script)).toEqual(
+    printed(`${JSON.stringify({ ...environment, HOME: "/" })}\nnull\nrun\n`),
+  );
+});

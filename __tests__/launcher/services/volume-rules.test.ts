@@ -102,7 +102,7 @@ describe("the listed mounts", () => {
 
     expect(listedMounts(definition(mounts))).toEqual([
       { name: "site", path: "/data", subPath: "in" },
-      { path: "image" },
+      { name: "", path: "image" },
     ]);
   });
 

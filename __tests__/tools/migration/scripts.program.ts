@@ -1,4 +1,6 @@
 // The migration's scripts run on the files of the recorded machines, and on real processes.
+import { IMAGE_VARIABLE } from "../../../lib/contracts/image-settings";
+import { imageOf } from "../../../agent/start/image";
 import { FORMAT } from "../../../lib/contracts/format";
 import { MIGRATION_FOLDER } from "../../../tools/migration/facts";
 import { parseFiles } from "../../../tools/migration/read-facts";
@@ -91,6 +93,28 @@ it("takes the network of an old container off Weave's bridge, also if it has out
     "vethwe-pcap",
     "weave",
   ]);
+});
+
+it("keeps the pulled images of formats 5 and 6, with their settings where agents now read them", () => {
+  machine = new OldMachine();
+  const Env = ["A=b", "CDKTF_MESOS_IMAGE_USER=app", "CDKTF_MESOS_IMAGE_DIGEST=sha256:1"];
+  const file = "/var/lib/mesos/store/docker/layers/sha256:2.1.configuration";
+  const lines = `
+    mkdir -p /var/lib/cdktf-mesos "$(dirname ${file})"
+    echo volumes >/var/lib/cdktf-mesos/images-have-settings
+    echo '${JSON.stringify({ config: { User: "app", Volumes: { "/db": {} }, Env } })}' >${file}
+    retire-node >/dev/null; retire-node >/dev/null
+    cat ${file}`;
+
+  const { stdout, ...run } = machine.run(lines);
+
+  const [own, settings, ...others] = JSON.parse(stdout).config.Env as string[];
+  expect([run, own, others]).toEqual([FINE, "A=b", []]);
+  expect(imageOf(settings?.replace(`${IMAGE_VARIABLE}=`, ""))).toMatchObject({
+    user: "app",
+    digest: "sha256:1",
+    volumes: ["/db"],
+  });
 });
 
 describe("the data in a container", () => {
