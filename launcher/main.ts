@@ -5,11 +5,10 @@ import { ApiSession } from "./api/session";
 import { COMMANDS } from "./commands";
 import type { Context } from "./commands/command";
 import { START_SEC } from "./commands/install/install-launcher";
-import { runCommand, runHosted } from "./commands/run-command";
+import { runCommand } from "./commands/run-command";
 import { startLauncher } from "./daemon/start";
 import { type Paths, pathsOf, sessionsSocket } from "./model/paths";
 import { answersWithin, serveCommands, socketClient } from "./system/control-socket";
-import { hostCommands } from "./system/hosted-commands";
 import { nodeHost } from "./system/node-host";
 import { feedSession, hostSessions } from "./system/sessions";
 
@@ -20,7 +19,6 @@ async function serve(paths: Paths): Promise<void> {
   );
   const launcher = startLauncher(host);
   serveCommands(host, launcher);
-  hostCommands(host, runHosted(host, launcher, COMMANDS));
   hostSessions(sessionsSocket(paths), (peer) => new ApiSession(host, launcher, HANDLERS, peer));
 }
 

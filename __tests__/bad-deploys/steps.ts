@@ -17,11 +17,12 @@ export const KNOWN_CASES: readonly Step[] = Object.entries<Step[1]>({
     await user.fail("a broken Dockerfile");
     await user.recover("correct");
   },
-  "a renamed service that crashes is reported as down, and the old name brings it back": async (user) => {
+  "a renamed service that crashes leaves the old one serving, and the old name keeps that": async (user) => {
     user.edit("name of web");
-    expect(await user.deployWith("a bad variable of web")).toMatch(
-      /down until [^]*no version to roll back to/,
-    );
+    await user.fail("a bad variable of web");
+    await user.recover("correct");
+    user.edit("name of web");
+    await user.fail("a bad variable of web");
     await user.recover("revert");
   },
   "the worker returns with web, and the next deploy updates it again": async (user) => {

@@ -75,7 +75,9 @@ describeTerraform("a rehearsal of services that complete, follow others, or have
     expect(await command("logs once")).toContain("only once");
     for (const master of ["master-1", "master-2", "master-3"])
       expect(
-        await command(`ssh ${master} -- sudo /opt/cdktf-mesos/launcher/bin/wait-service once 20`),
+        await command(
+          `ssh ${master} -- sudo /opt/cdktf-mesos/launcher/bin/api await-service name=once limitSec=20`,
+        ),
       ).toContain("once-1 has completed");
   });
 

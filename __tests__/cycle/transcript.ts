@@ -21,7 +21,7 @@ const CHANGING: readonly (readonly [what: RegExp, sign: string])[] = [
 ];
 
 /** The progress of a wait, which depends on when it polls. */
-const ON_THE_WAY = /^(?:wait-service| {2}\S+-\d+): .*\n/gm;
+const ON_THE_WAY = /^ {2}\S+-\d+: .*\n/gm;
 
 /** As the docs show it: public addresses of a rehearsal are loopback, ids are long, and no password is shown. */
 export function plainTranscript(said: string): string {

@@ -5,9 +5,11 @@ import { shellWord } from "../../tools/terminal/shell-word";
 
 const ROOT = "/opt/cdktf-mesos/launcher";
 
-/** Prints the texts of events as errors, and then the result. It fails with an error, and with a wait that has not succeeded. */
+/** Prints a job's output and the result, and the texts of other events as errors. It fails with an error, and with a wait that has not succeeded. */
 const ANSWER =
   'if .error then .error.message + "\\n" | halt_error(1) ' +
+  'elif .event.kind? == "output" then .event.text ' +
+  'elif .result.hasSucceeded? or .result.outcome? == "running" then empty ' +
   'elif .log or .event then (.log // .event.text) + "\\n" | stderr | empty ' +
   'elif .result.reason? or .result.hasSucceeded? == false then .result | tojson + "\\n" | halt_error(1) ' +
   "else .result // empty end";
@@ -21,9 +23,9 @@ export function requestCommand<Name extends RequestName>(
   const message = shellWord(JSON.stringify({ id: 1, format: FORMAT, request, params }));
   const line =
     file === undefined
-      ? `echo ${message}`
+      ? `printf '%s\\n' ${message}`
       : `jq -cn --argjson message ${message} --rawfile text ${file} '$message | .params.upload.definition = $text'`;
-  return `${line} | ${root}/bin/api | jq -c ${shellWord(ANSWER)}`;
+  return `${line} | ${root}/bin/api | jq -cr ${shellWord(ANSWER)}`;
 }
 
 export function installCommand(

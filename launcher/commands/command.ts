@@ -3,19 +3,12 @@ import { serviceLock } from "../model/paths";
 import type { View } from "../model/view";
 import type { Host } from "../system/ports";
 
-/** An entry point in `bin`. Terraform's provisioners and the command `cdktf-mesos` call these by their names. */
+/** An entry point in `bin`. Scripts on the masters, and people, call these by their names. */
 export interface Command {
   /** Its arguments, such as `NAME TIMEOUT_SEC`. */
   readonly usage: string;
   /** Whether the arguments fit. If not, it prints its usage and exits with 2. */
   accepts(args: readonly string[]): boolean;
-  /**
-   * Whether the launcher's process may run it. It then has the few rights of that unit, and standard input only
-   * if an argument is `-`. It runs again from its beginning if that process ends.
-   *
-   * @default - it always runs in a process of its own
-   */
-  isHosted?(host: Host, args: readonly string[]): boolean;
   /** Ends with exit code 0, or throws a `Failure`. */
   run(context: Context, args: readonly string[]): Promise<void>;
 }

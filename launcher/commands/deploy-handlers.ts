@@ -15,6 +15,7 @@ import { awaitService, waitIsHosted } from "./reports/wait-service";
 import { dropFormerLinks } from "./services/drop-former-links";
 import { installService } from "./services/install-service";
 import { nextGeneration } from "./services/next-generation";
+import { endOutgoing, takeRoutes } from "./services/outgoing";
 import { releaseService } from "./services/release-service";
 import { holdSecrets } from "./upload";
 
@@ -26,6 +27,7 @@ export const DEPLOY_HANDLERS: Handlers<DeployRequests & WaitRequests> = {
   "check-agents": checkAgents,
   "declare-aliases": declareAliases,
   "drop-former-links": dropFormerLinks,
+  "end-outgoing": { isHosted: () => true, run: (context, { owner }) => endOutgoing(context, owner) },
   "hold-secrets": holdSecrets,
   "install-job": installJob,
   "install-service": installService,
@@ -39,5 +41,6 @@ export const DEPLOY_HANDLERS: Handlers<DeployRequests & WaitRequests> = {
     run: (context, { name }) => nextGeneration(context, requireName(name)),
   },
   "release-service": releaseService,
+  "take-routes": { run: (context, { name }) => takeRoutes(context, requireName(name)) },
   "uninstall-launcher": uninstallLauncher,
 };

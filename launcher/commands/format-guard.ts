@@ -40,7 +40,6 @@ function guarded(command: Command): Command {
     usage: `${command.usage} ${FORMAT_OPTION}`.trim(),
     // The refusal says more than the usage would.
     accepts: (args) => !args.includes(FORMAT_OPTION) || command.accepts(own(args)),
-    isHosted: command.isHosted && ((host, args) => command.isHosted?.(host, own(args)) === true),
     async run(context, args) {
       if (!args.includes(FORMAT_OPTION)) throw new Failure(FORMAT_REFUSAL);
       await command.run(context, own(args));

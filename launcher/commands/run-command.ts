@@ -1,6 +1,5 @@
-import type { Answer } from "../system/hosted-commands";
 import type { Host } from "../system/ports";
-import { type Command, type Commands, type Context, Failure, type LauncherClient } from "./command";
+import { type Command, type Context, Failure, type LauncherClient } from "./command";
 
 /** Runs a command, and returns its exit code. */
 export async function runCommand(
@@ -23,30 +22,6 @@ export async function runCommand(
   }
 }
 
-/** Runs a command in the launcher's own process, if it may. The script `hosted-command` describes the request and the answer. */
-export function runHosted(host: Host, launcher: LauncherClient, commands: Commands): Answer {
-  return async (request, send) => {
-    const [name = "", ...args] = request.split("\0");
-    const input = args.pop() ?? "";
-    const command = commands[name];
-    if (!command?.isHosted?.(host, args)) return;
-    const printTo =
-      (stream: 1 | 2) =>
-      (text: string): void => {
-        for (const line of text.match(/[^\n]*\n|[^\n]+/g) ?? []) send(`${stream}${line.replace("\n", "")}`);
-      };
-    const printError = printTo(2);
-    const context: Context = {
-      ...ownContext(host, launcher),
-      log: (line) => printError(`${name}: ${line}\n`),
-      printError,
-      print: printTo(1),
-      input: async () => input,
-    };
-    send(`x${await runCommand(name, command, context, args)}`);
-  };
-}
-
 /** For the code of commands that the launcher's process runs by itself. */
 export function ownContext(host: Host, launcher: LauncherClient): Context {
   const print = (text: string): void => host.log(text.trimEnd());
@@ -54,5 +29,5 @@ export function ownContext(host: Host, launcher: LauncherClient): Context {
 }
 
 function unavailable(): never {
-  throw new Error("a hosted command cannot watch its standard input");
+  throw new Error("the launcher's process has no standard input");
 }

@@ -47,11 +47,6 @@ export function pathsOf(root: string, system = ""): Paths {
   };
 }
 
-/** The socket on which the launcher's process runs commands. */
-export function commandsSocket({ run }: Paths): string {
-  return `${run}/commands.socket`;
-}
-
 /** The socket on which the launcher's process serves sessions. */
 export function sessionsSocket({ run }: Paths): string {
   return `${run}/sessions.socket`;

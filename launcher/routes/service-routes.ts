@@ -12,21 +12,30 @@ export function routesFile({ paths }: Host, name: string): string {
   return `${paths.tasks}/${name}.routes`;
 }
 
-/** The routes of all services, or of all but one. Damaged ones are left out: routers keep those of a service that still has replicas. */
-export function routeLines({ files, paths }: Host, except = ""): string[] {
+/** The routes of all services, or of all but some. Damaged ones are left out: routers keep those of a service that still has replicas. */
+export function routeLines({ files, paths }: Host, except: readonly string[] = []): string[] {
   const names = files
     .list(paths.tasks)
     .filter(
       (one) =>
         one.endsWith(".routes") &&
-        one !== `${except}.routes` &&
+        !except.includes(one.slice(0, -".routes".length)) &&
         !isDamaged({ files }, `${paths.tasks}/${one}`),
     );
   return names.flatMap((name) => files.read(`${paths.tasks}/${name}`)?.trimEnd() ?? []);
 }
 
-/** The line for the routes of an upload, or undefined if it has none. Fails if they cannot work. It changes nothing. */
-export async function prepareRoutes(host: Host, name: string, upload: Upload): Promise<string | undefined> {
+/**
+ * The line for the routes of an upload, or undefined if it has none. Fails if they cannot work. It changes nothing.
+ *
+ * @param leaving services whose routes it may take
+ */
+export async function prepareRoutes(
+  host: Host,
+  name: string,
+  upload: Upload,
+  leaving: readonly string[] = [],
+): Promise<string | undefined> {
   if (upload.spec.routing === undefined) return undefined;
   if (routerSecret(host) === undefined)
     throw new Failure(
@@ -37,7 +46,7 @@ export async function prepareRoutes(host: Host, name: string, upload: Upload): P
     throw new Failure(
       `${name} has routes, but the task ${other} has port 80 in 'hostPorts'; give it a route instead`,
     );
-  return acceptRoutes(host, name, upload);
+  return acceptRoutes(host, name, upload, leaving);
 }
 
 function otherServiceOnPort80({ files, paths }: Host, name: string): string | undefined {
@@ -50,7 +59,12 @@ function otherServiceOnPort80({ files, paths }: Host, name: string): string | un
 }
 
 /** The caller holds the lock of the service, so no other command uses the folder. */
-async function acceptRoutes(host: Host, name: string, upload: Upload): Promise<string> {
+async function acceptRoutes(
+  host: Host,
+  name: string,
+  upload: Upload,
+  leaving: readonly string[],
+): Promise<string> {
   const { files, paths, processes } = host;
   const { replicas, routing } = upload.spec;
   const folder = `${paths.run}/${name}.routes-upload`;
@@ -62,7 +76,7 @@ async function acceptRoutes(host: Host, name: string, upload: Upload): Promise<s
     const { code, stdout, stderr } = await processes.run(
       `${paths.router}/bin/accept-routes`,
       [name, `${folder}/routes`, `${folder}/secrets`],
-      { input: `${routeLines(host, name).join("\n")}\n` },
+      { input: `${routeLines(host, [name, ...leaving]).join("\n")}\n` },
     );
     const said = stderr.trimEnd().replace(/^accept-routes: /, "");
     if (code !== 0) throw new Failure(said || `${name}: the router's accept-routes exits with ${code}`);

@@ -1,19 +1,24 @@
 import type { UpdateWait } from "../../lib/contracts/requests/deploys";
 import type { ReplicaReport } from "../../lib/contracts/requests/waits";
 import { changing, Failure } from "../commands/command";
+import { outgoingServices } from "../commands/services/outgoing";
 import { pausedFile, previousFile, wantedFile } from "../commands/services/service-files";
-import type { Service } from "../model/declared";
+import type { Service, Wanted } from "../model/declared";
 import { readRecord } from "../model/record";
+import { hasRoom } from "../model/room";
 import type { View } from "../model/view";
 import type { Host } from "../system/ports";
 import { readUpdate, type ServiceUpdate, writeUpdate } from "./records";
 import { currentUpdate, wantedDefinitions } from "./service";
 import { hasRunFor, imageCheckText, unhealthyWriter, SLOW_SEC, slowStarter } from "./slow-start";
 
+/** A view may show the room as taken before it shows the task that has taken it. */
+const CRAMPED_SEC = 3;
+
 /** Ends a wait before the service runs. Any other `Failure` counts as `failed`. */
 export class WaitEnd extends Failure {
   constructor(
-    public readonly outcome: "started" | "failed" | "unfinished",
+    public readonly outcome: "started" | "blocked" | "failed" | "unfinished",
     message: string,
     public readonly report?: ReplicaReport,
     public readonly isRefused?: true,
@@ -25,6 +30,7 @@ export class WaitEnd extends Failure {
 /** The update of a service for which a command waits, if it has one. */
 export class AwaitedUpdate {
   private readonly update?: ServiceUpdate;
+  private crampedAt?: number;
 
   /** @param service as it was when the wait began */
   constructor(
@@ -88,6 +94,22 @@ export class AwaitedUpdate {
       `${slow.replica} does not listen on port ${slow.closedPort} yet. It may be migrating its data, so it keeps running, ` +
         "and gets requests once it listens; deploy again to go on waiting, or correct the port",
     );
+  }
+
+  /** @throws WaitEnd if one of these replicas has lacked room for a while, which outgoing services may have */
+  public leaveIfBlocked({ agents }: View, absent: readonly Wanted[]): void {
+    const { host } = this;
+    if (!this.wait.reportsBlocks || outgoingServices(host).length === 0) return;
+    const isCramped = this.service.installed.some(
+      ({ id, resources }) =>
+        absent.some((one) => one.id === id) && !agents.some((agent) => hasRoom(agent, resources)),
+    );
+    this.crampedAt = isCramped ? (this.crampedAt ?? host.clock.elapsed()) : undefined;
+    if (this.crampedAt !== undefined && host.clock.elapsed() - this.crampedAt >= CRAMPED_SEC)
+      throw new WaitEnd(
+        "blocked",
+        `${this.service.name} has no room, so the services that this deploy removes stop now`,
+      );
   }
 
   /** No later step could undo an upload. */

@@ -8,6 +8,7 @@ export interface DeployStepInputs {
   /** Fails if no agent has the present format. */
   "check-agents": OnMasters;
   "declare-aliases": OnMasters & { readonly aliases: Readonly<Record<string, string[]>> };
+  /** The last step of a deploy. It also stops the services that have been renamed. */
   "drop-former-links": OnMasters & { readonly owner: Owner };
   /**
    * Sends the secrets that only Terraform knows, for the step that follows. Terraform hides the output of a step that gets them. Each is
@@ -35,6 +36,8 @@ export interface DeployStepInputs {
     readonly name: string;
     readonly owner: Owner;
     readonly elsewhere: readonly TaskElsewhere[];
+    /** The services of the stack, if its deploy ends with `drop-former-links`. A renamed one serves until then. */
+    readonly declared?: readonly string[];
   };
   "remove-launcher": OnMasters & { readonly owner: Owner; readonly declared: readonly string[] };
   /** Moves the tasks of an agent that is about to be removed. It never fails. */
@@ -101,3 +104,6 @@ export interface VolumeRelease {
 
 /** The command `cdktf-mesos` sets this variable to give tasks other digests: JSON with a list of pins for each name. */
 export const PINS_VARIABLE = "CDKTF_MESOS_PINS";
+
+/** The command `cdktf-mesos` sets this to `true` or `false`, by whether its plan creates or changes anything. */
+export const BUILDS_VARIABLE = "CDKTF_MESOS_PLAN_BUILDS";

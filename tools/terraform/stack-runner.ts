@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { BUILDS_VARIABLE } from "../../lib/contracts/deploy-steps";
 import { EVENTS_VARIABLE } from "../../lib/contracts/step-events";
 import { ownPrompt } from "../ssh-keys/hold-key";
 import { synthesizeOnce } from "../stacks/current-stacks";
@@ -302,7 +303,11 @@ export class StackRunner {
       ({ address, change }) => /\bnull_resource\./.test(address) && change.actions[0] !== "no-op",
     );
     await this.unlockKeys({ resource_changes: changes });
-    const environment = { ...this.options.environment, ...this.agent, [EVENTS_VARIABLE]: "json" };
+    const builds = changes.some(({ change }) =>
+      change.actions.some((one) => one === "create" || one === "update"),
+    );
+    const forSteps = { [EVENTS_VARIABLE]: "json", [BUILDS_VARIABLE]: `${builds}` };
+    const environment = { ...this.options.environment, ...this.agent, ...forSteps };
     // a plan does not store ephemeral variables
     await this.run(["apply", ...PLAIN, ...this.settings(scripts.length), this.planFile], {
       environment,

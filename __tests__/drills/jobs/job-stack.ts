@@ -18,6 +18,7 @@ import { LabCluster, LAUNCHER, mustSucceed, runScript } from "../lab-cluster";
 import { trySockShop } from "../sock-shop-command";
 import { clockTime, type Declared } from "./declared";
 import { endRun, refuseRepeated, runsOn, type SeenRun } from "./runs";
+import { requestCommand } from "../../support/request-command";
 
 /** How long a step may take on a busy machine, in seconds. */
 export const STEP_SEC = 180;
@@ -141,8 +142,8 @@ export class JobStack {
 
   /** Asks all masters for a run, as `sock-shop run` does, without waiting for it. */
   public async ask(name: string): Promise<void> {
-    const time = await mustSucceed(await this.leader(), `${LAUNCHER}/bin/ask-run`, name);
-    await this.onMasters(launcherScript("ask-run", name, time.trim()));
+    const time = await mustSucceed(await this.leader(), "sh", "-c", requestCommand("ask-run", { name }));
+    await this.onMasters(requestCommand("ask-run", { name, time: Number(time) }));
   }
 
   /** Installs a job, asks for a run, and waits until it has begun. */

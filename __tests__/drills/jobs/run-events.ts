@@ -39,7 +39,7 @@ async function byHand(stack: JobStack, report: Report): Promise<void> {
   const job = await stack.install("both", { schedule: dailyAt(now() + 10), workSec: UNTIL_ENDED });
   const scheduled = await stack.begun(job);
   const command = stack.sockShop("run", job);
-  const asked = () => stack.onMasters(`pgrep --full '[w]ait-run ${job}' || ! ${LAUNCHER}/bin/is-leading`);
+  const asked = () => stack.onMasters(`test -s ${LAUNCHER}/jobs/${job}.asked`);
   await within(STEP_SEC, "the request", asked);
   await stack.reported(job, ({ last, next }) => last?.ended === null && next !== null && next < now() + 60);
   endRun(scheduled);

@@ -2,6 +2,7 @@ import { FORMAT_OPTION } from "../../../lib/contracts/format";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
 import { type LabCluster, LAUNCHER, mustSucceed, runScript } from "../lab-cluster";
+import { waitCommand } from "../../support/request-command";
 
 const SERVICE = "payment";
 
@@ -45,7 +46,7 @@ export async function updateWithout(
   await cluster.untilServing();
   await Promise.all(others.map(update));
   for (const other of others) {
-    await mustSucceed(other, `${LAUNCHER}/bin/wait-service`, SERVICE, String(UPDATE_SEC));
+    await mustSucceed(other, "sh", "-c", waitCommand(SERVICE, UPDATE_SEC));
   }
   await bringBack();
   await cluster.untilHealthy();

@@ -9,6 +9,7 @@ import { describeCluster } from "../harness";
 import { stayUp } from "./definition";
 import { END_PIPE } from "./service";
 import type { StayUpCluster } from "./stay-up-cluster";
+import { requestCommand } from "../../support/request-command";
 
 /** How long anything may take on a busy machine, in milliseconds. */
 const WAIT_MS = 90_000;
@@ -29,6 +30,8 @@ let cluster: StayUpCluster;
 
 const leader = () => cluster.nodes.leader as string;
 const script = (master: string, line: string) => cluster.nodes.bash(master, `${LAUNCHER}/bin/${line}`);
+const awaitRun = (name: string, time: string) =>
+  cluster.nodes.bash(leader(), requestCommand("await-run", { name, time: Number(time) }));
 const digitsOf = (ms: number) => new Date(ms).toISOString().replaceAll(/\D/g, "").slice(0, 14);
 
 async function install(name: string, job: Job): Promise<void> {
@@ -40,9 +43,11 @@ async function install(name: string, job: Job): Promise<void> {
 
 /** Asks all masters for a run, as a deploy does, and returns its time. */
 async function ask(name: string): Promise<string> {
-  const time = (await cluster.nodes.mustRun(leader(), `${LAUNCHER}/bin/ask-run ${name} once`)).trim();
+  const time = (
+    await cluster.nodes.mustRun(leader(), requestCommand("ask-run", { name, isOnce: true }))
+  ).trim();
   for (const master of cluster.nodes.running.filter((one) => cluster.nodes.masters.includes(one)))
-    await script(master, `ask-run ${name} ${time}`);
+    await cluster.nodes.bash(master, requestCommand("ask-run", { name, time: Number(time) }));
   return time;
 }
 
@@ -115,7 +120,7 @@ describeCluster({ ...stayUp("stay-up-jobs", 3), check: undefined }, (declare) =>
       const [good, bad, hangs, huge] = await Promise.all(
         Object.entries(jobs).map(async ([name, job]) => {
           await install(name, job);
-          return script(leader(), `wait-run ${name} ${await ask(name)}`);
+          return awaitRun(name, await ask(name));
         }),
       );
 
@@ -136,9 +141,7 @@ describeCluster({ ...stayUp("stay-up-jobs", 3), check: undefined }, (declare) =>
       );
 
       // The next deploy accepts a success, and repeats a failure.
-      await Promise.all(
-        ["good", "hangs"].map(async (name) => script(leader(), `wait-run ${name} ${await ask(name)}`)),
-      );
+      await Promise.all(["good", "hangs"].map(async (name) => awaitRun(name, await ask(name))));
       expect(["good", "hangs", "huge"].map((name) => runsOf(name).length)).toEqual([1, 2, 0]);
     },
   );
@@ -157,7 +160,7 @@ describeCluster({ ...stayUp("stay-up-jobs", 3), check: undefined }, (declare) =>
       expect(await ask("long")).toBe(time);
       await cluster.end(run, 7);
 
-      const { code, stdout, stderr } = await script(leader(), `wait-run long ${time}`);
+      const { code, stdout, stderr } = await awaitRun("long", time);
       expect({ code, stdout }).toEqual({ code: 1, stdout: "long-1 stdout | begun\n" });
       expect(stderr).toContain("Command exited with status 7");
       expect(idsOf("long")).toEqual([`long-1-${time}`]);
@@ -181,7 +184,7 @@ describeCluster({ ...stayUp("stay-up-jobs", 3), check: undefined }, (declare) =>
         await until("the end of the run", () => !runsOf("tough").some(isLive));
       });
 
-      expect(await script(leader(), `wait-run tough ${time}`)).toMatchObject({
+      expect(await awaitRun("tough", time)).toMatchObject({
         code: 0,
         stdout: "tough-1 stdout | begun\n",
       });
@@ -212,7 +215,7 @@ describeCluster({ ...stayUp("stay-up-jobs", 3), check: undefined }, (declare) =>
 
       // Once this has run, the new leader has had its chance.
       await install("later", { command: "true" });
-      await script(leader(), `wait-run later ${await ask("later")}`);
+      await awaitRun("later", await ask("later"));
       expect(idsOf("nightly")).toEqual([`nightly-1-${digitsOf(due)}`]);
       expect(await stateOf("nightly")).toMatchObject({
         last: { exitCode: 0 },
@@ -227,7 +230,11 @@ describeCluster({ ...stayUp("stay-up-jobs", 3), check: undefined }, (declare) =>
     await running("last");
 
     const jobs = await cluster.nodes.mustRun(leader(), `basename -s .json ${LAUNCHER}/jobs/*.json | xargs`);
-    await cluster.onMasters(`uninstall-launcher /drill ${jobs.trim()} ${FORMAT_OPTION}`);
+    const uninstall = requestCommand("uninstall-launcher", {
+      owner: { id: "", stack: "drill" },
+      declared: jobs.trim().split(" "),
+    });
+    await Promise.all(cluster.nodes.masters.map((master) => cluster.nodes.mustRun(master, uninstall)));
 
     await until("the end of the run", () => cluster.nodes.state.frameworks.length === 0);
     const left =

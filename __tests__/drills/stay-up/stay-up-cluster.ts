@@ -1,3 +1,4 @@
+import type { Version } from "../../../lib/contracts/requests/deploys";
 import * as fs from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { eventually } from "../../../tools/simulation/aws/account/eventually";
@@ -17,6 +18,7 @@ import { differences } from "./declared-state";
 import { heldOn, journals } from "./held";
 import { LiveCopies } from "./live-copies";
 import { definitions, END_PIPE, hashOf, type Service, specOf } from "./service";
+import { requestCommand, waitCommand } from "../../support/request-command";
 
 /** The number of agents with which each drill begins. */
 export const AGENTS = 3;
@@ -185,7 +187,7 @@ export class StayUpCluster {
     const generation = this.nextGeneration();
     const installed = await this.installTo(masters, declared, generation);
     if (!installed.succeeded) return installed;
-    const wait = `${LAUNCHER}/bin/wait-service ${declared.name} ${timeoutSec}`;
+    const wait = waitCommand(declared.name, timeoutSec);
     this.waiting += 1;
     const outcome = await this.runOnAny(masters, wait);
     this.waiting -= 1;
@@ -199,18 +201,18 @@ export class StayUpCluster {
   /** Goes back to the version that a master has kept, if one has. */
   private async rollBack(masters: readonly string[], name: string, generation: string): Promise<void> {
     const asked = masters.map((master) =>
-      this.run(master, `${LAUNCHER}/bin/previous-version ${name} ${generation}`),
+      this.run(master, requestCommand("previous-version", { name, generation: Number(generation) })),
     );
     const previous = (await Promise.all(asked)).find(({ succeeded, output }) => succeeded && output !== "");
     const before = [...this.versions].find(([hash]) => previous?.output.includes(hash))?.[1];
     if (previous === undefined || before === undefined) return;
     this.declare(before, masters);
-    const file = `${uploadOf(name)}.${generation}`;
+    const version = JSON.parse(previous.output) as Version;
+    const verdict = { kind: "returns", generation: Number(generation), version, others: [] } as const;
     for (const master of masters) {
       // A deploy waits for a master that reboots, and goes on without one that does not return.
       if (!(await eventually(() => this.nodes.running.includes(master), LOST_TRIES * 1_000))) continue;
-      this.nodes.write(master, file, previous.output);
-      await this.runOnAny([master], `${LAUNCHER}/bin/roll-back ${name} ${generation} <${file}`);
+      await this.runOnAny([master], requestCommand("report-failure", { name, verdict }));
     }
   }
 

@@ -11,13 +11,7 @@ export const UNITS = "/etc/systemd/system";
 export const LINKS = `${UNITS}/multi-user.target.wants`;
 export const UPLOAD = "/home/admin/upload";
 
-const TEMPLATES = [
-  "lib/mesos-launcher.service",
-  "lib/hosted-command",
-  "lib/count-failures",
-  "lib/api",
-  "lib/relay",
-];
+const TEMPLATES = ["lib/mesos-launcher.service", "lib/count-failures", "lib/api", "lib/relay"];
 const NAMES = ["status", "stop-task", "install-launcher"];
 
 /** A master with an uploaded launcher, and as much of systemd as an installation uses. */

@@ -46,9 +46,13 @@ it("a first version that fails it is deployed, and keeps running", () =>
 it("the old version serves meanwhile, the deploy shows the check's output, and the masters roll back without it", () =>
   Story.play(async (story) => {
     await update(story, WEB);
-    const { code, stderr } = await update(story, { ...WEB, version: "sick-1" });
-    expect([code, story.running]).toEqual([1, ["web-1:good-0", "web-1:sick-1"]]);
-    expect(stderr).toContain("has not passed its image's HEALTHCHECK: no database");
+    await story.operator.install({ ...WEB, version: "sick-1" }, undefined, ["--limit=120"]);
+    const result = story.master.on("leader", "await-update", { name: "web", limitSec: 120 });
+    await story.world.sleep(100);
+    expect(story.running).toEqual(["web-1:good-0", "web-1:sick-1"]);
+    expect(await result).toMatchObject({
+      reason: expect.stringContaining("its image's HEALTHCHECK: no database"),
+    });
     await story.world.sleep(120);
 
     expect([story.running, story.judge.tasks.length]).toEqual([["web-1:good-0"], 2]);

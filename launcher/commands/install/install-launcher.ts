@@ -1,5 +1,5 @@
 import { FORMAT, FORMAT_FILE } from "../../../lib/contracts/format";
-import { commandsSocket, sessionsSocket } from "../../model/paths";
+import { sessionsSocket } from "../../model/paths";
 import type { Host } from "../../system/ports";
 import { type Command, type Commands, type Context, Failure } from "../command";
 import { barOtherInstallers, requireFormat } from "../format-guard";
@@ -78,11 +78,9 @@ function installCommands(host: Host, installation: Installation): void {
   const { files, paths } = host;
   const texts = new Map([...SCRIPTS, ...LIBRARIES].map((file) => [file, filledIn(host, installation, file)]));
   texts.set("bin/api", filledIn(host, installation, "lib/api"));
-  const hosted = filledIn(host, installation, "lib/hosted-command");
-  for (const [name, command] of Object.entries(commands)) {
+  for (const name of Object.keys(commands)) {
     const alone = `#!/bin/sh\nexec ${node} ${paths.root}/launcher.js ${name} "$@"\n`;
-    if (name !== "install-launcher" && !texts.has(`bin/${name}`))
-      texts.set(`bin/${name}`, command.isHosted ? hosted : alone);
+    if (name !== "install-launcher" && !texts.has(`bin/${name}`)) texts.set(`bin/${name}`, alone);
   }
   for (const [file, text] of texts)
     files.write(`${paths.root}/${file}`, text, file.startsWith("bin/") ? 0o755 : 0o644);
@@ -96,8 +94,7 @@ function filledIn(host: Host, { upload, node }: Installation, file: string): str
   return uploaded(host, `${upload}/${file}`)
     .replace("@NODE@", () => node)
     .replace("@LAUNCHER_ROOT@", host.paths.root)
-    .replace("@SESSIONS@", sessionsSocket(host.paths))
-    .replace("@SOCKET@", commandsSocket(host.paths));
+    .replace("@SESSIONS@", sessionsSocket(host.paths));
 }
 
 function uploaded({ files }: Host, path: string): string {

@@ -4,7 +4,6 @@ import { type Command, type Context, Failure } from "../command";
 export const isLeading: Command = {
   usage: "",
   accepts: () => true,
-  isHosted: () => true,
   async run(context) {
     if (!(await leadsNow(context))) throw new Failure("");
   },

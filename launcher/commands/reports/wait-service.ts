@@ -69,7 +69,7 @@ export async function awaitService(
     if (!(error instanceof Failure)) throw error;
     const { outcome, message, report, isRefused } =
       error instanceof WaitEnd ? error : new WaitEnd("failed", error.message);
-    return outcome === "started"
+    return outcome === "started" || outcome === "blocked"
       ? { outcome, text: message }
       : { outcome, reason: message, report, isRefused };
   }
@@ -197,6 +197,10 @@ class Wait {
       );
       const records = new Map(lacking.map((want) => [want, readRecord(context, want.id)]));
       await this.failIfRefused(view, records);
+      this.update.leaveIfBlocked(
+        view,
+        lacking.filter(({ replica }) => lacks.get(replica)?.state === "absent"),
+      );
       this.update.leaveIfStarting(view, verdict === "late");
       if (verdict === "late") return this.failLate(view, lacks);
       await this.failIfCrashing(view, records, deadline);

@@ -12,7 +12,7 @@ import { writeScale } from "../../model/scale";
 import { dropFormerSharers } from "../../model/sharers";
 import { chosenPin, installPin, pulledImage } from "../../pins/installation";
 import { withImage } from "../../pins/other-image";
-import { installRoutes, prepareRoutes } from "../../routes/service-routes";
+import { prepareRoutes } from "../../routes/service-routes";
 import { widenRoutes } from "../../scaling/apply";
 import { installPolicy } from "../../scaling/installation";
 import { passesImageCheck } from "../../updates/image-checks";
@@ -26,8 +26,9 @@ import { takeOver } from "../owners";
 import { leadsNow } from "../reports/is-leading";
 import { heldSecrets, installFiles, requireGeneration, withSecrets, withUpload } from "../upload";
 import { amended, amendmentText, parseAmendment } from "./amendments";
+import { offerRoutes, outgoingServices } from "./outgoing";
 import { keepPrevious, readPrevious } from "./previous";
-import { pausedFile, unstartedFile } from "./service-files";
+import { awaitedRoutesFile, pausedFile, unstartedFile } from "./service-files";
 import { kindOf } from "./stop-service";
 import { logStopped } from "./stop-task";
 import { installWanted, isOutranked, startTasks, taskFinder, type DesiredTask } from "./wanted";
@@ -49,7 +50,8 @@ export const installService: Handler<"install-service"> = {
       await install(context, name, upload(), generation, params);
       context.files.remove(handOverFile(context, name));
     });
-    return { isLeading: await leadsNow(context) };
+    const awaitsRoutes = context.files.exists(awaitedRoutesFile(context, name));
+    return { isLeading: await leadsNow(context), awaitsRoutes };
   },
 };
 
@@ -86,7 +88,7 @@ async function install(
   // `--no-start` begins no deploy on the masters, so the failure that they know is that of an earlier one.
   if (isUpdate(service, desired) && !options.staysStopped)
     requireNoFailure(context, name, options.application);
-  const routes = await prepareRoutes(context, name, upload);
+  const routes = await prepareRoutes(context, name, upload, outgoingServices(context));
   installFiles(context, name, first, upload);
   takeOver(context, name, "service", options.owner);
   dropFormerSharers(context, name, () =>
@@ -113,7 +115,7 @@ async function install(
     return context.launcher.reload(name);
   }
   context.files.remove(unstartedFile(context, name));
-  await installRoutes(context, name, routes);
+  await offerRoutes(context, name, routes);
   if (desired.length > replicas) await widenRoutes(context, name, desired.length);
   if (kept !== undefined && staysDown(kept, routes !== undefined)) {
     context.files.write(leftDownFile(context, name), `${generation}`);

@@ -1,23 +1,26 @@
-import type { Release, Successor } from "../../../lib/contracts/requests/deploys";
+import type { ParamsOf } from "../../../lib/contracts/requests";
+import type { Release } from "../../../lib/contracts/requests/deploys";
 import type { Handler } from "../../api/handler";
 import { REPAIR } from "../../model/damage";
 import { changing, type Context, Failure, requireName } from "../command";
 import { removeLockedJob } from "../jobs/remove-job";
 import { hasDamagedClaims, isOwn, otherOwner, type Owner, readClaims, writeClaims } from "../owners";
 import { dropHeldSecrets } from "../upload";
+import { markOutgoing, mayLinger } from "./outgoing";
+import { outgoingFile } from "./service-files";
 import { kindOf, stopServices } from "./stop-service";
 
 export const releaseService: Handler<"release-service"> = {
   // The last job takes a link in Mesos' own folder with it.
   isHosted: (host, { name }) => kindOf(host, name) === "service",
-  run: (context, { name, owner, successor }) => release(context, requireName(name), owner, successor),
+  run: (context, { name, owner, ...plans }) => release(context, requireName(name), owner, plans),
 };
 
 export function release(
   context: Context,
   name: string,
   owner: Owner,
-  successor?: Successor,
+  { successor, declared = [] }: Pick<ParamsOf<"release-service">, "successor" | "declared"> = {},
 ): Promise<Release> {
   dropHeldSecrets(context, { name, owner });
   return changing(context, name, async () => {
@@ -34,8 +37,14 @@ export function release(
       return { keptFor: { stack: other.stack, isDeployed: true } };
     }
     if (successor?.kind === kind) {
+      context.files.remove(outgoingFile(context, name));
       writeClaims(context, name, [...others, { ...owner, kind, hasLeft: true }]);
       return { keptFor: { stack: successor.stack, isDeployed: false } };
+    }
+    if (kind === "service" && (await mayLinger(context, name, declared))) {
+      markOutgoing(context, name);
+      writeClaims(context, name, [{ ...owner, kind, hasLeft: true }]);
+      return { isOutgoing: true };
     }
     await (kind === "job" ? removeLockedJob(context, name) : stopServices(context, [name]));
     return {};

@@ -11,6 +11,11 @@ export const wantedFile = ({ paths }: Host, replica: string): string => `${paths
 export const pausedFile = ({ paths }: Host, name: string): string => `${paths.tasks}/${name}.paused`;
 /** Exists from `install-service --no-start` until the next start. It has the line with the routes that the service gets then, or nothing. */
 export const unstartedFile = ({ paths }: Host, name: string): string => `${paths.tasks}/${name}.unstarted`;
+export const outgoingFolder = ({ paths }: Host): string => `${paths.root}/outgoing`;
+export const outgoingFile = (host: Host, name: string): string => `${outgoingFolder(host)}/${name}`;
+/** The line with the routes that the service gets once it is healthy, because an outgoing one serves them until then. */
+export const awaitedRoutesFile = ({ paths }: Host, name: string): string =>
+  `${paths.tasks}/${name}.awaited-routes`;
 export const previousFile = ({ paths }: Host, name: string): string => `${paths.tasks}/${name}.previous`;
 
 /** The replicas of a service that have a `.wanted` file, even a damaged one. */

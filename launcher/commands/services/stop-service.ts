@@ -14,7 +14,15 @@ import { changing, type Command, type Context, Failure, requireName } from "../c
 import { awaitAllGone, stillRuns } from "../ending";
 import { removeJob } from "../jobs/remove-job";
 import { type Kind, removalOf, writeClaims } from "../owners";
-import { pausedFile, previousFile, unstartedFile, wantedFile, wantedReplicas } from "./service-files";
+import {
+  awaitedRoutesFile,
+  outgoingFile,
+  pausedFile,
+  previousFile,
+  unstartedFile,
+  wantedFile,
+  wantedReplicas,
+} from "./service-files";
 import { logStopped, removeDefinitions } from "./stop-task";
 
 /**
@@ -24,8 +32,6 @@ import { logStopped, removeDefinitions } from "./stop-task";
 export const stopService: Command = {
   usage: "NAME...",
   accepts: (args) => args.length >= 1,
-  // The last job takes a link in Mesos' own folder with it.
-  isHosted: (host, names) => !names.some((name) => hasJob(host, name)),
   async run(context, args) {
     // Sorted, so that two of these commands never wait for each other's locks.
     const names = [...new Set(args.map((name) => requireName(name)))].sort();
@@ -107,6 +113,8 @@ async function forget(context: Context, name: string): Promise<void> {
   for (const fileOf of [
     amendmentFile,
     awaitedFile,
+    awaitedRoutesFile,
+    outgoingFile,
     formerSharersFile,
     handOverFile,
     previousFile,

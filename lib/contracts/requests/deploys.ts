@@ -33,7 +33,11 @@ export interface DeployRequests {
     result: void;
   };
   /** Replicas that run as declared continue. The launcher updates the others one after another. */
-  "install-service": { params: Installation & ServiceOptions; result: { readonly isLeading: boolean } };
+  "install-service": {
+    params: Installation & ServiceOptions;
+    /** With `awaitsRoutes`, an outgoing service serves its routes until `take-routes`. */
+    result: { readonly isLeading: boolean; readonly awaitsRoutes: boolean };
+  };
   /** A run of the old definition continues. */
   "install-job": { params: Installation & JobOptions; result: { readonly shortages: readonly string[] } };
   /** The definition of a job as JSON, with the values of all its secrets. */
@@ -59,9 +63,19 @@ export interface DeployRequests {
 
   /** Stops and removes a service or job that a stack no longer has, unless another stack has taken it over. */
   "release-service": {
-    params: { readonly name: string; readonly owner: Owner; readonly successor?: Successor };
+    params: {
+      readonly name: string;
+      readonly owner: Owner;
+      readonly successor?: Successor;
+      /** The services of a deploy that ends with `end-outgoing`. If one of them is new, this one may serve until then. */
+      readonly declared?: readonly string[];
+    };
     result: Release;
   };
+  /** Gives a healthy service the routes that an outgoing one has served so far. */
+  "take-routes": { params: { readonly name: string }; result: void };
+  /** Stops and removes the outgoing services of a stack, or those of all. */
+  "end-outgoing": { params: { readonly owner?: Owner }; result: void };
   /**
    * Stops what is left of a stack's services and jobs, and removes the launcher unless others use it.
    * `declared` are the tasks in its program, which it may never have deployed.
@@ -89,6 +103,8 @@ export interface Successor {
 }
 
 export interface Release {
+  /** Whether it serves until `end-outgoing`. */
+  readonly isOutgoing?: boolean;
   /** The stack for which the task keeps running. */
   readonly keptFor?: { readonly stack: string; readonly isDeployed: boolean };
 }
@@ -165,6 +181,8 @@ export interface UpdateWait extends ServiceWait {
   readonly generation?: number;
   /** Whether other services wait only for its start, and may be needed for its health. */
   readonly isStartEnough?: boolean;
+  /** Whether the wait ends as `blocked` if a replica has no room while there are outgoing services. */
+  readonly reportsBlocks?: boolean;
 }
 
 /** A version of a service, with its secrets. */

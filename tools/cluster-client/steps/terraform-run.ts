@@ -1,6 +1,7 @@
 /** The run of Terraform that has started this step. */
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
+import { BUILDS_VARIABLE } from "../../../lib/contracts/deploy-steps";
 
 export function terraformPid(): number {
   return Number(process.env.TERRAFORM_PID) || process.ppid;
@@ -8,6 +9,7 @@ export function terraformPid(): number {
 
 /** Whether Terraform may be creating nothing: by its arguments, or by the saved plan that it applies. In doubt, it is true. */
 export function mayBeDestroy(): boolean {
+  if (process.env[BUILDS_VARIABLE]) return process.env[BUILDS_VARIABLE] !== "true";
   const { TF_CLI_ARGS = "", TF_CLI_ARGS_apply = "", TERRAFORM_BINARY_NAME } = process.env;
   try {
     const words = [...argumentsOf(terraformPid()), ...`${TF_CLI_ARGS} ${TF_CLI_ARGS_apply}`.split(" ")];

@@ -167,6 +167,8 @@ function keepOutputs(template: Template, targets: readonly string[]): void {
 }
 
 function markAsPartial(block: Block): void {
+  // It lacks the last step, which would stop a renamed service.
+  changeSteps(block, ["remove-task"], () => ({ declared: undefined }));
   changeSteps(
     block,
     ["start-service", "run-job", "end-update"],

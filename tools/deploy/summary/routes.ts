@@ -1,3 +1,4 @@
+import { stepInput } from "../../stacks/template";
 import { networksText } from "../../cluster-client/published-ports";
 import type { ClusterSummary, Task as SummarizedTask } from "../../stacks/cluster-summary";
 import type { Declaration } from "./declarations";
@@ -35,12 +36,16 @@ export function keepsWebRoutes(service: Task, deployed: Declaration | undefined)
   );
 }
 
-/** The service that this deploy removes, and that has one of the same routes or published ports. */
+/** The service that this deploy stops first, and that has one of the same routes or published ports. */
 function formerOwner(service: Task, tasks: Tasks): string | undefined {
   const { cluster } = service.resource;
   const own = routeSettings(service.spec.routing ?? {});
-  return tasks.leaving.find(({ name, teardown, nextStack }) => {
+  return tasks.leaving.find(({ name, teardown, nextStack, spec }) => {
     if (teardown.cluster !== cluster || nextStack !== undefined) return false;
+    const lingers =
+      stepInput(teardown.block, "remove-task")?.declared !== undefined &&
+      !tasks.declaredOn(cluster)?.has(service.name);
+    if (lingers && spec !== undefined && (spec.volumes ?? spec.hostPorts) === undefined) return false;
     const deployed = routeSettings(tasks.declaredOn(cluster)?.get(name)?.routes ?? {});
     return [...deployed.keys()].some((key) => own.has(key));
   })?.name;

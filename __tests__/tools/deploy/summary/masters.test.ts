@@ -1,6 +1,6 @@
 import { TerraformStack, TerraformVariable } from "cdktf";
 
-import { ComposeApplication } from "../../../../lib";
+import { Protection, ComposeApplication } from "../../../../lib";
 import { takeOver } from "../../../../launcher/commands/owners";
 import { MesosJob } from "../../../../lib/mesos/workloads/jobs/mesos-job";
 import type { MesosJobProps } from "../../../../lib/mesos/workloads/jobs/mesos-job-props";
@@ -273,17 +273,21 @@ test("routes are named, old and new", async () => {
 });
 
 test.each([
-  ["/a", true],
-  ["/b", false],
-])("a route %s is reported as down only if a service that stops has it", async (path, isDown) => {
-  const master = await TestMaster.with(WEB);
-  master.serve("web", { routes: [{ path: "/a", port: 80 }] });
-  const renamed = web({ taskName: "front", routes: [{ port: 80, path }] });
+  ["/a", Protection.OFF, true],
+  ["/b", Protection.OFF, false],
+  ["/a", Protection.ENFORCE, false],
+])(
+  "a route %s is reported as down only if a service that stops first has it (%s)",
+  async (path, protection, isDown) => {
+    const master = await TestMaster.with(WEB);
+    master.serve("web", { routes: [{ path: "/a", port: 80 }] });
+    const renamed = web({ taskName: "front", routes: [{ port: 80, path }], protection });
 
-  const [item] = itemsOf(await planned(WEB, renamed, {}, master), "routes");
+    const [item] = itemsOf(await planned(WEB, renamed, {}, master), "routes");
 
-  expect(item?.endsWith("; down until front is healthy, because web stops first")).toBe(isDown);
-});
+    expect(item?.endsWith("; down until front is healthy, because web stops first")).toBe(isDown);
+  },
+);
 
 test("the only replica of a site has its requests held, if it keeps a route", async () => {
   const updateStrategy = UpdateStrategy.STOP_FIRST;

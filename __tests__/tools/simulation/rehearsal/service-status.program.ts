@@ -10,6 +10,7 @@ import { serviceStatus } from "../../../../tools/simulation/rehearsal/service-st
 import { installWords, shellTask } from "../../../support/hand-made-tasks";
 import { LAUNCHER } from "./shipped-launcher";
 import { expectEventually, temporaryDirectory } from "./support";
+import { waitCommand } from "../../../support/request-command";
 
 const GENERATION = "20260101000000";
 
@@ -70,7 +71,7 @@ describe("serviceStatus", () => {
     await installService("i-1", "web", 1);
     await installService("i-1", "huge", 100);
     await expectEventually(() => rehearsal.placements().length > 0);
-    await run("i-1", `${LAUNCHER}/bin/wait-service web 60`);
+    await run("i-1", waitCommand("web", 60));
     for (const name of ["down", "elsewhere"]) await installService("i-2", name, 100);
     await run("i-2", "systemctl stop mesos-launcher");
     const record = (name: string, changes: object) =>

@@ -214,6 +214,7 @@ export class Launcher extends Construct implements ClusterLauncher {
       launcherRoot: this.root,
       reach: props.reach,
       agents: props.agents.members ?? [],
+      hasLastStep: () => this.policies.hasLastStep,
       forget,
     });
     this.gate = props.oldest && formatGate(this, props.clusterName, props.oldest);

@@ -55,6 +55,11 @@ export class TaskPolicies {
     this.keepLinksUntil(resource);
   }
 
+  /** Whether a resource follows all tasks. */
+  public get hasLastStep(): boolean {
+    return this.lastStep !== undefined;
+  }
+
   /** Keeps the links that a deploy removes open until a resource exists, because the old versions of tasks may run until then. */
   public keepLinksUntil(resource: ITerraformDependable): void {
     this.installs.push(resource);

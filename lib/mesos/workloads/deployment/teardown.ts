@@ -30,6 +30,8 @@ export interface TeardownProps {
   readonly reach: ITerraformDependable[];
   /** Agents whose tasks are moved before the agent is removed. */
   readonly agents: readonly AgentMember[];
+  /** Whether a step follows all tasks, which can stop a renamed service. */
+  readonly hasLastStep: () => boolean;
   /** Whether the masters are gone for good. If so, a destroy contacts no machines. */
   readonly forget: boolean;
 }
@@ -71,7 +73,13 @@ export class Teardown extends Construct {
     const { stack, names, jobs } = this;
     const elsewhere = registerTasks(this, { cluster: clusterKey(props), stack, names, jobs });
     const owner = { id: '${try(self.output.owner, "")}', stack };
-    const removal = () => ({ ...this.masters, name: stored("service"), owner, elsewhere: elsewhere() });
+    const removal = () => ({
+      ...this.masters,
+      name: stored("service"),
+      owner,
+      elsewhere: elsewhere(),
+      declared: props.hasLastStep() ? names.filter((name) => !jobs.has(name)) : undefined,
+    });
     this.services = this.create("Services", localStep(this, "remove-task", removal), {
       own: { service: "${each.key}" },
     });

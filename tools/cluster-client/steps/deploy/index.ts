@@ -24,7 +24,10 @@ export const WITH_LAUNCHERS: {
     throw new Reported();
   },
   "declare-aliases": (launchers, { aliases }) => launchers.all("declare-aliases", { aliases }),
-  "drop-former-links": (launchers, { owner }) => launchers.all("drop-former-links", { owner }),
+  async "drop-former-links"(launchers, { owner }) {
+    await launchers.all("end-outgoing", { owner });
+    await launchers.all("drop-former-links", { owner });
+  },
   "send-secrets"(launchers, { name, owner, secrets }) {
     const whole = Object.entries(secrets).map(([key, parts]) => [key, parts.join("")] as const);
     return launchers.all("hold-secrets", { name, owner, secrets: Object.fromEntries(whole) });

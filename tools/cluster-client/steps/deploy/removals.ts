@@ -6,6 +6,7 @@ import { shellWord } from "../../../terminal/shell-word";
 import { LauncherError } from "../../launcher/session";
 import { type Machine, type Outcome, wasReplaced } from "../../ssh/machine";
 import { report } from "../report";
+import { mayBeDestroy } from "../terraform-run";
 import { type Connection, withLaunchers } from "./connection";
 import type { Launchers } from "./launchers";
 import { oldDrain, oldRelease, oldUninstall } from "./old-masters";
@@ -13,13 +14,21 @@ import { oldDrain, oldRelease, oldUninstall } from "./old-masters";
 export function removeTask(input: DeployStepInputs["remove-task"]): Promise<void> {
   const { root, name, owner } = input;
   const successor = successorOf(name, input.elsewhere);
+  const declared = input.declared?.length && !mayBeDestroy() ? input.declared : undefined;
   return withLaunchers(input, (connection) =>
     onMasters(connection, {
       what: `stopping ${name}`,
       // A follower that came first would wait for a task that the leader starts again.
       isAtOnce: true,
       async ask(launchers, { record }) {
-        const { keptFor } = await launchers.on(record, "release-service", { name, owner, successor });
+        const { keptFor, isOutgoing } = await launchers.on(record, "release-service", {
+          name,
+          owner,
+          successor,
+          declared,
+        });
+        if (isOutgoing)
+          report({ text: `${name} keeps running until the new services are healthy`, result: "removed in the last step" });
         if (keptFor === undefined) return;
         const { stack, isDeployed } = keptFor;
         const fate = isDeployed

@@ -7,7 +7,7 @@ import type {
   JobOptions,
   ServiceOptions,
 } from "../../../../lib/contracts/requests/deploys";
-import type { RunEvent } from "../../../../lib/contracts/requests/waits";
+import type { RunEvent, WaitEvent } from "../../../../lib/contracts/requests/waits";
 import type { StepEvent } from "../../../../lib/contracts/step-events";
 import { LauncherError } from "../../launcher/session";
 import type { Launchers } from "./launchers";
@@ -33,9 +33,12 @@ export async function startService(
   const answers = await update.begin({ isService: true });
   // This computer's clock may be wrong, so it has no say.
   const generation = Math.max(...answers.map((one) => one.generation ?? 0));
+  let awaitsRoutes = false;
   try {
     const params = { ...service, application: application?.name, generation, pin: newestPin(answers) };
-    launchers.noteLeader(await launchers.all("install-service", params));
+    const results = await launchers.all("install-service", params);
+    launchers.noteLeader(results);
+    awaitsRoutes = results.some((one) => one.awaitsRoutes);
   } catch (error) {
     // If a master has gone away, the others finish the update.
     if (!(error instanceof LauncherError) || error.isMissed || application === undefined || staysStopped)
@@ -47,9 +50,17 @@ export async function startService(
 
   const progress = new WaitProgress();
   const wait = { name, limitSec, generation, isStartEnough: update.needsOnlyStart(name) };
-  const result = await launchers.any("await-update", wait, {
-    onEvent: (event) => launchers.report(progress.eventOf(event)),
-  });
+  const onEvent = (event: WaitEvent): void => launchers.report(progress.eventOf(event));
+  let result = await launchers.any("await-update", { ...wait, reportsBlocks: true }, { onEvent });
+  if (result.outcome === "blocked") {
+    launchers.report({ text: result.text });
+    await launchers.all("end-outgoing", {});
+    result = await launchers.any("await-update", wait, { onEvent });
+  }
+  if (awaitsRoutes && !("reason" in result)) {
+    await launchers.all("take-routes", { name });
+    result = await launchers.any("await-update", wait, { onEvent });
+  }
   if ("reason" in result) return update.fail({ name, limitSec }, result);
   if (result.outcome === "left-down")
     launchers.report({
@@ -81,6 +92,9 @@ export async function runJob(
   const update = new UpdateStep(launchers, name, application, uploads);
   await (application === undefined ? launchers.findLeader() : update.begin());
   await uploads?.ensure();
+  // The new services may wait for this job, and the outgoing ones for them.
+  if ((await launchers.any("job-room", { name })).length > 0)
+    await launchers.each({ waits: false }, "end-outgoing", {});
   const time = await launchers.any("ask-run", { name, isOnce: true });
   // All masters learn of the run, so it happens also if the leader fails.
   if (launchers.count > 1) await launchers.each({ waits: false }, "ask-run", { name, time });

@@ -1,0 +1,36 @@
+import { writeClaims } from "../../../launcher/commands/owners";
+import { markOutgoing, offerRoutes } from "../../../launcher/commands/services/outgoing";
+import { installRoutes, routeLines } from "../../../launcher/routes/service-routes";
+import { RoutedHost } from "./routed-host";
+
+const [SHOP, ADMIN] = ["/", "/admin"].map((path) => ({ host: "shop.example", path }));
+const PORT = { protocol: "tcp", port: 5432 };
+const lineOf = (name: string, served: object): string => `${name} ${JSON.stringify(served)}`;
+const OLD = lineOf("web", { routes: [SHOP, ADMIN], ports: [PORT] });
+
+let host: RoutedHost;
+
+beforeEach(async () => {
+  host = new RoutedHost();
+  await installRoutes(host, "web", OLD);
+  markOutgoing(host, "web");
+  writeClaims(host, "web", [{ id: "1", stack: "shop", kind: "service", hasLeft: true }]);
+});
+
+it.each([
+  ["route", { routes: [SHOP] }, { routes: [ADMIN], ports: [PORT] }],
+  ["published port", { routes: [], ports: [PORT] }, { routes: [SHOP, ADMIN], ports: [] }],
+])("an outgoing service keeps its %s until the new one takes it, and then the rest", async (_, own, rest) => {
+  await offerRoutes(host, "front", lineOf("front", own));
+  expect(routeLines(host)).toEqual([OLD]);
+
+  await host.request("take-routes", { name: "front" });
+
+  expect(routeLines(host).sort()).toEqual([lineOf("front", own), lineOf("web", rest)]);
+});
+
+it("a service with other routes gets them at once", async () => {
+  await offerRoutes(host, "blog", lineOf("blog", { routes: [{ host: "blog.example", path: "/" }] }));
+
+  expect(routeLines(host)).toHaveLength(2);
+});
