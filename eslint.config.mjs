@@ -253,7 +253,7 @@ export default tseslint.config(
       "no-restricted-syntax": [
         "error",
         {
-          selector: String.raw`ImportDeclaration[importKind="value"][source.value=/^(?!\.\.\x2flauncher)(\.\.\x2f)+(launcher|agent|lib(?!\x2fcontracts\x2f))(\x2f|$)/]`,
+          selector: String.raw`ImportDeclaration[importKind="value"][source.value=/^(?!\.\.\x2flauncher|\.\.\x2f\.\.\x2flauncher\x2f(entry-point|masters|session)$)(\.\.\x2f)+(launcher|agent|lib(?!\x2fcontracts\x2f))(\x2f|$)/]`,
           message:
             "put shared values into lib/contracts: the library loads cdktf, and launcher and agent are published only as bundles",
         },

@@ -1,8 +1,7 @@
 /** The inputs of the steps that talk to launchers. */
 import type { ApplicationDeploy, Owner, ServiceOptions } from "./requests/deploys";
 import type { TaskElsewhere } from "./resource-metadata";
-import type { StepAccess } from "./step-access";
-import type { MountedUploads } from "./step-inputs";
+import type { DeclaredAccess, StepAccess } from "./step-access";
 
 export interface DeployStepInputs {
   /** Fails if no agent has the present format. */
@@ -77,6 +76,15 @@ export interface Update {
   readonly application?: ApplicationStep;
   /** The uploads that the task mounts. A failure undoes them, and the next deploy repeats them. */
   readonly uploads?: MountedUploads;
+}
+
+/** Uploads into the volumes of one agent. */
+export interface MountedUploads {
+  readonly access: DeclaredAccess;
+  /** Their folders in the stack's folder. */
+  readonly folders: readonly string[];
+  /** Identifies the deploy. */
+  readonly run: string;
 }
 
 export interface ApplicationStep extends ApplicationDeploy {

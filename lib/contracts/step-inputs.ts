@@ -1,21 +1,14 @@
 /** The steps that provisioners run where Terraform runs, with their inputs. `tools/cluster-client/steps` has their code. */
-import type { DeployStepInputs } from "./deploy-steps";
+import type { DeployStepInputs, MountedUploads } from "./deploy-steps";
 import type { DeclaredAccess, StepAccess } from "./step-access";
+
+export type { MountedUploads };
 
 /** A hash of a cluster's passwords. */
 export interface Passwords {
   readonly hash: string;
   /** The file that gets it once a master agrees, and with which later plans compare theirs. */
   readonly hashFile?: string;
-}
-
-/** Uploads into the volumes of one agent. */
-export interface MountedUploads {
-  readonly access: DeclaredAccess;
-  /** Their folders in the stack's folder. */
-  readonly folders: readonly string[];
-  /** Identifies the deploy. */
-  readonly run: string;
 }
 
 interface OnMasters {

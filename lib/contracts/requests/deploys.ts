@@ -8,9 +8,9 @@ export interface DeployRequests {
   /** Logs the agents that lack the present format. If no other one could run tasks, the result says so. */
   "check-agents": { params: None; result: { readonly refusal?: string } };
   /** Keeps the aliases of these applications. Those of others stay, as other stacks may have them. */
-  "declare-aliases": { params: { readonly aliases: Readonly<Record<string, string[]>> }; result: void };
+  "declare-aliases": { params: { readonly aliases: Readonly<Record<string, string[]>> }; result: undefined };
   /** Closes the links that a stack's deploy has removed. It comes last, when no replica of an earlier version needs them. */
-  "drop-former-links": { params: { readonly owner?: Owner }; result: void };
+  "drop-former-links": { params: { readonly owner?: Owner }; result: undefined };
 
   /**
    * Comes before each step. In an application, it begins the deploy unless that has begun, and repeats the updates that an earlier one
@@ -30,7 +30,7 @@ export interface DeployRequests {
   /** Keeps secrets in memory for the next installation. The step that has them can do no more, as Terraform hides its output. */
   "hold-secrets": {
     params: { readonly name: string; readonly owner?: Owner; readonly secrets: Secrets };
-    result: void;
+    result: undefined;
   };
   /** Replicas that run as declared continue. The launcher updates the others one after another. */
   "install-service": {
@@ -57,9 +57,12 @@ export interface DeployRequests {
   /** A step has failed. The master follows the verdict, and decides which other services of the application roll back. */
   "report-failure": { params: FailureReport; result: Aftermath };
   /** Leaves the wait for a service's health to later steps. */
-  "defer-wait": { params: ServiceWait & { readonly application: string }; result: void };
+  "defer-wait": { params: ServiceWait & { readonly application: string }; result: undefined };
   /** Completes the update of an application. With `only`, it checks those services, and the update goes on. */
-  "end-update": { params: { readonly application: string; readonly only?: readonly string[] }; result: void };
+  "end-update": {
+    params: { readonly application: string; readonly only?: readonly string[] };
+    result: undefined;
+  };
 
   /** Stops and removes a service or job that a stack no longer has, unless another stack has taken it over. */
   "release-service": {
@@ -73,16 +76,16 @@ export interface DeployRequests {
     result: Release;
   };
   /** Gives a healthy service the routes that an outgoing one has served so far. */
-  "take-routes": { params: { readonly name: string }; result: void };
+  "take-routes": { params: { readonly name: string }; result: undefined };
   /** Stops and removes the outgoing services of a stack, or those of all. */
-  "end-outgoing": { params: { readonly owner?: Owner }; result: void };
+  "end-outgoing": { params: { readonly owner?: Owner }; result: undefined };
   /**
    * Stops what is left of a stack's services and jobs, and removes the launcher unless others use it.
    * `declared` are the tasks in its program, which it may never have deployed.
    */
   "uninstall-launcher": {
     params: { readonly owner: Owner; readonly declared: readonly string[] };
-    result: void;
+    result: undefined;
   };
 }
 

@@ -28,7 +28,10 @@ export function removeTask(input: DeployStepInputs["remove-task"]): Promise<void
           declared,
         });
         if (isOutgoing)
-          report({ text: `${name} keeps running until the new services are healthy`, result: "removed in the last step" });
+          report({
+            text: `${name} keeps running until the new services are healthy`,
+            result: "removed in the last step",
+          });
         if (keptFor === undefined) return;
         const { stack, isDeployed } = keptFor;
         const fate = isDeployed
