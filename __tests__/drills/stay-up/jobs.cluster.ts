@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { FORMAT_OPTION } from "../../../lib/contracts/format";
 import { eventually } from "../../../tools/simulation/aws/account/eventually";
 import { isLive, type Task } from "../../../tools/simulation/mesos/cluster-state";
 import type { JobState } from "../../../tools/cluster-client/jobs";

@@ -15,7 +15,7 @@ const owner = { id: "1", stack: "shop" };
 async function start(story: Story, changed: Partial<ServiceSpec>): Promise<boolean> {
   const spec = { ...WEB, ...changed };
   story.judge.declare(spec);
-  const service = { name: spec.name, owner, upload: { definition: serviceUpload(spec) }, limitSec: 100 };
+  const service = { name: spec.name, owner, upload: { spec: serviceUpload(spec) }, limitSec: 100 };
   return (await story.runStep((launchers) => startService(launchers, service))).hasSucceeded;
 }
 
