@@ -6,7 +6,7 @@ import { withheldPaths } from "../../lib/compose/planning/bind-sources";
 import { commonSpec } from "../../lib/mesos/workloads/task-definitions/task-spec";
 import { VolumeUpload } from "../../lib/mesos/workloads/volumes/uploads/volume-upload";
 import { composeProgram } from "../../tools/new-project/compose-program";
-import { allResources } from "../support/template";
+import { inputsIn } from "../support/step-inputs";
 import { declare, inspect, web } from "./application";
 import { type Files, writeProject } from "./projects";
 
@@ -164,9 +164,9 @@ describe("a large source", () => {
   it("gets more time to load", () => {
     const services = { web: { mounts: { "/docker-entrypoint-initdb.d": ComposeMount.UPLOAD } } };
 
-    expect(JSON.stringify(allResources(declare("", {}, { ...project(), services }).stack))).toContain(
-      "generation} 1800",
-    );
+    const { stack } = declare("", {}, { ...project(), services });
+
+    expect(inputsIn(stack, "start-service")).toMatchObject([{ limitSec: 1800 }]);
   });
 
   it("leaves the choice in a new project", () => {

@@ -6,6 +6,7 @@ import { resourcesOf } from "../../tools/deploy/unfinished-moves";
 import { metadataOf } from "../../tools/stacks/resource-metadata";
 import { allResourcesOf, environmentsIn, provisionersIn, type Template } from "../../tools/stacks/template";
 import { declare } from "../compose/application";
+import { inputsIn } from "../support/step-inputs";
 
 const YAML = `services:
   web: {build: web, volumes: ["./site:/site", "shared:/shared"]}
@@ -34,7 +35,9 @@ describe("the metadata of resources", () => {
     const [folder] = values("uploadFolder");
 
     expect(values("uploadFolder")).toHaveLength(1);
-    expect(commands).toContain(` upload ${folder}`);
+    expect(inputsIn(current, "upload-files")).toContainEqual(
+      expect.objectContaining({ verb: "upload", folders: [folder] }),
+    );
     expect(values("image")).toEqual(
       ["blog-web", "blog-other"].map((name) => ({
         build: expect.stringMatching(`^${name}:`),

@@ -1,6 +1,9 @@
+import { basename } from "node:path";
+
 import { TerraformStack, Testing } from "cdktf";
 
 import { type MesosCluster, MesosTask, SockShop, Volume, type VolumeProps } from "../../lib";
+import { serviceSpecs } from "../support/step-inputs";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 
 type Resources = Record<string, Record<string, unknown>>;
@@ -95,10 +98,9 @@ describe("a volume on AWS", () => {
     const cluster = testCluster(stack, { router: { cidrs: [] } });
     const orders = cluster.addVolume("orders", { sizeGiB: 5 });
     new SockShop(stack, "Shop", { cluster, volumes: { "orders-db": orders } });
-    const text = JSON.stringify(resources(stack)).replaceAll("\\", "");
-    const mounts = text.matchAll(/"container_path":"([^"]+)","host_path":"[^"]+\/([^/]+)\/data"/g);
+    const mounts = serviceSpecs(stack).flatMap(({ volumes = [] }) => volumes);
 
-    expect([...mounts].map(([, path, name]) => `${name} ${path}`).sort()).toEqual([
+    expect(mounts.map(({ folder, path }) => `${basename(folder)} ${path}`).sort()).toEqual([
       "carts-db /data/db",
       "orders /data/db",
       "session-db /data",

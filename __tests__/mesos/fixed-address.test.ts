@@ -6,6 +6,7 @@ import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
 import { Monitoring } from "../../lib/monitoring/monitoring";
 import { WeaveNetwork } from "../../lib/weave/weave-network";
+import { serviceSpecs } from "../support/step-inputs";
 import { importedCluster, testStack } from "../support/stacks";
 import { taskInfo } from "../support/task-info";
 import { testTask } from "../support/task-spec";
@@ -56,10 +57,10 @@ describe("a fixed address", () => {
     [false, ["web", "marked"]],
     [true, ["web", "marked", "foreign", "monitoring"]],
   ])("has Prometheus look up the replicas, with fixedAddresses %s", (fixedAddresses, names) => {
-    const { stack, cluster, synth } = declare({ fixedAddress: true }, { fixedAddresses, agentCount: 3 });
+    const { stack, cluster } = declare({ fixedAddress: true }, { fixedAddresses, agentCount: 3 });
     const tasks = [{ taskName: "web" }, { taskName: "marked", fixedAddress: true }, { taskName: "foreign" }];
     new Monitoring(stack, "Monitoring", { cluster, tasks, keepHistory: false });
 
-    expect(synth().match(/(?<=tasks\.)[\w-]+(?=\.mesos)/g)).toEqual(names);
+    expect(JSON.stringify(serviceSpecs(stack)).match(/(?<=tasks\.)[\w-]+(?=\.mesos)/g)).toEqual(names);
   });
 });

@@ -1,4 +1,4 @@
-import { installCommand } from "../support/request-command";
+import { requestCommand } from "../support/request-command";
 import { execFileSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import * as fs from "node:fs";
@@ -112,23 +112,10 @@ describe("an image from a folder", () => {
   /** Installs a service with a version on the first master, on which the one before has served. */
   async function install(version: number): Promise<void> {
     const [master] = masters;
-    const container = { mesos: { image: { docker: { name: imageOf(version) } } } };
-    const resources = [
-      { name: "spread", type: "RANGES", ranges: { range: [{ begin: version, end: version }] } },
-    ];
-    const upload = master.write(
-      "web.json",
-      JSON.stringify({ name: "web", task_id: { value: "web-1" }, container, resources }),
-    );
-    expect(
-      await master.run(
-        master.write(
-          "install",
-          installCommand("service", "web", upload, `2026010${version}000000`, master.path("launcher")),
-        ),
-        [],
-      ),
-    ).toMatchObject({ code: 0 });
+    const spec = { name: "web", image: imageOf(version), cpus: 0.1, memoryMiB: 32, killGraceSec: 3 };
+    const request = { name: "web", generation: Number(`2026010${version}000000`), upload: { spec } };
+    const command = requestCommand("install-service", request, master.path("launcher"));
+    expect(await master.run(master.write("install", command), [])).toMatchObject({ code: 0 });
     // The launcher's process does this when the update is complete.
     const isLeft = (name: string) => name !== "web-1.wanted" && !name.includes(`2026010${version}`);
     for (const name of fs.readdirSync(master.path("launcher/tasks")).filter(isLeft))

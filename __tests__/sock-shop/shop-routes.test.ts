@@ -1,13 +1,11 @@
-import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { TerraformStack } from "cdktf";
 
 import { type IMesosCluster, MesosCluster, Protection, SockShop, type SockShopProps } from "../../lib";
 import { ImportedCluster } from "../../lib/mesos/cluster/imported/imported-cluster";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
+import { serviceSpecs } from "../support/step-inputs";
 import { DISPOSABLE, shopOn } from "../support/shop-volumes";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
-import { type Block, resourcesOf } from "../support/template";
-import { readTemplate } from "../support/terraform-template";
 
 type ShopProps = Omit<SockShopProps, "cluster">;
 
@@ -20,13 +18,9 @@ function entrance(props: ShopProps, cluster: IMesosCluster = importedCluster(tes
       : { cluster }),
     ...props,
   });
-  const scripts: Block[] = resourcesOf(stack, NullResource)
-    .map(({ provisioner }) => provisioner?.at(-1)["local-exec"])
-    .filter((script) => script?.environment?.ROUTES);
-  expect(scripts.filter(({ command }) => !command.includes(" front-end "))).toEqual([]);
-  const routes: Block[] = scripts.flatMap(
-    ({ environment }) => JSON.parse(readTemplate(environment.ROUTES)).routes,
-  );
+  const routed = serviceSpecs(stack).filter(({ routing }) => routing !== undefined);
+  expect(routed.filter(({ name }) => name !== "front-end")).toEqual([]);
+  const routes = routed.flatMap(({ routing }) => routing?.routes ?? []);
   return [
     ...routes.map(({ host, path, port }) => `${host ?? "*"}${path}:${port}`),
     ...serviceNames.filter((name) => name === "edge-router"),

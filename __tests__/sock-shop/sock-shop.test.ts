@@ -11,6 +11,8 @@ import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { TaskSecret } from "../../lib/mesos/workloads/task-properties/task-secret";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { SockShop, type SockShopProps } from "../../lib/sock-shop/sock-shop";
+import { stepInput } from "../../tools/stacks/template";
+import { inputsIn } from "../support/step-inputs";
 import { definitionsOf } from "../support/connecting";
 import { expectGolden } from "../support/golden";
 import { DISPOSABLE, shopOn } from "../support/shop-volumes";
@@ -246,18 +248,10 @@ describe("SockShop", () => {
           },
         },
       });
-      const uploads = Object.values(resourcesById(stack, NullResource)).flatMap(({ provisioner }) =>
-        provisioner.flatMap(({ file }: Block) => file?.destination ?? []),
-      );
 
       expect(shop.serviceNames).toHaveLength(NAMES.length);
-      expect(uploads.filter((path: string) => path.endsWith(".secrets"))).toEqual([
-        expect.stringMatching(/^\.cdktf-mesos\/carts\.\$\{terraform_data\.\w+\.id\}\.secrets$/),
-        expect.stringMatching(/^\.cdktf-mesos\/carts\.\$\{terraform_data\.\w+\.id\}\.secrets$/),
-      ]);
-      expect(JSON.stringify(configurationOf(stack))).toContain(
-        '\\"cdktf-mesos:secrets\\",\\"value\\":\\"7\\"',
-      );
+      expect(inputsIn(stack, "send-secrets")).toMatchObject([{ name: "carts" }]);
+      expect(JSON.stringify(configurationOf(stack))).toContain('\\"secretsVersion\\":\\"7\\"');
     });
 
     it("come from another registry under their full names", () => {
@@ -301,14 +295,10 @@ describe("SockShop", () => {
 
     it("set their start timeout", () => {
       const seconds = (all: Record<string, Block>) =>
-        new Set(
-          Object.values(all).map(({ provisioner }) =>
-            provisioner.at(-1)["local-exec"].command.split(" ").at(-1),
-          ),
-        );
+        new Set(Object.values(all).map((block) => stepInput(block, "start-service")?.limitSec));
 
-      expect(seconds(all)).toEqual(new Set(["900"]));
-      expect(seconds(services({ startTimeoutSec: 30 }))).toEqual(new Set(["30"]));
+      expect(seconds(all)).toEqual(new Set([900]));
+      expect(seconds(services({ startTimeoutSec: 30 }))).toEqual(new Set([30]));
     });
   });
 

@@ -14,28 +14,13 @@ const ANSWER =
   'elif .result.reason? or .result.hasSucceeded? == false then .result | tojson + "\\n" | halt_error(1) ' +
   "else .result // empty end";
 
-/** @param file has the definition for the upload */
 export function requestCommand<Name extends RequestName>(
   request: Name,
-  params: Omit<ParamsOf<Name>, "upload">,
-  { file, root = ROOT }: { readonly file?: string; readonly root?: string } = {},
+  params: ParamsOf<Name>,
+  root = ROOT,
 ): string {
   const message = shellWord(JSON.stringify({ id: 1, format: FORMAT, request, params }));
-  const line =
-    file === undefined
-      ? `printf '%s\\n' ${message}`
-      : `jq -cn --argjson message ${message} --rawfile text ${file} '$message | .params.upload.definition = $text'`;
-  return `${line} | ${root}/bin/api | jq -cr ${shellWord(ANSWER)}`;
-}
-
-export function installCommand(
-  kind: "service" | "job",
-  name: string,
-  file: string,
-  generation: number | string,
-  root?: string,
-): string {
-  return requestCommand(`install-${kind}`, { name, generation: Number(generation) }, { file, root });
+  return `printf '%s\\n' ${message} | ${root}/bin/api | jq -cr ${shellWord(ANSWER)}`;
 }
 
 export function waitCommand(name: string, limitSec: number): string {

@@ -1,5 +1,6 @@
 import { Testing, type TerraformStack } from "cdktf";
 import type { StepInputs, StepName } from "../../lib/contracts/step-inputs";
+import type { TaskSpec } from "../../lib/contracts/task-spec";
 import { allResourcesOf, stepInput, type Template } from "../../tools/stacks/template";
 
 /** The inputs of all steps with one of these names, in the order of their resources. */
@@ -9,4 +10,9 @@ export function inputsIn<Name extends StepName>(
 ): StepInputs[Name][] {
   const template = "node" in stack ? (JSON.parse(Testing.synth(stack as TerraformStack)) as Template) : stack;
   return allResourcesOf(template).flatMap(({ args }) => stepInput(args, ...names) ?? []);
+}
+
+/** The specs of the services of a stack. Terraform's values in them must be within texts. */
+export function serviceSpecs(stack: TerraformStack | Template): TaskSpec[] {
+  return inputsIn(stack, "start-service").map(({ spec }) => JSON.parse(spec.join("")) as TaskSpec);
 }

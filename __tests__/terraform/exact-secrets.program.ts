@@ -1,8 +1,10 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
-import { Fn, LocalBackend, TerraformResource, TerraformStack } from "cdktf";
+import { Fn, LocalBackend, type LocalExecProvisioner, TerraformResource, TerraformStack } from "cdktf";
 import { MesosTask, TaskSecret } from "../../lib";
+import type { StepInputs } from "../../lib/contracts/step-inputs";
+import { stepIn } from "../../lib/contracts/step-format";
 import { readStack } from "../../tools/stacks/stack-files";
 import { exactSecrets, refuseChangedSecrets } from "../../tools/terraform/exact-secrets";
 import { runTerraform } from "../../tools/terraform/run-terraform";
@@ -25,7 +27,7 @@ describeTerraform("a secret with decomposed letters", () => {
   });
   afterAll(() => project.close());
 
-  /** A task whose upload of secrets goes to the file `uploaded` in the stack's folder. */
+  /** A task whose first step, which sends secrets, writes its variables to the file `uploaded` in the stack's folder. */
   function declare(secretsOf: (stack: TerraformStack) => Record<string, TaskSecret>): StackFolder {
     project.synth((app) => {
       const stack = new TerraformStack(app, "one");
@@ -39,14 +41,11 @@ describeTerraform("a secret with decomposed letters", () => {
         secrets: secretsOf(stack),
       });
       const resource = task.node.defaultChild as TerraformResource;
-      const [text] = (resource.provisioners ?? []).flatMap((one) =>
-        one.type === "file" && one.destination.endsWith(".secrets") ? [one.content ?? ""] : [],
-      );
+      const { environment } = resource.provisioners?.[0] as LocalExecProvisioner;
       for (const one of stack.node.findAll())
         if (one instanceof TerraformResource && one !== resource) one.addOverride("provisioner", undefined);
-      resource.provisioners = [
-        { type: "local-exec", command: 'printf %s "$TEXT" >uploaded', environment: { TEXT: text ?? "" } },
-      ];
+      const command = `node -p "JSON.stringify(process.env)" >uploaded`;
+      resource.provisioners = [{ type: "local-exec", command, environment }];
     });
     return project.stack("one");
   }
@@ -79,9 +78,11 @@ describeTerraform("a secret with decomposed letters", () => {
     const apply = await runTerraform(["apply", "-input=false", ...variables, "plan"], options);
 
     expect([plan.errors, apply.errors]).toEqual([[], []]);
-    expect(JSON.parse(fs.readFileSync(join(stack.directory, "uploaded"), "utf8"))).toEqual(
-      Object.fromEntries(Object.entries(values).map(([name, value]) => [name, base64(value)])),
-    );
+    const step = stepIn(JSON.parse(fs.readFileSync(join(stack.directory, "uploaded"), "utf8")), "process");
+    const { secrets } = step?.input as StepInputs["send-secrets"];
+    expect(
+      Object.fromEntries(Object.entries(secrets).map(([name, parts]) => [name, parts.join("")])),
+    ).toEqual(Object.fromEntries(Object.entries(values).map(([name, value]) => [name, base64(value)])));
     expect(JSON.stringify(await stack.stateJson())).not.toContain(base64(values.json));
   });
 

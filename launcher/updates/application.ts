@@ -2,6 +2,7 @@
 import type { ApplicationDeploy, Fate } from "../../lib/contracts/requests/deploys";
 import { PARTIAL_DEPLOY } from "../../lib/contracts/deploy-id";
 import { changing, type Context, Failure, holding } from "../commands/command";
+import { outgoingServices } from "../commands/services/outgoing";
 import { isJob, unstartedFile } from "../commands/services/service-files";
 import { hasCompleted, readService, type Service } from "../model/declared";
 import type { Host } from "../system/ports";
@@ -188,7 +189,8 @@ function commonObstacle(host: Host, whole: ApplicationUpdate, failed: string): s
   );
   const job = [...jobs, ...completed].find((name) => name !== failed);
   if (job !== undefined) return `${job} may have migrated the data`;
-  return removed.length === 0 ? undefined : `the previous one may need ${removed[0]}, which is removed`;
+  const gone = removed.find((name) => !outgoingServices(host).includes(name));
+  return gone && `the previous one may need ${gone}, which is removed`;
 }
 
 /** The service that has failed may only have lacked the tables that another one is still creating. */

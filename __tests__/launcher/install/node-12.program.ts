@@ -122,7 +122,7 @@ describe("the launcher on the oldest Node that it supports", () => {
       const uninstall = requestCommand(
         "uninstall-launcher",
         { owner: { id: "1", stack: "shop" }, declared: ["web"] },
-        { root },
+        root,
       );
       expect(await run(sandbox.write("uninstall", uninstall, 0o755))).toMatchObject({
         code: 0,

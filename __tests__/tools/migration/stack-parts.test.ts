@@ -11,7 +11,13 @@ import {
 } from "../../../tools/migration/stack-parts";
 import { instancesIn } from "../../../tools/migration/state";
 import { constructPaths } from "../../../tools/stacks/construct-paths";
-import { allResourcesOf, type Block, resourcesOf, type Template } from "../../../tools/stacks/template";
+import {
+  allResourcesOf,
+  stepInput,
+  type Block,
+  resourcesOf,
+  type Template,
+} from "../../../tools/stacks/template";
 import { declaredUserData, userDataConfig } from "../../../tools/stacks/user-data";
 import { firstOf, planOf, upgraded } from "./recorded";
 
@@ -68,12 +74,12 @@ it("the first apply has the volumes and the launcher, and the rules of firewalls
 it("a stopped service and a finished job leave the same state as in any deploy", () => {
   const variant = withoutRepeats(template, [plan]);
 
-  expect(JSON.stringify(blockOf(variant, "Plain/Resource").provisioner)).toContain(" --no-start");
+  expect(stepInput(blockOf(variant, "Plain/Resource"), "start-service")?.staysStopped).toBe(true);
   expect(blockOf(variant, "Nightly/Run").provisioner).toBeUndefined();
   expect(allResourcesOf(variant).map(({ args }) => args.triggers)).toEqual(
     allResourcesOf(template).map(({ args }) => args.triggers),
   );
-  expect(JSON.stringify(template)).not.toContain("--no-start");
+  expect(JSON.stringify(template)).not.toContain("staysStopped");
 });
 
 it("a service that is only installed is replaced by the next deploy", () => {
