@@ -3,6 +3,7 @@ import type { ApplicationDeploy, Owner, ServiceOptions } from "./requests/deploy
 import type { TaskElsewhere } from "./resource-metadata";
 import type { DeclaredAccess, StepAccess } from "./step-access";
 
+/** By the names of the steps. */
 export interface DeployStepInputs {
   /** Fails if no agent has the present format. */
   "check-agents": OnMasters;
@@ -45,12 +46,14 @@ export interface DeployStepInputs {
   "release-volume": VolumeRelease;
 }
 
+/** Where the launchers are. */
 export interface OnMasters {
   readonly access: StepAccess;
   /** The launcher's folder. */
   readonly root: string;
 }
 
+/** What a service and a job have in common. */
 export interface TaskInstallation extends OnMasters {
   readonly name: string;
   readonly owner: Owner;
@@ -66,6 +69,7 @@ export interface TaskInstallation extends OnMasters {
   readonly staysStopped?: boolean;
 }
 
+/** A job gets its generation from Terraform, and a service gets it from the masters. */
 export interface JobInstallation extends TaskInstallation {
   /** The time of the plan that has brought this version. */
   readonly generation: string;
@@ -87,6 +91,7 @@ export interface MountedUploads {
   readonly run: string;
 }
 
+/** The place of a step in the update of its application. */
 export interface ApplicationStep extends ApplicationDeploy {
   /** The services after which the step starts. */
   readonly awaited: readonly string[];
@@ -94,6 +99,7 @@ export interface ApplicationStep extends ApplicationDeploy {
   readonly started: readonly string[];
 }
 
+/** A volume that has left the program, on its agent. */
 export interface VolumeRelease {
   readonly access: StepAccess;
   /** The folder of our scripts on the agent. */

@@ -6,6 +6,7 @@ export const EVENTS_VARIABLE = "CDKTF_MESOS_EVENTS";
 /** Every text that a step passes on is inside an event, so no task's output can begin a line with this. */
 const MARK = "cdktf-mesos-event:";
 
+/** What a step tells our command of its progress. */
 export interface StepEvent {
   /** Lines for people. Programs must not read them. */
   readonly text?: string;

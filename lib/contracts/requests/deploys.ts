@@ -4,6 +4,7 @@ import type { TaskSpec } from "../task-spec";
 import type { None } from "./messages";
 import type { ServiceWait, WaitEvent, WaitResult } from "./waits";
 
+/** What the steps of a deploy ask of each master. */
 export interface DeployRequests {
   /** Logs the agents that lack the present format. If no other one could run tasks, the result says so. */
   "check-agents": { params: None; result: { readonly refusal?: string } };
@@ -105,6 +106,7 @@ export interface Successor {
   readonly stack: string;
 }
 
+/** What has become of a task that a stack has given up. */
 export interface Release {
   /** Whether it serves until `end-outgoing`. */
   readonly isOutgoing?: boolean;
@@ -121,6 +123,7 @@ export interface ApplicationDeploy {
   readonly versions: Readonly<Record<string, string>>;
 }
 
+/** What a step must know before it installs anything. */
 export interface Beginning {
   /** The services of the application for whose health no step has waited yet. */
   readonly pending: readonly PendingService[];
@@ -130,6 +133,7 @@ export interface Beginning {
   readonly isLeading: boolean;
 }
 
+/** A service whose health is still in doubt. */
 export interface PendingService extends ServiceWait {
   /** Whether the masters have repeated its update, or its own step has waited only for its start. */
   readonly why: "repeated" | "deferred";
@@ -146,6 +150,7 @@ export interface Upload {
   readonly archive?: string;
 }
 
+/** A version for one master. All get the same generation. */
 export interface Installation {
   readonly name: string;
   readonly generation: number;
@@ -154,6 +159,7 @@ export interface Installation {
   readonly hasHeldSecrets?: boolean;
 }
 
+/** What the installation of a service shares with that of a job. */
 export interface DeployOptions {
   /** The stack that is being deployed. */
   readonly owner?: Owner;
@@ -165,6 +171,7 @@ export interface DeployOptions {
   readonly staysStopped?: boolean;
 }
 
+/** How the masters treat the update of a service. */
 export interface ServiceOptions extends DeployOptions {
   /** Its `startTimeoutSec`. Without that, the masters never undo the update by themselves. */
   readonly limitSec?: number;
@@ -174,11 +181,13 @@ export interface ServiceOptions extends DeployOptions {
   readonly application?: string;
 }
 
+/** What only the installation of a job has. */
 export interface JobOptions extends DeployOptions {
   /** The time on the computer that deploys, in seconds since 1970. */
   readonly clock?: number;
 }
 
+/** The wait of a deploy, which may end in a verdict. */
 export interface UpdateWait extends ServiceWait {
   /** The one that the step has installed; by default, the wanted one. */
   readonly generation?: number;
@@ -213,6 +222,7 @@ export interface Fate extends ServiceWait {
   readonly obstacle?: string;
 }
 
+/** Tells each master of a failure, so that all act on the same verdict. */
 export interface FailureReport {
   /** The service or the job. */
   readonly name: string;
@@ -221,6 +231,7 @@ export interface FailureReport {
   readonly verdict?: Verdict;
 }
 
+/** What a master has done about a failure. */
 export interface Aftermath {
   /** Whether this master starts the previous version. It does not if the service was stopped, removed or deployed again meanwhile. */
   readonly startsPrevious: boolean;

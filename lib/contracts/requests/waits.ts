@@ -1,5 +1,6 @@
 /** Requests that wait for a service or for the run of a job. */
 
+/** How the start of a service or the run of a job goes. */
 export interface WaitRequests {
   /**
    * Waits until every replica runs as this master wants it, or has completed. The time limit begins again with each further replica that
@@ -24,11 +25,13 @@ export interface WaitRequests {
   "job-room": { params: { readonly name?: string }; result: Shortage[] };
 }
 
+/** A service, and the time that each of its replicas may take. */
 export interface ServiceWait {
   readonly name: string;
   readonly limitSec: number;
 }
 
+/** How far a replica has come, as a wait sees it. */
 export type ReplicaState =
   | "absent"
   /** The update has not reached it yet. */
@@ -60,6 +63,7 @@ export type WaitEvent = { readonly text: string } & (
   | { readonly kind: "no-room" }
 );
 
+/** How the wait for a service has ended. */
 export type WaitResult =
   /** With `left-down`, it stays stopped or failed, as it was before the master was replaced. */
   | { readonly outcome: "running" | "left-down" }
@@ -81,6 +85,7 @@ export interface ReplicaReport {
   readonly brief: readonly string[];
 }
 
+/** What happens during the run of a job. */
 export type RunEvent =
   /** A try has another state of Mesos, like `TASK_RUNNING`. */
   | {
@@ -99,6 +104,7 @@ export type RunEvent =
 /** There is a reason only if the run has not begun. */
 export type RunResult = { readonly hasSucceeded: boolean; readonly reason?: string };
 
+/** A job that fits on no agent beside the services. */
 export interface Shortage {
   readonly text: string;
   /** Whether it is a scheduled backup that nobody has stopped. */
