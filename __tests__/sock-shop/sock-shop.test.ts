@@ -251,7 +251,8 @@ describe("SockShop", () => {
 
       expect(shop.serviceNames).toHaveLength(NAMES.length);
       expect(inputsIn(stack, "send-secrets")).toMatchObject([{ name: "carts" }]);
-      expect(JSON.stringify(configurationOf(stack))).toContain('\\"secretsVersion\\":\\"7\\"');
+      const specs = inputsIn(stack, "start-service").flatMap(({ spec }) => spec);
+      expect(specs.join("")).toContain('"secretsVersion":"7"');
     });
 
     it("come from another registry under their full names", () => {
