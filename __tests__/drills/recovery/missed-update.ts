@@ -1,34 +1,21 @@
-import { FORMAT_OPTION } from "../../../lib/contracts/format";
+import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
 import { type LabCluster, LAUNCHER, mustSucceed, runScript } from "../lab-cluster";
-import { waitCommand } from "../../support/request-command";
+import { requestCommand, waitCommand } from "../../support/request-command";
 
 const SERVICE = "payment";
 
 /** How long the new version may take to start, and the old one to stop, in seconds. */
 const UPDATE_SEC = 120;
 
-/**
- * Prints a launcher's definition of each replica of the service, changed as if another version were deployed. With another number of
- * `spread`, it can start beside the old one.
- */
-const OTHER_VERSION = `
+/** Prints a launcher's spec of the service. */
+const SPEC = `
 set -euo pipefail
 cd "$1/tasks"
-for wanted in "$2"-*.wanted; do
-  read -r task _ <"$wanted"
-  jq --compact-output --arg version "$3" --arg copy "\${wanted%.wanted}" '.task_id.value = $copy
-    | (.resources[] | select(.name == "spread").ranges.range[][]) |= (. + 1) % 1000000
-    | .labels.labels |= map(select(.key != "cdktf-mesos:definition")) + [{key: "drill", value: $version}]' "$task.json"
-done`;
-
-/** Installs a definition on a master, as a deploy does. */
-const INSTALL = `
-set -euo pipefail
-file=$(mktemp)
-printf %s "$3" >"$file"
-"$1/bin/install-service" "$2" "$file" "$4" ${FORMAT_OPTION}`;
+wanted=("$2"-*.wanted)
+read -r task _ <"\${wanted[0]}"
+jq --argjson replicas "\${#wanted[@]}" '.spec + {replicas: $replicas}' "$task.json"`;
 
 /** Prints a launcher's decision on each of its definitions of the service. */
 const DECISIONS = `"$1/bin/status" | jq --raw-output --arg name "$2" '.[] | select(.service == $name).decision'`;
@@ -41,8 +28,11 @@ export async function updateWithout(
 ): Promise<void> {
   const others = cluster.masters.filter((other) => other !== master);
   const generation = new Date().toISOString().replace(/\D/g, "").slice(0, 14);
-  const version = await runScript(others[0] as LabMachine, OTHER_VERSION, LAUNCHER, SERVICE, generation);
-  const update = (machine: LabMachine) => runScript(machine, INSTALL, LAUNCHER, SERVICE, version, generation);
+  const old = JSON.parse(await runScript(others[0] as LabMachine, SPEC, LAUNCHER, SERVICE)) as TaskSpec;
+  const spec = { ...old, labels: { ...old.labels, drill: generation } };
+  const installation = { name: SERVICE, generation: Number(generation), upload: { spec } };
+  const update = (machine: LabMachine) =>
+    mustSucceed(machine, "sh", "-c", requestCommand("install-service", installation));
   await cluster.untilServing();
   await Promise.all(others.map(update));
   for (const other of others) {
@@ -51,10 +41,10 @@ export async function updateWithout(
   await bringBack();
   await cluster.untilHealthy();
   await standsBy(master);
-  const replicas = version
-    .trim()
-    .split("\n")
-    .map((_, index) => `${SERVICE}-${index + 1}-${generation}`);
+  const replicas = Array.from(
+    { length: spec.replicas ?? 1 },
+    (_, index) => `${SERVICE}-${index + 1}-${generation}`,
+  );
   await runAlone(cluster, replicas);
   // as the next deploy does
   await update(master);
