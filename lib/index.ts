@@ -17,7 +17,7 @@ export { HostCluster } from "./mesos/cluster/hosts/host-cluster";
 export { HostClusterProps } from "./mesos/cluster/hosts/host-cluster-props";
 export { MesosClusterAttributes } from "./mesos/cluster/imported/imported-cluster";
 export { ClusterReferenceOptions, ProjectReferenceOptions } from "./mesos/cluster/imported/reference-options";
-export { LauncherOptions } from "./mesos/workloads/deployment/launcher";
+export { LauncherOptions } from "./mesos/workloads/deployment/launcher-props";
 export { IMesosCluster } from "./mesos/workloads/i-mesos-cluster";
 export { MesosCluster } from "./mesos/cluster/aws/mesos-cluster";
 export { MesosClusterOptions, MesosClusterProps } from "./mesos/cluster/aws/cluster-props";

@@ -1,6 +1,6 @@
 import type { TerraformStack } from "cdktf";
 import { DefaultsVersion, HostCluster, type IMesosCluster, MesosTask, type MesosTaskProps } from "../../lib";
-import type { LauncherOptions } from "../../lib/mesos/workloads/deployment/launcher";
+import type { LauncherOptions } from "../../lib/mesos/workloads/deployment/launcher-props";
 import { connectingById } from "../support/connecting";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 

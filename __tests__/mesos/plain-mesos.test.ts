@@ -82,7 +82,7 @@ describe("plainMesos", () => {
     new MesosJob(stack, "Job", { cluster, jobName: "job", image: WEB.image });
     new SockShop(stack, "Shop", { cluster, services: { ...DISPOSABLE, "edge-router": { enabled: true } } });
 
-    expect(Launcher.of(cluster).services).toContain("edge-router");
+    expect(Launcher.of(cluster).specs.map(({ taskName }) => taskName)).toContain("edge-router");
     expect(Testing.synth(stack, true)).not.toMatch(/format-7|AgentCheck|drop-former-links/);
     expect(Launcher.of(cluster).amendments.text()).not.toMatch(/"policy"|"address"/);
     expect(warningsOf(stack)).toEqual([]);

@@ -408,7 +408,7 @@ describe("the data of SockShop", () => {
     expect(launcher.specs.find(({ taskName }) => taskName === "session-db")?.args?.join(" ")).toBe(
       "redis-server --dir /data --appendonly yes --maxmemory 64mb --maxmemory-policy allkeys-lru",
     );
-    expect(launcher.waitingFor("session-db")).toEqual(["front-end"]);
+    expect(launcher.tasks.waitingFor("session-db")).toEqual(["front-end"]);
     expect(launcher.amendments.text().match(/^\S+(?= .*"mayMove")/gm)).toEqual(
       shop.serviceNames.filter((name) => !/-db$|rabbitmq/.test(name)),
     );

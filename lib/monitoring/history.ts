@@ -28,7 +28,7 @@ export function addHistoryVolume(
 ): IVolume | undefined {
   const options = { useAnyData: true, sizeGiB, ...(host !== undefined && { host }) };
   const volume = Volumes.of(cluster)?.add(HISTORY_VOLUME, options);
-  Launcher.of(cluster).requireGate();
+  Launcher.of(cluster).files.requireGate();
   return volume;
 }
 

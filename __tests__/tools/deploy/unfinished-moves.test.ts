@@ -23,7 +23,7 @@ function declare(stack: TerraformStack, level = "info"): void {
 const [BOTH, EMPTY] = [synthesized(declare), synthesized(importedCluster)];
 const MOVED = synthesized((stack) => {
   declare(new TerraformStack(stack.node.root, "other"));
-  Launcher.of(importedCluster(stack)).upload();
+  Launcher.of(importedCluster(stack)).files.upload();
 });
 
 const programOf = (test = BOTH, other = EMPTY) =>

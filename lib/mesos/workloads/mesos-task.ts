@@ -8,7 +8,7 @@ import { refuseUnknownProperties } from "../../private/unknown-properties";
 import { withMetadata } from "../../private/with-metadata";
 import { localStep } from "../ssh/step";
 import { ApplicationUpdate } from "./deployment/application-update";
-import { generationTrigger, installOnLaunchers, KEEP_GENERATION, needsOf } from "./deployment/installation";
+import { generationTrigger, installOnLaunchers, KEEP_GENERATION } from "./deployment/installation";
 import { launcherTriggers } from "./deployment/launcher-access";
 import { withMounts } from "./task-definitions/mount-info";
 import { withSecretHashes } from "./task-definitions/secret-hashes";
@@ -18,13 +18,14 @@ import { routeSecrets } from "./task-definitions/routing";
 import { serviceSpec } from "./task-definitions/task-spec";
 import { warnOfLittleMemory } from "./task-properties/image-memory";
 import { withHarmlessCheck } from "./task-definitions/implied-check";
-import { awaitedBy, linkTo, type TaskLink, type TaskLinkOptions } from "./task-properties/task-link";
+import { linkTo, type TaskLink, type TaskLinkOptions } from "./task-properties/task-link";
 import type { MesosTaskProps } from "./task-properties/mesos-task-props";
 import { forwardings, listenedPorts } from "./task-properties/published-port";
 import type { CompleteTask } from "./task-properties/task-rules";
 import { taskSpec } from "./task-properties/task-spec";
 import { withImageVolumes } from "./image-volumes/task-store";
-import { mountedUploads, useUploads } from "./volumes/uploads/upload-users";
+import { mountedUploads } from "./volumes/uploads/upload-users";
+import { connectTask, declareService } from "./deployment/task-registration";
 import { Launcher } from "./deployment/launcher";
 
 /** A container on Mesos, started by `mesos-execute` and kept running by the launchers on the masters. */
@@ -71,7 +72,7 @@ export class MesosTask extends Construct {
         ...volumeTriggers(spec),
       },
       lifecycle: KEEP_GENERATION,
-      dependsOn: [...launcher.addService(this, spec), ...needsOf(this, launcher, spec)],
+      dependsOn: declareService(this, spec),
       provisioners: installation(this, props, spec, this.#spec),
     });
     withMetadata(resource, () => ({
@@ -84,15 +85,10 @@ export class MesosTask extends Construct {
         isOfWholeUpdate: ApplicationUpdate.of(this) !== undefined,
       },
     }));
-    useUploads(spec, [resource], launcher);
-    launcher.prepareFor(spec, resource);
-    launcher.useRole(this, spec, resource);
+    connectTask(this, spec, this.#spec, { installed: resource, version: resource, done: resource });
     // An application decides that for its services.
     if (ApplicationUpdate.of(this) === undefined) launcher.amendments.allowMoves(spec.taskName);
-    launcher.policies.add(this, spec, resource);
-    launcher.followed.add(this.#spec, resource);
     ApplicationUpdate.of(this)?.addService(spec.taskName, resource);
-    launcher.startOrder.add(spec.taskName, resource, awaitedBy(spec));
     launcher.folderImages?.order(spec.image, resource, "services");
   }
 

@@ -42,7 +42,13 @@ export class ServiceCheck extends Construct {
         `'address' must be a URL that begins with http:// or https://, got ${JSON.stringify(address)}`,
       );
     }
-    new CheckBlock(this, "Block", (name) => checkOf(name, Launcher.of(cluster).services, address));
+    new CheckBlock(this, "Block", (name) =>
+      checkOf(
+        name,
+        Launcher.of(cluster).specs.map(({ taskName }) => taskName),
+        address,
+      ),
+    );
   }
 }
 

@@ -3,7 +3,7 @@ import type { MachineSize } from "../../../machine/instance-type";
 import type { MachineImage } from "../../../machine/machine-image";
 import type { INetwork } from "../../../network/i-network";
 import type { WeaveNetwork } from "../../../weave/weave-network";
-import type { LauncherOptions } from "../../workloads/deployment/launcher";
+import type { LauncherOptions } from "../../workloads/deployment/launcher-props";
 import type { NodeOptions } from "../../node/node-options";
 import type { SshAccess } from "../../ssh/ssh-access";
 import type { OutboundRule } from "../../access/firewall/outbound-rule";

@@ -239,7 +239,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
   public addAgentGroup(groupName: string, props: AgentGroupProps): AgentGroup {
     refuseUnknownProperties(this, "AgentGroupProps", props, `${groupName}.`);
     const { agentType, count, resources, ...others } = planAgentGroup(this, groupName, props);
-    refuseLateGroup(this, groupName, this._launcher.taskNames);
+    refuseLateGroup(this, groupName, this._launcher.teardown.names);
     const hosts = this._nodes.addAgents(groupName, {
       instanceType: agentType,
       count,
@@ -280,7 +280,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     refuseUnknownProperties(this, "ScalingGroupProps", props, `${groupName}.`);
     const plan = planScalingGroup(this, groupName, props);
     const { agentType, count, maxCount, resources, ...others } = plan;
-    refuseLateGroup(this, groupName, this._launcher.taskNames);
+    refuseLateGroup(this, groupName, this._launcher.teardown.names);
     const name = this._nodes.addScalingGroup(groupName, {
       instanceType: agentType,
       minCount: count,
@@ -306,7 +306,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    */
   public addVolume(volumeName: string, props: VolumeProps = {}): IVolume {
     refuseUnknownProperties(this, "VolumeProps", props, `${volumeName}.`);
-    this._launcher.requireGate();
+    this._launcher.files.requireGate();
     return this.#volumes.add(volumeName, props);
   }
 

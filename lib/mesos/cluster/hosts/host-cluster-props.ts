@@ -1,6 +1,6 @@
 import type { MachineSize } from "../../../machine/instance-type";
 import type { WeaveNetwork } from "../../../weave/weave-network";
-import { type LauncherOptions } from "../../workloads/deployment/launcher";
+import { type LauncherOptions } from "../../workloads/deployment/launcher-props";
 import type { NodeOptions } from "../../node/node-options";
 import type { SshAccess } from "../../ssh/ssh-access";
 import type { ClusterHost } from "./cluster-host";

@@ -149,7 +149,7 @@ export class HostCluster extends Construct implements IMesosCluster {
    */
   public addVolume(volumeName: string, props: HostVolumeProps = {}): IVolume {
     refuseUnknownProperties(this, "HostVolumeProps", props, `${volumeName}.`);
-    this._launcher.requireGate();
+    this._launcher.files.requireGate();
     return this.#volumes.add(volumeName, props);
   }
 

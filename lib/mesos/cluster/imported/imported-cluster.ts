@@ -12,7 +12,8 @@ import type { MachineSize } from "../../../machine/instance-type";
 import { validateWholeNumber } from "../../../private/whole-number";
 import { refuseUnknownProperties } from "../../../private/unknown-properties";
 import { validateAgentResources, validateInstanceType } from "../common/agent-size";
-import { Launcher, type LauncherOptions, type LauncherProps } from "../../workloads/deployment/launcher";
+import { Launcher } from "../../workloads/deployment/launcher";
+import { type LauncherOptions, type LauncherProps } from "../../workloads/deployment/launcher-props";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
 import { otherKeyFiles, validateLogins } from "../../ssh/host-logins";
 import { type MesosHost, nameOf } from "../../ssh/mesos-host";
@@ -148,7 +149,7 @@ export class ImportedCluster extends Construct implements IMesosCluster {
       ...launcher,
     });
     this.agentCount = this._launcher.agentCount;
-    this._launcher.upload();
+    this._launcher.files.upload();
     waitFor(
       checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh), attributes.dependsOn),
       [this],

@@ -1,6 +1,6 @@
 import type { TerraformProvider } from "cdktf";
 import type { SshAccess } from "../../ssh/ssh-access";
-import type { LauncherOptions } from "../../workloads/deployment/launcher";
+import type { LauncherOptions } from "../../workloads/deployment/launcher-props";
 
 /**
  * Options for `MesosCluster.fromCluster`.

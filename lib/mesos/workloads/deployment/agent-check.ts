@@ -10,7 +10,7 @@ import { waitFor } from "./preparations";
 interface CheckingLauncher extends Construct, LauncherAccess {
   readonly isPlainMesos: boolean;
   /** The resources that exist once the agents have joined and the masters have the launcher. */
-  upload(): ITerraformDependable[];
+  readonly files: { upload(): ITerraformDependable[] };
 }
 
 /**
@@ -33,7 +33,7 @@ export class AgentCheck {
     const { launcher } = this;
     return new NullResource(launcher, "AgentCheck", {
       triggers: { needs: FORMAT_RESOURCE },
-      dependsOn: launcher.upload(),
+      dependsOn: launcher.files.upload(),
       provisioners: [localStep(launcher, "check-agents", onMasters(launcher))],
     });
   }

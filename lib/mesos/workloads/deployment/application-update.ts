@@ -39,7 +39,7 @@ export class ApplicationUpdate extends Construct {
     scope: Construct,
     private readonly launcher: LauncherAccess & {
       readonly policies: TaskPolicies;
-      waitingFor(taskName: string): string[];
+      readonly tasks: { waitingFor(taskName: string): string[] };
     },
     name: string,
     private readonly patient: ReadonlySet<string>,
@@ -87,7 +87,7 @@ export class ApplicationUpdate extends Construct {
   /** Whether its resource may end once it has started. Only the steps of this application can wait for its health by themselves. */
   private defersHealth({ taskName, healthCheck }: TaskSettings): boolean {
     if (healthCheck === undefined) return false;
-    const others = this.launcher.waitingFor(taskName).map((name) => this.afterStart.get(name));
+    const others = this.launcher.tasks.waitingFor(taskName).map((name) => this.afterStart.get(name));
     return !others.includes(undefined) && others.some((names) => names?.includes(taskName));
   }
 

@@ -46,8 +46,8 @@ interface Store {
 interface ImageLauncher extends Construct, LauncherAccess {
   readonly clusterName: string;
   readonly isPlainMesos: boolean;
-  readonly hasAgentRoles: boolean;
-  upload(): NullResource[];
+  agentRoleArns(): readonly string[];
+  readonly files: { upload(): NullResource[] };
 }
 
 /** The images from folders that the tasks of a cluster use. Each is built once, however many tasks use it. */
@@ -70,7 +70,7 @@ export class FolderImages extends Construct {
    */
   public add(task: Construct, source: ImageFolder): string {
     const plan = this.plans.get(source) ?? imagePlan(task, source);
-    if (plan.store === ImageStore.ECR && !this.launcher.hasAgentRoles) {
+    if (plan.store === ImageStore.ECR && this.launcher.agentRoleArns().length === 0) {
       throw new ValidationError(
         task,
         "'image.store' must be ImageStore.MASTERS on hosts of your own, got ImageStore.ECR; leave it out or, if the cluster is on AWS, " +
@@ -139,7 +139,7 @@ export class FolderImages extends Construct {
     const run = withLaunchers(scope, launcher, script, `${image} "\${path.module}/${files.path}"`);
     const resource = new NullResource(scope, "Resource", {
       triggers: { image, ...launcherTriggers(launcher) },
-      dependsOn: launcher.upload(),
+      dependsOn: launcher.files.upload(),
       provisioners: [
         checkHostKeys(scope, launcher.ssh, launcher.hosts),
         { ...run, environment: { ...run.environment, ...environment } },

@@ -1,17 +1,14 @@
-import { Fn, type ITerraformDependable, type LocalExecProvisioner, Token } from "cdktf";
+import { Fn, type LocalExecProvisioner, Token } from "cdktf";
 import type { Construct } from "constructs";
 import type { TaskSpec } from "../../../contracts/task-spec";
-import { followProvider } from "../../../private/aws-provider";
 import type { Launcher } from "./launcher";
 import type { TaskInstallation } from "../../../contracts/deploy-steps";
 import { localStep } from "../../ssh/step";
 import { FilesAsset } from "../task-definitions/files-asset";
-import { SecretRights } from "../task-definitions/secret-rights";
 import { definitionText } from "../task-definitions/task-definition";
 import type { FilesArchive } from "../task-properties/files-archive";
 import { exactBase64 } from "../task-properties/secret-variable";
 import type { TaskSecret } from "../task-properties/task-secret";
-import type { CompleteTask } from "../task-properties/task-rules";
 import { onMasters } from "./launcher-access";
 
 /** The generation is the time of the plan. It always differs, so only the other triggers may replace a resource. */
@@ -20,26 +17,6 @@ export const KEEP_GENERATION = { ignoreChanges: ['triggers["generation"]'] };
 /** Trigger with the time of the plan. It tells the versions of a job apart. A service gets its generation from the masters. */
 export function generationTrigger(): Record<string, string> {
   return { generation: Fn.formatdate("YYYYMMDDhhmmss", Fn.plantimestamp()) };
-}
-
-/** The resources that a task needs before it can start: the rights to its image and to its secrets, and its volumes. */
-export function needsOf(scope: Construct, launcher: Launcher, spec: CompleteTask): ITerraformDependable[] {
-  return [
-    ...launcher.allowImage(spec),
-    ...launcher.declareAliases(scope, spec),
-    ...secretRights(scope, launcher, spec),
-    ...new Set(spec.volumes.flatMap(({ volume }) => volume._place.offered ?? [])),
-  ];
-}
-
-/** The masters' right to read the task's secrets in AWS. If their role is not known, you must grant it yourself. */
-function secretRights(scope: Construct, launcher: Launcher, spec: CompleteTask): ITerraformDependable[] {
-  const { masterRoleArn: roleArn } = launcher;
-  const secrets = Object.values(spec.secrets).flatMap(({ _stored }) => _stored ?? []);
-  if (roleArn === undefined || secrets.length === 0) return [];
-  const rights = new SecretRights(scope, "SecretRights", { roleArn, secrets });
-  followProvider(rights, launcher);
-  return [rights.policy];
 }
 
 /** What a launcher needs to install a service or a job. */

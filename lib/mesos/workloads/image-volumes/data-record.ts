@@ -42,7 +42,7 @@ export class DataRecord extends TerraformData {
       input: {
         [RECORD_KEY]: Lazy.stringValue({ produce: () => recordText(services.values(), removed.values()) }),
       },
-      dependsOn: launcher.upload(),
+      dependsOn: launcher.files.upload(),
     });
     // A deploy that reaches no master, or that an agent refuses, changes no service. The next one must make the same comparison.
     launcher.agentCheck.hold(this);

@@ -7,16 +7,15 @@ import {
   generationTrigger,
   installOnLaunchers,
   KEEP_GENERATION,
-  needsOf,
   type Uploads,
 } from "../deployment/installation";
 import { launcherTriggers, onMasters } from "../deployment/launcher-access";
 import { localStep, stepAccess } from "../../ssh/step";
 import { markedSpec, specTriggers } from "../task-definitions/spec-record";
-import { awaitedBy } from "../task-properties/task-link";
-import { mountedUploads, useUploads } from "../volumes/uploads/upload-users";
+import { mountedUploads } from "../volumes/uploads/upload-users";
 import type { VolumeHost } from "../volumes/volume-host";
 import type { JobSpec } from "./job-spec";
+import { connectTask, declareJob } from "../deployment/task-registration";
 import { Launcher } from "../deployment/launcher";
 
 const GENERATION = "${self.triggers.generation}";
@@ -42,11 +41,7 @@ export function installJob(scope: Construct, job: JobSpec, spec: TaskSpec, backu
       generation: version.getStringAttribute("triggers.generation"),
       ...launcherTriggers(launcher),
     },
-    dependsOn: [
-      ...launcher.addJob(scope, task, runOnDeploy),
-      ...needsOf(scope, launcher, task),
-      ...(backupAgent ? [backupAgent.offered] : []),
-    ],
+    dependsOn: [...declareJob(scope, task, runOnDeploy), ...(backupAgent ? [backupAgent.offered] : [])],
     provisioners: installOnLaunchers(scope, launcher, name, texts, (input) =>
       localStep(scope, "install-job", { ...input, generation: GENERATION }),
     ),
@@ -55,13 +50,8 @@ export function installJob(scope: Construct, job: JobSpec, spec: TaskSpec, backu
     installs: { name, isJob: true, spec: markedSpec(spec).json, amendment: launcher.amendments.of(name) },
   }));
   const run = runOnDeploy ? createRun(scope, job, version, installed) : installed;
-  useUploads(task, [installed, run], launcher);
-  launcher.prepareFor(task, installed);
-  launcher.useRole(scope, task, installed);
-  launcher.policies.add(scope, task, installed);
-  launcher.followed.add(spec, version);
+  connectTask(scope, task, spec, { installed, version, done: run });
   if (runOnDeploy) ApplicationUpdate.of(scope)?.addStep(run);
-  launcher.startOrder.add(name, installed, awaitedBy(task), run);
   if (!runOnDeploy) launcher.folderImages?.order(task.image, installed, "jobs");
   if (backupAgent) createCheck(scope, job, texts, version, backupAgent);
 }

@@ -1,0 +1,158 @@
+/** Makes a service or a job known to the parts of its cluster's launcher: first its name, and then its resources. */
+import type { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
+import type { ITerraformDependable } from "cdktf";
+import type { Construct } from "constructs";
+import type { TaskSpec } from "../../../contracts/task-spec";
+import { followProvider } from "../../../private/aws-provider";
+import { dropCircularWaits } from "../../../private/circular-waits";
+import { ImageRights, mayBeInEcr } from "../task-definitions/image-rights";
+import { SecretRights } from "../task-definitions/secret-rights";
+import { awaitedBy } from "../task-properties/task-link";
+import type { CompleteTask } from "../task-properties/task-rules";
+import { useUploads } from "../volumes/uploads/upload-users";
+import { Applications } from "./applications";
+import { warnOfAwsMistakes } from "./aws-warnings";
+import { Launcher } from "./launcher";
+import { Preparations, waitFor } from "./preparations";
+
+/** The resources of a task. A service has one for all three purposes. */
+export interface TaskResources {
+  /** It installs the task on the masters. */
+  readonly installed: NullResource;
+  /** It is replaced when the spec changes. */
+  readonly version: NullResource;
+  /** Those that start after the task wait for it. */
+  readonly done: NullResource;
+}
+
+/**
+ * Declares a service, and uploads the launcher if it is the first task.
+ *
+ * @returns the dependencies of its resource
+ * @throws ValidationError when its name or a route is taken
+ */
+export function declareService(scope: Construct, task: CompleteTask): ITerraformDependable[] {
+  const launcher = Launcher.of(task.cluster);
+  launcher.tasks.add(scope, task);
+  warnOfAwsMistakes(scope, launcher, task);
+  const routers = launcher.routes.add(scope, task);
+  launcher.teardown.add(task.taskName);
+  return needsOf(scope, launcher, task, routers);
+}
+
+/**
+ * The same for a job.
+ *
+ * @throws ValidationError when its name is taken
+ */
+export function declareJob(
+  scope: Construct,
+  task: CompleteTask,
+  runsOnDeploy: boolean,
+): ITerraformDependable[] {
+  const launcher = Launcher.of(task.cluster);
+  launcher.tasks.addJob(scope, task, runsOnDeploy);
+  warnOfAwsMistakes(scope, launcher, task);
+  launcher.teardown.addJob(task.taskName);
+  return needsOf(scope, launcher, task, []);
+}
+
+/** Puts the resources of a declared task into the order of a deploy. */
+export function connectTask(
+  scope: Construct,
+  task: CompleteTask,
+  spec: TaskSpec,
+  { installed, version, done }: TaskResources,
+): void {
+  const launcher = Launcher.of(task.cluster);
+  useUploads(task, [installed, done], {
+    repair: launcher.repair,
+    prepareFor: (user, resource) => prepareFor(launcher, user, resource),
+  });
+  prepareFor(launcher, task, installed);
+  useRole(scope, launcher, task, installed);
+  launcher.policies.add(scope, task, installed);
+  launcher.followed.add(spec, version);
+  launcher.startOrder.add(task.taskName, installed, awaitedBy(task), done);
+}
+
+/** The launcher, the routers, the rights to the task's image and secrets, its aliases, and its volumes. */
+function needsOf(
+  scope: Construct,
+  launcher: Launcher,
+  task: CompleteTask,
+  routers: readonly ITerraformDependable[],
+): ITerraformDependable[] {
+  launcher.folderImages?.addTask(task.image, task.taskName);
+  launcher.files.requireGate();
+  return [
+    launcher.teardown.services,
+    ...launcher.files.upload(),
+    ...routers,
+    ...imageRights(launcher, task),
+    ...aliases(scope, launcher, task),
+    ...secretRights(scope, launcher, task),
+    ...new Set(task.volumes.flatMap(({ volume }) => volume._place.offered ?? [])),
+  ];
+}
+
+/** Lets the agents that may run a task pull its image from Amazon ECR. */
+function imageRights(launcher: Launcher, { image, agentGroup }: CompleteTask): ITerraformDependable[] {
+  const roleArns = launcher.agentRoleArns(agentGroup);
+  if (!mayBeInEcr(image) || roleArns.length === 0) return [];
+  return childOf(launcher, "ImageRights", (id) => new ImageRights(launcher, id)).add(image, roleArns);
+}
+
+function aliases(scope: Construct, launcher: Launcher, task: CompleteTask): ITerraformDependable[] {
+  if (task.application === undefined) return [];
+  const create = (id: string) => new Applications(launcher, id, launcher, launcher.files.upload());
+  return [childOf(launcher, "Applications", create).add(scope, task)];
+}
+
+function childOf<Child extends Construct>(
+  { node }: Launcher,
+  id: string,
+  create: (id: string) => Child,
+): Child {
+  return (node.tryFindChild(id) as Child | undefined) ?? create(id);
+}
+
+/** The masters' right to read the task's secrets in AWS. If their role is not known, you must grant it yourself. */
+function secretRights(scope: Construct, launcher: Launcher, task: CompleteTask): ITerraformDependable[] {
+  const { masterRoleArn: roleArn } = launcher;
+  const secrets = Object.values(task.secrets).flatMap(({ _stored }) => _stored ?? []);
+  if (roleArn === undefined || secrets.length === 0) return [];
+  const rights = new SecretRights(scope, "SecretRights", { roleArn, secrets });
+  followProvider(rights, launcher);
+  return [rights.policy];
+}
+
+/**
+ * Makes a resource that changes a task or its files wait for its `dependsOn`, for the check of the agents, and for all images of the task's
+ * application. The tasks without an application count as one.
+ */
+function prepareFor(
+  { builds, folderImages, agentCheck }: Launcher,
+  { application, image, dependsOn = [] }: Pick<CompleteTask, "application" | "image" | "dependsOn">,
+  resource: NullResource,
+): void {
+  const own = builds.get(application) ?? new Preparations();
+  builds.set(application, own);
+  for (const build of folderImages?.resourcesOf(image) ?? []) own.add(build);
+  own.hold(resource);
+  for (const dependency of dependsOn) waitFor(resource, dependency);
+  agentCheck.hold(resource);
+}
+
+/** Creates a task's role, if any, before the task starts, and keeps it until the task has stopped. */
+function useRole(
+  scope: Construct,
+  { teardown }: Launcher,
+  { role, cluster }: CompleteTask,
+  start: NullResource,
+): void {
+  if (role === undefined) return;
+  role._bind(scope, cluster, [start, teardown.services]);
+  // All tasks wait for this one resource, so it cannot wait for rights that depend on another task.
+  dropCircularWaits(teardown.services, /^aws_iam_role/);
+}
