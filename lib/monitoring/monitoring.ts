@@ -63,9 +63,9 @@ export class Monitoring extends Construct {
       validateWholeNumber(this, "memoryMiB", props.memoryMiB, [128, 2 ** 24]);
     if (alerts !== undefined) validateAlerts(this, alerts);
     if (route !== undefined) validatePageRoute(this, route);
-    const { policies, services, specs } = Launcher.of(cluster);
+    const { policies, specs } = Launcher.of(cluster);
     const own = watchedOwnTasks(props);
-    const tasks = [...(props.tasks ?? services.map((taskName) => ({ taskName }))), ...own];
+    const tasks = [...(props.tasks ?? specs.map(({ taskName }) => ({ taskName }))), ...own];
     validateTasks(this, tasks);
     const watched = watchedTasks(withAddresses(cluster, tasks), specs);
     const prometheus = this.#prometheus(watched);
