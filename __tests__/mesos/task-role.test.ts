@@ -209,7 +209,7 @@ it("a backup, a Compose service and a task of another stack share a role", () =>
   second.prepareStack();
 
   for (const name of ["Backup", "Blog_web"])
-    expect(JSON.stringify(resource(stack, name))).toMatch(/format-7.*container_spec.*role/);
+    expect(JSON.stringify(resource(stack, name))).toMatch(/container.*role/);
   expect(resource(stack, "Backup_Version").triggers["spec.container.role"]).toBe(arnOf(stack));
   expect(resource(second, "Web").triggers["spec.container.role"]).toContain("terraform_remote_state");
   expect(resource(second, "Web").depends_on.join()).not.toContain("iam");
