@@ -1,7 +1,7 @@
 /** Decides which number of replicas holds: among masters, and after a deploy. */
 import type { Choice, Scale } from "../../lib/contracts/scale-format";
+import type { LoadPolicy } from "../../lib/contracts/task-spec";
 import { replicaCount, type Service } from "../model/declared";
-import type { LoadPolicy } from "../model/definition";
 import { secondsOf } from "../model/ids";
 import type { Task } from "../model/view";
 

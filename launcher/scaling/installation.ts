@@ -1,7 +1,7 @@
 /** The part of `install-service` that concerns scales. The caller holds the lock of the service. */
+import type { LoadPolicy } from "../../lib/contracts/task-spec";
 import type { Context } from "../commands/command";
 import type { Service } from "../model/declared";
-import type { LoadPolicy } from "../model/definition";
 import { writeScale } from "../model/scale";
 import { deployedScale } from "./choices";
 import { serveScales } from "./commands";

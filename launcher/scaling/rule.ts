@@ -4,7 +4,7 @@
  * Two things keep the number from flapping. There is a band around the target in which nothing changes. And a change needs a whole period
  * of samples that agree, all taken by this leader since the last change. So a new leader needs no history and no common clock.
  */
-import type { LoadPolicy } from "../model/definition";
+import type { LoadPolicy } from "../../lib/contracts/task-spec";
 
 /** Replicas are added above this share of the target, and removed only if the others then stay below the second one. */
 const [HIGH, LOW] = [1.1, 0.9];

@@ -1,6 +1,6 @@
 /** The format of definitions, which the launcher derives from specs for Mesos. */
 import type { ContainerStart } from "./container-spec";
-import type { TaskVersion } from "./task-spec";
+import type { TaskVersion, MountTraits } from "./task-spec";
 
 /**
  * Description of a task for Mesos: the fields of `v1::TaskInfo` that we use.
@@ -99,21 +99,6 @@ export interface Image {
   readonly docker: { readonly name: string };
 }
 
-/** Not of Mesos: how a mount of a Compose file differs from other volumes. It always has a `sub_path`. */
-export interface MountTraits {
-  /**
-   * With `never`, it gets nothing from the image, and may be a single file. With `follow`, each new image replaces the files of the last
-   * one that no task has changed. By default, it is filled if it is empty.
-   */
-  readonly fill?: "never" | "follow";
-  /** Paths within it that do not follow the image. `.` stands for the files directly in it that are no programs. */
-  readonly except?: readonly string[];
-  /** Whether the agent gives the task's user access to it at each start. */
-  readonly is_bind?: true;
-  /** Whether the task starts only if the folder exists, as for an external volume of Docker. */
-  readonly must_exist?: true;
-}
-
 /** A folder of the agent, or an image, at a path in the container. */
 export interface Mount extends MountTraits {
   readonly container_path: string;
@@ -187,17 +172,6 @@ export const WORD_PREFIX = "word ";
 /** The word that an agent replaces with the value of such a secret. */
 export function wordReference(secret: string): string {
   return `$(${secret})`;
-}
-
-/** The `autoscaling` of a service as the launchers get it. Its maximum is the `replicas` of the spec. */
-export interface LoadPolicy {
-  readonly minReplicas: number;
-  /** The targets for the average replica. */
-  readonly cpuPercent?: number;
-  readonly requestsPerSec?: number;
-  /** For how long the load must be high or low before the number changes. */
-  readonly upSec: number;
-  readonly downSec: number;
 }
 
 /** Prefix of all our labels. */

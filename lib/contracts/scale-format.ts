@@ -1,4 +1,4 @@
-import type { LoadPolicy } from "./definition-format";
+import type { LoadPolicy } from "./task-spec";
 
 /** A choice of the number of replicas. Masters take the latest from each other. */
 export interface Choice {

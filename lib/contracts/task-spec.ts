@@ -1,6 +1,5 @@
 /** The spec of a service or a job. Its construct makes it, the state records it, the masters store it, and a plan compares two of them. */
 import type { ContainerSpec } from "./container-spec";
-import type { LoadPolicy, MountTraits } from "./definition-format";
 import type { Forwarding } from "./summary-format";
 
 /** A service or a job. A change of the fields that it adds to `TaskVersion` restarts no task. */
@@ -80,6 +79,32 @@ export interface VolumeSpec extends MountTraits {
   readonly isReadOnly?: true;
   /** Whether several replicas may write to it at once. */
   readonly isConcurrent?: true;
+}
+
+/** How a mount of a Compose file differs from other volumes. It always has a `subPath`. */
+export interface MountTraits {
+  /**
+   * With `never`, it gets nothing from the image, and may be a single file. With `follow`, each new image replaces the files of the last
+   * one that no task has changed. By default, it is filled if it is empty.
+   */
+  readonly fill?: "never" | "follow";
+  /** Paths within it that do not follow the image. `.` stands for the files directly in it that are no programs. */
+  readonly except?: readonly string[];
+  /** Whether the agent gives the task's user access to it at each start. */
+  readonly is_bind?: true;
+  /** Whether the task starts only if the folder exists, as for an external volume of Docker. */
+  readonly must_exist?: true;
+}
+
+/** The `autoscaling` of a service as the launchers get it. Its maximum is the `replicas` of the spec. */
+export interface LoadPolicy {
+  readonly minReplicas: number;
+  /** The targets for the average replica. */
+  readonly cpuPercent?: number;
+  readonly requestsPerSec?: number;
+  /** For how long the load must be high or low before the number changes. */
+  readonly upSec: number;
+  readonly downSec: number;
 }
 
 /** The ports to which the routers send a task's requests. Each list is sorted. */
@@ -165,7 +190,8 @@ export interface RouteSpec {
 }
 
 /** The part of a spec whose change restarts its tasks. */
-export function versionOf({ replicas: _, autoscaling: __, routing: ___, ...version }: TaskSpec): TaskVersion {
+export function versionOf(spec: TaskSpec): TaskVersion {
+  const version: TaskSpec = { ...spec, replicas: undefined, autoscaling: undefined, routing: undefined };
   return version;
 }
 

@@ -1,5 +1,5 @@
-import type { LoadPolicy } from "../../lib/contracts/definition-format";
 import type { Scale } from "../../lib/contracts/scale-format";
+import type { LoadPolicy } from "../../lib/contracts/task-spec";
 import { plural } from "../terminal/plural";
 
 /** Like `scales by load between 1 and 4 replicas (target: 70 % CPU)`. */

@@ -1,8 +1,8 @@
 import { requestCounts } from "../../../agent/routes/request-counts";
 import { readService } from "../../../launcher/model/declared";
-import type { LoadPolicy } from "../../../launcher/model/definition";
 import { viewOf } from "../../../launcher/model/view";
 import { loadOf, type Reading } from "../../../launcher/scaling/load";
+import type { LoadPolicy } from "../../../lib/contracts/task-spec";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 

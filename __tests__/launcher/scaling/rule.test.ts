@@ -1,5 +1,5 @@
-import type { LoadPolicy } from "../../../launcher/model/definition";
 import { nextNumber, type Sample, type Situation } from "../../../launcher/scaling/rule";
+import type { LoadPolicy } from "../../../lib/contracts/task-spec";
 import { Random } from "../simulation/world/random";
 
 const POLICY: LoadPolicy = { minReplicas: 2, cpuPercent: 100, upSec: 20, downSec: 30 };

@@ -1,5 +1,5 @@
 import type { ServiceOptions, Upload } from "../../../lib/contracts/requests/deploys";
-import { versionOf } from "../../../lib/contracts/task-spec";
+import { versionOf, type TaskSpec } from "../../../lib/contracts/task-spec";
 import type { Handler } from "../../api/handler";
 import { handOverFile, leftDownFile } from "../../hand-over/files";
 import { keepState, keptState, staysDown } from "../../hand-over/services";
@@ -62,16 +62,12 @@ async function install(
   generation: number,
   options: ServiceOptions,
 ): Promise<void> {
-  const { replicas = 0, autoscaling } = upload.spec ?? {};
-  if (upload.spec?.name !== name || !(replicas >= 1 && replicas <= MOST_REPLICAS))
-    throw new Failure(`${name}: the upload is not the spec of this service; deploy again`);
+  const { replicas, autoscaling } = requireSpec(name, upload);
   await giveUpJob(context, name, options.owner);
   const service = readService(context, name);
   if (options.staysStopped && service.wanted.length > 0 && !service.isPaused)
     throw new Failure(`${name} has been started, so --no-start leaves it as it is; deploy again`);
-  const spec = versionOf(upload.spec);
-  const amendment = parseAmendment(name, amendmentText(context, name));
-  const declared = amended(withSecrets(derive(spec, name, hashOf(spec)), upload), amendment);
+  const declared = declaredDefinition(context, upload);
   const pin = chosenPin(context, name, declared, options);
   const image = pulledImage(pin);
   const first = image === undefined ? declared : withImage(name, declared, image, true);
@@ -123,6 +119,19 @@ async function install(
   }
   const tasks = desired.map(({ task }) => task);
   await startTasks(context, name, tasks);
+}
+
+function requireSpec(name: string, { spec }: Partial<Upload>): TaskSpec & { readonly replicas: number } {
+  const replicas = spec?.replicas ?? 0;
+  if (spec?.name === name && replicas >= 1 && replicas <= MOST_REPLICAS) return { ...spec, replicas };
+  throw new Failure(`${name}: the upload is not the spec of this service; deploy again`);
+}
+
+/** The definition that all replicas share, with the declared image. */
+function declaredDefinition(context: Context, upload: Upload): TaskInfo {
+  const spec = versionOf(upload.spec);
+  const amendment = parseAmendment(spec.name, amendmentText(context, spec.name));
+  return amended(withSecrets(derive(spec, spec.name, hashOf(spec)), upload), amendment);
 }
 
 /** A replica that only follows its volume to another agent stays completed. */

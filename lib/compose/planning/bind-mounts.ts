@@ -1,6 +1,6 @@
 /** Mounts of paths of this computer, and the basic rules about them. */
 import * as fs from "node:fs";
-import type { MountTraits } from "../../contracts/definition-format";
+import type { MountTraits } from "../../contracts/task-spec";
 import type { Level } from "../reading/findings";
 import { ComposeMount } from "./compose-service-options";
 import type { ComposeService } from "./service";

@@ -1,7 +1,7 @@
 /** Plans the binds that are in the volume: what a deploy uploads to them, and what they get from the image. */
 import * as fs from "node:fs";
 import { basename, join, posix, relative } from "node:path";
-import type { MountTraits } from "../../contracts/definition-format";
+import type { MountTraits } from "../../contracts/task-spec";
 import { listSource } from "../../mesos/workloads/volumes/uploads/source-files";
 import { statsOf } from "../../private/file-stats";
 import {

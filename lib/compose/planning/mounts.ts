@@ -1,7 +1,7 @@
 /** The volumes, files and folders in memory of services. */
 import { homedir } from "node:os";
 import { posix, relative } from "node:path";
-import type { MountTraits } from "../../contracts/definition-format";
+import type { MountTraits } from "../../contracts/task-spec";
 import { OWNER } from "../../mesos/workloads/task-properties/mount-checks";
 import { TMPFS_FLAGS, type TmpfsWithFlags } from "../../mesos/workloads/task-definitions/mount-info";
 import { statsOf } from "../../private/file-stats";

@@ -46,7 +46,7 @@ const INITS: Readonly<Record<Init, string>> = { follows: "default", stays: "true
 
 /** The settings whose change restarts a task. A field that is not named here appears under its own name. */
 export function settingsOf(spec: TaskVersion): Settings {
-  const { name: _, image, volumes = [], shellCommand, command, args, environment, secrets, ...second } = spec;
+  const { image, volumes = [], shellCommand, command, args, environment, secrets, ...second } = spec;
   const { secretsVersion, secretsHash, terraformSecretsHash, labels, uploads, follows, ...third } = second;
   const { served, aliases, healthCheck, restart, job, container = {}, ...others } = third;
   const published = served && [
@@ -59,6 +59,7 @@ export function settingsOf(spec: TaskVersion): Settings {
     member("allowConcurrentWriters", concurrentResources(spec).length > 0),
     ...fieldEntries({
       ...others,
+      name: undefined,
       aliases: aliases?.filter((alias) => !alias.startsWith(REPLICAS_PREFIX)),
       ...job,
     }),
@@ -156,13 +157,13 @@ function restartText(limit: RestartLimit): string {
 
 /** It leaves out what follows from other properties. */
 function containerEntries(spec: ContainerSpec): Entry[] {
-  const { argumentCount: _, healthCheck, init, identity, archive, mounts = [], ...others } = spec;
+  const { healthCheck, init, identity, archive, mounts = [], ...others } = spec;
   return [
     member(CONTAINER, init !== undefined),
     [`${CONTAINER}: init`, "name", init && INITS[init]],
     [`${CONTAINER}: name`, "name", identity?.containerName],
     member("the image's HEALTHCHECK for updates", healthCheck === "watch"),
-    ...fieldEntries(others),
+    ...fieldEntries({ ...others, argumentCount: undefined }),
     ["files", "hidden", archive],
     ...mounts.flatMap(mountEntries),
   ];

@@ -1,5 +1,7 @@
 /** Compares what the plans of a deploy have said with what has happened. It has no rules about what a deploy does. */
 import { imageOf } from "../../../../launcher/model/definition";
+import { startIn } from "../../../../lib/contracts/container-spec";
+import { IMAGE_VOLUMES_PATH } from "../../../../lib/contracts/definition-format";
 import type { Summary } from "../../../../tools/deploy/summary";
 import type { ServiceItem } from "../../../../tools/deploy/summary/summary";
 import type { Task } from "../../../launcher/simulation/mesos/task";
@@ -109,10 +111,18 @@ function* services(step: Step, claims: Claims): Generator<string> {
 
 /** The values that a plan must name if they come or go. An old variable may have been a secret, so only the new one must be named. */
 function facts({ info }: Task): { all: string[]; level?: string } {
-  const mounts = (info.container.volumes ?? []).map(
-    ({ host_path: folder, container_path: path }) => `${folder?.split("/").at(-2)} at ${path}`,
-  );
-  const level = info.command.environment?.variables.find(({ name }) => name === "LEVEL")?.value;
+  const variables = info.command.environment?.variables ?? [];
+  // With the folder for its image's VOLUME, the agent makes all mounts instead of Mesos.
+  const ofAgent =
+    startIn(Object.fromEntries(variables.map(({ name, value }) => [name, value])))?.volumes ?? [];
+  const ofMesos = (info.container.volumes ?? []).map((one) => ({
+    folder: one.host_path,
+    path: one.container_path,
+  }));
+  const mounts = [...ofMesos, ...ofAgent]
+    .filter(({ path }) => path !== IMAGE_VOLUMES_PATH)
+    .map(({ folder, path }) => `${folder?.split("/").at(-2)} at ${path}`);
+  const level = variables.find(({ name }) => name === "LEVEL")?.value;
   return { all: [`${imageOf(info)}`, ...mounts], level };
 }
 

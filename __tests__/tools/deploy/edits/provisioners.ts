@@ -1,4 +1,5 @@
 /** Carries out the provisioners of a stack on simulated machines. The steps that talk to launchers are the real ones. */
+import { sharedResource } from "../../../../lib/contracts/definition-format";
 import type { VolumeRelease } from "../../../../lib/contracts/deploy-steps";
 import type { ParamsOf, RequestName } from "../../../../lib/contracts/requests";
 import { type Step, stepIn } from "../../../../lib/contracts/step-format";
@@ -72,7 +73,8 @@ export class Provisioners {
     const [, verb, rest = ""] = /\/bin\/volumes (create|offer \w+) (.*)/.exec(line) ?? [];
     if (verb === "create") this.folders.add(rest.replace(/.*\/| .*/g, ""));
     else if (verb !== undefined) {
-      const offered = rest.split(" ").map((word) => [word.split(":")[0], 1]);
+      const volumes = rest.split(" ").map((word) => word.replace(/:.*/, ""));
+      const offered = [...volumes, ...volumes.map(sharedResource)].map((name) => [name, 1]);
       this.cluster.agents[0]?.addResources(Object.fromEntries(offered));
     }
     if (master === undefined || !line.includes("/bin/install-launcher ")) return;

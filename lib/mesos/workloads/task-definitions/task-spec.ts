@@ -1,11 +1,11 @@
 /** Makes the spec of a task from its checked properties. */
-import type { MountTraits } from "../../../contracts/definition-format";
 import type {
   SecretSource,
   ServedPorts,
   TaskSpec,
   TaskVersion,
   VolumeSpec,
+  MountTraits,
 } from "../../../contracts/task-spec";
 import type { NameOptions } from "../task-properties/name-options";
 import { publishedTaskPorts } from "../task-properties/published-port";
