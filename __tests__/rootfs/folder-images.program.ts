@@ -112,7 +112,15 @@ describe("an image from a folder", () => {
   /** Installs a service with a version on the first master, on which the one before has served. */
   async function install(version: number): Promise<void> {
     const [master] = masters;
-    const spec = { name: "web", image: imageOf(version), cpus: 0.1, memoryMiB: 32, killGraceSec: 3 };
+    const spec = {
+      name: "web",
+      image: imageOf(version),
+      replicas: 1,
+      spread: true as const,
+      cpus: 0.1,
+      memoryMiB: 32,
+      killGraceSec: 3,
+    };
     const request = { name: "web", generation: Number(`2026010${version}000000`), upload: { spec } };
     const command = requestCommand("install-service", request, master.path("launcher"));
     expect(await master.run(master.write("install", command), [])).toMatchObject({ code: 0 });
