@@ -8,6 +8,7 @@ import { readStack } from "../../tools/stacks/stack-files";
 import { provideTerraform, terraformProgram } from "../../tools/terraform/provide-terraform";
 import { importedCluster } from "../support/stacks";
 import { Sandbox } from "./sandbox";
+import { apiScript } from "../support/fake-launcher";
 
 const computer = new Sandbox();
 afterAll(() => computer.remove());
@@ -54,7 +55,10 @@ it("removes no service while a build fails, and builds nothing for a known image
   computer.command("ssh", 'cd && exec sh -c "${*: -1}"');
   computer.command("sudo", 'exec "$@"');
   computer.command("stop-service", "");
-  computer.command("api", `echo service ${deployed}`);
+  computer.command(
+    "api",
+    apiScript(`known-images*) echo '["${deployed}"]' ;; release-service*) stop-service "$name"; echo {} ;;`),
+  );
   fs.cpSync(computer.path("bin"), computer.path("master/launcher/bin"), { recursive: true });
   expect(await terraform("apply")).toMatchObject({
     code: 0,

@@ -5,35 +5,22 @@ import { shellWord } from "../../tools/terminal/shell-word";
 
 const ROOT = "/opt/cdktf-mesos/launcher";
 
-/** Prints the texts of events as errors, and then the result. It fails with an error, and with a wait that has not succeeded. */
+/** Prints a job's output and the result, and the texts of other events as errors. It fails with an error, and with a wait that has not succeeded. */
 const ANSWER =
   'if .error then .error.message + "\\n" | halt_error(1) ' +
+  'elif .event.kind? == "output" then .event.text ' +
+  'elif .result.hasSucceeded? or .result.outcome? == "running" then empty ' +
   'elif .log or .event then (.log // .event.text) + "\\n" | stderr | empty ' +
   'elif .result.reason? or .result.hasSucceeded? == false then .result | tojson + "\\n" | halt_error(1) ' +
   "else .result // empty end";
 
-/** @param file has the definition for the upload */
 export function requestCommand<Name extends RequestName>(
   request: Name,
-  params: Omit<ParamsOf<Name>, "upload">,
-  { file, root = ROOT }: { readonly file?: string; readonly root?: string } = {},
+  params: ParamsOf<Name>,
+  root = ROOT,
 ): string {
   const message = shellWord(JSON.stringify({ id: 1, format: FORMAT, request, params }));
-  const line =
-    file === undefined
-      ? `echo ${message}`
-      : `jq -cn --argjson message ${message} --rawfile text ${file} '$message | .params.upload.definition = $text'`;
-  return `${line} | ${root}/bin/api | jq -c ${shellWord(ANSWER)}`;
-}
-
-export function installCommand(
-  kind: "service" | "job",
-  name: string,
-  file: string,
-  generation: number | string,
-  root?: string,
-): string {
-  return requestCommand(`install-${kind}`, { name, generation: Number(generation) }, { file, root });
+  return `printf '%s\\n' ${message} | ${root}/bin/api | jq -cr ${shellWord(ANSWER)}`;
 }
 
 export function waitCommand(name: string, limitSec: number): string {

@@ -1,12 +1,14 @@
 /** The inputs of the steps that talk to launchers. */
 import type { ApplicationDeploy, Owner, ServiceOptions } from "./requests/deploys";
 import type { TaskElsewhere } from "./resource-metadata";
-import type { MountedUploads, StepAccess } from "./step-access";
+import type { DeclaredAccess, StepAccess } from "./step-access";
 
+/** By the names of the steps. */
 export interface DeployStepInputs {
   /** Fails if no agent has the present format. */
   "check-agents": OnMasters;
   "declare-aliases": OnMasters & { readonly aliases: Readonly<Record<string, string[]>> };
+  /** The last step of a deploy. It also stops the services that have been renamed. */
   "drop-former-links": OnMasters & { readonly owner: Owner };
   /**
    * Sends the secrets that only Terraform knows, for the step that follows. Terraform hides the output of a step that gets them. Each is
@@ -34,6 +36,8 @@ export interface DeployStepInputs {
     readonly name: string;
     readonly owner: Owner;
     readonly elsewhere: readonly TaskElsewhere[];
+    /** The services of the stack, if its deploy ends with `drop-former-links`. A renamed one serves until then. */
+    readonly declared?: readonly string[];
   };
   "remove-launcher": OnMasters & { readonly owner: Owner; readonly declared: readonly string[] };
   /** Moves the tasks of an agent that is about to be removed. It never fails. */
@@ -42,12 +46,14 @@ export interface DeployStepInputs {
   "release-volume": VolumeRelease;
 }
 
+/** Where the launchers are. */
 export interface OnMasters {
   readonly access: StepAccess;
   /** The launcher's folder. */
   readonly root: string;
 }
 
+/** What a service and a job have in common. */
 export interface TaskInstallation extends OnMasters {
   readonly name: string;
   readonly owner: Owner;
@@ -63,6 +69,7 @@ export interface TaskInstallation extends OnMasters {
   readonly staysStopped?: boolean;
 }
 
+/** A job gets its generation from Terraform, and a service gets it from the masters. */
 export interface JobInstallation extends TaskInstallation {
   /** The time of the plan that has brought this version. */
   readonly generation: string;
@@ -75,6 +82,16 @@ export interface Update {
   readonly uploads?: MountedUploads;
 }
 
+/** Uploads into the volumes of one agent. */
+export interface MountedUploads {
+  readonly access: DeclaredAccess;
+  /** Their folders in the stack's folder. */
+  readonly folders: readonly string[];
+  /** Identifies the deploy. */
+  readonly run: string;
+}
+
+/** The place of a step in the update of its application. */
 export interface ApplicationStep extends ApplicationDeploy {
   /** The services after which the step starts. */
   readonly awaited: readonly string[];
@@ -82,6 +99,7 @@ export interface ApplicationStep extends ApplicationDeploy {
   readonly started: readonly string[];
 }
 
+/** A volume that has left the program, on its agent. */
 export interface VolumeRelease {
   readonly access: StepAccess;
   /** The folder of our scripts on the agent. */
@@ -100,3 +118,6 @@ export interface VolumeRelease {
 
 /** The command `cdktf-mesos` sets this variable to give tasks other digests: JSON with a list of pins for each name. */
 export const PINS_VARIABLE = "CDKTF_MESOS_PINS";
+
+/** The command `cdktf-mesos` sets this to `true` or `false`, by whether its plan creates or changes anything. */
+export const BUILDS_VARIABLE = "CDKTF_MESOS_PLAN_BUILDS";

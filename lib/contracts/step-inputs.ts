@@ -1,7 +1,7 @@
 /** The steps that provisioners run where Terraform runs, with their inputs. `tools/cluster-client/steps` has their code. */
-import type { DeployStepInputs } from "./deploy-steps";
-import type { DeclaredAccess, MountedUploads, StepAccess } from "./step-access";
+import type { DeployStepInputs, MountedUploads } from "./deploy-steps";
 import type { EcrRepository, ImageBuild } from "./image-build";
+import type { DeclaredAccess, StepAccess } from "./step-access";
 
 /** A hash of a cluster's passwords. */
 export interface Passwords {

@@ -1,5 +1,5 @@
 import type { ServiceOptions, Upload } from "../../../lib/contracts/requests/deploys";
-import { versionOf } from "../../../lib/contracts/task-spec";
+import { versionOf, type TaskSpec } from "../../../lib/contracts/task-spec";
 import type { Handler } from "../../api/handler";
 import { handOverFile, leftDownFile } from "../../hand-over/files";
 import { keepState, keptState, staysDown } from "../../hand-over/services";
@@ -12,7 +12,7 @@ import { writeScale } from "../../model/scale";
 import { dropFormerSharers } from "../../model/sharers";
 import { chosenPin, installPin, pulledImage } from "../../pins/installation";
 import { withImage } from "../../pins/other-image";
-import { installRoutes, prepareRoutes } from "../../routes/service-routes";
+import { prepareRoutes } from "../../routes/service-routes";
 import { widenRoutes } from "../../scaling/apply";
 import { installPolicy } from "../../scaling/installation";
 import { passesImageCheck } from "../../updates/image-checks";
@@ -26,8 +26,9 @@ import { takeOver } from "../owners";
 import { leadsNow } from "../reports/is-leading";
 import { heldSecrets, installFiles, requireGeneration, withSecrets, withUpload } from "../upload";
 import { amended, amendmentText, parseAmendment } from "./amendments";
+import { offerRoutes, outgoingServices } from "./outgoing";
 import { keepPrevious, readPrevious } from "./previous";
-import { pausedFile, unstartedFile } from "./service-files";
+import { awaitedRoutesFile, pausedFile, unstartedFile } from "./service-files";
 import { kindOf } from "./stop-service";
 import { logStopped } from "./stop-task";
 import { installWanted, isOutranked, startTasks, taskFinder, type DesiredTask } from "./wanted";
@@ -49,7 +50,8 @@ export const installService: Handler<"install-service"> = {
       await install(context, name, upload(), generation, params);
       context.files.remove(handOverFile(context, name));
     });
-    return { isLeading: await leadsNow(context) };
+    const awaitsRoutes = context.files.exists(awaitedRoutesFile(context, name));
+    return { isLeading: await leadsNow(context), awaitsRoutes };
   },
 };
 
@@ -60,16 +62,12 @@ async function install(
   generation: number,
   options: ServiceOptions,
 ): Promise<void> {
-  const { replicas = 0, autoscaling } = upload.spec ?? {};
-  if (upload.spec?.name !== name || !(replicas >= 1 && replicas <= MOST_REPLICAS))
-    throw new Failure(`${name}: the upload is not the spec of this service; deploy again`);
+  const { replicas, autoscaling } = requireSpec(name, upload);
   await giveUpJob(context, name, options.owner);
   const service = readService(context, name);
   if (options.staysStopped && service.wanted.length > 0 && !service.isPaused)
     throw new Failure(`${name} has been started, so --no-start leaves it as it is; deploy again`);
-  const spec = versionOf(upload.spec);
-  const amendment = parseAmendment(name, amendmentText(context, name));
-  const declared = amended(withSecrets(derive(spec, name, hashOf(spec)), upload), amendment);
+  const declared = declaredDefinition(context, upload);
   const pin = chosenPin(context, name, declared, options);
   const image = pulledImage(pin);
   const first = image === undefined ? declared : withImage(name, declared, image, true);
@@ -86,7 +84,7 @@ async function install(
   // `--no-start` begins no deploy on the masters, so the failure that they know is that of an earlier one.
   if (isUpdate(service, desired) && !options.staysStopped)
     requireNoFailure(context, name, options.application);
-  const routes = await prepareRoutes(context, name, upload);
+  const routes = await prepareRoutes(context, name, upload, outgoingServices(context));
   installFiles(context, name, first, upload);
   takeOver(context, name, "service", options.owner);
   dropFormerSharers(context, name, () =>
@@ -113,7 +111,7 @@ async function install(
     return context.launcher.reload(name);
   }
   context.files.remove(unstartedFile(context, name));
-  await installRoutes(context, name, routes);
+  await offerRoutes(context, name, routes);
   if (desired.length > replicas) await widenRoutes(context, name, desired.length);
   if (kept !== undefined && staysDown(kept, routes !== undefined)) {
     context.files.write(leftDownFile(context, name), `${generation}`);
@@ -121,6 +119,19 @@ async function install(
   }
   const tasks = desired.map(({ task }) => task);
   await startTasks(context, name, tasks);
+}
+
+function requireSpec(name: string, { spec }: Partial<Upload>): TaskSpec & { readonly replicas: number } {
+  const replicas = spec?.replicas ?? 0;
+  if (spec?.name === name && replicas >= 1 && replicas <= MOST_REPLICAS) return { ...spec, replicas };
+  throw new Failure(`${name}: the upload is not the spec of this service; deploy again`);
+}
+
+/** The definition that all replicas share, with the declared image. */
+function declaredDefinition(context: Context, upload: Upload): TaskInfo {
+  const spec = versionOf(upload.spec);
+  const amendment = parseAmendment(spec.name, amendmentText(context, spec.name));
+  return amended(withSecrets(derive(spec, spec.name, hashOf(spec)), upload), amendment);
 }
 
 /** A replica that only follows its volume to another agent stays completed. */

@@ -4,13 +4,14 @@ import type { TaskSpec } from "../task-spec";
 import type { None } from "./messages";
 import type { ServiceWait, WaitEvent, WaitResult } from "./waits";
 
+/** What the steps of a deploy ask of each master. */
 export interface DeployRequests {
   /** Logs the agents that lack the present format. If no other one could run tasks, the result says so. */
   "check-agents": { params: None; result: { readonly refusal?: string } };
   /** Keeps the aliases of these applications. Those of others stay, as other stacks may have them. */
-  "declare-aliases": { params: { readonly aliases: Readonly<Record<string, string[]>> }; result: void };
+  "declare-aliases": { params: { readonly aliases: Readonly<Record<string, string[]>> }; result: undefined };
   /** Closes the links that a stack's deploy has removed. It comes last, when no replica of an earlier version needs them. */
-  "drop-former-links": { params: { readonly owner?: Owner }; result: void };
+  "drop-former-links": { params: { readonly owner?: Owner }; result: undefined };
 
   /**
    * Comes before each step. In an application, it begins the deploy unless that has begun, and repeats the updates that an earlier one
@@ -30,10 +31,14 @@ export interface DeployRequests {
   /** Keeps secrets in memory for the next installation. The step that has them can do no more, as Terraform hides its output. */
   "hold-secrets": {
     params: { readonly name: string; readonly owner?: Owner; readonly secrets: Secrets };
-    result: void;
+    result: undefined;
   };
   /** Replicas that run as declared continue. The launcher updates the others one after another. */
-  "install-service": { params: Installation & ServiceOptions; result: { readonly isLeading: boolean } };
+  "install-service": {
+    params: Installation & ServiceOptions;
+    /** With `awaitsRoutes`, an outgoing service serves its routes until `take-routes`. */
+    result: { readonly isLeading: boolean; readonly awaitsRoutes: boolean };
+  };
   /** A run of the old definition continues. */
   "install-job": { params: Installation & JobOptions; result: { readonly shortages: readonly string[] } };
   /** The definition of a job as JSON, with the values of all its secrets. */
@@ -53,22 +58,35 @@ export interface DeployRequests {
   /** A step has failed. The master follows the verdict, and decides which other services of the application roll back. */
   "report-failure": { params: FailureReport; result: Aftermath };
   /** Leaves the wait for a service's health to later steps. */
-  "defer-wait": { params: ServiceWait & { readonly application: string }; result: void };
+  "defer-wait": { params: ServiceWait & { readonly application: string }; result: undefined };
   /** Completes the update of an application. With `only`, it checks those services, and the update goes on. */
-  "end-update": { params: { readonly application: string; readonly only?: readonly string[] }; result: void };
+  "end-update": {
+    params: { readonly application: string; readonly only?: readonly string[] };
+    result: undefined;
+  };
 
   /** Stops and removes a service or job that a stack no longer has, unless another stack has taken it over. */
   "release-service": {
-    params: { readonly name: string; readonly owner: Owner; readonly successor?: Successor };
+    params: {
+      readonly name: string;
+      readonly owner: Owner;
+      readonly successor?: Successor;
+      /** The services of a deploy that ends with `end-outgoing`. If one of them is new, this one may serve until then. */
+      readonly declared?: readonly string[];
+    };
     result: Release;
   };
+  /** Gives a healthy service the routes that an outgoing one has served so far. */
+  "take-routes": { params: { readonly name: string }; result: undefined };
+  /** Stops and removes the outgoing services of a stack, or those of all. */
+  "end-outgoing": { params: { readonly owner?: Owner }; result: undefined };
   /**
    * Stops what is left of a stack's services and jobs, and removes the launcher unless others use it.
    * `declared` are the tasks in its program, which it may never have deployed.
    */
   "uninstall-launcher": {
     params: { readonly owner: Owner; readonly declared: readonly string[] };
-    result: void;
+    result: undefined;
   };
 }
 
@@ -88,7 +106,10 @@ export interface Successor {
   readonly stack: string;
 }
 
+/** What has become of a task that a stack has given up. */
 export interface Release {
+  /** Whether it serves until `end-outgoing`. */
+  readonly isOutgoing?: boolean;
   /** The stack for which the task keeps running. */
   readonly keptFor?: { readonly stack: string; readonly isDeployed: boolean };
 }
@@ -102,6 +123,7 @@ export interface ApplicationDeploy {
   readonly versions: Readonly<Record<string, string>>;
 }
 
+/** What a step must know before it installs anything. */
 export interface Beginning {
   /** The services of the application for whose health no step has waited yet. */
   readonly pending: readonly PendingService[];
@@ -111,6 +133,7 @@ export interface Beginning {
   readonly isLeading: boolean;
 }
 
+/** A service whose health is still in doubt. */
 export interface PendingService extends ServiceWait {
   /** Whether the masters have repeated its update, or its own step has waited only for its start. */
   readonly why: "repeated" | "deferred";
@@ -127,6 +150,7 @@ export interface Upload {
   readonly archive?: string;
 }
 
+/** A version for one master. All get the same generation. */
 export interface Installation {
   readonly name: string;
   readonly generation: number;
@@ -135,6 +159,7 @@ export interface Installation {
   readonly hasHeldSecrets?: boolean;
 }
 
+/** What the installation of a service shares with that of a job. */
 export interface DeployOptions {
   /** The stack that is being deployed. */
   readonly owner?: Owner;
@@ -146,6 +171,7 @@ export interface DeployOptions {
   readonly staysStopped?: boolean;
 }
 
+/** How the masters treat the update of a service. */
 export interface ServiceOptions extends DeployOptions {
   /** Its `startTimeoutSec`. Without that, the masters never undo the update by themselves. */
   readonly limitSec?: number;
@@ -155,16 +181,20 @@ export interface ServiceOptions extends DeployOptions {
   readonly application?: string;
 }
 
+/** What only the installation of a job has. */
 export interface JobOptions extends DeployOptions {
   /** The time on the computer that deploys, in seconds since 1970. */
   readonly clock?: number;
 }
 
+/** The wait of a deploy, which may end in a verdict. */
 export interface UpdateWait extends ServiceWait {
   /** The one that the step has installed; by default, the wanted one. */
   readonly generation?: number;
   /** Whether other services wait only for its start, and may be needed for its health. */
   readonly isStartEnough?: boolean;
+  /** Whether the wait ends as `blocked` if a replica has no room while there are outgoing services. */
+  readonly reportsBlocks?: boolean;
 }
 
 /** A version of a service, with its secrets. */
@@ -192,6 +222,7 @@ export interface Fate extends ServiceWait {
   readonly obstacle?: string;
 }
 
+/** Tells each master of a failure, so that all act on the same verdict. */
 export interface FailureReport {
   /** The service or the job. */
   readonly name: string;
@@ -200,6 +231,7 @@ export interface FailureReport {
   readonly verdict?: Verdict;
 }
 
+/** What a master has done about a failure. */
 export interface Aftermath {
   /** Whether this master starts the previous version. It does not if the service was stopped, removed or deployed again meanwhile. */
   readonly startsPrevious: boolean;

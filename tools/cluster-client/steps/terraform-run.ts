@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { BUILDS_VARIABLE } from "../../../lib/contracts/deploy-steps";
 import { textOf } from "../../ssh-keys/read-key";
 import { Seat } from "../ssh/run-sharing";
 
@@ -42,6 +43,7 @@ export function oncePerRun(name: string, question: () => Promise<boolean>): Prom
 
 /** Whether Terraform may be creating nothing: by its arguments, or by the saved plan that it applies. In doubt, it is true. */
 export function mayBeDestroy(): boolean {
+  if (process.env[BUILDS_VARIABLE]) return process.env[BUILDS_VARIABLE] !== "true";
   const { TF_CLI_ARGS = "", TF_CLI_ARGS_apply = "", TERRAFORM_BINARY_NAME } = process.env;
   try {
     const words = [...argumentsOf(terraformPid()), ...`${TF_CLI_ARGS} ${TF_CLI_ARGS_apply}`.split(" ")];

@@ -2,7 +2,7 @@
 import { execFileSync, spawn } from "node:child_process";
 import * as fs from "node:fs";
 import { PassThrough, type Readable } from "node:stream";
-import type { MountedUploads } from "../../../lib/contracts/step-access";
+import type { MountedUploads } from "../../../lib/contracts/deploy-steps";
 import type { StepInputs } from "../../../lib/contracts/step-inputs";
 import { type Outcome, outputOf } from "../ssh/machine";
 import { connectOne } from "./connect";
