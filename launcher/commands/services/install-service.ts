@@ -71,12 +71,10 @@ async function install(
   const pin = chosenPin(context, name, declared, options);
   const image = pulledImage(pin);
   const first = image === undefined ? declared : withImage(name, declared, image, true);
-  const kept = await keptState(context, service, desiredTasksOf(service, first, replicas, generation), {
-    ...options,
-    autoscaling,
-  });
+  const tasksOf = (count: number) => desiredTasksOf(service, first, count, generation);
+  const kept = await keptState(context, service, tasksOf(replicas), { ...options, autoscaling });
   // `scale` may have added replicas.
-  const desired = desiredTasksOf(service, first, Math.max(replicas, kept?.scale?.replicas ?? 0), generation);
+  const desired = tasksOf(Math.max(replicas, kept?.scale?.replicas ?? 0));
   if (isOutranked(service, desired, generation))
     throw new Failure(
       `${name}: another deploy has changed it meanwhile, and its version stays; to replace that, deploy again`,
