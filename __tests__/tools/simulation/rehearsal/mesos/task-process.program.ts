@@ -1,5 +1,8 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import type { TaskInfo } from "../../../../../lib/contracts/definition-format";
+import { parseTaskId, type TaskId } from "../../../../../launcher/model/ids";
+import { fillDefinition } from "../../../../../launcher/services/volume-mounts";
 import { START_VARIABLE } from "../../../../../lib/contracts/container-spec";
 import { TestHost } from "../../../../launcher/support/test-host";
 import { forMesos } from "../../../../../launcher/services/container-start";
@@ -123,6 +126,27 @@ describeAsRoot("the process of a task, started by the programs of an agent", () 
     ],
   ])("says why it cannot run with %j", async (props, reason) => {
     expect((await run("bare", props, "TASK_FAILED")).stderr).toContain(reason);
+  });
+
+  it("has its volume filled from the image first", async () => {
+    const volumes = [{ container_path: "/data", host_path: "/volumes/web/data", mode: "RW" }];
+    const mesos = { image: { type: "DOCKER", docker: { name: "example.org/bare:1" } } };
+    const task = {
+      agent_id: { value: "" },
+      resources: Object.entries({ cpus: 0.1, mem: 32 }).map(([name, value]) => ({
+        name,
+        type: "SCALAR",
+        scalar: { value },
+      })),
+      container: { mesos, volumes },
+    };
+    const fill = fillDefinition(parseTaskId("web-1-20270101000000") as TaskId, task as unknown as TaskInfo);
+    cluster.write(master, "/fill.json", JSON.stringify(fill));
+    await cluster.mustRun(agent, "mkdir -p /volumes/web");
+
+    await cluster.mustRun(master, `mesos-execute --master=${master}:5050 --task=file:///fill.json`);
+
+    expect((await cluster.mustRun(agent, "ls /volumes/web/data")).trim()).toBe("file");
   });
 
   it("keeps all output that is written by name, and the exit code", async () => {
