@@ -191,7 +191,9 @@ describe("the status of a replica that runs nowhere", () => {
   ])("has the reasons for its end and its wait if another agent %s", async (_, agent, why) => {
     offers(agent);
 
-    expect(await ask()).toMatchObject([{ state: "", last_state: "TASK_LOST", why }]);
+    const replicas = await ask();
+    expect(replicas).toMatchObject([{ state: "", last_state: "TASK_LOST", why }]);
+    expect(replicas[0]?.lacks_room ?? false).toBe(why === NO_ROOM);
   });
 
   const failed = { state: "TASK_FAILED", message: "no such path\nmore" };

@@ -115,14 +115,13 @@ it("move-data replaces no volume that has other data", () => {
 
 it("move-data makes room only for tasks with volumes, and only with services of the shop that keep no data", () => {
   const replica = (more: object) => ({ mesos: [{}], ...more }) as unknown as ReplicaStatus;
-  const why = "no agent has this free: 0.2 CPUs";
   const images = ["mirror/weaveworksdemos/user:0.4.7", "weaveworksdemos/user-db:0.3.0", "redis:6"];
 
-  expect([replica({ why, volumes: [] }), replica({ why }), replica({ volumes: [] })].map(lacksRoom)).toEqual([
-    true,
-    false,
-    false,
-  ]);
+  expect(
+    [replica({ lacks_room: true, volumes: [] }), replica({ lacks_room: true }), replica({ volumes: [] })].map(
+      lacksRoom,
+    ),
+  ).toEqual([true, false, false]);
   expect(images.map((image) => mayRestart(replica({ image })))).toEqual([true, false, false]);
 });
 
