@@ -75,25 +75,3 @@ describe("the network of tasks in an application", () => {
     await eventually(() => sandbox.read("weave") === "ADD\nADD\nDEL\nDEL\nDEL\n");
   });
 });
-
-const OWN = "10.32.0.9 my-db my-db.mesos-executeinstance.weave.local\n";
-
-it.each([
-  ["my-db-2", "", OWN],
-  ["my-db-2", "192.0.2.1 a,192.0.2.2 b", `192.0.2.1 a\n192.0.2.2 b\n${OWN}`],
-  ["my-db-2", "10.32.0.9 my-db", "10.32.0.9 my-db\n10.32.0.9 my-db.mesos-executeinstance.weave.local\n"],
-  ["db-1", "192.0.2.1 a", "192.0.2.1 a\n"],
-])(
-  "/etc/hosts has the own names of %s only if its service has a fixed address: %j",
-  async (replica, extra, added) => {
-    const folder = `executors/${replica}-20260101000000/runs/c1`;
-    sandbox.write(`${folder}/stdout`, "");
-    sandbox.write("hosts", "127.0.0.1 localhost");
-    sandbox.write("run/cdktf-mesos-names/fixed", "my-db 240.0.0.1\n");
-    sandbox.command("ip", 'echo "$4 via 10.32.0.1 dev eth0 src 10.32.0.9 uid 0"');
-    sandbox.command("mount", 'cat "$3"');
-    const script = `open_in_root() { hosts=~/hosts; }; declare -A settings=([EXTRA_HOSTS]='${extra}'); root=''; cd ~/${folder}; add_extra_hosts`;
-
-    expect((await sandbox.shell(["extra-hosts"], script)).stdout).toBe(`127.0.0.1 localhost\n${added}`);
-  },
-);

@@ -105,14 +105,6 @@ it("does not start a protected task without its rules", () => {
   });
 });
 
-it("adds extra hosts to a copy of /etc/hosts", () => {
-  container.write("image/etc/hosts", "127.0.0.1 localhost");
-
-  expect(container.start({ spec: { extraHosts: { nas: "192.0.2.7" } } }, "cat etc/hosts")).toEqual(
-    printed("127.0.0.1 localhost\n192.0.2.7 nas\n"),
-  );
-});
-
 it("names the greatest limit if the kernel refuses one", () => {
   const { status, stderr } = container.start({ spec: { ulimits: { nofile: { soft: 1, hard: 9e9 } } } });
 
@@ -154,3 +146,31 @@ describe("the control groups of a task", () => {
     ]);
   });
 });
+
+const OWN = "10.32.0.9 my-db my-db.mesos-executeinstance.weave.local\n";
+
+it.each<[string, Record<string, string>, string]>([
+  ["my-db-2", { a: "192.0.2.1" }, `192.0.2.1 a\n${OWN}`],
+  [
+    "my-db-2",
+    { "my-db": "10.32.0.9" },
+    "10.32.0.9 my-db\n10.32.0.9 my-db.mesos-executeinstance.weave.local\n",
+  ],
+  ["db-1", { a: "192.0.2.1" }, "192.0.2.1 a\n"],
+])(
+  "/etc/hosts has the own names of %s only if its service has a fixed address: %j",
+  (replica, extraHosts, added) => {
+    const sandbox = `executors/${replica}-20260101000000/runs/c1`;
+    container.write("image/etc/hosts", "127.0.0.1 localhost");
+    container.write(
+      "prepare",
+      `mount -t tmpfs tmpfs /etc; mkdir -p /etc/cdktf-mesos /run/cdktf-mesos-names ${sandbox}; cd ${sandbox}
+    echo 'NODE_ADDRESS="10.32.0.1"' >/etc/cdktf-mesos/facts.env; echo my-db 240.0.0.1 >/run/cdktf-mesos-names/fixed
+    PATH+=:/usr/sbin; ip link set lo up; ip address add 10.32.0.9/32 dev lo; ip route add default dev lo src 10.32.0.9`,
+    );
+
+    expect(container.start({ spec: { extraHosts } }, "cat etc/hosts")).toEqual(
+      printed(`127.0.0.1 localhost\n${added}`),
+    );
+  },
+);

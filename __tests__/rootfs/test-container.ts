@@ -28,13 +28,14 @@ export function installPrograms(folder: string): string {
   return wrapper;
 }
 
-/** Mounts what Mesos would: a new copy of the image, and the folder "mounted" as a volume at /run/data, if there is one. */
+/** Mounts what Mesos would: a new copy of the image, and the folder "mounted" as a volume at /run/data, if there is one. It also runs any file "prepare". */
 const EXECUTOR = `set -e
 mount -t tmpfs tmpfs /run
 if [[ -e config ]]; then install -D config /run/mesos/containers/one/config; fi
 mount --bind "$1" "$1"
 if [[ -e mounted ]]; then mount --bind mounted "$1/run/data"; fi
 cd sandbox
+if [[ -e ../prepare ]]; then source ../prepare; fi
 exec "\${@:2}"`;
 
 export interface Start {
