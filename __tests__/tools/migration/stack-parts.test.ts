@@ -127,7 +127,7 @@ it("only the images that no task has had are built beforehand", async () => {
   const definition = firstOf(built.declared.filter(({ name }) => name === "app-web")).definition;
   const tasks = built.facts.tasks.map((task) => ({ ...task, definition }));
 
-  expect(newImages(stack, [built])).toEqual([expect.stringMatching(/^app-web:[0-9a-f]{16}=/)]);
+  expect(newImages(stack, [built])).toEqual([expect.objectContaining({ name: "app-web" })]);
   expect(newImages(stack, [{ ...built, facts: { ...built.facts, tasks } }])).toEqual([]);
   expect(newImages(stack, [])).toEqual([]);
 });

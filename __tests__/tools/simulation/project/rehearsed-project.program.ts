@@ -179,7 +179,7 @@ describe("RehearsedProject", () => {
   });
 
   it("leaves its key when it is closed, and nothing else, though a script outlives Terraform", async () => {
-    const script = ["-c", "sleep 2; true", "./assets/MesosLocalScripts/1/bin/on-masters"];
+    const script = ["-c", "sleep 2; true", "./assets/MesosLocalScripts/1/bin/close-logins"];
     await once(spawn("bash", script, { env: { ...process.env, ...project.variables() } }), "spawn");
 
     await project.close();
