@@ -47,7 +47,18 @@ function said(value: unknown, read = saidByText): unknown {
   if (typeof value === "string") return read(value);
   if (Array.isArray(value)) return value.map((member) => said(member, read));
   if (typeof value !== "object" || value === null) return value;
-  return { entries: Object.entries(value).map(([name, member]) => [name, said(member, read)]) };
+  return {
+    entries: Object.entries(value).map(([name, member]) => [
+      name,
+      said(member, name === "triggers" ? saidByTrigger : read),
+    ]),
+  };
+}
+
+/** The record of a task's spec has hashes in place of the texts that may be secret. It must still be JSON without a template. */
+function saidByTrigger(text: string): unknown {
+  if (!text.startsWith('{"name":')) return saidByText(text);
+  return Object.keys(JSON.parse(readTemplate(text)) as object);
 }
 
 /** The settings of the monitoring page, which its script reads. */
@@ -59,6 +70,8 @@ const HASH = /^[0-9a-f]{64}$|^(?:assets\/\w+\/)?[0-9a-f]{6}$/;
 /** What a text of JSON says: no template any more. */
 const asItIs = (text: string): unknown => {
   if (HASH.test(text)) return "a hash";
+  // The input of a step has a task's spec as a text.
+  if (text.startsWith('{"name":')) return said(JSON.parse(text), asItIs);
   const settings = PAGE_SETTINGS.exec(text)?.[0];
   return settings === undefined ? text : said(JSON.parse(settings), (inner) => inner);
 };
