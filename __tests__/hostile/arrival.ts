@@ -2,6 +2,7 @@ import { gunzipSync } from "node:zlib";
 
 import type { TerraformStack } from "cdktf";
 
+import { STEP_VARIABLE } from "../../lib/contracts/step-format";
 import { configurationOf } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
 
@@ -48,11 +49,22 @@ function said(value: unknown, read = saidByText): unknown {
   if (Array.isArray(value)) return value.map((member) => said(member, read));
   if (typeof value !== "object" || value === null) return value;
   return {
-    entries: Object.entries(value).map(([name, member]) => [
+    entries: Object.entries(withWholeStep(value)).map(([name, member]) => [
       name,
       said(member, name === "triggers" ? saidByTrigger : read),
     ]),
   };
+}
+
+/** Joins the variables over which the input of a step is spread. */
+function withWholeStep(value: object): object {
+  const parts = Object.entries(value).filter(([name]) => name.startsWith(`${STEP_VARIABLE}_PART_`));
+  if (parts.length === 0) return value;
+  const whole = [
+    (value as Record<string, string>)[STEP_VARIABLE],
+    ...parts.map(([, part]) => part as string),
+  ].join("");
+  return { ...value, ...Object.fromEntries(parts.map(([name]) => [name, ""])), [STEP_VARIABLE]: whole };
 }
 
 /** The record of a task's spec has hashes in place of the texts that may be secret. It must still be JSON without a template. */
@@ -71,7 +83,7 @@ const HASH = /^[0-9a-f]{64}$|^(?:assets\/\w+\/)?[0-9a-f]{6}$/;
 const asItIs = (text: string): unknown => {
   if (HASH.test(text)) return "a hash";
   // The input of a step has a task's spec as a text.
-  if (text.startsWith('{"name":')) return said(JSON.parse(text), asItIs);
+  if (text.startsWith('{"name":') && text.endsWith("}")) return said(JSON.parse(text), asItIs);
   const settings = PAGE_SETTINGS.exec(text)?.[0];
   return settings === undefined ? text : said(JSON.parse(settings), (inner) => inner);
 };

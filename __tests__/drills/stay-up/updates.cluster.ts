@@ -33,7 +33,7 @@ function newVersion(changes: Partial<Service> = {}): Service[] {
 let cluster: StayUpCluster;
 let worst: Record<string, { serving: number; live: number }>;
 /** Copies that have had a task, with the hash of its definition. */
-const launched = new Map<string | undefined, string>();
+const launched = new Map<string | undefined, string[]>();
 
 const tasks = (): readonly Task[] => alive(cluster.nodes.state);
 const frameworks = (): string[] =>
@@ -47,8 +47,9 @@ const runningHashes = () =>
 const deployAll = (all: readonly Service[]) => Promise.all(all.map((each) => cluster.mustDeploy(each)));
 const installAll = (all: readonly Service[]) =>
   Promise.all(all.map((each) => cluster.installTo(cluster.nodes.masters, each)));
-const hashesOf = (all: readonly Service[]) =>
-  all.flatMap((each) => [...definitions(each).values()].map(hashOf));
+const hashesOf = (all: readonly Service[]) => [
+  ...new Set(all.flatMap((each) => [...definitions(each).values()].map(hashOf))),
+];
 const copiesOf = (all: readonly Service[]) => hashesOf(all).flatMap((hash) => launched.get(hash) ?? []);
 const reaches = async (all: readonly Service[], copies: number) =>
   expect(await eventually(() => copiesOf(all).length >= copies, 120_000)).toBe(true);
@@ -60,7 +61,10 @@ async function rebootLeader(): Promise<void> {
 }
 
 function watch(state: ClusterState): void {
-  for (const task of alive(state)) launched.set(definitionOf(task.info), copyOf(task));
+  for (const task of alive(state)) {
+    const hash = definitionOf(task.info);
+    launched.set(hash, [...new Set([...(launched.get(hash) ?? []), copyOf(task)])].sort());
+  }
   for (const { name } of SERVICES) {
     const own = alive(state).filter(({ info }) => info.name === name);
     const { serving = Infinity, live = 0 } = worst[name] ?? {};
@@ -138,7 +142,7 @@ const UPDATES: readonly Drill<StayUpCluster>[] = [
       await Promise.all([installAll(next), planned]);
       await reaches(next, 2);
       expect((await cluster.deploy(next[0] as Service, FAILING_SEC)).output).toMatch(
-        /stops-3 waits for its turn.*stops: stops-2 (is [^,]+ after|cannot get its image)/s,
+        /stops-3 waits for its turn.*"reason":"stops-2 (is [^,]+ after|cannot get its image)/s,
       );
       cluster.planFor("stops");
       await cluster.converges();
