@@ -59,6 +59,20 @@ export function describeContainers(
       expect(await command("logs box")).toMatch(/first line\n.*second line\n.*third line/);
     });
 
+    it("runs a command in a new container of a service, and leaves no task behind", async () => {
+      const run = `echo typed | node_modules/.bin/cdktf-mesos run box -- /bin/sh -c 'cat; id -un; exit 7'`;
+
+      expect(await kept().shell(run)).toMatchObject({
+        code: 7,
+        output: expect.stringMatching(/^typed\napp$/m),
+      });
+      expect(await command("ssh master-1 -- pgrep --count --full cdktf-mesos-[o]nce")).toBe("0");
+    });
+
+    it("measures what each uses", async () => {
+      expect(await command("status --usage")).toMatch(/^box-1 +\S+ of [\d.]+ +\S+ of \d+/m);
+    });
+
     it("lets them reach each other by short names, and 'args' replace the image's command", async () => {
       expect(await exec("peer", "wget -qO- http://db:8080; wget -qO- http://cache:8080")).toMatch(
         /^of the task\nThis is the task unknown-/,
