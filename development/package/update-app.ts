@@ -8,7 +8,8 @@ const REPOSITORY = join(__dirname, "../..");
 export function updateApp(directory: string): void {
   const settings = join(directory, "cdktf.json");
   const { context } = readJson(settings);
-  for (const entry of [...APP, ...PROGRAMS]) {
+  // The steps that provisioners run are bundled from `tools`.
+  for (const entry of [...APP, ...PROGRAMS, "tools"]) {
     rmSync(join(directory, entry), { recursive: true, force: true });
     cpSync(join(REPOSITORY, entry), join(directory, entry), { recursive: true });
   }
