@@ -8,6 +8,7 @@ import { DockerIgnore } from "../../lib/mesos/workloads/images/docker-ignore";
 import { SAVED_TEXTS } from "../support/saved-texts";
 import { importedCluster, testStack, warningsOf } from "../support/stacks";
 import type { Block } from "../support/template";
+import { stepInput } from "../../tools/stacks/template";
 
 const base = fs.mkdtempSync(join(tmpdir(), "cdktf-mesos-test-"));
 afterAll(() => fs.rmSync(base, { recursive: true }));
@@ -177,8 +178,7 @@ describe("TaskImage.fromFolder", () => {
     expect(JSON.stringify(waiting)).toContain(build.triggers.image);
     expect(waiting[0]?.[1].depends_on).toContain(`null_resource.${waiting[1]?.[0]}`);
     expect(synth()).toEqual(resources);
-    const [, path = ""] =
-      /"\$\{path.module}\/([^"]+)"$/.exec(build.provisioner[1]["local-exec"].command) ?? [];
+    const path = stepInput(build, "deploy-image")?.build.files ?? "";
     const files = join(folder, "cdktf.out/stacks/web", path);
     expect(fs.readdirSync(join(files, "context"), { recursive: true }).sort()).toEqual([
       "Dockerfile",
