@@ -5,6 +5,7 @@ import type { BackupCommand } from "../../lib/contracts/requests/reports";
 import type { ReplicaStatus } from "../../lib/contracts/requests/status";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { LAUNCHER_DIRECTORY, launcherScript } from "../cluster-client/launcher-directory";
+import { hasNoLauncher } from "../cluster-client/launcher/entry-point";
 import type { Ask } from "../cluster-client/launcher/masters";
 import { LauncherError } from "../cluster-client/launcher/session";
 import { onHost } from "../cluster-client/ssh/run";
@@ -80,9 +81,7 @@ export function withOldLaunchers(cluster: DeployedCluster, ask: Ask): Ask {
         const line = `sudo test -e ${LAUNCHER_DIRECTORY}/bin/status || exit 127; ${command}`;
         const { status, stdout, stderr } = await onHost(cluster, host, line);
         if (status === 0) return stdout;
-        throw status === 127 && stderr === ""
-          ? error
-          : new LauncherError(host, codeOf(status, stderr), stderr);
+        throw hasNoLauncher(status, stderr) ? error : new LauncherError(host, codeOf(status, stderr), stderr);
       };
       return script(run, params).catch((failure: Error) => {
         throw failure instanceof LauncherError ? failure : new LauncherError(host, "failed", failure.message);

@@ -14,13 +14,18 @@ export function apiCommand(root: string, { isLight = false } = {}): string {
   return `sudo sh -c 'test -e "$0" || exit ${NO_ENTRY_POINT}; exec "$0" "$@"' ${program}`;
 }
 
+/** Whether a command has found no launcher. sudo may print warnings first, as on a host that cannot resolve its own name. */
+export function hasNoLauncher(status: number, stderr: string): boolean {
+  return status === NO_ENTRY_POINT && stderr.replace(/^sudo: .*/gm, "").trim() === "";
+}
+
 /** Why that command has ended, if the connection is not at fault. */
 export function endOfChannel(
   status: number,
   stderr: string,
   master = "it",
 ): Parameters<ChannelListener["ended"]> {
-  if (status === NO_ENTRY_POINT && stderr === "") return ["no-launcher", `${master} has no launcher`];
+  if (hasNoLauncher(status, stderr)) return ["no-launcher", `${master} has no launcher`];
   // An empty program succeeds.
   const why =
     status === 0

@@ -213,6 +213,16 @@ describe("a master of an older format", () => {
     ]);
   });
 
+  it("is recognized also if sudo prints a warning", async () => {
+    sandbox.command(
+      "sudo",
+      'echo "sudo: unable to resolve host box: Name or service not known" >&2; exec "$@"',
+    );
+    install("stop-service");
+
+    expect(await remove(ONE)).toMatchObject({ code: 0, stderr: expect.stringContaining("stop-service web") });
+  });
+
   it("uninstalls its launcher", async () => {
     install("uninstall-launcher");
 
