@@ -5,7 +5,7 @@ import { changing, requireName } from "../commands/command";
 import { leadsNow } from "../commands/reports/is-leading";
 import { awaitService, waitIsHosted } from "../commands/reports/wait-service";
 import { nextGeneration } from "../commands/services/next-generation";
-import { pausedFile } from "../commands/services/service-files";
+import { awaitedRoutesFile, pausedFile } from "../commands/services/service-files";
 import { readService } from "../model/declared";
 import { newestPin } from "../pins/current";
 import type { Host } from "../system/ports";
@@ -82,8 +82,9 @@ function pendingIn(host: Host, application: ApplicationDeploy): PendingService[]
   return Object.entries(application.versions).flatMap(([name, version]): PendingService[] => {
     if (host.files.exists(pausedFile(host, name))) return [];
     const [limitSec, update] = [deferred[name], readUpdate(host, name)];
-    if (limitSec !== undefined) return [{ name, limitSec, why: "deferred" }];
+    const awaitsRoutes = host.files.exists(awaitedRoutesFile(host, name)) || undefined;
+    if (limitSec !== undefined) return [{ name, limitSec, why: "deferred", awaitsRoutes }];
     const isRepeated = update?.isRepeated && update.version === version && update.cause === undefined;
-    return isRepeated ? [{ name, limitSec: update.limitSec, why: "repeated" }] : [];
+    return isRepeated ? [{ name, limitSec: update.limitSec, why: "repeated", awaitsRoutes }] : [];
   });
 }

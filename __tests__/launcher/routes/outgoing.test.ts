@@ -34,3 +34,27 @@ it("a service with other routes gets them at once", async () => {
 
   expect(routeLines(host)).toHaveLength(2);
 });
+
+describe("a service that waits for the routes", () => {
+  const NEW = lineOf("front", { routes: [SHOP] });
+
+  beforeEach(() => offerRoutes(host, "front", NEW));
+
+  it("gets them when a deploy ends the outgoing one", async () => {
+    await host.request("end-outgoing", {});
+
+    expect(routeLines(host)).toEqual([NEW]);
+  });
+
+  it("gets them when the outgoing one is removed by hand", async () => {
+    await host.request("release-service", { name: "web", owner: { id: "nobody", stack: "nobody" } });
+
+    expect(routeLines(host)).toEqual([NEW]);
+  });
+
+  it("goes on waiting after the last step of another stack", async () => {
+    await host.request("end-outgoing", { owner: { id: "2", stack: "blog" } });
+
+    expect(routeLines(host)).toEqual([OLD]);
+  });
+});

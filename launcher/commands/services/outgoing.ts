@@ -9,7 +9,7 @@ import { installRoutes, routesFile } from "../../routes/service-routes";
 import type { Host } from "../../system/ports";
 import { changing, type Context } from "../command";
 import { isOwn, leftBy, readClaims } from "../owners";
-import { awaitedRoutesFile, outgoingFile, outgoingFolder, wantedFile } from "./service-files";
+import { awaitedRoutesFile, awaitingRoutes, outgoingFile, outgoingFolder, wantedFile } from "./service-files";
 import { stopServices } from "./stop-service";
 
 /** The part of a service's line of routes that another one may take over. */
@@ -55,7 +55,17 @@ export async function endOutgoing(context: Context, owner?: Owner): Promise<void
     (owner === undefined || readClaims(context, name).some((claim) => isOwn(owner, claim)));
   const end = (name: string): Promise<void> =>
     changing(context, name, async () => (isMeant(name) ? stopServices(context, [name]) : undefined));
+  for (const heir of heirsOf(context, outgoingServices(context).filter(isMeant)))
+    await takeRoutes(context, heir);
   await Promise.all(outgoingServices(context).map(end));
+}
+
+/** The services that wait for the routes of only these outgoing ones. If their deploy has failed, no step would give them those. */
+export function heirsOf(host: Host, ending: readonly string[]): string[] {
+  return awaitingRoutes(host).filter((name) => {
+    const rivals = rivalsFor(host, name, host.files.read(awaitedRoutesFile(host, name)) ?? "");
+    return rivals.length > 0 && rivals.every((rival) => ending.includes(rival));
+  });
 }
 
 /** Gives a service its routes, unless an outgoing one still serves one of them. */

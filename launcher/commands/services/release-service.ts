@@ -6,14 +6,20 @@ import { changing, type Context, Failure, requireName } from "../command";
 import { removeLockedJob } from "../jobs/remove-job";
 import { hasDamagedClaims, isOwn, otherOwner, type Owner, readClaims, writeClaims } from "../owners";
 import { dropHeldSecrets } from "../upload";
-import { markOutgoing, mayLinger } from "./outgoing";
+import { heirsOf, markOutgoing, mayLinger, takeRoutes } from "./outgoing";
 import { outgoingFile } from "./service-files";
 import { kindOf, stopServices } from "./stop-service";
 
 export const releaseService: Handler<"release-service"> = {
   // The last job takes a link in Mesos' own folder with it.
   isHosted: (host, { name }) => kindOf(host, name) === "service",
-  run: (context, { name, owner, ...plans }) => release(context, requireName(name), owner, plans),
+  async run(context, { name, owner, ...plans }) {
+    const heirs = heirsOf(context, [requireName(name)]);
+    const fate = await release(context, name, owner, plans);
+    if (fate.keptFor === undefined && !fate.isOutgoing)
+      for (const heir of heirs) await takeRoutes(context, heir);
+    return fate;
+  },
 };
 
 export function release(

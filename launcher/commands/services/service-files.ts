@@ -18,6 +18,11 @@ export const awaitedRoutesFile = ({ paths }: Host, name: string): string =>
   `${paths.tasks}/${name}.awaited-routes`;
 export const previousFile = ({ paths }: Host, name: string): string => `${paths.tasks}/${name}.previous`;
 
+/** The services that have an `awaitedRoutesFile`. */
+export function awaitingRoutes({ files, paths }: Host): string[] {
+  return files.list(paths.tasks).flatMap((file) => /^(.+)\.awaited-routes$/.exec(file)?.[1] ?? []);
+}
+
 /** The replicas of a service that have a `.wanted` file, even a damaged one. */
 export function wantedReplicas({ files, paths }: Host, name: string): string[] {
   const pattern = new RegExp(`^(${name}-\\d+)\\.wanted$`);

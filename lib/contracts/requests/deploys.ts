@@ -137,6 +137,8 @@ export interface Beginning {
 export interface PendingService extends ServiceWait {
   /** Whether the masters have repeated its update, or its own step has waited only for its start. */
   readonly why: "repeated" | "deferred";
+  /** Whether an outgoing service serves its routes until `take-routes`. */
+  readonly awaitsRoutes?: true;
 }
 
 /** The values of secrets in base64, by their names. */

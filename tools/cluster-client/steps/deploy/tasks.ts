@@ -57,7 +57,8 @@ export async function startService(
     await launchers.all("end-outgoing", {});
     result = await launchers.any("await-update", wait, { onEvent });
   }
-  if (awaitsRoutes && !("reason" in result)) {
+  // If it has only started, the step that waits for its health moves the routes.
+  if (awaitsRoutes && !("reason" in result) && result.outcome !== "started") {
     await launchers.all("take-routes", { name });
     result = await launchers.any("await-update", wait, { onEvent });
   }

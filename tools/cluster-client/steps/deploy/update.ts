@@ -36,10 +36,14 @@ export class UpdateStep {
       return answers;
     };
     const first = await ask();
-    const pending = byName(first.flatMap((one) => one.pending)).filter((one) =>
-      application?.awaited.includes(one.name),
-    );
-    for (const service of pending) await this.awaitPending(service);
+    const all = first.flatMap((one) => one.pending);
+    const pending = byName(all).filter((one) => application?.awaited.includes(one.name));
+    for (const service of pending) {
+      const isHealthy = await this.awaitPending(service);
+      if (!isHealthy || !all.some((one) => one.name === service.name && one.awaitsRoutes)) continue;
+      await launchers.all("take-routes", { name: service.name });
+      await this.awaitPending(service);
+    }
     // A wait outdates the generations.
     return pending.length > 0 && isService ? ask() : first;
   }
@@ -49,7 +53,8 @@ export class UpdateStep {
     return this.application?.started.includes(service) ?? false;
   }
 
-  private async awaitPending({ name, limitSec, why }: PendingService): Promise<void> {
+  /** @returns false if it has only started */
+  private async awaitPending({ name, limitSec, why }: PendingService): Promise<boolean> {
     const { launchers } = this;
     const isStartEnough = this.needsOnlyStart(name);
     const step = `waiting until ${name} ${isStartEnough ? "has started" : "is healthy"}`;
@@ -68,9 +73,9 @@ export class UpdateStep {
       { name, limitSec, isStartEnough },
       { onEvent, onLog: (line) => lines.push(line) },
     );
-    if (!("reason" in result)) return;
+    if (!("reason" in result)) return result.outcome !== "started";
     for (const text of lines) launchers.report({ text, isRoutine: true });
-    await this.fail({ name, limitSec }, result);
+    return this.fail({ name, limitSec }, result);
   }
 
   /** Reports a wait that has failed, and what runs afterwards. */
