@@ -126,17 +126,18 @@ describe("a healthcheck", () => {
     intervalSec: 10,
     timeoutSec: 30,
     graceSec: 90,
-    consecutiveFailures: 9,
-    restartWhenUnhealthy: false,
+    unhealthyAfter: 9,
   };
 
   it.each([
     ["test: [CMD, ping, a]", ["ping", "a"]],
     ["test: ping $$A", ["/bin/sh", "-c", "ping $A"]],
   ])("with %j restarts nothing, as under Compose", (keys, words) => {
-    expect(declare(web(`healthcheck:\n  ${keys}`)).spec("web").healthCheck).toEqual(
-      HealthCheck.exec(words, timing),
-    );
+    expect(
+      declare(web(`healthcheck:\n  ${keys}`))
+        .spec("web")
+        .healthCheck?._spec(),
+    ).toEqual({ kind: "exec", words, ...timing });
   });
 
   it("is that of the image if another service waits for it", () => {
@@ -144,8 +145,8 @@ describe("a healthcheck", () => {
       web("depends_on: { db: { condition: service_healthy } }", "  db: { image: db }"),
     );
 
-    expect([spec("db").healthCheck, spec("web").healthCheck]).toEqual([
-      HealthCheck.fromImage(timing),
+    expect([spec("db").healthCheck?._spec(), spec("web").healthCheck]).toEqual([
+      { kind: "image", ...timing },
       undefined,
     ]);
   });

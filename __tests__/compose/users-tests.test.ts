@@ -20,7 +20,7 @@ const FILES = {
   "compose-images.json": '{"images":{"localhost:9/recorded:1":{"volumes":[]}}}',
   "web/Dockerfile": "FROM scratch\nCOPY . /",
   "site/index.html": "hello",
-  "cdktf.out/stacks/blog/state-copy": "of the last deploy",
+  "cdktf.out/stacks/blog/state-copy.json": "of the last deploy",
 };
 
 const start = process.cwd();

@@ -30,6 +30,7 @@ import { withKnownImages } from "../compose/known-images";
 import { writeProject } from "../compose/projects";
 import { importedCluster, testApp, testCluster, testNetwork, testStack, warningsOf } from "../support/stacks";
 import { type Block, configurationOf, resourcesOf } from "../support/template";
+import { inputsIn } from "../support/step-inputs";
 
 const secrets = { KEY: TaskSecret.fromParameter("/key") };
 
@@ -151,7 +152,12 @@ describe("a stack with every construct, and a second cluster in another region",
   it("gives its profile and role to scripts, and its profile to advice", () => {
     const text = JSON.stringify(configurationOf(stack));
 
-    expect(text).toMatch(/"ECR_PROFILE":"team".{0,200}"ECR_ROLES":"1","ECR_ROLE_0":"arn:/);
+    expect(inputsIn(stack, "deploy-image").map(({ ecr }) => ecr)).toContainEqual(
+      expect.objectContaining({
+        profile: "team",
+        roles: [expect.objectContaining({ arn: expect.stringMatching(/^arn:/) })],
+      }),
+    );
     expect(text).toContain("--profile team --instance-ids");
   });
 

@@ -133,7 +133,7 @@ export const TASK_RULES = {
   startAfterTasks: { kind: "texts", check: validateTexts },
   dependsOn: { kind: "objects" },
   restartWith: { kind: "texts", check: validateTexts },
-  rollBackOnChangedData: { kind: "flag", check: validateFlag },
+  rollBackOnChangedData: { kind: "flag", check: validateFlag, default: () => false },
   mayComplete: { kind: "flag", check: validateFlag },
   healthCheck: { kind: "object", check: (scope, _, healthCheck) => healthCheck._validate(scope) },
   killGraceSec: { kind: "number", check: wholeNumber(0, 3600), default: () => 10 },
