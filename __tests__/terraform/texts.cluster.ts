@@ -119,9 +119,9 @@ describeTerraform("any text", () => {
       { ...testTask({ taskName, user: "root", ...TASKS[taskName] }), isPlainMesos: true },
       expect.stringMatching(new RegExp(`^${taskName}-1-\\d{14}$`)) as string,
     );
-    const { labels, spec: _, ...arrived } = await definition(machine(), taskName);
+    const { labels, ...arrived } = await definition(machine(), taskName);
 
-    expect({ seed: SEED, ...arrived, labels: labels.labels.slice(0, 1) }).toEqual({
+    expect({ seed: SEED, ...arrived, spec: undefined, labels: labels.labels.slice(0, 1) }).toEqual({
       seed: SEED,
       ...expected,
       labels: (expected.labels as { labels: object[] }).labels,

@@ -1,6 +1,6 @@
 /** The parts of the output of our scripts that programs read. Terraform passes on nothing else from a script. */
 
-/** Follows the name of a machine whose host key was refused, in the errors of `host-keys.sh` and of the commands. */
+/** Follows the name of a machine whose host key was refused, in the errors of the steps and the commands. */
 export const CHANGED_HOST_KEY = "has a different host key than the recorded one";
 
 /** `volume-data` prints this, and then `(N MiB)`, if the agent's disk has no room for a copy. */
