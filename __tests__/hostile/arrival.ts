@@ -76,14 +76,15 @@ function saidByTrigger(text: string): unknown {
 /** The settings of the monitoring page, which its script reads. */
 const PAGE_SETTINGS = /^\{"cluster":"[\w-]+","charts":[^]*/;
 
-/** A SHA-256, or the short hash of a task's files, also in their path. */
-const HASH = /^[0-9a-f]{64}$|^(?:assets\/\w+\/)?[0-9a-f]{6}$/;
+/** A SHA-256, the tag of an image from a folder, or the short hash of a task's files, also in their path. */
+const HASH = /^[0-9a-f]{64}$|^[0-9a-f]{16}$|^(?:assets\/\w+\/)?[0-9a-f]{6}$/;
 
 /** What a text of JSON says: no template any more. */
 const asItIs = (text: string): unknown => {
   if (HASH.test(text)) return "a hash";
-  // The input of a step has a task's spec as a text.
-  if (text.startsWith('{"name":') && text.endsWith("}")) return said(JSON.parse(text), asItIs);
+  // The input of a step has a task's spec as a text. Terraform adds the hash of the routes' secrets.
+  const spec = text.replace(/"routing":.*"secretsHash":$/s, "$&null}}");
+  if (spec.startsWith('{"name":') && spec.endsWith("}")) return said(JSON.parse(spec), asItIs);
   const settings = PAGE_SETTINGS.exec(text)?.[0];
   return settings === undefined ? text : said(JSON.parse(settings), (inner) => inner);
 };
