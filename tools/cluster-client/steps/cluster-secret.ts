@@ -13,9 +13,14 @@ export function writeSecretFile(file: string, text: string): void {
   fs.writeFileSync(path.join(path.dirname(file), ".gitignore"), "*\n", { mode: 0o600 });
 }
 
+/** A file that this user cannot read still has the only copy of a secret. */
+function isMissing(file: string): boolean {
+  return !fs.statSync(file, { throwIfNoEntry: false })?.size;
+}
+
 /** `generated-secret.ts` in the library describes the format. */
 export function generateSecret({ file, isNeeded, recordId }: StepInputs["generate-secret"]): void {
-  if (!isNeeded || textOf(file) !== "") return;
+  if (!isNeeded || !isMissing(file)) return;
   const random = randomBytes(28).toString("hex");
   const sum = createHash("sha256").update(`${recordId}${random}`).digest("hex");
   writeSecretFile(file, `${random}${sum.slice(0, 8)}\n`);
@@ -31,7 +36,7 @@ export function reportSecret({ file }: StepInputs["report-secret"]): void {
 
 export function saveSecret({ file, isNeeded, secret }: StepInputs["save-secret"]): void {
   try {
-    if (isNeeded && textOf(file) === "") writeSecretFile(file, `${secret}\n`);
+    if (isNeeded && isMissing(file)) writeSecretFile(file, `${secret}\n`);
   } catch (error) {
     // The key still gives this secret, so a project that is read-only can be deployed.
     progress((error as Error).message);
